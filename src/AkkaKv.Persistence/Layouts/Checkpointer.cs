@@ -21,6 +21,7 @@ internal sealed class Checkpointer
     // The copies that are late, by stream. Their actors wait, which bounds what a checkpoint must carry.
     private readonly ConcurrentDictionary<string, Task> _late = new();
     private Task _indexing = Task.CompletedTask;
+    private long _carried;
 
     public Checkpointer(CellStore cells, AppendLog log, PageWriter writer, Indexer indexer, LayoutOptions options)
     {
@@ -63,8 +64,19 @@ internal sealed class Checkpointer
         return stored;
     }
 
-    /// <summary>Afterwards no key of the log has an entry from before the call.</summary>
-    public async Task EmptyAsync()
+    /// <summary>Afterwards no key of the log has a change from before the call, and this process copies none any more.</summary>
+    public async Task DrainAsync()
+    {
+        for (long carried = -1; carried != Volatile.Read(ref _carried);)
+        {
+            carried = Volatile.Read(ref _carried);
+            await Task.WhenAll(_late.Values).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await EmptyAsync();
+        }
+    }
+
+    // Afterwards no key of the log has an entry from before the call. Its changes may have been carried to a later one.
+    private async Task EmptyAsync()
     {
         long last = (await Log.ReadAsync()).Last;
         if (_indexer.CursorOf(Log.Number) < last)
@@ -113,6 +125,7 @@ internal sealed class Checkpointer
 
         await Task.WhenAll(changes.DistinctBy(static one => one.Entry)
             .Select(one => Log.CommitAsync(new Change(one.Change) { CarriedFrom = one.Entry }, AppendLog.Unconditional)));
+        Interlocked.Increment(ref _carried);
     }
 
     private async Task EmptyWhenIdleAsync()

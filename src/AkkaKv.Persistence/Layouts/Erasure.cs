@@ -21,7 +21,7 @@ internal sealed class Erasure(MultiLogStore store, SnapshotStorage snapshots, Ca
         await JournalBucket.ForEachAsync(streams, MarkAsync);
         if (_marked.IsEmpty)
             return;
-        await JournalBucket.ForEachAsync(store.Logs, static log => log.EmptyAsync());
+        await JournalBucket.ForEachAsync(store.Logs, static log => log.DrainAsync());
         long to = await store.Indexer.LastOffsetAsync();
 
         // An id has a lower offset than its events, and is removed after them.

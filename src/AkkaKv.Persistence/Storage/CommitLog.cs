@@ -14,7 +14,6 @@ internal readonly record struct StreamEnd(bool Exists, long Highest, ulong Appen
 /// </remarks>
 internal sealed class CommitLog(JournalBucket bucket, StreamStore streams, int slots, CancellationToken stopping)
 {
-    private const string CheckpointKey = "checkpoint";
     private const int ReadAheadMax = 64;
     private const int CachedEndsMax = 100_000;
 
@@ -161,7 +160,7 @@ internal sealed class CommitLog(JournalBucket bucket, StreamStore streams, int s
             return true;
         }
 
-        long checkpoint = (await bucket.GetAsync<LogPosition>(CheckpointKey, stopping)).Value.Number;
+        long checkpoint = (await bucket.GetAsync<LogPosition>(StreamStore.CheckpointKey, stopping)).Value.Number;
         if (found < next || checkpoint < next)
             throw bucket.Inconsistent(KeyOf(next));
         Adopt(checkpoint);
@@ -209,11 +208,11 @@ internal sealed class CommitLog(JournalBucket bucket, StreamStore streams, int s
 
     private async Task<long> CheckpointAsync(LogView view)
     {
-        view = view.After((await bucket.GetAsync<LogPosition>(CheckpointKey, stopping)).Value.Number);
+        view = view.After((await bucket.GetAsync<LogPosition>(StreamStore.CheckpointKey, stopping)).Value.Number);
         await JournalBucket.ForEachAsync(
             view.Entries.SelectMany(static entry => entry.Changes).Select(static changes => changes.Key).Distinct(),
             stream => streams.ApplyAsync(stream, view, stopping));
-        return (await bucket.UpdateAsync<LogPosition>(CheckpointKey, Raise, stopping)).Number;
+        return (await bucket.UpdateAsync<LogPosition>(StreamStore.CheckpointKey, Raise, stopping)).Number;
 
         bool Raise(LogPosition stored)
         {

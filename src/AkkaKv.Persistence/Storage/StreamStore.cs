@@ -9,6 +9,9 @@ internal sealed class EventsDeletedException(string stream) : IOException($"Even
 /// <remarks>A page depends only on the log, so all processes that write it write the same bytes. Its size is part of the format.</remarks>
 internal sealed class StreamStore(JournalBucket bucket, int pageBytes)
 {
+    /// <summary>Names the last entry that all streams have.</summary>
+    public const string CheckpointKey = "checkpoint";
+
     /// <summary>The head with the view's changes. It is as new as the view, or newer.</summary>
     public async Task<StreamHead> HeadAsync(string stream, LogView view, CancellationToken cancellation)
     {
@@ -50,36 +53,21 @@ internal sealed class StreamStore(JournalBucket bucket, int pageBytes)
     }
 
     /// <summary>Stores the view's changes of a stream. Several processes may do so at once, and may stop at any step.</summary>
+    /// <exception cref="LogSealedException">A migration has overtaken the call, and has stored the changes.</exception>
     public async Task ApplyAsync(string stream, LogView view, CancellationToken cancellation)
     {
-        Versioned<StreamHead> current = await bucket.GetAsync<StreamHead>(stream, cancellation);
-        while (view.ChangesOf(stream, current.Value.Applied).Any())
+        HashSet<long> written = [];
+        try
         {
-            StreamHead head = current.Value;
-            long deletedBefore = head.DeletedTo;
-            Dictionary<long, Page> pages = Paginate(stream, head, view);
-            await JournalBucket.ForEachAsync(pages, page => bucket.PutAsync(KeyOf(stream, page.Key), page.Value, cancellation));
-            try
-            {
-                if (head.DeletedTo > deletedBefore)
-                    head.FirstPage = await SeekAsync(stream, head, head.DeletedTo + 1, cancellation);
-                (_, current) = await bucket.SwapAsync(stream, current.Version, head, cancellation);
-            }
-            catch (EventsDeletedException)
-            {
-                current = await bucket.GetAsync<StreamHead>(stream, cancellation);
-            }
-
-            // A faster process may have removed these pages before this one wrote them.
-            await RemoveAsync(stream, pages.Keys.Where(page => page < current.Value.RemovedPages), cancellation);
+            await ApplyAsync(stream, view, written, cancellation);
         }
-
-        StreamHead stored = current.Value;
-        if (stored.RemovedPages < stored.FirstPage)
+        catch (LogSealedException) when (written.Count > 0)
         {
-            await RemoveAsync(stream, Enumerable.Sequence(stored.RemovedPages, stored.FirstPage - 1, 1), cancellation);
-            stored.RemovedPages = stored.FirstPage;
-            await bucket.SwapAsync(stream, current.Version, stored, cancellation);
+            // Layout 2 may have deleted or erased these pages before this process wrote them.
+            StreamHead head = StreamHead.Parser.ParseFrom((await bucket.GetAsync<Cell>(stream, cancellation)).Value.Content);
+            long end = head.Id == 0 ? head.Pages : head.OldPages;
+            await RemoveAsync(stream, written.Where(page => page < head.FirstPage || page >= end), cancellation);
+            throw;
         }
     }
 
@@ -114,6 +102,65 @@ internal sealed class StreamStore(JournalBucket bucket, int pageBytes)
             head.Tail.Clear();
             head.Tail.AddRange(kept);
         }
+    }
+
+    private async Task ApplyAsync(string stream, LogView view, HashSet<long> written, CancellationToken cancellation)
+    {
+        Versioned<StreamHead> current = await bucket.GetAsync<StreamHead>(stream, cancellation);
+        while (view.ChangesOf(stream, current.Value.Applied).Any())
+        {
+            if (current.Value.Applied == 0 && (current = await BeginAsync(stream, current, view, cancellation)).Value.Applied > 0)
+                continue;
+            StreamHead head = current.Value;
+            long deletedBefore = head.DeletedTo;
+            Dictionary<long, Page> pages = Paginate(stream, head, view);
+            written.UnionWith(pages.Keys);
+            await JournalBucket.ForEachAsync(pages, page => WritePageAsync(KeyOf(stream, page.Key), page.Value, cancellation));
+            try
+            {
+                if (head.DeletedTo > deletedBefore)
+                    head.FirstPage = await SeekAsync(stream, head, head.DeletedTo + 1, cancellation);
+                (_, current) = await bucket.SwapAsync(stream, current.Version, head, cancellation);
+            }
+            catch (EventsDeletedException)
+            {
+                current = await bucket.GetAsync<StreamHead>(stream, cancellation);
+            }
+
+            // A faster process may have removed these pages before this one wrote them.
+            await RemoveAsync(stream, pages.Keys.Where(page => page < current.Value.RemovedPages), cancellation);
+        }
+
+        StreamHead stored = current.Value;
+        if (stored.RemovedPages < stored.FirstPage)
+        {
+            await RemoveAsync(stream, Enumerable.Sequence(stored.RemovedPages, stored.FirstPage - 1, 1), cancellation);
+            stored.RemovedPages = stored.FirstPage;
+            await bucket.SwapAsync(stream, current.Version, stored, cancellation);
+        }
+    }
+
+    // An absent head may be that of an erased entity, and an erasure may come between any two requests. So the head is created
+    // empty, and gets its events by a swap, which fails after a deletion.
+    private async Task<Versioned<StreamHead>> BeginAsync(
+        string stream, Versioned<StreamHead> head, LogView view, CancellationToken cancellation)
+    {
+        while (head.Version == 0)
+            (_, head) = await bucket.SwapAsync(stream, 0, new StreamHead(), cancellation);
+        if (head.Value.Applied > 0 || (await bucket.GetAsync<LogPosition>(CheckpointKey, cancellation)).Value.Number < view.Last)
+            return head;
+
+        // Another process has made this checkpoint. So it has filled the head, unless that was erased since.
+        await bucket.DeleteAsync(stream, head.Version, cancellation);
+        head = await bucket.GetAsync<StreamHead>(stream, cancellation);
+        return head.Value.Applied > 0 ? head : throw new LogSealedException(seal: null);
+    }
+
+    // It replaces what a process from before a restore has left. A page that an erasure has rewritten has format 2, and fails the call.
+    private async Task WritePageAsync(string key, Page page, CancellationToken cancellation)
+    {
+        for (Versioned<Page> found = new(new Page(), 0); !found.Value.Equals(page);)
+            (_, found) = await bucket.SwapAsync(key, found.Version, page, cancellation);
     }
 
     private Dictionary<long, Page> Paginate(string stream, StreamHead head, LogView view)
@@ -151,7 +198,7 @@ internal sealed class StreamStore(JournalBucket bucket, int pageBytes)
     {
         if (await bucket.GetAsync<Page>(KeyOf(stream, number), cancellation) is { Version: > 0 } page)
             return page.Value;
-        if ((await bucket.GetAsync<StreamHead>(stream, cancellation)).Value.FirstPage > number)
+        if (await bucket.GetAsync<StreamHead>(stream, cancellation) is var head && (head.Version == 0 || head.Value.FirstPage > number))
             throw new EventsDeletedException(stream);
         throw bucket.Inconsistent(KeyOf(stream, number));
     }

@@ -22,6 +22,9 @@ internal sealed class JournalRig : IDisposable
         Patience = TimeSpan.FromMilliseconds(10), IdleTime = TimeSpan.FromMilliseconds(20),
     };
 
+    /// <summary>No timer fires, so a process does only the work that follows directly from a call.</summary>
+    public static readonly LayoutOptions Untimed = Small with { IndexPause = Wait.Long, Patience = Wait.Long, IdleTime = Wait.Long };
+
     private readonly CancellationTokenSource _stopping = new(Wait.Long);
 
     public FakeStore Store { get; } = new();
@@ -35,7 +38,7 @@ internal sealed class JournalRig : IDisposable
 
     /// <summary>Does all work that follows the appends so far.</summary>
     public static async Task SettleAsync(JournalStore journal) =>
-        await Task.WhenAll((await journal.MigrateAsync(default)).Logs.Select(log => log.EmptyAsync()));
+        await Task.WhenAll((await journal.MigrateAsync(default)).Logs.Select(log => log.DrainAsync()));
 
     public static async Task EraseAsync(JournalStore journal, string id)
     {
@@ -50,9 +53,7 @@ internal sealed class JournalRig : IDisposable
         new(new JournalBucket(store, Bucket, TimeProvider.System, static _ => { }), SmallFirst, options, _stopping.Token);
 
     /// <summary>A process that dies at its first write after these.</summary>
-    public JournalStore OpenCrashing(int writes) => Open(step => (step.Kind == StepKind.Get ? writes : Interlocked.Decrement(ref writes)) < 0
-        ? throw new EndOfStreamException("The process has crashed.")
-        : Task.FromResult(Store.Run(step)));
+    public JournalStore OpenCrashing(int writes) => Open(new MortalLink(Store, writes).SendAsync, Untimed);
 
     /// <summary>The keys with a text in their name or value.</summary>
     public string[] KeysWith(string text) => [.. Store.Keys

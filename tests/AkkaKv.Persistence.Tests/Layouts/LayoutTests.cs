@@ -14,33 +14,6 @@ public sealed class LayoutTests : IDisposable
     private readonly JournalRig _rig = new();
 
     [Fact]
-    public async Task An_erasure_that_crashed_at_any_step_is_finished_by_the_next_and_no_key_has_the_entity()
-    {
-        Exception? crash = null;
-        for (int writes = 0; writes == 0 || crash is not null; writes++)
-        {
-            using var rig = new JournalRig();
-            JournalStore journal = rig.Open();
-            await FillAsync(journal: rig.Store.Open(SmallFirst), "old");
-            await journal.DeleteAsync("events/secret", 6);
-            await journal.MigrateAsync(default);
-            await FillAsync(journal, "new");
-            await new SnapshotStorage(rig.Store.Connect()).SaveAsync("secret", 1, 0, PayloadOf("secret"), default);
-            await SettleAsync(journal);
-
-            crash = await Record.ExceptionAsync(() => EraseAsync(rig.OpenCrashing(writes), "secret"));
-            crash?.GetBaseException().ShouldBeOfType<EndOfStreamException>();
-            await EraseAsync(journal, "secret");
-
-            rig.KeysWith("secret").ShouldBeEmpty($"after {writes} writes");
-            (await ReadAsync(journal, "tags/t")).ShouldBe([.. Enumerable.Range(1, 12).Select(number => $"kept {number} x")]);
-        }
-
-        static Task FillAsync(IEventStore journal, string tag) =>
-            Task.WhenAll(JournalRig.FillAsync(journal, "secret", 6, "x", "t", tag), JournalRig.FillAsync(journal, "kept", 6, "x", "t"));
-    }
-
-    [Fact]
     public async Task A_large_write_that_crashed_at_any_step_is_whole_or_absent_and_leaves_no_parts()
     {
         for ((int writes, bool isStored) = (0, false); !isStored; writes++)
@@ -102,8 +75,7 @@ public sealed class LayoutTests : IDisposable
     [Fact]
     public async Task An_idle_process_that_outlives_an_import_acknowledges_nothing_and_later_offsets_are_higher()
     {
-        LayoutOptions options = Small with { IdleTime = Wait.Long, IndexPause = Wait.Long };
-        JournalStore outdated = _rig.Open(options: options);
+        JournalStore outdated = _rig.Open(options: Untimed);
         await FillAsync(outdated, "a", 20, "x", "t");
         await SettleAsync(outdated);
         KeyValuePair<string, StepResult>[] export = _rig.Store.Keys.ToArray();
@@ -138,7 +110,7 @@ public sealed class LayoutTests : IDisposable
     [Fact]
     public async Task The_query_of_a_user_who_may_only_read_waits_until_a_writer_has_indexed()
     {
-        JournalStore writer = _rig.Open(options: Small with { IndexPause = Wait.Long, IdleTime = Wait.Long });
+        JournalStore writer = _rig.Open(options: Untimed);
         await FillAsync(writer, "a", 1, "x", "t");
         var denied = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         JournalStore reader = _rig.Open(step =>

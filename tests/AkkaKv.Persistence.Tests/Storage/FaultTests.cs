@@ -78,6 +78,7 @@ public sealed class FaultTests
         Task<StoredEvent[]> live = reader.QueryAsync(Tag, 0, long.MaxValue, TimeSpan.FromMilliseconds(2), default)
             .TakeWhile(stored => stored.PersistenceId != "end").ToArrayAsync().AsTask();
         await writers;
+        await network.DeliverAllAsync();
         IEventStore last = Open(int.MaxValue);
 
         // This gives the events of crashed processes their offsets, so the next one is the last.

@@ -1,0 +1,143 @@
+using AkkaKv.Api;
+using AkkaKv.Cluster.Tests.Processes;
+using AkkaKv.Persistence.Layouts;
+using AkkaKv.Persistence.Storage;
+using AkkaKv.Persistence.Tests.Storage;
+using static AkkaKv.Persistence.Tests.Layouts.JournalRig;
+using static AkkaKv.Persistence.Tests.Storage.FakeStore;
+
+namespace AkkaKv.Persistence.Tests.Layouts;
+
+public sealed class ErasureTests
+{
+    [Fact]
+    public async Task An_erasure_that_crashed_at_any_step_is_finished_by_the_next_and_no_key_has_the_entity()
+    {
+        Exception? crash = null;
+        for (int writes = 0; writes == 0 || crash is not null; writes++)
+        {
+            using var rig = new JournalRig();
+            JournalStore journal = rig.Open(options: Untimed);
+            var old = new MortalLink(rig.Store);
+            EventStore first = rig.Store.Open(SmallFirst, old.SendAsync);
+            await FillBothAsync(first, "old");
+            await first.DeleteAsync("events/secret", 6);
+            old.Kill();
+            await journal.MigrateAsync(default);
+            await FillBothAsync(journal, "new");
+            await new SnapshotStorage(rig.Store.Connect()).SaveAsync("secret", 1, 0, PayloadOf("secret"), default);
+            await SettleAsync(journal);
+
+            crash = await Record.ExceptionAsync(() => EraseAsync(rig.OpenCrashing(writes), "secret"));
+            crash?.GetBaseException().ShouldBeOfType<EndOfStreamException>();
+            await EraseAsync(journal, "secret");
+
+            rig.KeysWith("secret").ShouldBeEmpty($"after {writes} writes");
+            (await ReadAsync(journal, "tags/t")).ShouldBe(Kept(12));
+        }
+    }
+
+    [Theory]
+    [InlineData("events/secret", 0)]
+    [InlineData("events/secret", 4)]
+    [InlineData("tags/t", 0)]
+    [InlineData("tags/t", 4)]
+    [InlineData("ids", 0)]
+    public async Task A_checkpoint_of_layout_1_that_paused_at_any_step_does_not_undo_an_erasure(string stream, int storedEntries)
+    {
+        for ((int requests, bool hasPaused) = (0, true); hasPaused; requests++)
+        {
+            using var rig = new JournalRig();
+            LogView view = await CommitAsync(rig, storedEntries);
+            var pause = new Pause(rig.Store, requests);
+            Task checkpoint = new StreamStore(rig.Store.Connect(pause.SendAsync), SmallFirst.PageBytes).ApplyAsync(stream, view, default);
+            hasPaused = await Task.WhenAny(pause.Begun, checkpoint).WaitAsync(Wait.Long) != checkpoint;
+            JournalStore journal = rig.Open(options: Untimed);
+            await EraseAsync(journal, "secret");
+
+            pause.End();
+
+            (await Record.ExceptionAsync(() => checkpoint))?.ShouldBeOfType<LogSealedException>();
+            rig.KeysWith("secret").ShouldBeEmpty($"after {requests} requests");
+            (await ReadAsync(journal, "tags/t")).ShouldBe(Kept(2 * (storedEntries + 3)));
+        }
+    }
+
+    [Fact]
+    public async Task An_erasure_leaves_no_event_that_a_slow_checkpoint_has_carried()
+    {
+        using var rig = new JournalRig();
+        TaskCompletionSource carried = new(TaskCreationOptions.RunContinuationsAsynchronously), held = new();
+        int reads = 0;
+        JournalStore journal = rig.Open(SendAsync, Untimed with { Logs = 1, ActiveLogs = 1, Patience = Small.Patience });
+        await FillAsync(journal, "secret", 2, "payload");
+
+        await EraseAsync(journal, "secret");
+
+        carried.Task.IsCompleted.ShouldBeTrue();
+        rig.KeysWith("secret").ShouldBeEmpty();
+
+        // The first read of the head after the erasure has indexed is that of its checkpoint. It ends when that has carried the events.
+        async Task<KvResult<StrongResult>> SendAsync(StrongStep step)
+        {
+            if (KeyOf(step) == "all")
+                held.TrySetResult();
+            if (held.Task.IsCompleted && KeyOf(step) == "events/secret" && Interlocked.Increment(ref reads) == 1)
+                await carried.Task;
+            if (held.Task.IsCompleted && IsEntry(step))
+                carried.TrySetResult();
+            return rig.Store.Run(step);
+        }
+    }
+
+    private static string[] Kept(int count) => [.. Enumerable.Range(1, count).Select(number => $"kept {number} x")];
+
+    private static Task FillBothAsync(IEventStore journal, string tag) =>
+        Task.WhenAll(FillAsync(journal, "secret", 6, "x", "t", tag), FillAsync(journal, "kept", 6, "x", "t"));
+
+    // A journal of layout 1 whose streams have its first entries. The view has three more.
+    private static async Task<LogView> CommitAsync(JournalRig rig, int storedEntries)
+    {
+        JournalBucket bucket = rig.Store.Connect();
+        var view = new LogView(0, []);
+        for (int number = 1; number <= storedEntries + 3; number++)
+        {
+            var entry = new LogEntry { Number = number, Checkpoint = view.Checkpoint };
+            entry.Changes.AddRange([Append("secret", (2 * number) - 1, 2, new string('x', 50), "t"), Append("kept", (2 * number) - 1, 2, "x", "t")]);
+            entry.Changes[0].IsFirst = entry.Changes[1].IsFirst = number == 1;
+            await bucket.PutAsync($"log/{number % SmallFirst.Slots}", entry, default);
+            view = view.With(entry);
+            if (number != storedEntries)
+                continue;
+            foreach (string stream in (string[])["events/secret", "events/kept", "tags/t", "ids"])
+                await new StreamStore(bucket, SmallFirst.PageBytes).ApplyAsync(stream, view, default);
+            await bucket.PutAsync(StreamStore.CheckpointKey, new LogPosition { Number = number }, default);
+            view = view.After(number);
+        }
+
+        return view;
+    }
+
+    /// <summary>Holds back all requests of a process after the first ones.</summary>
+    private sealed class Pause(FakeStore store, int requests)
+    {
+        private readonly TaskCompletionSource _begun = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        private int _requests = requests;
+
+        public Task Begun => _begun.Task;
+
+        public void End() => _ended.SetResult();
+
+        public async Task<KvResult<StrongResult>> SendAsync(StrongStep step)
+        {
+            if (Interlocked.Decrement(ref _requests) < 0)
+            {
+                _begun.TrySetResult();
+                await _ended.Task;
+            }
+
+            return store.Run(step);
+        }
+    }
+}
