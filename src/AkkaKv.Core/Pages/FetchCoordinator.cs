@@ -11,6 +11,9 @@ internal sealed record FetchEnded(StoreKey Key, Address Fetch, SiblingSet? Merge
 /// <summary>Ends a fetch early.</summary>
 internal sealed record FetchCancelled : Message;
 
+/// <summary>A request waits for the fetch of a repair, which therefore pauses no longer.</summary>
+internal sealed record FetchHurried : Message;
+
 /// <summary>Catches up with the first source that has seen the wanted writes: copies its version, and merges the held one.</summary>
 /// <remarks>The result is saved while it grows, so its size does not matter. No head names it before the replica takes it.</remarks>
 internal sealed class FetchCoordinator(
@@ -37,6 +40,9 @@ internal sealed class FetchCoordinator(
     private long _unsavedBytes;
     private int _node = -1;
     private int _tries;
+    private TimeSpan _pausesUntil;
+    private PageFetchRequest? _delayed;
+    private bool _isHurried;
     private bool _isCancelled;
     private bool _hasHeardAll = true;
 
@@ -50,6 +56,11 @@ internal sealed class FetchCoordinator(
     public ulong Draft { get; init; }
 
     public PageOptions Options { get; init; } = pages.Options;
+
+    /// <summary>The sources that count for the <see cref="FarLink"/>, on which it has begun. Null unless it is such a repair.</summary>
+    public NodeId[]? FarSources { get; init; }
+
+    private bool IsPaced => !_isHurried && FarSources?.Contains(nodes[_node]) is true;
 
     public override void Start(IActorContext context) => AskNextNode(context);
 
@@ -67,6 +78,7 @@ internal sealed class FetchCoordinator(
                 case ResponseLate: GiveUpNode(context); break;
                 case StoreWriteResponse done when _writer.OnWritten(context, done): OnSaved(context); break;
                 case SaveDue: OnSaved(context); break;
+                case PauseEnded or FetchHurried: Resume(context, isHurried: message is FetchHurried); break;
                 case FetchCancelled when _writer.IsWriting: _isCancelled = true; break; // A sweep would miss these pages.
                 case FetchCancelled: Fail(context); break;
                 default: break; // Reply to a different request; ignore.
@@ -97,8 +109,22 @@ internal sealed class FetchCoordinator(
 
     private void Ask(IActorContext context, PageFetchRequest request)
     {
+        if (!_isHurried && context.Now < _pausesUntil)
+        {
+            _delayed = request;
+            context.StartTimer(_pausesUntil - context.Now, new PauseEnded());
+            return;
+        }
+
         (_request, _tries) = (request, 0);
         Send(context);
+    }
+
+    private void Resume(IActorContext context, bool isHurried)
+    {
+        (PageFetchRequest? request, _delayed, _pausesUntil, _isHurried) = (_delayed, null, default, _isHurried || isHurried);
+        if (request is not null)
+            Ask(context, request);
     }
 
     private void Send(IActorContext context)
@@ -123,6 +149,8 @@ internal sealed class FetchCoordinator(
         (PageFetchRequest request, _request) = (_request!, null);
         context.CancelTimer(_timer);
         _via = response.Ticket == request.Ticket ? _via : _detours![response.Ticket - request.Ticket - 1];
+        if (IsPaced)
+            _pausesUntil = context.Now + pages.Far.PauseAfter(context.Now, response.Content.Length + response.Digests.Length);
         if (response.IsDone && request.Snapshot == 0)
             OnOffer(context, response);
         else if (!response.IsDone || !_copies[request.OfIndex ? 1 : 0].TryTake(response))
@@ -173,7 +201,7 @@ internal sealed class FetchCoordinator(
                 OfIndex = copy == _copies[1],
                 Start = copy.Copied,
                 Count = count,
-                BytesMax = Options.FetchBytes / (isDense ? 1 : SparseShare),
+                BytesMax = Math.Min(Options.FetchBytes, IsPaced ? pages.Far.ResponseBytesMax : int.MaxValue) / (isDense ? 1 : SparseShare),
             });
             return;
         }
@@ -230,9 +258,13 @@ internal sealed class FetchCoordinator(
     private void End(IActorContext context, SiblingSet? merged)
     {
         EndSnapshot(context);
+        if (FarSources is not null)
+            pages.Far.End();
         context.Send(replica, new FetchEnded(source.Key, context.Self, merged, _hasHeardAll, _writer.WrittenBytes, _writer.LacksSpace));
         context.Stop();
     }
 
     private sealed record ResponseLate : Message;
+
+    private sealed record PauseEnded : Message;
 }

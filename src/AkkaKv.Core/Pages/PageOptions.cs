@@ -28,6 +28,9 @@ public sealed record PageOptions
     /// <summary>The wait for such a response.</summary>
     public TimeSpan FetchTimeout { get; init; } = TimeSpan.FromMilliseconds(400);
 
+    /// <summary>What the repairs of one event loop fetch from other datacenters; 0 for no limit.</summary>
+    public long FarBytesPerSecondMax { get; init; } = 8 << 20;
+
     /// <summary>The time between two looks at the values that have journals or unused pages.</summary>
     public TimeSpan UpkeepInterval { get; init; } = TimeSpan.FromSeconds(1);
 

@@ -28,6 +28,8 @@ public sealed class PageStore(IRecordReader store, PageOptions options)
 
     internal Snapshots Snapshots { get; } = new();
 
+    internal FarLink Far { get; } = new(options.FarBytesPerSecondMax);
+
     internal List<UnfinishedTree> Unfinished { get; } = [];
 
     /// <summary>The store of the actor's event loop.</summary>

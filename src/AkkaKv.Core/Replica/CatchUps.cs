@@ -11,6 +11,9 @@ internal sealed record CatchUpDue(StoreKey Key) : Message, IPageNews;
 /// <summary>The key has changed, so its waiting requests are tried again.</summary>
 internal sealed record RetryDue(StoreKey Key) : Message, IPageNews;
 
+/// <summary>Timer: the link to other datacenters may have room for a repair.</summary>
+internal sealed record FarTurnDue : Message, IPageNews;
+
 /// <summary>The requests of one replica whose paged objects it cannot merge yet, and the fetches that they wait for.</summary>
 /// <remarks>
 /// A fetch brings a source's present version, which is a merge like any repair. Afterwards the waiting objects are either included, or
@@ -23,12 +26,19 @@ internal sealed class CatchUps(StagedRecords<SiblingSet, ReplicaChange> records)
     private const int WaitingMax = 1024;
     private const int WaitingBytesMax = 4 << 20;
     private const int BytesPerTimeout = 2 << 20;
+    private const int FarRepairsMax = 256;
 
     private static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(2);
+    private static readonly TimeSpan FarTurnPeriod = TimeSpan.FromMilliseconds(50);
 
     private readonly SortedDictionary<StoreKey, CatchUp> _byKey = new(Comparer<StoreKey>.Create(StoreKey.CompareByHash));
     private readonly Dictionary<StoreKey, (Address Fetch, ReplicaHealResponse Next)> _heals = [];
     private readonly Queue<StoreKey> _due = new();
+
+    // The keys that are due, and wait for the link to other datacenters. Only one uses it at a time, so a fetch is left for requests.
+    private readonly List<StoreKey> _farRepairs = [];
+    private CatchUp? _onFarLink;
+    private bool _awaitsFarTurn;
     private RingSnapshot? _ring;
     private int _fetches;
 
@@ -57,9 +67,18 @@ internal sealed class CatchUps(StagedRecords<SiblingSet, ReplicaChange> records)
 
         if (!_byKey.TryGetValue(work.Key, out CatchUp? catchUp))
         {
+            if (IsRepair(change) && _farRepairs.Count >= FarRepairsMax)
+            {
+                records.Refuse(context, change, ReplicaOutcome.Busy);
+                return null;
+            }
+
             _byKey.Add(work.Key, catchUp = new CatchUp());
             context.StartTimer(Patience, new CatchUpDue(work.Key));
         }
+
+        if (catchUp == _onFarLink && !IsRepair(change))
+            context.Send(catchUp.Fetch!.Value, new FetchHurried());
 
         // The newest changes are those that will follow the fetched version. The first request is that of the fetch.
         catchUp.Waiting.Add((change, head, sender));
@@ -93,6 +112,12 @@ internal sealed class CatchUps(StagedRecords<SiblingSet, ReplicaChange> records)
         FetchNext(context);
     }
 
+    public void OnFarTurn(IActorContext context)
+    {
+        _awaitsFarTurn = false;
+        FetchNext(context);
+    }
+
     public void OnFetched(IActorContext context, FetchEnded fetch)
     {
         if (_heals.TryGetValue(fetch.Key, out (Address Fetch, ReplicaHealResponse Next) heal) && heal.Fetch == fetch.Fetch)
@@ -109,7 +134,7 @@ internal sealed class CatchUps(StagedRecords<SiblingSet, ReplicaChange> records)
     public void End(IActorContext context, StoreKey key, ReplicaOutcome outcome)
     {
         _byKey.Remove(key, out CatchUp? catchUp);
-        _fetches--;
+        (_fetches, _onFarLink) = (_fetches - 1, catchUp == _onFarLink ? null : _onFarLink);
         if (outcome is ReplicaOutcome.Done or ReplicaOutcome.PagesMissing && !catchUp!.IsCancelled)
         {
             catchUp.Cause!.Fetches += outcome == ReplicaOutcome.Done ? 1 : FetchesOfRequestMax;
@@ -145,9 +170,11 @@ internal sealed class CatchUps(StagedRecords<SiblingSet, ReplicaChange> records)
         return null;
     }
 
+    private static bool IsRepair(ReplicaChange change) => change is ReplicaChange.Merge { Request.IsRepair: true };
+
     private void FetchNext(IActorContext context)
     {
-        while (_fetches < FetchesMax && _due.TryDequeue(out StoreKey? key))
+        while (_fetches < FetchesMax && TakeDue(context) is { } key)
         {
             CatchUp catchUp = _byKey[key];
             if (catchUp.Waiting.Count > 0 && TryFetch(context, key, catchUp))
@@ -157,6 +184,36 @@ internal sealed class CatchUps(StagedRecords<SiblingSet, ReplicaChange> records)
         }
     }
 
+    private StoreKey? TakeDue(IActorContext context)
+    {
+        while (_due.TryDequeue(out StoreKey? key))
+        {
+            if (!IsFarRepair(context, _byKey[key]))
+                return key;
+            _farRepairs.Add(key);
+        }
+
+        if (_farRepairs.Count == 0)
+            return null;
+        bool hasRoom = _onFarLink is null && PageStore.Of(context).Far.MayBegin(context.Now);
+        if (_farRepairs.Find(key => hasRoom || !IsFarRepair(context, _byKey[key])) is { } next)
+        {
+            _farRepairs.Remove(next);
+            return next;
+        }
+
+        if (!_awaitsFarTurn)
+            context.StartTimer(FarTurnPeriod, new FarTurnDue());
+        _awaitsFarTurn = true;
+        return null;
+    }
+
+    // The sender of a hint may be a fallback without the pages. The owners are then asked in their order.
+    private bool IsFarRepair(IActorContext context, CatchUp catchUp) =>
+        _ring is { HasFarLinks: true } && PageStore.Of(context).Far.IsLimited && catchUp.Waiting is [var first, ..]
+        && catchUp.Waiting.TrueForAll(static one => IsRepair(one.Change))
+        && !(_ring.AreNear(context.Self.Node, first.Sender) && _ring.OwnsInEitherHalf(first.Sender, (int)context.Self.Number));
+
     private bool TryFetch(IActorContext context, StoreKey key, CatchUp catchUp)
     {
         (var pages, (catchUp.Cause, ObjectHead head, NodeId sender)) = (PageStore.Of(context), catchUp.Waiting[0]);
@@ -165,10 +222,12 @@ internal sealed class CatchUps(StagedRecords<SiblingSet, ReplicaChange> records)
         NodeId self = context.Self.Node;
         IEnumerable<NodeId> owners = JointOwners.Of(_ring, (int)context.Self.Number).Except(sender);
         NodeId[] sources = [.. owners.Prepend(sender).Where(node => node != self)];
+        bool isFarRepair = IsFarRepair(context, catchUp);
         var fetch = new FetchCoordinator(pages, pages.SourceOf(key), held, head.Base?.Seen ?? head.Seen, sources, context.Self)
         {
             ThirdNodes = [sender, .. _ring.MembersInOrder.Select(static member => member.Node)],
             UsesReserve = catchUp.Cause.UsesReserve,
+            FarSources = isFarRepair ? Array.FindAll(sources, node => !_ring.AreNear(self, node)) : null,
 
             // A plain value arrives in one response.
             Options = pages.Options with
@@ -176,6 +235,12 @@ internal sealed class CatchUps(StagedRecords<SiblingSet, ReplicaChange> records)
                 FetchTimeout = pages.Options.FetchTimeout * (1 + (head.KeepsPayload ? head.PagedEntries / BytesPerTimeout : 0)),
             },
         };
+        if (isFarRepair)
+        {
+            _onFarLink = catchUp;
+            pages.Far.Begin();
+        }
+
         (catchUp.Held, catchUp.Fetch) = (ObjectHead.Of(held), context.Spawn(ActorRole.Request, fetch));
         context.Count(Counter.PageFetches);
         _fetches++;

@@ -55,7 +55,7 @@ internal sealed class MergeCoordinator(
     {
         if (_outcome is ReplicaOutcome.Done or ReplicaOutcome.PagesMissing && _objects.TryDequeue(out ReadOnlyMemory<byte> next))
         {
-            context.Send(replica, request with { Object = next, ReplyTo = context.Self, IsRelayed = true });
+            context.Send(replica, request with { Object = next, ReplyTo = context.Self, IsRelayed = true, IsRepair = request.IsRepair });
             return;
         }
 

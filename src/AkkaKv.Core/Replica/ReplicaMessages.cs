@@ -186,6 +186,9 @@ public sealed record ReplicaMergeRequest(StoreKey Key, ReadOnlyMemory<byte> Obje
 
     /// <summary>The sender passes it on for a hint, and is no client's request.</summary>
     internal bool IsRelayed { get; init; }
+
+    /// <summary>It comes from a hint or a comparison, so no client waits for it.</summary>
+    internal bool IsRepair { get => field || ReplyTo.Role is ActorRole.Hints or ActorRole.AntiEntropy; init; }
 }
 
 public sealed record ReplicaMergeResponse(ulong Ticket, ReplicaOutcome Outcome) : Message

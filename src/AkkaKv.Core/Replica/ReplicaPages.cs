@@ -74,6 +74,7 @@ internal sealed class ReplicaPages
                 break;
             case PageFetchRequest request: FetchResponder.Answer(context, request); break;
             case CatchUpDue due: _catchUps.OnDue(context, due.Key); break;
+            case FarTurnDue: _catchUps.OnFarTurn(context); break;
             case RetryDue due: _catchUps.OnRetryDue(context, due.Key); break;
             case FetchEnded fetch when Drafts.TryEnd(context, fetch): break;
             case FetchEnded fetch: OnFetched(context, fetch); break;

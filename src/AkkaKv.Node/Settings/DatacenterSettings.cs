@@ -16,7 +16,7 @@ internal static class DatacenterSettings
         new("Cluster:Members:*:Datacenter", null, new SettingRule(DatacenterLayout.NameRule, DatacenterLayout.IsName),
             "Its datacenter, which contains its zone."),
         new(RepairRateName, "8388608", SettingRule.Whole(0, long.MaxValue),
-            "Limits this node's comparisons with other datacenters, and separately its hints for them; 0 for no limit."),
+            "Limits each of this node's comparisons, hints and repairs of large values across datacenters; 0 for no limit."),
     ];
 
     public static SettingRule ReadQuorum { get; } =

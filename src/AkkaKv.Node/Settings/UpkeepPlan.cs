@@ -19,6 +19,10 @@ internal static class UpkeepPlan
             SpreadMax = upkeep.HintSpread,
             FarBytesPerSecondMax = upkeep.FarBytesPerSecondMax,
         },
+        Replica = actors.Replica with
+        {
+            Pages = actors.Replica.Pages with { FarBytesPerSecondMax = ShareOf(upkeep.FarBytesPerSecondMax, actors.Gateway.Gateways) },
+        },
         AntiEntropy = actors.AntiEntropy with
         {
             Interval = upkeep.AntiEntropyInterval,
@@ -33,6 +37,9 @@ internal static class UpkeepPlan
             AgreedMax = (int)Math.Clamp(NodeBudget.OfProcess.KeysInGrace / actors.Topology.Partitions, 1, actors.Reaping.AgreedMax),
         },
     };
+
+    // 0 means no limit, so a small rate is not rounded down to it.
+    private static long ShareOf(long rate, int loops) => rate == 0 ? 0 : Math.Max(1, rate / loops);
 
     private static MembershipOptions MembershipOf(UpkeepOptions upkeep)
     {

@@ -77,6 +77,7 @@ internal static class NodeTuning
         UpkeepInterval = TimeSpan.FromMilliseconds(300),
         Grace = TimeSpan.FromMilliseconds(random.Of(10, 1000)),
         WholeHintBytesMax = random.Of(0, 1000, int.MaxValue),
+        FarBytesPerSecondMax = random.Of(0, 1 << 16, 1 << 20),
     };
 
     // The smallest log holds about four events.
