@@ -1,7 +1,9 @@
 using AkkaKv.Api;
 using AkkaKv.Api.Structures;
 using AkkaKv.Core.Hints;
+using AkkaKv.Core.Holds;
 using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Pages;
 using AkkaKv.Core.Replica;
 using AkkaKv.Core.Topology;
 using AkkaKv.Simulation.World;
@@ -104,6 +106,41 @@ public sealed class DatacenterTests
         cluster.Run(0, "append log x", Quorums.Each).ShouldBeNull();
     }
 
+    [Theory]
+    [InlineData("east=3,west=3", new[] { 2, 5 }, true)]
+    [InlineData("east=3,west=3,north=3", new[] { 2, 5, 8 }, true)]
+    [InlineData("east=3,west=3", new[] { 4, 5 }, false)]
+    [InlineData("east=3,west=2", new[] { 4 }, false)]
+    public void Commands_and_transactions_with_each_need_only_a_majority_of_each_datacenter(string layout, int[] dead, bool isTaken)
+    {
+        var cluster = new DistantCluster(layout, DatacenterLayout.Of(layout)!.N);
+        cluster.Kill(dead);
+        cluster.Pass(3);
+
+        cluster.Run(0, "append log x", Quorums.Each).ShouldBe(isTaken ? ":1" : null);
+        (cluster.Transact(0, Each, "set a 1", "set b 2")?.Outcome).ShouldBe(isTaken ? null : KvOutcome.NotAttempted);
+        if (isTaken)
+            (cluster.Get(3, "log", Local), cluster.Get(3, "a", Local), cluster.Get(3, "b", Local)).ShouldBe(("x", "1", "2"));
+        else
+            cluster.Put(0, "k", Each with { Order = WriteOrder.Replace })!.Nodes.ShouldBe(dead.Select(node => $"node-{node + 1}"), ignoreOrder: true);
+        cluster.Run(0, "append log y").ShouldBe(isTaken ? ":2" : ":1");
+    }
+
+    [Fact]
+    public void A_transaction_with_each_outlives_the_datacenter_that_has_most_replicas()
+    {
+        var cluster = new DistantCluster("east=3,west=2", nodes: 5);
+        cluster.Transact(0, Each, "set a 1", "set b 1").ShouldBeNull();
+        cluster.Ordered.Where(request => request.Operation is TransactionOperation { Verb: TransactionVerb.Stage or TransactionVerb.Prepare })
+            .Select(request => request.NeedsEachDatacenter).Distinct().ShouldBe([true]);
+        cluster.Kill(0, 1, 2);
+        cluster.Pass(3);
+        cluster.Refound(3, 4);
+
+        (cluster.Run(3, "append a x"), cluster.Run(4, "append b x")).ShouldBe((":2", ":2"));
+        (cluster.Get(3, "a", Local), cluster.Get(3, "b", Local)).ShouldBe(("1x", "1x"));
+    }
+
     [Fact]
     public void A_datacenter_is_added_and_removed_under_load()
     {
@@ -141,13 +178,7 @@ public sealed class DatacenterTests
         cluster.Run(0, "append log x", Quorums.Each).ShouldBe(":1");
         cluster.Kill(0, 1, 2);
         cluster.Pass(3);
-
-        TopologyViewResponse[] views = [.. Enumerable.Range(3, 2).Select(
-            node => cluster.Ask<TopologyViewResponse>(node, to => new TopologyViewRequest(to), ActorRole.Topology))];
-        ClusterConfiguration plan = Refounding.Plan(views[0], 0).Configuration.ShouldNotBeNull();
-        for (int node = 3; node < 5; node++)
-            cluster.Ask<TopologyChangeResponse>(node, to => new RefoundRequest(plan, to), ActorRole.Topology).IsDone.ShouldBeTrue();
-        cluster.Pass(20);
+        cluster.Refound(3, 4);
 
         $"{cluster.World.Line.Newest.Datacenters}".ShouldBe("west=2");
         cluster.Run(4, "append log x").ShouldBe(":2");
@@ -193,6 +224,38 @@ public sealed class DatacenterTests
         {
             cluster.Pass(seconds);
             return Enumerable.Range(0, 400).Count(key => cluster.Get(1, $"k{key}", Local).Length > 0);
+        }
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(10_000)]
+    public void The_pages_of_a_repair_keep_to_the_limit_unless_a_request_waits(long bytesPerSecond)
+    {
+        const int ValueBytes = 200_000;
+        var cluster = new DistantCluster("east=2,west=1", nodes: 3, tune: node => node with
+        {
+            Replica = node.Replica with { Pages = node.Replica.Pages with { FarBytesPerSecondMax = bytesPerSecond } },
+        });
+        string items = string.Concat(Enumerable.Repeat($" {new string('x', 1000)}", ValueBytes / 1000));
+        Enumerable.Range(0, 4).ShouldAllBe(key => cluster.Run(0, "rpush k" + key + items, Quorums.Each) == ":200");
+        cluster.Cut("west", seconds: 15);
+        cluster.Pass(12);
+        Enumerable.Range(0, 4).ShouldAllBe(key => cluster.Run(0, "rpush k" + key + items, null) == ":400");
+
+        ArrivedAfter(seconds: 25).ShouldBeInRange(bytesPerSecond == 0 ? 4 : 0, bytesPerSecond == 0 ? 4 : 1);
+        long fetched = cluster.Far.OfType<PageFetchResponse>().Sum(page => page.Content.Length);
+        fetched.ShouldBeInRange(1, bytesPerSecond == 0 ? long.MaxValue : 25 * bytesPerSecond);
+
+        cluster.Run(0, "rpush k3 y", Quorums.Each);
+        cluster.Pass(4);
+        cluster.Run(0, "rpush k3 z", Quorums.Each).ShouldBe(":402");
+        ArrivedAfter(seconds: 120).ShouldBe(4);
+
+        int ArrivedAfter(int seconds)
+        {
+            cluster.Pass(seconds);
+            return Enumerable.Range(0, 4).Count(key => cluster.Get(2, $"k{key}", Local).Length > 2 * ValueBytes);
         }
     }
 

@@ -5,8 +5,10 @@ using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Node;
 using AkkaKv.Core.Operations;
+using AkkaKv.Core.Ordering;
 using AkkaKv.Core.Registers;
 using AkkaKv.Core.Topology;
+using AkkaKv.Core.Transactions;
 using AkkaKv.Simulation.Network;
 using AkkaKv.Simulation.Running;
 using AkkaKv.Simulation.World;
@@ -39,6 +41,9 @@ internal sealed class DistantCluster : IWorldObserver
     /// <summary>The messages between datacenters so far.</summary>
     public List<Message> Far { get; } = [];
 
+    /// <summary>The operations that were sent to primaries so far, one by one.</summary>
+    public List<OrderRequest> Ordered { get; } = [];
+
     /// <summary>The time of the last call, in round trips between datacenters.</summary>
     public long RoundTrips { get; private set; }
 
@@ -46,6 +51,8 @@ internal sealed class DistantCluster : IWorldObserver
     {
         if (!World.Ring.AreNear(from.Node, to.Node))
             Far.Add(message);
+        if (message is OrderRequest request)
+            Ordered.Add(request);
     }
 
     public void Pass(double seconds) => World.RunUntil(static () => false, World.Now + (long)(seconds * TimeSpan.TicksPerSecond));
@@ -72,9 +79,28 @@ internal sealed class DistantCluster : IWorldObserver
     /// <returns>Null after an error.</returns>
     public string? Run(int node, string line, int? w = null)
     {
-        var command = new CommandOperation([.. line.Split(' ').Select(Encoding.UTF8.GetBytes)], IsResp3: false);
-        var done = Ask<GatewayOperationResponse>(node, to => new GatewayOperationRequest(KeyOf(line.Split(' ')[1]), command, new(W: w), to));
+        var done = Ask<GatewayOperationResponse>(node, to => new GatewayOperationRequest(KeyOf(line.Split(' ')[1]), CommandOf(line), new(W: w), to));
         return done.Result.ValueOrDefault is { } result ? Encoding.UTF8.GetString(result.Reply.Span).Trim() : null;
+    }
+
+    public KvError? Transact(int node, RequestOptions options, params string[] lines)
+    {
+        var attempt = new TransactionAttempt((ulong)World.Now, World.Now, options);
+        TransactionStep[] steps = [.. lines.Select(line => new TransactionStep(KeyOf(line.Split(' ')[1]), CommandOf(line)))];
+        return Send(TransactionAction.Run, steps) ?? Send(TransactionAction.Commit, []);
+
+        KvError? Send(TransactionAction action, TransactionStep[] some) => Ask<TransactionResponse>(
+            node, to => new TransactionRequest(attempt, action, some, action == TransactionAction.Run, to), ActorRole.Transactions).Error;
+    }
+
+    /// <summary>Founds the cluster again with these nodes.</summary>
+    public void Refound(params int[] nodes)
+    {
+        TopologyViewResponse[] views = [.. nodes.Select(node => Ask<TopologyViewResponse>(node, to => new TopologyViewRequest(to), ActorRole.Topology))];
+        ClusterConfiguration plan = Refounding.Plan(views[0], 0).Configuration.ShouldNotBeNull();
+        foreach (int node in nodes)
+            Ask<TopologyChangeResponse>(node, to => new RefoundRequest(plan, to), ActorRole.Topology).IsDone.ShouldBeTrue();
+        Pass(seconds: 20);
     }
 
     /// <returns>The key's version; null after an error.</returns>
@@ -106,6 +132,8 @@ internal sealed class DistantCluster : IWorldObserver
     }
 
     private static EntryKey KeyOf(string name) => EntryKey.FromText("b", name);
+
+    private static CommandOperation CommandOf(string line) => new([.. line.Split(' ').Select(Encoding.UTF8.GetBytes)], IsResp3: false);
 
     private void Decide(Func<Address, Message> order)
     {

@@ -12,11 +12,12 @@ internal static class DatacenterQuorum
         var parts = new List<QuorumHalf>(capacity: 2);
         for (RingSnapshot? half = plan.Ring; half is not null; half = half.Second)
         {
-            Add(parts, plan, half, half.RanksOf(half.DatacenterOf(plan.Origin) ?? plan.Ring.DatacenterOf(plan.Origin)));
-            for (int at = 0; at < half.DatacenterRanks.Count && plan.Quorum.Named.W == Quorums.Each; at++)
-                Add(parts, plan, half, (half.DatacenterRanks[at].First, half.DatacenterRanks[at].Count));
+            (int first, int count) = half.RanksOf(half.DatacenterOf(plan.Origin) ?? plan.Ring.DatacenterOf(plan.Origin));
+            Add(parts, plan.Targets.MajorityOf(half.OwnersOf(plan.Partition).Slice(first, count)));
         }
 
+        if (plan.Quorum.Named.W == Quorums.Each)
+            plan.Targets.DatacenterMajorities(plan.Ring, plan.Partition).ForEach(majority => Add(parts, majority));
         return new JointQuorum(parts[0], QuorumHalf.Empty) { Further = parts.Count > 1 ? parts[1..] : null };
     }
 
@@ -27,25 +28,28 @@ internal static class DatacenterQuorum
     /// <inheritdoc cref="RequestPlan.Shortage"/>
     public static KvError? Shortage(RequestPlan plan) => plan.WriteQuorum.IsReachedBy(plan.ReachableRanks())
         ? null
-        : plan.WriteQuorum.Parts.Select(part => ShortageOf(plan, part)).FirstOrDefault(static error => error is not null);
+        : FirstShortage(plan, plan.WriteQuorum.Parts, plan.Quorum.Strict);
 
-    private static KvError? ShortageOf(RequestPlan plan, QuorumHalf part)
+    /// <summary>The same for an ordered write with each, for which no fallback counts.</summary>
+    public static KvError? ShortageOfVoters(RequestPlan plan) =>
+        FirstShortage(plan, plan.Targets.DatacenterMajorities(plan.Ring, plan.Partition), isStrict: true);
+
+    private static KvError? FirstShortage(RequestPlan plan, IEnumerable<QuorumHalf> parts, bool isStrict) =>
+        parts.Select(part => ShortageOf(plan, part, isStrict)).FirstOrDefault(static error => error is not null);
+
+    private static KvError? ShortageOf(RequestPlan plan, QuorumHalf part, bool isStrict)
     {
         int[] away = [.. Enumerable.Range(0, plan.Targets.Count).Where(rank => part.Has(rank) && !plan.IsReachable(rank))];
         int reachable = part.Count - away.Length;
-        if (!plan.Quorum.Strict && reachable > 0)
+        if (!isStrict && reachable > 0)
             reachable += plan.Fallbacks.Count(node => Array.Exists(away, rank => MayReplace(plan, node, rank)));
         return reachable >= part.Needed
             ? null
             : QuorumErrors.UnreachableInDatacenter(part.Needed, reachable, Array.ConvertAll(away, rank => plan.Targets[rank].Name));
     }
 
-    private static void Add(List<QuorumHalf> parts, RequestPlan plan, RingSnapshot half, (int First, int Count) owners)
+    private static void Add(List<QuorumHalf> parts, QuorumHalf majority)
     {
-        uint ranks = 0;
-        foreach (NodeId owner in half.OwnersOf(plan.Partition).Slice(owners.First, owners.Count))
-            ranks |= 1u << plan.Targets.RankOf(owner);
-        var majority = new QuorumHalf(ranks, (owners.Count / 2) + 1);
         if (!parts.Contains(majority))
             parts.Add(majority);
     }

@@ -38,7 +38,7 @@ public sealed record BucketDefaults(int? N = null, int? R = null, int? W = null,
 }
 
 /// <summary>The quorum of one request, checked: 1 ≤ R, W ≤ N.</summary>
-/// <remarks>Only plain reads and writes count by datacenter. For all others, local is a majority and each is N.</remarks>
+/// <remarks>Where a request does not count by datacenter, local is a majority and each is N.</remarks>
 public readonly record struct Quorum(int N, int R, int W, bool Strict, TimeSpan Timeout)
 {
     /// <summary>True when each read quorum meets each write quorum.</summary>
@@ -70,6 +70,9 @@ public readonly record struct Quorum(int N, int R, int W, bool Strict, TimeSpan 
         Quorums.Local => ring.DatacenterRanks.Min(static site => (site.Count / 2) + 1),
         _ => W,
     };
+
+    /// <summary>The W of an ordered write.</summary>
+    internal int VotesIn(RingSnapshot ring) => Named.W == Quorums.Each ? CopiesIn(ring) : W;
 
     internal static int CountOf(int named, int n) => named switch { Quorums.Local => (n / 2) + 1, Quorums.Each => n, _ => named };
 }

@@ -36,6 +36,13 @@ public sealed record OrderedCall(IKeyRequest Request, OrderedOperation Operation
         _ => null,
     };
 
+    /// <summary>For a call that no primary took: the error if only its W of each stood in the way. It must not run unordered.</summary>
+    internal KvError? DatacenterRefusal() =>
+        Operation is not CommandOperation { IsRead: true } && Plan.Quorum.Named.W == Quorums.Each
+        && Plan.Targets.Majorities.IsReachedBy(Plan.ReachableRanks())
+            ? DatacenterQuorum.ShortageOfVoters(Plan) ?? OrderErrors.NoMajority()
+            : null;
+
     internal void Fail(IActorContext context, KvError error) => End(
         context,
         Operation is WriteOperation ? new PutResponse(error) : new GatewayOperationResponse(error) { Ticket = Plan.ReplyTicket },
@@ -68,7 +75,8 @@ public sealed record OrderedCall(IKeyRequest Request, OrderedOperation Operation
 
     private WriteReceipt ReceiptOf(OperationResult result, NodeId primary)
     {
-        QuorumReport report = Plan.Report(Plan.Quorum.W, Math.Max(Plan.Quorum.W, Plan.Targets.Majorities.First.Needed), primary);
+        int votes = Plan.Quorum.VotesIn(Plan.Ring);
+        QuorumReport report = Plan.Report(votes, Math.Max(votes, Plan.Targets.Majorities.First.Needed), primary);
         return ReceiptOf(result, Plan.Key, Request.Options.WithoutContext ? null : Plan.Seal, report);
     }
 }

@@ -46,7 +46,7 @@ internal sealed class KeyQueue
     public void TakeBatch(List<OrderRequest> batch)
     {
         (int count, int countMax, _separated) = (1, _separated > 0 ? 1 : BatchOperationsMax, Math.Max(0, _separated - 1));
-        while (count < countMax && count < Waiting.Count && Waiting[count].W == Waiting[0].W)
+        while (count < countMax && count < Waiting.Count && Waiting[count].Votes == Waiting[0].Votes)
             count++;
         for (int at = 0; at < count; at++)
             batch.Add(Waiting[at]);

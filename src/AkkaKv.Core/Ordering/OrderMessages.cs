@@ -63,6 +63,12 @@ public sealed record OrderRequest(
     /// <summary>Its result needs no <see cref="OperationResult.Seen"/>.</summary>
     public bool WithoutContext { get; init; }
 
+    /// <summary>The votes must also include a majority of each datacenter. From format level 3.</summary>
+    public bool NeedsEachDatacenter { get; init; }
+
+    /// <summary>Operations share a write only if this is equal.</summary>
+    internal (int W, bool NeedsEachDatacenter) Votes => (W, NeedsEachDatacenter);
+
     /// <summary>The next receiver of its response.</summary>
     public Address Back(Address self) => Route.Back(self, Ticket);
 

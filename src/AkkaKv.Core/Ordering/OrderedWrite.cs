@@ -34,7 +34,7 @@ internal sealed class OrderedWrite
 
     public ulong Partition { get; private set; }
 
-    private JointQuorum Quorum => _view.QuorumOf(_requests.First.W);
+    private JointQuorum Quorum => _view.QuorumOf(_requests.First);
 
     private bool IsReading => _stage == WriteStage.Reading;
 

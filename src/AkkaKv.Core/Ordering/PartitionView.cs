@@ -11,7 +11,7 @@ namespace AkkaKv.Core.Ordering;
 internal sealed class PartitionView(GatewayOptions gateway, ReplicaOptions replica)
 {
     // Nearly all writes have the same W.
-    private (int W, JointQuorum Quorum) _lastQuorum;
+    private ((int W, bool NeedsEachDatacenter) Votes, JointQuorum Quorum) _lastQuorum;
 
     public LoopWrites Loop { get; set; } = null!;
 
@@ -61,7 +61,7 @@ internal sealed class PartitionView(GatewayOptions gateway, ReplicaOptions repli
 
     public void Adopt(IActorContext context, RingSnapshot ring, ReachabilitySnapshot reachability)
     {
-        (Ring, Reachability, _lastQuorum) = (ring, reachability, (-1, default));
+        (Ring, Reachability, _lastQuorum) = (ring, reachability, ((-1, false), default));
         if (!IsKnown)
             return;
         Replica = Replica.At(ring.Formats);
@@ -90,8 +90,9 @@ internal sealed class PartitionView(GatewayOptions gateway, ReplicaOptions repli
         return ranks;
     }
 
-    /// <summary>A majority of each ring, and at least W.</summary>
-    public JointQuorum QuorumOf(int w) => (_lastQuorum.W == w ? _lastQuorum : _lastQuorum = (w, FindQuorum(w))).Quorum;
+    /// <summary>A majority of each ring, and all that the request asks for.</summary>
+    public JointQuorum QuorumOf(OrderRequest request) =>
+        (_lastQuorum.Votes == request.Votes ? _lastQuorum : _lastQuorum = (request.Votes, FindQuorum(request))).Quorum;
 
     /// <inheritdoc cref="LoopWrites.NextRound"/>
     public ulong NextRound(IActorContext context) => Loop.NextRound(context);
@@ -114,10 +115,13 @@ internal sealed class PartitionView(GatewayOptions gateway, ReplicaOptions repli
         }
     }
 
-    private JointQuorum FindQuorum(int w)
+    private JointQuorum FindQuorum(OrderRequest request)
     {
-        (QuorumHalf first, QuorumHalf second) = Owners.Majorities;
-        return Owners.QuorumOf(Math.Max(VotesIn(Ring, w), first.Needed), Math.Max(VotesIn(Ring.Second ?? Ring, w), second.Needed));
+        ((QuorumHalf first, QuorumHalf second), int w) = (Owners.Majorities, request.W);
+        return Owners.QuorumOf(Math.Max(VotesIn(Ring, w), first.Needed), Math.Max(VotesIn(Ring.Second ?? Ring, w), second.Needed)) with
+        {
+            Further = request.NeedsEachDatacenter ? Owners.DatacenterMajorities(Ring, Ring.PartitionOf(request.Key)) : null,
+        };
     }
 
     // The client's node has chosen W for the N of its ring. While N changes, default reads of either half must find the write.

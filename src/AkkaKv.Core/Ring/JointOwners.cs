@@ -52,6 +52,28 @@ public readonly struct JointOwners
     /// <summary>Some of the owners of the first half.</summary>
     internal JointOwners Slice(int first, int count) => new(First.Slice(first, count), default);
 
+    /// <summary>A majority of some of these owners.</summary>
+    internal QuorumHalf MajorityOf(PreferenceList owners)
+    {
+        uint ranks = 0;
+        foreach (NodeId owner in owners)
+            ranks |= 1u << RankOf(owner);
+        return new QuorumHalf(ranks, (owners.Count / 2) + 1);
+    }
+
+    /// <summary>A majority of each datacenter in each half of the ring, whose owners these are.</summary>
+    internal List<QuorumHalf> DatacenterMajorities(RingSnapshot ring, int partition)
+    {
+        var parts = new List<QuorumHalf>();
+        for (RingSnapshot? half = ring; half is not null; half = half.Second)
+        {
+            foreach ((_, int first, int count) in half.DatacenterRanks)
+                parts.Add(MajorityOf(half.OwnersOf(partition).Slice(first, count)));
+        }
+
+        return parts;
+    }
+
     /// <summary>The node's rank, or −1.</summary>
     public int RankOf(NodeId node)
     {

@@ -223,12 +223,10 @@ internal sealed class RunActor : Actor
     {
         if (run.Results[0].ValueOrDefault is { } done)
             call.Succeed(context, done, run.Steps[0].Route!.Way.Owner, context.Now - run.StartedAt);
-        else if (run.Results[0].Error is { } error)
+        else if ((run.Results[0].Error ?? call.DatacenterRefusal()) is { } error)
             call.Fail(context, error);
         else if (WideWriteCoordinator.Serves(call))
             context.Spawn(ActorRole.Request, new WideWriteCoordinator(call, run.Deadline));
-        else if (WideWriteCoordinator.Refuses(call))
-            call.Fail(context, OrderErrors.NoMajority());
         else
             context.Spawn(ActorRole.Request, new UnorderedCoordinator(call, _options.Limits.ValueBytesMax, run.Deadline));
     }

@@ -203,6 +203,8 @@ internal sealed class RunSender(RouteTable routes)
             _batch.Add(new(route.Way, key, operation, votes, route.Term, run.Deadline + route.ClockOffset, TicketOf(context, run, at))
             {
                 WithoutContext = run.Request is OrderedRun { Request.Options.WithoutContext: true },
+                NeedsEachDatacenter = run.Quorum.Named.W == Quorums.Each && routes.Ring.HasFarLinks
+                    && operation is not CommandOperation { IsRead: true },
             });
         }
 
@@ -217,11 +219,13 @@ internal sealed class RunSender(RouteTable routes)
     }
 
     // The primary raises them to a majority. They also stand for a write's read: with a larger R, unordered writes may be on fewer owners.
-    private int VotesOf(IActorContext context, Quorum quorum, OrderedOperation operation, PrimaryRoute route) =>
-        operation is CommandOperation { IsRead: true } ? quorum.R
-        : quorum.Named.W == Quorums.Each ? Math.Max(quorum.W, routes.Ring.Second?.ReplicaCount ?? 0)
-        : quorum.R <= quorum.W ? quorum.W
-        : Math.Clamp(routes.OwnersOf(context, route.Partition).Length, quorum.W, quorum.R);
+    private int VotesOf(IActorContext context, Quorum quorum, OrderedOperation operation, PrimaryRoute route)
+    {
+        int w = quorum.VotesIn(routes.Ring);
+        return operation is CommandOperation { IsRead: true } ? quorum.R
+            : quorum.R <= w ? w
+            : Math.Clamp(routes.OwnersOf(context, route.Partition).Length, w, quorum.R);
+    }
 
     private static int IndexOf(ulong ticket) => (int)(ticket % TicketsOfAttempt / OrderRequest.LoopsMax);
 

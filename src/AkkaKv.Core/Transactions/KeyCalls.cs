@@ -80,8 +80,23 @@ internal sealed class KeyCalls(GatewayOptions gateway, LoopPartitions partitions
     public void Send(IActorContext context, Participant to, TransactionOperation step, RequestOptions options, KeyAnswer ended) =>
         Send(context, new KeyCall(to.Key, to.Name, step, options), ended);
 
+    /// <summary>The options for the record of a commit. With a W of each, it must outlive a datacenter as the written keys do.</summary>
+    public RequestOptions RecordOptionsOf(Participant[] written, RequestOptions options)
+    {
+        for (int at = 0; at < written.Length && routes is { IsKnown: true, Ring.HasFarLinks: true }; at++)
+        {
+            if ((options.W ?? gateway.With(routes.Ring.Buckets).DefaultsOf(written[at].Name.Bucket).W) == Quorums.Each)
+                return Majority with { W = Quorums.Each };
+        }
+
+        return Majority;
+    }
+
     public void SendToRecord(IActorContext context, TransactionOperation step, RecordAnswer answer) =>
-        Send(context, DecisionRecord.KeyOf(step.Decision.Record), step, Majority, (then, call) => answer(
+        SendToRecord(context, step, Majority, answer);
+
+    public void SendToRecord(IActorContext context, TransactionOperation step, RequestOptions options, RecordAnswer answer) =>
+        Send(context, DecisionRecord.KeyOf(step.Decision.Record), step, options, (then, call) => answer(
             then, call.Result.ValueOrDefault is { } reply ? DecisionRecord.Decode(reply.Results[0].Reply) : null, call.Result.Error));
 
     /// <summary>Sends a release or a renewal, whose loss costs only time.</summary>

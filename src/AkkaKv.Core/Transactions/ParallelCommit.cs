@@ -255,7 +255,8 @@ internal sealed class ParallelCommit(TransactionId id, TransactionAttempt attemp
             Keys = Array.ConvertAll(_written, static one => one.Key),
             Version = verb == TransactionVerb.Stage ? (ulong)_written[0].Generation : 0,
         };
-        calls.SendToRecord(context, step, (then, record, error) =>
+        RequestOptions options = verb == TransactionVerb.AbortStaged ? KeyCalls.Majority : calls.RecordOptionsOf(_written, attempt.Options);
+        calls.SendToRecord(context, step, options, (then, record, error) =>
         {
             // Only the owners of this record may be out of reach. The next attempt opens one among those of its own keys.
             if (error is not null)

@@ -21,13 +21,15 @@ internal sealed class DatacenterChecker(SimWorld world) : IWorldObserver
 
     public void RequestPosted(IKeyRequest request)
     {
-        if (request is GatewayPutRequest { Options: { W: Quorums.Local or Quorums.Each, Mode: QuorumMode.Strict }, Put.ExpiresAt: null })
+        if (request is GatewayPutRequest { Options: { W: Quorums.Local or Quorums.Each, Mode: QuorumMode.Strict }, Put.ExpiresAt: null }
+            or GatewayOperationRequest { Options: { W: Quorums.Each, Mode: QuorumMode.Strict }, Key.Bucket: OrderedCalls.Bucket })
             _writes[request.ReplyTo] = request;
     }
 
     public void MessageSent(NodeLifecycle process, Address from, Address to, Message message, int operation)
     {
-        if (message is not PutResponse { Result.ValueOrDefault.Tag: { } tag } || !_writes.Remove(to, out IKeyRequest? put) || HasLostData)
+        WriteReceipt? receipt = (message as PutResponse)?.Result.ValueOrDefault ?? (message as GatewayOperationResponse)?.Receipt;
+        if (receipt?.Tag is not { } tag || !_writes.Remove(to, out IKeyRequest? put) || HasLostData)
             return;
         (var key, Dot dot) = (StoreKey.Of(put.Key.Bucket, put.Key.Name.Span), ClientPool.ParseTag(tag));
         foreach (IGrouping<string?, SimNode> owners in OwnersOf(key).GroupBy(static owner => owner.Member.Datacenter))

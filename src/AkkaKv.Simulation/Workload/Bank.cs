@@ -54,12 +54,14 @@ internal sealed class Bank : IWorldObserver
     /// <summary>Majorities. Where the cluster refuses, they are sloppy as those of Redis: no fallback may decide a reply.</summary>
     public RequestOptions Options => (_world.Shape.Resizes ? (int?)null : (_world.Shape.Replicas / 2) + 1) switch
     {
-        var majority => new(N: null, majority, majority, Mode, TimeSpan.FromMilliseconds(_random.Of(300, 1500, 1500))),
+        var majority => new(N: null, majority, DrawW(majority), Mode, TimeSpan.FromMilliseconds(_random.Of(300, 1500, 1500))),
     };
 
     private bool Refuses => _world.Shape.Refuses;
 
     private QuorumMode Mode => Refuses ? QuorumMode.Sloppy : QuorumMode.Strict;
+
+    private int? DrawW(int? majority) => _world.Shape.Datacenters is not null && _random.Chance(0.3) ? Quorums.Each : majority;
 
     public static OperationOutcome OutcomeOf(Message? reply, KvError? error) =>
         error is { Outcome: KvOutcome.NotAttempted } ? OperationOutcome.NotAttempted

@@ -132,6 +132,8 @@ internal sealed class OrderedCalls : IWorldObserver
         int? majority = _world.Shape.Resizes ? null : (_world.Shape.Replicas / 2) + 1;
         var timeout = TimeSpan.FromMilliseconds(Through is null ? _random.Of(50, 300, 1500) : 1500);
         var options = new RequestOptions(N: null, majority, majority, _merges ? QuorumMode.Sloppy : QuorumMode.Strict, timeout);
+        if (_world.Shape.Datacenters is not null && Through is null && _random.Chance(0.3))
+            options = options with { W = Quorums.Each };
         bool isUp = node.IsUp;
         _hasBypassedOrder |= isUp && _world.Line.LevelOf(node) < FormatLevel.OrderedWrites && _world.Shape.Formats != FormatScenario.Newest;
         Address gateway = node.Life?.GatewayOf(Key) ?? default;

@@ -73,6 +73,9 @@ internal static class OrderMessages
         Error,
     }
 
+    // Added to W, so that other requests keep the form that protocol 7 reads.
+    private const int EachDatacenter = QuorumRules.ReplicasMax + 1;
+
     public static void PackAfterRoute(ref PackedWriter writer, OrderRequest request)
     {
         writer.Block(request.Key.Span);
@@ -84,7 +87,7 @@ internal static class OrderMessages
             writer.Block(OperationOf(request).ToByteArray());
         else
             writer.Flag(command.IsResp3);
-        writer.Count(request.W);
+        writer.Count(request.W + (request.NeedsEachDatacenter ? EachDatacenter : 0));
         writer.Number(request.Term);
         writer.Fixed((ulong)request.Deadline.Ticks);
         writer.Fixed(request.Ticket);
@@ -101,9 +104,11 @@ internal static class OrderMessages
         OrderedOperation operation = parts.Length > 0
             ? new CommandOperation(parts, reader.Flag())
             : OperationOf(reader.Proto(V1.OrderedOperation.Parser), key, route.Origin);
-        int w = reader.Count(1, QuorumRules.ReplicasMax, "W is 1 to 15");
-        return new(route, key, operation, w, reader.Number32(), new TimeSpan((long)reader.Fixed()), reader.Fixed())
+        int w = reader.Count(1, EachDatacenter + QuorumRules.ReplicasMax, "W is 1 to 15");
+        Fields.Require(w != EachDatacenter, "W is 1 to 15", w);
+        return new(route, key, operation, w % EachDatacenter, reader.Number32(), new TimeSpan((long)reader.Fixed()), reader.Fixed())
         {
+            NeedsEachDatacenter = w > EachDatacenter,
             WithoutContext = reader.Flag(),
         };
     }

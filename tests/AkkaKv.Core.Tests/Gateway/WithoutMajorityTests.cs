@@ -124,6 +124,27 @@ public sealed class WithoutMajorityTests
     }
 
     [Fact]
+    public void A_fallback_gets_the_write_also_if_the_first_reachable_owner_has_not_voted()
+    {
+        TestWorld world = Of(nodes: 5, formats: FormatLevels.Newest);
+        (NodeId[] owners, NodeId primary) = (world.OwnersOf(Key), world.CandidatesOf(Key)[0]);
+        NodeId behind = owners.First(owner => owner != primary), origin = world.Nodes.Except(owners).First();
+        NodeId third = owners.Single(owner => owner != primary && owner != behind);
+        world.Run(primary, "set k old").ShouldBe("OK");
+        world.Loses = (from, to, _) => IsLink(from, to, origin, third) || IsLink(from, to, primary, behind);
+        world.Disconnect(origin, third);
+        world.Disconnect(primary, behind);
+
+        world.Finish(Start(world, origin, "set k new", new(W: 3))).ShouldBe("OK");
+
+        world.Trace.Where(one => one.From.Node == origin).Select(one => one.Message).OfType<HintStoreRequest>().ShouldHaveSingleItem()
+            .Object.Span.IndexOf("new"u8).ShouldBePositive();
+        world.Trace.ShouldContain(one => one.To.Node == behind && one.From.Node == origin && one.Message is ReplicaMergeRequest);
+
+        static bool IsLink(Address from, Address to, params NodeId[] ends) => from.Node != to.Node && ends.Contains(from.Node) && ends.Contains(to.Node);
+    }
+
+    [Fact]
     public void A_new_cluster_refuses_commands_until_it_has_primaries_and_takes_puts()
     {
         TestWorld world = Of(nodes: 3, WithoutMajority.Refuse, FormatLevel.Baseline);

@@ -5,6 +5,7 @@ using AkkaKv.Core.Coordination;
 using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Node;
+using AkkaKv.Core.Ordering;
 using AkkaKv.Core.Reaping;
 using AkkaKv.Core.Ring;
 using AkkaKv.Simulation.Checkers;
@@ -75,6 +76,8 @@ public sealed record Mutant(string Name, string Promise, WorldSeams Seams)
             Reaping(options => options with { Grace = TimeSpan.Zero }, members => new AsksNoOtherMember(members))),
         InDatacenters(OfActor("counts a far node as local", DatacenterChecker.Copies, ActorRole.Gateway, () => new ChangesInput(
             static (_, message) => message is GatewayPutRequest { Options.W: Quorums.Local } put ? put with { Options = put.Options with { W = 2 } } : message))),
+        InDatacenters(OfActor("counts the votes of each without their datacenters", DatacenterChecker.Copies, ActorRole.Order, () => new ChangesInput(
+            static (_, message) => message is OrderRequest order ? order with { W = 1, NeedsEachDatacenter = false } : message)) with { Ordered = true }),
         InDatacenters(new("reaps a tombstone during a cut", DatacenterChecker.Tombstones,
             Reaping(options => options with { Grace = TimeSpan.Zero }, members => new AsksNoOtherMember(members))), FaultKind.DatacenterCut),
         OfActor("overwrites with hints", Overlap, ActorRole.Replica, () => new OverwritesWithHints()),

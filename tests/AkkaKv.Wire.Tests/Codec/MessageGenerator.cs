@@ -119,7 +119,7 @@ internal sealed class MessageGenerator(ulong seed)
         g => new RegisterResponse(g.Flip() ? g.Error() : new StrongResult(g.Flip(), [g.Step(), g.Step()]), g.Random.NextUInt64()),
         g => g.RegisterVote((VoteKind)g.Random.Next(3)),
         g => new RegisterVoteResponse(g.Random.NextUInt64(), (RegisterOutcome)g.Random.Next(6), g.Random.NextUInt64(), g.Random.NextUInt64(), g.Maybe(g.Content)),
-        g => new OrderRequest(g.Route(), g.Key(), g.Operation(), 1 + g.Random.Next(15), g.Term(), new TimeSpan(g.Epoch()), g.Random.NextUInt64()),
+        g => new OrderRequest(g.Route(), g.Key(), g.Operation(), 1 + g.Random.Next(15), g.Term(), new TimeSpan(g.Epoch()), g.Random.NextUInt64()) { NeedsEachDatacenter = g.Flip() },
         g => new OrderResponse(g.Route(), g.Random.NextUInt64(), g.Flip() ? default(KvResult<OperationResult>?) : g.Result(), new TimeSpan(g.Epoch())),
         g => new OrderVoteRequest(g.Key(), VoteKind.Accept, g.Term(), g.Bytes(3000), g.Random.NextUInt64(), g.Reply(), g.Epoch()) { UsesReserve = true },
         g => new OrderVoteRequest(g.Key(), (VoteKind)g.Random.Next(3), g.Term(), g.Bytes(3000), g.Random.NextUInt64(), g.Reply(), g.Epoch()) { KnownVersion = g.Random.NextUInt64() },
