@@ -37,6 +37,13 @@ internal sealed class PluginContext
             await CheckAsync();
             await Events.ProbeAsync(Stopping);
         });
+
+        // Entities and singletons have stopped by this phase, and an embedded node still serves.
+        CoordinatedShutdown.Get(system).AddTask(CoordinatedShutdown.PhaseClusterExitingDone, $"akkakv-journal-{bucket}", async () =>
+        {
+            await Events.FlushAsync();
+            return Akka.Done.Instance;
+        });
     }
 
     public JournalBucket Bucket { get; }

@@ -1,3 +1,4 @@
+using Akka;
 using Akka.Actor;
 using Akka.Cluster.Hosting;
 using Akka.Cluster.Sharding;
@@ -76,6 +77,33 @@ public sealed class HostingTests
         (await next).ShouldBe(2);
         system.Settings.Config.GetString("akka.persistence.journal.plugin").ShouldBe("akka.persistence.journal.orders");
         await host.StopAsync();
+    }
+
+    [Fact]
+    [Trait(Tier.Name, Tier.Full)]
+    public async Task A_program_gives_its_last_events_their_offsets_before_it_stops()
+    {
+        (var store, var stopping) = (new FakeStore(), new TaskCompletionSource<Done>());
+        var link = new FakeStore.Link(async step =>
+        {
+            // The index responds only during the shutdown, and slowly.
+            if (FakeStore.KeyOf(step) == "index")
+                await stopping.Task.ContinueWith(_ => Task.Delay(200), TaskScheduler.Default).Unwrap();
+            return store.Run(step);
+        });
+        using IHost host = Build(akka => akka.AddSetup(new AkkaKvPersistenceSetup(_ => link)).WithAkkaKvPersistence());
+        await host.StartAsync();
+        ActorSystem system = host.Services.GetRequiredService<ActorSystem>();
+        CoordinatedShutdown.Get(system).AddTask(CoordinatedShutdown.PhaseServiceStop, "test", () =>
+        {
+            stopping.SetResult(Done.Instance);
+            return stopping.Task;
+        });
+        await system.ActorOf(Props.Create(() => new Diary("a"))).Ask<long>(new object[] { "event" }, Wait.Long);
+
+        await host.StopAsync();
+
+        store.Keys.Keys.ShouldContain("all");
     }
 
     [Fact]

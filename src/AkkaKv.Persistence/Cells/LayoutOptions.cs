@@ -39,6 +39,9 @@ internal sealed record LayoutOptions
     /// <summary>After this time, work continues without a partition that has not responded.</summary>
     public TimeSpan Patience { get; init; } = TimeSpan.FromSeconds(3);
 
-    /// <summary>A log without new entries is emptied after this time.</summary>
+    /// <summary>A log without new entries is emptied after this time. A writer looks for the entries of dead ones as often.</summary>
     public TimeSpan IdleTime { get; init; } = TimeSpan.FromSeconds(5);
+
+    /// <summary>How long a user who may only read waits for a step of a writer. It exceeds the idle time.</summary>
+    public TimeSpan WriterWait { get; init; } = TimeSpan.FromSeconds(20);
 }

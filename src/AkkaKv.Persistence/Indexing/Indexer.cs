@@ -41,11 +41,32 @@ internal sealed class Indexer
     /// <summary>Above all offsets of layout 1, and below those of layout 2.</summary>
     public long FirstOffset => _seal.Number << CommittedEntry.IndexBits;
 
+    /// <summary>Whether an entry of this process may lack its offsets.</summary>
+    public bool IsBehind => Array.Exists(_logs, log => CursorOf(log.Number) < log.Written);
+
     /// <summary>The log is indexed at least up to this entry.</summary>
     public long CursorOf(int log) => _seen.Cursors.ElementAtOrDefault(log);
 
     /// <summary>No indexed event has a higher offset.</summary>
     public async Task<long> LastOffsetAsync() => Math.Max(FirstOffset, (await _cells.GetAsync<IndexState>(Key)).Value.Offset);
+
+    /// <summary>Indexes all logs if the writer of one has left an entry behind. Otherwise it reads one entry of each.</summary>
+    /// <param name="logs">So many are in use now. Later ones are read only if they were in use before.</param>
+    public async Task SweepAsync(int logs)
+    {
+        IndexState state = Note((await _cells.GetAsync<IndexState>(Key)).Value);
+        (long now, bool isLeft) = (_cells.Bucket.Clock.GetUtcNow().UtcTicks, false);
+        await JournalBucket.ForEachAsync(
+            _logs.Where(log => log.Number < logs || CursorOf(log.Number) > 0),
+            log => log.Keys.ReadAsync(state.Cursors.ElementAtOrDefault(log.Number), entry =>
+            {
+                if (Math.Abs(now - entry.Value.Ticks) > _options.IdleTime.Ticks / 2)
+                    isLeft = true;
+                return false;
+            }));
+        if (isLeft)
+            await All.NextAsync();
+    }
 
     private async Task IndexAsync(bool readsAll)
     {
@@ -59,11 +80,21 @@ internal sealed class Indexer
             }
             catch (AkkaKvAccessException)
             {
-                // A user who may only read waits for the writers. For one who may not read either, this call fails too.
-                await LastOffsetAsync();
-                await Task.Delay(_options.IndexPause, _cells.Bucket.Clock, _cells.Stopping);
+                await AwaitWritersAsync(targets);
             }
         }
+    }
+
+    // Completes when a writer has come closer to the targets. For a user who may not read either, it fails at once.
+    private Task AwaitWritersAsync(long[] targets)
+    {
+        long before = ProgressOf(_seen);
+        return ReadOnlyWait.UntilAsync(HasProgressedAsync, "given the last events their offsets", _cells.Bucket, _options, _cells.Stopping);
+
+        long ProgressOf(IndexState state) => state.Cursors.Zip(targets, Math.Min).Sum();
+
+        async Task<bool> HasProgressedAsync() =>
+            Note((await _cells.GetAsync<IndexState>(Key)).Value) is var now && (ProgressOf(now) > before || Reaches(now, targets));
     }
 
     // Lowers each target to the end of its log.
@@ -96,8 +127,9 @@ internal sealed class Indexer
     private static bool Reaches(IndexState state, long[] targets) =>
         targets.Index().All(target => state.Cursors.ElementAtOrDefault(target.Index) >= target.Item);
 
-    private static bool AwaitsOthers(UnindexedEntries[] next) => next.SelectMany(static log => log.Entries)
-        .Any(entry => entry.Changes.Any(change => change.After is { } after && after.Number > next[after.Log].Last));
+    // Another process's entry may follow its entries in any log, and an actor's first change follows the release in its old one.
+    private static bool AwaitsOthers(UnindexedEntries[] next) => Array.Exists(next, log => log.HasForeign || log.Entries.Exists(
+        entry => entry.Changes.Any(change => change.After is { } after && after.Number > next[after.Log].Last)));
 
     private IndexState Note(IndexState state)
     {

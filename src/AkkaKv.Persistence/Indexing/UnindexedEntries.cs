@@ -17,6 +17,9 @@ internal sealed class UnindexedEntries(AppendLog log, long cursor)
 
     public long Last => cursor + Entries.Count;
 
+    /// <summary>Whether another process may have committed one of the entries, if they end with this process's last.</summary>
+    public bool HasForeign => cursor < log.OwnAfter;
+
     /// <summary>Orders entries by their times, and each after the releases that it names, until the targets are reached.</summary>
     /// <returns>The log of each entry.</returns>
     public static List<int> PlanOf(UnindexedEntries[] logs, long[] targets)

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using AkkaKv.Api;
 using AkkaKv.Persistence.Cells;
 using AkkaKv.Persistence.Indexing;
 using AkkaKv.Persistence.Logs;
@@ -144,7 +143,7 @@ internal sealed class Checkpointer
                 await EmptyAsync();
                 isDone = true;
             }
-            catch (Exception full) when (full.GetBaseException() is AkkaKvException { Error.Code: KvErrorCode.InsufficientStorage })
+            catch (Exception full) when (JournalBucket.IsFull(full))
             {
                 await ShrinkAsync();
             }

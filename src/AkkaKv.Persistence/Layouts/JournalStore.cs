@@ -105,6 +105,11 @@ internal sealed class JournalStore(JournalBucket bucket, JournalLayout first, La
         return low;
     }
 
+    /// <summary>Gives the events of this process their offsets before it ends, unless the store is failing or slow.</summary>
+    public Task FlushAsync() => _layouts.Migrated?.Indexer is { IsBehind: true } indexer
+        ? indexer.Own.NextAsync().EndsWithinAsync(options.Patience, bucket.Clock)
+        : Task.CompletedTask;
+
     /// <summary>Completes when most actors could recover.</summary>
     public Task ProbeAsync(CancellationToken cancellation) => RunAsync(
         store => store is MultiLogStore logs ? logs.ProbeAsync(cancellation) : store.HeadAsync(StreamNames.Ids, cancellation),
@@ -157,7 +162,7 @@ internal sealed class JournalStore(JournalBucket bucket, JournalLayout first, La
         }
         catch (LogSealedException)
         {
-            await call(await _layouts.SwitchAsync(cancellation));
+            await call(await _layouts.FollowAsync(cancellation));
         }
     }
 }

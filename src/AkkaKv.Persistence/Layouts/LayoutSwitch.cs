@@ -30,6 +30,9 @@ internal sealed class LayoutSwitch
         (_preparing, _sealing) = (new SharedJob(() => SealAsync(onlyIfEmpty: true)), new SharedJob(() => SealAsync(onlyIfEmpty: false)));
     }
 
+    /// <summary>Null until a call has found layout 2.</summary>
+    public MultiLogStore? Migrated => _new;
+
     /// <summary>Layout 1 may have been sealed since, which its calls report.</summary>
     public async ValueTask<IEventStore> ForReadAsync(CancellationToken cancellation)
     {
@@ -63,14 +66,14 @@ internal sealed class LayoutSwitch
         }
         catch (AkkaKvAccessException)
         {
-            // A user who may only read waits until a writer has copied the seal.
-            while (_new is null)
-            {
-                await Task.Delay(_options.IndexPause, _bucket.Clock, cancellation);
-                await _opening.NextAsync().WaitAsync(cancellation);
-            }
+            await ReadOnlyWait.UntilAsync(HasSealAsync, "finished the journal's migration", _bucket, _options, cancellation);
+            return _new!;
+        }
 
-            return _new;
+        async Task<bool> HasSealAsync()
+        {
+            await _opening.NextAsync().WaitAsync(cancellation);
+            return _new is not null;
         }
     }
 
@@ -93,10 +96,15 @@ internal sealed class LayoutSwitch
     {
         Versioned<LogEntry> seal = await Waiting.AnyCopyAsync(
             JournalMarker.Copies, (copy, cancellation) => _bucket.GetAsync<LogEntry>(KeyOf(copy), cancellation), _bucket.Clock, _stopping);
-        if (seal.Version > 0)
-            Use(seal.Value);
-        else
+        if (seal.Version == 0)
+        {
             _old ??= new EventStore(_bucket, _first, _stopping);
+            return;
+        }
+
+        // The markers are older than the seal, unless an import from a stream has not reached them yet.
+        await _bucket.Guard.RequireMarkerAsync(_stopping);
+        Use(seal.Value);
     }
 
     private async Task SealAsync(bool onlyIfEmpty)

@@ -30,11 +30,19 @@ internal sealed class MultiLogStore : IEventStore
         Actors = new ActorStreams(Cells, Logs, assignment, options);
         _polling = new SharedJob(() => AfterAsync(options.PollInterval, Indexer.All));
         var indexing = new SharedJob(() => AfterAsync(options.IndexPause * Math.Min(assignment.Writers, IndexPausesMax), Indexer.Own));
+
+        // A reader may lack the permission to index what a killed writer has left.
+        var sweeping = new SharedJob(async () =>
+        {
+            await Task.Delay(options.IdleTime, bucket.Clock, stopping);
+            await Indexer.SweepAsync(Math.Max(assignment.Writers, options.ActiveLogs));
+        });
         foreach (Checkpointer one in Logs)
         {
             one.Log.Committed = () =>
             {
                 _ = indexing.NextAsync();
+                _ = sweeping.JoinAsync();
                 one.OnCommitted();
             };
         }
@@ -122,11 +130,12 @@ internal sealed class MultiLogStore : IEventStore
             if (refresh is not { } interval || head.Highest >= to)
                 yield break;
             from = Math.Max(from, head.Highest + 1);
+            if (!StreamNames.IsOfActor(stream) && polling.IsCompleted)
+            {
+                await ObserveAsync(polling);
+                polling = _polling.JoinAsync();
+            }
 
-            // Other failures, such as a full store, only delay the indexing.
-            if (polling.Exception?.InnerException is InvalidDataException)
-                await polling;
-            polling = StreamNames.IsOfActor(stream) ? polling : _polling.JoinAsync();
             await Task.Delay(interval, Cells.Bucket.Clock, cancellation);
         }
     }
@@ -149,6 +158,19 @@ internal sealed class MultiLogStore : IEventStore
         (await Actors.ReadAsync(stream, outages: null, cancellation)).Head is var head && !head.Equals(outdated)
             ? head
             : throw Cells.Bucket.Inconsistent(stream);
+
+    // A live query outlasts a full store, because its reader may be the one that deletes events.
+    private async Task ObserveAsync(Task indexing)
+    {
+        try
+        {
+            await indexing;
+        }
+        catch (Exception full) when (JournalBucket.IsFull(full))
+        {
+            Cells.Bucket.Warn($"Live queries lack the last events of {Cells.Bucket.Name} until it has space. {full.Message}");
+        }
+    }
 
     private async Task AfterAsync(TimeSpan pause, SharedJob job)
     {

@@ -47,6 +47,9 @@ internal sealed class AppendLog
     /// <summary>The last entry that this process has committed.</summary>
     public long Written { get; private set; }
 
+    /// <summary>This process has committed all entries after this one, up to <see cref="Written"/>.</summary>
+    public long OwnAfter { get; private set; }
+
     /// <summary>Called after each entry that this process has committed.</summary>
     public Action? Committed { get; set; }
 
@@ -161,6 +164,7 @@ internal sealed class AppendLog
         if (await Keys.TryAppendAsync(entry))
         {
             Learn(new BacklogEntry(entry));
+            OwnAfter = entry.Number == Written + 1 ? OwnAfter : entry.Number - 1;
             Written = entry.Number;
             admitted.ForEach(pending => pending.SetResult(entry.Number));
             Committed?.Invoke();

@@ -59,6 +59,18 @@ internal sealed class JournalBucket(IStrongStore store, string bucket, TimeProvi
     public static Task ForEachAsync<T>(IEnumerable<T> items, Func<T, Task> action) => Parallel.ForEachAsync(
         items, new ParallelOptions { MaxDegreeOfParallelism = Parallelism }, (item, _) => new ValueTask(action(item)));
 
+    public static bool IsFull(Exception failure) =>
+        failure.GetBaseException() is AkkaKvException { Error.Code: KvErrorCode.InsufficientStorage };
+
+    /// <summary>Logs a warning, unless one was logged recently.</summary>
+    public void Warn(string text)
+    {
+        if (_warnedAt != 0 && clock.GetElapsedTime(_warnedAt) <= WarningInterval)
+            return;
+        _warnedAt = clock.GetTimestamp();
+        warn(text);
+    }
+
     /// <summary>The key for a name of the user.</summary>
     /// <exception cref="ArgumentException">The name is empty, too long, or has half of a surrogate pair.</exception>
     public string KeyOf(string prefix, string name)
@@ -169,12 +181,8 @@ internal sealed class JournalBucket(IStrongStore store, string bucket, TimeProvi
 
             if (!mayAppear && AkkaKvException.From(error) is not AkkaKvUnavailableException and var refusal)
                 throw refusal;
-            if (attempt >= QuietAttempts && clock.GetElapsedTime(_warnedAt) > WarningInterval)
-            {
-                _warnedAt = clock.GetTimestamp();
-                warn($"Persistent actors are waiting for {bucket}. {error.Detail}");
-            }
-
+            if (attempt >= QuietAttempts)
+                Warn($"Persistent actors are waiting for {bucket}. {error.Detail}");
             await Task.Delay(TimeSpan.FromMilliseconds(Math.Min(5 * attempt * attempt, PauseMillisMax)), clock, cancellation);
         }
     }

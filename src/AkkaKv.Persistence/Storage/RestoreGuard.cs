@@ -26,7 +26,7 @@ internal sealed class RestoreGuard(JournalBucket bucket)
         return Task.CompletedTask;
     }
 
-    /// <summary>Checks without relying on the lease, which an import or an older command line does not wait for.</summary>
+    /// <summary>Checks without relying on the lease, which an emptying or an older command line does not wait for.</summary>
     public async Task ConfirmAsync(CancellationToken cancellation)
     {
         for (long called = bucket.Clock.GetTimestamp(); !_isOutdated && Volatile.Read(ref _confirmedAt) < called;)
@@ -43,6 +43,14 @@ internal sealed class RestoreGuard(JournalBucket bucket)
 
         if (_isOutdated)
             throw Unavailable("was restored or emptied while this process used it. Restart the process.");
+    }
+
+    /// <summary>Fails if the bucket has no marker.</summary>
+    public async Task RequireMarkerAsync(CancellationToken cancellation)
+    {
+        await ConfirmAsync(cancellation);
+        if (Array.TrueForAll(_versions, static version => version == 0))
+            throw Unavailable("has only a part of a journal. Wait until its import or its emptying has ended, or repeat that.");
     }
 
     /// <summary>Creates the markers that are missing.</summary>
@@ -69,7 +77,7 @@ internal sealed class RestoreGuard(JournalBucket bucket)
         (int copy, StepResult stored) = await Waiting.AnyCopyAsync(JournalMarker.Copies, ReadCopyAsync, bucket.Clock, cancellation);
         var marker = JournalMarker.Of(stored);
         if (RestoreId is null && marker.State != JournalMarker.Ready)
-            throw Unavailable("is being restored. If that was interrupted, repeat the restore.");
+            throw Unavailable("is being restored or imported. If that was interrupted, repeat it.");
         _isOutdated |= (RestoreId ??= marker.RestoreId) != marker.RestoreId || (known[copy] != 0 && known[copy] != stored.Version);
         if (_isOutdated)
             return;

@@ -9,7 +9,7 @@ using AkkaKv.Persistence.Tests.Storage;
 namespace AkkaKv.Persistence.Tests.Layouts;
 
 /// <summary>Processes of one journal. Their background work ends with the rig, or at its deadline.</summary>
-internal sealed class JournalRig : IDisposable
+internal sealed class JournalRig(TimeSpan? lifetime = null) : IDisposable
 {
     public const string Bucket = "strong:journal.akkakv";
 
@@ -25,9 +25,11 @@ internal sealed class JournalRig : IDisposable
     /// <summary>No timer fires, so a process does only the work that follows directly from a call.</summary>
     public static readonly LayoutOptions Untimed = Small with { IndexPause = Wait.Long, Patience = Wait.Long, IdleTime = Wait.Long };
 
-    private readonly CancellationTokenSource _stopping = new(Wait.Long);
+    private readonly CancellationTokenSource _stopping = new(lifetime ?? Wait.Long);
 
     public FakeStore Store { get; } = new();
+
+    public TimeProvider Clock { get; init; } = TimeProvider.System;
 
     public static async Task FillAsync(IEventStore events, string id, int appends, string text = "x", params string[] tags)
     {
@@ -49,8 +51,8 @@ internal sealed class JournalRig : IDisposable
     public JournalStore Open(Func<StrongStep, Task<KvResult<StrongResult>>>? send = null, LayoutOptions? options = null) =>
         Open(new FakeStore.Link(send ?? (step => Task.FromResult(Store.Run(step)))) { Listed = Store }, options ?? Small);
 
-    public JournalStore Open(IStrongStore store, LayoutOptions options) =>
-        new(new JournalBucket(store, Bucket, TimeProvider.System, static _ => { }), SmallFirst, options, _stopping.Token);
+    public JournalStore Open(IStrongStore store, LayoutOptions options, Action<string>? warn = null) =>
+        new(new JournalBucket(store, Bucket, Clock, warn ?? (static _ => { })), SmallFirst, options, _stopping.Token);
 
     /// <summary>A process that dies at its first write after these.</summary>
     public JournalStore OpenCrashing(int writes) => Open(new MortalLink(Store, writes).SendAsync, Untimed);

@@ -31,6 +31,20 @@ public sealed class LayoutTests : IDisposable
     }
 
     [Fact]
+    public async Task The_events_of_one_process_keep_their_order_when_another_indexes_a_part_of_them()
+    {
+        JournalStore first = _rig.Open(options: Untimed), second = _rig.Open(options: Untimed);
+        string[] ids = [.. Enumerable.Range(0, 6).Select(id => $"{id}")];
+        foreach (string id in ids)
+            await FillAsync(first, id, 1, "x", "t");
+
+        await FillAsync(second, ids[^1], 1, "moved", "t");
+        await second.FlushAsync();
+
+        (await ReadAsync(second, "tags/t")).ShouldBe([.. ids.Select(id => $"{id} 1 x"), $"{ids[^1]} 2 moved"]);
+    }
+
+    [Fact]
     public async Task Deleted_events_leave_an_idle_journal()
     {
         JournalStore journal = _rig.Open();
@@ -73,7 +87,7 @@ public sealed class LayoutTests : IDisposable
     }
 
     [Fact]
-    public async Task An_idle_process_that_outlives_an_import_acknowledges_nothing_and_later_offsets_are_higher()
+    public async Task An_idle_process_that_outlives_an_unfenced_import_acknowledges_nothing_and_later_offsets_are_higher()
     {
         JournalStore outdated = _rig.Open(options: Untimed);
         await FillAsync(outdated, "a", 20, "x", "t");
@@ -108,24 +122,13 @@ public sealed class LayoutTests : IDisposable
     }
 
     [Fact]
-    public async Task The_query_of_a_user_who_may_only_read_waits_until_a_writer_has_indexed()
+    public async Task A_journal_whose_markers_are_not_imported_yet_is_not_opened()
     {
-        JournalStore writer = _rig.Open(options: Untimed);
-        await FillAsync(writer, "a", 1, "x", "t");
-        var denied = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        JournalStore reader = _rig.Open(step =>
-        {
-            if (step.Kind == StepKind.Get)
-                return Task.FromResult(_rig.Store.Run(step));
-            denied.TrySetResult();
-            throw new AkkaKvAccessException(Unknown);
-        });
+        await FillAsync(_rig.Open(options: Untimed), "a", 1);
+        foreach (string marker in _rig.KeysWith(".akkakv-journal/"))
+            _rig.Store.Keys.TryRemove(marker, out _);
 
-        Task<string[]> query = ReadAsync(reader, "tags/t");
-        await denied.Task.WaitAsync(Wait.Long);
-        await SettleAsync(writer);
-
-        (await query).ShouldBe(["a 1 x"]);
+        (await Should.ThrowAsync<AkkaKvUnavailableException>(() => FillAsync(_rig.Open(), "a", 1))).Message.ShouldContain("its import");
     }
 
     // A migrated journal with pages of both layouts, a chunk, and an entry that is neither copied nor indexed.
