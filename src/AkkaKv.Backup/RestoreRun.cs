@@ -26,13 +26,14 @@ internal sealed class RestoreRun(IBackupCluster cluster, RestoreOptions options,
             progress.Announce("the backup is not of one instant, so it may have parts of transactions");
         using var reader = new BackupReader(backup, without, KeyFile.ReadAll(options.KeyFiles), progress, cancellation);
         var journals = new JournalFence(cluster.Store, progress);
-        IEnumerable<KeyValues> entries = Restores(BackupParts.Keys) ? reader.Entries(options.Bucket).Where(journals.Admits) : [];
+        IEnumerable<KeyValues> entries =
+            Restores(BackupParts.Keys) ? reader.Entries(options.Bucket).Where(entry => journals.Admits(entry.Key)) : [];
         EntryCheck check = await EntryCheck.OfAsync(cluster, progress, cancellation);
         await check.RunAsync(entries, cancellation);
         string place = options.Bucket is null ? "" : $" in bucket '{options.Bucket}'";
         if (Restores(BackupParts.Keys) && (options.Bucket is not null || options.DeleteOthers) && check.Keys == 0)
             throw new BackupException($"the backup has no keys{place}, so nothing was changed");
-        await journals.FindAsync(options.DeleteOthers, cancellation);
+        IReadOnlyList<FoundJournal> found = await FindAsync(journals, cancellation);
 
         // Before the keys, so that no revoked credential reads them and no stale version matches them.
         var state = new StateRestore(cluster, reader.Copy, progress) { Preview = options.DryRun ? changes : null };
@@ -40,7 +41,7 @@ internal sealed class RestoreRun(IBackupCluster cluster, RestoreOptions options,
 
         // Without the floors, an old token would shut out the new holders of a lock.
         entries = entries.Select(entry => Sequences.Advance(numbers ? entry : entry with { FencingToken = 0 }, gap));
-        await (options.DryRun ? Task.CompletedTask : journals.CloseAsync(cancellation));
+        await (options.DryRun ? Task.CompletedTask : journals.CloseAsync(found, cancellation));
         IEntrySink sink = await SinkAsync(check, cancellation);
         await sink.WriteAsync(entries, options.Resume, cancellation);
         long deleted = options.DeleteOthers ? await DeleteOthersAsync(sink, reader, journals, cancellation) : 0;
@@ -65,6 +66,25 @@ internal sealed class RestoreRun(IBackupCluster cluster, RestoreOptions options,
             throw new BackupException($"without {nodes} the backup may lack keys, which --delete-others would delete. Leave that out");
         if (leftOut.Count > 0)
             progress.Announce($"writes that only {nodes} had are not restored");
+    }
+
+    private async Task<IReadOnlyList<FoundJournal>> FindAsync(JournalFence journals, CancellationToken cancellation)
+    {
+        // A journal that is younger than the backup loses all its keys.
+        if (options is { DeleteOthers: true, Bucket: null })
+        {
+            await foreach (KeyPage page in KeyPages.ReadAsync(cluster.Scanner, bucket: null, first: 0, progress, cancellation))
+            {
+                foreach (EntryKey marker in page.Keys.Where(JournalMarker.IsKey))
+                    journals.NoteOther(marker.Bucket);
+            }
+        }
+
+        IReadOnlyList<FoundJournal> found = await journals.FindAsync(cancellation);
+        return options.DeleteOthers || found.FirstOrDefault(static journal => journal.IsInUse) is not { } used
+            ? found
+            : throw new BackupException($"{used.Bucket} has a journal, whose newer keys would damage the restored one, so nothing was "
+                + "changed. Add --delete-others, or restore the other buckets with --bucket");
     }
 
     private async Task<(bool Users, bool Numbers, long Gap)> RestoreStateAsync(

@@ -2,7 +2,7 @@ using System.Text;
 
 namespace AkkaKv.Api.Backups;
 
-/// <summary>The value by which a restore recognizes the bucket of a journal, and stops the processes that use it. See ADR 115.</summary>
+/// <summary>The value by which a restore or an import recognizes a journal, and stops the processes that use it. See ADR 115.</summary>
 /// <param name="State">One of the constants.</param>
 /// <param name="RestoreId">New with each restore; empty before the first.</param>
 internal sealed record JournalMarker(string State, string RestoreId)

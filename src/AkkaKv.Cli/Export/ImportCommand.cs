@@ -24,11 +24,16 @@ internal sealed class ImportCommand(Terminal terminal, ConnectionFlags connectio
     private readonly WriteFlags _flags = new(terminal, connection);
     private readonly EncodingOption _encoding = new();
 
+    private readonly Option<bool> _replaceJournals = new("--replace-journals")
+    {
+        Description = "Stop the persistent actors of each journal in the export, and delete its present keys.",
+    };
+
     public Command Build()
     {
         var command = new Command("import", "Writes the keys of an export or an RDB file. Their values replace the present ones.")
         {
-            _file, _flags.Resume, _flags.DryRun, _encoding,
+            _file, _flags.Resume, _flags.DryRun, _replaceJournals, _encoding,
         };
         command.SetAction(RunAsync);
         return command;
@@ -48,17 +53,22 @@ internal sealed class ImportCommand(Terminal terminal, ConnectionFlags connectio
 
         // Unlike an export, a snapshot has no key twice.
         var present = rdb?.Check() > RestoreRun.ScanKeysMin ? await PresentKeys.ScanAsync(client, bucket: null, cancellation) : null;
+        string? resume = parse.GetValue(_flags.Resume);
+        var journals = new ImportFence(cluster, progress, cancellation)
+        {
+            Replaces = parse.GetValue(_replaceJournals), Resumes = resume is not null, IsDryRun = parse.GetValue(_flags.DryRun),
+        };
         if (!isRdb && file is { CanSeek: true })
         {
-            await CheckAsync(check, Entries(), cancellation);
+            await CheckAsync(check, journals.Note(Entries()), mustBeWhole: journals.Replaces, cancellation);
             file.Position = 0;
         }
 
-        IEntrySink sink = parse.GetValue(_flags.DryRun)
+        IEntrySink sink = journals.IsDryRun
             ? new EntryPreview(cluster, check, progress, _flags.ChangesOf(parse))
             : new EntryWriter(cluster, check, progress) { Present = present };
-        string? resume = parse.GetValue(_flags.Resume);
-        await (rdb?.WriteAsync(sink, resume) ?? sink.WriteAsync(Entries(), resume, cancellation));
+        await (rdb?.WriteAsync(sink, resume) ?? sink.WriteAsync(journals.Guard(Entries(), sink), resume, cancellation));
+        await journals.OpenAsync(isWhole: sink.Failed == 0);
         if (connection.IsJson(parse))
             JsonText.Print(terminal, new { sink.Written, sink.Failed, sink.Expired });
         else
@@ -68,14 +78,14 @@ internal sealed class ImportCommand(Terminal terminal, ConnectionFlags connectio
         IEnumerable<KeyValues> Entries() => Read(new ByteSource(input) { Stop = cancellation, Encoding = encoding });
     }
 
-    // A truncated export may be all that is left of a cluster, so its first lines are still imported.
-    private async Task CheckAsync(EntryCheck check, IEnumerable<KeyValues> entries, CancellationToken cancellation)
+    // A truncated export may be all that is left of a cluster, so its first lines are still imported. It replaces no journal.
+    private async Task CheckAsync(EntryCheck check, IEnumerable<KeyValues> entries, bool mustBeWhole, CancellationToken cancellation)
     {
         try
         {
             await check.RunAsync(entries, cancellation);
         }
-        catch (UsageException invalid) when (check.Keys > 0)
+        catch (UsageException invalid) when (check.Keys > 0 && !mustBeWhole)
         {
             await terminal.Error.WriteLineAsync($"warning: the import will stop early: {invalid.Message}");
         }
