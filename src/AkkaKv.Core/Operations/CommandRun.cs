@@ -26,6 +26,9 @@ internal sealed class CommandRun(IReadOnlyList<Sibling>? found, long nowMillis, 
     private KeyState? _state;
     private long _handledBytes;
 
+    // That of the latest command with a seed. Few commands draw, so its source is made on demand.
+    private (ulong Seed, RandomSource? Source) _seeded;
+
     /// <summary>No primary runs the commands, so their write may be concurrent with others.</summary>
     public bool IsUnordered { get; init; }
 
@@ -65,6 +68,8 @@ internal sealed class CommandRun(IReadOnlyList<Sibling>? found, long nowMillis, 
     public bool TakesMore => (_found is not null || IsChanged) && WorkBytes < WorkBytesMax
         && (Count < StructuredCommandsMax || _state?.Value is not { IsStructured: true });
 
+    private Func<int, int> Draws => field ??= Draw;
+
     /// <summary>Begins again, with another key.</summary>
     public void Restart(IReadOnlyList<Sibling>? values, long atMillis)
     {
@@ -82,7 +87,7 @@ internal sealed class CommandRun(IReadOnlyList<Sibling>? found, long nowMillis, 
             KeyState state = _state ??= Read();
             (StoredValue? before, bool wasChanged) = (state.Value, state.IsChanged);
             Merges &= !IsUnordered || Merging.Allows(operation.Request, before);
-            state.Draw = operation.Seed == 0 ? state.Draw : new RandomSource(operation.Seed).Draw;
+            _seeded = operation.Seed == 0 ? _seeded : (operation.Seed, null);
             (state.Resp, state.ReadBytesMax) = (new RespVersion(operation.IsResp3), command.Writes ? null : ReadBytesMax);
             // A copy would not know the bucket's default lifetime.
             bool refusesCopy = DefaultExpiryMillis != 0 && TransactionSteps.AsksForCopy(operation.Request);
@@ -153,7 +158,9 @@ internal sealed class CommandRun(IReadOnlyList<Sibling>? found, long nowMillis, 
         StoredValue? value = _found is null ? null : StoredValue.Of(_found);
         _reusedState.Restart(value, _nowMillis);
         _reusedState.HasRemains = value is null && _found is { Count: > 0 };
-        (_reusedState.IsOrdered, _reusedState.Draw) = (!IsUnordered && !MissesOwner, random.Draw);
+        (_reusedState.IsOrdered, _reusedState.Draw, _seeded) = (!IsUnordered && !MissesOwner, Draws, default);
         return _reusedState;
     }
+
+    private int Draw(int count) => (_seeded.Seed == 0 ? random : _seeded.Source ??= new RandomSource(_seeded.Seed)).Next(count);
 }

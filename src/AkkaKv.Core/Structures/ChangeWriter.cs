@@ -112,10 +112,7 @@ internal sealed class ChangeWriter(Draft draft)
         if (item is { IsCounter: false, Json: null, ExpiresAt: null })
         {
             byte[] text = BinaryText.IsPrintable(item.Value) ? item.Value : BinaryText.EncodeToUtf8(item.Value);
-            if (!text.AsSpan().ContainsAnyExceptInRange((byte)' ', (byte)'~') && !text.AsSpan().ContainsAny("\"\\"u8))
-                draft.Add(slot[Part.Register], (byte[])[(byte)'"', .. text, (byte)'"']);
-            else
-                draft.Add(slot[Part.Register], JsonOf(item));
+            draft.Add(slot[Part.Register], JsonString.TryQuote(text) ?? JsonOf(item));
         }
         else if (item is { IsCounter: true, ExpiresAt: null } && Request.TryParseInteger(item.Value, out long start))
         {

@@ -67,7 +67,7 @@ internal sealed class CommandView(DotView root) : IStoredEntries
 
     public static Item ItemOf(DotView slot)
     {
-        if (Scalars.OnlyOf(slot).Span is [(byte)'"', .. var text, (byte)'"'] && !text.Contains((byte)'\\'))
+        if (JsonString.TryUnquote(Scalars.OnlyOf(slot).Span) is { } text)
             return new Item(BinaryText.Decode(text));
         Item item = TypeOf(slot) is (Part.Counter, var counter)
             ? CounterOf(counter)

@@ -163,7 +163,10 @@ internal sealed class Draft(DotView root, Dot dot, long nowMillis, long addedByt
     // Of entries with one path and one dot, the last is kept.
     private static ReadOnlySpan<VersionedValue> InOrder(List<VersionedValue> entries)
     {
-        if (entries.Count < 2)
+        int ascending = 1;
+        while (ascending < entries.Count && VersionedValue.Compare(entries[ascending - 1], entries[ascending]) < 0)
+            ascending++;
+        if (ascending >= entries.Count)
             return CollectionsMarshal.AsSpan(entries);
         (VersionedValue[] sorted, int count) = ([.. entries.Order(VersionedValue.Order)], 0);
         for (int at = 0; at < sorted.Length; at++)

@@ -45,7 +45,10 @@ public static class StructuredValue
 
     internal static DotView VisibleOf(DotView root, long nowMillis)
     {
-        if (root.Tree.Summary.BookkeepingBytes == 0)
+        // A read removes only what has expired, the effects of repeated updates, and the bookkeeping of a value that is gone.
+        RangeSummary all = root.Tree.Summary;
+        if (all.BookkeepingBytes == 0
+            || (root.Count == all.Count && all.Live > 0 && !all.Has(EntryKinds.UpdateId) && !all.HasExpiryBy(nowMillis)))
             return root;
         var draft = new Draft(root, dot: default, nowMillis, addedBytesMax: long.MaxValue);
         Sweep.Run(draft);

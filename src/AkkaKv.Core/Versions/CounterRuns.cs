@@ -16,15 +16,15 @@ internal static class CounterRuns
 
     public static Int128 ValueOf(DotView counter)
     {
-        Int128 sum = 0;
+        (Int128 sum, EntryKinds kinds) = (0, counter.Tree.Summary.Kinds);
         foreach ((ReadOnlyMemory<byte> run, DotView total) in counter[Part.Totals].Children())
         {
-            (long amount, ulong seen) = ResetOf(counter, run.Span);
+            (long amount, ulong seen) = kinds.HasFlag(EntryKinds.Reset) ? ResetOf(counter, run.Span) : default;
             if (total.Own is [.., var entry])
                 sum += (Int128)Read(entry).Amount - (IsOfTerm(entry, seen) ? amount : 0);
         }
 
-        foreach ((_, DotView copies) in counter[Part.UpdateIds].Children())
+        foreach ((_, DotView copies) in kinds.HasFlag(EntryKinds.UpdateId) ? counter[Part.UpdateIds].Children() : [])
         {
             // If one copy was reset, the update was.
             VersionedValue[] counted = copies.Own.Count > 1 ? CountedOf(counter, copies) : [];
