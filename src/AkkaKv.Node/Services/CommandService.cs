@@ -29,6 +29,7 @@ internal sealed class CommandService(
     private static Stack<RunCommand[]>? s_singles;
 
     private GatewayOptions _settings = settings;
+    private Action<TransactionResponse>? _observe;
 
     public bool Orders(string bucket, RequestOptions options) => PolicyOf(bucket, options).Writes != OrderNeed.None;
 
@@ -53,14 +54,18 @@ internal sealed class CommandService(
         ? OrderPolicy.Of(now, known, bucket, now.QuorumOf(bucket, options, known.ReplicaCount))
         : OrderPolicy.Unordered;
 
+    // An event has the context of its write.
+    private RequestOptions ForEvents(RequestOptions options) => options.WithoutContext != events.IsActive ? options
+        : options == RequestOptions.Default ? WithoutContext
+        : options with { WithoutContext = !events.IsActive };
+
     // Kept, so that the options are copied only after a change of buckets.
     private GatewayOptions SettingsOf(RingSnapshot known) => _settings = _settings.With(known.Buckets);
 
     public async ValueTask<KvResult<CommandReply>> RunAsync(EntryKey key, byte[][] command, bool isResp3, RequestOptions options)
     {
-        // An event has the context of its write.
         var operation = new CommandOperation(command, isResp3);
-        GatewayOperationResponse done = await AskAsync(key, operation, options with { WithoutContext = !events.IsActive });
+        GatewayOperationResponse done = await AskAsync(key, operation, ForEvents(options));
         Observe(key, operation, done.Result, done.Receipt);
         return done.Result.ValueOrDefault is { } result ? new CommandReply(result.Reply, result.SiblingsReplaced) : done.Result.Error!;
     }
@@ -79,7 +84,7 @@ internal sealed class CommandService(
         RunCommand[] run = RunOf(bucket, commands, isResp3);
         string name = run.Length > 1 ? "pipeline" : run[0].Operation.IsRead ? "get" : "command";
         using RequestSpan? span = RequestSpan.IsWanted ? RequestSpan.Start(name, new EntryKey(bucket, commands[0].Key)) : null;
-        options = events.IsActive ? options : options == RequestOptions.Default ? WithoutContext : options with { WithoutContext = true };
+        options = ForEvents(options);
         GatewayRunResponse done;
         try
         {
@@ -116,7 +121,7 @@ internal sealed class CommandService(
     }
 
     public ICommandTransaction Begin(AttemptOptions attempt) => new NodeTransaction(
-        runtime, gateways, attempt with { Options = attempt.Options with { WithoutContext = !events.IsActive } }, Observe)
+        runtime, gateways, attempt with { Options = ForEvents(attempt.Options) }, _observe ??= Observe)
     {
         HasPieces = ring()?.Formats >= FormatLevel.ParallelCommits,
     };

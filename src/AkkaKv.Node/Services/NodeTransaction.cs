@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using AkkaKv.Api;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Operations;
@@ -31,6 +32,8 @@ internal sealed class NodeTransaction(
     private RequestSpan? _span;
     private Address? _coordinator;
     private Workspace? _workspace;
+    private KvResult<ReadOnlyMemory<byte>[]>? _ofDrafts;
+    private Action<KvResult<ReadOnlyMemory<byte>[]>>? _takeOfDrafts;
     private bool _isOver;
 
     public bool IsShared => _workspace is { IsShared: true };
@@ -39,6 +42,7 @@ internal sealed class NodeTransaction(
 
     public bool IsAlone => options is { IsRepeated: true, MayShare: false };
 
+    [AsyncMethodBuilder(typeof(ReusingTaskBuilder<>))]
     public async ValueTask<(ReadOnlyMemory<byte>? Result, KvError? Error)> BeginAsync()
     {
         TransactionResponse response = await AskAsync(RequestOf(TransactionAction.Begin, []), CancellationToken.None);
@@ -63,6 +67,7 @@ internal sealed class NodeTransaction(
     public async ValueTask<KvResult<ReadOnlyMemory<byte>[]>> ExecuteAsync(IReadOnlyList<CommandStep> steps) =>
         RepliesOf(await AskAsync(RequestOf(TransactionAction.Execute, StepsOf(steps)), CancellationToken.None));
 
+    [AsyncMethodBuilder(typeof(ReusingTaskBuilder<>))]
     public async ValueTask<KvError?> CommitAsync(ReadOnlyMemory<byte> result, bool hasEffects)
     {
         TransactionRequest commit = RequestOf(TransactionAction.Commit, []) with { Result = result, HasEffects = hasEffects };
@@ -102,14 +107,15 @@ internal sealed class NodeTransaction(
     {
         if (!_attempt.CallsDrafts || _workspace is null)
             return null;
-        KvResult<ReadOnlyMemory<byte>[]>? result = null;
-        var call = new DraftCall(_attempt.Number, steps, dropsReplies, ran => result = ran);
-        return runtime.TryCall(_coordinator!.Value, call) ? result : null;
+        _ofDrafts = null;
+        var call = new DraftCall(_attempt.Number, steps, dropsReplies, _takeOfDrafts ??= ran => _ofDrafts = ran);
+        return runtime.TryCall(_coordinator!.Value, call) ? _ofDrafts : null;
     }
 
     private TransactionRequest RequestOf(TransactionAction action, TransactionStep[] steps) =>
         new(_attempt, action, steps, IsFirst: _coordinator is null, ReplyTo: default);
 
+    [AsyncMethodBuilder(typeof(ReusingTaskBuilder<>))]
     private async ValueTask<TransactionResponse> AskAsync(TransactionRequest request, CancellationToken cancellation)
     {
         bool commits = request.Action is TransactionAction.Commit or TransactionAction.Execute;

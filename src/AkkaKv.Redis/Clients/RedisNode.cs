@@ -177,17 +177,13 @@ internal sealed class RedisNode
     /// <exception cref="RedisException">The node is busy.</exception>
     public async ValueTask<T> AdmitAsync<T>(Func<ValueTask<T>> call)
     {
-        if (!Gate.TryEnter())
-            throw RedisException.Of(Gate.TooManyRequests());
-        try
-        {
-            return await call();
-        }
-        finally
-        {
-            Gate.Leave();
-        }
+        using GatePlace place = Admit();
+        return await call();
     }
+
+    /// <summary>Takes such a place for a caller that calls the store itself.</summary>
+    /// <exception cref="RedisException">The node is busy.</exception>
+    public GatePlace Admit() => Gate.TryEnter() ? new(Gate) : throw RedisException.Of(Gate.TooManyRequests());
 
     private void ReviewLogins()
     {

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using AkkaKv.Api;
 using AkkaKv.Commands.Protocol;
 using AkkaKv.Redis.Clients;
@@ -51,30 +52,43 @@ internal sealed class Attempts(RedisClient client, IEnumerable<EntryKey> keys)
 
     private RedisNode Node => client.Node;
 
-    private bool HasStrongKey => _keys.Concat(_used).Any(static key => StrongNames.IsStrong(key.Bucket));
-
     /// <inheritdoc cref="ICommandStore.Orders"/>
-    public static bool AreOrdered(RedisClient client, IEnumerable<EntryKey> keys) => client.Node.Commands is { } commands
-        && keys.Select(static key => key.Bucket).DefaultIfEmpty(client.Bucket).Distinct().All(one => commands.Orders(one, client.Options));
+    public static bool AreOrdered(RedisClient client, IEnumerable<EntryKey> keys)
+    {
+        if (client.Node.Commands is not { } commands)
+            return false;
+        string? last = null;
+        foreach (EntryKey key in keys)
+        {
+            if (key.Bucket != last && !commands.Orders(last = key.Bucket, client.Options))
+                return false;
+        }
+
+        return last is not null || commands.Orders(client.Bucket, client.Options);
+    }
 
     public static AttemptOptions OptionsOf(RedisClient client) => new(client.Options, client.Node.Store.Time);
 
     /// <summary>Runs a body and commits its changes. Inside another transaction it joins that one.</summary>
     /// <param name="body">Runs again after a conflict. It throws a <see cref="RedisException"/> to abort.</param>
+    [AsyncMethodBuilder(typeof(ReusingTaskBuilder<>))]
     public async ValueTask<Reply> RunAsync(Func<KeyTransaction, ValueTask<Reply>> body)
     {
         if (client.Running is { } running)
             return await body(running);
-        (_body, _options, long began) = (body, _options with { IsOptimistic = OnlyReads }, Node.Clock.GetTimestamp());
+        (_body, long began) = (body, Node.Clock.GetTimestamp());
+        _options = OnlyReads ? _options with { IsOptimistic = true } : _options;
 
         // Commands on one key share their writes at its primary. Each write of a strong key has a version of its own.
-        _isGrouped = !OnlyReads && Offered is null && client.Options == RequestOptions.Default && !HasStrongKey
-            && _keys.Count > (IsScript ? 0 : 1) && _keys.Count <= SharedKeysMax && AreOrdered(client, _keys);
+        _isOrdered = AreOrdered(client, _keys);
+        _isGrouped = _isOrdered && !OnlyReads && Offered is null && client.Options == RequestOptions.Default
+            && _keys.Count > (IsScript ? 0 : 1) && _keys.Count <= SharedKeysMax
+            && !_keys.Any(static key => StrongNames.IsStrong(key.Bucket));
         if (client.Forwarded is { } forwarded)
         {
             // The client's own node decides about further attempts.
             (_options, client.Forwarded) = (forwarded, null);
-            return _isGrouped ? await Node.AdmitAsync(AttemptAtPrimariesAsync) : throw RedisException.Of(TransactionErrors.MustRunAlone);
+            return _isGrouped ? await AttemptAtPrimariesAsync() : throw RedisException.Of(TransactionErrors.MustRunAlone);
         }
 
         using ResponseLease lease = Node.Gate.Responses.Open();
@@ -82,7 +96,7 @@ internal sealed class Attempts(RedisClient client, IEnumerable<EntryKey> keys)
         {
             try
             {
-                return await AttemptAsync();
+                return await (_isOrdered ? AttemptAtPrimariesAsync() : Unordered?.Invoke() ?? AttemptAtSlotAsync());
             }
             catch (RedisException error) when (error.Refusal is not null)
             {
@@ -95,6 +109,7 @@ internal sealed class Attempts(RedisClient client, IEnumerable<EntryKey> keys)
                 client.Closed.ThrowIfCancellationRequested();
             _keys.UnionWith(_used);
             _options = _options with { IsOptimistic = false, IsRepeated = true };
+            _isOrdered = _next != NextAttempt.Unordered && AreOrdered(client, _keys);
         }
     }
 
@@ -126,19 +141,16 @@ internal sealed class Attempts(RedisClient client, IEnumerable<EntryKey> keys)
         }
     }
 
-    private async ValueTask<Reply> AttemptAsync()
+    private async ValueTask<Reply> AttemptAtSlotAsync()
     {
-        _isOrdered = _next != NextAttempt.Unordered && AreOrdered(client, _keys);
-        if (_isOrdered)
-            return await Node.AdmitAsync(AttemptAtPrimariesAsync);
-        if (Unordered is not null)
-            return await Unordered();
         using var transaction = new SlotTransaction(Node.Store, Node.Router, Node.Gate, client.Options) { Now = Node.Store.Now };
         return await CommitAsync(transaction);
     }
 
+    [AsyncMethodBuilder(typeof(ReusingTaskBuilder<>))]
     private async ValueTask<Reply> AttemptAtPrimariesAsync()
     {
+        using GatePlace place = Node.Admit();
         client.Database = _database;
         AttemptOptions options = _options with
         {
@@ -177,6 +189,7 @@ internal sealed class Attempts(RedisClient client, IEnumerable<EntryKey> keys)
         return lease.TryHold(next) ? next : throw RedisException.Of(Node.Gate.Responses.Busy());
     }
 
+    [AsyncMethodBuilder(typeof(ReusingTaskBuilder<>))]
     private async ValueTask<Reply> CommitAsync(KeyTransaction transaction)
     {
         await RunBodyAsync(transaction);

@@ -136,6 +136,7 @@ internal sealed class Dispatcher(RedisClient client)
             await ReplyAloneAsync(_requests[_next++], client.UsedAt, reply);
     }
 
+    [AsyncMethodBuilder(typeof(ReusingTaskBuilder))]
     private async ValueTask ReplyAloneAsync(Request request, long startedAt, Reply known = default)
     {
         Reply alone = known.Bytes.IsEmpty ? await RunAloneAsync(request) : known;
@@ -157,6 +158,7 @@ internal sealed class Dispatcher(RedisClient client)
         && named is KeyCommand command && command.Fits(request) && command.HasOneKey(request)
         && Authorization.AllowsOneKey(client, command, request) ? command : null;
 
+    [AsyncMethodBuilder(typeof(ReusingTaskBuilder<>))]
     private async ValueTask<Reply> RunAloneAsync(Request request)
     {
         // A web page can make a browser post commands to this port.

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Runtime.CompilerServices;
 using AkkaKv.Api;
 using AkkaKv.Commands.Protocol;
 using AkkaKv.Commands.Values;
@@ -16,6 +17,7 @@ internal sealed class ForwardedPrograms(RedisNode node)
     private readonly ConcurrentQueue<RedisClient> _idle = new();
 
     /// <inheritdoc cref="ProgramRunner"/>
+    [AsyncMethodBuilder(typeof(ReusingTaskBuilder<>))]
     public async ValueTask<(ProgramOutcome Outcome, ReadOnlyMemory<byte> Result)> RunAsync(ForwardedProgram program)
     {
         RedisClient client = _idle.TryDequeue(out RedisClient? idle) ? idle : new RedisClient(id: 0, node, new DefaultConnectionContext());

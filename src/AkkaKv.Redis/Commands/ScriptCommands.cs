@@ -1,9 +1,11 @@
+using System.Runtime.CompilerServices;
 using AkkaKv.Api;
 using AkkaKv.Api.Security;
 using AkkaKv.Commands.Protocol;
 using AkkaKv.Redis.Clients;
 using AkkaKv.Redis.Execution;
 using AkkaKv.Redis.Scripting;
+using AkkaKv.Serving;
 
 namespace AkkaKv.Redis.Commands;
 
@@ -32,6 +34,7 @@ internal static class ScriptCommands
         var count => request.Parts[3..(3 + (int)count)],
     };
 
+    [AsyncMethodBuilder(typeof(ReusingTaskBuilder<>))]
     private static async ValueTask<Reply> EvaluateAsync(RedisClient client, Request request)
     {
         (byte[][] keys, NodeScripts scripts) = (KeysOf(request), client.Node.Scripts);

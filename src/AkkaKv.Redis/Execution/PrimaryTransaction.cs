@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using AkkaKv.Api;
 using AkkaKv.Commands.Protocol;
 using AkkaKv.Commands.Values;
@@ -39,6 +40,7 @@ internal sealed class PrimaryTransaction(ICommandTransaction core, int valueByte
 
     /// <summary>Waits for its turn, and for the declared keys of a script.</summary>
     /// <returns>The client's reply if another node has run the transaction, and else none.</returns>
+    [AsyncMethodBuilder(typeof(ReusingTaskBuilder<>))]
     public async ValueTask<Reply> BeginAsync()
     {
         _hasBegun = true;
@@ -120,6 +122,7 @@ internal sealed class PrimaryTransaction(ICommandTransaction core, int valueByte
         return Array.ConvertAll(small, state => state ?? StateOf(parts.Dequeue().UnlessError()));
     }
 
+    [AsyncMethodBuilder(typeof(ReusingTaskBuilder))]
     public override async ValueTask CommitAsync()
     {
         if (_large is not null)
