@@ -18,6 +18,7 @@ public sealed record Intent(
     // From format level 3.
     private const byte DraftFlag = 2;
 
+    private const int HeadBytesMax = 32;
     private const long LifetimeMillis = 10_000;
 
     /// <summary>The encoded object of a <see cref="LargeDraft"/>; else empty. The commands then only name the changed keys.</summary>
@@ -74,7 +75,10 @@ public sealed record Intent(
 
     public ReadOnlyMemory<byte> Encode()
     {
-        var output = new ByteWriter(128);
+        long bytes = HeadBytesMax + Basis.Length + Draft.Length;
+        for (int at = 0; at < Commands.Count; at++)
+            bytes += Commands[at].Bytes;
+        var output = new ByteWriter((int)bytes);
         output.Byte(Format);
         output.VarInt((Grows ? GrowsFlag : 0UL) | (Draft.IsEmpty ? 0UL : DraftFlag));
         output.VarInt((ulong)Math.Max(0, NowMillis));

@@ -59,6 +59,8 @@ internal sealed class KeyDraft
         Invariant.Require(_result is null, "a draft with a result takes no commands", _start.Key);
         if (WriteUnwritten(context) is { } refusal)
             return refusal;
+        if (Large is null && commands.Count == 0 && _value is { WriteVersion: 0, Key.Generation: 0 } && _changeBytes <= bytesMax)
+            return TransactionReply.Empty;
         if (Large is not null || commands.Any(static command => command.Request.Name == PieceSteps.PaceName))
             return (Large ??= new LargeDraft(context, _value, _changes)).Run(context, commands, bytesMax);
         var seeded = new CommandOperation[commands.Count];

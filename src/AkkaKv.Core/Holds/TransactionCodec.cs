@@ -58,8 +58,9 @@ public static class TransactionCodec
     internal static void Write(ref ByteWriter output, IReadOnlyList<CommandOperation> commands)
     {
         output.VarInt((ulong)commands.Count);
-        foreach (CommandOperation command in commands)
+        for (int at = 0; at < commands.Count; at++)
         {
+            CommandOperation command = commands[at];
             output.VarInt((ulong)command.Parts.Length);
             foreach (byte[] part in command.Parts)
                 output.Block(part);

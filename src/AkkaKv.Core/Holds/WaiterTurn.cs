@@ -45,6 +45,8 @@ internal sealed class WaiterTurn
     /// <summary>Passes the turn to the targets.</summary>
     public void End(IActorContext context)
     {
+        if (IsIdle)
+            return;
         if (_serve is { } serve)
         {
             _serve = null;

@@ -15,6 +15,9 @@ namespace AkkaKv.Core.Ordering;
 /// <param name="Origin">The request that has read it.</param>
 internal sealed record OrderedValue(PartitionView View, Election Election, OrderRequest Origin, SiblingSet Set) : HeldValue
 {
+    // A vector without writers.
+    private static readonly ReadOnlyMemory<byte> EmptyBasis = new byte[1];
+
     private SiblingSet AtStart { get; init; } = Set;
 
     // It is taken before the commands of a draft take theirs, so that their result can follow the intent unchanged.
@@ -45,6 +48,8 @@ internal sealed record OrderedValue(PartitionView View, Election Election, Order
     {
         get
         {
+            if (Set.Seen.Newest is [] or [{ Writer: OrderBallot.Writer }])
+                return EmptyBasis;
             var output = new ByteWriter(16);
             SiblingSetCodec.WriteVector(ref output, Set.Seen.Without(OrderBallot.Writer));
             return output.Written;
@@ -179,10 +184,15 @@ internal sealed record OrderedValue(PartitionView View, Election Election, Order
                 return refusal;
         }
 
-        results.AddRange(batch.Results.Select(static result => result.Error is { } error
-            ? new CommandResult(RedisException.Of(error).Reply.Bytes)
-            : new CommandResult(result.Value.Reply, result.Value.Change)));
-        OperationResult? written = batch.Results.FindLast(static result => result.ValueOrDefault?.Change is not null).ValueOrDefault;
+        OperationResult? written = null;
+        foreach (KvResult<OperationResult> result in batch.Results)
+        {
+            results.Add(result.Error is { } error
+                ? new CommandResult(RedisException.Of(error).Reply.Bytes)
+                : new CommandResult(result.Value.Reply, result.Value.Change));
+            written = result.ValueOrDefault is { Change: not null } change ? change : written;
+        }
+
         return written is null ? this : this with { Set = batch.Set, Written = written };
     }
 }

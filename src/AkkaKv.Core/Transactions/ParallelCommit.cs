@@ -61,8 +61,9 @@ internal sealed class ParallelCommit(TransactionId id, TransactionAttempt attemp
     {
         // Other proposers do not know the hold of a register, and its version may return. Only an intent keeps it unchanged.
         bool locksRegisters = !attempt.IsOptimistic && all.Count > 1 && all.Exists(static one => one.Key.IsStrong);
-        _written = [.. all.Where(one => one.IsWritten || (locksRegisters && one.Key.IsStrong))];
-        _read = _written.Length == all.Count ? [] : [.. all.Except(_written)];
+        Predicate<Participant> isWritten = locksRegisters ? static one => one.IsWritten || one.Key.IsStrong : static one => one.IsWritten;
+        _written = [.. all.FindAll(isWritten)];
+        _read = _written.Length == all.Count ? [] : [.. all.FindAll(one => !isWritten(one))];
         if (locksRegisters || _written is [_, _, ..] or [{ IsSealed: true }]
             || Consents?.NeedRecord(context.Now, writes: _written.Length > 0) is true)
             records.Take(context, id, near, OnRecord);
@@ -78,6 +79,9 @@ internal sealed class ParallelCommit(TransactionId id, TransactionAttempt attemp
         if (--parts == 0)
             done(context);
     };
+
+    private static bool AreInOneBucket(Participant[] all) =>
+        all is [{ Name.Bucket: var first }, ..] && Array.TrueForAll(all, one => one.Name.Bucket == first);
 
     private void WriteOnlyKey(IActorContext context)
     {
@@ -100,7 +104,7 @@ internal sealed class ParallelCommit(TransactionId id, TransactionAttempt attemp
             // The hold of a register is not exclusive, so the reads count only from its intent.
             Ask(context, _written, TransactionVerb.Prepare, then => Confirm(then, OnPrepared));
         }
-        else if (calls.Formats < FormatLevel.ParallelCommits || _written.DistinctBy(static one => one.Name.Bucket).Count() != 1)
+        else if (calls.Formats < FormatLevel.ParallelCommits || !AreInOneBucket(_written))
         {
             Action<IActorContext> part = After(2, OnPrepared);
             Ask(context, _written, TransactionVerb.Prepare, part);
@@ -268,7 +272,10 @@ internal sealed class ParallelCommit(TransactionId id, TransactionAttempt attemp
     private void Ask(IActorContext context, Participant[] participants, TransactionVerb verb, Action<IActorContext> done)
     {
         bool settles = verb is TransactionVerb.Apply or TransactionVerb.Discard;
-        KeyCalls.ForEach(context, participants, Call, done);
+        if (participants.Length == 0)
+            done(context);
+        else
+            KeyCalls.ForEach(context, participants, Call, done);
 
         bool Call(IActorContext now, Participant one, Action<IActorContext> next)
         {

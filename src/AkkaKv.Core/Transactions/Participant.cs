@@ -10,16 +10,25 @@ namespace AkkaKv.Core.Transactions;
 /// <param name="name">The first key of a client that it holds.</param>
 internal sealed class Participant(StoreKey key, EntryKey name)
 {
-    private readonly List<(int Part, EntryKey Key, KeyEventKind Kind)> _changes = [];
+    private readonly List<(int Part, EntryKey Key, KeyEventKind Kind)> _changes = new(capacity: 1);
 
     public StoreKey Key => key;
 
     public EntryKey Name => name;
 
     /// <summary>Its commands in the present request, with their positions there.</summary>
-    public List<(int Index, TransactionStep Step)> Steps { get; } = [];
+    public List<(int Index, TransactionStep Step)> Steps { get; } = new(capacity: 1);
 
-    public CommandOperation[] Commands => Steps.Count == 0 ? [] : [.. Steps.Select(static one => one.Step.Command!)];
+    public CommandOperation[] Commands
+    {
+        get
+        {
+            CommandOperation[] all = Steps.Count == 0 ? [] : new CommandOperation[Steps.Count];
+            for (int at = 0; at < all.Length; at++)
+                all[at] = Steps[at].Step.Command!;
+            return all;
+        }
+    }
 
     /// <summary>The number of the latest request that names it.</summary>
     public int Request { get; set; }

@@ -125,6 +125,7 @@ public sealed class Workspace
     {
         bool wantsCopies = attempt.Style == TransactionStyle.Interactive || (isShared && attempt.Style == TransactionStyle.Listed);
         WantsCopies |= wantsCopies;
+        _keys.EnsureCapacity(attempt.Keys.Count);
         foreach (EntryKey name in attempt.Keys)
             KeyOf(name).WantsCopy |= wantsCopies;
     }
@@ -140,7 +141,7 @@ public sealed class Workspace
     /// <summary>A round has the unsent writes of its keys, then the steps, and then one step that takes each new key.</summary>
     internal List<TransactionStep> RoundOf(IReadOnlyList<TransactionStep> steps, Predicate<EntryKey> needsCopy)
     {
-        List<TransactionStep> round = _withBlockedClients.Count > 0 ? TakeUnsent() : [];
+        List<TransactionStep> round = _withBlockedClients.Count > 0 ? TakeUnsent() : new(steps.Count + (2 * (_keys.Count - _taken)));
         for (int at = _taken; at < _keys.Count; at++)
             MoveUnsent(_keys.GetAt(at).Value, round);
         for (int at = 0; at < steps.Count; at++)
@@ -181,7 +182,7 @@ public sealed class Workspace
                 _withBlockedClients.Add(key);
         }
 
-        return replies.Skip(first).Take(steps).ToArray();
+        return steps == 0 ? [] : replies.Skip(first).Take(steps).ToArray();
     }
 
     /// <summary>A key is held, so no round needs to take it.</summary>
