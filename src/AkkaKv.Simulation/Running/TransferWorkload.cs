@@ -2,6 +2,7 @@ using AkkaKv.Core.Holds;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Registers;
 using AkkaKv.Core.Ring;
+using AkkaKv.Core.Topology;
 using AkkaKv.Core.Versions;
 using AkkaKv.Simulation.Checkers;
 using AkkaKv.Simulation.Network;
@@ -178,6 +179,10 @@ internal sealed class TransferWorkload(SimWorld world, SimNetwork network, long 
         bool sweeps = world.Shape is { FreesExpired: true, RepairsItself: true } && _random.Chance(0.1);
         if (sweeps || neverRefills || Math.Min(world.Members.Count, world.Ring.ReplicaCount) <= (world.Ring.ReplicaCount / 2) + 1)
             world.Boot(node);
+
+        // On a directory that the voters could not admit, a node listens for a newer configuration before it serves.
+        if (node.IsUp && world.Line.Newest.KnowsOther(node.Id, node.StoreId))
+            Pause(new TopologyOptions().MemoryPatience.Ticks);
         if (sweeps)
             AwaitSweep();
         ReadBoth(_bank.History[^1], static () => { });
