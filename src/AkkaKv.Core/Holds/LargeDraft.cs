@@ -145,7 +145,7 @@ internal sealed class LargeDraft
             (PieceSteps.SealName, Stage.Open or Stage.Sealing) => Answer(results, TrySeal(context)),
             (PieceSteps.AddName, Stage.Open) => BeginFill(context, next),
             (PieceSteps.FilledName, Stage.Filling) => Answer(results, TryEndFill()),
-            (PieceSteps.AddName, Stage.Filling) => Change(context, [next], results, bytesMax),
+            (PieceSteps.AddName, Stage.Filling) => _pages.Scan(() => Change(context, [next], results, bytesMax)),
             (_, Stage.Filling) when next.IsRead => Read(context, next, results, bytesMax),
             (_, Stage.Open) => Change(context, [next, .. commands.Skip(results.Count + 1).TakeWhile(IsOfClient)], results, bytesMax),
             _ => TransactionErrors.Unreadable(),

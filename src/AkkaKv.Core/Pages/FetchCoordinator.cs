@@ -66,6 +66,14 @@ internal sealed class FetchCoordinator(
 
     public override void Receive(IActorContext context, Message message)
     {
+        if (Draft == 0)
+            Handle(context, message);
+        else
+            pages.Scan(() => Handle(context, message));
+    }
+
+    private void Handle(IActorContext context, Message message)
+    {
         try
         {
             switch (message)
@@ -198,6 +206,7 @@ internal sealed class FetchCoordinator(
                 continue;
             Ask(context, new PageFetchRequest(source.Key, _snapshot, ++_ticket, context.Self)
             {
+                Draft = Draft,
                 OfIndex = copy == _copies[1],
                 Start = copy.Copied,
                 Count = count,

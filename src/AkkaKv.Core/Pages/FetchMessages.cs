@@ -34,7 +34,7 @@ public sealed record PageFetchResponse(ulong Ticket, bool IsDone) : Message
 {
     public ulong Snapshot { get; init; }
 
-    /// <summary>The object, or the entries of the range as a page.</summary>
+    /// <summary>The object, or the entries of the range: as a page, or for a draft as <see cref="JoinedLeaves"/>.</summary>
     public ReadOnlyMemory<byte> Content { get; init; }
 
     /// <summary>Encoded <see cref="RangeDigest"/>s: of the parts of the range, or of the entries and index of a paged object.</summary>
@@ -101,7 +101,7 @@ internal static class FetchResponder
             if (request.Snapshot == 0 && (request.Draft != 0 || !pages.IsDamaged(request.Key)))
                 response = Open(context, pages, request);
             else if (pages.Snapshots.Use(context, request.Key, request.Snapshot)?.Set.StoredEntries is { } entries)
-                response = pages.Scan(() => Describe(request.OfIndex ? entries.Index : entries, request, pages.Options)) ?? response;
+                response = pages.Scan(() => Describe(request.OfIndex ? entries.Index : entries, request, pages)) ?? response;
         }
     }
 
@@ -119,12 +119,12 @@ internal static class FetchResponder
         };
     }
 
-    private static PageFetchResponse? Describe(EntryTree tree, PageFetchRequest request, PageOptions options)
+    private static PageFetchResponse? Describe(EntryTree tree, PageFetchRequest request, PageStore pages)
     {
         if ((long)request.Start + request.Count > tree.Count)
             return null;
         var range = new RankRange(request.Start, request.Start + request.Count);
-        long wanted = (tree.Measure(range).Bytes / Math.Clamp(request.BytesMax, 1, options.FetchBytes)) + 1;
+        long wanted = (tree.Measure(range).Bytes / Math.Clamp(request.BytesMax, 1, pages.Options.FetchBytes)) + 1;
         int parts = (int)Math.Min(wanted, Math.Min(PartsMax, range.Count));
 
         // The digest of each part has a name, which may be as large as a response should be.
@@ -132,11 +132,15 @@ internal static class FetchResponder
             parts = (parts + 1) / 2;
         var response = new PageFetchResponse(request.Ticket, IsDone: true);
         return parts == 1
-            ? response with { Content = PageCodec.Encode(tree.ToArray([range])) }
+            ? response with { Content = EntriesOf(tree, range, request, pages) }
             : response with { Digests = RangeDigest.Encode(Enumerable.Range(0, parts).Select(PartAt)) };
 
         (EntryTree, RankRange) PartAt(int part) => (tree, new RankRange(At(part), At(part + 1)));
 
         int At(int part) => range.Start + (int)((long)range.Count * part / parts);
     }
+
+    // Only a node that copies a draft is known to read joined leaves.
+    private static ReadOnlyMemory<byte> EntriesOf(EntryTree tree, RankRange range, PageFetchRequest request, PageStore pages) =>
+        request.Draft == 0 ? PageCodec.Encode(tree.ToArray([range])) : JoinedLeaves.Encode(tree, range, pages.SourceOf(request.Key));
 }

@@ -11,22 +11,27 @@ internal sealed class PageCache(long bytesMax)
     private const int ChildBytes = 440;
     private const int ScannedLeavesMax = 4;
 
+    // The paths from the root in a source, a target and its index, and some earlier versions of these.
+    private const int ScannedParentsMax = 32;
+
     private readonly Queue<(EntryNode Node, long Bytes)> _loaded = new();
-    private readonly Queue<EntryNode> _scanned = new();
+    private readonly Queue<EntryNode> _scannedLeaves = new();
+    private readonly Queue<EntryNode> _scannedParents = new();
 
     public long Bytes { get; private set; }
 
-    /// <summary>Each leaf is read once. If kept, they would displace others, and lengthen the pauses of the garbage collector.</summary>
+    /// <summary>Each page is read once. If kept, they would displace others, and lengthen the pauses of the garbage collector.</summary>
     public bool IsScanning { get; set; }
 
     /// <summary>Counts a node that was just decoded, and unloads others.</summary>
     public void Add(EntryNode node)
     {
-        if (IsScanning && node.Height == 0 && node.Count > 1)
+        if (IsScanning && node.Count > 1)
         {
-            if (_scanned.Count == ScannedLeavesMax && _scanned.Dequeue() is var passed && passed != node)
+            (var scanned, int max) = node.Height == 0 ? (_scannedLeaves, ScannedLeavesMax) : (_scannedParents, ScannedParentsMax);
+            if (scanned.Count == max && scanned.Dequeue() is var passed && passed != node)
                 passed.Unload();
-            _scanned.Enqueue(node);
+            scanned.Enqueue(node);
             return;
         }
 

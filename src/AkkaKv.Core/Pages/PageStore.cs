@@ -96,19 +96,26 @@ public sealed class PageStore(IRecordReader store, PageOptions options)
     public SiblingSet? ReadDraft(StoreKey key, ObjectHead draft) =>
         new DraftTree(key, draft.Digest) is var tree && tree.TryOpen(SourceOf(key)) ? draft.Set.With(tree.Entries) : null;
 
-    /// <summary>Runs one step of a walk through a whole value. Its leaves do not stay in the cache.</summary>
+    /// <summary>Runs one step of a walk through a whole value. Its pages do not stay in the cache.</summary>
     internal T Scan<T>(Func<T> step)
     {
-        _cache.IsScanning = true;
+        (bool before, _cache.IsScanning) = (_cache.IsScanning, true);
         try
         {
             return step();
         }
         finally
         {
-            _cache.IsScanning = false;
+            _cache.IsScanning = before;
         }
     }
+
+    /// <inheritdoc cref="Scan{T}"/>
+    internal void Scan(Action step) => _ = Scan(() =>
+    {
+        step();
+        return true;
+    });
 
     /// <summary>The drafts of a key whose pages are kept.</summary>
     internal IEnumerable<DraftTree> DraftsOf(StoreKey key) =>

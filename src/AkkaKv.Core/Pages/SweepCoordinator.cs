@@ -103,7 +103,7 @@ internal sealed class SweepCoordinator(PageStore pages, StoreKey key, StoreKey? 
     {
         for (int left = pages.Options.StepPages; left > 0 && _open.Count > 0; left--)
         {
-            if (!pages.Cold.TryRun(context, ref _pageMisses, new StepDue(Mark), () => _ = _open.Peek().Children))
+            if (!pages.Cold.TryRun(context, ref _pageMisses, new StepDue(Mark), () => pages.Scan(() => _open.Peek().Children)))
                 return;
             Array.ForEach(_open.Pop().Children, Add);
         }

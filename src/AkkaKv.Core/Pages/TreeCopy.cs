@@ -39,7 +39,7 @@ internal sealed class TreeCopy(EntryTree own, RangeDigest source)
     public bool TryTake(PageFetchResponse response)
     {
         (RangeDigest asked, bool isDense) = _open.Pop();
-        if (PageCodec.DecodeEntries(response.Content) is { } entries)
+        if (JoinedLeaves.Decode(response.Content) is { } entries)
         {
             Replace(OwnRangeOf(Copied, asked), entries);
             Copied += entries.Length;

@@ -1,0 +1,75 @@
+using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Pages;
+using AkkaKv.Core.Tests.Structures;
+using AkkaKv.Core.Versions;
+
+namespace AkkaKv.Core.Tests.Pages;
+
+/// <summary>Work on a whole value leaves nothing for the garbage collector to move.</summary>
+public sealed class ScanTests
+{
+    private static readonly StoreKey Key = StoreKey.Holding("db0", "k"u8);
+
+    private readonly StoredPages _stored = new();
+    private readonly PageStore _pages;
+    private readonly EntryTree _tree;
+
+    public ScanTests()
+    {
+        _pages = new PageStore(_stored, new PageOptions());
+        _tree = new PagedKey(PageShape.Default).Fill("sadd", "m#", 5000).Set.StoredEntries.CopyTo(_pages.SourceOf(Key));
+        Save(_tree.Root);
+    }
+
+    [Fact]
+    public void A_scan_adds_neither_leaves_nor_their_parents_to_the_cache()
+    {
+        _pages.Scan(() => _tree.ToArray([_tree.All])).Length.ShouldBe(_tree.Count);
+
+        (_tree.Root.Height, _pages.MemoryBytes).ShouldBe((2, 0));
+    }
+
+    [Theory]
+    [InlineData(0, 5000)]
+    [InlineData(7, 8)]
+    [InlineData(1234, 3210)]
+    public void The_source_of_a_copy_decodes_only_the_leaves_at_the_ends_of_a_range(int start, int end)
+    {
+        var range = new RankRange(start, end);
+
+        ReadOnlyMemory<byte> joined = JoinedLeaves.Encode(_tree, range, _pages.SourceOf(Key));
+
+        long decoded = _pages.MemoryBytes;
+        JoinedLeaves.Decode(joined)!.Select(EntryNode.HashOf).ShouldBe(_tree.ToArray([range]).Select(EntryNode.HashOf));
+        _ = _tree.ToArray([_tree.All]);
+        decoded.ShouldBeLessThan(_pages.MemoryBytes / 5);
+    }
+
+    [Fact]
+    public void Leaves_that_are_cut_or_out_of_order_are_refused()
+    {
+        byte[] joined = JoinedLeaves.Encode(_tree, new RankRange(0, 300), _pages.SourceOf(Key)).ToArray();
+
+        JoinedLeaves.Decode(joined.AsMemory(..^1)).ShouldBeNull();
+        JoinedLeaves.Decode((byte[])[.. joined, .. joined[1..]]).ShouldBeNull();
+    }
+
+    private void Save(EntryNode node)
+    {
+        Array.ForEach(node.Height == 0 ? [] : node.Children, Save);
+        node.Page = (ulong)_stored.ByKey.Count + 1;
+        _stored.ByKey.Add(PageKeys.Of(Key, node.Page), node.Encode().ToArray());
+        node.BecomeSaved(_pages.SourceOf(Key));
+    }
+
+    private sealed class StoredPages : IRecordReader
+    {
+        public Dictionary<StoreKey, byte[]> ByKey { get; } = [];
+
+        public StoreOutcome Read(StoreKey key, StoreSpace space, out ReadOnlyMemory<byte> stored)
+        {
+            stored = ByKey[key];
+            return StoreOutcome.Done;
+        }
+    }
+}
