@@ -18,6 +18,11 @@ internal static class TransactionErrors
     public static KvError MustRunAlone { get; } =
         new(KvErrorCode.UpdateFailed, "The transaction cannot share its commit with others. Nothing was changed.", Retryable: true);
 
+    /// <summary>The same, and it then goes through its collections in pieces.</summary>
+    /// <remarks>It is not retryable, or each other owner of a strong key would take a hold for the same step, and keep it.</remarks>
+    public static KvError NeedsPieces { get; } =
+        new(KvErrorCode.UpdateFailed, "The command cannot go through this collection in one step. Nothing was changed.");
+
     public static KvError TooManyWrites(long bytesMax) =>
         new(KvErrorCode.ValueTooLarge, $"the writes of a transaction must have at most {bytesMax} bytes. Nothing was changed.");
 

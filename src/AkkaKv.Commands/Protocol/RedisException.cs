@@ -18,7 +18,7 @@ internal sealed class RedisException(string message) : Exception(message)
         new("LOADING This node is starting or stopping, and reaches no other one that serves these clients.");
 
     /// <summary>The command has changed nothing. It runs again, in a transaction that does not share its commit.</summary>
-    public static RedisException NeedsPieces => Of(TransactionErrors.MustRunAlone);
+    public static RedisException NeedsPieces => Of(TransactionErrors.NeedsPieces);
 
     /// <summary>The reason for which the store has refused a request without any effect; null for all other errors.</summary>
     public KvErrorCode? Refusal { get; private init; }
@@ -28,6 +28,9 @@ internal sealed class RedisException(string message) : Exception(message)
 
     /// <summary>The request may have had its effect.</summary>
     public bool IsIndeterminate => Message.StartsWith("INDETERMINATE ", StringComparison.Ordinal);
+
+    /// <summary>It is <see cref="NeedsPieces"/>.</summary>
+    public bool AsksForPieces => Message == NeedsPieces.Message;
 
     public Reply Reply => Reply.Error(Message);
 
@@ -54,6 +57,9 @@ internal sealed class RedisException(string message) : Exception(message)
     /// <summary>True for the reply of <see cref="ReplyTooLarge"/>, and for that of <see cref="KvErrorCode.CollectionTooLarge"/>.</summary>
     public static bool IsAboutSize(Reply reply) => reply.Bytes.Span.StartsWith("-ERR the reply would exceed "u8);
 
+    /// <summary>True for the reply of <see cref="NeedsPieces"/>.</summary>
+    public static bool IsAboutPieces(Reply reply) => reply.IsError && reply.Text == NeedsPieces.Message;
+
     public static RedisException Protocol(string fault) => new($"ERR Protocol error: {fault}");
 
     /// <summary>The error of one of several writes must not suggest that none had an effect.</summary>
@@ -67,8 +73,8 @@ internal sealed class RedisException(string message) : Exception(message)
     };
 
     /// <summary>The failure of the transaction that this error ends. <see cref="Of"/> gives its text back.</summary>
-    public KvError AsAbort() => Message == NeedsPieces.Message
-        ? TransactionErrors.MustRunAlone
+    public KvError AsAbort() => AsksForPieces
+        ? TransactionErrors.NeedsPieces
         : new(KvErrorCode.ValueTooLarge, Message[(Message.IndexOf(' ', StringComparison.Ordinal) + 1)..]);
 
     /// <summary>The value of a call to the node.</summary>

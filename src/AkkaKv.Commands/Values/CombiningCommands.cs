@@ -14,7 +14,8 @@ internal static class CombiningCommands
     ];
 
     public static bool Has(Request request) =>
-        request.Name[1..] is "union" or "inter" or "diff" or "unionstore" or "interstore" or "diffstore" or "intercard";
+        request.Name is [_, _, ..] && request.Name.AsSpan(1) is
+            "union" or "inter" or "diff" or "unionstore" or "interstore" or "diffstore" or "intercard";
 
     public static bool Stores(Request request) => request.Name.EndsWith("store", StringComparison.Ordinal);
 
@@ -72,9 +73,8 @@ internal static class CombiningCommands
 
     private static Collection[] SetsOf(KeyLookup keys, Request request, byte[][] names) =>
     [
-        .. names.Select(name => keys(name)).Select(key => request.Name[0] == 's' || key.Value?.Collection?.Type == CollectionType.Set
-            ? key.As(CollectionType.Set)
-            : key.As(CollectionType.SortedSet)),
+        .. names.Select(name => keys(name)).Select(key => Walk.RequireShort(
+            key, key.As(key.Value?.Collection?.Type == CollectionType.Set ? CollectionType.Set : TypeOf(request)))),
     ];
 
     // In the order of the names.

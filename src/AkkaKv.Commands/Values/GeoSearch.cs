@@ -1,16 +1,21 @@
+using System.Buffers.Binary;
 using AkkaKv.Commands.Collections;
 using AkkaKv.Commands.Protocol;
 
 namespace AkkaKv.Commands.Values;
 
+/// <param name="Distance">From the middle, in the unit of the search.</param>
+internal readonly record struct FoundPlace(Scored Place, double Distance);
+
 /// <summary>One GEOSEARCH, GEOSEARCHSTORE or GEORADIUS in any of its forms.</summary>
 internal sealed class GeoSearch
 {
-    // Other keys wait during a search.
+    // Where a search has no windows, other keys wait for all of it.
     private const int ExaminedMax = 1_000_000;
 
     private readonly HashSet<string> _options = new(StringComparer.Ordinal);
     private readonly Request _request;
+    private readonly KeyState _source;
     private readonly Collection _places;
     private readonly bool _isSearch;
     private GeoArea _area = new(default, 0, 0, IsBox: false);
@@ -22,7 +27,7 @@ internal sealed class GeoSearch
     /// <exception cref="RedisException">The key has another type, or an argument is malformed.</exception>
     public GeoSearch(KeyState source, Request request)
     {
-        (_request, _places) = (request, source.As(CollectionType.SortedSet));
+        (_request, _source, _places) = (request, source, source.As(CollectionType.SortedSet));
         int at = FirstOptionOf(request);
         _isSearch = at < 5;
         if (!_isSearch && (at == 6 || _places.Count > 0))
@@ -37,6 +42,15 @@ internal sealed class GeoSearch
     }
 
     private bool HasDetails => _options.Overlaps(["withdist", "withhash", "withcoord"]);
+
+    private bool TakesAny => _options.Contains("any");
+
+    public static bool Is(Request request) =>
+        request.Name is "geosearch" or "geosearchstore" or "georadius" or "georadius_ro" or "georadiusbymember" or "georadiusbymember_ro";
+
+    /// <summary>The places in a reply of <see cref="ShowPart"/>.</summary>
+    public static FoundPlace[] PlacesOf(Reply part) => Array.ConvertAll(PieceSteps.PieceOf(part)!.Members, static one =>
+        new FoundPlace(new Scored(one.Name[sizeof(double)..], one.Item.Score), BinaryPrimitives.ReadDoubleLittleEndian(one.Name)));
 
     /// <returns>Null for a request that stores nothing.</returns>
     public static byte[]? TargetOf(Request request)
@@ -56,16 +70,43 @@ internal sealed class GeoSearch
         _ => throw new RedisException("ERR unsupported unit provided. please use M, KM, FT, MI"),
     };
 
-    public Reply Show(KeyState key) =>
-        key.BoundedArray(Find().Select(one => HasDetails ? Reply.Array([.. DetailsOf(one, key.Resp)]) : Reply.Bulk(one.Place.Name)));
+    public Reply Show(KeyState key) => Show(key, Find());
 
-    public int StoreIn(KeyState key) => SortedSetCommands.Replace(
-        key, CollectionType.SortedSet, Find().Select(one => _storesDistances ? one.Place with { Score = one.Distance } : one.Place));
+    public Reply Show(KeyState key, IEnumerable<FoundPlace> found) =>
+        key.BoundedArray(found.Select(one => HasDetails ? Reply.Array([.. DetailsOf(one, key.Resp)]) : Reply.Bulk(one.Place.Name)));
+
+    /// <summary>The places of one <see cref="WalkWindow"/>, as a piece in which each name begins with the distance.</summary>
+    public Reply ShowPart()
+    {
+        return Reply.Bulk(new Piece(CollectionType.SortedSet, [.. Find().Select(MemberOf)]).Encode());
+
+        static Member MemberOf(FoundPlace found)
+        {
+            byte[] name = [.. new byte[sizeof(double)], .. found.Place.Name];
+            BinaryPrimitives.WriteDoubleLittleEndian(name, found.Distance);
+            return new Member(name, new Item([]) { Score = found.Place.Score });
+        }
+    }
+
+    public int StoreIn(KeyState key) => SortedSetCommands.Replace(key, CollectionType.SortedSet, Find().Select(StoredOf));
+
+    public Scored StoredOf(FoundPlace found) => _storesDistances ? found.Place with { Score = found.Distance } : found.Place;
+
+    /// <summary>True when no further place can change the result.</summary>
+    public bool HasEnough(int found) => TakesAny && found >= _count;
+
+    /// <summary>Applies the order and the count. The best of several parts are the best of their best.</summary>
+    public IEnumerable<FoundPlace> BestOf(IEnumerable<FoundPlace> found)
+    {
+        found = TakesAny ? found.Take(_count!.Value) : found;
+        int direction = _direction == 0 && _count is not null && !TakesAny ? 1 : _direction;
+        return (direction == 0 ? found : found.OrderBy(one => direction * one.Distance)).Take(_count ?? int.MaxValue);
+    }
 
     private static int FirstOptionOf(Request request) =>
         request.Name switch { "geosearch" => 2, "geosearchstore" => 3, "georadius" or "georadius_ro" => 6, _ => 5 };
 
-    private IEnumerable<Reply> DetailsOf((Scored Place, double Distance) found, RespVersion resp)
+    private IEnumerable<Reply> DetailsOf(FoundPlace found, RespVersion resp)
     {
         yield return Reply.Bulk(found.Place.Name);
         if (_options.Contains("withdist"))
@@ -76,23 +117,30 @@ internal sealed class GeoSearch
             yield return GeoPoint.Of(found.Place.Score).Show(resp);
     }
 
-    private IEnumerable<(Scored Place, double Distance)> Find()
+    private IEnumerable<FoundPlace> Find()
     {
-        (Sequence sorted, bool takesAny) = (_places.ByScore, _options.Contains("any"));
-        (int Start, int End)[] ranks = [.. _area.Cells().Select(cell => (RankOf(cell.Start), RankOf(cell.End)))];
-        if (!takesAny && ranks.Sum(static cell => cell.End - cell.Start) > ExaminedMax)
+        (int Start, int End)[] cells = [.. _area.Cells().Select(cell => (RankOf(cell.Start), RankOf(cell.End)))];
+        int count = cells.Sum(static cell => cell.End - cell.Start);
+        (int skipped, int taken) = Walk.PartOf(_source, _places, count);
+        if (!TakesAny && taken > ExaminedMax)
             throw RedisException.TooMuchWork($"a search may have {ExaminedMax} places in and near its area. Use a smaller one, or ANY.");
-        IEnumerable<(Scored Place, double Distance)> found =
-            from cell in ranks
-            from member in sorted.Range(cell.Start, cell.End - cell.Start)
+        return BestOf(
+            from member in Walk.Ending(_source, MembersOf(cells, skipped).Take(taken), isCut: taken < count)
             let meters = _area.MetersTo(GeoPoint.Of(member.Item.Score))
             where meters is not null
-            select (new Scored(member.Name, member.Item.Score), meters.Value / _unitMeters);
-        found = takesAny ? found.Take(_count!.Value) : found;
-        int direction = _direction == 0 && _count is not null && !takesAny ? 1 : _direction;
-        return (direction == 0 ? found : found.OrderBy(one => direction * one.Distance)).Take(_count ?? int.MaxValue);
+            select new FoundPlace(new Scored(member.Name, member.Item.Score), meters.Value / _unitMeters));
 
-        int RankOf(long score) => sorted.RankOf(SortKey.Of(score, []));
+        int RankOf(long score) => _places.ByScore.RankOf(SortKey.Of(score, []));
+    }
+
+    private IEnumerable<Member> MembersOf((int Start, int End)[] cells, int skipped)
+    {
+        foreach ((int start, int end) in cells)
+        {
+            foreach (Member member in _places.ByScore.Range(start + skipped, end - start - skipped))
+                yield return member;
+            skipped = Math.Max(0, skipped - (end - start));
+        }
     }
 
     /// <returns>The number of its arguments.</returns>

@@ -15,8 +15,8 @@ internal static class HashCommands
         KeyCommand.Read("hlen", 2, static (key, _) => HashOf(key).Count),
         KeyCommand.Read("hstrlen", 3, static (key, request) => HashOf(key)[request[2]]?.Value.Length ?? 0),
         KeyCommand.Read("hexists", 3, static (key, request) => HashOf(key)[request[2]] is null ? 0 : 1),
-        KeyCommand.Read("hkeys", 2, static (key, _) => key.Bulks(HashOf(key).Count, HashOf(key).Names)),
-        KeyCommand.Read("hvals", 2, static (key, _) => key.Bulks(HashOf(key).Count, HashOf(key).All.Select(static one => one.Item.Value))),
+        KeyCommand.Read("hkeys", 2, static (key, _) => ShowEach(key, static one => one.Name)),
+        KeyCommand.Read("hvals", 2, static (key, _) => ShowEach(key, static one => one.Item.Value)),
         KeyCommand.Write("hset", -4, Set),
         KeyCommand.Write("hmset", -4, Set),
         KeyCommand.Write("hsetnx", 4, static (key, request) => HashOf(key)[request[2]] is null ? Set(key, request) : 0),
@@ -27,10 +27,16 @@ internal static class HashCommands
 
     private static Collection HashOf(KeyState key) => key.As(CollectionType.Hash);
 
+    private static Reply ShowEach(KeyState key, Func<Member, byte[]> textOf)
+    {
+        var hash = Walk.Through(key, HashOf(key));
+        return key.Bulks(hash.Count, hash.Members.Select(textOf));
+    }
+
     private static Reply GetAll(KeyState key, Request request)
     {
-        Collection hash = HashOf(key);
-        IEnumerable<byte[]> texts = hash.All.SelectMany(static one => new[] { one.Name, one.Item.Value });
+        var hash = Walk.Through(key, HashOf(key));
+        IEnumerable<byte[]> texts = hash.Members.SelectMany(static one => new[] { one.Name, one.Item.Value });
         return key.Resp.IsThree ? key.Bulks(hash.Count, texts, type: '%') : key.Bulks(2 * hash.Count, texts);
     }
 

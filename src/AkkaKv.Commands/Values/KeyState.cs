@@ -61,6 +61,9 @@ internal sealed class KeyState(StoredValue? read, long now, int valueBytesMax)
 
     public WorkLimits Work { get; set; } = WorkLimits.OfValues;
 
+    /// <summary>Set while a command runs as one step of a long <see cref="Walk"/>.</summary>
+    public WalkWindow? Window { get; set; }
+
     /// <summary>The protocol of the client whose command runs.</summary>
     public RespVersion Resp { get; set; }
 

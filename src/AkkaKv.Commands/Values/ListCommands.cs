@@ -6,6 +6,9 @@ namespace AkkaKv.Commands.Values;
 /// <summary>The commands on one list. <see cref="PopCommands"/> has those on several.</summary>
 internal static class ListCommands
 {
+    private const string InsertAtName = "kv.linsert";
+    private const string RemoveAtName = "kv.lremove";
+
     public static KeyCommand[] All =>
     [
         KeyCommand.Read("llen", 2, static (key, _) => ListOf(key).Count),
@@ -23,9 +26,19 @@ internal static class ListCommands
         KeyCommand.Write("linsert", 5, Insert),
         KeyCommand.Write("lrem", 4, Remove),
         KeyCommand.Write("ltrim", 4, Trim),
+        KeyCommand.Write(InsertAtName, 4, InsertAt) with { IsInternal = true },
+        KeyCommand.Write(RemoveAtName, -3, RemoveAt) with { IsInternal = true },
     ];
 
     public static Collection ListOf(KeyState key) => key.As(CollectionType.List);
+
+    /// <summary>An LINSERT whose pivot is known. It needs format level 3.</summary>
+    public static Request InsertRequest(Request insert, int pivot) =>
+        Request.Of(InsertAtName, insert[1], Request.Digits(PlaceBeside(pivot, insert)), insert[4]);
+
+    /// <summary>Removes the elements at these indexes, and replies with their number. It needs format level 3.</summary>
+    public static Request RemoveRequest(ReadOnlyMemory<byte> key, IEnumerable<int> indexes) =>
+        Request.Of(RemoveAtName, [key.ToArray(), .. indexes.Select(Request.Digits)]);
 
     /// <summary>Removes elements at an end, and returns them from that end on.</summary>
     public static byte[][] Take(KeyState key, long wanted, bool isLeft)
@@ -48,7 +61,8 @@ internal static class ListCommands
     private static Reply ShowRange(KeyState key, Request request)
     {
         (int start, int count) = RanksOf(request.Integer(2), request.Integer(3), ListOf(key).Count);
-        return key.Bulks(count, ListOf(key).Range(start, count).Select(static element => element.Item.Value));
+        var walk = Walk.Through(key, ListOf(key), start, count);
+        return key.Bulks(walk.Count, walk.Members.Select(static element => element.Item.Value));
     }
 
     private static Reply Trim(KeyState key, Request request)
@@ -75,6 +89,7 @@ internal static class ListCommands
         long wanted = request.Count == 3 ? request.Natural(2) : 1;
         if (key.Value is null)
             return request.Count == 3 ? key.Resp.NullArray : key.Resp.Null;
+        PieceSteps.RequireFew(key, ListOf(key), wanted);
         byte[][] taken = Take(key, wanted, isLeft: request.Name == "lpop");
         return request.Count == 3 ? Reply.Bulks(taken) : key.Resp.BulkOrNull(taken.FirstOrDefault());
     }
@@ -86,48 +101,33 @@ internal static class ListCommands
         return Reply.Ok;
     }
 
-    private static Reply Insert(KeyState key, Request request)
-    {
-        int offset = request.Keyword(2) switch { "before" => 0, "after" => 1, _ => throw RedisException.Syntax };
-        Collection items = ListOf(key);
-        int pivot = Matches(items, request[3], isReversed: false, lengthMax: 0).FirstOrDefault(-1);
-        return pivot >= 0 ? key.Store(items.Splice(pivot + offset, 0, new Item(request[4]))) : items.Count == 0 ? 0 : -1;
-    }
+    private static Reply Insert(KeyState key, Request request) => ListSearch.Of(request).RunOn(key).ToArray() is [var pivot]
+        ? key.Store(ListOf(key).Splice(PlaceBeside(pivot, request), 0, new Item(request[4])))
+        : ListOf(key).Count == 0 ? 0 : -1;
 
-    private static Reply Remove(KeyState key, Request request)
+    private static int PlaceBeside(int pivot, Request insert) => insert.Keyword(2) == "after" ? pivot + 1 : pivot;
+
+    private static Reply InsertAt(KeyState key, Request request) =>
+        key.Store(ListOf(key).Splice(IndexAt(request, 2, ListOf(key).Count + 1), 0, new Item(request[3])));
+
+    private static Reply Remove(KeyState key, Request request) => Without(key, [.. ListSearch.Of(request).RunOn(key)]);
+
+    private static Reply RemoveAt(KeyState key, Request request) =>
+        Without(key, [.. Enumerable.Range(2, request.Count - 2).Select(at => IndexAt(request, at, ListOf(key).Count)).Distinct()]);
+
+    private static int IndexAt(Request step, int at, int end) =>
+        step.Natural(at) is var index && index < end ? (int)index : throw new RedisException("ERR index out of range");
+
+    private static int Without(KeyState key, int[] indexes)
     {
-        long count = request.Integer(2);
-        Collection items = ListOf(key);
-        int[] removed = [.. Matches(items, request[3], isReversed: count < 0, lengthMax: 0).Take(LimitOf(count))];
-        KeyState.RequireRemovable(removed.Length);
-        return Keep(key, items.Splice([.. removed.Order().Select(static index => new ListRange(index, 1, []))]));
+        KeyState.RequireRemovable(indexes.Length);
+        return Keep(key, ListOf(key).Splice([.. indexes.Order().Select(static index => new ListRange(index, 1, []))]));
     }
 
     private static Reply Find(KeyState key, Request request)
     {
-        (long rank, long? count, long lengthMax) = (1, null, 0);
-        for (int at = 3; at < request.Count; at += 2)
-        {
-            switch (at + 1 < request.Count ? request.Keyword(at) : "")
-            {
-                case "rank" when request.Integer(at + 1) == 0:
-                    throw new RedisException("ERR RANK can't be zero: use 1 to start from the first match, 2 from the second ... "
-                        + "or use negative to start from the end of the list");
-                case "rank": rank = request.Integer(at + 1); break;
-                case "count": count = request.Natural(at + 1, "ERR COUNT can't be negative"); break;
-                case "maxlen": lengthMax = request.Natural(at + 1, "ERR MAXLEN can't be negative"); break;
-                default: throw RedisException.Syntax;
-            }
-        }
-
-        Reply[] found = [.. Matches(ListOf(key), request[2], rank < 0, lengthMax).Skip(LimitOf(rank) - 1).Take(LimitOf(count ?? 1))];
-        return count is null ? found.FirstOrDefault(key.Resp.Null) : key.BoundedArray(found);
+        var search = ListSearch.Of(request);
+        Reply[] found = [.. search.RunOn(key)];
+        return search.HasCount ? key.BoundedArray(found) : found.FirstOrDefault(key.Resp.Null);
     }
-
-    private static IEnumerable<int> Matches(Collection items, byte[] value, bool isReversed, long lengthMax) =>
-        items.Range(0, items.Count, isReversed).Select(static element => element.Item).Take(LimitOf(lengthMax)).Index()
-            .Where(one => one.Item.Value.SequenceEqual(value)).Select(one => isReversed ? items.Count - 1 - one.Index : one.Index);
-
-    // The magnitude of a count, of which 0 means all.
-    private static int LimitOf(long count) => count == 0 ? int.MaxValue : int.CreateSaturating(Int128.Abs(count));
 }

@@ -22,8 +22,10 @@ internal static class PieceSteps
     /// <summary>See <see cref="ReadRequest"/>.</summary>
     public const string ReadName = "kv.piece";
 
-    // A range within both is removed in one write.
-    private const int ShortRangeMax = 4096;
+    /// <summary>So many members are removed in one write.</summary>
+    public const int ShortRangeMax = 4096;
+
+    // The members of a range must also be within this size.
     private const int ShortRangeBytesMax = 4 << 20;
 
     private const string RanksName = "kv.ranks";
@@ -40,6 +42,14 @@ internal static class PieceSteps
     /// <summary>True when the removal of so many members takes too long for one write.</summary>
     public static bool IsLong(Collection all, int count) =>
         count < all.Count && (count > ShortRangeMax || all.Bytes / all.Count * count > ShortRangeBytesMax);
+
+    /// <summary>For a command that takes up to so many members.</summary>
+    /// <exception cref="RedisException">It must run in pieces.</exception>
+    public static void RequireFew(KeyState key, Collection all, long wanted)
+    {
+        if (key.Work.AsksForPieces && !all.IsWhole && Math.Min(wanted, all.Count) > ShortRangeMax)
+            throw RedisException.NeedsPieces;
+    }
 
     /// <summary>Reads a piece of the members from a rank on: by score, or else in the order in which a copy is written best.</summary>
     /// <param name="share">As in <see cref="Piece.FirstOf"/>.</param>

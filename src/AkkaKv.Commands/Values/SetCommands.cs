@@ -9,7 +9,7 @@ internal static class SetCommands
     public static KeyCommand[] All =>
     [
         KeyCommand.Read("scard", 2, static (key, _) => SetOf(key).Count),
-        KeyCommand.Read("smembers", 2, static (key, _) => key.Resp.Set(key.Bulks(SetOf(key).Count, SetOf(key).Names))),
+        KeyCommand.Read("smembers", 2, ShowAll),
         KeyCommand.Read("sismember", 3, static (key, request) => Has(key, request[2])),
         KeyCommand.Read("smismember", -3, static (key, request) => Reply.Array([.. request.Parts.Skip(2).Select(name => Has(key, name))])),
         KeyCommand.Write("sadd", -3, static (key, request) => Add(key, request.Parts.AsSpan(2))),
@@ -21,6 +21,12 @@ internal static class SetCommands
     private static Collection SetOf(KeyState key) => key.As(CollectionType.Set);
 
     private static Reply Has(KeyState key, byte[] name) => SetOf(key)[name] is null ? 0 : 1;
+
+    private static Reply ShowAll(KeyState key, Request request)
+    {
+        var set = Walk.Through(key, SetOf(key));
+        return key.Resp.Set(key.Bulks(set.Count, set.Members.Select(static member => member.Name)));
+    }
 
     // Without a primary, a member that exists is written again, so that it survives a concurrent removal.
     private static int Add(KeyState key, params ReadOnlySpan<byte[]> names)
@@ -38,6 +44,7 @@ internal static class SetCommands
         if (request.Count > 3)
             throw RedisException.Syntax;
         int count = request.Count == 3 ? int.CreateSaturating(request.Natural(2)) : 1;
+        PieceSteps.RequireFew(key, SetOf(key), count);
         byte[][] taken = [.. key.Collect(key.Sample(SetOf(key), count)).Select(static member => member.Name)];
         key.Remove(CollectionType.Set, taken);
         return request.Count == 3 ? key.Resp.Set(Reply.Bulks(taken)) : key.Resp.BulkOrNull(taken.FirstOrDefault());

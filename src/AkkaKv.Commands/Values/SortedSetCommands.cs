@@ -83,9 +83,10 @@ internal static class SortedSetCommands
     private static KeyCommand Range(string name, SortedRange form) => KeyCommand.Read(name, -4, (key, request) =>
     {
         SortedRange range = form.WithOptions(request, first: 4);
-        (int Start, int Count) ranks = range.RanksOf(key, request, 2);
-        key.RequireReplySize((long)ranks.Count * KeyState.BulkBytesMin);
-        return Show(key, range.Select(key, ranks), range.HasScores);
+        (int start, int count) = range.RanksOf(key, request, 2);
+        var walk = Walk.Through(key, SetOf(key), start, count, range.IsReversed is true);
+        key.RequireReplySize((long)walk.Count * KeyState.BulkBytesMin);
+        return Show(key, walk.Members.Select(static one => new Scored(one.Name, one.Item.Score)), range.HasScores);
     });
 
     private static KeyCommand Remove(string name) => KeyCommand.Write(name, 4, (key, request) =>
@@ -131,7 +132,9 @@ internal static class SortedSetCommands
     {
         if (request.Count > 3)
             throw RedisException.Syntax;
-        Reply[][] taken = Take(key, request.Count == 3 ? request.Natural(2) : 1, isLowest: request.Name == "zpopmin");
+        long wanted = request.Count == 3 ? request.Natural(2) : 1;
+        PieceSteps.RequireFew(key, SetOf(key), wanted);
+        Reply[][] taken = Take(key, wanted, isLowest: request.Name == "zpopmin");
         return request.Count == 3 && key.Resp.IsThree
             ? Reply.Array([.. taken.Select(static pair => Reply.Array(pair))])
             : Reply.Array([.. taken.SelectMany(static pair => pair)]);

@@ -27,7 +27,7 @@ internal static class StreamCommands
         var stream = new StreamLog(key);
         return stream.Exists && limit <= 0
             ? key.Resp.NullArray
-            : key.BoundedArray(stream.Range(first, last, limit, isReversed).Select(static one => one.Entry));
+            : key.BoundedArray(stream.List(first, last, limit, isReversed));
     }
 
     private static Reply Add(KeyState key, Request request)

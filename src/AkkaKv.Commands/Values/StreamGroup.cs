@@ -1,3 +1,4 @@
+using AkkaKv.Commands.Collections;
 using AkkaKv.Commands.Protocol;
 
 namespace AkkaKv.Commands.Values;
@@ -72,6 +73,11 @@ internal sealed class StreamGroup(StreamLog stream, string name)
     public IEnumerable<PendingEntry> Pending(string? consumer, UInt128 first, UInt128 last, long limit, bool isReversed = false) =>
         _rows.Range(PendingTable(consumer), first, last, limit, isReversed).Select(row => Find(row.Id) ?? throw StreamRows.Malformed);
 
+    /// <summary>The same as the <see cref="Walk"/> of a command.</summary>
+    public IEnumerable<PendingEntry> Search(string? consumer, UInt128 first, UInt128 last) =>
+        _rows.Range(PendingTable(consumer), first, last, long.MaxValue, isWalk: true)
+            .Select(row => Find(row.Id) ?? throw StreamRows.Malformed);
+
     public PendingEntry? Find(UInt128 id) => _rows.FindColumns(RowOf(null, id), 3) is [var consumer, var at, var deliveries]
         ? new(id, consumer, StreamRows.NumberOf<long>(at), StreamRows.NumberOf<long>(deliveries))
         : null;
@@ -88,11 +94,15 @@ internal sealed class StreamGroup(StreamLog stream, string name)
     public bool Acknowledge(UInt128 id) =>
         Find(id) is { } entry && _rows.Remove(RowOf(null, id)) && _rows.Remove(RowOf(entry.Consumer, id));
 
+    /// <summary>Drops up to so many pending entries of a consumer, and returns their number.</summary>
+    public int Release(string consumer, long limit) => Pending(consumer, 0, UInt128.MaxValue, limit).Count(entry => Acknowledge(entry.Id));
+
     /// <returns>The number of its pending entries.</returns>
     public int RemoveConsumer(string consumer)
     {
+        PieceSteps.RequireFew(stream.Key, stream.Key.As(CollectionType.Stream), PendingCount(consumer));
         _rows.Remove(ConsumerTable + consumer);
-        return Pending(consumer, 0, UInt128.MaxValue, long.MaxValue).Count(entry => Acknowledge(entry.Id));
+        return Release(consumer, long.MaxValue);
     }
 
     public bool Destroy()

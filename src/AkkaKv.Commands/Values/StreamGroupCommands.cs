@@ -1,3 +1,4 @@
+using AkkaKv.Commands.Collections;
 using AkkaKv.Commands.Protocol;
 
 namespace AkkaKv.Commands.Values;
@@ -5,12 +6,21 @@ namespace AkkaKv.Commands.Values;
 /// <summary>Manages consumer groups, and lists and acknowledges their pending entries.</summary>
 internal static class StreamGroupCommands
 {
+    private const string ReleaseName = "kv.xrelease";
+
     public static KeyCommand[] All =>
     [
         KeyCommand.Write("xgroup", -4, Manage) with { Keys = (2, 2, 1) },
         KeyCommand.Write("xack", -4, Acknowledge),
         KeyCommand.Read("xpending", -3, static (key, request) => request.Count == 3 ? Summarize(key, request) : ListPending(key, request)),
+        KeyCommand.Write(ReleaseName, 4, Release) with { IsInternal = true },
     ];
+
+    /// <summary>Drops some pending entries of an XGROUP DELCONSUMER, and replies with their number. From format level 3.</summary>
+    public static Request ReleaseRequest(Request removal) => Request.Of(ReleaseName, removal.Parts[2..]);
+
+    /// <summary>The position of the count in an XPENDING that lists entries.</summary>
+    public static int LimitIndexOf(Request request) => request.Keyword(3) == "idle" ? 7 : 5;
 
     private static Reply Manage(KeyState key, Request request)
     {
@@ -74,6 +84,12 @@ internal static class StreamGroupCommands
             ? group.Stream.Save(request.Parts.Skip(3).Count(id => group.Acknowledge(StreamId.Parse(id))))
             : 0;
 
+    private static Reply Release(KeyState key, Request request)
+    {
+        StreamGroup group = StreamGroup.Existing(key, request);
+        return group.Stream.Save(group.Release(StreamGroup.NameOf(request[3]), Piece.MembersMax / 2));
+    }
+
     private static Reply Summarize(KeyState key, Request request)
     {
         StreamGroup group = StreamGroup.Existing(key, request);
@@ -92,10 +108,10 @@ internal static class StreamGroupCommands
         if (request.Count is < 6 or > 9)
             throw RedisException.Syntax;
         (long idleMin, int at) = request.Keyword(3) == "idle" ? (request.Integer(4), 5) : (0, 3);
-        int limit = int.CreateSaturating(request.Integer(at + 2));
+        int limit = int.CreateSaturating(request.Integer(LimitIndexOf(request)));
         (UInt128 first, UInt128 last) = (StreamId.ParseStart(request[at]), StreamId.ParseEnd(request[at + 1]));
         string? consumer = at + 3 < request.Count ? StreamGroup.NameOf(request[at + 3]) : null;
-        return key.BoundedArray(StreamGroup.Existing(key, request).Pending(consumer, first, last, long.MaxValue)
+        return key.BoundedArray(StreamGroup.Existing(key, request).Search(consumer, first, last)
             .Where(one => one.IdleAt(key.Now) >= idleMin).Take(limit)
             .Select(one => Reply.Array(StreamId.Format(one.Id), StreamRows.TextOf(one.Consumer), one.IdleAt(key.Now), one.Deliveries)));
     }

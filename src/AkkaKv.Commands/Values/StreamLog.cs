@@ -42,6 +42,10 @@ internal sealed class StreamLog
     public IEnumerable<(UInt128 Id, Reply Entry)> Range(UInt128 first, UInt128 last, long limit, bool isReversed = false) =>
         Rows.Range(Entries, first, last, limit, isReversed).Select(static one => (one.Id, EntryOf(one.Id, one.Row)));
 
+    /// <summary>The same as the <see cref="Walk"/> of a command.</summary>
+    public IEnumerable<Reply> List(UInt128 first, UInt128 last, long limit, bool isReversed) =>
+        Rows.Range(Entries, first, last, limit, isReversed, isWalk: true).Select(static one => EntryOf(one.Id, one.Row));
+
     public IEnumerable<(UInt128 Id, Reply Entry)> After(UInt128 id, long limit) =>
         id == UInt128.MaxValue ? [] : Range(id + 1, UInt128.MaxValue, limit);
 

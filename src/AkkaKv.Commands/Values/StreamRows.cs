@@ -57,11 +57,14 @@ internal sealed class StreamRows(KeyState key)
         _members.Range(RankOf(table), Count(table)).Select(member => Encoding.Latin1.GetString(member.Name.AsSpan(table.Length)));
 
     /// <summary>The rows from one id to another, both included. Later changes do not show.</summary>
-    public IEnumerable<(UInt128 Id, byte[] Row)> Range(string table, UInt128 first, UInt128 last, long limit, bool isReversed = false)
+    /// <param name="isWalk">They are the <see cref="Walk"/> of the command.</param>
+    public IEnumerable<(UInt128 Id, byte[] Row)> Range(
+        string table, UInt128 first, UInt128 last, long limit, bool isReversed = false, bool isWalk = false)
     {
         (int start, int end) = (RankOf(table + NameOf(first)), RankAfter(table + NameOf(last)));
         int count = (int)Math.Max(0, Math.Min(end - start, limit));
-        return _members.Range(isReversed ? end - count : start, count, isReversed)
+        start = isReversed ? end - count : start;
+        return (isWalk ? Walk.Through(key, _members, start, count, isReversed).Members : _members.Range(start, count, isReversed))
             .Select(member => (IdOf(member.Name.AsSpan(table.Length)), member.Item.Value));
     }
 

@@ -15,8 +15,8 @@ internal sealed record WorkLimits(int DenseBytesMax)
     /// <summary>A stream drops a long run of entries without reading them.</summary>
     public bool TrimsUnread { get; private init; }
 
-    /// <summary>The removal of a long range of a sorted set is refused. Its client then runs it in pieces.</summary>
-    public bool AsksForPieces { get; private init; }
+    /// <summary>A long <see cref="Walk"/> or removal is refused. Its client then runs it in pieces.</summary>
+    public bool AsksForPieces { get; init; }
 
     /// <summary>The arguments of a write. No element takes less than a dozen bytes for each of its own.</summary>
     public int PartsMax => DenseBytesMax / 12;

@@ -53,7 +53,7 @@ internal static class AccessRules
         var results = new List<CommandResult>(commands.Count);
         try
         {
-            KvResult<HeldValue> run = commands is [{ Request.Name: PieceSteps.ReadName }]
+            KvResult<HeldValue> run = commands is [{ Request.Name: PieceSteps.ReadName or WalkSteps.WindowName }]
                 ? Scan(context, value, commands, results)
                 : value.Run(context, commands, results);
             if (!run.TryGetValue(out HeldValue? after, out KvError? error))

@@ -41,6 +41,9 @@ internal sealed class Attempts(RedisClient client, IEnumerable<EntryKey> keys)
     /// <inheritdoc cref="AttemptOptions.IsBlind"/>
     public bool IsBlind { get; init; }
 
+    /// <inheritdoc cref="PrimaryTransaction.UsesPieces"/>
+    public bool UsesPieces { get; set; }
+
     /// <summary>What another node needs to compute the reply of the body; null when it must run here.</summary>
     public (ProgramKind Kind, IReadOnlyList<Request> Requests)? Program { get; init; }
 
@@ -77,11 +80,11 @@ internal sealed class Attempts(RedisClient client, IEnumerable<EntryKey> keys)
         if (client.Running is { } running)
             return await body(running);
         (_body, long began) = (body, Node.Clock.GetTimestamp());
-        _options = OnlyReads ? _options with { IsOptimistic = true } : _options;
+        _options = OnlyReads || UsesPieces ? _options with { IsOptimistic = OnlyReads, IsRepeated = UsesPieces } : _options;
 
         // Commands on one key share their writes at its primary. Each write of a strong key has a version of its own.
         _isOrdered = AreOrdered(client, _keys);
-        _isGrouped = _isOrdered && !OnlyReads && Offered is null && client.Options == RequestOptions.Default
+        _isGrouped = _isOrdered && !OnlyReads && !UsesPieces && Offered is null && client.Options == RequestOptions.Default
             && _keys.Count > (IsScript ? 0 : 1) && _keys.Count <= SharedKeysMax
             && !_keys.Any(static key => StrongNames.IsStrong(key.Bucket));
         if (client.Forwarded is { } forwarded)
@@ -120,11 +123,12 @@ internal sealed class Attempts(RedisClient client, IEnumerable<EntryKey> keys)
         {
             WasGrouped = _isGrouped,
             WasOrdered = _isOrdered,
-            WasRepeated = _options.IsRepeated,
+            WasRepeated = _options.IsRepeated && (UsesPieces || !error.AsksForPieces),
             WithoutMajority = elapsed - (_majorityLostAt ?? elapsed),
             SinceOutage = client.GaveUpAt is { } last ? Node.Clock.GetElapsedTime(last) : null,
             IsAbandoned = client.Closed.IsCancellationRequested || Node.Stopping.IsCancellationRequested,
         };
+        UsesPieces |= error.AsksForPieces;
         _next = Node.Commands?.After(refused, _keys.Concat(_used), client.Options) ?? NextAttempt.None;
         _isGrouped &= _next == NextAttempt.Same && _used.Count <= SharedKeysMax;
         switch (_next)
@@ -169,6 +173,8 @@ internal sealed class Attempts(RedisClient client, IEnumerable<EntryKey> keys)
             Now = Node.Store.Now,
             Used = _used,
             IsRepeated = options.IsRepeated,
+            UsesPieces = UsesPieces,
+            ReplyBytesMax = options.ReplyBytesMax,
         };
         if (!_isGrouped && (!IsScript || _keys.Count == 0))
             return await CommitAsync(transaction);

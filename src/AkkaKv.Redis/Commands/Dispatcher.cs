@@ -71,13 +71,13 @@ internal sealed class Dispatcher(RedisClient client)
         return client.Node.Router.RunAllAsync(run.Select(one => client.OperationOf(one)), ReplyToNextAsync);
     }
 
-    // The removal of a long range runs again in pieces. Only such removals from other keys may overtake it.
+    // A write that needs pieces runs again after its run, so the later commands of that run overtake it.
     private bool MayJoinRun(int first, int at)
     {
         Request request = _requests[at];
-        while (--at >= first && LargeCollections.RemovesRange(_requests[at]))
+        while (--at >= first && WalkSteps.IsEdit(_requests[at]))
         {
-            if (request.Count < 2 || !LargeCollections.RemovesRange(request) || request[1].SequenceEqual(_requests[at][1]))
+            if (!LongCommands.MayOvertake(request, _requests[at]))
                 return false;
         }
 
@@ -95,15 +95,13 @@ internal sealed class Dispatcher(RedisClient client)
 
     private ValueTask ReplyToNextAsync(Reply reply) => client.RepliesToSkip == 0 && StreamedReply.Replaces(_requests[_next], reply)
         ? StreamAsync(_requests[_next++])
-        : LargeCollections.Replaces(_requests[_next], reply) ? RemoveInPiecesAsync(_requests[_next++])
+        : LongCommands.Replace(_requests[_next], reply) ? ReplyFromPiecesAsync(_requests[_next++])
         : ReplyAsync(_requests[_next++], reply, client.UsedAt);
 
-    private async ValueTask RemoveInPiecesAsync(Request request)
+    private async ValueTask ReplyFromPiecesAsync(Request request)
     {
         await _replies.FlushAsync();
-        var attempts = new Attempts(client, [client.KeyOf(request[1])]);
-        Reply reply = await Atomic.ReplyOfAsync(() => attempts.RunAsync(_ => Atomic.CallAsync(client, request)));
-        await ReplyAsync(request, reply, client.UsedAt);
+        await ReplyAloneAsync(request, client.UsedAt, await LongCommands.RunAsync(client, request));
     }
 
     // A later write of the key in this pipeline has not begun, because a read may always have to be repeated.
@@ -140,6 +138,8 @@ internal sealed class Dispatcher(RedisClient client)
     private async ValueTask ReplyAloneAsync(Request request, long startedAt, Reply known = default)
     {
         Reply alone = known.Bytes.IsEmpty ? await RunAloneAsync(request) : known;
+        if (known.Bytes.IsEmpty && LongCommands.Replace(request, alone))
+            alone = await LongCommands.RunAsync(client, request);
         using ResponseLease lease = client.Node.Gate.Responses.Open();
         Command? command = CommandTable.ByName.GetValueOrDefault(request.Name);
         bool hadEffect = request.Name is "exec" || ChannelCommands.IsUnsubscribe(request) || command is { Writes: true };

@@ -16,6 +16,9 @@ internal static class SnapshotReads
     // The places of the gate bound the memory of the values, each of which is small.
     private const int KeysPerPlace = 16;
 
+    // A primary would go through a larger value, and then drop its dump as too large for this path.
+    private const int DumpedBytesMax = 256 << 10;
+
     /// <summary>Runs a command that only reads, and is no part of a transaction. Under contention it becomes one.</summary>
     public static async ValueTask<Reply> RunAsync(RedisClient client, KeyCommand command, Request request)
     {
@@ -32,8 +35,7 @@ internal static class SnapshotReads
 
         // Set algebra needs the values themselves.
         byte[][] names = [.. command.KeysOf(request).Distinct(BytesComparer.Instance)];
-        int bytesMax = client.Node.Api.Limits.ValueBytesMax;
-        Reply[]? dumps = await TryReadAsync(client, Array.ConvertAll(names, name => TransactionSteps.DumpRequest(name, bytesMax)));
+        Reply[]? dumps = await TryReadAsync(client, Array.ConvertAll(names, name => TransactionSteps.DumpRequest(name, DumpedBytesMax)));
         if (dumps is null || Array.Exists(dumps, static dump => dump.IsNull))
             return Reply.None;
         await Task.Yield();

@@ -21,6 +21,8 @@ internal sealed class CollectionFill(PrimaryTransaction transaction, EntryKey ke
 
     public int Count { get; private set; }
 
+    public static Member MemberOf(Scored member) => new(member.Name, new Item([]) { Score = member.Score });
+
     /// <param name="members">No name appears twice in a fill.</param>
     public async ValueTask AddAsync(IEnumerable<Member> members)
     {

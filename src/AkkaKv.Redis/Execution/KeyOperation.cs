@@ -41,6 +41,9 @@ internal sealed record KeyOperation(UsedKey[] Keys, RequestOptions Options, Resp
     /// <summary>The client has earlier commands in flight. If this one is refused as busy, its node repeats it after them.</summary>
     public bool IsPipelined { get; init; }
 
+    /// <summary>A long read runs in one step, because its pieces would need a majority.</summary>
+    public bool RunsWhole { get; init; }
+
     public bool Writes { get; } = Array.Exists(Requests, static request => KeyCommand.ByName[request.Name].Writes);
 
     /// <summary>It replaces the value of its key without looking at it.</summary>

@@ -91,7 +91,10 @@ internal sealed class KeyStore(IKeyValueStore store, IStrongStore strong, ILegac
     /// <returns>No reply when it must run on this node: the reply is too large, or an earlier release has answered.</returns>
     public async ValueTask<Reply> TryRunAtOwnerAsync(KeyOperation read, ResponseLease lease)
     {
-        var command = new CommandQuery(read.Requests[0].Parts, read.Resp.IsThree, store.Limits.ValueBytesMax, (ulong)Random.Shared.Next());
+        Request request = read.Requests[0];
+        if (!read.RunsWhole && WalkSteps.IsSearch(request) && Host is { HasLevel3: true })
+            request = WalkSteps.ShortRequest(read.Key.Name, request);
+        var command = new CommandQuery(request.Parts, read.Resp.IsThree, store.Limits.ValueBytesMax, (ulong)Random.Shared.Next());
         RequestOptions options = read.Options with
         {
             ObjectBytesMax = ResponseBudget.SmallBytes,

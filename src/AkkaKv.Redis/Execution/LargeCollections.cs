@@ -11,12 +11,6 @@ internal sealed class LargeCollections(PrimaryTransaction transaction)
     // So many sources of a command get whole pieces. More share their memory.
     private const int SourcesWithWholePieces = 16;
 
-    public static bool RemovesRange(Request request) => SortedSetCommands.RemovedBy(request.Name) is not null;
-
-    /// <summary>True when a primary has left a command to this class.</summary>
-    public static bool Replaces(Request request, Reply reply) =>
-        reply.IsError && RemovesRange(request) && reply.Text == RedisException.NeedsPieces.Message;
-
     public CollectionFill FillOf(EntryKey key, CollectionType type) => new(transaction, key, type);
 
     /// <summary>The values of a list, or the names of another collection. A sorted set comes by score.</summary>
@@ -67,7 +61,7 @@ internal sealed class LargeCollections(PrimaryTransaction transaction)
         {
             CollectionFill fill = FillOf(new EntryKey(sources[0].Bucket, request[1]), CombiningCommands.TypeOf(request));
             await foreach (IEnumerable<Scored> part in PartsAsync(sources, request))
-                await fill.AddAsync(part.Select(static one => new Member(one.Name, new Item([]) { Score = one.Score })));
+                await fill.AddAsync(part.Select(CollectionFill.MemberOf));
             return await fill.EndAsync();
         }
 
@@ -85,36 +79,44 @@ internal sealed class LargeCollections(PrimaryTransaction transaction)
         return CombiningCommands.ReplyOf(reader, request, all);
     }
 
-    /// <summary>Runs commands, of which some remove ranges of sorted sets.</summary>
+    /// <summary>Runs commands, of which some <see cref="WalkSteps.MayBeLong"/>.</summary>
     public async ValueTask<Reply[]> RunAsync(IReadOnlyList<KeyStep> steps)
     {
-        var replies = new List<Reply>(steps.Count);
+        (var replies, var walks) = (new List<Reply>(steps.Count), new LargeWalks(transaction));
         while (replies.Count < steps.Count)
         {
-            if (RemovesRange(steps[replies.Count].Request))
-                replies.Add(await RemoveRangeAsync(steps[replies.Count]));
-            KeyStep[] others = [.. steps.Skip(replies.Count).TakeWhile(static one => !RemovesRange(one.Request))];
-            replies.AddRange(await transaction.SendAsync(others));
+            if (WalkSteps.MayBeLong(steps[replies.Count].Request))
+                replies.Add(walks.Keep(await RunInPiecesAsync(walks, steps[replies.Count])));
+            KeyStep[] others = [.. steps.Skip(replies.Count).TakeWhile(static one => !WalkSteps.MayBeLong(one.Request))];
+            replies.AddRange((await transaction.SendAsync(others)).Select(walks.Keep));
         }
 
         return [.. replies];
     }
 
+    /// <summary>Runs a GEOSEARCHSTORE, or a GEORADIUS with STORE.</summary>
+    public ValueTask<Reply> StorePlacesAsync(EntryKey source, Request request) =>
+        new LargeWalks(transaction).FindPlacesAsync(new KeyStep(source, request));
+
     private static KeyStep StepOf(string name, EntryKey key) => new(key, Request.Of(name, key.Name.ToArray()));
 
-    private async ValueTask<Reply> RemoveRangeAsync(KeyStep removal)
+    private async ValueTask<Reply> RunInPiecesAsync(LargeWalks walks, KeyStep step)
     {
-        Reply found = await transaction.RunPieceAsync(removal.Key, PieceSteps.RanksRequest(removal.Request));
-        if (found.IsError || PieceSteps.RanksOf(found) is not (var start, var count, IsLong: true))
-            return (await transaction.SendAsync([removal]))[0];
-        transaction.BeginLarge(removal.Key);
-        for (int left = count; left > 0;)
+        try
         {
-            Reply cut = await transaction.RunPieceAsync(removal.Key, PieceSteps.CutRequest(removal.Key.Name, start, left));
-            left -= (int)transaction.RequireAll([cut])[0].Number;
+            return await (step.Request switch
+            {
+                { Name: "lpos" } => walks.FindAsync(step),
+                var request when WalkSteps.IsEdit(request) => new LargeEdit(transaction, walks, step).RunAsync(),
+                var request when GeoSearch.Is(request) => walks.FindPlacesAsync(step),
+                var request when CombiningCommands.Has(request) => CombineAsync([step.Key], request, step.Resp),
+                _ => walks.ListAsync(step),
+            });
         }
-
-        return count;
+        catch (RedisException error) when (transaction.Failure is null)
+        {
+            return error.EndsTransaction ? throw transaction.Fail(error) : error.Reply;
+        }
     }
 
     // Each round takes the members up to the lowest name after which a source has unread ones.

@@ -27,6 +27,12 @@ internal sealed class PrimaryTransaction(ICommandTransaction core, int valueByte
     /// <inheritdoc cref="AttemptOptions.IsRepeated"/>
     public required bool IsRepeated { get; init; }
 
+    /// <summary>An earlier attempt has met a command that needs pieces. This one is alone.</summary>
+    public required bool UsesPieces { get; init; }
+
+    /// <inheritdoc cref="AttemptOptions.ReplyBytesMax"/>
+    public required long ReplyBytesMax { get; init; }
+
     /// <summary>False when a listing could miss an earlier transaction, or wait for one behind the holds of this one.</summary>
     /// <remarks>A repeated attempt gets a key only after the intent of its predecessor is applied.</remarks>
     public bool MayList => !core.IsShared && (IsRepeated || !_hasBegun);
@@ -60,21 +66,29 @@ internal sealed class PrimaryTransaction(ICommandTransaction core, int valueByte
         (_large ??= new LargeKeys(steps => RepliesOfAsync(core.RunAsync(Admit(steps))))).Add(key);
     }
 
+    /// <summary>Replies that are joined from many steps count like those of one.</summary>
+    /// <exception cref="RedisException">The transaction must run again, with more memory.</exception>
+    public void RequireRoom(long replyBytes)
+    {
+        if (replyBytes > ReplyBytesMax)
+            throw Fail(RedisException.Of(RequestErrors.ObjectTooLarge(replyBytes, ReplyBytesMax)));
+    }
+
     /// <summary>A value as a key on which commands run as at its primary.</summary>
     public KeyState StateOf(StoredValue? value) => new(value, Now, valueBytesMax) { HasLargeStructures = true, Draw = Random.Shared.Next };
 
     public override ValueTask<Reply[]> RunAsync(IReadOnlyList<KeyStep> steps) =>
-        MayRemoveInPieces(steps) ? Large!.RunAsync(steps) : SendAsync(steps);
+        MayNeedPieces(steps) ? Large!.RunAsync(steps) : SendAsync(steps);
 
     /// <summary>Runs one of many steps. It leaves the event loop on which the reply ends, so other clients get their turns.</summary>
-    public async ValueTask<Reply> RunPieceAsync(EntryKey key, Request step)
+    public async ValueTask<Reply> RunPieceAsync(EntryKey key, Request step, RespVersion resp = default)
     {
-        Reply[] replies = await SendAsync([new KeyStep(key, step)]);
+        Reply[] replies = await SendAsync([new KeyStep(key, step, resp)]);
         await Task.Yield();
         return replies[0];
     }
 
-    /// <summary>Runs commands as they are. A primary may then refuse the removal of a long range.</summary>
+    /// <summary>Runs commands as they are. A primary may then refuse those that need pieces.</summary>
     public ValueTask<Reply[]> SendAsync(IReadOnlyList<KeyStep> steps)
     {
         _hasBegun |= steps.Count > 0;
@@ -85,7 +99,7 @@ internal sealed class PrimaryTransaction(ICommandTransaction core, int valueByte
 
     public override async ValueTask<Reply[]> RunLastAsync(IReadOnlyList<KeyStep> steps)
     {
-        if (_hasBegun || steps.Count == 0 || MayRemoveInPieces(steps) || steps.Any(step => !SharesObject(step.Key, steps[0].Key)))
+        if (_hasBegun || steps.Count == 0 || MayNeedPieces(steps) || steps.Any(step => !SharesObject(step.Key, steps[0].Key)))
             return await RunAsync(steps);
         return await RepliesOfAsync(core.ExecuteAsync(Admit(steps)));
     }
@@ -137,9 +151,9 @@ internal sealed class PrimaryTransaction(ICommandTransaction core, int valueByte
         && StrongNames.IsStrong(one.Bucket)
         && StrongNames.RegisterOf(one.Name.Span).SequenceEqual(StrongNames.RegisterOf(other.Name.Span)));
 
-    // A first attempt does not ask for the length of its ranges, because few are long.
-    private bool MayRemoveInPieces(IReadOnlyList<KeyStep> steps) =>
-        core is { IsAlone: true, HasPieces: true } && steps.Any(static step => LargeCollections.RemovesRange(step.Request));
+    // Few walks are long, so an attempt first sends its commands as they are.
+    private bool MayNeedPieces(IReadOnlyList<KeyStep> steps) =>
+        UsesPieces && core.HasPieces && steps.Any(static step => WalkSteps.MayBeLong(step.Request));
 
     private CommandStep[] Admit(IReadOnlyList<KeyStep> steps)
     {

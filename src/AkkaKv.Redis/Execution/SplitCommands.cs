@@ -44,6 +44,8 @@ internal readonly struct SplitCommands(KeyTransaction transaction, string bucket
             "lmove" or "blmove" or "rpoplpush" or "brpoplpush" => MoveElementAsync(request),
             "smove" => MoveMemberAsync(request[1], request[2], request[3]),
             "zrangestore" => StoreRangeAsync(request),
+            _ when GeoSearch.Is(request) && transaction.Large is { } large =>
+                large.StorePlacesAsync(KeyOf(request[request.Name == "geosearchstore" ? 2 : 1]), request),
             _ when command.Attempts is not null => PopFirstAsync(command, request),
             _ => CombineValuesAsync(command, request),
         });

@@ -12,7 +12,8 @@ internal sealed class StreamedReply(ValueSnapshot value, Request request, RespVe
     private readonly SortedRange? _range = SortedSetCommands.Ranges.GetValueOrDefault(request.Name)?.WithOptions(request, first: 4);
 
     /// <summary>True when the command has been refused only for the size of its reply, and can be streamed.</summary>
-    public static bool Replaces(Request request, Reply reply) => RedisException.IsAboutSize(reply) && KindOf(request) is not null;
+    public static bool Replaces(Request request, Reply reply) =>
+        (RedisException.IsAboutSize(reply) || RedisException.IsAboutPieces(reply)) && KindOf(request) is not null;
 
     /// <returns>The pieces of the reply. They throw if a page fails, which a client can only learn by a closed connection.</returns>
     /// <exception cref="RedisException">The key has another type, or an argument is invalid.</exception>

@@ -7,13 +7,30 @@ namespace AkkaKv.Cluster.Tests.Redis;
 public sealed class LargeCollectionTests(ITestOutputHelper output, SmallHeapCluster nodes) : IClassFixture<SmallHeapCluster>
 {
     [Fact]
-    public Task A_sorted_set_of_100000_is_renamed_and_copied() => RunAsync(client =>
+    public Task A_sorted_set_of_many_pieces_is_renamed_and_copied() => RenameAndCopyAsync(4000);
+
+    [Fact]
+    [Trait(Tier.Name, Tier.Full)]
+    public Task A_sorted_set_of_100000_is_renamed_and_copied() => RenameAndCopyAsync(100_000);
+
+    [Fact]
+    public Task A_long_list_is_searched_and_edited_in_the_order_of_a_pipeline() => RunAsync(client =>
     {
-        Fill(client, "a", 0, 100_000);
+        foreach (int[] numbers in Enumerable.Range(0, 9000).Chunk(1000))
+            client.Ask($"rpush a {string.Join(' ', numbers.Select(number => number % 1000 == 0 ? "x" : $"{number}"))}").ShouldStartWith(":");
 
-        client.Pipeline("expireat a 4000000000", "rename a b", "copy b c", "exists a").ShouldBe([":1", "+OK", ":1", ":0"]);
+        client.Pipeline("lpos a 8999", "linsert a before 8999 x", "lrem a 0 x", "llen a").ShouldBe([":8999", ":9001", ":10", ":8991"]);
+        client.Pipeline("multi", "lrem a -1 1", "lpos a 8999", "lindex a 0", "exec")[^1].ShouldBe("*3 :1 :8989 $2");
+    });
 
-        client.Pipeline("zcard b", "zcard c", "zrank c m77777", "expiretime c").ShouldBe([":100000", ":100000", ":77777", ":4000000000"]);
+    [Fact]
+    [Trait(Tier.Name, Tier.Full)]
+    public Task LREM_removes_110000_elements_and_leaves_those_between_them() => RunAsync(client =>
+    {
+        foreach (int[] numbers in Enumerable.Range(0, 121_000).Chunk(2000))
+            client.Ask($"rpush a {string.Join(' ', numbers.Select(number => number % 11 == 0 ? $"{number}" : "x"))}").ShouldStartWith(":");
+
+        client.Pipeline("lrem a 0 x", "llen a", "lrange a -2 -1").ShouldBe([":110000", ":11000", "*2 $120978 $120989"]);
     });
 
     [Fact]
@@ -42,6 +59,15 @@ public sealed class LargeCollectionTests(ITestOutputHelper output, SmallHeapClus
         foreach (int[] scores in Enumerable.Range(first, count).Chunk(2000))
             client.Ask($"zadd {key} {string.Join(' ', scores.Select(score => $"{score} m{score}"))}").ShouldBe(":2000");
     }
+
+    private Task RenameAndCopyAsync(int members) => RunAsync(client =>
+    {
+        Fill(client, "a", 0, members);
+
+        client.Pipeline("expireat a 4000000000", "rename a b", "copy b c", "exists a").ShouldBe([":1", "+OK", ":1", ":0"]);
+
+        client.Pipeline("zcard b", "zcard c", "zrank c m3777", "expiretime c").ShouldBe([$":{members}", $":{members}", ":3777", ":4000000000"]);
+    });
 
     private Task RunAsync(Action<RawClient> test) => nodes.Cluster.RunAsync(output, cluster =>
     {

@@ -10,8 +10,8 @@ public sealed class SizesAsInRedisTests(ITestOutputHelper output, DefaultSizeClu
 {
     private const string Tool = "redis-server --version | grep v=7.0";
 
-    // A mask, a scan, an unread removal, a piece, a rendered value, a fold, and a range that is removed in pieces.
-    private static readonly int[] Counts = [64, 128, 256, 512, 1024, 2048, 4096];
+    // A mask, a scan, an unread removal, a piece, a rendered value, a fold, a range that is removed in pieces, and a long walk.
+    private static readonly int[] Counts = [64, 128, 256, 512, 1024, 2048, 4096, 8192];
 
     // The length of a name (twice), a script's copy, a page, a reference, a fill in one step, a read at the primary, a piece, a small set,
     // and a streamed reply, which is also the longest name.
@@ -34,7 +34,7 @@ public sealed class SizesAsInRedisTests(ITestOutputHelper output, DefaultSizeClu
             "zunion 2 A B withscores", "zintercard 2 A B", "zunionstore C 2 A B weights x 1",
         ],
         ["set"] = ["sunionstore C A B", "sinterstore A A B", "sdiffstore B A B", "sintercard 2 A B limit N", "zunionstore C 2 A B", "sort A alpha store C"],
-        ["list"] = ["ltrim A N -1", "lpop A N", "sort A alpha desc store A", "lrange A 0 N", "sunionstore C A B"],
+        ["list"] = ["ltrim A N -1", "lpop A N", "sort A alpha desc store A", "lrange A 0 N", "sunionstore C A B", "lrem A 0 x", "lpos A x"],
         ["hash"] = ["hincrby A n 1"],
         ["stream"] = ["xtrim A minid N", "xadd A maxlen 3 99999-1 f v", "xrange A - +"],
         ["string"] = ["append A tail", "setrange A N patch", "setbit A N 1", "bitfield A incrby u8 N 3", "expireat A 4000000000", "get A"],

@@ -1,0 +1,34 @@
+using AkkaKv.Commands.Protocol;
+using AkkaKv.Commands.Values;
+using AkkaKv.Redis.Clients;
+
+namespace AkkaKv.Redis.Commands;
+
+/// <summary>Runs a single command that is too long for one step as a transaction of many. See ADR 113.</summary>
+internal static class LongCommands
+{
+    /// <summary>True when an owner has left a command to this class.</summary>
+    public static bool Replace(Request request, Reply reply) => RedisException.IsAboutPieces(reply) && WalkSteps.MayBeLong(request);
+
+    /// <summary>True for two removals whose order changes neither their replies nor their result. Pipelines have many in a row.</summary>
+    public static bool MayOvertake(Request later, Request earlier) => IsRemoval(later) && IsRemoval(earlier)
+        && (!later[1].SequenceEqual(earlier[1]) || (later.Name == "lrem" && earlier.Name == "lrem" && !later[3].SequenceEqual(earlier[3])));
+
+    /// <returns>Its reply or its error.</returns>
+    public static ValueTask<Reply> RunAsync(RedisClient client, Request request) => Atomic.ReplyOfAsync(async () =>
+    {
+        var attempts = new Attempts(client, CommandTable.KeysIn(request).Select(client.KeyOf)) { UsesPieces = true };
+        try
+        {
+            return await attempts.RunAsync(_ => Atomic.CallAsync(client, request));
+        }
+        catch (RedisException error) when (error.Refusal is not null && !CommandTable.Find(request).Writes)
+        {
+            // Unlike a transaction, a read needs neither a majority nor its turn at the key.
+            return await client.Node.Router.RunAsync(client.OperationOnAllOf(request) with { RunsWhole = true });
+        }
+    });
+
+    private static bool IsRemoval(Request request) =>
+        request.Count == 4 && (request.Name == "lrem" || SortedSetCommands.RemovedBy(request.Name) is not null);
+}

@@ -1,0 +1,26 @@
+using System.Globalization;
+using AkkaKv.Commands.Protocol;
+
+namespace AkkaKv.Redis.Execution;
+
+/// <summary>Makes one array, set or map from the replies of a command's pieces.</summary>
+internal sealed class JoinedReply
+{
+    private readonly List<Reply> _bodies = [];
+    private char _type = '*';
+    private long _items;
+
+    public long Bytes { get; private set; }
+
+    /// <returns>The number of its items.</returns>
+    public long Add(Reply part)
+    {
+        int end = part.Bytes.Span.IndexOf((byte)'\r');
+        long items = long.Parse(part.Bytes.Span[1..end], CultureInfo.InvariantCulture);
+        _bodies.Add(new Reply(part.Bytes[(end + 2)..]));
+        (_type, _items, Bytes) = ((char)part.Bytes.Span[0], _items + items, Bytes + _bodies[^1].Bytes.Length);
+        return items;
+    }
+
+    public Reply ToReply() => Reply.Join([Reply.Header(_type, _items), .. _bodies]);
+}
