@@ -25,8 +25,6 @@ namespace AkkaKv.Node.Hosting;
 public sealed class AkkaKvExtension : IExtension
 #pragma warning restore CA1001
 {
-    private const string DowningProvider = "akka.cluster.downing-provider-class";
-
     /// <summary>A large store opens in the background after this time, so that the program can answer its liveness probes.</summary>
     private static readonly TimeSpan OpeningWaitMax = TimeSpan.FromSeconds(10);
 
@@ -109,9 +107,9 @@ public sealed class AkkaKvExtension : IExtension
                 + "directory away and start the node with Akka:Join."]);
         foreach (string warning in options.Warnings)
             _system.Log.Warning("{0}", warning);
-        if (options.Settings.Self?.Datacenter is not null && _system.Settings.Config.GetString(DowningProvider, "") is { Length: > 0 })
-            _system.Log.Warning("If this Akka cluster spans datacenters, a long cut downs one side and its stores. Give each datacenter "
-                + "its own seed nodes, or set {0} to \"\". See docs/operating/datacenters.md.", DowningProvider);
+        if (options.Settings.Self?.Datacenter is { } datacenter && DatacenterDowning.EndangersStores(_system.Settings.Config, datacenter))
+            _system.Log.Warning("A long cut between datacenters would down one side of this Akka cluster, and stop its stores. Call "
+                + "WithAkkaKv after WithClustering, or add the HOCON of docs/operating/datacenters.md.");
         options = WithPersistence(options);
         Action<NodeEvent> log = options.Log ?? Write;
         _security = OpenSecurity(options.Settings);

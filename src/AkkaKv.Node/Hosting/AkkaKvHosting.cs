@@ -63,21 +63,24 @@ public static class AkkaKvHosting
     /// <summary>Hosts the node of <see cref="AddAkkaKvSingleNode"/> in the program's actor system, with a gateway and no region.</summary>
     public static AkkaConfigurationBuilder WithAkkaKvSingleNode(
         this AkkaConfigurationBuilder builder, string dataDirectory, IReadOnlyDictionary<string, string>? settings = null) =>
-        builder.WithNode(name: null, _ => AkkaKvOptions.OfSingleNode(dataDirectory, settings));
+        builder.WithNode(name: null, datacenter: null, _ => AkkaKvOptions.OfSingleNode(dataDirectory, settings));
 
     /// <summary>
     /// Hosts a node in the actor system: adds its HOCON behind the program's own, starts it in the background when the system starts,
     /// and registers the gateway for <c>IRequiredActor&lt;AkkaKvGateway&gt;</c>, the shard region for
     /// <c>IRequiredActor&lt;AkkaKvRegion&gt;</c>, and a health check.
     /// </summary>
-    /// <remarks>Call it before or after <c>WithClustering</c> and the program's own shard regions: it changes neither.</remarks>
+    /// <remarks>
+    /// Call it before or after <c>WithClustering</c> and the program's own shard regions: it changes neither. Only a node with a datacenter
+    /// must come after <c>WithClustering</c>, because it includes <see cref="WithAkkaKvDowning"/>.
+    /// </remarks>
     /// <exception cref="AkkaKvConfigurationException">When the system starts: the settings cannot work; names every reason.</exception>
     public static AkkaConfigurationBuilder WithAkkaKv(this AkkaConfigurationBuilder builder, Action<AkkaKvNodeOptions> configure)
     {
         ArgumentNullException.ThrowIfNull(configure);
         var options = new AkkaKvNodeOptions();
         configure(options);
-        return builder.WithNode(options.NodeName, options.Build);
+        return builder.WithNode(options.NodeName, options.OwnDatacenter(), options.Build);
     }
 
     /// <summary>
@@ -103,7 +106,7 @@ public static class AkkaKvHosting
     public static AkkaConfigurationBuilder WithAkkaKv(this AkkaConfigurationBuilder builder, AkkaKvOptions options)
     {
         ArgumentNullException.ThrowIfNull(options);
-        return builder.WithNode(options.Settings.Node.Name, _ => options);
+        return builder.WithNode(options.Settings.Node.Name, options.Settings.Self?.Datacenter, _ => options);
     }
 
     /// <summary>
@@ -139,6 +142,17 @@ public static class AkkaKvHosting
     }
 
     /// <summary>
+    /// Pauses Akka's split brain resolver while datacenters are cut off from each other, so that the nodes of both sides keep running.
+    /// Every member of the Akka cluster needs it. Call it after <c>WithClustering</c>; another downing provider is left in place.
+    /// </summary>
+    public static AkkaConfigurationBuilder WithAkkaKvDowning(this AkkaConfigurationBuilder builder)
+    {
+        ArgumentNullException.ThrowIfNull(builder);
+        Config hocon = DatacenterDowning.Hocon(builder.Configuration.GetOrElse(Config.Empty));
+        return hocon.IsEmpty ? builder : builder.AddHocon(hocon, HoconAddMode.Prepend);
+    }
+
+    /// <summary>
     /// Starts a proxy to the shard region on a member without a node, for <c>IRequiredActor&lt;AkkaKvRegion&gt;</c>.
     /// </summary>
     /// <param name="partitions">Q of the cluster's ring.</param>
@@ -155,12 +169,14 @@ public static class AkkaKvHosting
     }
 
     private static AkkaConfigurationBuilder WithNode(
-        this AkkaConfigurationBuilder builder, string? name, Func<ActorSystem, AkkaKvOptions> options)
+        this AkkaConfigurationBuilder builder, string? name, string? datacenter, Func<ActorSystem, AkkaKvOptions> options)
     {
         ArgumentNullException.ThrowIfNull(builder);
         Config program = builder.Configuration.HasValue ? builder.Configuration.Value : Config.Empty;
         if (name is not null)
-            builder.AddHocon(NodeRoles.Hocon(new NodeId(name), program), HoconAddMode.Prepend);
+            builder.AddHocon(NodeRoles.Hocon(new NodeId(name), program, datacenter), HoconAddMode.Prepend);
+        if (datacenter is not null)
+            builder.WithAkkaKvDowning();
         return builder
             .AddHocon(AkkaKvConfig.Base, HoconAddMode.Append)
             .AddHocon(ShutdownHocon, HoconAddMode.Append)

@@ -1,6 +1,7 @@
 using System.Globalization;
 using Akka.Actor;
 using Akka.Configuration;
+using AkkaKv.Api;
 using AkkaKv.Node.Settings;
 
 namespace AkkaKv.Node.Hosting;
@@ -106,6 +107,16 @@ public sealed class AkkaKvNodeOptions
         Set(settings, "Akka:ShardDatabase", ShardDatabase);
         AddMembers(settings, name, system);
         return AkkaKvOptions.Of(settings, "AkkaKvNodeOptions");
+    }
+
+    /// <summary>The node's datacenter before the actor system exists. Null also for an invalid name, which the start reports.</summary>
+    internal string? OwnDatacenter()
+    {
+        string? listed = Settings.FirstOrDefault(setting => IsMemberName(setting.Key) && setting.Value == NodeName).Key;
+        string? name = listed is not null
+            ? Settings.TryGetValue(listed[..^"Name".Length] + "Datacenter", out string? found) ? found : null
+            : _members.Find(member => member.Name == NodeName) is { } own ? own.Datacenter : Datacenter;
+        return name is not null && DatacenterLayout.IsName(name) ? name : null;
     }
 
     // Behind those that the settings list by their names; this node itself where nothing lists it.
