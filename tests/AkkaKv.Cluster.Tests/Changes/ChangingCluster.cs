@@ -90,7 +90,7 @@ internal sealed class ChangingCluster : IAsyncDisposable
     [
         $"--Urls={node.Url.GetLeftPart(UriPartial.Authority)}",
         "--Logging:LogLevel:Default=Warning",
-        "--Remote:HostName=127.0.0.1",
+        $"--Remote:HostName={node.Url.Host}",
         $"--Remote:Port={node.AkkaPort}",
         $"--AkkaKv:Node:Name={node.Name}",
         $"--AkkaKv:Node:DataDirectory={node.DataDirectory}",
@@ -98,7 +98,7 @@ internal sealed class ChangingCluster : IAsyncDisposable
         {
             $"--Seeds:{index}=akka.tcp://program@{member.Seed}",
             $"--AkkaKv:Cluster:Members:{index}:Name={member.Name}",
-            $"--AkkaKv:Cluster:Members:{index}:Endpoint=127.0.0.1:{member.PeerPort}",
+            $"--AkkaKv:Cluster:Members:{index}:Endpoint={member.Url.Host}:{member.PeerPort}",
         }),
     ];
 

@@ -7,6 +7,7 @@ using AkkaKv.Cluster.Tests.Http;
 using AkkaKv.Cluster.Tests.Launching;
 using AkkaKv.Cluster.Tests.Processes;
 using AkkaKv.Cluster.Tests.Security;
+using AkkaKv.Core.Versions;
 using Xunit.Abstractions;
 
 namespace AkkaKv.Cluster.Tests.Faults;
@@ -24,7 +25,7 @@ public sealed class DatacenterTests(ITestOutputHelper output)
     public Task Both_sides_of_a_cut_check_logins_issue_ids_and_lose_no_write() => RunAsync("east=3,west=3", SecureCluster.Shape, async (cluster, mesh) =>
     {
         (NodeProcess east, NodeProcess west) = (cluster.Nodes[0], cluster.Nodes[3]);
-        foreach ((int round, TimeSpan delay) in ((TimeSpan[])[OneWay, TimeSpan.Zero, OneWay]).Index())
+        foreach ((int round, TimeSpan delay) in Enumerable.Range(0, 7).Select(round => round % 2 == 0 ? OneWay : TimeSpan.Zero).Index())
         {
             mesh.ChangeDelays(delay);
             var watch = Stopwatch.StartNew();
@@ -66,6 +67,13 @@ public sealed class DatacenterTests(ITestOutputHelper output)
         await Wait.UntilAsync("the client stays in its datacenter", async () =>
             (near = (await client.GetAsync(key, RequestOptions.Local)).Value.Quorum!.Coordinator == "node-1" ? near + 1 : 0) == 20);
         (await cluster.Nodes[1].Http.PutAsync("/kv/strong:b/k", "before")).Status.ShouldBe(204);
+        var ordered = new RequestOptions { Order = WriteOrder.Replace };
+        for (int round = 0; round < 5; round++)
+        {
+            long began = Stopwatch.GetTimestamp();
+            (await client.PutAsync(EntryKey.FromText("b", "ordered"), new("before"u8.ToArray()), ordered)).Error.ShouldBeNull();
+            output.WriteLine($"an ordered write in the preferred datacenter takes {Stopwatch.GetElapsedTime(began) / (2 * OneWay):0.00} round trips");
+        }
 
         // No connection is closed when a whole site loses power.
         mesh.Partition([cluster.Nodes[0]], [.. cluster.Nodes.Skip(1)]);
@@ -73,9 +81,11 @@ public sealed class DatacenterTests(ITestOutputHelper output)
         await cluster.Nodes[0].KillAsync();
         await Wait.UntilAsync("strong writes continue", async () => (await cluster.Nodes[2].Http.PutAsync("/kv/strong:b/other", "v")).Status == 204);
         output.WriteLine($"strong writes continue after {watch.Elapsed}");
-        await Wait.UntilAsync("ordered writes continue", async () => (await client.PutAsync(key, new(key.Name), new() { Order = WriteOrder.Replace })).IsSuccess);
+        await Wait.UntilAsync("ordered writes continue", async () =>
+            (await client.PutAsync(key, new(key.Name), ordered)).ValueOrDefault?.Tag?.StartsWith($"{OrderBallot.Writer:x16}", StringComparison.Ordinal) is true);
         output.WriteLine($"ordered writes continue after {watch.Elapsed}");
         (await cluster.Nodes[2].Http.GetAsync("/kv/strong:b/k")).Texts.ShouldBe(["before"]);
+        (await cluster.Nodes[2].Http.GetAsync("/kv/b/ordered?quorum=strict")).Texts.ShouldBe(["before"]);
     });
 
     [Fact]

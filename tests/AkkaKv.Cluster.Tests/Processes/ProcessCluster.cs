@@ -28,6 +28,9 @@ internal sealed record ClusterShape
     /// <summary>The member list entry that the first node gets for the second.</summary>
     public Func<NodeProcess, NodeProcess, string> MemberFor { get; init; } = static (_, member) => member.Member;
 
+    /// <summary>All arguments of a node in the sample program, from it and all nodes; null for servers.</summary>
+    public Func<NodeProcess, IReadOnlyList<NodeProcess>, IReadOnlyList<string>>? ProgramArguments { get; init; }
+
     /// <summary>Called for each node before its first start.</summary>
     public Action<NodeProcess> Prepare { get; init; } = static _ => { };
 }
@@ -98,10 +101,10 @@ internal sealed class ProcessCluster : IAsyncDisposable
     /// <summary>
     /// Starts an additional node that requests to join through another; it becomes ready when its join is committed.
     /// </summary>
-    public NodeProcess Join(NodeProcess at)
+    public NodeProcess Join(NodeProcess at, string? datacenter = null)
     {
         NodeProcess joiner = Add(FreePorts.Take(PortsPerNode));
-        Prepare(joiner, ["--member", joiner.Member, "--join", at.Url.ToString()]);
+        Prepare(joiner, ["--member", datacenter is null ? joiner.Member : $"{joiner.Member},datacenter={datacenter}", "--join", at.Url.ToString()]);
         joiner.Start();
         return joiner;
     }
@@ -166,7 +169,8 @@ internal sealed class ProcessCluster : IAsyncDisposable
     private NodeProcess Add(int[] ports)
     {
         var node = new NodeProcess(
-            $"node-{_nodes.Count + 1}", _shape.HostOf(_nodes.Count), ports[0], ports[1], Work.Path, _http, akkaPort: ports[2])
+            $"node-{_nodes.Count + 1}", _shape.HostOf(_nodes.Count), ports[0], ports[1], Work.Path, _http, akkaPort: ports[2],
+            prefix: _shape.ProgramArguments is null ? "" : "/akkakv")
         {
             Scheme = _shape.IsSecure ? "https" : "http",
         };
@@ -181,7 +185,8 @@ internal sealed class ProcessCluster : IAsyncDisposable
         string seeds = string.Join(',', _nodes.Select(member => member.Seed));
         string[] security = _shape.IsSecure ? [$"--certs={CertificatePath}"] : node.Url.IsLoopback ? [] : ["--insecure"];
         string[] hints = _shape.HasQuickHints ? ["--Hints:SpreadMillis=1000"] : [];
-        node.Arguments = [.. members, .. security, .. hints, $"--Akka:Port={node.AkkaPort}", $"--Akka:Seeds={seeds}", .. _shape.Settings];
+        node.Arguments = _shape.ProgramArguments?.Invoke(node, _nodes)
+            ?? [.. members, .. security, .. hints, $"--Akka:Port={node.AkkaPort}", $"--Akka:Seeds={seeds}", .. _shape.Settings];
         node.Wrapper = _shape.Wrapper(_nodes.IndexOf(node), Work);
         _shape.Prepare(node);
     }

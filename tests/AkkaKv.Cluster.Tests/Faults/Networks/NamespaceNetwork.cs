@@ -60,11 +60,17 @@ internal sealed class NamespaceNetwork : IDisposable
     /// <summary>
     /// Loses all packets between a node and the other nodes silently. The tests themselves still reach every node.
     /// </summary>
-    public void Isolate(int index) => ForEachOther(index, static (from, to) =>
-        Ip("-n", SpaceOf(from), "neigh", "replace", HostOf(to), "lladdr", Nowhere, "dev", "eth0", "nud", "permanent"));
+    public void Isolate(int index) => Split([index], OthersOf(index));
 
     /// <summary>Ends <see cref="Isolate"/>.</summary>
-    public void Rejoin(int index) => ForEachOther(index, static (from, to) => Ip("-n", SpaceOf(from), "neigh", "del", HostOf(to), "dev", "eth0"));
+    public void Rejoin(int index) => Mend([index], OthersOf(index));
+
+    /// <summary>The same between two groups of nodes.</summary>
+    public void Split(int[] one, int[] other) => ForEachLink(one, other, static (from, to) =>
+        Ip("-n", SpaceOf(from), "neigh", "replace", HostOf(to), "lladdr", Nowhere, "dev", "eth0", "nud", "permanent"));
+
+    public void Mend(int[] one, int[] other) =>
+        ForEachLink(one, other, static (from, to) => Ip("-n", SpaceOf(from), "neigh", "del", HostOf(to), "dev", "eth0"));
 
     public void Dispose()
     {
@@ -78,12 +84,15 @@ internal sealed class NamespaceNetwork : IDisposable
         _ = Commands.WhyNot("", () => Ip("link", "del", Bridge));
     }
 
-    private void ForEachOther(int index, Action<int, int> both)
+    private int[] OthersOf(int index) => [.. Enumerable.Range(0, _nodes).Where(other => other != index)];
+
+    private void ForEachLink(int[] one, int[] other, Action<int, int> both)
     {
-        foreach (int other in Enumerable.Range(0, _nodes).Where(other => other != index))
+        one.Concat(other).ShouldAllBe(index => index < _nodes);
+        foreach ((int near, int far) in one.SelectMany(near => other.Select(far => (near, far))))
         {
-            both(index, other);
-            both(other, index);
+            both(near, far);
+            both(far, near);
         }
     }
 
