@@ -16,6 +16,8 @@ public sealed class TestNode
     private readonly NodeStore _store;
     private readonly ConcurrentDictionary<NodeId, KvNode> _links = new();
     private volatile KvNode _current;
+    private long _sentMessages;
+    private long _sentBytes;
 
     internal TestNode(KvNodePlan plan, TimeSpan deadline)
     {
@@ -47,6 +49,9 @@ public sealed class TestNode
 
     internal int Links => _links.Count;
 
+    /// <summary>All that the node has sent to its peers.</summary>
+    internal (long Messages, long Bytes) Sent => (Interlocked.Read(ref _sentMessages), Interlocked.Read(ref _sentBytes));
+
     internal void Reopen() => _current = Open();
 
     /// <returns>Whether the link has changed.</returns>
@@ -64,6 +69,8 @@ public sealed class TestNode
             return;
         var bytes = new ArrayBufferWriter<byte>();
         WireCodec.Instance.Encode(_current.Self, to.Role, to.Number, message, bytes);
+        Interlocked.Increment(ref _sentMessages);
+        Interlocked.Add(ref _sentBytes, bytes.WrittenCount);
         if (WireCodec.Instance.TryDecode(_current.Self, bytes.WrittenSpan, out Received received)
             && WireCodec.Instance.RefusalOf(received, peer.Partitions) is null)
             peer.Host.Receive(received);

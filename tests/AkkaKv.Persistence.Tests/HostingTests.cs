@@ -83,27 +83,31 @@ public sealed class HostingTests
     [Trait(Tier.Name, Tier.Full)]
     public async Task A_program_gives_its_last_events_their_offsets_before_it_stops()
     {
-        (var store, var stopping) = (new FakeStore(), new TaskCompletionSource<Done>());
+        (var store, var stopping) = (new FakeStore(), new TaskCompletionSource<Done>(TaskCreationOptions.RunContinuationsAsynchronously));
         var link = new FakeStore.Link(async step =>
         {
-            // The index responds only during the shutdown, and slowly.
-            if (FakeStore.KeyOf(step) == "index")
-                await stopping.Task.ContinueWith(_ => Task.Delay(200), TaskScheduler.Default).Unwrap();
+            await (FakeStore.KeyOf(step) == "index" ? stopping.Task : Task.CompletedTask);
             return store.Run(step);
         });
         using IHost host = Build(akka => akka.AddSetup(new AkkaKvPersistenceSetup(_ => link)).WithAkkaKvPersistence());
         await host.StartAsync();
         ActorSystem system = host.Services.GetRequiredService<ActorSystem>();
-        CoordinatedShutdown.Get(system).AddTask(CoordinatedShutdown.PhaseServiceStop, "test", () =>
-        {
-            stopping.SetResult(Done.Instance);
-            return stopping.Task;
-        });
+        string[] keys = [];
+        During(CoordinatedShutdown.PhaseClusterExitingDone, () => stopping.SetResult(Done.Instance));
+
+        // An embedded node stops in this phase.
+        During(CoordinatedShutdown.PhaseClusterShutdown, () => keys = [.. store.Keys.Keys]);
         await system.ActorOf(Props.Create(() => new Diary("a"))).Ask<long>(new object[] { "event" }, Wait.Long);
 
         await host.StopAsync();
 
-        store.Keys.Keys.ShouldContain("all");
+        keys.ShouldContain("all");
+
+        void During(string phase, Action action) => CoordinatedShutdown.Get(system).AddTask(phase, "test", () =>
+        {
+            action();
+            return Task.FromResult(Done.Instance);
+        });
     }
 
     [Fact]

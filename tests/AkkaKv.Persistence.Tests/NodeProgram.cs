@@ -21,7 +21,7 @@ public sealed class NodeProgram : IAsyncLifetime, IDisposable
 
     public AkkaKvClient Http { get; private set; } = null!;
 
-    public static WebApplication Build(string directory, int port, Action<AkkaConfigurationBuilder> configure)
+    public static WebApplication Build(string directory, int port, Action<AkkaConfigurationBuilder> configure, params (string Name, string Value)[] settings)
     {
         WebApplicationBuilder builder = WebApplication.CreateSlimBuilder(["--urls=http://127.0.0.1:0"]);
         builder.Logging.ClearProviders();
@@ -32,6 +32,7 @@ public sealed class NodeProgram : IAsyncLifetime, IDisposable
             {
                 (node.NodeName, node.DataDirectory, node.Endpoint) = ("node-1", directory, $"127.0.0.1:{port}");
                 (node.N, node.R, node.W, node.Partitions, node.Bootstrap) = (1, 1, 1, 8, true);
+                Array.ForEach(settings, setting => node.Settings[setting.Name] = setting.Value);
             });
         });
         return builder.Build();

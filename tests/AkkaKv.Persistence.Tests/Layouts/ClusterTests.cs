@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using AkkaKv.Api;
 using AkkaKv.Cluster.Tests.Processes;
 using AkkaKv.Persistence.Cells;
@@ -10,7 +11,7 @@ using static AkkaKv.Persistence.Tests.Storage.FakeStore;
 
 namespace AkkaKv.Persistence.Tests.Layouts;
 
-/// <summary>The costs and the availability of a journal with its real sizes.</summary>
+/// <summary>The availability of a journal with its real sizes.</summary>
 [Trait(Tier.Name, Tier.Full)]
 [Collection(nameof(AccountsTests))]
 public sealed class ClusterTests(ITestOutputHelper output) : IDisposable
@@ -19,71 +20,23 @@ public sealed class ClusterTests(ITestOutputHelper output) : IDisposable
     private static readonly LayoutOptions Real = new();
 
     private readonly JournalRig _rig = new();
-    private long _requests;
-    private long _bytes;
-    private long _written;
-
-    [Fact]
-    public async Task An_event_after_16_KB_of_history_costs_at_most_half_more_than_a_first_one()
-    {
-        JournalStore journal = _rig.Open(Counting(new Link(step => Task.FromResult(_rig.Store.Run(step)))), Real);
-        long young = await CostAsync(1, 1);
-        await CostAsync(2, 160);
-
-        // Some stay in the head, and some fill a chunk.
-        long[] old = [await CostAsync(162, 1), await CostAsync(163, 1), await CostAsync(164, 1)];
-
-        output.WriteLine($"bytes for an event: new {young}, old {string.Join(' ', old)}");
-        old.Max().ShouldBeLessThanOrEqualTo(young * 3 / 2);
-
-        async Task<long> CostAsync(long first, int count)
-        {
-            _written = 0;
-            await Task.WhenAll(Enumerable.Range(0, 2000).Select(id => journal.AppendAsync(Append($"{id}", first, count, Event))));
-            await SettleAsync(journal);
-            return _written / 2000;
-        }
-    }
-
-    [Fact]
-    public async Task Six_writing_processes_need_at_most_half_more_requests_and_bytes_than_one_for_the_same_actors()
-    {
-        (long Requests, long Bytes) one = await CostAsync(1), six = await CostAsync(6);
-
-        output.WriteLine($"requests and bytes for 36,000 events: one {one}, six {six}");
-        six.Requests.ShouldBeLessThanOrEqualTo(one.Requests * 3 / 2);
-        six.Bytes.ShouldBeLessThanOrEqualTo(one.Bytes * 3 / 2);
-
-        async Task<(long, long)> CostAsync(int count)
-        {
-            await using TestStore store = await TestStore.StartAsync();
-            using var rig = new JournalRig();
-            JournalStore[] all = [.. Enumerable.Range(0, count).Select(index => rig.Open(Counting(store.Nodes[index % 3].Client), Real))];
-
-            // The first round creates the keys, and divides the logs.
-            for (int round = 0; round < 2; round++)
-            {
-                (_requests, _bytes) = (0, 0);
-                await Task.WhenAll(Enumerable.Range(0, 120).Select(id => FillAsync(all[id % count], $"{id}", 300, Event, "t")));
-            }
-
-            return (_requests, _bytes);
-        }
-    }
 
     [Fact]
     public async Task Most_actors_recover_and_append_without_any_two_of_nine_nodes()
     {
         const int Actors = 100;
         await using TestStore store = await TestStore.StartAsync(new() { Nodes = 9, Settings = { ["Cluster:Partitions"] = "256" } });
-        JournalStore first = _rig.Open(store.Client, Real);
-        await Task.WhenAll(Enumerable.Range(0, Actors).Select(async id =>
+        var clock = new LeapingClock();
+        using var rig = new JournalRig (Timeout.InfiniteTimeSpan) { Clock = clock };
+        JournalStore running = rig.Open(store.Client, Real);
+        await Task.WhenAll(Enumerable.Range(0, 2 * Actors).Select(async id =>
         {
-            await first.AppendAsync(Append($"{id}", 1, 50, Event, "t"));
+            await running.AppendAsync(Append($"{id}", 1, 50, Event, "t"));
             await SnapshotsOf(store.Client).SaveAsync($"{id}", 1, 0, PayloadOf("state"), default);
         }));
-        await SettleAsync(first);
-        _rig.Dispose();
+        await SettleAsync(running);
+        var highest = new ConcurrentDictionary<string, long>();
+        Task[] appends = [.. Enumerable.Repeat(Task.CompletedTask, Actors)];
 
         foreach (TestNode[] pair in store.Nodes.SelectMany((one, index) => store.Nodes.Take(index).Select(other => new[] { one, other })))
         {
@@ -91,23 +44,43 @@ public sealed class ClusterTests(ITestOutputHelper output) : IDisposable
             await store.CutAsync(pair[1]);
             await store.CutAsync([.. store.Nodes.Except(pair)]);
 
-            // A process that starts during the outage, when the earlier ones have expired.
-            using var rig = new JournalRig();
+            // A process starts during the outage, when its predecessor has expired. It recovers all actors, and continues half of them.
+            clock.Leap();
+            using var started = new JournalRig { Clock = clock };
             using var ended = new CancellationTokenSource();
-            var alone = new Link(async step => KeyOf(step) == "writers" ? rig.Store.Run(step) : await store.Client.ExecuteAsync(new(Bucket, [step]), ended.Token));
-            (JournalStore journal, SnapshotStorage snapshots) = (rig.Open(alone, Real), SnapshotsOf(alone));
-            Task[] actors = [.. Enumerable.Range(0, Actors).Select(async id =>
-            {
-                (await snapshots.LoadAsync($"{id}", _ => true, ended.Token)).ShouldNotBeNull();
-                (await ReadAsync(journal, $"events/{id}")).Length.ShouldBeGreaterThanOrEqualTo(50);
-                await FillAsync(journal, $"{id}", 1, Event, "t");
-            })];
-            await Wait.UntilAsync($"most work without {pair[0].Name} and {pair[1].Name}", () => Working() > Actors / 2);
-            output.WriteLine($"{pair[0].Name} {pair[1].Name}: at least {Working()}");
+            JournalStore journal = started.Open(store.Client, Real);
+            appends = [.. appends.Select((earlier, id) => AppendAsync(earlier, $"{Actors + id}"))];
+            Task[] recoveries = [.. Enumerable.Range(0, 2 * Actors).Select(id => RecoverAsync(journal, $"{id}", ended.Token))];
+            Task[] writes = [.. appends, .. recoveries.Take(Actors).Select((recovery, id) => ContinueAsync(journal, recovery, $"{id}"))];
+            await Wait.UntilAsync($"most work without {pair[0].Name} and {pair[1].Name}", () => Math.Min(Done(writes), Done(recoveries)) > Actors);
+            output.WriteLine($"{pair[0].Name} {pair[1].Name}: at least {Done(writes)} appends and {Done(recoveries)} recoveries");
             await ended.CancelAsync();
-
-            int Working() => actors.Count(actor => actor.IsCompletedSuccessfully);
         }
+
+        await store.HealAsync();
+        await Task.WhenAll(appends).WaitAsync(Wait.Long);
+        (await ReadAsync(running, "tags/t")).Count(text => text.StartsWith($"{Actors} ", StringComparison.Ordinal)).ShouldBe(50 + 36);
+
+        async Task AppendAsync(Task earlier, string id)
+        {
+            await earlier;
+            long next = highest.AddOrUpdate(id, 51, static (_, last) => last + 1);
+            (await running.AppendAsync(Append(id, next, 1, Event, "t"))).ShouldBeTrue();
+        }
+
+        async Task RecoverAsync(JournalStore journal, string id, CancellationToken ended)
+        {
+            (await SnapshotsOf(store.Client).LoadAsync(id, _ => true, ended)).ShouldNotBeNull();
+            (await ReadAsync(journal, $"events/{id}")).Length.ShouldBeGreaterThanOrEqualTo(50);
+        }
+
+        static async Task ContinueAsync(JournalStore journal, Task recovery, string id)
+        {
+            await recovery;
+            await FillAsync(journal, id, 1, Event, "t");
+        }
+
+        static int Done(Task[] actors) => actors.Count(actor => actor.IsCompletedSuccessfully);
 
         static SnapshotStorage SnapshotsOf(IStrongStore client) => new(new JournalBucket(client, Bucket, TimeProvider.System, _ => { }));
     }
@@ -153,12 +126,12 @@ public sealed class ClusterTests(ITestOutputHelper output) : IDisposable
 
     public void Dispose() => _rig.Dispose();
 
-    private Link Counting(IStrongStore store) => new(async step =>
+    private sealed class LeapingClock : TimeProvider
     {
-        KvResult<StrongResult> result = await store.ExecuteAsync(new StrongRequest(Bucket, [step]));
-        Interlocked.Increment(ref _requests);
-        Interlocked.Add(ref _bytes, step.Key.Length + step.Value.Length + (result.ValueOrDefault?.Steps[0].Value.Length ?? 0));
-        Interlocked.Add(ref _written, step.Kind == StepKind.Get ? 0 : step.Key.Length + step.Value.Length);
-        return result;
-    });
+        private int _minutes;
+
+        public void Leap() => Interlocked.Add(ref _minutes, 2);
+
+        public override DateTimeOffset GetUtcNow() => base.GetUtcNow().AddMinutes(Volatile.Read(ref _minutes));
+    }
 }

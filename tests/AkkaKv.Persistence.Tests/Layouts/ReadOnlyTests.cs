@@ -3,7 +3,6 @@ using AkkaKv.Cluster.Tests.Processes;
 using AkkaKv.Persistence.Cells;
 using AkkaKv.Persistence.Layouts;
 using AkkaKv.Persistence.Storage;
-using AkkaKv.Persistence.Tests.Storage;
 using static AkkaKv.Persistence.Tests.Layouts.JournalRig;
 using static AkkaKv.Persistence.Tests.Storage.FakeStore;
 
