@@ -31,6 +31,14 @@ public abstract class ClientContract(IAkkaKvClient client)
 
     private IStrongBucket Strong => client.StrongBucket(StrongNames.Prefix + _name);
 
+    [Fact]
+    public async Task Local_and_each_are_majorities_where_there_is_one_datacenter()
+    {
+        (await client.PutAsync(Key, Milk, new(W: Quorums.Each))).Value.Quorum!.Needed.ShouldBe(2);
+        (await client.GetAsync(Key, RequestOptions.Local)).Value.Quorum!.Needed.ShouldBe(2);
+        (await client.GetAsync(Key, new(R: Quorums.Each))).Error.ShouldNotBeNull().Detail.ShouldContain("each");
+    }
+
     [Theory]
     [InlineData("")]
     [InlineData(StrongNames.Prefix)]

@@ -43,6 +43,16 @@ public sealed class GrpcTests(ServedNode node)
     }
 
     [Fact]
+    public async Task Local_and_each_are_negative_quorums()
+    {
+        await using RoutesServer server = await StartAsync(node.Facade());
+        Key key = KeyOf("local");
+
+        (await server.Kv.PutAsync(new() { Key = key, Value = Text("a"), Options = new() { W = Api.Quorums.Each } })).Quorum.Needed.ShouldBe(1);
+        (await server.Kv.GetAsync(new() { Key = key, Options = new() { R = Api.Quorums.Local } })).Siblings.ShouldHaveSingleItem();
+    }
+
+    [Fact]
     public async Task A_value_keeps_its_type_and_expiry_and_an_update_has_results()
     {
         await using RoutesServer server = await StartAsync(node.Facade());
