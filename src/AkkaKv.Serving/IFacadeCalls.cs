@@ -32,6 +32,9 @@ internal interface IFacadeHandler
 
     /// <summary>A replica of this node has found a key expired. The time is in Unix milliseconds.</summary>
     void NoteExpiry(EntryKey key, long expiredAt);
+
+    /// <summary>A key may read differently without an event for watches, as after an eviction. Null for any key.</summary>
+    void NoteUnwatchedChange(EntryKey? key);
 }
 
 /// <summary>A node that carries these calls as messages of their own.</summary>
@@ -53,4 +56,7 @@ internal interface IFacadeHost : IFacadeCalls
 
     /// <summary>Requests <see cref="IFacadeHandler.NoteExpiry"/> for the next five seconds.</summary>
     void WantExpiries();
+
+    /// <summary>Requests <see cref="IFacadeHandler.NoteUnwatchedChange"/> for the next five seconds.</summary>
+    void WantUnwatchedChanges();
 }

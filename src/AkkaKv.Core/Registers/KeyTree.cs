@@ -61,6 +61,9 @@ internal sealed class KeyTree(EntryTree entries)
     public IEnumerable<ReadOnlyMemory<byte>> NamesDueAt(long nowMillis) => Keys.ChildrenWith((in all) => all.HasExpiryBy(nowMillis))
         .Select(static slot => slot.Path[EntryPath.NameAt(slot.Path.Span, EntryPath.PartBytes).Start..]);
 
+    /// <summary>All entries of a key.</summary>
+    public DotView SlotOf(ReadOnlyMemory<byte> name) => Keys[name.Span];
+
     /// <summary>The slot of a key's structured value.</summary>
     public DotView RootOf(ReadOnlyMemory<byte> name) => RootIn(Keys[name.Span]);
 

@@ -16,7 +16,7 @@ internal sealed class KeyWrites(RegisterRequest call, long version, int valueByt
     private const int ListedBytesMax = 2 << 10;
 
     // The other expired keys wait for later requests.
-    private const int ExpiredKeysMax = 256;
+    public const int ExpiredKeysMax = 256;
 
     // A write that has seen this vector has seen all of a scratch set.
     private static readonly Dot Scratch = new(1, 1);

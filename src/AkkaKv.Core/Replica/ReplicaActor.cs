@@ -71,6 +71,8 @@ public sealed class ReplicaActor : Actor
             case ReplicaForgetRequest forget: OnForget(context, forget); break;
             case ReplicaExpireRequest expire: _writes.Space.Expire(context, expire); break;
             case StoreEvictionDue due: _writes.Space.Evict(context, due.Key); break;
+            case UnwatchedChangesWanted: _writes.Space.WantUnwatched(context); break;
+            case UnwatchedChanges.ReportDue due: _writes.Space.Unwatched.OnDue(context, due); break;
             case ReplicaClearBeginRequest begin: OnClearBegin(context, begin); break;
             case ReplicaClearEnd: _clearing.End(); break;
             case StoreReadResponse done when PartitionTree.Asked(done): _tree.Receive(context, done); break;

@@ -47,6 +47,9 @@ internal abstract record ReplicaChange
     {
         /// <summary>See <see cref="ReplicaMergeResponse.HeldNothingElse"/>.</summary>
         public bool HeldNothingElse { get; set; }
+
+        public ReplicaMergeResponse ResponseOf(ReplicaOutcome outcome) =>
+            new(Request.Ticket, outcome) { HeldNothingElse = HeldNothingElse };
     }
 
     /// <summary>The removal of a key that is dead or that the node owns no longer.</summary>
@@ -66,10 +69,7 @@ internal abstract record ReplicaChange
     }
 
     /// <summary>The removal of a key whose memory the store needs. It has no reply.</summary>
-    public sealed record Evict : ReplicaChange
-    {
-        public static readonly Evict Instance = new();
-    }
+    public sealed record Evict(StoreKey Key) : ReplicaChange;
 
     /// <summary>Changes nothing: makes sure that the record can be read, or is healed. It has no reply.</summary>
     public sealed record Heal : ReplicaChange

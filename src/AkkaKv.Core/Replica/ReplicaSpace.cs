@@ -36,13 +36,21 @@ internal sealed class ReplicaSpace(StagedRecords<SiblingSet, ReplicaChange> reco
 
     private bool _isOnlyCopy;
 
+    public UnwatchedChanges Unwatched { get; } = new();
+
     // Another owner would bring an evicted key back, and a majority could forget an ordered write.
     public void Adopt(RingSnapshot ring) => _isOnlyCopy = ring is { ReplicaCount: 1, Second: null };
 
     public void Expire(IActorContext context, ReplicaExpireRequest request) =>
         records.Change(context, request.Key, new ReplicaChange.Expire(request));
 
-    public void Evict(IActorContext context, StoreKey key) => records.Change(context, key, ReplicaChange.Evict.Instance);
+    public void WantUnwatched(IActorContext context)
+    {
+        foreach (StoreKey key in Unwatched.Renew(context))
+            Expire(context, new ReplicaExpireRequest(key, 0, context.Self with { Role = ActorRole.Expiry }) { OnlyLists = true });
+    }
+
+    public void Evict(IActorContext context, StoreKey key) => records.Change(context, key, new ReplicaChange.Evict(key));
 
     public void Apply(IActorContext context, StagedWork<SiblingSet, ReplicaChange> work, ReplicaChange.Evict change)
     {
@@ -57,6 +65,9 @@ internal sealed class ReplicaSpace(StagedRecords<SiblingSet, ReplicaChange> reco
         change.Expiries = horizon == 0 || life.DueMillis == 0 ? [] : KeyExpiries.Until(work.Key, held, horizon);
         if (change.Request.OnlyLists)
         {
+            // Only a request of WantUnwatched has no horizon.
+            if (horizon == 0)
+                Unwatched.OnExamined(context, work.Key, held, nextMillis: long.MaxValue);
             Finish(context, change, isFreed: false);
             return;
         }
@@ -85,10 +96,19 @@ internal sealed class ReplicaSpace(StagedRecords<SiblingSet, ReplicaChange> reco
 
         life = life with { State = work.Durable is { } durable ? IndexStates.Of(work.Key, durable) : IndexState.Damaged };
         context.Send(new Address(context.Self.Node, ActorRole.Store, 0), new StoreRecordExamined(work.Key, life));
+        Unwatched.OnExamined(context, work.Key, held, life.DueMillis);
         if (marked == held)
             Finish(context, change, isFreed: false);
         else
             records.Write(context, work, marked, SiblingSetCodec.Encode(marked), change);
+    }
+
+    public void Finish(IActorContext context, ReplicaChange.Evict change, ReplicaOutcome outcome)
+    {
+        if (outcome != ReplicaOutcome.Done)
+            return;
+        context.Count(Counter.KeysEvicted);
+        Unwatched.OnChanged(context, change.Key);
     }
 
     public static void Finish(IActorContext context, ReplicaChange.Expire change, bool isFreed) =>

@@ -39,8 +39,7 @@ internal sealed class ReplicaWrites : IRecordRules<SiblingSet, ReplicaChange>
         _tree = tree;
         _dots = dots;
         _clearing = clearing;
-        _votes = votes;
-        _fence = fence;
+        (_votes, _fence) = (votes, fence);
         _records = new StagedRecords<SiblingSet, ReplicaChange>(this, StoreSpace.Objects);
         Pages = new ReplicaPages(options.Pages, _records);
         (Space, IntentWaits) = (new ReplicaSpace(_records), new IntentWaits(_records));
@@ -215,6 +214,7 @@ internal sealed class ReplicaWrites : IRecordRules<SiblingSet, ReplicaChange>
             Pages.OnRefused(context, write);
         if (outcome == StoreOutcome.Done)
         {
+            Space.Unwatched.OnReplaced(context, write.Work.Key, write.Work.Durable);
             ulong before = write.Work.DurableVersion ?? (write.Work.Durable is { } read ? VersionHash.Of(read) : VersionHash.Damaged);
             _tree.Changed(write.Work.Key, before, write.Version);
             _damaged.Remove(context, write.Work.Key);
@@ -244,7 +244,7 @@ internal sealed class ReplicaWrites : IRecordRules<SiblingSet, ReplicaChange>
             case ReplicaChange.Vote vote: _votes.Finish(context, vote, outcome); break;
             case ReplicaChange.OrderVote vote: Order.Finish(context, vote, outcome); break;
             case ReplicaChange.Expire expire: ReplicaSpace.Finish(context, expire, outcome == ReplicaOutcome.Done); break;
-            case ReplicaChange.Evict: context.Count(Counter.KeysEvicted, outcome == ReplicaOutcome.Done ? 1 : 0); break;
+            case ReplicaChange.Evict evict: Space.Finish(context, evict, outcome); break;
             case ReplicaChange.Fetched fetched: Pages.CatchUps.End(context, fetched.Key, outcome); break;
             case ReplicaChange.Heal or ReplicaChange.NewBase: break;
             default: throw new InvariantException($"A replica finishes puts, merges and removals; found {change.GetType().Name}");
@@ -388,8 +388,8 @@ internal sealed class ReplicaWrites : IRecordRules<SiblingSet, ReplicaChange>
     private void Finish(IActorContext context, ReplicaChange.Merge merge, ReplicaOutcome outcome)
     {
         _bound.Leave();
-        context.Send(
-            merge.Request.ReplyTo, new ReplicaMergeResponse(merge.Request.Ticket, outcome) { HeldNothingElse = merge.HeldNothingElse });
+        Space.Unwatched.OnMerged(context, merge.Request, outcome);
+        context.Send(merge.Request.ReplyTo, merge.ResponseOf(outcome));
     }
 
     private void Finish(IActorContext context, ReplicaChange.Forget forget, bool isForgotten)

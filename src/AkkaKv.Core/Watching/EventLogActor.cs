@@ -26,7 +26,7 @@ public sealed class EventLogActor(WatchOptions options) : Actor
         {
             case EventPullRequest pull: OnPull(context, pull); break;
             case KeyWritten written: OnWritten(context, written.Event); break;
-            case KeyExpired expired: OnExpired(context, expired); break;
+            case KeyExpired or UnwatchedChange: PassToHost(context, message); break;
             case PullWaitEnded: RespondToAll(context); break;
             case EventsDropped: End(context); break;
             case PeersWanted peers: _members = peers.Others.Count + 1; break;
@@ -60,9 +60,9 @@ public sealed class EventLogActor(WatchOptions options) : Actor
         RespondToAll(context);
     }
 
-    // An expiry is no write, so the log leaves it out. The host listens only on this actor's event loop.
-    private static void OnExpired(IActorContext context, KeyExpired expired) =>
-        context.Send(context.Self with { Role = ActorRole.Network }, expired);
+    // These are no writes of clients, so the log leaves them out. The host listens only on this actor's event loop.
+    private static void PassToHost(IActorContext context, Message report) =>
+        context.Send(context.Self with { Role = ActorRole.Network }, report);
 
     private void End(IActorContext context)
     {

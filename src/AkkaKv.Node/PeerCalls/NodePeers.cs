@@ -47,10 +47,14 @@ internal sealed class NodePeers(
 
     public required ICommandStore Commands { get; init; }
 
-    public void WantExpiries()
+    public void WantExpiries() => PostToPartitions(ActorRole.Expiry, new ExpiriesWanted());
+
+    public void WantUnwatchedChanges() => PostToPartitions(ActorRole.Replica, new UnwatchedChangesWanted());
+
+    private void PostToPartitions(ActorRole role, Message message)
     {
         for (int partition = 0; partition < options.Topology.Partitions; partition++)
-            runtime.TryPost(new Address(options.Self, ActorRole.Expiry, (ulong)partition), new ExpiriesWanted());
+            runtime.TryPost(new Address(options.Self, role, (ulong)partition), message);
     }
 
     public IEnumerable<string> ReachableMembersAt(ulong token)

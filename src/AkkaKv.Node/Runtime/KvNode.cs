@@ -70,6 +70,7 @@ public sealed class KvNode : NodeService, IObservedNode, ILocalNode, IBackupRela
         Feed = new EventFeed(runtime, Self);
         _runtime.Watches = (Events, Feed);
         _runtime.OnExpired = expired => peers.Facade?.NoteExpiry(expired.Key, expired.AtMillis);
+        _runtime.OnUnwatchedChange = change => peers.Facade?.NoteUnwatchedChange(change.Key);
         _ = Feed.EndWithNodeAsync();
         Member = new MemberService(this, plan.Node, _store, Gateways, clock.GetUtcNow()) { Ring = () => Ring };
         var calls = new MemberCalls(peers, _relay, Member);

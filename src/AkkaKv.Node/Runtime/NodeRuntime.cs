@@ -80,6 +80,8 @@ public sealed class NodeRuntime : INodeRuntime, IAsyncDisposable
 
     internal Action<KeyExpired>? OnExpired { get; set; }
 
+    internal Action<UnwatchedChange>? OnUnwatchedChange { get; set; }
+
     /// <summary>The address at which it listens for peers; null before <see cref="Bind"/>.</summary>
     public IPEndPoint? BoundTo { get; private set; }
 
@@ -254,6 +256,9 @@ public sealed class NodeRuntime : INodeRuntime, IAsyncDisposable
                 return true;
             case KeyExpired expired:
                 OnExpired?.Invoke(expired);
+                return true;
+            case UnwatchedChange change:
+                OnUnwatchedChange?.Invoke(change);
                 return true;
             case WatchResponse page:
                 Watches?.Feed.Take(page);

@@ -13,6 +13,7 @@ namespace AkkaKv.Redis.Clients;
 internal sealed class ExpiryNotifier
 {
     private const string PollCall = "expired.take";
+    private const string UnwatchedCall = "unwatched.take";
     private const int RememberedMax = 200_000;
 
     private static readonly TimeSpan PollPeriod = TimeSpan.FromMilliseconds(50);
@@ -25,6 +26,7 @@ internal sealed class ExpiryNotifier
     {
         _node = node;
         node.Peers.Serve(PollCall, 2, call => node.Peers.Expired.TakeFor(call.Shown(1)));
+        node.Peers.Serve(UnwatchedCall, 2, call => node.Peers.Unwatched.TakeFor(call.Shown(1)));
     }
 
     /// <summary>Call it after each subscription.</summary>
@@ -38,8 +40,24 @@ internal sealed class ExpiryNotifier
         }
     }
 
-    private static (EntryKey Key, long At) ExpiryOf(Request row) =>
-        (new EntryKey(RedisClient.Buckets[RedisClient.DatabaseOf(row.Integer(0))], row[1]), row.Integer(2));
+    /// <summary>Invalidates the keys that have changed without a write's event. The first call makes all replicas report those.</summary>
+    /// <returns>Whether there were any.</returns>
+    /// <exception cref="RedisException">A node has refused the call.</exception>
+    public async Task<bool> TakeUnwatchedAsync()
+    {
+        List<(EntryKey Key, long At)> changes = await TakeAsync(UnwatchedCall);
+        foreach (EntryKey key in changes.Select(static one => one.Key).Distinct())
+            _node.Tracker.Invalidate(key);
+        return changes.Count > 0;
+    }
+
+    private async Task<List<(EntryKey Key, long At)>> TakeAsync(string call)
+    {
+        byte[][][] replies = await _node.Peers.AskAllAsync(Request.Of(call, Encoding.UTF8.GetBytes(_node.Members.Self)));
+        if (Array.Exists(replies, ReportedKeys.HasGap))
+            _node.Tracker.InvalidateAll();
+        return [.. replies.SelectMany(ReportedKeys.Read)];
+    }
 
     private bool Continues()
     {
@@ -54,15 +72,13 @@ internal sealed class ExpiryNotifier
         {
             try
             {
-                byte[][][] replies = await _node.Peers.AskAllAsync(Request.Of(PollCall, Encoding.UTF8.GetBytes(_node.Members.Self)));
-                early.AddRange(replies.SelectMany(static parts => parts.Chunk(3)).Where(static row => row.Length == 3)
-                    .Select(static row => ExpiryOf(new Request(row))).Where(one => newer.Add(one) && !older.Contains(one)));
-                if (Array.Exists(replies, static parts => parts.Length % 3 > 0))
-                    _node.Tracker.InvalidateAll();
+                bool hadChanges = _node.Tracker.IsWatching && await TakeUnwatchedAsync();
+                List<(EntryKey Key, long At)> expiries = await TakeAsync(PollCall);
+                early.AddRange(expiries.Where(one => newer.Add(one) && !older.Contains(one)));
                 early = await PublishAsync(early);
                 if (newer.Count > RememberedMax / 2)
                     (older, newer) = (newer, []);
-                if (Array.Exists(replies, static parts => parts.Length > 0))
+                if (hadChanges || expiries.Count > 0)
                     continue;
             }
             catch (RedisException)

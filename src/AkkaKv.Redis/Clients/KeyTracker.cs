@@ -28,6 +28,8 @@ internal sealed class KeyTracker(RedisNode node)
     {
         KeyEventPage start = RedisException.Unless(await node.Api.PollEventsAsync(new WatchQuery(null), CancellationToken.None));
         await Task.Yield();
+        if (!_isWatching)
+            await node.Expiries.TakeUnwatchedAsync();
         lock (_lock)
         {
             _clients.Add(tracking);

@@ -9,7 +9,8 @@ using AkkaKv.Serving.Budget;
 namespace AkkaKv.Redis.Clients;
 
 /// <summary>Calls to all other nodes, and what the nodes tell each other about themselves.</summary>
-internal sealed class PeerNodes(INodePeers peers, Subscriptions subscriptions, RequestGate gate, DnsEndPoint? ownEndpoint) : IFacadeHandler
+internal sealed class PeerNodes(
+    INodePeers peers, Subscriptions subscriptions, RequestGate gate, DnsEndPoint? ownEndpoint, TimeProvider clock) : IFacadeHandler
 {
     private const int ReplyBytesMax = 2 << 20;
 
@@ -23,7 +24,9 @@ internal sealed class PeerNodes(INodePeers peers, Subscriptions subscriptions, R
 
     public bool IsStopping => _isStopping;
 
-    public required ExpiredKeys Expired { get; init; }
+    public ReportedKeys Expired { get; } = new(() => (peers as IFacadeHost)?.WantExpiries(), clock);
+
+    public ReportedKeys Unwatched { get; } = new(() => (peers as IFacadeHost)?.WantUnwatchedChanges(), clock) { BeginsWithGap = true };
 
     private IFacadeCalls Calls =>
         peers is IFacadeHost { IsUpgraded: true } host ? host : new RelayedFacadeCalls(peers.Relay, gate.Limits.RequestTimeout);
@@ -77,6 +80,8 @@ internal sealed class PeerNodes(INodePeers peers, Subscriptions subscriptions, R
     }
 
     public void NoteExpiry(EntryKey key, long expiredAt) => Expired.Add(key, expiredAt);
+
+    public void NoteUnwatchedChange(EntryKey? key) => Unwatched.Add(key, at: 0);
 
     /// <summary>Tells the others to send nothing more to this node.</summary>
     public Task AnnounceStopAsync()

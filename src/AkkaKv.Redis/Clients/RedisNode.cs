@@ -33,7 +33,7 @@ internal sealed class RedisNode
         Commands = ordered?.Commands;
         Router = new OperationRunner(Store, ordered, new SlotRouter(_queues, relay, gate).RunAsync, gate);
         SlowLog = new SlowLog(clock);
-        Peers = new PeerNodes(peers, Subscriptions, gate, clusterEndpoint) { Expired = new ExpiredKeys(Store.Host, clock) };
+        Peers = new PeerNodes(peers, Subscriptions, gate, clusterEndpoint, clock);
         Blocked = new BlockedClients(api, clock);
         Notifier = new KeyspaceNotifier(api, relay, Subscriptions);
         IsCluster = clusterEndpoint is not null;

@@ -84,6 +84,23 @@ public sealed class FullMemoryTests(ITestOutputHelper output)
             (await FactAsync(node, "isMemoryLow")).ShouldBe(0);
         });
 
+    [Fact]
+    [Trait(Tier.Name, Tier.Full)]
+    public Task An_evicted_key_is_invalidated_in_the_caches_of_clients() => ProcessCluster.RunAsync(
+        output, ShapeOf(1, "--Store:Kind=memory", "--Store:Eviction=lru", "--Cluster:N=1", "--Cluster:R=1", "--Cluster:W=1"), cluster =>
+        {
+            using RawClient writer = new(cluster.Nodes[0].ClientPort()), cache = new(cluster.Nodes[0].ClientPort());
+            cache.Pipeline("set cached 1", "hello 3", "client tracking on", "get cached");
+
+            // Few large writes, because lost events would invalidate all keys.
+            for (int key = 0; key < 600; key++)
+                writer.Ask($"setrange k{key} 200000 x").ShouldBe(":200001");
+
+            cache.Read().ShouldBe(">2 $invalidate *1 $cached");
+            cache.Ask("exists cached").ShouldBe(":0");
+            return Task.CompletedTask;
+        });
+
     private static async Task<long> FactAsync(NodeProcess node, string name) => long.Parse(
         (await node.Http.GetAsync("/ready")).Json.GetProperty("store").GetProperty(name).GetString()!, provider: null);
 

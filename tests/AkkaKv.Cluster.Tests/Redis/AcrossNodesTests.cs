@@ -101,6 +101,26 @@ public sealed class AcrossNodesTests(ITestOutputHelper output, SharedCluster sha
     });
 
     [Theory]
+    [InlineData(0, 1)]
+    [InlineData(0, 2000)]
+    [InlineData(16, 1)]
+    [InlineData(16, 2000)]
+    public Task A_cached_hash_is_invalidated_until_it_has_no_expired_field(int database, int fields) => RunAsync((first, second, _) =>
+    {
+        string lasting = string.Join(' ', Enumerable.Range(0, fields).Select(field => $"{field} v"));
+        second.Pipeline($"select {database}", $"hset h a 1 b 2 {lasting}", "hpexpire h 1500 fields 1 a", "hpexpire h 4500 fields 1 b");
+        first.Pipeline($"select {database}", "hello 3", "client tracking on");
+
+        // It asks again only after an invalidation, as a cache does. Further invalidations may come before the reply.
+        first.Send("hlen h");
+        for (string reply; (reply = first.Read()) != $":{fields}";)
+        {
+            if (reply[0] == '>')
+                first.Send("hlen h");
+        }
+    });
+
+    [Theory]
     [InlineData("client unblock ID", "*-1")]
     [InlineData("client unblock ID error", "-UNBLOCKED")]
     [InlineData("set s text", "-WRONGTYPE")]
