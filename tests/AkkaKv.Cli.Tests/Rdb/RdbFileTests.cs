@@ -17,7 +17,7 @@ public sealed class RdbFileTests
 
     private static readonly int Mutations = int.Parse(Environment.GetEnvironmentVariable("AKKAKV_MUTATIONS") ?? "500");
 
-    public static TheoryData<string> Servers => ["redis-6.2", "redis-8.8", "valkey-9.1"];
+    public static TheoryData<string> Servers => ["redis-5.0", "redis-6.2", "redis-8.8", "valkey-9.1"];
 
     [Theory]
     [MemberData(nameof(Servers))]
@@ -28,7 +28,7 @@ public sealed class RdbFileTests
 
         timeless.Length.ShouldBeGreaterThan(25);
         timeless.Where(key => found[key] != expected[key]).ShouldBeEmpty();
-        found["bighash"]!.FirstExpiry.ShouldBe(server == "redis-6.2" ? 4100000000700 : 4100000000691);
+        found["bighash"]!.FirstExpiry.ShouldBe(server is "redis-5.0" or "redis-6.2" ? 4100000000700 : 4100000000691);
 
         static Dictionary<string, ValueDigest?> DigestsOf(string name) => new RdbFile(new MemoryStream(FileOf(name)), _ => { }).Keys()
             .ToDictionary(key => Encoding.Latin1.GetString(key.Name), key => ValueDigest.Of(key.Value, now: 0));

@@ -129,7 +129,8 @@ public sealed class MigrateTests(ITestOutputHelper output, SharedCluster shared)
 
         // Only the two small keys are dumped again.
         redis.Run("config resetstat");
-        source.Pipeline(["multi", .. Some(Repeatable), "exec", "wait 1 0"]);
+        bool hasLmove = redis.MajorVersion > 5;
+        source.Pipeline(["multi", .. Some(Repeatable).Where(line => hasLmove || !line.StartsWith("lmove", StringComparison.Ordinal)), "exec", "wait 1 0"]);
         redis.Run("info commandstats").ShouldMatch("cmdstat_dump:calls=[12],");
         redis.ShouldEqual(cluster.Nodes[1].ClientPort());
         for (int round = 0; round < 3; round++)

@@ -20,11 +20,11 @@ public sealed class RdbTests(ITestOutputHelper output, SharedCluster shared)
 
         string info = redis.Run("info server");
         string[] flags = info.Contains("valkey_version", StringComparison.Ordinal) ? ["--rdb-version=80"]
-            : info.Contains("redis_version:6", StringComparison.Ordinal) ? ["--rdb-version=9"]
+            : redis.MajorVersion < 7 ? ["--rdb-version=9"]
             : program == RealRedis.Programs[0] ? ["--instant", "--rdb-version=10"] : [];
         await using var back = new RealRedis();
         await cluster.ExpectAsync(0, ["export", back.File, .. flags]);
-        await back.StartAsync(program, "--sanitize-dump-payload", "yes");
+        await back.StartAsync(program, redis.MajorVersion > 5 ? ["--sanitize-dump-payload", "yes"] : []);
         Array.ForEach([0, 16], database => redis.ShouldEqual(back.Port, database));
     });
 

@@ -27,11 +27,7 @@ internal sealed class RealRedis : IAsyncDisposable
           c('rpush', 'biglist', v) c('sadd', 'bigset', v) c('hset', 'bighash', i, v) c('zadd', 'bigzset', i / 2, v) c('xadd', 'bigstream', i, 'f', v)
         end
         for _, key in ipairs{'text', 'hash', 'stream', 'bighash', 'biglist'} do c('pexpireat', key, far) end
-        for _, key in ipairs{'stream', 'bigstream'} do
-          c('xgroup', 'create', key, odd[5], 0) c('xgroup', 'create', key, 'g', 0)
-          c('xreadgroup', 'group', 'g', 'ann', 'count', 3, 'streams', key, '>') c('xreadgroup', 'group', 'g', odd[5], 'count', 2, 'streams', key, '>')
-          c('xdel', key, '2-18', '2-0')
-        end
+        for _, key in ipairs{'stream', 'bigstream'} do c('xgroup', 'create', key, odd[5], 0) c('xgroup', 'create', key, 'g', 0) end
         redis.pcall('xadd', 'produced', 'idmp', 'p', 'i', '*', 'f', 'v')
         redis.pcall('hpexpireat', 'fields', far, 'fields', 1, 'a')
         redis.pcall('hpexpireat', 'bighash', far - 5, 'fields', 2, 1, size) redis.pcall('hpexpireat', 'bighash', far - 9, 'fields', 1, 2)
@@ -59,6 +55,9 @@ internal sealed class RealRedis : IAsyncDisposable
 
     public int Port { get; } = FreePorts.Take(1)[0];
 
+    /// <summary>That of Redis, with which a Valkey is compatible.</summary>
+    public int MajorVersion => int.Parse(Run("info server").Split("redis_version:")[1].Split('.')[0]);
+
     public string Url => $"redis://127.0.0.1:{Port}";
 
     /// <summary>It loads this file at its start.</summary>
@@ -83,7 +82,13 @@ internal sealed class RealRedis : IAsyncDisposable
     }
 
     /// <param name="size">That of its large collections.</param>
-    public void AddAllTypes(int database, int size) => Run($"select {database}", $"eval \"{AllTypes.ReplaceLineEndings(" ")}\" 0 {size}");
+    public void AddAllTypes(int database, int size) => Run(
+        $"select {database}",
+        $"eval \"{AllTypes.ReplaceLineEndings(" ")}\" 0 {size}",
+        "xreadgroup group g ann count 3 streams stream bigstream > >", // Redis 5 allows it in no script.
+        """xreadgroup group g "\xff\x00\r\n" count 2 streams stream bigstream > >""",
+        "xdel stream 2-18",
+        "xdel bigstream 2-0");
 
     public void AddKeys(int count) => Run($"eval \"{ManyKeys.ReplaceLineEndings(" ")}\" 0 1 {count}");
 

@@ -23,7 +23,7 @@ internal static class SameData
         using RawClient left = new(redis.Port), right = new(port);
         Both([$"select {database}"]);
         (bool hasTimes, bool hasFieldTimes) = (left.Ask("pexpiretime none") == ":-2", left.Ask("httl none fields 1 a")[0] != '-');
-        List<string> keys = KeysOf(left);
+        (List<string> keys, bool hasFullInfo) = (KeysOf(left), redis.MajorVersion > 5);
         foreach (string[] some in keys.Chunk(2000))
         {
             string[] types = left.Pipeline([.. some.Select(key => $"type {key}")]);
@@ -44,6 +44,7 @@ internal static class SameData
             "+set" => [$"smembers {key}"],
             "+zset" => [$"zrange {key} 0 -1 withscores"],
             "+hash" => [$"hgetall {key}", .. hasFieldTimes ? new[] { $"hpexpiretime {key} fields 5 a b 1 2 3" } : []],
+            _ when !hasFullInfo => [$"xrange {key} - +", $"xinfo groups {key}", $"xpending {key} g"],
             _ => new[] { $"xrange {key} - +", $"xinfo stream {key} full" },
         }).Append(hasTimes ? $"pexpiretime {key}" : $"pttl {key}");
 
