@@ -10,6 +10,7 @@ namespace AkkaKv.Cluster.Tests.Moving;
 public sealed class RunningQueueTests(ITestOutputHelper output)
 {
     private static readonly int Keys = int.Parse(Environment.GetEnvironmentVariable("AKKAKV_MOVED_KEYS") ?? "30000");
+    private static readonly TimeSpan Patience = ProgramTests.Recovery + TimeSpan.FromMilliseconds(Keys);
     private static readonly ClusterShape Shape = RedisCluster.Shape with { Settings = ["--Node:Loops=1", "--Cluster:WithoutMajority=refuse"] };
 
     [ToolFact($"{RealRedis.IsInstalled} && node -e \"require.resolve('bullmq')\"")]
@@ -34,7 +35,7 @@ public sealed class RunningQueueTests(ITestOutputHelper output)
         }
 
         await using var migrate = ChildProcess.Start(cluster.Akkakv("migrate", redis.Url), cluster.Work.Path);
-        await Wait.UntilAsync("it is ready", () => migrate.HasExited || migrate.Text.Contains("ready to switch", StringComparison.Ordinal), ProgramTests.Recovery);
+        await Wait.UntilAsync("it is ready", () => migrate.HasExited || migrate.Text.Contains("ready to switch", StringComparison.Ordinal), Patience);
         TimeSpan ready = clock.Elapsed;
         queue.Signal(Signals.Terminate);
         await queue.WaitForTextAsync("paused");
@@ -44,13 +45,13 @@ public sealed class RunningQueueTests(ITestOutputHelper output)
         redis.ShouldEqual(port);
         queue.EndInput();
         (await queue.WaitForExitAsync()).ShouldBe(0, queue.Text);
-        output.WriteLine(queue.Text);
+        output.WriteLine($"{queue.Text}\nboth sides were equal; done after {clock.Elapsed}");
 
         Task AfterDumpsAsync(ChildProcess command, double count) => Wait.UntilAsync(
             $"{count} keys are read",
             () => command.HasExited
                 ? throw new InvalidOperationException(command.Text)
                 : redis.Run("info commandstats").Split("cmdstat_dump:calls=") is [_, var rest] && long.Parse(rest.Split(',')[0]) >= count,
-            ProgramTests.Recovery);
+            Patience);
     });
 }

@@ -29,6 +29,9 @@ async function main() {
   }
 
   await old.worker.close();
+
+  // This key would expire while the test compares both sides.
+  await redis.del('bull:moving:stalled-check');
   await old.queue.addBulk(Array.from({ length: 100 }, () => ({ name: 'job', data: ++added })));
   console.log(`paused with ${added - ran.length} jobs left`);
   await once(process.stdin.resume(), 'end');
