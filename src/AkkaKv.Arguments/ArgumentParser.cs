@@ -31,6 +31,9 @@ public static class ArgumentParser
         var options = new OptionReader(root, otherOptions ?? []);
         options.Read([.. arguments]);
         ParseResult result = root.Parse(options.Accepted, Configuration);
+        // Otherwise the help would offer "additional arguments", which every command refuses.
+        if (result.Action is HelpAction)
+            result.CommandResult.Command.TreatUnmatchedTokensAsErrors = true;
         return new ParsedArguments(result, [.. options.Errors, .. ArgumentErrors.Of(result, hasUnknownOptions: options.Errors.Count > 0)]);
     }
 

@@ -68,6 +68,15 @@ public sealed class ArgumentTests : IDisposable
         get.Error.ShouldBe("akkakv: default/missing\\r\\nakkakv: all is well was not found\n");
     }
 
+    [Fact]
+    public async Task The_help_offers_no_arguments_that_the_command_refuses()
+    {
+        string help = (await RunAsync(["get", "--help"])).Out;
+
+        help.ShouldContain("get <KEY> [options]");
+        help.ShouldNotContain("additional arguments", Case.Insensitive);
+    }
+
     private Task<CliRun> RunAsync(string[] arguments, byte[]? input = null) =>
         CliRun.RunAsync(arguments, input, environment: name => name == "AKKAKV_ENDPOINTS" ? _store.Url.ToString() : null);
 }
