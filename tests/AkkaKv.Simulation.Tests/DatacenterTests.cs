@@ -119,6 +119,7 @@ public sealed class DatacenterTests
 
         cluster.Run(0, "append log x", Quorums.Each).ShouldBe(isTaken ? ":1" : null);
         (cluster.Transact(0, Each, "set a 1", "set b 2")?.Outcome).ShouldBe(isTaken ? null : KvOutcome.NotAttempted);
+        cluster.Transact(0, Each, "get a", "get b").ShouldBeNull();
         if (isTaken)
             (cluster.Get(3, "log", Local), cluster.Get(3, "a", Local), cluster.Get(3, "b", Local)).ShouldBe(("x", "1", "2"));
         else

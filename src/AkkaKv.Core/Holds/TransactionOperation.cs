@@ -114,6 +114,10 @@ public sealed record TransactionOperation(TransactionVerb Verb, TransactionId Id
 
     internal bool Writes => Commands.Any(static command => command.Command is { Writes: true });
 
+    internal override bool IsReadingStep => Verb is TransactionVerb.Execute
+        ? !Writes
+        : !IsOnRecord && Verb is not (>= TransactionVerb.Commit and <= TransactionVerb.Discard);
+
     public override long Bytes => Commands.Sum(static command => command.Bytes) + Keys.Sum(static key => key.Bytes.Length);
 
     public static bool IsForRecords(TransactionVerb verb) => verb is >= TransactionVerb.OpenRecord and <= TransactionVerb.AbortStaged;

@@ -13,6 +13,9 @@ public abstract record OrderedOperation
 
     /// <summary>Its effect and its result do not depend on the key's value.</summary>
     public virtual bool Overwrites => false;
+
+    /// <summary>It is a step of a transaction that stores no change, no intent and no outcome.</summary>
+    internal virtual bool IsReadingStep => false;
 }
 
 /// <summary>What a <see cref="WriteOperation"/> requires of the key. The numbers travel between nodes.</summary>

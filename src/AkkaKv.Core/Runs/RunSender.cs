@@ -203,8 +203,7 @@ internal sealed class RunSender(RouteTable routes)
             _batch.Add(new(route.Way, key, operation, votes, route.Term, run.Deadline + route.ClockOffset, TicketOf(context, run, at))
             {
                 WithoutContext = run.Request is OrderedRun { Request.Options.WithoutContext: true },
-                NeedsEachDatacenter = run.Quorum.Named.W == Quorums.Each && routes.Ring.HasFarLinks
-                    && operation is not CommandOperation { IsRead: true },
+                NeedsEachDatacenter = run.Quorum.Named.W == Quorums.Each && routes.Ring.HasFarLinks && !CountsAsRead(run.Quorum, operation),
             });
         }
 
@@ -222,10 +221,14 @@ internal sealed class RunSender(RouteTable routes)
     private int VotesOf(IActorContext context, Quorum quorum, OrderedOperation operation, PrimaryRoute route)
     {
         int w = quorum.VotesIn(routes.Ring);
-        return operation is CommandOperation { IsRead: true } ? quorum.R
+        return CountsAsRead(quorum, operation) ? quorum.R
             : quorum.R <= w ? w
             : Math.Clamp(routes.OwnersOf(context, route.Partition).Length, w, quorum.R);
     }
+
+    // A bucket whose writes need each datacenter can still be read in a transaction while one of them is away.
+    private static bool CountsAsRead(Quorum quorum, OrderedOperation operation) =>
+        operation is CommandOperation { IsRead: true } || (quorum.Named.W == Quorums.Each && operation.IsReadingStep);
 
     private static int IndexOf(ulong ticket) => (int)(ticket % TicketsOfAttempt / OrderRequest.LoopsMax);
 

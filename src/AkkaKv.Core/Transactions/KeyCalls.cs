@@ -85,7 +85,8 @@ internal sealed class KeyCalls(GatewayOptions gateway, LoopPartitions partitions
     {
         for (int at = 0; at < written.Length && routes is { IsKnown: true, Ring.HasFarLinks: true }; at++)
         {
-            if ((options.W ?? gateway.With(routes.Ring.Buckets).DefaultsOf(written[at].Name.Bucket).W) == Quorums.Each)
+            if (written[at].IsWritten
+                && (options.W ?? gateway.With(routes.Ring.Buckets).DefaultsOf(written[at].Name.Bucket).W) == Quorums.Each)
                 return Majority with { W = Quorums.Each };
         }
 

@@ -53,6 +53,9 @@ internal sealed class ParallelCommit(TransactionId id, TransactionAttempt attemp
     /// <summary>Is called once. It gets null after a commit.</summary>
     public required Action<IActorContext, KvError?> Ended { get; init; }
 
+    // A lost datacenter would keep its keys held. Once they are released, recovery finishes it with a majority.
+    private bool WaitsForEachDatacenter => _error is null && calls.RecordOptionsOf(_written, attempt.Options).W == Quorums.Each;
+
     /// <summary>The error of a transaction that has certainly aborted, whatever the outcome of one of its steps was.</summary>
     public static KvError WithoutEffect(KvError cause) => cause.Outcome == KvOutcome.Indeterminate ? OrderErrors.NotBegun() : cause;
 
@@ -189,7 +192,7 @@ internal sealed class ParallelCommit(TransactionId id, TransactionAttempt attemp
         {
             Discard(context);
         }
-        else if (error is not null && context.Now < _givesUpAt)
+        else if (error is not null && context.Now < _givesUpAt && !WaitsForEachDatacenter)
         {
             KeyCalls.RetryLater(context, Decide);
         }
