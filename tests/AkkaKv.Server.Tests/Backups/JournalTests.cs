@@ -133,7 +133,7 @@ public sealed class JournalTests : IAsyncLifetime, IDisposable
         public Supervisor(string id) => Receive<string>(text =>
         {
             IActorRef caller = Sender;
-            if (Context.Child(id).IsNobody())
+            if (!Context.GetChildren().Any(child => child.Path.Name == id))
                 Context.ActorOf(Props.Create(() => new Entity(id, caller)), id);
             Context.Child(id).Forward(text);
         });
