@@ -128,6 +128,16 @@ public sealed class DatacenterTests
     }
 
     [Fact]
+    public void The_receipt_of_a_write_counts_the_copies_of_all_datacenters_that_it_has_waited_for()
+    {
+        var cluster = new DistantCluster("east=3,west=2", nodes: 5);
+
+        (QuorumReport each, QuorumReport local) = (cluster.Write(3, "a", Each).Value.Quorum!, cluster.Write(3, "b", Local).Value.Quorum!);
+
+        (each.Needed, each.Got, local.Needed, local.Got).ShouldBe((4, 4, 2, 2));
+    }
+
+    [Fact]
     public void A_transaction_with_each_outlives_the_datacenter_that_has_most_replicas()
     {
         var cluster = new DistantCluster("east=3,west=2", nodes: 5);

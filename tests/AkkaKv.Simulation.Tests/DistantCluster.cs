@@ -70,8 +70,10 @@ internal sealed class DistantCluster : IWorldObserver
     public void Kill(params int[] nodes) => Array.ForEach(nodes, node => World.Crash(World.Nodes[node], losesPower: true));
 
     /// <summary>The value is the key's name, unless it is given.</summary>
-    public KvError? Put(int node, string key, RequestOptions options, PutRequest? put = null) =>
-        Ask<PutResponse>(node, to => new GatewayPutRequest(KeyOf(key), put ?? new(KeyOf(key).Name), options, to)).Result.Error;
+    public KvError? Put(int node, string key, RequestOptions options, PutRequest? put = null) => Write(node, key, options, put).Error;
+
+    public KvResult<WriteReceipt> Write(int node, string key, RequestOptions options, PutRequest? put = null) =>
+        Ask<PutResponse>(node, to => new GatewayPutRequest(KeyOf(key), put ?? new(KeyOf(key).Name), options, to)).Result;
 
     public string Get(int node, string key, RequestOptions options) => string.Join(' ', Ask<GetResponse>(
         node, to => new GatewayGetRequest(KeyOf(key), options, to)).Result.Value.Siblings.Select(one => Encoding.UTF8.GetString(one.Value.Span)));

@@ -273,7 +273,8 @@ public sealed class QuorumWrite(RequestPlan plan, WriteContent write, TimeSpan l
         CausalContext? token = (_put!.Siblings == 1 || write.IsStructured) && !write.WithoutContext
             ? _plan.Seal.Seal(_plan.Key, _put.Context, onlyForUpdates: write.IsStructured)
             : null;
-        QuorumReport report = _plan.Report(_plan.Quorum.W, _tally.Got, context.Self.Node);
+        int ofOtherDatacenters = _plan.Quorum.VotesIn(_plan.Ring) - _plan.Quorum.W;
+        QuorumReport report = _plan.Report(_plan.Quorum.W + ofOtherDatacenters, _tally.Got + ofOtherDatacenters, context.Self.Node);
         int values = write.Value.IsTombstone ? _put.Siblings - 1 : _put.Siblings;
         var receipt = new WriteReceipt(write.IsStructured ? null : _put.Dot.ToString(), token, values, report)
         {
