@@ -69,7 +69,7 @@ internal sealed class DatacenterDowningActor(IDowningProvider resolver) : Untype
             case ClusterEvent.IMemberEvent changed: OnMember(changed.Member); break;
             case ClusterEvent.UnreachableMember lost: OnReachability(lost.Member, isReachable: false); break;
             case ClusterEvent.ReachableMember found: OnReachability(found.Member, isReachable: true); break;
-            case HealingEnded: Resume(); break;
+            case HealingTick: Resume(); break;
             default: Unhandled(message); break;
         }
     }
@@ -100,8 +100,8 @@ internal sealed class DatacenterDowningActor(IDowningProvider resolver) : Untype
             Pause();
         else if (_unreachable.Count == 0)
             Resume();
-        else if (_child is null && !Timers.IsTimerActive(nameof(HealingEnded)))
-            Timers.StartSingleTimer(nameof(HealingEnded), new HealingEnded(), HealingMax);
+        else if (_child is null && !Timers.IsTimerActive(nameof(HealingTick)))
+            Timers.StartSingleTimer(nameof(HealingTick), new HealingTick(), HealingMax);
     }
 
     private void Pause()
@@ -122,5 +122,5 @@ internal sealed class DatacenterDowningActor(IDowningProvider resolver) : Untype
         _child ??= Context.ActorOf(resolver.DowningActorProps);
     }
 
-    private sealed record HealingEnded;
+    private sealed record HealingTick : IDeadLetterSuppression;
 }
