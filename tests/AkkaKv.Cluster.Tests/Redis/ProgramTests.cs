@@ -39,7 +39,7 @@ public sealed class ProgramTests(ITestOutputHelper output)
     });
 
     [ToolFact(HasBullMq)]
-    public Task BullMQ_loses_no_acknowledged_job_by_kills_and_a_cut_link() => WithMeshAsync(async (cluster, mesh) =>
+    public Task BullMQ_loses_no_acknowledged_job_by_kills_and_a_cut_link() => WithMeshAsync(nodes: 3, async (cluster, mesh) =>
     {
         await using ChildProcess jobs = Start(cluster, "node", "Redis/Scripts/jobs.js", $"{Jobs}");
 
@@ -50,8 +50,45 @@ public sealed class ProgramTests(ITestOutputHelper output)
         output.WriteLine(jobs.Text.TrimEnd().Split('\n')[^1]);
     });
 
+    // BullMQ records a job that has run as failed if the command that completes it is refused, and the script then exits with 1.
+    [ToolFact(HasBullMq)]
+    public Task BullMQ_loses_no_acknowledged_job_by_kills_and_a_split_of_five_nodes() => WithMeshAsync(nodes: 5, async (cluster, mesh) =>
+    {
+        await using ChildProcess jobs = Start(cluster, "node", "Redis/Scripts/jobs.js", $"{Jobs}");
+
+        await InjectFaultsAsync(cluster, mesh, percent => jobs.HasExited || jobs.Text.Contains($"ran {percent} %", StringComparison.Ordinal));
+
+        await jobs.WaitForExitAsync(Recovery);
+        jobs.Text.ShouldContain($"\"jobs\":{Jobs},");
+        output.WriteLine(jobs.Text.TrimEnd().Split('\n')[^1]);
+    });
+
     [Fact]
-    public Task Hangfire_loses_no_acknowledged_job_by_kills_and_a_cut_link() => WithMeshAsync(async (cluster, mesh) =>
+    public Task Hangfire_loses_no_acknowledged_job_by_kills_and_a_cut_link() => WithMeshAsync(nodes: 3, RunHangfireAsync);
+
+    [Fact]
+    public Task Hangfire_loses_no_acknowledged_job_by_kills_and_a_split_of_five_nodes() => WithMeshAsync(nodes: 5, RunHangfireAsync);
+
+    private static ChildProcess Start(ProcessCluster cluster, params string[] command) =>
+        ChildProcess.Start([.. command, .. cluster.Nodes.Select(node => $"{node.ClientPort()}")], AppContext.BaseDirectory);
+
+    // The queue's keys have different owners, so it may wait on both sides. The split lasts until each side has refused a command.
+    private static async Task SplitAndHealAsync(ProcessCluster cluster, PeerMesh mesh)
+    {
+        NodeProcess[][] sides = [[.. cluster.Nodes.Take(2)], [.. cluster.Nodes.Skip(2)]];
+        mesh.Partition(sides[0], sides[1]);
+        await Task.WhenAll(sides.SelectMany(side => side.Select(node => ProcessCluster.WaitReachableAsync(node, side.Length))));
+        foreach (NodeProcess[] side in sides)
+        {
+            using var client = new RawClient(side[0].ClientPort());
+            string everywhere = $"mset {string.Join(' ', Enumerable.Range(0, 100).Select(key => $"probe{key} 1"))}";
+            await Wait.UntilAsync("a side refuses", () => client.Ask(everywhere).StartsWith("-TRYAGAIN", StringComparison.Ordinal));
+        }
+
+        mesh.Heal();
+    }
+
+    private async Task RunHangfireAsync(ProcessCluster cluster, PeerMesh mesh)
     {
         // By default, a job whose worker has lost its connection waits for half an hour, and an idle worker for three minutes.
         TimeSpan soon = TimeSpan.FromSeconds(10);
@@ -62,17 +99,17 @@ public sealed class ProgramTests(ITestOutputHelper output)
         await Wait.UntilAsync("all jobs have run", () => jobs.Ran == Jobs, Recovery);
         jobs.Failed.ShouldBe(0);
         output.WriteLine($"{jobs.Ran} jobs, {jobs.Runs} runs, {jobs.Succeeded} recorded as succeeded so far");
-    });
-
-    private static ChildProcess Start(ProcessCluster cluster, params string[] command) =>
-        ChildProcess.Start([.. command, .. cluster.Nodes.Select(node => $"{node.ClientPort()}")], AppContext.BaseDirectory);
+    }
 
     private async Task InjectFaultsAsync(ProcessCluster cluster, PeerMesh mesh, Func<int, bool> hasRunPercent)
     {
         await AfterAsync(10);
         await KillAndRestartAsync(cluster.Nodes[1], 20);
         await AfterAsync(30);
-        mesh.Partition([cluster.Nodes[0]], [cluster.Nodes[2]]);
+        if (cluster.Nodes.Count > 3)
+            await SplitAndHealAsync(cluster, mesh);
+        else
+            mesh.Partition([cluster.Nodes[0]], [cluster.Nodes[2]]);
         await AfterAsync(50);
         await KillAndRestartAsync(cluster.Nodes[0], 60);
         await AfterAsync(70);
@@ -134,12 +171,14 @@ public sealed class ProgramTests(ITestOutputHelper output)
         jobs.Runs.ShouldBe(30);
     });
 
-    private async Task WithMeshAsync(Func<ProcessCluster, PeerMesh, Task> test)
+    private async Task WithMeshAsync(int nodes, Func<ProcessCluster, PeerMesh, Task> test)
     {
         await using var mesh = new PeerMesh();
 
         // The nodes share the cores, as those of a local cluster do.
-        string[] settings = [.. RedisCluster.Shape.Settings, $"--Node:Loops={Math.Max(1, Environment.ProcessorCount / 3)}"];
-        await ProcessCluster.RunAsync(output, RedisCluster.Shape with { MemberFor = mesh.MemberFor, Settings = settings }, cluster => test(cluster, mesh));
+        string[] settings =
+            [.. RedisCluster.Shape.Settings, $"--Node:Loops={Math.Max(1, Environment.ProcessorCount / nodes)}", "--Cluster:WithoutMajority=refuse"];
+        ClusterShape shape = RedisCluster.Shape with { Nodes = nodes, MemberFor = mesh.MemberFor, Settings = settings };
+        await ProcessCluster.RunAsync(output, shape, cluster => test(cluster, mesh));
     }
 }
