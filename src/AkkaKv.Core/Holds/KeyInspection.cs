@@ -19,7 +19,7 @@ internal sealed class KeyInspection
         /// <summary>The read is in the key's queue.</summary>
         Reading,
 
-        /// <summary>It has found an intent without a hold. Requests wait for the next tick, or for its settlement.</summary>
+        /// <summary>It has found an intent without a hold, or keeps failing. Requests wait for the next tick, or a settlement.</summary>
         Paused,
     }
 
@@ -44,11 +44,18 @@ internal sealed class KeyInspection
     {
         Invariant.Require(_stage == Stage.Idle, "a gate makes one read at a time", _stage);
         HeldValue? found = null;
+
+        // Without a pause after a second failure, one handler could repeat these steps without end:
+        // 1. A request whose quorum is the primary alone meets an intent at once, and asks for this read.
+        // 2. The read has the larger quorum of another request, and is refused at once. The request runs again.
+        bool isRepeated = _due == AccessMode.ReadFirst && ReadAt == context.Now;
         var read = new KeyAccess(_due!.Value, (_, value) => AccessRules.Unchanged(found = value), (then, result) =>
         {
             (_stage, found) = (Stage.Idle, result is { IsSuccess: true } ? found : null);
             if (found is { Intent.IsEmpty: false })
                 Pause(then, model.Key, Intent.DecisionOf(found.Intent));
+            else if (found is null && isRepeated)
+                _stage = Stage.Paused;
             ended(then, _stage == Stage.Idle ? found : null);
         });
         (_due, _stage, ReadAt) = (null, Stage.Reading, read.Mode == AccessMode.OwnCopy ? ReadAt : context.Now);
