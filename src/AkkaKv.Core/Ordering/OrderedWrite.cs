@@ -226,7 +226,9 @@ internal sealed class OrderedWrite
         // An owner that has not answered may have the write of a deposed primary. It loses only against a ballot of this term.
         bool isFenced = Round.Granted == _view.All || OrderBallot.TermOf(_start.Ballot) == _election.Term
             || (_start.Ballot == 0 && _requests.OnlyRead);
-        if (!_batch!.IsChanged && isFenced && Round.IsOnMajority(VersionHash.Of(_start)))
+
+        // A write may find its effect there, from recovery or from an attempt that missed W. Its reply still promises W copies.
+        if (!_batch!.IsChanged && isFenced && Round.IsOn(_requests.OnlyRead ? _view.Owners.Majorities : Quorum, VersionHash.Of(_start)))
             Complete(context);
         else if (_batch.IsChanged || Round.IsComplete || context.Now - Round.AskedAt > ReadPatience)
             Accept(context, WriteStage.Accepting);

@@ -147,13 +147,13 @@ internal sealed class VoteRound
             (_versions ??= new ulong[_view.Owners.Count])[rank] = vote.Version;
     }
 
-    /// <summary>True when a majority has answered a read with this version.</summary>
-    public bool IsOnMajority(ulong version)
+    /// <summary>True when the quorum has answered a read with this version.</summary>
+    public bool IsOn(JointQuorum quorum, ulong version)
     {
         uint same = 0;
         for (int rank = 0; rank < _view.Owners.Count; rank++)
             same |= _versions![rank] == version ? 1u << rank : 0;
-        return _view.Owners.Majorities.IsReachedBy(same & Granted);
+        return quorum.IsReachedBy(same & Granted);
     }
 
     public void OnTick(IActorContext context)

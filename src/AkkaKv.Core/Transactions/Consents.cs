@@ -17,7 +17,7 @@ internal sealed class Consents(List<GroupMember> forwarded, TransactionId id)
     public bool NeedRecord(TimeSpan now, bool writes) =>
         forwarded.Exists(one => (writes || one.Request!.HasEffects) && now >= one.Attempt.Origin!.UnrecordedUntil);
 
-    public void Ask(IActorContext context, DecisionId decision, Action<IActorContext, bool> done)
+    public void Ask(IActorContext context, DecisionId decision, bool hasWideQuorum, Action<IActorContext, bool> done)
     {
         Invariant.Require(_missing.Count == 0, "an origin consents to one decision", id.Number);
         (_done, _askedAt) = (done, context.Now);
@@ -25,7 +25,10 @@ internal sealed class Consents(List<GroupMember> forwarded, TransactionId id)
         foreach (GroupMember member in forwarded)
         {
             ProgramRequest origin = member.Attempt.Origin!;
-            context.Send(origin.ReplyTo, new ConsentRequest(origin.Ticket, id.Number, decision, member.Request!.Result, context.Self));
+            context.Send(origin.ReplyTo, new ConsentRequest(origin.Ticket, id.Number, decision, member.Request!.Result, context.Self)
+            {
+                HasWideQuorum = hasWideQuorum,
+            });
         }
     }
 

@@ -1,4 +1,5 @@
 using AkkaKv.Api;
+using AkkaKv.Core.Coordination;
 using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Holds;
 using AkkaKv.Core.Kernel;
@@ -80,17 +81,27 @@ internal sealed class KeyCalls(GatewayOptions gateway, LoopPartitions partitions
     public void Send(IActorContext context, Participant to, TransactionOperation step, RequestOptions options, KeyAnswer ended) =>
         Send(context, new KeyCall(to.Key, to.Name, step, options), ended);
 
-    /// <summary>The options for the record of a commit. With a W of each, it must outlive a datacenter as the written keys do.</summary>
-    public RequestOptions RecordOptionsOf(Participant[] written, RequestOptions options)
+    /// <summary>A W that satisfies all written keys of a commit. Its record needs that too, because an absent one means abort.</summary>
+    /// <returns>Null when a majority suffices, and at a format level whose replies wait until the intents are applied.</returns>
+    public int? WideQuorumOf(Participant[] written, RequestOptions options)
     {
-        for (int at = 0; at < written.Length && routes is { IsKnown: true, Ring.HasFarLinks: true }; at++)
+        (int? wide, int most, string? bucket) = (null, 0, null);
+        foreach (Participant one in Formats >= FormatLevel.ParallelCommits ? written : [])
         {
-            if (written[at].IsWritten
-                && (options.W ?? gateway.With(routes.Ring.Buckets).DefaultsOf(written[at].Name.Bucket).W) == Quorums.Each)
-                return Majority with { W = Quorums.Each };
+            if (one.Key.IsStrong || one.Name.Bucket == bucket)
+                continue;
+            bucket = one.Name.Bucket;
+            Quorum asked = gateway.With(routes.Ring.Buckets).QuorumOf(bucket, options, routes.Ring.ReplicaCount);
+            bool isEach = asked.Named.W == Quorums.Each;
+            if (isEach ? !routes.Ring.HasFarLinks : asked.W <= (asked.N / 2) + 1)
+                continue;
+
+            // Beside a number, each counts as N.
+            most = Math.Max(most, asked.W);
+            wide = isEach && wide is null or Quorums.Each ? Quorums.Each : most;
         }
 
-        return Majority;
+        return wide;
     }
 
     public void SendToRecord(IActorContext context, TransactionOperation step, RecordAnswer answer) =>

@@ -39,6 +39,9 @@ internal sealed class ParallelCommit(TransactionId id, TransactionAttempt attemp
     private TimeSpan _givesUpAt;
     private KvError? _error;
 
+    // Its W, if that asks for more than a majority.
+    private int? _wideQuorum;
+
     // A write that the commit needs has certainly not happened.
     private bool _lacksWrite;
     private bool _mayHaveCommitted;
@@ -53,8 +56,8 @@ internal sealed class ParallelCommit(TransactionId id, TransactionAttempt attemp
     /// <summary>Is called once. It gets null after a commit.</summary>
     public required Action<IActorContext, KvError?> Ended { get; init; }
 
-    // A lost datacenter would keep its keys held. Once they are released, recovery finishes it with a majority.
-    private bool WaitsForEachDatacenter => _error is null && calls.RecordOptionsOf(_written, attempt.Options).W == Quorums.Each;
+    // A lost owner or datacenter would keep its keys held. Once they are released, recovery finishes it with a majority.
+    private bool DecidesByWideQuorum => _error is null && _wideQuorum is not null;
 
     /// <summary>The error of a transaction that has certainly aborted, whatever the outcome of one of its steps was.</summary>
     public static KvError WithoutEffect(KvError cause) => cause.Outcome == KvOutcome.Indeterminate ? OrderErrors.NotBegun() : cause;
@@ -97,7 +100,7 @@ internal sealed class ParallelCommit(TransactionId id, TransactionAttempt attemp
     private void OnRecord(IActorContext context, DecisionId decision, KvError? error)
     {
         Become(CommitStage.Confirming);
-        (_decision, _error) = (decision, error);
+        (_decision, _error, _wideQuorum) = (decision, error, calls.WideQuorumOf(_written, attempt.Options));
         if (error is not null)
         {
             EndWithoutEffect(context);
@@ -130,7 +133,7 @@ internal sealed class ParallelCommit(TransactionId id, TransactionAttempt attemp
     private void Confirm(IActorContext context, Action<IActorContext> done)
     {
         Action<IActorContext> part = Consents is null ? done : After(2, done);
-        Consents?.Ask(context, _decision, (then, areGiven) =>
+        Consents?.Ask(context, _decision, hasWideQuorum: _wideQuorum is not null, (then, areGiven) =>
         {
             Note(areGiven ? null : TransactionErrors.Conflict);
             part(then);
@@ -185,14 +188,17 @@ internal sealed class ParallelCommit(TransactionId id, TransactionAttempt attemp
         if (record?.Commits(_decision) is true)
         {
             Become(CommitStage.Applying);
-            Acknowledge(context);
+
+            // After an error recovery has committed it, with a majority. Only the application can then prove a wider quorum.
+            if (_error is null || _wideQuorum is null)
+                Acknowledge(context);
             Apply(context);
         }
         else if (record is not null || !_mayHaveCommitted)
         {
             Discard(context);
         }
-        else if (error is not null && context.Now < _givesUpAt && !WaitsForEachDatacenter)
+        else if (error is not null && context.Now < _givesUpAt && !DecidesByWideQuorum)
         {
             KeyCalls.RetryLater(context, Decide);
         }
@@ -224,7 +230,7 @@ internal sealed class ParallelCommit(TransactionId id, TransactionAttempt attemp
         bool areApplied = !Array.Exists(_written, static one => one.NeedsRelease);
         if (areApplied)
             records.Return(context, _decision);
-        if (!areApplied && context.Now < _givesUpAt)
+        if (!areApplied && context.Now < _givesUpAt && (_isAcknowledged || _wideQuorum is null))
             KeyCalls.RetryLater(context, Apply);
         else
             End(context, areApplied ? null : TransactionErrors.Undecided());
@@ -262,7 +268,7 @@ internal sealed class ParallelCommit(TransactionId id, TransactionAttempt attemp
             Keys = Array.ConvertAll(_written, static one => one.Key),
             Version = verb == TransactionVerb.Stage ? (ulong)_written[0].Generation : 0,
         };
-        RequestOptions options = verb == TransactionVerb.AbortStaged ? KeyCalls.Majority : calls.RecordOptionsOf(_written, attempt.Options);
+        RequestOptions options = DecidesByWideQuorum ? KeyCalls.Majority with { W = _wideQuorum } : KeyCalls.Majority;
         calls.SendToRecord(context, step, options, (then, record, error) =>
         {
             // Only the owners of this record may be out of reach. The next attempt opens one among those of its own keys.

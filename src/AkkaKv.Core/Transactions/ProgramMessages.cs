@@ -48,7 +48,11 @@ public sealed record ProgramResponse(ulong Ticket, ProgramState State, ReadOnlyM
 
 /// <summary>Tells an origin the decision and the result of its program. Answered by <see cref="ConsentResponse"/>.</summary>
 /// <param name="Group">The number of the transaction at the executor.</param>
-public sealed record ConsentRequest(ulong Ticket, ulong Group, DecisionId Decision, ReadOnlyMemory<byte> Result, Address ReplyTo) : Message;
+public sealed record ConsentRequest(ulong Ticket, ulong Group, DecisionId Decision, ReadOnlyMemory<byte> Result, Address ReplyTo) : Message
+{
+    /// <summary>Its W asks for more than the majority with which recovery commits.</summary>
+    public bool HasWideQuorum { get; init; }
+}
 
 /// <param name="IsGiven">False when the origin has given the program up.</param>
 public sealed record ConsentResponse(ulong Ticket, ulong Group, bool IsGiven) : Message;

@@ -101,9 +101,10 @@ internal sealed class ProgramOrigin(KeyCalls calls, Settlements settlements, Act
     private void AskRecord(IActorContext context, Sent sent, TimeSpan givesUpAt) =>
         settlements.Resolve(context, sent.Consent!.Decision, (then, record, error) =>
         {
-            if (record is not null && (record.IsCommitted || record.Sequence > sent.Consent.Decision.Sequence))
+            // A record is used again only after the application with the full W. A commit alone proves just a majority.
+            if (record?.Sequence > sent.Consent.Decision.Sequence || (record is { IsCommitted: true } && !sent.Consent.HasWideQuorum))
                 sent.Succeed(then, sent.Consent.Result);
-            else if (record is not null)
+            else if (record is { IsCommitted: false })
                 sent.Fail(then, TransactionErrors.Conflict);
             else if (error is not null && then.Now < givesUpAt)
                 KeyCalls.RetryLater(then, later => AskRecord(later, sent, givesUpAt));

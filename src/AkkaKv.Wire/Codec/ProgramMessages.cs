@@ -98,10 +98,14 @@ internal static class ProgramMessages
         writer.Number(request.Decision.Sequence);
         writer.Block(request.Result.Span);
         writer.Address(request.ReplyTo);
+        writer.Flag(request.HasWideQuorum);
     }
 
     private static ConsentRequest UnpackConsentRequest(ref PackedReader reader) =>
-        new(reader.Fixed(), reader.Fixed(), new DecisionId(reader.Fixed(), reader.Number()), reader.Bytes(), reader.Address());
+        new(reader.Fixed(), reader.Fixed(), new DecisionId(reader.Fixed(), reader.Number()), reader.Bytes(), reader.Address())
+        {
+            HasWideQuorum = reader.Flag(),
+        };
 
     private static void Pack(ref PackedWriter writer, ConsentResponse response)
     {

@@ -28,6 +28,8 @@ internal sealed class TestPrograms
     /// <summary>Chooses the messages that wait for <see cref="Release"/>.</summary>
     public Func<Address, Address, Message, bool> Delays { get; set; } = (_, _, _) => false;
 
+    public RequestOptions Options { get; set; } = RequestOptions.Default;
+
     public List<KeyChange> Changes { get; } = [];
 
     /// <returns>Gets the replies with commas between them, or the code of the failure. After a conflict the script runs again.</returns>
@@ -75,7 +77,7 @@ internal sealed class TestPrograms
 
     private static TransactionStep StepOf(string line) => new(EntryKey.FromText("db0", line.Split(' ')[1]), OrderWorld.CommandOf(line.TrimStart('!')));
 
-    private TransactionAttempt AttemptOf(string script) => new(++_lastNumber, (long)_lastNumber, RequestOptions.Default)
+    private TransactionAttempt AttemptOf(string script) => new(++_lastNumber, (long)_lastNumber, Options)
     {
         Keys = [.. script.Split(';').Select(line => StepOf(line).Key).Where(key => !key.Name.Span.StartsWith("new"u8)).Distinct()],
         Style = TransactionStyle.Interactive,

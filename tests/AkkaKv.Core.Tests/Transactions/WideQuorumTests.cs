@@ -1,0 +1,96 @@
+using AkkaKv.Api;
+using AkkaKv.Core.Gateway;
+using AkkaKv.Core.Holds;
+using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Ring;
+using AkkaKv.Core.Tests.Harness;
+using AkkaKv.Core.Tests.Ordering;
+using AkkaKv.Core.Transactions;
+
+namespace AkkaKv.Core.Tests.Transactions;
+
+/// <summary>East has two owners and west has one, so a majority does not need west.</summary>
+public sealed class WideQuorumTests
+{
+    private const string Both = "incr k;incr b";
+
+    private readonly TestWorld _world = OrderWorld.Of(nodes: 3, formats: FormatLevels.Newest);
+    private readonly TestPrograms _programs;
+
+    public WideQuorumTests()
+    {
+        _world.Adopt(_world.Topology with
+        {
+            Epoch = 3,
+            Formats = FormatLevels.Newest,
+            Datacenters = DatacenterLayout.Of("east=2,west=1"),
+            Members = [.. _world.Nodes.Select(node => new RingMember(node) { Datacenter = node == West ? "west" : "east" })],
+        });
+        _programs = new TestPrograms(_world);
+        foreach (NodeId node in _world.Nodes)
+            _world.RunAll(node, [.. Enumerable.Range(0, 40).Select(at => $"set route{at} 1")]);
+        _programs.Run(West, Both).ShouldBe("1,1");
+        Primary = _world.Trace.Last(sent => sent.Message is ProgramRequest).To.Node;
+        _world.Trace.Clear();
+    }
+
+    private NodeId West => _world.Nodes[2];
+
+    private NodeId Primary { get; }
+
+    private NodeId Other => _world.Nodes.First(node => node != Primary);
+
+    [Theory]
+    [InlineData(Quorums.Each, false, "Indeterminate")]
+    [InlineData(3, false, "Indeterminate")]
+    [InlineData(Quorums.Each, true, "2,2")]
+    public void A_commit_by_recovery_is_acknowledged_only_once_W_owners_have_it(int w, bool westReturns, string reply)
+    {
+        _programs.Options = new(W: w);
+        _programs.Delays = (_, to, message) => IsWriteInWest(to, message) || TestTransaction.VerbSentBy(message) == TransactionVerb.AbortStaged;
+        List<string> result = _programs.Start(Primary, Both);
+        var staged = (TransactionOperation)_world.Trace.Select(sent => sent.Message).OfType<GatewayOperationRequest>()
+            .Single(step => TestTransaction.VerbSentBy(step) == TransactionVerb.Stage).Operation;
+        _world.Advance(TimeSpan.FromSeconds(3));
+        _world.Post(new Address(Primary, ActorRole.Transactions, 0), new IntentAbandoned(staged.Keys[0], staged.Decision));
+        _world.Advance(TimeSpan.FromMilliseconds(100));
+
+        _programs.Delays = (_, to, _) => !westReturns && to.Node == West;
+        _programs.Release();
+
+        _programs.Finish(result).ShouldBe(reply);
+        _world.RunAll(Primary, "get k", "get b").ShouldBe(["2", "2"]);
+    }
+
+    [Theory]
+    [InlineData(Quorums.Each, "Indeterminate")]
+    [InlineData(3, "Indeterminate")]
+    [InlineData(2, "2,2")]
+    public void An_origin_takes_a_committed_record_as_proof_of_only_a_majority(int w, string reply)
+    {
+        _programs.Options = new(W: w);
+        _programs.Delays = (_, to, message) =>
+            IsWriteInWest(to, message) || message is ProgramResponse || TestTransaction.VerbSentBy(message) == TransactionVerb.AbortStaged;
+
+        _programs.Run(Other, Both).ShouldBe(reply);
+    }
+
+    [Theory]
+    [InlineData(Quorums.Each)]
+    [InlineData(3)]
+    public void A_write_that_finds_its_effect_on_a_majority_brings_it_to_W_owners(int w)
+    {
+        _programs.Delays = (_, to, _) => to.Node == West;
+        _world.Run(Primary, "del k").ShouldBe("1");
+        _world.Run(Primary, "setnx k 5").ShouldBe("1");
+        _programs.Delays = (_, _, _) => false;
+        _world.Trace.Clear();
+
+        ulong again = _world.Ask(Primary, to => new GatewayOperationRequest(OrderWorld.Key, OrderWorld.CommandOf("setnx k 5"), new(W: w), to));
+
+        _world.Finish(again).ShouldBe("0");
+        _world.Trace.TakeWhile(sent => sent.Message is not GatewayOperationResponse).Count(sent => IsWriteInWest(sent.To, sent.Message)).ShouldBe(1);
+    }
+
+    private bool IsWriteInWest(Address to, Message message) => to.Node == West && message is StoreWriteRequest;
+}
