@@ -59,9 +59,6 @@ internal readonly record struct EntryRead(StoreKey Key, StoreSpace Space, int Nu
 {
     /// <summary>A record of the key that was fetched for this read. A write or a compaction may have replaced it since.</summary>
     public FetchedRecord? Fetched { get; init; }
-
-    /// <summary>It asks for the record as it is stored.</summary>
-    public bool SkipsPatch { get; init; }
 }
 
 /// <param name="Bytes">Null when they could not be read.</param>

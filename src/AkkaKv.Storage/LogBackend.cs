@@ -32,7 +32,7 @@ internal sealed class LogBackend(
     public StoreOutcome? Read(in EntryRead read, out ReadOnlyMemory<byte> stored)
     {
         stored = default;
-        if (read is { Space: StoreSpace.Objects, SkipsPatch: false } && index.Cache.TryGet(read.Number, out stored))
+        if (read.Space == StoreSpace.Objects && index.Cache.TryGet(read.Number, out stored))
             return StoreOutcome.Done;
         (LogPosition at, int recordBytes) = index.Of(read.Space).RecordOf(read.Number);
         bool isFetched = read.Fetched?.At == at;
@@ -49,16 +49,14 @@ internal sealed class LogBackend(
             return StoreOutcome.Corrupt;
         }
 
-        if (read.SkipsPatch)
-        {
-            stored = value;
-            return StoreOutcome.Done;
-        }
-
         ReadOnlyMemory<byte> patch = default;
         if (PatchOf(read) is { } ofPatch && Read(ofPatch, out patch) is not StoreOutcome.Done and var outcome)
             return outcome;
-        stored = patch.IsEmpty ? value : KeptPayload.Patched(value, patch, bytes);
+        stored = value;
+
+        // A crash has prevented the removal of this patch. The next edit must not extend it, because its record is gone.
+        if (!patch.IsEmpty && !KeptPayload.TryPatch(value, patch, bytes, out stored))
+            index.Patches.OnReplaced(read.Key);
         if (read.Space == StoreSpace.Objects)
             index.Cache.Offer(read.Number, stored, recordBytes);
         return StoreOutcome.Done;

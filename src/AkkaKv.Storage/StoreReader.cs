@@ -1,5 +1,4 @@
 using AkkaKv.Core.Kernel;
-using AkkaKv.Core.Versions;
 using AkkaKv.Storage.Index;
 
 namespace AkkaKv.Storage;
@@ -43,14 +42,12 @@ internal sealed class StoreReader(
             && backend.Read(new(key, StoreSpace.Objects, number, isUse, MayWait: false), out stored) == StoreOutcome.Done);
     }
 
-    public ReadOnlyMemory<byte>? ReadBeforeEdits(StoreKey key)
+    public ReadOnlyMemory<byte>? ReadPatch(StoreKey key)
     {
-        int number = NumberOf(key, StoreSpace.Objects);
-        if (!index.Patches.Has(number)
-            || (Read(ObjectPatches.KeyOf(key), StoreSpace.Pages, out var patch) == StoreOutcome.Done && !KeptPayload.HasEdit(patch)))
+        if (!index.Patches.Has(NumberOf(key, StoreSpace.Objects)))
             return null;
-        backend.Read(new(key, StoreSpace.Objects, number, IsUse: false, MayWait: true) { SkipsPatch = true }, out var record);
-        return record;
+        Read(ObjectPatches.KeyOf(key), StoreSpace.Pages, out ReadOnlyMemory<byte> patch);
+        return patch;
     }
 
     public ulong? VersionOf(StoreKey key) => NumberOf(key, StoreSpace.Objects) is not (>= 0 and var number) ? 0

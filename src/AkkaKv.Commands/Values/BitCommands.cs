@@ -8,7 +8,7 @@ internal static class BitCommands
 {
     public static KeyCommand[] All =>
     [
-        KeyCommand.Read("getbit", 3, static (key, request) => BitAt(OffsetOf(request), key.String.Span)),
+        KeyCommand.Read("getbit", 3, static (key, request) => BitAt(OffsetOf(request), key.String)),
         KeyCommand.Read("bitcount", -2, CountBits),
         KeyCommand.Read("bitpos", -3, FindBit),
         KeyCommand.Write("setbit", 4, SetBit),
@@ -19,12 +19,10 @@ internal static class BitCommands
         long offset = OffsetOf(request);
         if (request[3] is not [(byte)'0' or (byte)'1'])
             throw new RedisException("ERR bit is not an integer or out of range");
-        byte[] bytes = key.CopyString((offset / 8) + 1);
-        int before = BitAt(offset, bytes);
-        if (before != request.Integer(3))
-            bytes[offset / 8] ^= (byte)(0x80 >> (int)(offset % 8));
-        key.SetString(bytes);
-        return before;
+        (int at, int mask) = ((int)(offset / 8), 0x80 >> (int)(offset % 8));
+        byte before = EditedString.Read(key.String, at, 1)[0];
+        key.Overwrite(at, [(byte)(request[3][0] == '1' ? before | mask : before & ~mask)]);
+        return (before & mask) == 0 ? 0 : 1;
     }
 
     private static Reply CountBits(KeyState key, Request request)
@@ -80,8 +78,8 @@ internal static class BitCommands
     private static uint MaskOf(int at, int start, int end) =>
         (0xFFu >> Math.Max(0, start - (at * 8))) & (0xFFu << Math.Max(0, (at * 8) + 8 - end));
 
-    private static int BitAt(long offset, ReadOnlySpan<byte> bytes) =>
-        offset / 8 < bytes.Length ? (bytes[(int)(offset / 8)] >> (int)(7 - (offset % 8))) & 1 : 0;
+    private static int BitAt(long offset, ReadOnlyMemory<byte> text) =>
+        (EditedString.Read(text, (int)(offset / 8), 1)[0] >> (int)(7 - (offset % 8))) & 1;
 
     private static long OffsetOf(Request request) => Request.TryParseInteger(request[2], out long at) && at is >= 0 and <= uint.MaxValue
         ? at

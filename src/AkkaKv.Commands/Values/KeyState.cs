@@ -95,7 +95,18 @@ internal sealed class KeyState(StoredValue? read, long now, int valueBytesMax)
     }
 
     /// <summary>Keeps the expiry and the content type.</summary>
-    public void SetString(byte[] bytes) => Set(new StoredValue(bytes, Value?.ContentType, Value?.ExpiresAt));
+    public void SetString(ReadOnlyMemory<byte> bytes) => Set(new StoredValue(bytes, Value?.ContentType, Value?.ExpiresAt));
+
+    /// <summary>Writes bytes into the string, and extends it by zeros up to them.</summary>
+    /// <returns>Its new length.</returns>
+    public int Overwrite(int offset, ReadOnlySpan<byte> part)
+    {
+        ReadOnlyMemory<byte> text = String;
+        RequireSize((long)offset + part.Length);
+        int length = Math.Max(text.Length, offset + part.Length);
+        SetString(EditedString.With(text, EditedString.RunOf(offset, part), length));
+        return length;
+    }
 
     /// <summary>A copy of the string, extended by zeros to at least this length.</summary>
     public byte[] CopyString(long lengthMin)

@@ -28,7 +28,7 @@ internal static class StringCommands
         KeyCommand.Write("getset", 3, static (key, request) => Replace(key, new StoredValue(request[2]), key.StringOrNull)),
         KeyCommand.Write("getdel", 2, static (key, _) => Replace(key, null, key.StringOrNull)),
         KeyCommand.Write("getex", -2, GetWithExpiry),
-        KeyCommand.Write("append", 3, static (key, request) => Overwrite(key, key.String.Length, request[2])),
+        KeyCommand.Write("append", 3, static (key, request) => key.Overwrite(key.String.Length, request[2])),
         KeyCommand.Write("setrange", 4, SetRange),
     ];
 
@@ -85,15 +85,7 @@ internal static class StringCommands
         long offset = request.Integer(2);
         if (offset < 0)
             throw new RedisException("ERR offset is out of range");
-        return request[3].Length == 0 ? key.String.Length : Overwrite(key, int.CreateSaturating(offset), request[3]);
-    }
-
-    private static Reply Overwrite(KeyState key, int offset, byte[] part)
-    {
-        byte[] text = key.CopyString((long)offset + part.Length);
-        part.CopyTo(text, offset);
-        key.SetString(text);
-        return text.Length;
+        return request[3].Length == 0 ? key.String.Length : key.Overwrite(int.CreateSaturating(offset), request[3]);
     }
 
     /// <summary>The options of SET and GETEX.</summary>

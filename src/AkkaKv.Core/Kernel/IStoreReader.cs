@@ -12,9 +12,9 @@ public interface IStoreReader : IRecordReader
     /// <returns>False when it takes a <see cref="StoreReadRequest"/>: the record is large, damaged, or only on the disk.</returns>
     bool TryRead(StoreKey key, bool isUse, out ReadOnlyMemory<byte> stored);
 
-    /// <summary>Reads the record of an object without its patch, if that changes bytes of its value.</summary>
-    /// <returns>Null without such a patch; empty when a record cannot be read.</returns>
-    ReadOnlyMemory<byte>? ReadBeforeEdits(StoreKey key) => null;
+    /// <summary>Reads the patch of an object. The object must have been read since the opening, which drops an outdated one.</summary>
+    /// <returns>Null without a patch; empty when it cannot be read.</returns>
+    ReadOnlyMemory<byte>? ReadPatch(StoreKey key) => null;
 
     /// <summary>The <see cref="IndexState.Version"/> of an object; 0 for none, and null when the index does not know it.</summary>
     ulong? VersionOf(StoreKey key);

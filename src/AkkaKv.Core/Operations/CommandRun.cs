@@ -96,7 +96,8 @@ internal sealed class CommandRun(IReadOnlyList<Sibling>? found, long nowMillis, 
                 && operation.Request.Name is not ("persist" or "getex"))
                 state.Set(lasting with { ExpiresAt = DefaultExpiryMillis });
             _replies.Add((reply, state.IsChanged != wasChanged || !ReferenceEquals(before, state.Value)));
-            _handledBytes += reply.Bytes.Length + (state.Value is { Collection: null } plain ? plain.Bytes.Length : operation.Bytes);
+            _handledBytes += reply.Bytes.Length
+                + (state.Value is { Collection: null } plain ? EditedString.WorkBytesOf(plain.Bytes) : operation.Bytes);
         }
         catch (RedisException error)
         {

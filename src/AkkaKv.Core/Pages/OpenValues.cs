@@ -1,9 +1,10 @@
+using AkkaKv.Commands.Values;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Versions;
 
 namespace AkkaKv.Core.Pages;
 
-/// <summary>A paged value in memory. Without work under way it is only a cache of the store.</summary>
+/// <summary>A paged value or an edited string in memory. Without work under way it is only a cache of the store.</summary>
 internal sealed class OpenValue(StoreKey key)
 {
     public StoreKey Key => key;
@@ -16,6 +17,11 @@ internal sealed class OpenValue(StoreKey key)
 
     /// <summary>Null when the durable record is not paged, or is damaged.</summary>
     public StoredVersion? Durable { get; set; }
+
+    /// <summary>The durable set if it has a long string that is being edited; else null. The next edit then reads no record.</summary>
+    public SiblingSet? Edited { get; set; }
+
+    public long EditedBytes { get; set; }
 
     /// <summary>The entries that this node has last asked its own replica to accept, which need not be computed twice.</summary>
     public EntryTree? Proposed { get; set; }
@@ -41,11 +47,12 @@ internal sealed class OpenValues(long bytesMax)
 
     private readonly Dictionary<StoreKey, LinkedListNode<OpenValue>> _byKey = [];
     private readonly LinkedList<OpenValue> _byUse = new();
+    private long _editedBytes;
 
     public long Bytes { get; private set; }
 
     /// <summary>Journals should be folded now, because one that is closed must be repeated when it is opened again.</summary>
-    public bool IsNearlyFull => Bytes > bytesMax / 2;
+    public bool IsNearlyFull => Bytes - _editedBytes > bytesMax / 2;
 
     public OpenValue? Find(StoreKey key) => _byKey.TryGetValue(key, out LinkedListNode<OpenValue>? node) ? node.Value : null;
 
@@ -59,11 +66,25 @@ internal sealed class OpenValues(long bytesMax)
         return node.Value;
     }
 
+    /// <summary>Follows each durable write of a key, and sets its <see cref="OpenValue.Edited"/>.</summary>
+    /// <param name="patched">The written set if it is stored as a patch; else null.</param>
+    public void NoteWritten(StoreKey key, SiblingSet? patched)
+    {
+        long bytes = patched is { StoredPlain: [var only] } && EditedString.Of(only.Content.Payload) is { } edited
+            && edited.MemoryBytes + patched.Intent.Length is var needed && needed <= bytesMax ? needed : 0;
+        if (bytes == 0 && (_editedBytes == 0 || Find(key)?.Edited is null))
+            return;
+        OpenValue value = Use(key);
+        _editedBytes += bytes - value.EditedBytes;
+        (value.Edited, value.EditedBytes) = (bytes == 0 ? null : patched, bytes);
+        Measure(value);
+    }
+
     /// <summary>Counts the memory of a value again.</summary>
     public void Measure(OpenValue value)
     {
         Bytes -= value.CountedBytes;
-        Bytes += value.CountedBytes = ValueBytes + (value.Journal?.MemoryBytes ?? 0);
+        Bytes += value.CountedBytes = ValueBytes + value.EditedBytes + (value.Journal?.MemoryBytes ?? 0);
         for (LinkedListNode<OpenValue>? node = _byUse.First; node is not null && Bytes > bytesMax;)
         {
             (OpenValue oldest, node) = (node.Value, node.Next);
@@ -78,5 +99,6 @@ internal sealed class OpenValues(long bytesMax)
             return;
         _byUse.Remove(node);
         Bytes -= node.Value.CountedBytes;
+        _editedBytes -= node.Value.EditedBytes;
     }
 }

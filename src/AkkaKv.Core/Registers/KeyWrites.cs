@@ -126,7 +126,7 @@ internal sealed class KeyWrites(RegisterRequest call, long version, int valueByt
     private bool IsEdit(KeyEntry old, ReadOnlyMemory<byte> payload) => payload.Equals(old.Value.Payload)
         ? old.IsChunked
         : payload.Length > 2 * KeyTree.ChunkBytes && call is { AllowsLongNames: true, Operation: not null }
-            && PayloadEdit.Between(old.Value.Payload.Span, payload.Span, int.MaxValue) is not null;
+            && PayloadEdit.TryFind(old.Value.Payload, payload, int.MaxValue, out _);
 
     private RegisterContent ExpireUpload(RegisterContent content, ReadOnlyMemory<byte> name) =>
         content.Tree.UploadOf(name)?.EndMillis <= TrustedMillis

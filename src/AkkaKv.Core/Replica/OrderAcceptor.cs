@@ -69,10 +69,7 @@ internal sealed class OrderAcceptor(
 
     /// <summary>The object with which a read in this term would be granted, if that takes no wait; else null.</summary>
     public SiblingSet? Peek(IActorContext context, StoreKey key, ulong term, long epoch) =>
-        TermOfCopy(key, epoch) == term && unread.IsAtRest(key)
-        && context.Store.TryRead(key, isUse: false, out ReadOnlyMemory<byte> stored)
-        && (!ObjectHead.NeedsPages(stored) || pages.IsOpen(key))
-            && !pages.IsDamaged(key) && PageStore.Examine<SiblingSet?>(context, key, stored, static own => own, null) is { } set
+        TermOfCopy(key, epoch) == term && unread.IsAtRest(key) && ReadAtOnce(context, key) is { } set
         && OrderBallot.TermOf(set.Ballot) <= term
             ? set
             : null;
@@ -190,6 +187,12 @@ internal sealed class OrderAcceptor(
         });
     }
 
+    private SiblingSet? ReadAtOnce(IActorContext context, StoreKey key) =>
+        !context.Store.TryRead(key, isUse: false, out ReadOnlyMemory<byte> stored) ? pages.EditedOf(context, key)
+        : (!ObjectHead.NeedsPages(stored) || pages.IsOpen(key)) && !pages.IsDamaged(key)
+            ? PageStore.Examine<SiblingSet?>(context, key, stored, static own => own, null)
+            : null;
+
     // An owner that has lost data may have lost an intent.
     private ulong IntentFilterOf(IActorContext context, StoreKey promise) =>
         _hasOrderedKeys && Completeness != Completeness.Refilling ? IntentFilter.Of(context.Store, promise.Hash) : 0;
@@ -245,8 +248,11 @@ internal sealed class OrderAcceptor(
     // A change needs its base, but a hot head takes no wait.
     private bool TryAcceptChange(IActorContext context, ReplicaChange.OrderVote vote)
     {
-        if (!unread.IsAtRest(vote.Request.Key)
-            || !context.Store.TryRead(vote.Request.Key, isUse: false, out ReadOnlyMemory<byte> stored))
+        if (!unread.IsAtRest(vote.Request.Key))
+            return false;
+        if (pages.TryEdit(context, vote.Request.Key, vote))
+            return true;
+        if (!context.Store.TryRead(vote.Request.Key, isUse: false, out ReadOnlyMemory<byte> stored))
             return false;
         vote.HasRoom = context.Store.HasRoomFor(stored.Length + vote.Request.Object.Length);
         records.Change(context, vote.Request.Key, vote, stored);

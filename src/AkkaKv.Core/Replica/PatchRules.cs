@@ -21,17 +21,22 @@ internal static class PatchRules
         IActorContext context, PageStore pages, StagedWork<SiblingSet, ReplicaChange> work, SiblingSet set, ReadOnlyMemory<byte> received)
     {
         int aboveBytes = pages.Options.Shape.InlineBytesMax;
-        if (work is not { Durable: { } record, Staged: { } staged, WholeWritesUnderWay: 0 }
+        if (work is not { Durable: { } durable, Staged: { } staged, WholeWritesUnderWay: 0 }
             || KeptPayload.OnlyOf(set, aboveBytes) is not { IsEmpty: false } payload
             || work.Key.IsStrong || !KeptPayload.Follows(set, staged))
             return default;
         int editBytes = received.Span is [KeptPayload.Format, ..] && ObjectHead.TryDecode(received, out var head) ? head.Rest.Length : 0;
-        if ((editBytes == 0 && !KeptPayload.Shares(staged, payload))
-            || (context.Store.ReadBeforeEdits(work.Key) is { } stored && !SiblingSetCodec.TryDecode(stored, out record)))
+        if (editBytes == 0 && !KeptPayload.Shares(staged, payload))
             return default;
 
         // Each patch repeats the edits before it. At this size they have together cost as much as one whole write.
-        int bytesMax = (int)Math.Sqrt(2.0 * payload.Length * Math.Max(editBytes, EditBytesMin));
-        return KeptPayload.Between(record, set, aboveBytes, pages.MayEditPayloads ? bytesMax : 0);
+        int bytesMax = pages.MayEditPayloads ? (int)Math.Sqrt(2.0 * payload.Length * Math.Max(editBytes, EditBytesMin)) : 0;
+
+        // The store may have completed a write whose response is still on its way, so it is asked only while none is under way.
+        if (work.WritesUnderWay > 0)
+            return work.Newest is { } newest ? KeptPayload.Extend(newest.Patch, newest.Record, set, aboveBytes, bytesMax) : default;
+        return context.Store.ReadPatch(work.Key) is { } stored
+            ? KeptPayload.Extend(stored, durable, set, aboveBytes, bytesMax)
+            : KeptPayload.Between(durable, set, aboveBytes, bytesMax);
     }
 }

@@ -3,6 +3,7 @@ using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Pages;
 using AkkaKv.Core.Ring;
 using AkkaKv.Core.Structures;
+using AkkaKv.Core.Trees;
 using AkkaKv.Core.Versions;
 using Work = AkkaKv.Core.Replica.StagedWork<AkkaKv.Core.Versions.SiblingSet, AkkaKv.Core.Replica.ReplicaChange>;
 
@@ -86,6 +87,21 @@ internal sealed class ReplicaPages
 
     /// <summary>True when the key's record is a head, whose size says nothing about a response.</summary>
     public bool IsOpen(StoreKey key) => Store.Values.Find(key)?.Journal is not null;
+
+    /// <inheritdoc cref="OpenValue.Edited"/>
+    public SiblingSet? EditedOf(IActorContext context, StoreKey key) =>
+        Store.Values.Find(key)?.Edited is { } set && context.Store.VersionOf(key) == VersionHash.Of(set) ? set : null;
+
+    /// <summary>Applies an edit of a key at rest to its string in memory.</summary>
+    /// <returns>False when nothing was done, because the record must be read.</returns>
+    public bool TryEdit(IActorContext context, StoreKey key, ReplicaChange change)
+    {
+        if (!PatchRules.MayBePatch(change) || EditedOf(context, key) is not { } durable)
+            return false;
+        _records.BeginUnread(key, VersionHash.Of(durable), durable);
+        _records.Change(context, key, change);
+        return true;
+    }
 
     /// <summary>Decodes the record that the work on a key begins with.</summary>
     /// <exception cref="PageUnavailableException">Its pages are damaged.</exception>
@@ -243,6 +259,7 @@ internal sealed class ReplicaPages
         (StoreKey key, SiblingSet? before) = (write.Work.Key, write.Work.Durable);
         _catchUps.OnChanged(context, key);
         ResumePatches(context, key);
+        Store.Values.NoteWritten(key, write.IsPatch ? write.Record : null);
         if (Store.Values.Find(key) is not { } value)
             return;
         int at = value.PlaceOf(write.Record.StoredEntries);
@@ -273,6 +290,8 @@ internal sealed class ReplicaPages
         if (Store.Values.Find(key) is not { } value)
             return;
         value.IsInUse = false;
+        if (value is { Edited: not null, Journal: null, Versions: [] })
+            return;
         if (value is not { Journal: { } journal, Durable: { } durable } || durable.Journal != journal
             || (value.IsAhead && journal.TailBytes > RefusedBytesMax))
             Store.Values.Close(key);

@@ -106,11 +106,11 @@ internal sealed class StagedRecords<TRecord, TChange>(IRecordRules<TRecord, TCha
     public StagedWork<TRecord, TChange>? WorkOf(StoreKey key) =>
         _works.Count > 0 && _works.TryGetValue(key, out StagedWork<TRecord, TChange>? work) ? work : null;
 
-    /// <summary>Begins work on a key without a read. A <see cref="Write"/> that includes the stored version must follow at once.</summary>
-    /// <param name="empty">Takes the place of the stored record.</param>
-    public StagedWork<TRecord, TChange> BeginUnread(StoreKey key, ulong version, TRecord empty)
+    /// <summary>Begins work on a key without a read. A <see cref="Change"/> or a <see cref="Write"/> must follow at once.</summary>
+    /// <param name="known">The stored record. An empty one may take its place before a write that includes the stored version.</param>
+    public StagedWork<TRecord, TChange> BeginUnread(StoreKey key, ulong version, TRecord known)
     {
-        var work = new StagedWork<TRecord, TChange>(key) { Staged = empty, Durable = empty, DurableVersion = version };
+        var work = new StagedWork<TRecord, TChange>(key) { Staged = known, Durable = known, DurableVersion = version };
         _works.Add(key, work);
         return work;
     }
@@ -181,7 +181,7 @@ internal sealed class StagedRecords<TRecord, TChange>(IRecordRules<TRecord, TCha
         work.Staged = record;
         work.Newest = write;
         write.Version = traits.Life.State.Version;
-        write.IsPatch = space == StoreSpace.Objects && bytes.Span is [KeptPayload.Format, ..];
+        write.Patch = space == StoreSpace.Objects && bytes.Span is [KeptPayload.Format, ..] ? bytes : default;
         work.WholeWritesUnderWay += write.IsPatch ? 0 : 1;
         work.WritesUnderWay++;
         ulong ticket = TakeTicket();
@@ -301,7 +301,7 @@ internal sealed class StagedWork<TRecord, TChange>(StoreKey key)
     /// <summary>The record that a read of the store returns; null while it is unknown or damaged.</summary>
     public TRecord? Durable { get; set => (field, DurableVersion) = (value, null); }
 
-    /// <summary>The version of a stored record that was not read, so that <see cref="Durable"/> is empty; else null.</summary>
+    /// <summary>The version of a stored record that was not read, so that <see cref="Durable"/> may be empty; else null.</summary>
     public ulong? DurableVersion { get; set; }
 
     /// <summary>Changes that arrived before the record was read, in order of arrival.</summary>
@@ -330,7 +330,10 @@ internal sealed class StagedWrite<TRecord, TChange>(StagedWork<TRecord, TChange>
     /// <summary>The <see cref="IndexState.Version"/> of the record.</summary>
     public ulong Version { get; set; }
 
-    public bool IsPatch { get; set; }
+    /// <summary>The written bytes if they are a patch; else empty.</summary>
+    public ReadOnlyMemory<byte> Patch { get; set; }
+
+    public bool IsPatch => !Patch.IsEmpty;
 
     /// <summary>The change that led to the write, and later ones that brought nothing new.</summary>
     public List<TChange> Changes { get; } = [change];

@@ -33,7 +33,10 @@ internal static class Growth
     }
 
     public static bool DifferOnlyInExpiry(ValueContent before, ValueContent after) =>
-        !before.IsTombstone && before.ExpiresAtMillis != after.ExpiresAtMillis && before.Payload.Span.SequenceEqual(after.Payload.Span);
+        !before.IsTombstone && before.ExpiresAtMillis != after.ExpiresAtMillis && before.Payload.Length == after.Payload.Length
+        && (EditedString.TryGetRuns(before.Payload, after.Payload, out ReadOnlySpan<byte> runs)
+            ? runs.IsEmpty
+            : before.Payload.Span.SequenceEqual(after.Payload.Span));
 
     private static bool HasWithOtherExpiry(SiblingSet set, ValueContent content)
     {

@@ -1,66 +1,45 @@
+using AkkaKv.Commands.Values;
 using AkkaKv.Core.Kernel;
 
 namespace AkkaKv.Core.Versions;
 
-/// <summary>The bytes in which a plain value differs from an earlier one, as after APPEND or SETBIT. See ADR 114.</summary>
-/// <remarks>
-/// Layout: format byte 1; then for each run the number of unchanged bytes before it, and its bytes with their length. The earlier value
-/// counts as followed by zeros. From format level 3.
-/// </remarks>
+/// <summary>Finds the runs of an <see cref="EditedString"/> by which a plain value differs from an earlier one. See ADR 114.</summary>
 internal static class PayloadEdit
 {
-    private const byte Format = 1;
-    private const int RunOverheadBytes = 4;
-
     // A run ends before so many unchanged bytes.
-    private const int GapBytes = 8;
+    private const int GapBytes = EditedString.RunHeaderBytes;
 
-    /// <summary>Bounds an edit, and the growth by it. A reader reserves its memory by the size of the earlier value.</summary>
-    public static int BytesMaxOf(int valueBytes) => valueBytes / 4;
-
-    /// <returns>Null when the edit would be larger than the limit.</returns>
-    public static ReadOnlyMemory<byte>? Between(ReadOnlySpan<byte> before, ReadOnlySpan<byte> after, int bytesMax)
+    /// <summary>Compares the values only if the later one was written whole, as by SET or PFADD.</summary>
+    /// <returns>False when the runs would be larger than the limit.</returns>
+    public static bool TryFind(ReadOnlyMemory<byte> before, ReadOnlyMemory<byte> after, int bytesMax, out ReadOnlySpan<byte> runs)
     {
-        if (!Fits(before.Length, after.Length) || bytesMax == 0)
-            return null;
-        (var output, bytesMax) = (new ByteWriter(64), Math.Min(bytesMax, BytesMaxOf(before.Length)));
-        output.Byte(Format);
+        runs = [];
+        bytesMax = Math.Min(bytesMax, EditedString.RunBytesMaxOf(before.Length));
+        return bytesMax > 0 && Fits(before.Length, after.Length)
+            && (EditedString.TryGetRuns(before, after, out runs) || TryCompare(before.Span, after.Span, bytesMax, out runs))
+            && runs.Length <= bytesMax;
+    }
+
+    /// <summary>True when a patch may change the length of a value in this way.</summary>
+    public static bool Fits(int before, int after) => after >= before && after - before <= EditedString.RunBytesMaxOf(before);
+
+    private static bool TryCompare(ReadOnlySpan<byte> before, ReadOnlySpan<byte> after, int bytesMax, out ReadOnlySpan<byte> runs)
+    {
+        runs = [];
+        var output = new ByteWriter(64);
         for (int end = 0, start; (start = end + UnchangedAt(before, after, end)) < after.Length;)
         {
-            output.VarInt((ulong)(start - end));
-            int endMax = start + bytesMax - output.Written.Length - RunOverheadBytes;
+            int endMax = start + bytesMax - output.Written.Length - EditedString.RunHeaderBytes;
             for (end = start + 1; end < after.Length && end <= endMax && !IsGap(before, after, end);)
                 end = Math.Min(after.Length, end + GapBytes + ((end - start) / GapBytes));
             if (end > endMax)
-                return null;
-            output.Block(after[start..end]);
+                return false;
+            output.Bytes(EditedString.RunOf(start, after[start..end]));
         }
 
-        return output.Written;
+        runs = output.Written.Span;
+        return true;
     }
-
-    /// <returns>Null for a malformed edit.</returns>
-    public static byte[]? Apply(ReadOnlySpan<byte> before, ReadOnlyMemory<byte> edit, int length)
-    {
-        if (!Fits(before.Length, length))
-            return null;
-        byte[] after = GC.AllocateUninitializedArray<byte>(length);
-        before.CopyTo(after);
-        after.AsSpan(before.Length).Clear();
-        var input = new ByteReader(edit);
-        bool isKnown = input.Byte() == Format;
-        for (int at = 0; isKnown && input is { Left: > 0, Failed: false };)
-        {
-            at += input.Count(length - at);
-            ReadOnlySpan<byte> run = input.Block(length - at).Span;
-            run.CopyTo(after.AsSpan(at));
-            at += run.Length;
-        }
-
-        return isKnown && input.IsComplete ? after : null;
-    }
-
-    private static bool Fits(int before, int after) => after >= before && after - before <= BytesMaxOf(before);
 
     private static bool IsGap(ReadOnlySpan<byte> before, ReadOnlySpan<byte> after, int at) =>
         UnchangedAt(before, after[..Math.Min(after.Length, at + GapBytes)], at) == GapBytes;

@@ -49,7 +49,7 @@ internal sealed class ObjectPatches(KeyIndex objects, KeyIndex pages)
             _suspects.Enqueue(owner);
     }
 
-    /// <summary>The object's record is about to be replaced or removed.</summary>
+    /// <summary>The object's record is about to be replaced or removed, or was replaced before a crash.</summary>
     public void OnReplaced(StoreKey owner)
     {
         if (_patched.Count > 0 && _patched.Remove(NumberOf(owner)))

@@ -30,12 +30,44 @@ public sealed class LargeStringTests(ITestOutputHelper output)
                 each.ShouldBeInRange(1, 64 << 10);
             }
 
-            await Task.WhenAll(cluster.Nodes.Select(node => node.KillAsync()));
-            await Task.WhenAll(cluster.Nodes.Select(node => node.RestartAsync()));
-            await cluster.WaitWholeAsync();
+            await KillAndRestartAsync(cluster);
             using var reader = new RawClient(cluster.Nodes[1].ClientPort());
             foreach ((int database, int bytes, int edits) in bitmaps)
                 reader.Pipeline($"select {database}", $"bitcount b{bytes}")[1].ShouldBe($":{edits + 4}");
+        });
+
+    // The value is written whole after about 3,100 edits. One segment holds all records, so no compaction hides any.
+    [Fact]
+    public Task A_SETBIT_in_12_MB_costs_at_most_64_KiB_of_each_log_with_the_rewrites_and_copies_no_string() =>
+        ProcessCluster.RunAsync(output, RedisCluster.Shape with { Settings = [Patient, "--Store:SegmentBytes=536870912"] }, async cluster =>
+        {
+            const int Bytes = 12_000_000, Edits = 6400;
+            (var model, var random) = (new byte[Bytes], new Random(1));
+            random.NextBytes(model);
+            using var client = new RawClient(cluster.Nodes[0].ClientPort());
+            client.Ask(RawClient.Resp("set", "b", Encoding.Latin1.GetString(model))).ShouldBe("+OK");
+            (long[] start, long allocated) = (await SettledLogBytesAsync(cluster), cluster.Nodes.Sum(node => AllocatedBytesOf(node.ClientPort())));
+            (long[] logged, int[] rewrites) = (start, new int[start.Length]);
+
+            for (int edit = 1; edit <= Edits; edit++)
+            {
+                int at = random.Next(Bytes), bit = (model[at] ^= 1) & 1;
+                client.Ask($"setbit b {(8 * at) + 7} {bit}").ShouldBe($":{1 - bit}");
+                if (edit % 100 != 0)
+                    continue;
+                (long[] before, logged) = (logged, edit < Edits ? await LogBytesAsync(cluster) : await SettledLogBytesAsync(cluster));
+                rewrites = [.. rewrites.Select((count, node) => count + (int)((logged[node] - before[node]) / Bytes))];
+            }
+
+            long[] each = [.. logged.Zip(start, (after, before) => (after - before) / Edits)];
+            allocated = (cluster.Nodes.Sum(node => AllocatedBytesOf(node.ClientPort())) - allocated) / Edits;
+            output.WriteLine($"An edit logs {string.Join(", ", each)} B, and allocates {allocated} B. Rewrites: {string.Join(", ", rewrites)}");
+            rewrites.ShouldAllBe(count => count >= 2);
+            each.ShouldAllBe(bytes => bytes > 0 && bytes <= 64 << 10);
+            allocated.ShouldBeLessThan(Bytes / 10);
+            await KillAndRestartAsync(cluster);
+            using var reader = new RawClient(cluster.Nodes[1].ClientPort());
+            Encoding.Latin1.GetBytes(reader.Ask("get b")[1..]).SequenceEqual(model).ShouldBeTrue();
         });
 
     [Fact]
@@ -78,15 +110,31 @@ public sealed class LargeStringTests(ITestOutputHelper output)
             await cluster.WaitWholeAsync();
         });
 
+    private static async Task KillAndRestartAsync(ProcessCluster cluster)
+    {
+        await Task.WhenAll(cluster.Nodes.Select(node => node.KillAsync()));
+        await Task.WhenAll(cluster.Nodes.Select(node => node.RestartAsync()));
+        await cluster.WaitWholeAsync();
+    }
+
+    private static long AllocatedBytesOf(int port)
+    {
+        using var client = new RawClient(port);
+        return long.Parse(client.Ask("info memory").Split("akkakv_allocated_bytes:")[1].Split('\r')[0], CultureInfo.InvariantCulture);
+    }
+
+    private static Task<long[]> LogBytesAsync(ProcessCluster cluster) =>
+        Task.WhenAll(cluster.Nodes.Select(async node => (await node.Http.GetAsync("/metrics", accept: null)).Text.Split('\n')
+            .Where(line => line.StartsWith("akkakv_store_log_bytes", StringComparison.Ordinal))
+            .Sum(line => long.Parse(line.Split(' ')[1], CultureInfo.InvariantCulture))));
+
     // The slowest owner, and the saving of pages, may still be writing.
     private static async Task<long[]> SettledLogBytesAsync(ProcessCluster cluster)
     {
         (long[] bytes, long changedAt) = ([], 0);
         await Wait.UntilAsync("the logs rest", async () =>
         {
-            long[] now = await Task.WhenAll(cluster.Nodes.Select(async node => (await node.Http.GetAsync("/metrics", accept: null)).Text.Split('\n')
-                .Where(line => line.StartsWith("akkakv_store_log_bytes", StringComparison.Ordinal))
-                .Sum(line => long.Parse(line.Split(' ')[1], CultureInfo.InvariantCulture))));
+            long[] now = await LogBytesAsync(cluster);
             (changedAt, bytes) = (now.SequenceEqual(bytes) ? changedAt : TimeProvider.System.GetTimestamp(), now);
             return TimeProvider.System.GetElapsedTime(changedAt) > TimeSpan.FromSeconds(1.2);
         });

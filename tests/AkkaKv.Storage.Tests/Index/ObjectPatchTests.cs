@@ -50,6 +50,21 @@ public sealed class ObjectPatchTests : IDisposable
         _driver.Store.Status.PageKeys.ShouldBe(crashes ? 1 : 0);
     }
 
+    // A heal writes the same version whole. An edit that extended the old patch would be acknowledged, and no read would apply it.
+    [Fact]
+    public void A_patch_that_a_crash_has_left_beside_its_own_version_is_not_offered_to_the_next_edit()
+    {
+        Write((2, true));
+        _driver.ReaderOf("k").ReadPatch(StoreDriver.Key("k")).ShouldNotBeNull();
+        Write((2, false));
+        Reopen();
+
+        Require(2);
+
+        _driver.Store.Status.PageKeys.ShouldBe(1);
+        _driver.ReaderOf("k").ReadPatch(StoreDriver.Key("k")).ShouldBeNull();
+    }
+
     [Fact]
     public void A_patch_that_follows_a_whole_write_at_once_is_not_removed_with_the_earlier_one()
     {
@@ -70,12 +85,27 @@ public sealed class ObjectPatchTests : IDisposable
             .ToArray().ShouldBe(SiblingSetCodec.Encode(Version(2)).ToArray());
 
     [Fact]
-    public void The_first_format_of_an_edit_is_read()
+    public void An_edit_that_names_its_payload_by_its_bytes_is_read()
     {
-        byte[] patch = [.. Convert.FromBase64String("ByEBAU0AAAAAAAAAAgEAAgoBAAAAAAAAAAIAAAAAAAAA0A9DfpyZFPn2xtAP"), 1, 3, 2, 7, 8];
+        byte[] patch = [.. Convert.FromBase64String("ByEBAU0AAAAAAAAAAgEAAgoBAAAAAAAAAAIAAAAAAAAA0A9DfpyZFPn2xtAP"), 2, 3, 0, 0, 0, 2, 0, 0, 0, 7, 8];
 
         KeptPayload.Patched(SiblingSetCodec.Encode(Version(1)), patch).ToArray()
             .ShouldBe(SiblingSetCodec.Encode(Version(2, [0, 0, 0, 7, 8, .. Payload[5..]])).ToArray());
+    }
+
+    [Fact]
+    public void An_edit_names_its_payload_by_the_dot_and_the_time()
+    {
+        SiblingSet edited = Version(2, [.. Payload[..^1], 7]);
+        ulong name = StableHash.Of(Convert.FromHexString("4D00000000000000" + "0100000000000000" + "0100000000000000"));
+        byte[] patch =
+        [
+            .. Convert.FromBase64String("ByEBAU0AAAAAAAAAAgEAAgoBAAAAAAAAAAIAAAAAAAAA0A8="), .. BitConverter.GetBytes(name),
+            .. Convert.FromHexString("D00F" + "03" + "CF070000" + "01000000" + "07"),
+        ];
+
+        KeptPayload.Between(Version(1), edited, aboveBytes: 0, editBytesMax: 400).ToArray().ShouldBe(patch);
+        KeptPayload.Patched(SiblingSetCodec.Encode(Version(1)), patch).ToArray().ShouldBe(SiblingSetCodec.Encode(edited).ToArray());
     }
 
     [Fact]
