@@ -25,8 +25,19 @@ internal readonly struct Reply(ReadOnlyMemory<byte> bytes)
     /// <summary>The text of a status or an error.</summary>
     public string Text => Encoding.UTF8.GetString(bytes.Span[1..^2]);
 
-    /// <summary>The value of an integer.</summary>
-    public long Number => long.Parse(bytes.Span[1..^2], CultureInfo.InvariantCulture);
+    /// <summary>The number in the first line: an integer, the length of a bulk string, or the items of an aggregate.</summary>
+    public long Number => long.Parse(bytes.Span[1..LineLength], CultureInfo.InvariantCulture);
+
+    /// <summary>All after the first line: the items of an aggregate, or the replies that follow an integer.</summary>
+    public Reply Rest => new(bytes[(LineLength + 2)..]);
+
+    /// <summary>The bytes of a bulk string.</summary>
+    public ReadOnlyMemory<byte> Content => Rest.Bytes[..(int)Number];
+
+    /// <summary>The replies that follow a bulk string.</summary>
+    public Reply AfterBulk => new(Rest.Bytes[((int)Number + 2)..]);
+
+    private int LineLength => bytes.Span.IndexOf((byte)'\r');
 
     public static implicit operator Reply(long number) => (ulong)number < (ulong)Small.Length ? Small[number] : Header(':', number);
 

@@ -59,7 +59,7 @@ internal static class PieceSteps
     /// <returns>Null for an absent key.</returns>
     /// <exception cref="RedisException">The key has no collection.</exception>
     public static Piece? PieceOf(Reply read) =>
-        read.UnlessError().IsNull ? null : Piece.Decode(read.Bytes.Span[(read.Bytes.Span.IndexOf((byte)'\n') + 1)..^2]);
+        read.UnlessError().IsNull ? null : Piece.Decode(read.Content.Span);
 
     /// <summary>Finds the range of a ZRANGESTORE, or of a ZREMRANGEBYSCORE and its relatives.</summary>
     public static Request RanksRequest(Request command) => command.Name == "zrangestore"

@@ -20,7 +20,7 @@ internal static class StreamGroupCommands
     public static Request ReleaseRequest(Request removal) => Request.Of(ReleaseName, removal.Parts[2..]);
 
     /// <summary>The position of the count in an XPENDING that lists entries.</summary>
-    public static int LimitIndexOf(Request request) => request.Keyword(3) == "idle" ? 7 : 5;
+    public static int LimitIndexOf(Request request) => RangeIndexOf(request) + 2;
 
     private static Reply Manage(KeyState key, Request request)
     {
@@ -103,11 +103,15 @@ internal static class StreamGroupCommands
             StreamId.Format(group.Pending(null, 0, UInt128.MaxValue, 1, isLast).FirstOrDefault()?.Id ?? throw StreamRows.Malformed);
     }
 
+    private static bool HasIdleMin(Request request) => request.Keyword(3) == "idle";
+
+    private static int RangeIndexOf(Request request) => HasIdleMin(request) ? 5 : 3;
+
     private static Reply ListPending(KeyState key, Request request)
     {
         if (request.Count is < 6 or > 9)
             throw RedisException.Syntax;
-        (long idleMin, int at) = request.Keyword(3) == "idle" ? (request.Integer(4), 5) : (0, 3);
+        (long idleMin, int at) = (HasIdleMin(request) ? request.Integer(4) : 0, RangeIndexOf(request));
         int limit = int.CreateSaturating(request.Integer(LimitIndexOf(request)));
         (UInt128 first, UInt128 last) = (StreamId.ParseStart(request[at]), StreamId.ParseEnd(request[at + 1]));
         string? consumer = at + 3 < request.Count ? StreamGroup.NameOf(request[at + 3]) : null;

@@ -1,4 +1,3 @@
-using System.Globalization;
 using AkkaKv.Commands.Protocol;
 
 namespace AkkaKv.Commands.Values;
@@ -53,9 +52,8 @@ internal static class WalkSteps
     /// <exception cref="RedisException">The command has this error.</exception>
     public static (Reply Part, int Next) WindowOf(Reply window)
     {
-        ReadOnlyMemory<byte> items = window.UnlessError().Bytes["*2\r\n:".Length..];
-        int end = items.Span.IndexOf((byte)'\r');
-        return (new Reply(items[(end + 2)..]), int.Parse(items.Span[..end], CultureInfo.InvariantCulture));
+        Reply items = window.UnlessError().Rest;
+        return (items.Rest, (int)items.Number);
     }
 
     private static Reply RunWindow(KeyState key, Request step)

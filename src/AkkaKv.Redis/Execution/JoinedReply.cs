@@ -1,4 +1,3 @@
-using System.Globalization;
 using AkkaKv.Commands.Protocol;
 
 namespace AkkaKv.Redis.Execution;
@@ -15,9 +14,8 @@ internal sealed class JoinedReply
     /// <returns>The number of its items.</returns>
     public long Add(Reply part)
     {
-        int end = part.Bytes.Span.IndexOf((byte)'\r');
-        long items = long.Parse(part.Bytes.Span[1..end], CultureInfo.InvariantCulture);
-        _bodies.Add(new Reply(part.Bytes[(end + 2)..]));
+        long items = part.Number;
+        _bodies.Add(part.Rest);
         (_type, _items, Bytes) = ((char)part.Bytes.Span[0], _items + items, Bytes + _bodies[^1].Bytes.Length);
         return items;
     }

@@ -1,5 +1,3 @@
-using System.Globalization;
-using System.Text;
 using AkkaKv.Api;
 using AkkaKv.Commands.Collections;
 using AkkaKv.Commands.Protocol;
@@ -74,8 +72,10 @@ internal sealed class LargeWalks(PrimaryTransaction transaction)
     public async ValueTask<(int[] Indexes, int Next)> MatchesAsync(EntryKey key, ListSearch search, long wanted, int skipped)
     {
         (Reply part, int next) = await WindowAsync(new KeyStep(key, search.ToRequest(key.Name, wanted)), skipped);
-        string[] lines = Encoding.ASCII.GetString(part.Bytes.Span).Split("\r\n");
-        return (Array.ConvertAll(lines[1..^1], static line => int.Parse(line.AsSpan(1), CultureInfo.InvariantCulture)), next);
+        var indexes = new int[part.Number];
+        for (int at = 0; at < indexes.Length; at++)
+            indexes[at] = (int)(part = part.Rest).Number;
+        return (indexes, next);
     }
 
     /// <summary>Runs a GEOSEARCH or one of its relatives, which may store its result.</summary>
