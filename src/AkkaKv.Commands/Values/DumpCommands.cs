@@ -31,20 +31,28 @@ internal static class DumpCommands
         return new RdbValueReader(input, BinaryPrimitives.ReadUInt16LittleEndian(payload.AsSpan(^FooterBytes))).Read((RdbType)input.Byte());
     }
 
+    /// <summary>The reply of DUMP.</summary>
+    public static Reply PayloadOf(RdbValue value)
+    {
+        using var payload = new MemoryStream();
+        var output = new RdbOutput(payload);
+        var writer = new RdbValueWriter(output, RdbVersion.Redis74);
+        writer.Write(value, key: null);
+        output.Integer(writer.Version, sizeof(ushort));
+        output.Integer((long)Crc64.Of(payload.GetBuffer().AsSpan(0, (int)payload.Length)));
+        return Reply.Bulk(payload.GetBuffer().AsMemory(0, (int)payload.Length));
+    }
+
     private static Reply Dump(KeyState key, Request request)
     {
         if (key.Value is not { } value)
             return key.Resp.Null;
         if (value is { IsString: false, Size: > StructureLimits.WalkedBytesMax })
             throw TooLarge(request, "akkakv export");
+        if (value.Collection is { } all && Walk.PassesWindow(key, all, all.Count))
+            return key.Resp.Null;
         key.RequireReplySize(value.Size);
-        using var payload = new MemoryStream();
-        var output = new RdbOutput(payload);
-        var writer = new RdbValueWriter(output, RdbVersion.Redis74);
-        writer.Write(RdbValue.Of(value), key: null);
-        output.Integer(writer.Version, sizeof(ushort));
-        output.Integer((long)Crc64.Of(payload.GetBuffer().AsSpan(0, (int)payload.Length)));
-        return Reply.Bulk(payload.GetBuffer().AsMemory(0, (int)payload.Length));
+        return PayloadOf(RdbValue.Of(value));
     }
 
     private static Reply Restore(KeyState key, Request request)

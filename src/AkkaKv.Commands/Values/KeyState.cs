@@ -159,15 +159,19 @@ internal sealed class KeyState(StoredValue? read, long now, int valueBytesMax)
         return after.Count == before.Count ? 0 : before.Count - Store(after);
     }
 
-    /// <summary>Draws up to this many different members, by a Fisher-Yates shuffle that stores only the ranks that it has moved.</summary>
-    public IEnumerable<Member> Sample(Collection collection, int count)
+    /// <summary>Draws up to this many different members.</summary>
+    public IEnumerable<Member> Sample(Collection collection, int count) =>
+        DrawRanks(collection.Count, count).Select(rank => collection.AsStored.Range(rank, 1).First());
+
+    /// <summary>Draws up to this many different ranks, by a Fisher-Yates shuffle that stores only those that it has moved.</summary>
+    public IEnumerable<int> DrawRanks(int total, int count)
     {
         var moved = new Dictionary<int, int>();
-        for (int at = 0; at < Math.Min(count, collection.Count); at++)
+        for (int at = 0; at < Math.Min(count, total); at++)
         {
-            int other = at + Draw(collection.Count - at), rank = moved.GetValueOrDefault(other, other);
+            int other = at + Draw(total - at), rank = moved.GetValueOrDefault(other, other);
             moved[other] = moved.GetValueOrDefault(at, at);
-            yield return collection.AsStored.Range(rank, 1).First();
+            yield return rank;
         }
     }
 

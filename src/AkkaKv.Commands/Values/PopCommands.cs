@@ -74,11 +74,14 @@ internal static class PopCommands
             throw RedisException.Syntax;
         long count = request.Count == at + 1 ? 1 : request.Natural(at + 2, "ERR count should be greater than 0", min: 1);
         return FromFirst(keys, names, key =>
-        [
-            isList
-                ? Reply.Bulks(ListCommands.Take(key, count, isFirst))
-                : Reply.Array([.. SortedSetCommands.Take(key, count, isFirst).Select(static pair => Reply.Array(pair))]),
-        ]);
+        {
+            // A blocking form must not run again in pieces: it would return at once if the key had been emptied meanwhile.
+            if (WalkSteps.IsEdit(request))
+                PieceSteps.RequireFew(key, key.As(isList ? CollectionType.List : CollectionType.SortedSet), count);
+            return isList
+                ? [Reply.Bulks(ListCommands.Take(key, count, isFirst))]
+                : [Reply.Array([.. SortedSetCommands.Take(key, count, isFirst).Select(static pair => Reply.Array(pair))])];
+        });
     }
 
     private static Reply FromFirst(KeyLookup keys, byte[][] names, Func<KeyState, Reply[]> take) =>

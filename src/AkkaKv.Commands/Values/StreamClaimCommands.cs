@@ -1,3 +1,4 @@
+using AkkaKv.Commands.Collections;
 using AkkaKv.Commands.Protocol;
 
 namespace AkkaKv.Commands.Values;
@@ -6,8 +7,26 @@ namespace AkkaKv.Commands.Values;
 internal static class StreamClaimCommands
 {
     private const int ExaminedPerClaimMax = 10;
+    private const string PieceName = "kv.claims";
 
-    public static KeyCommand[] All => [KeyCommand.Write("xclaim", -6, Claim), KeyCommand.Write("xautoclaim", -6, ClaimIdle)];
+    public static KeyCommand[] All =>
+    [
+        KeyCommand.Write("xclaim", -6, Claim),
+        KeyCommand.Write("xautoclaim", -6, ClaimIdle),
+        KeyCommand.Write(PieceName, -11, ClaimPiece) with { IsInternal = true },
+    ];
+
+    /// <summary>True for an XAUTOCLAIM whose COUNT lets it examine more entries than one step may.</summary>
+    public static bool MayExamineMany(Request request) => request.Parts.Skip(7)
+        .Any(static part => Request.TryParseInteger(part, out long count) && count > PieceSteps.ShortRangeMax / ExaminedPerClaimMax);
+
+    /// <summary>A step of such a command. It needs format level 3.</summary>
+    /// <param name="last">The result of the step before it; null for the first.</param>
+    public static Request PieceRequest(Request claim, ClaimedPiece? last) => Request.Of(PieceName,
+    [
+        claim[1], Request.Digits(last?.Examined ?? 0), Request.Digits(last?.Found ?? 0), Request.Digits(last?.Bytes ?? 0),
+        .. claim.Parts[..5], last?.Next.Content.ToArray() ?? claim[5], .. claim.Parts[6..],
+    ]);
 
     private static Reply Claim(KeyState key, Request request)
     {
@@ -38,6 +57,21 @@ internal static class StreamClaimCommands
 
     private static Reply ClaimIdle(KeyState key, Request request)
     {
+        long examinedMax = key.Work.AsksForPieces ? PieceSteps.ShortRangeMax : long.MaxValue;
+        (StreamLog stream, ClaimedPiece all) = Examine(key, request, before: new ClaimedPiece(0, 0, 0), examinedMax);
+        return all.IsCut ? throw RedisException.NeedsPieces : stream.Save(Reply.Array(all.Next, all.Claimed, all.Deleted));
+    }
+
+    private static Reply ClaimPiece(KeyState key, Request step)
+    {
+        var before = new ClaimedPiece(step.Natural(2), step.Natural(3), step.Natural(4));
+        (StreamLog stream, ClaimedPiece piece) = Examine(key, new Request(step.Parts[5..]), before, before.Examined + Piece.MembersMax);
+        return stream.Save(piece.ToReply());
+    }
+
+    // The stream is not saved yet.
+    private static (StreamLog Stream, ClaimedPiece Piece) Examine(KeyState key, Request request, ClaimedPiece before, long examinedMax)
+    {
         const string BadCount = "ERR COUNT must be > 0";
         (ClaimOptions claim, UInt128 start, long limit) = (ClaimOptions.Of(key, request), StreamId.ParseStart(request[5]), 100);
         for (int at = 6; at < request.Count; at++)
@@ -51,12 +85,14 @@ internal static class StreamClaimCommands
         }
 
         StreamGroup group = limit <= long.MaxValue / 16 ? StreamGroup.Existing(key, request) : throw new RedisException(BadCount);
-        (List<Reply> claimed, List<Reply> deleted, UInt128 next, long bytes) = ([], [], 0, 0);
-        foreach ((int examined, PendingEntry pending) in group.Pending(null, start, UInt128.MaxValue, long.MaxValue).Index())
+        (List<Reply> claimed, List<Reply> deleted, UInt128 next, bool isCut) = ([], [], 0, false);
+        (long examined, long found, long bytes) = before;
+        foreach (PendingEntry pending in group.Pending(null, start, UInt128.MaxValue, long.MaxValue))
         {
-            if (claimed.Count + deleted.Count == limit || examined == limit * ExaminedPerClaimMax || bytes > key.PageBytesMax)
+            bool isOver = found == limit || examined == limit * ExaminedPerClaimMax || bytes > key.PageBytesMax;
+            if (isOver || examined == examinedMax)
             {
-                next = pending.Id;
+                (next, isCut) = (pending.Id, !isOver);
                 break;
             }
 
@@ -69,9 +105,17 @@ internal static class StreamClaimCommands
             {
                 deleted.Add(StreamId.Format(pending.Id));
             }
+
+            (examined, found) = (examined + 1, before.Found + claimed.Count + deleted.Count);
         }
 
-        return group.Stream.Save(Reply.Array(StreamId.Format(next), Reply.Array(claimed), key.BoundedArray(deleted)));
+        return (group.Stream, new ClaimedPiece(examined, found, bytes)
+        {
+            IsCut = isCut,
+            Next = StreamId.Format(next),
+            Claimed = Reply.Array(claimed),
+            Deleted = key.BoundedArray(deleted),
+        });
     }
 
     private static Reply? TryClaim(StreamGroup group, UInt128 id, ClaimOptions claim)

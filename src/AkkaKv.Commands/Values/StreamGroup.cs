@@ -73,6 +73,10 @@ internal sealed class StreamGroup(StreamLog stream, string name)
     public IEnumerable<PendingEntry> Pending(string? consumer, UInt128 first, UInt128 last, long limit, bool isReversed = false) =>
         _rows.Range(PendingTable(consumer), first, last, limit, isReversed).Select(row => Find(row.Id) ?? throw StreamRows.Malformed);
 
+    /// <summary>The same by their indexes.</summary>
+    public IEnumerable<PendingEntry> PendingAt(string? consumer, int index, int count) =>
+        _rows.At(PendingTable(consumer), index, count).Select(row => Find(row.Id) ?? throw StreamRows.Malformed);
+
     /// <summary>The same as the <see cref="Walk"/> of a command.</summary>
     public IEnumerable<PendingEntry> Search(string? consumer, UInt128 first, UInt128 last) =>
         _rows.Range(PendingTable(consumer), first, last, long.MaxValue, isWalk: true)

@@ -1,3 +1,4 @@
+using AkkaKv.Commands.Collections;
 using AkkaKv.Commands.Protocol;
 
 namespace AkkaKv.Commands.Values;
@@ -12,9 +13,9 @@ internal static class StreamInfoCommands
     private static Reply Describe(KeyState key, Request request) => (request.Keyword(1), request.Count) switch
     {
         ("stream", 3) => Summarize(StreamLog.Existing(key)),
-        ("stream", 4) when request.Keyword(3) == "full" => Detail(StreamLog.Existing(key), DefaultLimit),
+        ("stream", 4) when request.Keyword(3) == "full" => Detail(StreamLog.Existing(key), DefaultLimit).Read(0, int.MaxValue),
         ("stream", 6) when (request.Keyword(3), request.Keyword(4)) == ("full", "count") =>
-            Detail(StreamLog.Existing(key), request.Integer(5) switch { 0 => long.MaxValue, < 0 => DefaultLimit, var limit => limit }),
+            WalkDetail(StreamLog.Existing(key), request.Integer(5) switch { 0 => long.MaxValue, < 0 => DefaultLimit, var max => max }),
         ("groups", 3) => EachGroup(StreamLog.Existing(key), static group =>
             ["consumers", group.ConsumerCount, "pending", group.PendingCount(), .. ProgressOf(group)]),
         ("consumers", 4) => EachConsumer(StreamGroup.Existing(StreamLog.Existing(key), request), (group, consumer) =>
@@ -31,15 +32,37 @@ internal static class StreamInfoCommands
             stream.Range(0, UInt128.MaxValue, 1, isLast).Select(static one => one.Entry).FirstOrDefault(stream.Key.Resp.Null);
     }
 
-    private static Reply Detail(StreamLog stream, long limit) => stream.Key.Resp.Map(
-    [
-        .. HeadOf(stream), "entries", stream.Key.BoundedArray(stream.After(0, limit).Select(static one => one.Entry)),
-        "groups", EachGroup(stream, group =>
-        [
-            .. ProgressOf(group), .. PendingOf(group, consumer: null, limit),
-            "consumers", EachConsumer(group, (_, name) => ["seen-time", group.SeenAt(name) ?? 0, .. PendingOf(group, name, limit)]),
-        ]),
-    ]);
+    // The reply of a window is a bulk string with its part of the whole reply.
+    private static Reply WalkDetail(StreamLog stream, long limit)
+    {
+        (KeyState key, NestedReply detail) = (stream.Key, Detail(stream, limit));
+        (int skipped, int taken) = Walk.PartOf(key, key.As(CollectionType.Stream), detail.Count);
+        if (key.Window is not null)
+            return Reply.Bulk(detail.Read(skipped, taken).Bytes);
+        return taken < detail.Count ? throw RedisException.NeedsPieces : detail.Read(0, taken);
+    }
+
+    private static NestedReply Detail(StreamLog stream, long limit)
+    {
+        var reply = new NestedReply(stream.Key);
+        reply.BeginMap(HeadOf(stream), laterPairs: 2);
+        reply.AddArray("entries", (int)Math.Min(limit, stream.Length), stream.At);
+        reply.Add("groups", Reply.Header('*', stream.Rows.Count(StreamGroup.Table)));
+        foreach (string name in stream.Rows.Names(StreamGroup.Table))
+        {
+            var group = new StreamGroup(stream, name);
+            reply.BeginMap(["name", StreamRows.TextOf(name), .. ProgressOf(group)], laterPairs: 3);
+            AddPending(reply, group, consumer: null, limit);
+            reply.Add("consumers", Reply.Header('*', group.ConsumerCount));
+            foreach (string consumer in group.Consumers)
+            {
+                reply.BeginMap(["name", StreamRows.TextOf(consumer), "seen-time", group.SeenAt(consumer) ?? 0], laterPairs: 2);
+                AddPending(reply, group, consumer, limit);
+            }
+        }
+
+        return reply;
+    }
 
     // There is no radix tree, but some clients read the fields by their positions.
     private static Reply[] HeadOf(StreamLog stream) =>
@@ -55,13 +78,16 @@ internal static class StreamInfoCommands
         "lag", group.Lag ?? group.Stream.Key.Resp.Null,
     ];
 
-    private static Reply[] PendingOf(StreamGroup group, string? consumer, long limit) =>
-    [
-        "pel-count", group.PendingCount(consumer),
-        "pending", group.Stream.Key.BoundedArray(group.Pending(consumer, 0, UInt128.MaxValue, limit).Select(one => consumer is null
+    private static void AddPending(NestedReply reply, StreamGroup group, string? consumer, long limit)
+    {
+        int pending = group.PendingCount(consumer);
+        reply.Add("pel-count", pending);
+        reply.AddArray("pending", (int)Math.Min(limit, pending), (index, count) => group.PendingAt(consumer, index, count).Select(Show));
+
+        Reply Show(PendingEntry one) => consumer is null
             ? Reply.Array(StreamId.Format(one.Id), StreamRows.TextOf(one.Consumer), one.DeliveredAt, one.Deliveries)
-            : Reply.Array(StreamId.Format(one.Id), one.DeliveredAt, one.Deliveries))),
-    ];
+            : Reply.Array(StreamId.Format(one.Id), one.DeliveredAt, one.Deliveries);
+    }
 
     private static Reply EachGroup(StreamLog stream, Func<StreamGroup, Reply[]> fields) =>
         EachName(stream.Key, stream.Rows.Names(StreamGroup.Table), name => fields(new StreamGroup(stream, name)));

@@ -49,6 +49,9 @@ internal sealed class StreamLog
     public IEnumerable<(UInt128 Id, Reply Entry)> After(UInt128 id, long limit) =>
         id == UInt128.MaxValue ? [] : Range(id + 1, UInt128.MaxValue, limit);
 
+    /// <inheritdoc cref="StreamRows.At"/>
+    public IEnumerable<Reply> At(int index, int count) => Rows.At(Entries, index, count).Select(static one => EntryOf(one.Id, one.Row));
+
     public Reply? Find(UInt128 id) => Rows.Find(Entries + StreamRows.NameOf(id)) is { } row ? EntryOf(id, row) : default(Reply?);
 
     public int CountBelow(UInt128 id) => Rows.CountBelow(Entries, id);

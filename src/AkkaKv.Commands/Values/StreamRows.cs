@@ -68,6 +68,10 @@ internal sealed class StreamRows(KeyState key)
             .Select(member => (IdOf(member.Name.AsSpan(table.Length)), member.Item.Value));
     }
 
+    /// <summary>So many rows of a table with ids, from an index on. The table must have them.</summary>
+    public IEnumerable<(UInt128 Id, byte[] Row)> At(string table, int index, int count) =>
+        _members.Range(RankOf(table) + index, count).Select(member => (IdOf(member.Name.AsSpan(table.Length)), member.Item.Value));
+
     public void Set(string name, string columns) => Set(name, BytesOf(columns));
 
     public void Set(string name, byte[] row)

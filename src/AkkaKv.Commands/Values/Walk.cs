@@ -61,6 +61,11 @@ internal readonly record struct Walk(int Start, int Count, IEnumerable<Member> M
     public static Collection RequireShort(KeyState key, Collection all) =>
         PartOf(key, all, all.Count).Taken < all.Count ? throw RedisException.NeedsPieces : all;
 
+    /// <summary>True when so many members do not fit one window, so that the client's node must make the reply.</summary>
+    /// <exception cref="RedisException">It has no window, and must run in pieces.</exception>
+    public static bool PassesWindow(KeyState key, Collection all, int count) =>
+        PartOf(key, all, count).Taken < count && (key.Window is not null ? true : throw RedisException.NeedsPieces);
+
     private static IEnumerable<Member> WithRefusal(IEnumerable<Member> part)
     {
         foreach (Member member in part)

@@ -28,7 +28,9 @@ internal static class WalkSteps
     {
         "lrem" or "linsert" or "zremrangebyrank" or "zremrangebyscore" or "zremrangebylex" => true,
         "lpop" or "rpop" or "spop" or "zpopmin" or "zpopmax" =>
-            request.Count == 3 && Request.TryParseInteger(request[2], out long count) && count > PieceSteps.ShortRangeMax,
+            request.Count == 3 && EndsWithLargeCount(request),
+        "lmpop" or "zmpop" => request.Count > 5 && request.Keyword(request.Count - 2) == "count" && EndsWithLargeCount(request),
+        "xautoclaim" => StreamClaimCommands.MayExamineMany(request),
         "xgroup" => request.Count == 5 && request.Keyword(1) == "delconsumer",
         _ => false,
     };
@@ -36,7 +38,9 @@ internal static class WalkSteps
     /// <summary>True for the other such commands.</summary>
     public static bool IsSearch(Request request) => request.Name switch
     {
-        "lpos" or "xrange" or "xrevrange" => true,
+        "lpos" or "xrange" or "xrevrange" or "dump" => true,
+        "hrandfield" or "srandmember" or "zrandmember" => request.Count > 2,
+        "xinfo" => request.Count == 6,
         "xpending" => request.Count > 3,
         _ => request.Name is ['g', ..] ? GeoSearch.Is(request) : request.Name is ['s' or 'z', ..] && CombiningCommands.Has(request),
     };
@@ -55,6 +59,9 @@ internal static class WalkSteps
         Reply items = window.UnlessError().Rest;
         return (items.Rest, (int)items.Number);
     }
+
+    private static bool EndsWithLargeCount(Request request) =>
+        Request.TryParseInteger(request.Parts[^1], out long count) && count > PieceSteps.ShortRangeMax;
 
     private static Reply RunWindow(KeyState key, Request step)
     {

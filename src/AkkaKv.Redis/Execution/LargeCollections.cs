@@ -107,6 +107,9 @@ internal sealed class LargeCollections(PrimaryTransaction transaction)
             return await (step.Request switch
             {
                 { Name: "lpos" } => walks.FindAsync(step),
+                { Name: "dump" } => walks.DumpAsync(step),
+                { Name: "xinfo" } => walks.DescribeAsync(step),
+                { Name: "hrandfield" or "srandmember" or "zrandmember" } => walks.SampleAsync(step),
                 var request when WalkSteps.IsEdit(request) => new LargeEdit(transaction, walks, step).RunAsync(),
                 var request when GeoSearch.Is(request) => walks.FindPlacesAsync(step),
                 var request when CombiningCommands.Has(request) => CombineAsync([step.Key], request, step.Resp),

@@ -19,6 +19,7 @@ internal sealed class LargeEdit(PrimaryTransaction transaction, LargeWalks walks
         "linsert" => InsertAsync(),
         "lrem" => RemoveMatchesAsync(),
         "xgroup" => RemoveConsumerAsync(),
+        "xautoclaim" => ClaimAsync(),
         var name => SortedSetCommands.RemovedBy(name) is null ? PopAsync() : RemoveRangeAsync(),
     };
 
@@ -70,23 +71,41 @@ internal sealed class LargeEdit(PrimaryTransaction transaction, LargeWalks walks
         return (await RunWholeAsync()).UnlessError().Number + _removed;
     }
 
+    private async ValueTask<Reply> ClaimAsync()
+    {
+        (var claimed, var deleted, ClaimedPiece? last) = (new JoinedReply(), new JoinedReply(), null);
+        do
+        {
+            Request step = StreamClaimCommands.PieceRequest(write.Request, last);
+            last = ClaimedPiece.Of(await transaction.RunPieceAsync(write.Key, step, write.Resp));
+            NoteRemoved(claimed.Add(last.Claimed) + deleted.Add(last.Deleted));
+            walks.RequireRoom(claimed.Bytes + deleted.Bytes);
+        }
+        while (last.IsCut);
+
+        return Reply.Array(last.Next, claimed.ToReply(), deleted.ToReply());
+    }
+
     private async ValueTask<Reply> PopAsync()
     {
-        (var all, long wanted) = (new JoinedReply(), write.Request.Integer(2));
+        (var all, long wanted) = (new JoinedReply(), write.Request.Integer(write.Request.Count - 1));
+        bool namesKey = write.Request.Name is "lmpop" or "zmpop";
         while (_removed < wanted)
         {
             long count = Math.Min(Piece.MembersMax, wanted - _removed);
-            var pop = new Request(write.Request[0], write.Request[1], Request.Digits(count));
+            var pop = new Request([.. write.Request.Parts[..^1], Request.Digits(count)]);
             Reply part = await transaction.RunPieceAsync(write.Key, pop, write.Resp);
             if (part.IsError || part.IsNull)
-                return _removed == 0 ? part : all.ToReply();
-            if (all.Add(part) == 0)
+                return _removed == 0 ? part : Joined();
+            if (all.Add(namesKey ? part.Rest.AfterBulk : part) == 0)
                 break;
             walks.RequireRoom(all.Bytes);
             NoteRemoved(count);
         }
 
-        return all.ToReply();
+        return Joined();
+
+        Reply Joined() => namesKey ? Reply.Array(Reply.Bulk(write.Key.Name), all.ToReply()) : all.ToReply();
     }
 
     private void NoteRemoved(long members)

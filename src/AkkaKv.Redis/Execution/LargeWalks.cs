@@ -48,6 +48,54 @@ internal sealed class LargeWalks(PrimaryTransaction transaction)
         return all.ToReply();
     }
 
+    /// <summary>Runs a DUMP. The pieces stay encoded, because their members would take several times the memory.</summary>
+    public async ValueTask<Reply> DumpAsync(KeyStep read)
+    {
+        if (await WindowAsync(read, skipped: 0) is (var whole, Next: 0))
+            return whole;
+        (var cursor, List<ReadOnlyMemory<byte>> pieces, long bytes) = (new PieceCursor(transaction, read.Key), [], 0);
+        while (await cursor.TryReadAsync())
+        {
+            pieces.Add(new Piece(cursor.Current!.Type, cursor.Take()).Encode());
+            RequireRoom(bytes += pieces[^1].Length);
+        }
+
+        IEnumerable<Member> members = pieces.SelectMany(static piece => Piece.Decode(piece.Span).Members);
+        return DumpCommands.PayloadOf(new RdbValue.Items(cursor.Current!.Type, members));
+    }
+
+    /// <summary>Runs an XINFO STREAM with FULL and COUNT.</summary>
+    public async ValueTask<Reply> DescribeAsync(KeyStep read)
+    {
+        (List<Reply> parts, long bytes, int next) = ([], 0, 0);
+        do
+        {
+            (Reply part, next) = await WindowAsync(read, next);
+            parts.Add(new Reply(part.Content));
+            RequireRoom(bytes += part.Content.Length);
+        }
+        while (next > 0);
+
+        return Reply.Join(parts);
+    }
+
+    /// <summary>Runs an SRANDMEMBER or one of its relatives. This node draws the ranks, so that the steps repeat no member.</summary>
+    public async ValueTask<Reply> SampleAsync(KeyStep read)
+    {
+        (Reply first, int windowSize) = await WindowAsync(read, skipped: 0);
+        if (windowSize == 0)
+            return first;
+        var all = new JoinedReply();
+        foreach (int[] ranks in SamplingCommands.RanksOf(_limits, total: (int)first.Number, read.Request.Integer(2)).Chunk(windowSize))
+        {
+            Reply part = await transaction.RunPieceAsync(read.Key, SamplingCommands.DrawnRequest(read.Request, ranks), read.Resp);
+            all.Add(part.UnlessError());
+            RequireRoom(all.Bytes);
+        }
+
+        return all.ToReply();
+    }
+
     /// <summary>Runs an LPOS.</summary>
     public async ValueTask<Reply> FindAsync(KeyStep read)
     {

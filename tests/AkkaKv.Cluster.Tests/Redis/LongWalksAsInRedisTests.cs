@@ -60,26 +60,65 @@ public sealed partial class LongWalksAsInRedisTests(ITestOutputHelper output, De
     [ToolFact(Tool)]
     public Task Streams() => RunAsync(() =>
     {
-        Action fill = () =>
-        {
-            foreach (int[] some in Enumerable.Range(1, Members).Chunk(1000))
-                Step(["multi", .. some.Select(at => $"xadd k {at}-1 f v{at}"), "exec"]);
-            Step("xgroup create k g 0", "xreadgroup group g c streams k >", "xclaim k g c 0 5-1 600-1 8800-1 8900-1 time 1000 justid");
-        };
-        Compare(fill, "xpending k g", [
+        Compare(FillStream, "xpending k g", [
             "xrange k - +", "xrevrange k 8990 - count 8500", "xrange k - + count 0", "xpending k g idle 100000000 - + 3",
             "xpending k g idle 100000000 - + 10 c", "xpending k g - + 8600", "xpending k none - + 1", "xgroup delconsumer k none c",
         ]);
-        CompareEach(fill, "xpending k g", ["xgroup delconsumer k g c"]);
+        CompareEach(FillStream, "xpending k g", ["xgroup delconsumer k g c"]);
     });
 
-    [GeneratedRegex(@"(?<=\$c ):\d+", RegexOptions.None, matchTimeoutMilliseconds: 10_000)]
-    private static partial Regex IdleTime { get; }
+    [ToolFact(Tool)]
+    public Task Large_counts_of_pops_and_samples() => RunAsync(() =>
+    {
+        Action list = () => Fill("rpush k", at => $"e{at}"), sorted = () => Fill("zadd k", at => $"{at * 7919 % Members} m{at}");
+        Compare(list, "llen k", ["lmpop 1 other left count 5000", "lmpop 1 k up count 5000", "zmpop 1 k min count 5000", "srandmember k 9000"]);
+        CompareEach(list, "lrange k 0 -1", ["lmpop 1 k left count 5000", "lmpop 2 other k right count 10000"]);
+        CompareEach(sorted, "zrange k 0 -1", ["zmpop 2 k other max count 5000"]);
+        Compare(sorted, "zcard k", ["zrandmember k 9000 withscores", "zrandmember k 9000 x", "zrandmember other -9000"], isOrdered: false);
+        Compare(() => Fill("hset k", at => $"f{at} v{at}"), "hlen k", ["hrandfield k 10000 withvalues"], isOrdered: false);
+        _ours.Ask("hrandfield k 8500").Split(' ').Skip(1).Distinct(StringComparer.Ordinal).Count().ShouldBe(8500);
+        Compare(() => Step("sadd k only"), "scard k", ["srandmember k -9000", "srandmember k 3"]);
+    });
+
+    [ToolFact(Tool)]
+    public Task Large_counts_of_streams() => RunAsync(() =>
+    {
+        Compare(FillStream, "xpending k g", [
+            "xinfo stream k full count 0", "xinfo stream k full count 3000", "xinfo stream k full count 2", "xinfo stream other full count 0",
+            "xautoclaim k g d 100000000 0 count 885", "xautoclaim k none d 0 0 count 5000", "xautoclaim k g d 0 x count 5000",
+        ]);
+        Step("xdel k 7-1 4000-1");
+        Array.ForEach(FormsOf("xautoclaim k g e 0 (3-1 count 4200"), form => Step([.. form, "xpending k g"]));
+    });
+
+    [ToolFact(Tool)]
+    public Task Redis_restores_the_dump_of_a_long_collection() => RunAsync(() =>
+    {
+        (Action Fill, string Read)[] values =
+        [
+            (() => Fill("rpush k", at => $"e{at}"), "lrange k 0 -1"), (() => Fill("zadd k", at => $"{at % 7} m{at}"), "zrange k 0 -1 withscores"),
+            (() => Fill("hset k", at => $"f{at} v{at}"), "hgetall k"), (FillStream, "xinfo stream k full count 0"),
+        ];
+        foreach ((Action fill, string read) in values)
+        {
+            Refill(fill);
+            string dump = _ours.Ask("dump k");
+            _ours.Pipeline("multi", "dump k", "exec")[^1].ShouldBe($"*1 {dump}");
+            _redis.Ask(RawClient.Resp("restore", "k", "0", dump[1..], "replace")).ShouldBe("+OK");
+            Step(isOrdered: read != "hgetall k", [read]);
+        }
+
+        Step($"{Script} dump other");
+    });
+
+    // Idle times, times of day, and the size of an index that only Redis has.
+    [GeneratedRegex(@"(?<=\$c |\$radix-tree-\w+ ):\d+|:\d{13}", RegexOptions.None, matchTimeoutMilliseconds: 10_000)]
+    private static partial Regex OwnNumber { get; }
 
     private static string[][] FormsOf(string command) => [[command], ["multi", "incr steps", command, "type k", "exec"], [$"{Script} {command}"]];
 
     private static string Comparable(string reply, bool isOrdered) =>
-        isOrdered ? IdleTime.Replace(reply, "idle") : string.Join(' ', reply.Split(' ').Order(StringComparer.Ordinal));
+        isOrdered ? OwnNumber.Replace(reply, "own") : string.Join(' ', reply.Split(' ').Order(StringComparer.Ordinal));
 
     private Task RunAsync(Action test) => nodes.Cluster.RunAsync(output, async cluster =>
     {
@@ -128,6 +167,13 @@ public sealed partial class LongWalksAsInRedisTests(ITestOutputHelper output, De
     {
         foreach (int[] some in Enumerable.Range(0, Members).Chunk(1000))
             Step($"{command} {string.Join(' ', some.Select(arguments))}");
+    }
+
+    private void FillStream()
+    {
+        foreach (int[] some in Enumerable.Range(1, Members).Chunk(1000))
+            Step(["multi", .. some.Select(at => $"xadd k {at}-1 f v{at}"), "exec"]);
+        Step("xgroup create k g 0", "xreadgroup group g c streams k >", "xclaim k g c 0 5-1 600-1 8800-1 8900-1 time 1000 justid");
     }
 
     private void Step(params string[] commands) => Step(isOrdered: true, commands);

@@ -16,8 +16,10 @@ public sealed class WalkTests
 
     [Theory]
     [InlineData("lpos k none;lpos k none rank -1;lrem k 0 none;linsert k after none x;lrange k 0 -1;lpop k 5000;rpop k 5000", "List")]
-    [InlineData("hgetall k;hkeys k;hvals k", "Hash")]
-    [InlineData("smembers k;sunion k;sintercard 1 k;spop k 5000", "Set")]
+    [InlineData("dump k;lmpop 1 k left count 5000", "List")]
+    [InlineData("dump k;zmpop 1 k max count 5000;zrandmember k 9000 withscores", "SortedSet")]
+    [InlineData("hgetall k;hkeys k;hvals k;dump k;hrandfield k -9000", "Hash")]
+    [InlineData("smembers k;sunion k;sintercard 1 k;spop k 5000;srandmember k 9000", "Set")]
     [InlineData("zrange k 0 -1;zrevrangebyscore k +inf 0;zdiff 1 k;zpopmin k 5000;georadius k -180 -85 100 km count 1", "SortedSet")]
     public void A_long_walk_asks_for_pieces_and_changes_nothing(string commands, string type)
     {
@@ -31,6 +33,25 @@ public sealed class WalkTests
             source.Read.ShouldBeLessThanOrEqualTo(ReadMax, command);
             key.IsChanged.ShouldBeFalse(command);
         }
+    }
+
+    [Theory]
+    [InlineData("xautoclaim k g other 0 0 count 5000 justid")]
+    [InlineData("xautoclaim k g other 1000 0 justid count 410")]
+    [InlineData("xinfo stream k full count 0")]
+    [InlineData("dump k")]
+    public void A_long_walk_through_a_stream_asks_for_pieces_and_changes_nothing(string command)
+    {
+        var key = new KeyState(read: null, now: 0, valueBytesMax: 16 << 20) { Draw = _ => 0, Work = WorkLimits.OfPrimary(3 << 20) };
+        for (int id = 1; id <= PieceSteps.ShortRangeMax + 1; id++)
+            key.Send($"xadd k {id}-1 f v");
+        key.Send($"xgroup create k g 0;xclaim k g c 0 {string.Join(' ', Enumerable.Range(1, 5000).Select(id => $"{id}-1"))} force justid");
+        StoredValue? before = key.Value;
+
+        key.Send(command).ShouldBe($"-{RedisException.NeedsPieces.Message}");
+
+        WalkSteps.MayBeLong(new Request(InlineRequest.Split(Encoding.ASCII.GetBytes(command)))).ShouldBeTrue();
+        key.Value.ShouldBeSameAs(before);
     }
 
     [Fact]
