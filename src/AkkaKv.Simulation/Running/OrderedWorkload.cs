@@ -157,6 +157,9 @@ internal sealed class OrderedWorkload(SimWorld world, SimNetwork network, long d
 
         // So would a link that still waits for its next dial.
         world.RunUntil(() => network.IsWhole, world.Now + (10 * Second));
+
+        // And a member that has just started on a directory that the voters could not admit: it listens before it takes a ring.
+        Recoveries.AwaitMembers(world, static node => node.Life is { HasRing: true }, secondsMax: 10);
         (int from, int to) = (owners[0].Index, _random.Of<SimNode>([.. world.Members.Where(node => node != owners[0])]).Index);
         foreach (SimLink link in _random.Of<SimLink[]>([Link(from, to)], [Link(to, from)], [Link(from, to), Link(to, from)]))
             network.Block(link, 600 * Second);

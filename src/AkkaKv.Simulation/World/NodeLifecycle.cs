@@ -62,6 +62,9 @@ internal sealed class NodeLifecycle : IActorHost
     /// <summary>The gateway that takes the offers of other nodes was told that the process stops soon.</summary>
     public bool DelaysOffers { get; set; }
 
+    /// <summary>False while it holds its ring back. It does not vote until then.</summary>
+    public bool HasRing { get; private set; }
+
     /// <summary>
     /// The number of event loops: a partition belongs to one, an actor stays on one, messages between two take time.
     /// </summary>
@@ -156,6 +159,7 @@ internal sealed class NodeLifecycle : IActorHost
     void IActorHost.Send(ActorCell from, Address to, Message message)
     {
         int operation = from.Operation != 0 ? from.Operation : _actors[_loop].Operation;
+        HasRing |= message is RingChanged;
         World.Line.Sent(this, message);
         World.Observers.MessageSent(this, from.Self, to, message, operation);
         if (Node.SendsUntilDeath > 0 && --Node.SendsUntilDeath == 0)
