@@ -19,7 +19,7 @@ internal static class TransactionErrors
         new(KvErrorCode.UpdateFailed, "The transaction cannot share its commit with others. Nothing was changed.", Retryable: true);
 
     /// <summary>The same, and it then goes through its collections in pieces.</summary>
-    /// <remarks>It is not retryable, or each other owner of a strong key would take a hold for the same step, and keep it.</remarks>
+    /// <remarks>It is not retryable, because each other owner of a strong key would refuse the same step.</remarks>
     public static KvError NeedsPieces { get; } =
         new(KvErrorCode.UpdateFailed, "The command cannot go through this collection in one step. Nothing was changed.");
 

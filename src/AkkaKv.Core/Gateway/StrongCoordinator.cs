@@ -1,6 +1,7 @@
 using AkkaKv.Api;
 using AkkaKv.Api.Structures;
 using AkkaKv.Core.Coordination;
+using AkkaKv.Core.Holds;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Operations;
 using AkkaKv.Core.Registers;
@@ -222,7 +223,8 @@ public sealed class StrongCoordinator(RequestPlan plan, StrongRequest request, b
     {
         if (result.ValueOrDefault is { } done && done.Steps.Count != request.Steps.Count)
             return; // Not a response to this request.
-        if (result.Error is not { Outcome: KvOutcome.NotAttempted, Retryable: true, Code: not KvErrorCode.QuorumNotReached } refusal)
+        if (result.Error is not { Outcome: KvOutcome.NotAttempted, Retryable: true, Code: not KvErrorCode.QuorumNotReached } refusal
+            || WouldLeakHold(rank, refusal))
         {
             End(context, result);
             return;
@@ -239,6 +241,12 @@ public sealed class StrongCoordinator(RequestPlan plan, StrongRequest request, b
         (_stage, _refusal, _refused) = (Stage.AtAnyOwner, refusal, _refused | (1u << rank));
         Offer(context);
     }
+
+    // The later steps and the release go to the refusing owner again, so they would miss a hold at another one.
+    // Only an owner that recovers passes all of them on.
+    private bool WouldLeakHold(int rank, KvError refusal) =>
+        Operation is TransactionOperation { Verb: TransactionVerb.Hold or TransactionVerb.Await }
+        && refusal.Detail != StrongErrors.Recovering(plan.Owners[rank].Name).Detail;
 
     private KvError LastError() => _sentTo is { } rank
         ? StrongErrors.NoMajority(mayAppear: !request.IsRead, [plan.Owners[rank].Name])
