@@ -117,10 +117,14 @@ internal sealed class InboundConnection(
             connection, output => HandshakeCodec.Write(new HelloAnswer(own, refusal), output), CancellationToken.None);
         if (refusal is not null)
         {
-            listener.Refused($"{Address} {refusal}", $"Refused a connection of {other.Node}: {refusal}");
+            if (listener.Unknown.MayBeJoining(other, own, refusal))
+                Interlocked.Increment(ref listener.Counters.RefusedConnections);
+            else
+                listener.Refused($"{Address} {refusal}", $"Refused a connection of {other.Node}: {refusal}");
             return null;
         }
 
+        listener.Unknown.Forget(other.Node);
         _peer = new NodeId(other.Node);
         _hasAgreed = true;
         _life.HeardNow();

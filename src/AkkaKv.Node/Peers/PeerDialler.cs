@@ -82,6 +82,8 @@ internal sealed class PeerDialler(
         peers.Met(answer.Hello.ClusterId);
         ThrowIfShutOut();
         string? refusal = answer.Refusal ?? own.RefusalOf(answer.Hello);
+        if (UnknownPeers.IsOfSameCluster(own, answer.Hello, refusal))
+            throw new PeerClosedException(refusal);
         if (refusal is not null)
             throw new WireFormatException(refusal);
         return (own.VersionWith(answer.Hello), answer.Hello.Process);
@@ -190,5 +192,5 @@ internal sealed class PeerDialler(
     };
 }
 
-/// <summary>The peer closed a connection in the regular way.</summary>
+/// <summary>The peer closed a connection in the regular way, or because it has not learned of this node's join.</summary>
 internal sealed class PeerClosedException(string message) : Exception(message);

@@ -32,6 +32,8 @@ internal sealed class PeerListener(
 
     public InboundCounters Counters { get; } = new();
 
+    public UnknownPeers Unknown { get; } = new(options.PeerStartMax, clock);
+
     public ISocketPoller Poller => inboxes.Poller;
 
     public NodeTls? Tls => hooks.Tls;
@@ -87,10 +89,7 @@ internal sealed class PeerListener(
     public string? RefusalOf(Hello other)
     {
         if (peers.Find(new NodeId(other.Node)) is not { } link)
-        {
-            return $"{other.Node} is no member of cluster '{options.Cluster}' as node {options.Self} knows it. Join it with 'akkakv "
-                + $"cluster join {other.Node} …', or correct the address that {other.Node} dials.";
-        }
+            return UnknownPeers.RefusalOf(other.Node, options.Cluster, options.Self.Name);
 
         // When a node restarts, the connections of its former process are closed first.
         return link.IsAnotherProcess(other.Process)

@@ -46,6 +46,24 @@ public sealed class MemberChangeTests
         (await a.LoggedAsync("b is no member of cluster 'test' as node a knows it")).ShouldContain("akkakv cluster join b");
     }
 
+    [Theory]
+    [InlineData(3600, 0)]
+    [InlineData(0, 1)]
+    public async Task A_node_whose_join_is_not_known_yet_causes_a_warning_only_after_a_while(int patienceSeconds, int warnings)
+    {
+        await using var a = new TestNode("a", configure: InCluster);
+        a.Runtime.Start();
+        await using var b = new TestNode("b", configure: options => InCluster(options) with { Peers = [new(a.Id, "127.0.0.1", a.Runtime.BoundTo!.Port)] });
+        b.Runtime.Start();
+
+        while (b.Runtime.PeerStatuses()[0].ConnectionsFailed < 9 || a.CountLogged("b is no member") < warnings)
+            await Task.Yield();
+
+        (a.CountLogged("b is no member"), b.CountLogged("b is no member")).ShouldBe((warnings, warnings));
+
+        RuntimeOptions InCluster(RuntimeOptions options) => options with { ClusterId = 7, PeerStartMax = TimeSpan.FromSeconds(patienceSeconds) };
+    }
+
     [Fact]
     public async Task A_member_that_comes_back_is_connected_again()
     {
