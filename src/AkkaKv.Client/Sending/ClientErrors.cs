@@ -6,6 +6,9 @@ namespace AkkaKv.Client.Sending;
 /// <summary>Errors of the connection to a node, and of responses that are not from an AkkaKv node.</summary>
 internal static class ClientErrors
 {
+    private const string RoutesAdvice =
+        " A program with a node has AkkaKv's routes only if it calls MapAkkaKv, and the URL must end with the prefix of that call.";
+
     public static KvError Queued { get; } = new(
         KvErrorCode.Busy,
         "Timed out waiting behind this client's other calls. Nothing was sent. Make fewer calls at once, or raise Deadline.",
@@ -45,6 +48,9 @@ internal static class ClientErrors
         $"The response of {endpoint} is not valid ({reason}). Check that it is an AkkaKv node.",
         isRead ? KvOutcome.NotAttempted : KvOutcome.Indeterminate);
 
+    /// <summary>True when the endpoint does not know the route. Such an error has the code of an invalid request.</summary>
+    public static bool LacksRoute(KvError error) => error.Detail.Contains(RoutesAdvice, StringComparison.Ordinal);
+
     /// <summary>An error response without problem details. Only the status shows whether a write may have had an effect.</summary>
     public static KvError OfStatus(Uri endpoint, HttpStatusCode status, bool isRead)
     {
@@ -60,6 +66,7 @@ internal static class ClientErrors
             HttpStatusCode.Forbidden => new KvError(KvErrorCode.Forbidden, $"{endpoint} refused the request. Check the user's grants."),
             HttpStatusCode.TooManyRequests => new KvError(KvErrorCode.Busy, detail, Retryable: true),
             HttpStatusCode.RequestEntityTooLarge => new KvError(KvErrorCode.ValueTooLarge, detail),
+            HttpStatusCode.NotFound => new KvError(KvErrorCode.InvalidMetadata, detail + RoutesAdvice),
             HttpStatusCode.Conflict => new KvError(KvErrorCode.TooManySiblings, detail),
             >= (HttpStatusCode)400 and < (HttpStatusCode)500 => new KvError(KvErrorCode.InvalidMetadata, detail),
             _ => new KvError(
