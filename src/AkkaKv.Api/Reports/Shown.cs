@@ -47,4 +47,8 @@ internal static class Shown
     /// <summary>A zone with its datacenter, as in east/rack-1.</summary>
     public static string Place(string? datacenter, string zone) =>
         datacenter is null ? zone : zone.Length == 0 ? datacenter : $"{datacenter}/{zone}";
+
+    /// <summary>The heading of a column with the <see cref="Place"/> of members in these datacenters.</summary>
+    public static string PlaceHeading(IEnumerable<string?> datacenters) =>
+        datacenters.Any(static name => name is not null) ? "DATACENTER/ZONE" : "ZONE";
 }

@@ -15,12 +15,13 @@ internal sealed class ClusterPrinter(Terminal terminal)
         string phase = EnumText.Of(info.Phase) + (info.TakenBack ? " (reverting)" : "");
         output.WriteLine(string.Create(CultureInfo.InvariantCulture, $"{id}, epoch {info.Epoch}, {phase}; {info.Partitions} "
             + $"partitions, {info.N} replicas{(info.NextN is { } n ? $", changing to {n}" : "")}"));
+        string place = Shown.PlaceHeading(info.Members.Concat(info.Next ?? []).Select(static member => member.Datacenter));
         TablePrinter.ForOut(terminal).Print(
             [
                 "NODE",
                 "PEERS AT",
                 "HTTP",
-                "ZONE",
+                place,
                 "WEIGHT",
                 "STATE",
                 "EPOCH",
@@ -34,7 +35,7 @@ internal sealed class ClusterPrinter(Terminal terminal)
             info.Members.Concat((info.Next ?? []).Where(next => info.Members.All(member => member.Name != next.Name)))
                 .OrderBy(member => member.Name, StringComparer.Ordinal)
                 .Select(member => Cells(info, member)),
-            ["PARTITIONS", "WAITS FOR", "BYTES/S", "ZONE", "HTTP", "WEIGHT", "EPOCH", "PEERS AT", "BYTES", "KEYS", "WORKER"]);
+            ["PARTITIONS", "WAITS FOR", "BYTES/S", place, "HTTP", "WEIGHT", "EPOCH", "PEERS AT", "BYTES", "KEYS", "WORKER"]);
         if (info.Datacenters is { } layout)
             output.WriteLine($"datacenters: {layout}. {info.DatacenterRisk}".TrimEnd());
         foreach (ClusterChange change in info.Staged)

@@ -9,7 +9,7 @@ internal static class PlacementReport
     public static TextReport Of(PlacementInfo placement) => new(
         [$"{placement.Key}: hash 0x{placement.Hash:x16}, partition {placement.Partition}"],
         new TextTable(
-            ["ROLE", "NODE", "ZONE", "ENDPOINT", "REACHABLE"],
+            ["ROLE", "NODE", Shown.PlaceHeading(placement.Owners.Select(static member => member.Datacenter)), "ENDPOINT", "REACHABLE"],
             [
                 .. placement.Owners.Select((member, at) => Row("owner", at, member)),
                 .. placement.Fallbacks.Select((member, at) => Row("fallback", at, member)),

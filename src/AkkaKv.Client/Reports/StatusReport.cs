@@ -16,10 +16,10 @@ internal static class StatusReport
     /// <summary>The store's <c>compactionWait</c> while too little of the log is superseded, which is normal.</summary>
     private const string NothingToCompact = "1";
 
-    private static readonly string[] Columns =
+    private static string[] ColumnsOf(IReadOnlyList<StatusRow> rows) =>
     [
-        "NODE", "HTTP", "ZONE", "WEIGHT", "STATE", "READY", "PHI", "HEARTBEAT", "SKEW", "HINTS", "COMPARED", "DIFFERING",
-        "PARTITIONS", "KEYS", "LIVE BYTES", "DURABILITY",
+        "NODE", "HTTP", Shown.PlaceHeading(rows.Select(static row => row.Answer.Member.Datacenter)), "WEIGHT", "STATE", "READY", "PHI",
+        "HEARTBEAT", "SKEW", "HINTS", "COMPARED", "DIFFERING", "PARTITIONS", "KEYS", "LIVE BYTES", "DURABILITY",
     ];
 
     /// <param name="answers">One for each member.</param>
@@ -61,7 +61,7 @@ internal static class StatusReport
         if (!isComplete)
             foot.Add($"! {answerer} did not report the state of every member in time, so some cells are empty.");
         foot.Add(last);
-        return new TextReport([], new TextTable(Columns, [.. rows.Select(Cells)]), foot);
+        return new TextReport([], new TextTable(ColumnsOf(rows), [.. rows.Select(Cells)]), foot);
     }
 
     private static string LineOf(DatacenterState one) => $"Datacenter {one.Name}: {one.Reachable} of {one.Members} members reachable"

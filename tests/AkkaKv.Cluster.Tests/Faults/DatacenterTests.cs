@@ -93,6 +93,8 @@ public sealed class DatacenterTests(ITestOutputHelper output)
         Launcher.RunAsync(output, [.. Small, "--datacenters=east=2,west=1"], async launcher =>
         {
             await RunAsync("status", "Datacenter west: 1 of 1 members reachable, round trip");
+            await RunAsync("status", "DATACENTER/ZONE");
+            await RunAsync("cluster status", "DATACENTER/ZONE");
             await RunAsync("cluster status", "The loss of the datacenter east stops");
             await RunAsync("bucket set b --r local --w each", "configured b");
             await RunAsync("bucket show b", "each");

@@ -51,6 +51,7 @@ export function membersView(overview) {
 
 export function memberTable({ members, at }, moreCells) {
   const pair = (figures, describe) => figures ? describe(figures).map((text, index) => index ? h('small', text) : text) : unknown;
+  const place = members.some(({ member }) => member.datacenter) ? 'Datacenter/zone' : 'Zone';
   return table(members, {
     Member: ({ member }) => [nodeName(member.name), note(member.endpoint)],
     Health: healthBadge,
@@ -60,7 +61,7 @@ export function memberTable({ members, at }, moreCells) {
     Disk: ({ details }) => pair(details?.disk, ({ keys, logBytes, freeBytes }) =>
       [count(keys, 'key'), freeBytes === undefined ? 'in memory' : `${bytes(logBytes)}, ${bytes(freeBytes)} free`]),
     Version: ({ details }) => pair(details, ({ version, startedAt }) => [version, `up ${between(startedAt, at)}`]),
-    Zone: ({ member }) => pair(member, ({ datacenter, zone, weight }) =>
+    [place]: ({ member }) => pair(member, ({ datacenter, zone, weight }) =>
       [[datacenter, zone].filter(Boolean).join('/') || 'none', `weight ${weight}`]),
     ...moreCells,
   }, { keyOf: ({ member }) => member.name });
