@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
+using System.Net;
 using System.Text.Json.Nodes;
 using AkkaKv.Cluster.Tests.Changes;
 using AkkaKv.Cluster.Tests.Faults.Loads;
@@ -15,18 +16,26 @@ public sealed class DatacenterLoadTests(ITestOutputHelper output)
 {
     private static readonly string[] Small = ["--Store:SegmentBytes=4194304", "--Cluster:Partitions=16", "--Node:Loops=1"];
 
+    private static readonly TimeSpan OneWay = TimeSpan.FromMilliseconds(40);
+
     private static readonly TimeSpan Cut = TimeSpan.FromSeconds(
         int.Parse(Environment.GetEnvironmentVariable("AKKAKV_CUT_SECONDS") ?? "300", CultureInfo.InvariantCulture));
 
     [NamespaceFact]
-    public Task Servers_on_both_sides_of_a_cut_of_five_minutes_take_writes_and_lose_none() => CutAsync(new()
+    public Task Servers_on_both_sides_of_a_cut_of_five_minutes_take_writes_and_lose_none() => CutAsync(mesh => new()
     {
         Settings = [.. Small, "--Cluster:Datacenters=east=3,west=2"],
-        MemberFor = (_, member) => $"{member.Member},datacenter={DatacenterOf(member)}",
+        MemberFor = (viewer, member) =>
+        {
+            if (DatacenterOf(viewer) == DatacenterOf(member))
+                return $"{member.Member},datacenter={DatacenterOf(member)}";
+            mesh.Delay(viewer, member, OneWay);
+            return $"{mesh.MemberFor(viewer, member)},datacenter={DatacenterOf(member)}";
+        },
     });
 
     [NamespaceFact]
-    public Task Programs_on_both_sides_of_a_cut_of_five_minutes_are_not_downed() => CutAsync(new()
+    public Task Programs_on_both_sides_of_a_cut_of_five_minutes_are_not_downed() => CutAsync(_ => new()
     {
         ProgramArguments = (node, all) =>
         [
@@ -95,24 +104,28 @@ public sealed class DatacenterLoadTests(ITestOutputHelper output)
             .Count(one => (bool)one!["reachable"]! && string.Equals((string?)one["status"], "up", StringComparison.OrdinalIgnoreCase)) ?? 0;
     }
 
-    // The namespaces also cut the links of Akka.Remote.
-    private async Task CutAsync(ClusterShape shape)
+    // The namespaces also cut the links of Akka.Remote. Not every kernel can delay packets, so proxies do that for the store's links.
+    private async Task CutAsync(Func<PeerMesh, ClusterShape> shapeOf)
     {
         using var network = new NamespaceNetwork(5);
-        shape = shape with { Nodes = 5, HostOf = NamespaceNetwork.HostOf, Wrapper = (index, _) => NamespaceNetwork.WrapperOf(index) };
+        await using var mesh = new PeerMesh(IPAddress.Parse(NamespaceNetwork.OwnHost));
+        ClusterShape shape = shapeOf(mesh) with { Nodes = 5, HostOf = NamespaceNetwork.HostOf, Wrapper = (index, _) => NamespaceNetwork.WrapperOf(index) };
         await ProcessCluster.RunAsync(output, shape, async cluster =>
         {
             await WarmUpAsync(cluster.Nodes);
             await UntilAkkaIsWholeAsync();
             await using var load = new SiteLoad("b", cluster.Nodes, ordering: cluster.Nodes.Take(3));
             await Wait.UntilAsync("the load runs", () => load.Rounds >= 50);
+            output.WriteLine($"{(await cluster.Nodes[0].Http.GetAsync("/cluster/overview")).Json.GetProperty("datacenters")}");
 
+            mesh.Partition([.. cluster.Nodes.Take(3)], [.. cluster.Nodes.Skip(3)]);
             network.Split([0, 1, 2], [3, 4]);
             var watch = Stopwatch.StartNew();
             await ProcessCluster.WaitReachableAsync(cluster.Nodes[3], 2);
             await Wait.UntilAsync("the cut has lasted", () => watch.Elapsed >= Cut, 2 * Cut);
             (await cluster.Nodes[3].Http.PutAsync("/kv/strong:b/refused", "v")).Status.ShouldBeGreaterThanOrEqualTo(500);
             network.Mend([0, 1, 2], [3, 4]);
+            mesh.Heal();
             watch.Restart();
             await cluster.WaitWholeAsync();
             await load.StopAsync();

@@ -33,10 +33,10 @@ internal static class FreePorts
     }
 
     /// <summary>Binds a port until the result is disposed.</summary>
-    public static Socket Hold(int port = 0)
+    public static Socket Hold(int port = 0, IPAddress? host = null)
     {
         var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
-        socket.Bind(new IPEndPoint(IPAddress.Loopback, port));
+        socket.Bind(new IPEndPoint(host ?? IPAddress.Loopback, port));
         socket.Listen(1);
         return socket;
     }

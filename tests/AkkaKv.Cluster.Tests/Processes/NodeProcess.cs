@@ -48,7 +48,7 @@ internal sealed class NodeProcess(
     public IReadOnlyList<string> Wrapper { get; set; } = [];
 
     /// <summary>The entry for a node that reaches this one through another loopback port.</summary>
-    public string MemberAt(int port) => $"name={name},endpoint=127.0.0.1:{port},http={Scheme}://{host}:{httpPort}";
+    public string MemberAt(string endpoint) => $"name={name},endpoint={endpoint},http={Scheme}://{host}:{httpPort}";
 
     public KvHttp Http => new(http, Url);
 

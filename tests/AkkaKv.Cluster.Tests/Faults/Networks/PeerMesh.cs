@@ -1,3 +1,4 @@
+using System.Net;
 using AkkaKv.Cluster.Tests.Processes;
 
 namespace AkkaKv.Cluster.Tests.Faults.Networks;
@@ -6,7 +7,8 @@ namespace AkkaKv.Cluster.Tests.Faults.Networks;
 /// A network between nodes on loopback that needs no privileges: each node is configured with a proxy address for every
 /// other node. Both connections of a pair share the same two directions.
 /// </summary>
-internal sealed class PeerMesh : IAsyncDisposable
+/// <param name="host">Where the proxies listen, for nodes that are not on loopback.</param>
+internal sealed class PeerMesh(IPAddress? host = null) : IAsyncDisposable
 {
     private readonly Dictionary<(string From, string To), Direction> _directions = [];
     private readonly List<PeerProxy> _proxies = [];
@@ -16,9 +18,10 @@ internal sealed class PeerMesh : IAsyncDisposable
     {
         if (viewer.Name == member.Name)
             return member.Member;
-        var proxy = new PeerProxy(member.PeerPort, Of(viewer.Name, member.Name), Of(member.Name, viewer.Name));
+        var target = new IPEndPoint(host is null ? IPAddress.Loopback : IPAddress.Parse(member.Url.Host), member.PeerPort);
+        var proxy = new PeerProxy(host, target, Of(viewer.Name, member.Name), Of(member.Name, viewer.Name));
         _proxies.Add(proxy);
-        return member.MemberAt(proxy.Port);
+        return member.MemberAt(proxy.Endpoint);
     }
 
     /// <summary>Cuts both directions between two groups of nodes.</summary>

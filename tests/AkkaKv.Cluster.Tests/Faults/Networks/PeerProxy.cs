@@ -7,26 +7,28 @@ namespace AkkaKv.Cluster.Tests.Faults.Networks;
 /// <summary>Accepts a node's connection to a peer and forwards each direction while it is open.</summary>
 internal sealed class PeerProxy : IAsyncDisposable
 {
-    private readonly int _target;
+    private readonly IPEndPoint _target;
     private readonly Direction _there;
     private readonly Direction _back;
-    private readonly Socket _listener = FreePorts.Hold();
+    private readonly Socket _listener;
     private readonly CancellationTokenSource _stop = new();
     private readonly Task _accepting;
 
-    /// <param name="target">The loopback port of the peer.</param>
+    /// <param name="host">Where it listens; null for loopback.</param>
+    /// <param name="target">The address of the peer.</param>
     /// <param name="there">The direction from the connecting node to the peer.</param>
     /// <param name="back">The opposite direction.</param>
-    public PeerProxy(int target, Direction there, Direction back)
+    public PeerProxy(IPAddress? host, IPEndPoint target, Direction there, Direction back)
     {
         _target = target;
         _there = there;
         _back = back;
+        _listener = FreePorts.Hold(host: host);
         _listener.Listen(64);
         _accepting = AcceptAsync();
     }
 
-    public int Port => ((IPEndPoint)_listener.LocalEndPoint!).Port;
+    public string Endpoint => $"{_listener.LocalEndPoint}";
 
     public async ValueTask DisposeAsync()
     {
@@ -61,7 +63,7 @@ internal sealed class PeerProxy : IAsyncDisposable
         {
             // The first packet of a connection and its acknowledgement must get through.
             await _there.PassAsync(ended.Token);
-            await far.ConnectAsync(IPAddress.Loopback, _target, ended.Token);
+            await far.ConnectAsync(_target, ended.Token);
             await _back.PassAsync(ended.Token);
             Task there = new CutPipe(near, far, _there).RunAsync(ended.Token);
             Task back = new CutPipe(far, near, _back).RunAsync(ended.Token);
