@@ -42,6 +42,9 @@ internal sealed class HoldTable(int waitingMax, int valueBytesMax)
     /// <summary>Takes back a request whose result was <see cref="TransactionErrors.Unsettled"/>.</summary>
     public void TakeBack(IActorContext context, KeyRequest request) => GateOf(context, request).TakeBack(context, request);
 
+    /// <summary>True when <see cref="Respond"/> would not send a response at once.</summary>
+    public bool Withholds(StoreKey key) => _gates.TryGetValue(key, out KeyGate? gate) && gate.Withholds;
+
     /// <summary>Sends the response to a request, after the blocked clients that it may have woken are served.</summary>
     public void Respond(IActorContext context, StoreKey key, Address to, Message response)
     {

@@ -31,6 +31,8 @@ internal sealed class KeyGate(HoldTable table, KeyRequest first)
 
     public bool IsIdle => _hold is null && !_inspection.IsReading && _waiting.Count + _waiters.Count == 0 && _turn.IsIdle;
 
+    public bool Withholds => _hold is null && IsServing;
+
     private bool IsServing => _hold?.IsOffer ?? (_waiters.Count > 0 && !_turn.IsDeferred && (_inspection.IsReading || _inspection.IsDue));
 
     private bool IsFree => _hold is null && !_inspection.StopsRequests && !_turn.IsDeferred;
@@ -86,7 +88,7 @@ internal sealed class KeyGate(HoldTable table, KeyRequest first)
 
     public void Respond(IActorContext context, Address to, Message response)
     {
-        if (IsServing && _hold is null)
+        if (Withholds)
             _turn.Withhold(to, response, context.Now);
         else
             context.Send(to, response);

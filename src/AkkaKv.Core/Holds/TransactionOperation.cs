@@ -118,7 +118,18 @@ public sealed record TransactionOperation(TransactionVerb Verb, TransactionId Id
         ? !Writes
         : !IsOnRecord && Verb is not (>= TransactionVerb.Commit and <= TransactionVerb.Discard);
 
-    public override long Bytes => Commands.Sum(static command => command.Bytes) + Keys.Sum(static key => key.Bytes.Length);
+    public override long Bytes
+    {
+        get
+        {
+            long bytes = 0;
+            for (int at = 0; at < Commands.Count; at++)
+                bytes += Commands[at].Bytes;
+            for (int at = 0; at < Keys.Count; at++)
+                bytes += Keys[at].Bytes.Length;
+            return bytes;
+        }
+    }
 
     public static bool IsForRecords(TransactionVerb verb) => verb is >= TransactionVerb.OpenRecord and <= TransactionVerb.AbortStaged;
 

@@ -20,6 +20,8 @@ internal class HeldOrderRequest(Sequencer sequencer, OrderRequest request) : Key
 
     protected HoldTable Holds => sequencer.Holds;
 
+    protected ulong Ticket => request.Ticket;
+
     public override HeldValue? PeekOwnCopy(IActorContext context) => sequencer.PeekOwnCopy(context, request);
 
     public override void Submit(IActorContext context) => sequencer.Submit(context, request);

@@ -11,6 +11,7 @@ internal sealed class LoopWrites
     private readonly LoopPartitions _partitions;
     private readonly Outbox<Accept> _accepts;
     private readonly Outbox<CommandDone> _results = new(static (context, to, all) => context.Send(to, new CommandsDone(all, context.Now)));
+    private readonly Outbox<StepDone> _steps = new(static (context, to, all) => context.Send(to, new StepsResponse(all, context.Now)));
     private long _epoch;
     private ulong _lastRound;
     private bool _isDue;
@@ -56,7 +57,13 @@ internal sealed class LoopWrites
     public void Answer(IActorContext context, OrderRequest request, OperationResult result)
     {
         var done = new CommandDone(request.Ticket, result);
-        _results.Add(request.Back(Address), done, result.Reply.Length + (result.Seen.Newest.Length * 2 * sizeof(ulong)));
+        _results.Add(request.Back(Address), done, BytesOf(result));
+        Wake(context);
+    }
+
+    public void Answer(IActorContext context, Address coordinator, in StepDone done)
+    {
+        _steps.Add(coordinator, done, done.Result?.ValueOrDefault is { } result ? BytesOf(result) : done.Result?.Error?.Detail.Length ?? 0);
         Wake(context);
     }
 
@@ -73,6 +80,7 @@ internal sealed class LoopWrites
         _isDue = false;
         _accepts.Flush(context);
         _results.Flush(context);
+        _steps.Flush(context);
     }
 
     public void OnVotes(IActorContext context, AcceptsResponse votes)
@@ -85,6 +93,8 @@ internal sealed class LoopWrites
                 Missed.OnVote(context, ticket, isGranted: true);
         }
     }
+
+    private static int BytesOf(OperationResult result) => result.Reply.Length + (result.Seen.Newest.Length * 2 * sizeof(ulong));
 
     private void SendAccepts(IActorContext context, Address to, Accept[] accepts) =>
         context.Send(to with { Number = (ulong)_partitions.PartitionOf(accepts[0].Key) }, new AcceptsRequest(accepts, _epoch, Address));

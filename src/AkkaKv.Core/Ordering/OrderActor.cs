@@ -59,7 +59,7 @@ internal sealed class OrderActor : Actor
             case GatewayDrainRequest drain: OnDrain(context, drain); break;
             case var _ when !_view.IsKnown: Postpone(context, message); break;
             case OrderAdmitted admitted: _sequencer.Add(context, admitted); break;
-            case OwnStepRequest own: _sequencer.Add(context, own, _partitions.IsReserved(own.Request.Key)); break;
+            case StepAdmitted admitted: _sequencer.Holds.Add(context, admitted.Step); break;
             case OrderRequest request when request.Route.Owner == self && _partitions.IsReserved(request.Key):
                 (_partitions.Reserved[request.Key] ??= []).Add(request);
                 break;

@@ -28,8 +28,11 @@ internal sealed class Sequencer(PartitionView view, Election election)
 
     /// <summary>True when the operation would run before all that arrive later.</summary>
     public bool Admits(IActorContext context, OrderRequest request) =>
-        Leads(request.Term) && context.Now < request.Deadline && UnderWay < view.Replica.UnderWayMax
-        && view.Ring.Buckets.IsCurrent(request.Key) && !Holds.Has(request.Key);
+        Takes(context, request) && UnderWay < view.Replica.UnderWayMax && !Holds.Has(request.Key);
+
+    /// <summary>True when the operation is in time, and has the present term and generation.</summary>
+    public bool Takes(IActorContext context, OrderRequest request) =>
+        Leads(request.Term) && context.Now < request.Deadline && view.Ring.Buckets.IsCurrent(request.Key);
 
     /// <summary>True when a read need not wait: no client can have seen what follows a waiting command of the key.</summary>
     public bool Confirms(StoreKey key, ulong term) =>
@@ -48,16 +51,6 @@ internal sealed class Sequencer(PartitionView view, Election election)
         queue.IsPipelined |= admitted.Request.Operation is not CommandOperation { IsRead: true };
         if (admitted.IsLastOfKey)
             Continue(context, queue);
-    }
-
-    /// <param name="isReserved">A pipeline has reserved the key. The step then returns by the way that waits for that.</param>
-    public void Add(IActorContext context, OwnStepRequest own, bool isReserved)
-    {
-        var step = new OwnStep(this, own);
-        if (isReserved || !Leads(own.Request.Term) || view.Ring.Buckets.IsRetired(step.Key))
-            step.Answer(context, result: null);
-        else
-            Holds.Add(context, step);
     }
 
     /// <summary>Lets an operation run that has passed the <see cref="Holds"/>.</summary>

@@ -4,7 +4,7 @@ using AkkaKv.Core.Replica;
 
 namespace AkkaKv.Core.Runs;
 
-/// <summary>Serves the batches for one event loop: queues their commands, counts their votes, and reads copies.</summary>
+/// <summary>Serves the batches for one event loop: queues their commands and steps, counts their votes, and reads copies.</summary>
 /// <remarks>Invariant: a batch never waits for a key while it has reserved another one. So there is no deadlock. See ADR 98.</remarks>
 internal sealed class BatchActor(LoopPartitions partitions) : Actor
 {
@@ -26,6 +26,7 @@ internal sealed class BatchActor(LoopPartitions partitions) : Actor
             case OutboxDue: _writes.Flush(context); break;
             case AcceptsResponse votes: _writes.OnVotes(context, votes); break;
             case HintsDue: _awaitsHints = false; _writes.Missed.OnTick(context); break;
+            case StepsRequest steps: OnSteps(context, steps); break;
             case CopiesRequest read: OnRead(context, read); break;
             case BatchRequest { Reserves: true } batch: Reserve(context, batch); break;
             case BatchRequest batch: Run(context, batch); break;
@@ -57,6 +58,19 @@ internal sealed class BatchActor(LoopPartitions partitions) : Actor
         for (int at = 0; at < copies.Length; at++)
             copies[at] = OwnCopies.Read(context, partitions, read.Keys[at], read.Epoch);
         context.Send(read.ReplyTo, new CopiesResponse(context.Self.Node, read.Ticket, partitions.Loops, copies));
+    }
+
+    // A step that is turned back comes again through its gateway, which finds the primary. Then it can also wait for a reservation.
+    private void OnSteps(IActorContext context, StepsRequest batch)
+    {
+        context.Store.Prefetch<OrderRequest>(batch.Steps, static step => step.Key);
+        foreach (OrderRequest step in batch.Steps)
+        {
+            if (partitions.SequencerOf(step.Key) is { } primary && primary.Takes(context, step) && !partitions.IsReserved(step.Key))
+                context.Deliver(OrderOf(context, step), new StepAdmitted(new BatchedStep(primary, step, _writes, batch.ReplyTo)));
+            else
+                _writes.Answer(context, batch.ReplyTo, new StepDone(step.Ticket, Result: null));
+        }
     }
 
     // The first command that cannot enter its queue has no follower, so it may wait, or learn that it needs a new route.

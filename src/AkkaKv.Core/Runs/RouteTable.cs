@@ -58,6 +58,12 @@ internal sealed class RouteTable
     // A search lasts this much longer than its request needs, so that the next requests need not prolong it.
     private static readonly TimeSpan SearchMargin = TimeSpan.FromMilliseconds(50);
 
+    // The primary responds by the deadline. This margin only matters when that response is lost.
+    private static readonly TimeSpan Grace = TimeSpan.FromMilliseconds(100);
+
+    // Each operation that follows a silent one could have an unknown outcome too.
+    private static readonly TimeSpan NearSilenceMax = TimeSpan.FromMilliseconds(300);
+
     private readonly Dictionary<NodeId, Peer> _peers = [];
     private Entry[] _entries = [];
 
@@ -122,6 +128,16 @@ internal sealed class RouteTable
     {
         if (EntryOf(ended.Partition).Route is { } route && route.Way.Owner == ended.Term.Primary && route.Term <= ended.Term.Term)
             Forget(route);
+    }
+
+    /// <summary>Judges an operation without a response, and forgets its route if the primary is silent.</summary>
+    public (bool IsLate, bool IsLost) Review(PrimaryRoute route, TimeSpan sentAt, TimeSpan deadline, TimeSpan now)
+    {
+        TimeSpan silenceMax = NearSilenceMax + (2 * Ring.FarPatience);
+        (bool isLate, bool isLost) = (now - sentAt > silenceMax, IsCut(route) || now >= deadline + Grace);
+        if (isLost || (isLate && now - route.HeardAt > silenceMax))
+            Forget(route);
+        return (isLate, isLost);
     }
 
     /// <summary>Does nothing if a search has replaced the route.</summary>

@@ -16,18 +16,10 @@ internal sealed class RunSender(RouteTable routes)
 {
     private const ulong TicketsOfAttempt = OrderRequest.LoopsMax * GatewayRunRequest.CommandsMax;
 
-    // The primary responds by the deadline. This margin only matters when that response is lost.
-    private static readonly TimeSpan Grace = TimeSpan.FromMilliseconds(100);
-
-    // Each operation that follows a silent one could have an unknown outcome too.
-    private static readonly TimeSpan NearSilenceMax = TimeSpan.FromMilliseconds(300);
-
     private readonly Dictionary<ulong, Run> _byAttempt = [];
     private readonly List<int> _chosen = [];
     private readonly List<OrderRequest> _batch = [];
     private ulong _lastAttempt;
-
-    private TimeSpan SilenceMax => NearSilenceMax + (2 * routes.Ring.FarPatience);
 
     /// <summary>Begins an attempt, unless the first waiting step has no route yet.</summary>
     public void Send(IActorContext context, Run run)
@@ -107,15 +99,13 @@ internal sealed class RunSender(RouteTable routes)
     /// <summary>Gives up the steps whose primary is unreachable or too late.</summary>
     public void Review(IActorContext context, Run run)
     {
-        (TimeSpan now, TimeSpan deadline, bool decides) = (context.Now, run.Deadline, false);
+        (TimeSpan now, bool decides) = (context.Now, false);
+        TimeSpan deadline = run.SentAt + run.Quorum.Timeout < run.Deadline ? run.SentAt + run.Quorum.Timeout : run.Deadline;
         for (int at = 0; at < run.Steps.Length; at++)
         {
             if (run.Steps[at] is not { State: StepState.Offered or StepState.Sent, Route: { } route } step)
                 continue;
-            bool isLost = routes.IsCut(route) || now >= run.SentAt + run.Quorum.Timeout + Grace || now >= deadline + Grace;
-            bool isLate = now - run.SentAt > SilenceMax;
-            if (isLost || (isLate && now - route.HeardAt > SilenceMax))
-                routes.Forget(route);
+            (bool isLate, bool isLost) = routes.Review(route, run.SentAt, deadline, now);
             decides |= step.State == StepState.Offered && (isLost || isLate);
             if (step.State == StepState.Offered || !isLost)
                 continue;

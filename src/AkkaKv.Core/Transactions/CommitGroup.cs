@@ -37,7 +37,7 @@ internal sealed class CommitGroup
         };
         (_members, _workspace, _queues, _id) = (members, workspace, queues, new TransactionId(self, all.Number, all.BeganTicks));
         Coordinator = new TransactionCoordinator(_id, all, calls, records) { Responds = OnResponse, Ended = queues.OnEnded };
-        _drafts = new OwnDrafts(_id, Coordinator, workspace, calls.Own, all.ReplyBytesMax);
+        _drafts = new OwnDrafts(_id, Coordinator, workspace, calls.Sender, all.ReplyBytesMax);
     }
 
     private enum Stage

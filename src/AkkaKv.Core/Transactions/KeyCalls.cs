@@ -33,8 +33,12 @@ internal sealed class KeyCalls(GatewayOptions gateway, LoopPartitions partitions
     private const int WindowMax = 256;
 
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan TimeoutMin = TimeSpan.FromMilliseconds(1);
 
-    private readonly Dictionary<ulong, (KeyCall Call, KeyAnswer Ended)> _open = [];
+    private readonly Dictionary<ulong, (KeyCall Call, KeyAnswer Ended, SentStep? Sent)> _open = [];
+
+    // The tickets of the steps that have taken a route. Those that have ended leave at the next tick.
+    private readonly Queue<ulong> _routed = new();
     private ulong _lastTicket;
 
     /// <summary>The gateway raises it to a majority. A larger quorum of a bucket must not keep an intent from being settled.</summary>
@@ -45,7 +49,9 @@ internal sealed class KeyCalls(GatewayOptions gateway, LoopPartitions partitions
     /// <summary>Those of this event loop's commands.</summary>
     public RouteTable Routes => routes;
 
-    public OwnPrimaries Own { get; } = new(gateway, partitions, routes);
+    public StepSender Sender { get; } = new(gateway, partitions, routes);
+
+    public bool NeedsTicks => _routed.Count > 0;
 
     public FormatLevel Formats => routes.IsKnown ? routes.Ring.Formats : FormatLevel.None;
 
@@ -121,19 +127,49 @@ internal sealed class KeyCalls(GatewayOptions gateway, LoopPartitions partitions
             open.Ended(context, new KeyCallEnded(done.Result.Error ?? Decode(open.Call.Step, done.Result.Value.Reply), done.Receipt));
     }
 
-    public void OnResponse(IActorContext context, OwnStepResponse done)
+    public void OnResponse(IActorContext context, StepsResponse response)
     {
-        if (done.Result is not { } result)
+        foreach (ref readonly StepDone done in response.Results.AsSpan())
         {
-            SendToGateway(context, _open[done.Ticket].Call, done.Ticket);
-            return;
-        }
+            // The step may have been given up, or sent again through the gateway.
+            if (!_open.TryGetValue(done.Ticket, out var open) || open.Sent is not { } sent)
+                continue;
+            if (done.Result is not { } result)
+            {
+                TimeSpan left = sent.Deadline - context.Now > TimeoutMin ? sent.Deadline - context.Now : TimeoutMin;
+                _open[done.Ticket] = open with { Sent = null };
+                SendToGateway(context, open.Call with { Options = open.Call.Options with { Timeout = left } }, done.Ticket);
+                continue;
+            }
 
-        Invariant.Require(_open.Remove(done.Ticket, out var open), "a step has one response", done.Ticket);
-        WriteReceipt? receipt = result.ValueOrDefault is { Change: not null } written && !open.Call.Options.WithoutContext
-            ? Own.ReceiptOf(open.Call.Key, written)
-            : null;
-        open.Ended(context, new KeyCallEnded(result.Error ?? done.Reply ?? Decode(open.Call.Step, result.Value.Reply), receipt));
+            _open.Remove(done.Ticket);
+            sent.Route?.OnHeard(context.Now, response.Now);
+            context.Count(Counter.QuorumFailures, result.Error?.Code == KvErrorCode.QuorumNotReached ? 1 : 0);
+            WriteReceipt? receipt = !open.Call.Options.WithoutContext && result.ValueOrDefault is { Change: not null } written
+                ? Sender.ReceiptOf(open.Call.Key, written)
+                : null;
+            open.Ended(context, new KeyCallEnded(result.Error ?? done.Reply ?? Decode(open.Call.Step, result.Value.Reply), receipt));
+        }
+    }
+
+    /// <summary>Gives up the steps whose primary is unreachable or too late.</summary>
+    public void OnTick(IActorContext context)
+    {
+        for (int left = _routed.Count; left > 0; left--)
+        {
+            ulong ticket = _routed.Dequeue();
+            if (!_open.TryGetValue(ticket, out var open) || open.Sent is not { Route: { } route } sent)
+                continue;
+            if (!routes.Review(route, sent.At, sent.Deadline, context.Now).IsLost)
+            {
+                _routed.Enqueue(ticket);
+                continue;
+            }
+
+            _open.Remove(ticket);
+            context.Count(Counter.QuorumFailures);
+            open.Ended(context, new KeyCallEnded(OrderErrors.NotConfirmed(route.Way.Owner.Name), Receipt: null));
+        }
     }
 
     private static KvResult<TransactionReply> Decode(TransactionOperation step, ReadOnlyMemory<byte> bytes)
@@ -146,9 +182,14 @@ internal sealed class KeyCalls(GatewayOptions gateway, LoopPartitions partitions
 
     private void Send(IActorContext context, in KeyCall call, KeyAnswer ended)
     {
-        _open.Add(++_lastTicket, (call, ended));
-        if (!Own.TrySend(context, call, _lastTicket))
+        // Tickets start at random, so that no response to an earlier process counts.
+        _lastTicket = (_lastTicket == 0 ? context.Random.NextUInt64() >> 1 : _lastTicket) + 1;
+        SentStep? sent = Sender.TrySend(context, call, _lastTicket);
+        _open.Add(_lastTicket, (call, ended, sent));
+        if (sent is null)
             SendToGateway(context, call, _lastTicket);
+        else if (sent.Value.Route is not null)
+            _routed.Enqueue(_lastTicket);
     }
 
     // No message within an event loop is dropped, so a call to its own gateway needs no timer.

@@ -11,7 +11,7 @@ namespace AkkaKv.Core.Transactions;
 /// may lack a change that a client has seen, so the group never commits.
 /// </remarks>
 internal sealed class OwnDrafts(
-    TransactionId id, TransactionCoordinator coordinator, Workspace workspace, OwnPrimaries primaries, long replyBytesMax)
+    TransactionId id, TransactionCoordinator coordinator, Workspace workspace, StepSender primaries, long replyBytesMax)
 {
     // Each step of a round is a message of its own, so other clients get their turns in between.
     private const int StepsMax = 64;

@@ -32,7 +32,7 @@ internal sealed class TransactionActor(GatewayOptions gateway, LoopPartitions lo
         switch (message)
         {
             case DraftCall call: _groups.OnCall(context, call); break;
-            case OwnStepResponse done: _calls.OnResponse(context, done); break;
+            case StepsResponse done: _calls.OnResponse(context, done); break;
             case GatewayOperationResponse done: _calls.OnResponse(context, done); break;
             case TransactionRequest { Action: TransactionAction.Begin } request: _origin.Begin(context, request); break;
             case TransactionRequest request: _groups.OnRequest(context, request); break;
@@ -57,7 +57,8 @@ internal sealed class TransactionActor(GatewayOptions gateway, LoopPartitions lo
             default: throw new InvariantException($"a transaction actor does not handle {message.GetType().Name}");
         }
 
-        if (!_isTicking && _groups.Count + _origin.Count + _executor.Count > 0)
+        _calls.Sender.Flush(context);
+        if (!_isTicking && (_groups.Count + _origin.Count + _executor.Count > 0 || _calls.NeedsTicks))
         {
             _isTicking = true;
             context.StartTimer(TickPeriod, new Tick());
@@ -87,6 +88,7 @@ internal sealed class TransactionActor(GatewayOptions gateway, LoopPartitions lo
     private void OnTick(IActorContext context)
     {
         _isTicking = false;
+        _calls.OnTick(context);
         _groups.OnTick(context);
         _origin.OnTick(context);
         _executor.OnTick(context);

@@ -92,7 +92,7 @@ internal sealed class TransactionCoordinator(TransactionId id, TransactionAttemp
         var key = StoreKey.Holding(name.Bucket, name.Name.Span);
         if (_participants.TryGetValue(key, out Participant? held) || !mayTake || attempt.IsRepeated
             || _participants.Count >= TransactionErrors.KeysMax
-            || calls.Own.TryHold(context, new KeyCall(key, name, new(TransactionVerb.Hold, id), attempt.Options)) is not { } reply)
+            || calls.Sender.TryHold(context, new KeyCall(key, name, new(TransactionVerb.Hold, id), attempt.Options)) is not { } reply)
             return held is { IsRead: true } ? held : null;
         _participants.Add(key, held = new Participant(key, name) { NeedsRelease = true });
 

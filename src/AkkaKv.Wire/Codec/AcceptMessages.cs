@@ -10,7 +10,7 @@ namespace AkkaKv.Wire.Codec;
 internal static class AcceptMessages
 {
     // An outbox ends a message earlier.
-    private const int ItemsMax = 2048;
+    public const int ItemsMax = 2048;
 
     public static readonly MessageRegistration[] All =
     [

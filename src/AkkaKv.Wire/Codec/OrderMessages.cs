@@ -79,14 +79,16 @@ internal static class OrderMessages
     public static void PackAfterRoute(ref PackedWriter writer, OrderRequest request)
     {
         writer.Block(request.Key.Span);
-        var command = request.Operation as CommandOperation;
-        writer.Count(command?.Parts.Length ?? 0);
-        foreach (byte[] part in command?.Parts ?? [])
-            writer.Block(part);
-        if (command is null)
-            writer.Block(OperationOf(request).ToByteArray());
+        if (request.Operation is CommandOperation command)
+        {
+            PackCommand(ref writer, command);
+        }
         else
-            writer.Flag(command.IsResp3);
+        {
+            writer.Count(0);
+            writer.Block(OperationOf(request).ToByteArray());
+        }
+
         writer.Count(request.W + (request.NeedsEachDatacenter ? EachDatacenter : 0));
         writer.Number(request.Term);
         writer.Fixed((ulong)request.Deadline.Ticks);
@@ -98,11 +100,8 @@ internal static class OrderMessages
     {
         StoreKey key = reader.Key();
         Fields.Require(!key.IsStrong, "an ordered write is about an ordinary key", key);
-        var parts = new byte[reader.Length()][];
-        for (int at = 0; at < parts.Length; at++)
-            parts[at] = at == 0 ? reader.CommandName() : reader.Bytes();
-        OrderedOperation operation = parts.Length > 0
-            ? new CommandOperation(parts, reader.Flag())
+        OrderedOperation operation = reader.Length() is > 0 and var parts
+            ? UnpackCommand(ref reader, parts)
             : OperationOf(reader.Proto(V1.OrderedOperation.Parser), key, route.Origin);
         int w = reader.Count(1, EachDatacenter + QuorumRules.ReplicasMax, "W is 1 to 15");
         Fields.Require(w != EachDatacenter, "W is 1 to 15", w);
@@ -111,6 +110,23 @@ internal static class OrderMessages
             NeedsEachDatacenter = w > EachDatacenter,
             WithoutContext = reader.Flag(),
         };
+    }
+
+    public static void PackCommand(ref PackedWriter writer, CommandOperation command)
+    {
+        writer.Count(command.Parts.Length);
+        foreach (byte[] part in command.Parts)
+            writer.Block(part);
+        writer.Flag(command.IsResp3);
+    }
+
+    /// <param name="count">The number of its parts, which the caller has read.</param>
+    public static CommandOperation UnpackCommand(ref PackedReader reader, int count)
+    {
+        var parts = new byte[count][];
+        for (int at = 0; at < parts.Length; at++)
+            parts[at] = at == 0 ? reader.CommandName() : reader.Bytes();
+        return new CommandOperation(parts, reader.Flag());
     }
 
     private static void Pack(ref PackedWriter writer, OrderRequest request)
@@ -145,10 +161,15 @@ internal static class OrderMessages
         writer.Route(response.Route);
         writer.Fixed(response.Ticket);
         writer.Fixed((ulong)response.Now.Ticks);
-        writer.Count((int)(response.Result is not { } known ? ResultKind.None : known.IsSuccess ? ResultKind.Done : ResultKind.Error));
-        if (response.Result?.Error is { } error)
+        PackOutcome(ref writer, response.Result);
+    }
+
+    public static void PackOutcome(ref PackedWriter writer, KvResult<OperationResult>? outcome)
+    {
+        writer.Count((int)(outcome is not { } known ? ResultKind.None : known.IsSuccess ? ResultKind.Done : ResultKind.Error));
+        if (outcome?.Error is { } error)
             writer.Block(GatewayMessages.ToProto(error).ToByteArray());
-        if (response.Result?.ValueOrDefault is { } result)
+        if (outcome?.ValueOrDefault is { } result)
             PackResult(ref writer, result);
     }
 
@@ -171,13 +192,18 @@ internal static class OrderMessages
     private static OrderResponse UnpackOrderResponse(ref PackedReader reader)
     {
         (OrderRoute route, ulong ticket, TimeSpan now) = (reader.Route(), reader.Fixed(), ElectionMessages.TimeOf((long)reader.Fixed()));
+        return new(route, ticket, UnpackOutcome(ref reader), now);
+    }
+
+    public static KvResult<OperationResult>? UnpackOutcome(ref PackedReader reader)
+    {
         var kind = (ResultKind)reader.Count(0, (int)ResultKind.Error, "the kind of a result is known");
         KvResult<OperationResult>? result = default;
         if (kind == ResultKind.Error)
             result = (KvResult<OperationResult>)GatewayMessages.FromProto(reader.Proto(V1.Error.Parser));
         else if (kind == ResultKind.Done)
             result = (KvResult<OperationResult>)UnpackResult(ref reader);
-        return new(route, ticket, result, now);
+        return result;
     }
 
     public static OperationResult UnpackResult(ref PackedReader reader)

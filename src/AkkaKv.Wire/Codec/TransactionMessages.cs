@@ -71,6 +71,12 @@ internal static class TransactionMessages
         return new CommandOperation([.. command.Parts.Select(static part => part.ToByteArray())], command.IsResp3);
     }
 
+    public static TransactionId IdOf(Address coordinator, ulong number, long beganTicks)
+    {
+        Fields.Require(coordinator.Role == ActorRole.Transactions, "a transaction has a coordinator", coordinator);
+        return new(coordinator, number, beganTicks);
+    }
+
     private static HoldNotice FromProto(V1.HoldNotice notice, NodeId sender)
     {
         StoreKey key = Fields.KeyOf(notice.Key);
@@ -85,10 +91,6 @@ internal static class TransactionMessages
     private static V1.TransactionId ToProto(TransactionId id, NodeId sender) =>
         new() { Coordinator = Fields.ToProto(id.Coordinator, sender), Number = id.Number, BeganTicks = id.BeganTicks };
 
-    private static TransactionId FromProto(V1.TransactionId? id, NodeId sender)
-    {
-        Address coordinator = Fields.FromProto(id?.Coordinator, sender);
-        Fields.Require(coordinator.Role == ActorRole.Transactions, "a transaction has a coordinator", coordinator);
-        return new(coordinator, id!.Number, id.BeganTicks);
-    }
+    private static TransactionId FromProto(V1.TransactionId? id, NodeId sender) =>
+        IdOf(Fields.FromProto(id?.Coordinator, sender), id!.Number, id.BeganTicks);
 }

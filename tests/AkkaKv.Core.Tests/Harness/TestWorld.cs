@@ -7,6 +7,7 @@ using AkkaKv.Core.Hints;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Membership;
 using AkkaKv.Core.Node;
+using AkkaKv.Core.Ordering;
 using AkkaKv.Core.Reaping;
 using AkkaKv.Core.Replica;
 using AkkaKv.Core.Ring;
@@ -102,6 +103,9 @@ internal sealed class TestWorld : IVirtualWorld
 
     /// <summary>Decides which messages are lost.</summary>
     public Func<Address, Address, Message, bool> Loses { get; set; } = (_, _, _) => false;
+
+    /// <summary>Gives each step of a transaction its own message, so that a test can lose or delay a single one.</summary>
+    public bool SplitsSteps { get; set; } = true;
 
     public int RequestsUnderWay => _processes.Values.Sum(static process => process.CountOf(ActorRole.Request));
 
@@ -241,6 +245,18 @@ internal sealed class TestWorld : IVirtualWorld
     // Lost with the process that it is sent to.
     internal void Enqueue(Address from, Address to, Message message)
     {
+        Message[] parts = message switch
+        {
+            StepsRequest batch when SplitsSteps => [.. batch.Steps.Select(step => batch with { Steps = [step] })],
+            StepsResponse batch when SplitsSteps => [.. batch.Results.Select(done => batch with { Results = [done] })],
+            _ => [],
+        };
+        if (parts.Length > 1)
+        {
+            Array.ForEach(parts, part => Enqueue(from, to, part));
+            return;
+        }
+
         VirtualProcess? target = _processes.GetValueOrDefault(to.Node);
         _runtime.Soon(() =>
         {

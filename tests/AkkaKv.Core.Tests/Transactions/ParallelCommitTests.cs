@@ -56,6 +56,42 @@ public sealed class ParallelCommitTests
         _programs.Run(Other, "hget h f;get new1").ShouldBe("3,1");
     }
 
+    [Theory]
+    [InlineData(TransactionVerb.Hold)]
+    [InlineData(TransactionVerb.Prepare)]
+    [InlineData(TransactionVerb.Apply)]
+    public void The_keys_of_one_primary_share_the_message_of_a_step(TransactionVerb verb)
+    {
+        Found(nodes: 5);
+        _world.SplitsSteps = false;
+
+        _programs.Run(Primary, string.Join(';', Enumerable.Range(0, 40).Select(at => $"!set route{at} 2")));
+
+        var batches = _world.Trace.Where(sent => VerbOf(sent.Message) == verb).ToArray();
+        batches.Length.ShouldBeInRange(2, 5);
+        batches.Select(sent => sent.To).ShouldBeUnique();
+        batches.Sum(sent => ((StepsRequest)sent.Message).Steps.Count(step => !step.Key.IsDecision)).ShouldBe(40);
+    }
+
+    [Theory]
+    [InlineData(typeof(StepsRequest))]
+    [InlineData(typeof(StepsResponse))]
+    public void A_transaction_has_one_effect_whichever_batch_of_steps_is_late(Type kind)
+    {
+        for (int late = 0, sent = 1; late < sent; late++)
+        {
+            Found(nodes: 5);
+            (sent, _world.SplitsSteps) = (0, false);
+            _programs.Delays = (from, to, message) => from.Node != to.Node && message.GetType() == kind && sent++ == late;
+
+            _programs.Run(Other, "incr route0;incr route1;incr route2;incr route3").ShouldBe("2,2,2,2", $"batch {late}");
+            Resume();
+
+            sent.ShouldBeGreaterThan(2);
+            _programs.Run(Other, "get route0;get route1;get route2;get route3").ShouldBe("2,2,2,2", $"batch {late}");
+        }
+    }
+
     [Fact]
     public void A_commit_waits_for_one_round_of_syncs()
     {
@@ -144,9 +180,9 @@ public sealed class ParallelCommitTests
     {
         var late = new TestTransaction(_world, Other, "db0", 1);
         late.Run("incr k", "incr b");
-        _programs.Delays = (_, _, message) => VerbOf(message) == TransactionVerb.Prepare && $"{((OrderRequest)message).Key}" == "db0/b";
+        _programs.Delays = (_, _, message) => VerbOf(message) == TransactionVerb.Prepare && $"{StepOf(message)!.Key}" == "db0/b";
         late.Start(TransactionAction.Commit);
-        var staged = (TransactionOperation)((OrderRequest)_world.Trace.Single(sent => VerbOf(sent.Message) == TransactionVerb.Stage).Message).Operation;
+        var staged = (TransactionOperation)StepOf(_world.Trace.Single(sent => VerbOf(sent.Message) == TransactionVerb.Stage).Message)!.Operation;
         _world.Post(new Address(Primary, ActorRole.Transactions, 0), new IntentAbandoned(staged.Keys[0], staged.Decision));
         _world.Advance(TimeSpan.FromMilliseconds(100));
 
@@ -218,7 +254,9 @@ public sealed class ParallelCommitTests
         record.Encode().ToArray().ShouldBe(stored);
     }
 
-    private static TransactionVerb? VerbOf(Message message) => ((message as OrderRequest ?? (message as OwnStepRequest)?.Request)?.Operation as TransactionOperation)?.Verb;
+    private static OrderRequest? StepOf(Message message) => message as OrderRequest ?? (message as StepsRequest)?.Steps[0];
+
+    private static TransactionVerb? VerbOf(Message message) => (StepOf(message)?.Operation as TransactionOperation)?.Verb;
 
     private void Found(int nodes)
     {

@@ -22,7 +22,7 @@ internal sealed class TestTransaction(TestWorld world, NodeId node, string bucke
 
     /// <summary>The verb of a step as its coordinator sends it; null for another message.</summary>
     public static TransactionVerb? VerbSentBy(Message message) => (((message as GatewayOperationRequest)?.Operation
-        ?? (message as GatewayStrongRequest)?.Operation ?? (message as OwnStepRequest)?.Request.Operation) as TransactionOperation)?.Verb;
+        ?? (message as GatewayStrongRequest)?.Operation ?? (message as StepsRequest)?.Steps[0].Operation) as TransactionOperation)?.Verb;
 
     public TestTransaction Start(TransactionAction action, params string[] lines)
     {

@@ -21,8 +21,8 @@ internal sealed class TransactionText
         ConsentResponse { IsGiven: true } => "I consent",
         ProgramResponse done => $"{done.State}: {Text(done.Result)}",
         IntentAbandoned intent => $"{intent.Key} has an intent, and no hold",
-        OwnStepRequest own => Of(own.Request),
-        OwnStepResponse own => Of(new OrderResponse(default, own.Ticket, own.Result, default)),
+        StepsRequest { Steps: [var step] } => Of(step),
+        StepsResponse { Results: [var one] } => Of(new OrderResponse(default, one.Ticket, one.Result, default)),
         OrderRequest { Operation: TransactionOperation step } request => $"{step.Verb} {NameOf(_steps[request.Ticket] = request)}",
         OrderResponse { Result.ValueOrDefault: { } result } done when _steps.Remove(done.Ticket, out OrderRequest? request) =>
             $"{NameOf(request)} {OutcomeOf((TransactionOperation)request.Operation, TransactionCodec.DecodeReply(result.Reply)!)}",

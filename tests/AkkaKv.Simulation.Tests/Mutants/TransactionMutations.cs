@@ -184,7 +184,7 @@ internal sealed class RefusesDecisions(bool repliesEarly = false) : Mutation
     }
 }
 
-/// <summary>Turns back the steps for the coordinator's own loop, as a primary may. They then pass the gateway, where mutations see them.</summary>
+/// <summary>Turns back the batches of steps, as a primary may. They then pass the gateway, where mutations see them.</summary>
 internal sealed class StepsPassGateway : Mutation
 {
     public static ActorPlan Wrap(ActorPlan plan) =>
@@ -192,9 +192,9 @@ internal sealed class StepsPassGateway : Mutation
 
     public override Message? Out(IActorContext context, Address to, Message message)
     {
-        if (message is not OwnStepRequest { Request.Ticket: > 0 } own)
+        if (message is not StepsRequest batch)
             return message;
-        context.Send(context.Self, new OwnStepResponse(own.Request.Ticket, Result: null));
+        context.Send(context.Self, new StepsResponse([.. batch.Steps.Select(static step => new StepDone(step.Ticket, Result: null))], context.Now));
         return null;
     }
 }

@@ -129,6 +129,8 @@ internal sealed class MessageGenerator(ulong seed)
         g => new ProgramRequest(g.Key(), (uint)g.Term(), g.Bytes(300), g.Random.NextUInt64(), g.Reply()) { BeganTicks = g.Random.Next(999), IsRepeated = g.Flip(), UnrecordedUntil = new TimeSpan(g.Random.Next(999)) },
         g => new ProgramResponse(g.Random.NextUInt64(), (ProgramState)g.Random.Next(6), g.Bytes(300), new TimeSpan(g.Random.Next(999))),
         g => new ConsentRequest(g.Random.NextUInt64(), g.Random.NextUInt64(), new DecisionId(g.Random.NextUInt64(), g.Random.NextUInt64()), g.Bytes(300), g.Reply()) { HasWideQuorum = g.Flip() },
+        g => new StepsRequest([.. new[] { g.Transaction(), g.Transaction() }.SelectMany(step => Enumerable.Repeat(step, 1 + g.Random.Next(2))).Select(step => new OrderRequest(new(Sender, new("b")), g.Key(), step, 2, g.Term(), new TimeSpan(g.Epoch()), g.Random.NextUInt64()))], g.Reply()),
+        g => new StepsResponse([new(g.Random.NextUInt64(), Result: null), new(g.Random.NextUInt64(), (KvResult<OperationResult>)new OperationResult(g.Bytes(30)))], new TimeSpan(g.Epoch())),
         g => new ConsentResponse(g.Random.NextUInt64(), g.Random.NextUInt64(), g.Flip()),
         g => new HoldNotice(g.Holder(), g.Key(), (HoldEvent)g.Random.Next(3), g.Random.Next(9)),
         g => new AcceptsRequest([.. Enumerable.Range(0, 1 + g.Random.Next(3)).Select(_ => new Accept(g.Key(), g.Bytes(300), g.Random.NextUInt64(), (uint)g.Term(), g.Random.NextUInt64()))], g.Epoch(), g.Reply()),

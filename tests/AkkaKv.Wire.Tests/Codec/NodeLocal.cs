@@ -32,7 +32,7 @@ internal static class NodeLocal
     [
         typeof(StoreReadRequest), typeof(StoreReadResponse), typeof(StoreWriteRequest), typeof(StoreWriteResponse), typeof(StoreReserveDotsRequest), typeof(StoreReserveDotsResponse),
         typeof(NextProgramsRequest), typeof(NextProgramsResponse), typeof(ProgramEnded),
-        typeof(TransactionRequest), typeof(TransactionResponse), typeof(TransactionAborted), typeof(DraftCall), typeof(OwnStepRequest), typeof(OwnStepResponse), typeof(IntentAbandoned), typeof(IntentDue), typeof(SettleRequest), typeof(SettleResponse),
+        typeof(TransactionRequest), typeof(TransactionResponse), typeof(TransactionAborted), typeof(DraftCall), typeof(IntentAbandoned), typeof(IntentDue), typeof(SettleRequest), typeof(SettleResponse),
         typeof(StoreRemoveRequest), typeof(StoreScanRequest), typeof(StoreScanResponse),
         typeof(HintsStatusRequest), typeof(HintsStatusResponse), typeof(ReapStatusRequest), typeof(ReapStatusResponse), typeof(ReplicaForgetRequest), typeof(ReplicaForgetResponse),
         typeof(RequestEnded), typeof(DiskWasFull), typeof(WriteHandBack), typeof(RingNewer), typeof(RingConfirmed), typeof(RingAdoptedByAll),

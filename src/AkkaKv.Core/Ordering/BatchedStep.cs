@@ -1,0 +1,37 @@
+using AkkaKv.Api;
+using AkkaKv.Core.Holds;
+using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Operations;
+
+namespace AkkaKv.Core.Ordering;
+
+/// <summary>A step of a <see cref="StepsRequest"/>, for the table of holds.</summary>
+internal sealed class BatchedStep(Sequencer sequencer, OrderRequest request, LoopWrites loop, Address replyTo)
+    : HeldOrderRequest(sequencer, request)
+{
+    /// <summary>For the hold of a free key, within the handler that has read this value. It succeeds, and gets no response.</summary>
+    public HeldValue? Value { get; init; }
+
+    public override HeldValue? PeekOwnCopy(IActorContext context) => Value ?? base.PeekOwnCopy(context);
+
+    public override void Answer(IActorContext context, KvResult<OperationResult>? result) => Respond(context, new(Ticket, result));
+
+    public override void Reply(IActorContext context, KvResult<TransactionReply> reply)
+    {
+        if (Value is not null)
+            return;
+        if (reply.IsSuccess && replyTo.Node == context.Self.Node)
+            Respond(context, new StepDone(Ticket, (KvResult<OperationResult>)OperationResult.Nothing, reply.Value));
+        else
+            base.Reply(context, reply);
+    }
+
+    // A large reply would take the others of its batch to the bulk connection.
+    private void Respond(IActorContext context, in StepDone done)
+    {
+        if (done.Result?.ValueOrDefault?.Reply.Length > CommandDone.ReplyBytesMax || Holds.Withholds(Key))
+            Holds.Respond(context, Key, replyTo, new StepsResponse([done], context.Now));
+        else
+            loop.Answer(context, replyTo, done);
+    }
+}
