@@ -75,7 +75,14 @@ internal sealed record KeyCommand(string Name, int Arity, Func<KeyState, Request
     public bool HasOneKey(Request request) => Run is not null && (Keys.Last > 0 || request.Count == 1 + Keys.Step);
 
     /// <summary>One request for each key.</summary>
-    public IEnumerable<Request> Split(Request request) => request.Parts.Skip(1).Chunk(Keys.Step).Select(parts => Request.Of(Name, parts));
+    public Request[] Split(Request request)
+    {
+        var all = new Request[(request.Count + Keys.Step - 2) / Keys.Step];
+        byte[] name = Encoding.ASCII.GetBytes(Name);
+        for (int at = 0, first = 1; at < all.Length; at++, first += Keys.Step)
+            all[at] = new Request([name, .. request.Parts.AsSpan(first, Math.Min(Keys.Step, request.Count - first))]) { Name = Name };
+        return all;
+    }
 
     /// <summary>Runs a request with one key. Its error is a reply like any other.</summary>
     public Reply Apply(KeyState key, Request request)

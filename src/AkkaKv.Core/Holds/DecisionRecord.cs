@@ -44,7 +44,7 @@ public sealed record DecisionRecord(ulong Sequence, bool IsCommitted, long Writt
         bool isCommitted = input.Count(format == Format ? 1 : 0) == 1;
         (long writtenAt, ulong sequence) = (Intent.ReadMillis(ref input), input.VarInt());
         StagedCommit? staged = format == StagedFormat ? new(input.UInt64(), (long)input.VarInt()) : null;
-        return TransactionCodec.ReadKeys(ref input) is { } keys && input.IsComplete
+        return EncodedKeys.Of(input.Take(input.Left)) is { } keys && input.IsComplete
             ? new(sequence, isCommitted, writtenAt, keys) { Staged = staged }
             : null;
     }
@@ -85,7 +85,10 @@ public sealed record DecisionRecord(ulong Sequence, bool IsCommitted, long Writt
             output.VarInt((ulong)Staged.Generation);
         }
 
-        TransactionCodec.Write(ref output, Keys);
+        if (Keys is EncodedKeys unread)
+            output.Bytes(unread.Bytes.Span);
+        else
+            TransactionCodec.Write(ref output, Keys);
         return output.Written;
     }
 }

@@ -57,6 +57,13 @@ internal sealed class HoldTable(int waitingMax, int valueBytesMax)
     /// <summary>Lets a gate continue after the present handler, which may be going through the queue of its key.</summary>
     public void Schedule(IActorContext context, KeyGate gate)
     {
+        // Nothing of an idle gate runs, so it can end at once.
+        if (gate.IsIdle && !gate.IsContended)
+        {
+            Continue(context, gate);
+            return;
+        }
+
         if (_due.Count == 0)
             context.Send(context.Self, Due);
         _due.Enqueue(gate);

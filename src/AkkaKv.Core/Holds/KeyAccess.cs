@@ -21,14 +21,31 @@ internal enum AccessMode
 internal sealed record AccessResult(HeldValue Value, TransactionReply Reply);
 
 /// <summary>A read or a change of a key for its <see cref="KeyGate"/>. It takes its turn, and never leaves the node.</summary>
-/// <param name="Run">May run more than once.</param>
-/// <param name="End">Gets null when the node is the primary no longer, and nothing has changed.</param>
-internal sealed record KeyAccess(
-    AccessMode Mode, Func<IActorContext, HeldValue, KvResult<AccessResult>> Run, Action<IActorContext, KvResult<OperationResult>?> End)
-    : OrderedOperation
+internal abstract record KeyAccess(AccessMode Mode) : OrderedOperation
 {
     /// <summary>Another access is submitted at once, and can share its write.</summary>
     public bool IsFollowed { get; init; }
+
+    /// <summary>The value that the key probably has, which saves reading and decoding it; null for none.</summary>
+    public virtual HeldValue? Expected => null;
+
+    /// <summary>May run more than once.</summary>
+    public abstract KvResult<AccessResult> Run(IActorContext context, HeldValue stored);
+
+    /// <param name="result">Null when the node is the primary no longer, and nothing has changed.</param>
+    public abstract void End(IActorContext context, KvResult<OperationResult>? result);
+}
+
+/// <summary>Brings the value of a key to its gate.</summary>
+/// <param name="Ended">Gets the value too, unless the read has failed.</param>
+internal sealed record ReadAccess(AccessMode Mode, Action<IActorContext, KvResult<OperationResult>?, HeldValue?> Ended) : KeyAccess(Mode)
+{
+    private HeldValue? _found;
+
+    public override KvResult<AccessResult> Run(IActorContext context, HeldValue stored) => AccessRules.Unchanged(_found = stored);
+
+    public override void End(IActorContext context, KvResult<OperationResult>? result) =>
+        Ended(context, result, result is { IsSuccess: true } ? _found : null);
 }
 
 /// <summary>A request at the primary of an ordinary key, or at the proposer of a register.</summary>

@@ -47,6 +47,9 @@ internal sealed class KeyDraft
     /// <inheritdoc cref="HeldValue.NeedsRead"/>
     public bool NeedsRead => _start.NeedsRead;
 
+    /// <summary>What the store has, unless another write has come between.</summary>
+    public HeldValue Stored => _withIntent ?? _start;
+
     public KeyDraft Successor(IActorContext context)
     {
         Invariant.Require(_result is not null, "a successor begins from a result", _start.Key);

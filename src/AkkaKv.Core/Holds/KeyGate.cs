@@ -12,11 +12,10 @@ namespace AkkaKv.Core.Holds;
 /// <param name="first">The gate's own reads use its quorum, and then that of the latest request.</param>
 internal sealed class KeyGate(HoldTable table, KeyRequest first)
 {
-    private readonly GateQueue _waiting = new();
-    private readonly KeyWaiters _waiters = new();
-    private readonly WaiterTurn _turn = new();
-    private readonly KeyInspection _inspection = new();
     private KeyRequest _latest = first;
+
+    // Null until more than the holder uses the key. Most gates end before that.
+    private Contention? _contention;
     private KeyHold? _hold;
 
     // It runs while the holder commits.
@@ -27,15 +26,30 @@ internal sealed class KeyGate(HoldTable table, KeyRequest first)
 
     public StoreKey Key => _latest.Key;
 
+    public long BytesMax => table.BytesMax;
+
     public bool IsHeld => _hold is not null || IsServing;
 
-    public bool IsIdle => _hold is null && !_inspection.IsReading && _waiting.Count + _waiters.Count == 0 && _turn.IsIdle;
+    public bool IsIdle =>
+        _hold is null && (_contention is null || (!Inspection.IsReading && Waiting.Count + WaiterCount == 0 && Turn.IsIdle));
+
+    public bool IsContended => _contention is not null;
 
     public bool Withholds => _hold is null && IsServing;
 
-    private bool IsServing => _hold?.IsOffer ?? (_waiters.Count > 0 && !_turn.IsDeferred && (_inspection.IsReading || _inspection.IsDue));
+    private bool IsServing => _hold?.IsOffer ?? (WaiterCount > 0 && !Turn.IsDeferred && (Inspection.IsReading || Inspection.IsDue));
 
-    private bool IsFree => _hold is null && !_inspection.StopsRequests && !_turn.IsDeferred;
+    private bool IsFree => _hold is null && !Inspection.StopsRequests && !Turn.IsDeferred;
+
+    private int WaiterCount => _contention?.Waiters.Count ?? 0;
+
+    private GateQueue Waiting => (_contention ??= new()).Waiting;
+
+    private KeyWaiters Waiters => (_contention ??= new()).Waiters;
+
+    private WaiterTurn Turn => (_contention ??= new()).Turn;
+
+    private KeyInspection Inspection => (_contention ??= new()).Inspection;
 
     public void Add(IActorContext context, KeyRequest request)
     {
@@ -45,14 +59,15 @@ internal sealed class KeyGate(HoldTable table, KeyRequest first)
         {
             case null when !request.KeepsOrder: request.Submit(context); break;
             case TransactionVerb.Hold when own is { Stage: HoldStage.Reading }: Read(context, request, own); break;
-            case TransactionVerb.Hold when IsFree && _waiting.Count == 0 && !_inspection.IsDue && _turn.IsIdle:
+            case TransactionVerb.Hold when _hold is null && _contention is null:
+            case TransactionVerb.Hold when IsFree && Waiting.Count == 0 && !Inspection.IsDue && Turn.IsIdle:
                 Start(context, request);
                 break;
             case TransactionVerb.Hold: Drop(own); Enqueue(context, request); break;
             case TransactionVerb.Execute when own is not null: Access(context, request, own); break;
             case null or TransactionVerb.Execute or TransactionVerb.Peek or TransactionVerb.Validate: Enqueue(context, request); break;
             case TransactionVerb.Await: Await(context, request, isOffered: own is not null); break;
-            case TransactionVerb.Serve: _hold?.DefersWaiters = false; _turn.Begin(context, request); break;
+            case TransactionVerb.Serve: _hold?.DefersWaiters = false; Turn.Begin(context, request); break;
             case TransactionVerb.Renew: request.Reply(context, TransactionReply.Empty); break;
             case TransactionVerb.Release: Release(context, request, own); break;
             case TransactionVerb.Fence: Fence(context, request); break;
@@ -80,76 +95,75 @@ internal sealed class KeyGate(HoldTable table, KeyRequest first)
 
     public void TakeBack(IActorContext context, KeyRequest request)
     {
-        _waiting.TakeBack(request);
-        _turn.Begin(context, serve: null);
-        _inspection.RequireMajority();
+        Waiting.TakeBack(request);
+        Turn.Begin(context, serve: null);
+        Inspection.RequireMajority();
         table.Schedule(context, this);
     }
 
     public void Respond(IActorContext context, Address to, Message response)
     {
         if (Withholds)
-            _turn.Withhold(to, response, context.Now);
+            Turn.Withhold(to, response, context.Now);
         else
             context.Send(to, response);
     }
 
     public void Continue(IActorContext context)
     {
+        if (_contention is null)
+            return;
+
         // The successor has become the holder, or has ended.
         if (_successor is null && TakePostponed() is { } commit)
             Add(context, commit);
-        if (!IsServing && (_hold is null || _waiters.Count == 0))
-            _turn.End(context);
-        if (_turn.IsDeferred && _hold is null && _waiting.TakeWoken() is { } move)
+        if (!IsServing && (_hold is null || WaiterCount == 0))
+            Turn.End(context);
+        if (Turn.IsDeferred && _hold is null && Waiting.TakeWoken() is { } move)
             Start(context, move);
-        while (IsFree && _waiting.Count + (_inspection.IsDue ? _waiters.Count : 0) > 0)
+        while (IsFree && Waiting.Count + (Inspection.IsDue ? WaiterCount : 0) > 0)
         {
-            if (_inspection.IsDue)
-                _inspection.Begin(context, _latest, OnInspected);
+            if (Inspection.IsDue)
+                Inspection.Begin(context, _latest, OnInspected);
             else
-                Start(context, _waiting.TakeNext());
+                Start(context, Waiting.TakeNext());
         }
 
-        if (_hold is { Draft.HasResult: true, IsOffer: false } && _successor is null && _waiters.Count == 0 && !Key.IsStrong
-            && _waiting.HasSuccessor)
-            BeginSuccessor(context, _waiting.TakeNext(), _hold.Draft);
-        if ((_successor ?? _hold) is { Stage: HoldStage.Open, IsWanted: false } hold && _waiting.HasOlderThan(hold.Id))
+        if (_hold is { Draft.HasResult: true, IsOffer: false } && _successor is null && WaiterCount == 0 && !Key.IsStrong
+            && Waiting.HasSuccessor)
+            BeginSuccessor(context, Waiting.TakeNext(), _hold.Draft);
+        if ((_successor ?? _hold) is { Stage: HoldStage.Open, IsWanted: false } hold && Waiting.HasOlderThan(hold.Id))
             hold.Notify(context, Key, HoldEvent.Wanted);
     }
 
     public void OnTick(IActorContext context)
     {
-        _inspection.EndPause();
-        _waiters.Expire(context.Now);
-        _turn.OnTick(context);
         if (context.Now >= _postponed?.Deadline)
             TakePostponed()!.TimeOut(context);
-        if (_waiting.Count > 0)
-            _waiting.TimeOutLate(context);
+        _contention?.OnTick(context);
         if (_hold is not { } hold
-            || hold.TryKeep(context, Key, othersWait: _successor is not null || _waiting.Count + _waiters.Count > 0))
+            || hold.TryKeep(context, Key, othersWait: _successor is not null || _contention?.Waiting.Count + WaiterCount > 0))
             return;
 
         // Its node is probably down, and each of its further requests would hold the key as long.
         NodeId node = hold.Id.Coordinator.Node;
-        _waiters.RemoveAllOf(node);
+        Waiters.RemoveAllOf(node);
         Drop(_successor);
-        _waiting.TakeAll(one => one.Step?.Id.Coordinator.Node == node).ForEach(other => other.Fail(context, TransactionErrors.Conflict));
+        Waiting.TakeAll(one => one.Step?.Id.Coordinator.Node == node).ForEach(other => other.Fail(context, TransactionErrors.Conflict));
         Abandon(context, hold);
     }
 
     public void Close(IActorContext context)
     {
         TakePostponed()?.Answer(context, result: null);
-        _waiting.TakeAll(static _ => true).ForEach(request => request.Answer(context, result: null));
-        _turn.End(context);
+        Waiting.TakeAll(static _ => true).ForEach(request => request.Answer(context, result: null));
+        Turn.End(context);
     }
 
     private void Enqueue(IActorContext context, KeyRequest request)
     {
-        if (_waiting.Count < table.WaitingMax)
-            _waiting.Add(request);
+        if (Waiting.Count < table.WaitingMax)
+            Waiting.Add(request);
         else
             request.Fail(context, NodeErrors.Busy(context.Self.Node.Name));
     }
@@ -182,17 +196,15 @@ internal sealed class KeyGate(HoldTable table, KeyRequest first)
 
     private void Read(IActorContext context, KeyRequest request, KeyHold hold)
     {
-        HeldValue? found = null;
-        AccessMode mode = AccessRules.ModeOf(request.Step!);
-        request.Submit(context, new KeyAccess(mode, (_, value) => AccessRules.Unchanged(found = value), OnRead));
+        request.Submit(context, new ReadAccess(AccessRules.ModeOf(request.Step!), OnRead));
 
-        void OnRead(IActorContext then, KvResult<OperationResult>? result)
+        void OnRead(IActorContext then, KvResult<OperationResult>? result, HeldValue? found)
         {
-            if (result is not { IsSuccess: true })
+            if (found is null)
             {
                 End(then, request, hold, result);
             }
-            else if (_hold != hold || hold.Stage != HoldStage.Reading || !found!.Intent.IsEmpty)
+            else if (_hold != hold || hold.Stage != HoldStage.Reading || !found.Intent.IsEmpty)
             {
                 // An intent in the own copy may be old.
                 bool waits = _hold == hold && request.Step!.ReadsMajority;
@@ -207,10 +219,8 @@ internal sealed class KeyGate(HoldTable table, KeyRequest first)
     }
 
     /// <param name="ends">The hold that ends with the request.</param>
-    private void Access(IActorContext context, KeyRequest request, KeyHold? ends) => request.Submit(context, new KeyAccess(
-        AccessRules.ModeOf(request.Step!),
-        (then, value) => AccessRules.Apply(then, value, request.Step!, table.BytesMax),
-        (then, result) => End(then, request, ends, result)));
+    private void Access(IActorContext context, KeyRequest request, KeyHold? ends) =>
+        request.Submit(context, new StepAccess(this, request, ends));
 
     private void BeginSuccessor(IActorContext context, KeyRequest request, KeyDraft predecessor)
     {
@@ -222,15 +232,15 @@ internal sealed class KeyGate(HoldTable table, KeyRequest first)
     private void Open(IActorContext context, KeyRequest request, KeyHold hold, KeyDraft draft)
     {
         hold.BecomeOpen(draft);
-        hold.DefersWaiters = !hold.IsOffer && _waiters.Count > 0 && (request.Step!.IsWoken || _waiters.UseOtherKeys);
+        hold.DefersWaiters = !hold.IsOffer && WaiterCount > 0 && (request.Step!.IsWoken || Waiters.UseOtherKeys);
         Run(context, request, hold);
     }
 
     private void Run(IActorContext context, KeyRequest request, KeyHold hold)
     {
         KvResult<TransactionReply> done = hold.Draft!.Run(context, request.Step!.Commands, table.BytesMax);
-        request.Reply(context, done.ValueOrDefault is { } reply
-            ? reply with { HasBlockedClients = _waiters.Count > 0, DefersWaiters = hold.DefersWaiters, NeedsRead = hold.Draft.NeedsRead }
+        request.Reply(context, done.ValueOrDefault is { } reply && (WaiterCount > 0 || hold.DefersWaiters || hold.Draft.NeedsRead)
+            ? reply with { HasBlockedClients = WaiterCount > 0, DefersWaiters = hold.DefersWaiters, NeedsRead = hold.Draft.NeedsRead }
             : done);
     }
 
@@ -247,28 +257,13 @@ internal sealed class KeyGate(HoldTable table, KeyRequest first)
 
         hold.BecomeFinishing(step);
         KeyHold? ends = step.Verb is TransactionVerb.Prepare or TransactionVerb.Confirm ? null : hold;
-        request.Submit(context, new KeyAccess(AccessMode.Repeatable, Write, (then, result) => End(then, request, ends, result)));
-
-        KvResult<AccessResult> Write(IActorContext then, HeldValue stored)
-        {
-            // A successor may begin while this write is synced.
-            Resume(then);
-            return draft.Finish(then, stored, step).TryGetValue(out HeldValue? after, out KvError? error)
-                ? new AccessResult(after, last.Value with { Version = stored.WriteVersion })
-                : error;
-        }
+        request.Submit(context, new FinishAccess(this, request, ends, draft, last.Value));
     }
 
     // The intent of the successor follows at once, and shares this write.
     private void Apply(IActorContext context, KeyRequest request, KeyHold hold)
     {
-        request.Submit(context, new KeyAccess(
-            AccessMode.Repeatable,
-            (then, stored) => new AccessResult(hold.Draft!.Apply(then, stored, request.Step!), TransactionReply.Empty),
-            (then, result) => End(then, request, hold, result))
-        {
-            IsFollowed = _postponed is not null,
-        });
+        request.Submit(context, new ApplyAccess(this, request, hold) { IsFollowed = _postponed is not null });
         if (_successor is not null)
             Drop(hold);
     }
@@ -287,15 +282,15 @@ internal sealed class KeyGate(HoldTable table, KeyRequest first)
         Access(context, request, ends: null);
     }
 
-    private void End(IActorContext context, KeyRequest request, KeyHold? hold, KvResult<OperationResult>? result)
+    public void End(IActorContext context, KeyRequest request, KeyHold? hold, KvResult<OperationResult>? result)
     {
         // After a refusal the intent is still there. Without the pause, settling it again would fill the turn of the event loop.
         if (request.Step!.Verb is TransactionVerb.Apply or TransactionVerb.Discard && result is { IsSuccess: true })
-            _inspection.EndPause();
+            _contention?.Inspection.EndPause();
         if (request.Step.Verb == TransactionVerb.Apply)
             WakeWaiters();
         if (request.Step.Verb == TransactionVerb.Apply && hold == _hold && hold is { DefersWaiters: true, Draft.HasChanges: true })
-            _turn.Defer(context.Now);
+            Turn.Defer(context.Now);
 
         // A blocked client does not wait for those after it.
         if (hold is { IsOffer: false })
@@ -308,29 +303,29 @@ internal sealed class KeyGate(HoldTable table, KeyRequest first)
         Resume(context);
     }
 
-    private void Resume(IActorContext context)
+    public void Resume(IActorContext context)
     {
-        if (_hold is null || _postponed is not null || _waiting.Count > 0)
+        if (_hold is null || _postponed is not null || _contention?.Waiting.Count > 0)
             table.Schedule(context, this);
     }
 
     private void Await(IActorContext context, KeyRequest request, bool isOffered)
     {
-        bool fits = _waiters.Count < table.WaitingMax;
+        bool fits = WaiterCount < table.WaitingMax;
         request.Reply(context, fits ? TransactionReply.Empty : NodeErrors.Busy(context.Self.Node.Name));
 
         // A repair or a write without an order can bring an element too.
-        if (fits && !isOffered && (_waiters.Add(request, context.Now) || context.Now - _inspection.ReadAt > KeyWaiters.RenewalPeriod / 2))
-            _inspection.RequireMajority();
+        if (fits && !isOffered && (Waiters.Add(request, context.Now) || context.Now - Inspection.ReadAt > KeyWaiters.RenewalPeriod / 2))
+            Inspection.RequireMajority();
     }
 
     private void Release(IActorContext context, KeyRequest request, KeyHold? own)
     {
         TransactionId id = request.Step!.Id;
         request.Reply(context, TransactionReply.Empty);
-        _waiters.Remove(id);
-        if (_waiting.Count > 0)
-            _waiting.TakeAll(other => other.Step?.Id == id).ForEach(one => one.Fail(context, TransactionErrors.Conflict));
+        _contention?.Waiters.Remove(id);
+        if (_contention?.Waiting.Count > 0)
+            Waiting.TakeAll(other => other.Step?.Id == id).ForEach(one => one.Fail(context, TransactionErrors.Conflict));
         if (own is not null)
             Abandon(context, own);
     }
@@ -353,14 +348,14 @@ internal sealed class KeyGate(HoldTable table, KeyRequest first)
 
     private void WakeWaiters()
     {
-        if (_waiters.Count > 0)
-            _inspection.RequireOwnCopy();
+        if (WaiterCount > 0)
+            Inspection.RequireOwnCopy();
     }
 
     private void OnInspected(IActorContext context, HeldValue? value)
     {
         if (value is not null)
-            _hold ??= _waiters.Offer(context, Key, value, _turn);
+            _hold ??= Waiters.Offer(context, Key, value, Turn);
         table.Schedule(context, this);
     }
 }

@@ -43,15 +43,14 @@ internal sealed class KeyInspection
     public void Begin(IActorContext context, KeyRequest model, Action<IActorContext, HeldValue?> ended)
     {
         Invariant.Require(_stage == Stage.Idle, "a gate makes one read at a time", _stage);
-        HeldValue? found = null;
 
         // Without a pause after a second failure, one handler could repeat these steps without end:
         // 1. A request whose quorum is the primary alone meets an intent at once, and asks for this read.
         // 2. The read has the larger quorum of another request, and is refused at once. The request runs again.
         bool isRepeated = _due == AccessMode.ReadFirst && ReadAt == context.Now;
-        var read = new KeyAccess(_due!.Value, (_, value) => AccessRules.Unchanged(found = value), (then, result) =>
+        var read = new ReadAccess(_due!.Value, (then, _, found) =>
         {
-            (_stage, found) = (Stage.Idle, result is { IsSuccess: true } ? found : null);
+            _stage = Stage.Idle;
             if (found is { Intent.IsEmpty: false })
                 Pause(then, model.Key, Intent.DecisionOf(found.Intent));
             else if (found is null && isRepeated)

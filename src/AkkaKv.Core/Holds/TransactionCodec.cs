@@ -85,8 +85,8 @@ public static class TransactionCodec
     internal static void Write(ref ByteWriter output, IReadOnlyList<StoreKey> keys)
     {
         output.VarInt((ulong)keys.Count);
-        foreach (StoreKey key in keys)
-            output.Block(key.Bytes.Span);
+        for (int at = 0; at < keys.Count; at++)
+            output.Block(keys[at].Span);
     }
 
     internal static StoreKey[]? ReadKeys(ref ByteReader input)

@@ -9,7 +9,16 @@ public sealed class SharedObjects(IStoreReader? store)
     public IStoreReader? Store => store;
 
     public T? Find<T>()
-        where T : class => (T?)_all.Find(static one => one is T);
+        where T : class
+    {
+        foreach (object one in _all)
+        {
+            if (one.GetType() == typeof(T))
+                return (T)one;
+        }
+
+        return null;
+    }
 
     public T Add<T>(T shared)
         where T : class

@@ -121,18 +121,18 @@ public sealed class StoreKey : IEquatable<StoreKey>
     /// <returns>False when the bytes are not a key.</returns>
     public static bool TryRead(ReadOnlyMemory<byte> bytes, out StoreKey? key)
     {
-        key = null;
-        if (bytes.Length < 3 || bytes.Length > BytesMax)
+        key = IsCanonical(bytes.Span) ? OfStored(bytes) : null;
+        return key is not null;
+    }
+
+    /// <summary>True for the bytes that <see cref="TryRead"/> takes.</summary>
+    internal static bool IsCanonical(ReadOnlySpan<byte> bytes)
+    {
+        if (bytes is not [>= 1 and var bucketLength, ..] || bytes.Length > BytesMax || bytes.Length - 1 - bucketLength is < 1 or > 1024)
             return false;
-        int bucketLength = bytes.Span[0];
-        if (bucketLength < 1 || bytes.Length < 1 + bucketLength + 1 || bytes.Length > 1 + bucketLength + 1024)
-            return false;
-        ReadOnlySpan<byte> stored = StoredBucketOf(bytes.Span);
+        ReadOnlySpan<byte> stored = StoredBucketOf(bytes);
         int nameLength = BucketOf(stored).Length;
-        if (nameLength is < 1 or > 64 || (nameLength < bucketLength && GenerationOf(stored) == 0))
-            return false;
-        key = new StoreKey(bytes, HashOf(bytes.Span));
-        return true;
+        return nameLength is >= 1 and <= 64 && (nameLength == bucketLength || GenerationOf(stored) != 0);
     }
 
     /// <summary>The name within a <see cref="StoredBucket"/>.</summary>

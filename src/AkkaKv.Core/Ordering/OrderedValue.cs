@@ -64,9 +64,10 @@ internal sealed record OrderedValue(PartitionView View, Election Election, Order
         this with { NowMillis = nowMillis, AtStart = Set, IntentBallot = Election.NextBallot(context) };
 
     // Under one vector, a fold may have replaced the pages, and a commit may have dropped the masks.
-    public override bool IsSameObjectAs(HeldValue other) => ((OrderedValue)other).Set is var theirs && Set.Seen.Equals(theirs.Seen)
-        && Set.StoredPlain.Length == theirs.StoredPlain.Length && Set.StoredEntries.Count == theirs.StoredEntries.Count
-        && Set.IsPaged == theirs.IsPaged && (!Set.IsPaged || Set.StoredEntries.Root == theirs.StoredEntries.Root);
+    public override bool IsSameObjectAs(HeldValue other) => ((OrderedValue)other).Set is var theirs && (Set == theirs
+        || (Set.Seen.Equals(theirs.Seen) && Set.StoredPlain.Length == theirs.StoredPlain.Length
+            && Set.StoredEntries.Count == theirs.StoredEntries.Count && Set.IsPaged == theirs.IsPaged
+            && (!Set.IsPaged || Set.StoredEntries.Root == theirs.StoredEntries.Root)));
 
     // The replica gives each stored version a new origin, and would repeat the edits of a tree with an older one.
     public override HeldValue Rebase(HeldValue result, HeldValue start)
@@ -81,11 +82,11 @@ internal sealed record OrderedValue(PartitionView View, Election Election, Order
     // The client gets the context of the result with its intent, because it does not wait for the application.
     public override (HeldValue WithIntent, HeldValue? Result) Prepare(IActorContext context, Intent intent, HeldValue? result)
     {
-        OrderedValue withIntent = WithIntent(intent.Encode(), (result as OrderedValue)?.IntentBallot ?? Election.NextBallot(context));
-        var after = (OrderedValue)(result ?? withIntent.WithIntent(context, intent: default).Replay(context, intent));
-        Invariant.Require(withIntent.Set.Ballot > Set.Ballot, "an intent follows the stored value", Key);
-        Invariant.Require(after.Set.Ballot > withIntent.Set.Ballot, "a result follows its intent", Key);
-        return (withIntent with { Written = after.Written }, after);
+        SiblingSet claimed = SetWith(intent.Encode(), (result as OrderedValue)?.IntentBallot ?? Election.NextBallot(context));
+        var after = (OrderedValue)(result ?? (this with { Set = claimed }).WithIntent(context, intent: default).Replay(context, intent));
+        Invariant.Require(claimed.Ballot > Set.Ballot, "an intent follows the stored value", Key);
+        Invariant.Require(after.Set.Ballot > claimed.Ballot, "a result follows its intent", Key);
+        return (this with { Set = claimed, Written = after.Written }, after);
     }
 
     public override KvResult<HeldValue> Run(IActorContext context, IReadOnlyList<CommandOperation> commands, List<CommandResult> results) =>
@@ -101,7 +102,7 @@ internal sealed record OrderedValue(PartitionView View, Election Election, Order
     }
 
     public override HeldValue WithIntent(IActorContext context, ReadOnlyMemory<byte> intent) =>
-        WithIntent(intent, Election.NextBallot(context));
+        this with { Set = SetWith(intent, Election.NextBallot(context)) };
 
     // Writes without an order may have arrived since the prepare. They are concurrent: a pop must not take one of their elements.
     public override HeldValue Replay(IActorContext context, Intent intent)
@@ -153,11 +154,10 @@ internal sealed record OrderedValue(PartitionView View, Election Election, Order
 
     private OperationResult WatchedVersion() => new(Reply.Status($"{Version:x}{StructuredValue.HasAnyValue(Set, NowMillis)}").Bytes);
 
-    private OrderedValue WithIntent(ReadOnlyMemory<byte> intent, Dot ballot)
-    {
-        var tombstone = new ValueContent(default, null, NowMillis, IsTombstone: true) { Yields = true };
-        return this with { Set = Layers.WrittenBack(Set, ballot, tombstone).WithIntent(intent) };
-    }
+    private SiblingSet SetWith(ReadOnlyMemory<byte> intent, Dot ballot) =>
+        Set is { Count: > 0, Seen.Newest: [{ Writer: OrderBallot.Writer }] } && Layers.Committed(Set) == Set
+            ? new SiblingSet(Set.Seen.With(ballot), Set.StoredPlain, Set.StoredEntries, intent)
+            : Layers.WrittenBack(Set, ballot, new(default, null, NowMillis, IsTombstone: true) { Yields = true }).WithIntent(intent);
 
     // A refusal aborts the transaction. A replay follows the commit, so it continues.
     private KvResult<HeldValue> Run(

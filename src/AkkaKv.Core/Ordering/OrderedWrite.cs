@@ -72,7 +72,7 @@ internal sealed class OrderedWrite
             && _view.Acceptor.PeekReplaceable(context, _queue.Key, _election.Term, _view.Ring.Epoch) is { } replaced
             && TryWriteUnread(context, replaced))
             return;
-        if (_view.Acceptor.Peek(context, _queue.Key, _election.Term, _view.Ring.Epoch) is not { } own)
+        if (_view.PeekOwnCopy(context, _requests.First, _election.Term) is not { } own)
         {
             Open(context, VoteKind.Read, default).AskSelf(context);
             return;

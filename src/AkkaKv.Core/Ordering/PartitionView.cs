@@ -1,9 +1,11 @@
 using AkkaKv.Api;
 using AkkaKv.Core.Gateway;
+using AkkaKv.Core.Holds;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Membership;
 using AkkaKv.Core.Replica;
 using AkkaKv.Core.Ring;
+using AkkaKv.Core.Versions;
 
 namespace AkkaKv.Core.Ordering;
 
@@ -81,6 +83,12 @@ internal sealed class PartitionView(GatewayOptions gateway, ReplicaOptions repli
                 Detours.Remove(Owners[rank]);
         }
     }
+
+    /// <inheritdoc cref="OrderAcceptor.Peek"/>
+    public SiblingSet? PeekOwnCopy(IActorContext context, OrderRequest request, ulong term) =>
+        request.Operation is KeyAccess { Expected: OrderedValue known } && Acceptor.Has(context, request.Key, known.Set, term, Ring.Epoch)
+            ? known.Set
+            : Acceptor.Peek(context, request.Key, term, Ring.Epoch);
 
     public uint RanksOf(IReadOnlySet<NodeId> nodes)
     {

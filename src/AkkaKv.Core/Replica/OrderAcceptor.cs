@@ -74,6 +74,13 @@ internal sealed class OrderAcceptor(
             ? set
             : null;
 
+    /// <summary>True when the index shows that <see cref="Peek"/> would find this small object.</summary>
+    /// <remarks>An expired payload may be freed within a version. So a large one, which a write only names, must be read.</remarks>
+    public bool Has(IActorContext context, StoreKey key, SiblingSet set, ulong term, long epoch) =>
+        set is { IsPaged: false, StoredPlain.Length: <= 1 } && TermOfCopy(key, epoch) == term && OrderBallot.TermOf(set.Ballot) <= term
+        && (set.StoredPlain is not [var only] || only.Content.Payload.Length <= _pageStore.Options.Shape.InlineBytesMax)
+        && unread.Holds(context, key, VersionHash.Of(set));
+
     /// <summary>As <see cref="Peek"/>, for an overwrite: only the version, if the object has nothing that outlives one.</summary>
     public ulong? PeekReplaceable(IActorContext context, StoreKey key, ulong term, long epoch) =>
         TermOfCopy(key, epoch) == term && _acceptedTermMax <= term && unread.IsAtRest(key) ? context.Store.ReplaceableVersionOf(key) : null;

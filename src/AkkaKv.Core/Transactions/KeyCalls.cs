@@ -13,10 +13,12 @@ namespace AkkaKv.Core.Transactions;
 
 /// <summary>A step for an ordinary key or a register.</summary>
 /// <param name="Name">A client's name of the key.</param>
-internal readonly record struct KeyCall(StoreKey Key, EntryKey Name, TransactionOperation Step, RequestOptions Options);
+internal readonly record struct KeyCall(
+    StoreKey Key, EntryKey Name, TransactionOperation Step, RequestOptions Options, Participant? To = null);
 
 /// <param name="Receipt">That of a write to an ordinary key.</param>
-internal readonly record struct KeyCallEnded(KvResult<TransactionReply> Result, WriteReceipt? Receipt);
+/// <param name="From">Lets the calls of all keys of a transaction share their <see cref="KeyAnswer"/>.</param>
+internal readonly record struct KeyCallEnded(KvResult<TransactionReply> Result, WriteReceipt? Receipt, Participant? From);
 
 /// <summary>The pause before a step is repeated is over.</summary>
 internal sealed record RetryDue(Action<IActorContext> Step) : Message;
@@ -85,7 +87,7 @@ internal sealed class KeyCalls(GatewayOptions gateway, LoopPartitions partitions
         Send(context, new KeyCall(key, new EntryKey(key.Bucket, key.Name), step, options), ended);
 
     public void Send(IActorContext context, Participant to, TransactionOperation step, RequestOptions options, KeyAnswer ended) =>
-        Send(context, new KeyCall(to.Key, to.Name, step, options), ended);
+        Send(context, new KeyCall(to.Key, to.Name, step, options, to), ended);
 
     /// <summary>A W that satisfies all written keys of a commit. Its record needs that too, because an absent one means abort.</summary>
     /// <returns>Null when a majority suffices, and at a format level whose replies wait until the intents are applied.</returns>
@@ -124,7 +126,7 @@ internal sealed class KeyCalls(GatewayOptions gateway, LoopPartitions partitions
     public void OnResponse(IActorContext context, GatewayOperationResponse done)
     {
         if (_open.Remove(done.Ticket, out var open))
-            open.Ended(context, new KeyCallEnded(done.Result.Error ?? Decode(open.Call.Step, done.Result.Value.Reply), done.Receipt));
+            open.Ended(context, new(done.Result.Error ?? Decode(open.Call.Step, done.Result.Value.Reply), done.Receipt, open.Call.To));
     }
 
     public void OnResponse(IActorContext context, StepsResponse response)
@@ -148,7 +150,7 @@ internal sealed class KeyCalls(GatewayOptions gateway, LoopPartitions partitions
             WriteReceipt? receipt = !open.Call.Options.WithoutContext && result.ValueOrDefault is { Change: not null } written
                 ? Sender.ReceiptOf(open.Call.Key, written)
                 : null;
-            open.Ended(context, new KeyCallEnded(result.Error ?? done.Reply ?? Decode(open.Call.Step, result.Value.Reply), receipt));
+            open.Ended(context, new(result.Error ?? done.Reply ?? Decode(open.Call.Step, result.Value.Reply), receipt, open.Call.To));
         }
     }
 
@@ -168,7 +170,7 @@ internal sealed class KeyCalls(GatewayOptions gateway, LoopPartitions partitions
 
             _open.Remove(ticket);
             context.Count(Counter.QuorumFailures);
-            open.Ended(context, new KeyCallEnded(OrderErrors.NotConfirmed(route.Way.Owner.Name), Receipt: null));
+            open.Ended(context, new KeyCallEnded(OrderErrors.NotConfirmed(route.Way.Owner.Name), Receipt: null, open.Call.To));
         }
     }
 

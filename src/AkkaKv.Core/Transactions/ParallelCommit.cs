@@ -280,11 +280,16 @@ internal sealed class ParallelCommit(TransactionId id, TransactionAttempt attemp
 
     private void Ask(IActorContext context, Participant[] participants, TransactionVerb verb, Action<IActorContext> done)
     {
-        bool settles = verb is TransactionVerb.Apply or TransactionVerb.Discard;
         if (participants.Length == 0)
+        {
             done(context);
-        else
-            KeyCalls.ForEach(context, participants, Call, done);
+            return;
+        }
+
+        bool settles = verb is TransactionVerb.Apply or TransactionVerb.Discard;
+        var shared = new TransactionOperation(verb, id) { Decision = _decision };
+        KeyAnswer? answered = null;
+        KeyCalls.ForEach(context, participants, Call, done);
 
         bool Call(IActorContext now, Participant one, Action<IActorContext> next)
         {
@@ -294,22 +299,22 @@ internal sealed class ParallelCommit(TransactionId id, TransactionAttempt attemp
                 return false;
             }
 
-            var step = new TransactionOperation(verb, id)
-            {
-                Commands = settles ? [] : one.Commands,
-                Version = one.Version,
-                Decision = _decision,
-            };
-            calls.Send(now, one, step, attempt.Options, (then, call) =>
-            {
-                Note(call.Result.Error);
-                one.Receipt = call.Receipt;
-                one.NeedsRelease &= !call.Result.IsSuccess || verb is TransactionVerb.Prepare or TransactionVerb.Confirm;
-                if (!settles && call.Result.ValueOrDefault is { } reply)
-                    one.Take(reply, replies: null);
-                next(then);
-            });
+            TransactionOperation step = settles || (one.Steps.Count == 0 && one.Version == 0)
+                ? shared
+                : shared with { Commands = one.Commands, Version = one.Version };
+            calls.Send(now, one, step, attempt.Options, answered ??= AnswerOf(verb, next));
             return true;
         }
     }
+
+    private KeyAnswer AnswerOf(TransactionVerb verb, Action<IActorContext> next) => (context, call) =>
+    {
+        Participant one = call.From!;
+        Note(call.Result.Error);
+        one.Receipt = call.Receipt;
+        one.NeedsRelease &= !call.Result.IsSuccess || verb is TransactionVerb.Prepare or TransactionVerb.Confirm;
+        if (verb is not (TransactionVerb.Apply or TransactionVerb.Discard) && call.Result.ValueOrDefault is { } reply)
+            one.Take(reply, replies: null);
+        next(context);
+    };
 }

@@ -18,8 +18,9 @@ public sealed class SiblingSet
 {
     private readonly VersionedValue[] _plain;
 
-    internal SiblingSet(VersionVector seen, VersionedValue[] values)
-        : this(seen, values, values is [.., { Path.IsEmpty: false }] ? Array.FindIndex(values, static one => !one.Path.IsEmpty) : -1)
+    internal SiblingSet(VersionVector seen, VersionedValue[] values, ReadOnlyMemory<byte> intent = default)
+        : this(seen, values, intent,
+            values is [.., { Path.IsEmpty: false }] ? Array.FindIndex(values, static one => !one.Path.IsEmpty) : -1)
     {
     }
 
@@ -30,9 +31,9 @@ public sealed class SiblingSet
         (_plain, Entries) = Ballot == 0 ? (plain, StoredEntries) : Layers.Unmasked(plain, StoredEntries);
     }
 
-    private SiblingSet(VersionVector seen, VersionedValue[] values, int firstEntry)
+    private SiblingSet(VersionVector seen, VersionedValue[] values, ReadOnlyMemory<byte> intent, int firstEntry)
         : this(seen, firstEntry < 0 ? values : values[..firstEntry],
-            firstEntry < 0 ? EntryTree.Empty : EntryTree.Of(values.AsSpan(firstEntry)))
+            firstEntry < 0 ? EntryTree.Empty : EntryTree.Of(values.AsSpan(firstEntry)), intent)
     {
     }
 

@@ -56,7 +56,7 @@ public static class SiblingSetCodec
     public static ReadOnlyMemory<byte> EncodeWhole(SiblingSet set)
     {
         ReadOnlySpan<VersionedValue> values = set.Stored;
-        int payload = 0;
+        int payload = set.Intent.Length;
         foreach (VersionedValue value in values)
             payload += value.Content.Payload.Length + value.Path.Length + (value.Content.ContentType?.Length ?? 0) + 20;
         var writer = new ByteWriter(16 + (set.Seen.Newest.Length * 18) + payload);
@@ -152,7 +152,7 @@ public static class SiblingSetCodec
         ReadOnlyMemory<byte> intent = hasIntent ? reader.Block(int.MaxValue) : default;
         if (!reader.IsComplete || format != FormatOf(seen, values))
             return false;
-        set = new SiblingSet(seen, values).WithIntent(intent);
+        set = new SiblingSet(seen, values, intent);
         return true;
     }
 

@@ -31,7 +31,7 @@ internal static class SnapshotReads
     private static async ValueTask<Reply> TryRunAsync(RedisClient client, KeyCommand command, Request request)
     {
         if (command.Run is not null)
-            return await TryReadAsync(client, [.. command.Split(request)]) is { } parts ? command.Combine(parts) : Reply.None;
+            return await TryReadAsync(client, command.Split(request)) is { } parts ? command.Combine(parts) : Reply.None;
 
         // Set algebra needs the values themselves.
         byte[][] names = [.. command.KeysOf(request).Distinct(BytesComparer.Instance)];
