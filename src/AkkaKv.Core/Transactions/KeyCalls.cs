@@ -39,8 +39,8 @@ internal sealed class KeyCalls(GatewayOptions gateway, LoopPartitions partitions
 
     private readonly Dictionary<ulong, (KeyCall Call, KeyAnswer Ended, SentStep? Sent)> _open = [];
 
-    // The tickets of the steps that have taken a route. Those that have ended leave at the next tick.
-    private readonly Queue<ulong> _routed = new();
+    // The tickets of the batched steps. Those that have ended leave at the next tick.
+    private readonly Queue<ulong> _batched = new();
     private ulong _lastTicket;
 
     /// <summary>The gateway raises it to a majority. A larger quorum of a bucket must not keep an intent from being settled.</summary>
@@ -53,7 +53,7 @@ internal sealed class KeyCalls(GatewayOptions gateway, LoopPartitions partitions
 
     public StepSender Sender { get; } = new(gateway, partitions, routes);
 
-    public bool NeedsTicks => _routed.Count > 0;
+    public bool NeedsTicks => _batched.Count > 0;
 
     public FormatLevel Formats => routes.IsKnown ? routes.Ring.Formats : FormatLevel.None;
 
@@ -157,20 +157,21 @@ internal sealed class KeyCalls(GatewayOptions gateway, LoopPartitions partitions
     /// <summary>Gives up the steps whose primary is unreachable or too late.</summary>
     public void OnTick(IActorContext context)
     {
-        for (int left = _routed.Count; left > 0; left--)
+        for (int left = _batched.Count; left > 0; left--)
         {
-            ulong ticket = _routed.Dequeue();
-            if (!_open.TryGetValue(ticket, out var open) || open.Sent is not { Route: { } route } sent)
+            ulong ticket = _batched.Dequeue();
+            if (!_open.TryGetValue(ticket, out var open) || open.Sent is not { } sent)
                 continue;
-            if (!routes.Review(route, sent.At, sent.Deadline, context.Now).IsLost)
+            if (!IsLost(sent, context.Now))
             {
-                _routed.Enqueue(ticket);
+                _batched.Enqueue(ticket);
                 continue;
             }
 
             _open.Remove(ticket);
             context.Count(Counter.QuorumFailures);
-            open.Ended(context, new KeyCallEnded(OrderErrors.NotConfirmed(route.Way.Owner.Name), Receipt: null, open.Call.To));
+            NodeId primary = sent.Route?.Way.Owner ?? context.Self.Node;
+            open.Ended(context, new KeyCallEnded(OrderErrors.NotConfirmed(primary.Name), Receipt: null, open.Call.To));
         }
     }
 
@@ -182,16 +183,22 @@ internal sealed class KeyCalls(GatewayOptions gateway, LoopPartitions partitions
             : TransactionErrors.Unreadable() with { Outcome = KvOutcome.Indeterminate };
     }
 
+    // Even a response of this loop may be dropped: one that waits for woken clients passes the inbox of another.
+    private bool IsLost(SentStep sent, TimeSpan now) =>
+        sent.Route is { } route ? routes.Review(route, sent.At, sent.Deadline, now).IsLost : now > sent.Deadline + gateway.Timeout;
+
     private void Send(IActorContext context, in KeyCall call, KeyAnswer ended)
     {
         // Tickets start at random, so that no response to an earlier process counts.
         _lastTicket = (_lastTicket == 0 ? context.Random.NextUInt64() >> 1 : _lastTicket) + 1;
-        SentStep? sent = Sender.TrySend(context, call, _lastTicket);
+
+        // Past this bound the gateway's own applies, which sheds the load.
+        SentStep? sent = _open.Count < gateway.RequestsMax ? Sender.TrySend(context, call, _lastTicket) : null;
         _open.Add(_lastTicket, (call, ended, sent));
         if (sent is null)
             SendToGateway(context, call, _lastTicket);
-        else if (sent.Value.Route is not null)
-            _routed.Enqueue(_lastTicket);
+        else
+            _batched.Enqueue(_lastTicket);
     }
 
     // No message within an event loop is dropped, so a call to its own gateway needs no timer.

@@ -12,7 +12,7 @@ using AkkaKv.Core.Versions;
 namespace AkkaKv.Core.Transactions;
 
 /// <summary>Where and when a step was sent without the gateway.</summary>
-/// <param name="Route">Null for a primary on this event loop. No step to it is lost, so it needs no timer.</param>
+/// <param name="Route">Null for a primary on this event loop.</param>
 internal readonly record struct SentStep(PrimaryRoute? Route, TimeSpan At, TimeSpan Deadline);
 
 /// <summary>Brings steps to the primaries that it knows. Those of one handler for one event loop share a message. See ADR 103.</summary>

@@ -255,8 +255,11 @@ internal sealed class TransactionCoordinator(TransactionId id, TransactionAttemp
         };
         calls.Send(context, participant, step, attempt.Options, (then, call) =>
         {
+            // The release at its end may have overtaken a hold that was sent again.
             if (_stage != Stage.Ended)
                 OnReply(then, participant, call.Result);
+            else if (call.Result.IsSuccess && !attempt.IsOptimistic)
+                calls.Tell(then, participant.Key, TransactionVerb.Release, id);
             next?.Invoke(then);
         });
         return true;
