@@ -142,7 +142,7 @@ public sealed class DatacenterTests
     {
         var cluster = new DistantCluster("east=3,west=2", nodes: 5);
         cluster.Transact(0, Each, "set a 1", "set b 1").ShouldBeNull();
-        cluster.Ordered.Where(request => request.Operation is TransactionOperation { Verb: TransactionVerb.Stage or TransactionVerb.Prepare })
+        cluster.Ordered.Where(request => request.Operation is TransactionOperation { Verb: TransactionVerb.DecideCommit or TransactionVerb.Prepare })
             .Select(request => request.NeedsEachDatacenter).Distinct().ShouldBe([true]);
         cluster.Kill(0, 1, 2);
         cluster.Pass(3);

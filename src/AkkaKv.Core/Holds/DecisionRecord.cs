@@ -19,14 +19,17 @@ public sealed record DecisionRecord(ulong Sequence, bool IsCommitted, long Writt
 {
     private const byte Format = 2;
 
-    // From format level 3.
-    private const byte StagedFormat = 3;
+    // From format level 3: a staged record, or a wide commit.
+    private const byte ParallelFormat = 3;
 
     /// <summary>An unused record is removed after this time.</summary>
     public static TimeSpan Lifetime { get; } = TimeSpan.FromSeconds(30);
 
     /// <summary>Set while the record has no outcome. The transaction has then committed if all keys have its intent.</summary>
     public StagedCommit? Staged { get; init; }
+
+    /// <summary>Its commit has promised more copies than a majority, so all owners must apply it before the record goes.</summary>
+    public bool IsWide { get; init; }
 
     public static StoreKey KeyOf(ulong record)
     {
@@ -39,13 +42,13 @@ public sealed record DecisionRecord(ulong Sequence, bool IsCommitted, long Writt
     public static DecisionRecord? Decode(ReadOnlyMemory<byte> bytes)
     {
         var input = new ByteReader(bytes);
-        if (input.Byte() is not ((Format or StagedFormat) and var format))
+        if (input.Byte() is not ((Format or ParallelFormat) and var format))
             return null;
-        bool isCommitted = input.Count(format == Format ? 1 : 0) == 1;
+        bool isCommitted = input.Count(1) == 1;
         (long writtenAt, ulong sequence) = (Intent.ReadMillis(ref input), input.VarInt());
-        StagedCommit? staged = format == StagedFormat ? new(input.UInt64(), (long)input.VarInt()) : null;
+        StagedCommit? staged = format == ParallelFormat && !isCommitted ? new(input.UInt64(), (long)input.VarInt()) : null;
         return EncodedKeys.Of(input.Take(input.Left)) is { } keys && input.IsComplete
-            ? new(sequence, isCommitted, writtenAt, keys) { Staged = staged }
+            ? new(sequence, isCommitted, writtenAt, keys) { Staged = staged, IsWide = format == ParallelFormat && isCommitted }
             : null;
     }
 
@@ -60,7 +63,8 @@ public sealed record DecisionRecord(ulong Sequence, bool IsCommitted, long Writt
             TransactionVerb.RemoveRecord when record?.Sequence == sequence && !isStaged => null,
             TransactionVerb.Stage when isNew =>
                 new(sequence, IsCommitted: false, nowMillis, operation.Keys) { Staged = new(operation.Id.Number, (long)operation.Version) },
-            TransactionVerb.DecideCommit when isNew => new(sequence, IsCommitted: true, nowMillis, operation.Keys),
+            TransactionVerb.DecideCommit when isNew =>
+                new(sequence, IsCommitted: true, nowMillis, operation.Keys) { IsWide = operation.Version == 1 },
             TransactionVerb.DecideCommit when isStaged => new(sequence, IsCommitted: true, nowMillis, record!.Keys),
             TransactionVerb.DecideAbort when isNew => new(sequence, IsCommitted: false, nowMillis, []),
             TransactionVerb.AbortStaged when isNew || isStaged => new(sequence, IsCommitted: false, nowMillis, []),
@@ -75,7 +79,7 @@ public sealed record DecisionRecord(ulong Sequence, bool IsCommitted, long Writt
     public ReadOnlyMemory<byte> Encode()
     {
         var output = new ByteWriter(48 + (32 * Keys.Count));
-        output.Byte(Staged is null ? Format : StagedFormat);
+        output.Byte(Staged is null && !IsWide ? Format : ParallelFormat);
         output.VarInt(IsCommitted ? 1UL : 0);
         output.VarInt((ulong)Math.Max(0, WrittenAtMillis));
         output.VarInt(Sequence);

@@ -42,6 +42,8 @@ internal sealed record ReadAccess(AccessMode Mode, Action<IActorContext, KvResul
 {
     private HeldValue? _found;
 
+    internal override bool IsReadingStep => true;
+
     public override KvResult<AccessResult> Run(IActorContext context, HeldValue stored) => AccessRules.Unchanged(_found = stored);
 
     public override void End(IActorContext context, KvResult<OperationResult>? result) =>

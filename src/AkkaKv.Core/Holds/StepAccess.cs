@@ -8,6 +8,8 @@ namespace AkkaKv.Core.Holds;
 /// <param name="Ends">The hold that ends with the step.</param>
 internal record StepAccess(KeyGate Gate, KeyRequest Request, KeyHold? Ends) : KeyAccess(AccessRules.ModeOf(Request.Step!))
 {
+    internal override bool IsReadingStep => Request.Step!.IsReadingStep;
+
     public override KvResult<AccessResult> Run(IActorContext context, HeldValue stored) =>
         AccessRules.Apply(context, stored, Request.Step!, Gate.BytesMax);
 

@@ -93,6 +93,7 @@ public sealed record TransactionOperation(TransactionVerb Verb, TransactionId Id
     public bool ReadsMajority { get; init; }
 
     /// <summary>For a validation: that of the peek. For a stage: the bucket's generation. For a fence: the holder's number.</summary>
+    /// <remarks>For the record of a commit: 1 if it <see cref="DecisionRecord.IsWide"/>.</remarks>
     public ulong Version { get; init; }
 
     public DecisionId Decision { get; init; }

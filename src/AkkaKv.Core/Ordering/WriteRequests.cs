@@ -15,6 +15,10 @@ internal sealed class WriteRequests
 
     public bool OnlyRead => All.TrueForAll(static one => one.Operation is CommandOperation { IsRead: true });
 
+    /// <summary>A reply says that W owners have the value, even if the operation has changed nothing.</summary>
+    public bool PromiseCopies =>
+        All.Exists(static one => one.Operation is not (CommandOperation { IsRead: true } or { IsReadingStep: true }));
+
     public bool NeedOnlyOwnCopy => All.TrueForAll(static one => one.Operation is KeyAccess { Mode: AccessMode.OwnCopy });
 
     /// <summary>False for a write with a condition: a second run could refuse it after readers have seen it.</summary>

@@ -42,6 +42,9 @@ internal sealed class ParallelCommit(TransactionId id, TransactionAttempt attemp
     // Its W, if that asks for more than a majority.
     private int? _wideQuorum;
 
+    // False below format level 3: the backup of an older release would miss a change that is still an intent.
+    private bool _repliesEarly;
+
     // A write that the commit needs has certainly not happened.
     private bool _lacksWrite;
     private bool _mayHaveCommitted;
@@ -55,9 +58,6 @@ internal sealed class ParallelCommit(TransactionId id, TransactionAttempt attemp
 
     /// <summary>Is called once. It gets null after a commit.</summary>
     public required Action<IActorContext, KvError?> Ended { get; init; }
-
-    // A lost owner or datacenter would keep its keys held. Once they are released, recovery finishes it with a majority.
-    private bool DecidesByWideQuorum => _error is null && _wideQuorum is not null;
 
     /// <summary>The error of a transaction that has certainly aborted, whatever the outcome of one of its steps was.</summary>
     public static KvError WithoutEffect(KvError cause) => cause.Outcome == KvOutcome.Indeterminate ? OrderErrors.NotBegun() : cause;
@@ -101,6 +101,7 @@ internal sealed class ParallelCommit(TransactionId id, TransactionAttempt attemp
     {
         Become(CommitStage.Confirming);
         (_decision, _error, _wideQuorum) = (decision, error, calls.WideQuorumOf(_written, attempt.Options));
+        _repliesEarly = calls.Formats >= FormatLevel.ParallelCommits;
         if (error is not null)
         {
             EndWithoutEffect(context);
@@ -110,8 +111,12 @@ internal sealed class ParallelCommit(TransactionId id, TransactionAttempt attemp
             // The hold of a register is not exclusive, so the reads count only from its intent.
             Ask(context, _written, TransactionVerb.Prepare, then => Confirm(then, OnPrepared));
         }
-        else if (calls.Formats < FormatLevel.ParallelCommits || !AreInOneBucket(_written))
+        else if (!_repliesEarly || _wideQuorum is not null || !AreInOneBucket(_written))
         {
+            // Recovery decides a staged commit with a majority, which would not keep a wider promise:
+            // 1. The far site has the staged record and both intents, and the client has its reply.
+            // 2. Recovery commits. The far site misses that, and gets the application of one key.
+            // 3. The near site is destroyed. The far one finds an intent missing, and discards the other.
             Action<IActorContext> part = After(2, OnPrepared);
             Ask(context, _written, TransactionVerb.Prepare, part);
             Confirm(context, part);
@@ -188,31 +193,28 @@ internal sealed class ParallelCommit(TransactionId id, TransactionAttempt attemp
         if (record?.Commits(_decision) is true)
         {
             Become(CommitStage.Applying);
-
-            // After an error recovery has committed it, with a majority. Only the application can then prove a wider quorum.
-            if (_error is null || _wideQuorum is null)
-                Acknowledge(context);
+            Acknowledge(context);
             Apply(context);
         }
         else if (record is not null || !_mayHaveCommitted)
         {
             Discard(context);
         }
-        else if (error is not null && context.Now < _givesUpAt && !DecidesByWideQuorum)
+        else if (error is not null && context.Now < _givesUpAt && _wideQuorum is null)
         {
             KeyCalls.RetryLater(context, Decide);
         }
         else
         {
             // Also without a record: it may have been removed after the commit.
+            // A wide quorum is not tried again, because a lost owner would keep the keys held. Recovery needs only a majority.
             End(context, TransactionErrors.Undecided());
         }
     }
 
-    // The backup of an older release would miss a change that is still an intent.
     private void Acknowledge(IActorContext context)
     {
-        if (_isAcknowledged || calls.Formats < FormatLevel.ParallelCommits)
+        if (_isAcknowledged || !_repliesEarly)
             return;
         _isAcknowledged = true;
         Committed(context);
@@ -230,7 +232,7 @@ internal sealed class ParallelCommit(TransactionId id, TransactionAttempt attemp
         bool areApplied = !Array.Exists(_written, static one => one.NeedsRelease);
         if (areApplied)
             records.Return(context, _decision);
-        if (!areApplied && context.Now < _givesUpAt && (_isAcknowledged || _wideQuorum is null))
+        if (!areApplied && context.Now < _givesUpAt)
             KeyCalls.RetryLater(context, Apply);
         else
             End(context, areApplied ? null : TransactionErrors.Undecided());
@@ -266,9 +268,9 @@ internal sealed class ParallelCommit(TransactionId id, TransactionAttempt attemp
         {
             Decision = _decision,
             Keys = Array.ConvertAll(_written, static one => one.Key),
-            Version = verb == TransactionVerb.Stage ? (ulong)_written[0].Generation : 0,
+            Version = verb == TransactionVerb.Stage ? (ulong)_written[0].Generation : _wideQuorum is null ? 0UL : 1,
         };
-        RequestOptions options = DecidesByWideQuorum ? KeyCalls.Majority with { W = _wideQuorum } : KeyCalls.Majority;
+        RequestOptions options = _wideQuorum is null ? KeyCalls.Majority : KeyCalls.Majority with { W = _wideQuorum };
         calls.SendToRecord(context, step, options, (then, record, error) =>
         {
             // Only the owners of this record may be out of reach. The next attempt opens one among those of its own keys.

@@ -50,7 +50,7 @@ public sealed record ProgramResponse(ulong Ticket, ProgramState State, ReadOnlyM
 /// <param name="Group">The number of the transaction at the executor.</param>
 public sealed record ConsentRequest(ulong Ticket, ulong Group, DecisionId Decision, ReadOnlyMemory<byte> Result, Address ReplyTo) : Message
 {
-    /// <summary>Its W asks for more than the majority with which recovery commits.</summary>
+    /// <summary>Its W asks for more than the majority that a read of the record proves.</summary>
     public bool HasWideQuorum { get; init; }
 }
 

@@ -74,7 +74,7 @@ internal sealed class Settlements(KeyCalls calls)
             else if (record is { Staged: not null })
                 Fence(then, last, record, isSweep: true, OnRead);
             else
-                Remove(then, key, last, record?.Keys ?? []);
+                Remove(then, key, last, record);
         }
     }
 
@@ -118,10 +118,13 @@ internal sealed class Settlements(KeyCalls calls)
         }
     }
 
-    private void Remove(IActorContext context, StoreKey record, DecisionId last, IReadOnlyList<StoreKey> committed)
+    // An owner that got the removal but not the application would discard its intent, once the other owners are lost.
+    private void Remove(IActorContext context, StoreKey record, DecisionId last, DecisionRecord? found)
     {
+        RequestOptions options =
+            found is { IsWide: true } ? KeyCalls.Majority with { W = calls.Routes.Ring.ReplicaCount } : KeyCalls.Majority;
         bool areApplied = true;
-        KeyCalls.ForEach(context, committed, Apply, then =>
+        KeyCalls.ForEach(context, found?.Keys ?? [], Apply, then =>
         {
             if (areApplied)
                 Send(then, record, TransactionVerb.RemoveRecord, last, (_, _) => _running.Remove(record));
@@ -131,7 +134,7 @@ internal sealed class Settlements(KeyCalls calls)
 
         bool Apply(IActorContext now, StoreKey key, Action<IActorContext> next)
         {
-            Send(now, key, TransactionVerb.Apply, last, (then, call) =>
+            calls.Send(now, key, StepOf(now, TransactionVerb.Apply, last), options, (then, call) =>
             {
                 areApplied &= call.Result.IsSuccess;
                 next(then);

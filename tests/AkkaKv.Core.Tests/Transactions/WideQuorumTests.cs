@@ -6,6 +6,7 @@ using AkkaKv.Core.Ring;
 using AkkaKv.Core.Tests.Harness;
 using AkkaKv.Core.Tests.Ordering;
 using AkkaKv.Core.Transactions;
+using AkkaKv.Core.Versions;
 
 namespace AkkaKv.Core.Tests.Transactions;
 
@@ -44,22 +45,48 @@ public sealed class WideQuorumTests
     [InlineData(Quorums.Each, false, "Indeterminate")]
     [InlineData(3, false, "Indeterminate")]
     [InlineData(Quorums.Each, true, "2,2")]
-    public void A_commit_by_recovery_is_acknowledged_only_once_W_owners_have_it(int w, bool westReturns, string reply)
+    public void A_commit_is_acknowledged_only_once_W_owners_have_its_outcome(int w, bool westReturns, string reply)
     {
         _programs.Options = new(W: w);
-        _programs.Delays = (_, to, message) => IsWriteInWest(to, message) || TestTransaction.VerbSentBy(message) == TransactionVerb.AbortStaged;
+        _programs.Delays = (_, to, message) => IsOutcomeInWest(to, message);
         List<string> result = _programs.Start(Primary, Both);
-        var staged = (TransactionOperation)_world.Trace.Select(sent => sent.Message).OfType<GatewayOperationRequest>()
-            .Single(step => TestTransaction.VerbSentBy(step) == TransactionVerb.Stage).Operation;
-        _world.Advance(TimeSpan.FromSeconds(3));
-        _world.Post(new Address(Primary, ActorRole.Transactions, 0), new IntentAbandoned(staged.Keys[0], staged.Decision));
-        _world.Advance(TimeSpan.FromMilliseconds(100));
+        result.ShouldBeEmpty();
 
-        _programs.Delays = (_, to, _) => !westReturns && to.Node == West;
-        _programs.Release();
+        if (westReturns)
+            _programs.Release();
 
         _programs.Finish(result).ShouldBe(reply);
         _world.RunAll(Primary, "get k", "get b").ShouldBe(["2", "2"]);
+    }
+
+    [Theory]
+    [InlineData(Quorums.Each, true, false)]
+    [InlineData(3, true, false)]
+    [InlineData(Quorums.Each, false, true)]
+    [InlineData(2, true, true)]
+    public void The_record_of_a_wide_commit_stays_while_an_owner_still_has_an_intent(int w, bool westLags, bool isRemoved)
+    {
+        _programs.Options = new(W: w);
+        _programs.Delays = (_, _, message) => TestTransaction.VerbSentBy(message) == TransactionVerb.Apply;
+        _programs.Run(Primary, Both).ShouldBe("2,2");
+        StoreKey record = _world.Trace.Select(sent => sent.Message).OfType<StoreWriteRequest>().Last(write => write.Key.IsDecision).Key;
+        _programs.Delays = (_, to, message) => westLags && IsWriteInWest(to, message);
+
+        _world.Post(new Address(Primary, ActorRole.Transactions, 0), new IntentDue(record));
+        _world.Advance(TimeSpan.FromSeconds(3));
+
+        _world.Trace.Exists(sent => TestTransaction.VerbSentBy(sent.Message) == TransactionVerb.RemoveRecord).ShouldBe(isRemoved);
+    }
+
+    [Fact]
+    public void The_record_of_a_wide_commit_keeps_its_bytes()
+    {
+        byte[] stored = Convert.FromHexString("0301E807020105036462306B");
+
+        DecisionRecord record = DecisionRecord.Decode(stored)!;
+
+        (record.Commits(new DecisionId(9, 2)), record.IsWide, record.Staged, $"{record.Keys[0]}").ShouldBe((true, true, null, "db0/k"));
+        record.Encode().ToArray().ShouldBe(stored);
     }
 
     [Theory]
@@ -69,8 +96,7 @@ public sealed class WideQuorumTests
     public void An_origin_takes_a_committed_record_as_proof_of_only_a_majority(int w, string reply)
     {
         _programs.Options = new(W: w);
-        _programs.Delays = (_, to, message) =>
-            IsWriteInWest(to, message) || message is ProgramResponse || TestTransaction.VerbSentBy(message) == TransactionVerb.AbortStaged;
+        _programs.Delays = (_, to, message) => IsOutcomeInWest(to, message) || message is ProgramResponse;
 
         _programs.Run(Other, Both).ShouldBe(reply);
     }
@@ -91,6 +117,9 @@ public sealed class WideQuorumTests
         _world.Finish(again).ShouldBe("0");
         _world.Trace.TakeWhile(sent => sent.Message is not GatewayOperationResponse).Count(sent => IsWriteInWest(sent.To, sent.Message)).ShouldBe(1);
     }
+
+    private bool IsOutcomeInWest(Address to, Message message) => to.Node == West && message is StoreWriteRequest { Key.IsDecision: true } write
+        && SiblingSetCodec.TryDecode(write.Object, out SiblingSet set) && DecisionRecord.Decode(set.Intent) is { IsCommitted: true };
 
     private bool IsWriteInWest(Address to, Message message) => to.Node == West && message is StoreWriteRequest;
 }
