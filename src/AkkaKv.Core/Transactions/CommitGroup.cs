@@ -71,7 +71,11 @@ internal sealed class CommitGroup
 
     private GroupMember Current => _members[Turns - 1];
 
-    public void Start(IActorContext context) => BeginTurn(context);
+    public void Start(IActorContext context)
+    {
+        Coordinator.Start(context);
+        BeginTurn(context);
+    }
 
     public void OnRequest(IActorContext context, GroupMember member)
     {

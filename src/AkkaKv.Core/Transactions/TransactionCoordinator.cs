@@ -67,6 +67,9 @@ internal sealed class TransactionCoordinator(TransactionId id, TransactionAttemp
         ? _participants.Values.Where(static one => one is { DefersWaiters: true, IsWritten: true }).OrderBy(static one => one.FirstChange)
         : [];
 
+    /// <summary>Its first client has its turn, and may work for a while before it takes a key.</summary>
+    public void Start(IActorContext context) => _since = context.Now;
+
     /// <param name="key">One that it holds.</param>
     public bool HasBlockedClients(EntryKey key) => _hasBlockedClients && ParticipantOf(key).HasBlockedClients;
 

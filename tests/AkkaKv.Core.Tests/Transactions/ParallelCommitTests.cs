@@ -93,6 +93,18 @@ public sealed class ParallelCommitTests
     }
 
     [Fact]
+    public void A_node_that_has_run_for_long_does_not_take_a_new_transaction_for_an_idle_one()
+    {
+        _world.Advance(TimeSpan.FromSeconds(80));
+        var transaction = new TestTransaction(_world, Primary, "db0", 1);
+        transaction.Start(TransactionAction.Begin).Finish().ShouldBe("");
+
+        _world.Advance(TimeSpan.FromMilliseconds(100));
+
+        transaction.Commit("incr k", "incr b").ShouldBe("2,2");
+    }
+
+    [Fact]
     public void A_commit_waits_for_one_round_of_syncs()
     {
         _programs.Delays = (_, _, message) => message is StoreWriteRequest;
