@@ -12,11 +12,11 @@ public enum HoldEvent : byte
     Lapsing = 1,
 
     /// <summary>The key is held for a blocked client, whose command has a reply now.</summary>
-    Offered = 2,
+    Woken = 2,
 }
 
 /// <summary>From a key's primary to the coordinator of its holder. A third node may pass it on. Its loss costs only time.</summary>
-/// <param name="Command">For an offer: the position of the command among those of the wait.</param>
+/// <param name="Command">For a wake-up: the position of the command among those of the wait.</param>
 public sealed record HoldNotice(TransactionId Holder, StoreKey Key, HoldEvent Event, int Command = 0) : Message;
 
 /// <summary>A key has an intent that no coordinator attends to. Sent only within a node.</summary>

@@ -37,7 +37,7 @@ internal sealed class KeyGate(HoldTable table, KeyRequest first)
 
     public bool Withholds => _hold is null && IsServing;
 
-    private bool IsServing => _hold?.IsOffer ?? (WaiterCount > 0 && !Turn.IsDeferred && (Inspection.IsReading || Inspection.IsDue));
+    private bool IsServing => _hold?.IsWakeUp ?? (WaiterCount > 0 && !Turn.IsDeferred && (Inspection.IsReading || Inspection.IsDue));
 
     private bool IsFree => _hold is null && !Inspection.StopsRequests && !Turn.IsDeferred;
 
@@ -66,7 +66,7 @@ internal sealed class KeyGate(HoldTable table, KeyRequest first)
             case TransactionVerb.Hold: Drop(own); Enqueue(context, request); break;
             case TransactionVerb.Execute when own is not null: Access(context, request, own); break;
             case null or TransactionVerb.Execute or TransactionVerb.Peek or TransactionVerb.Validate: Enqueue(context, request); break;
-            case TransactionVerb.Await: Await(context, request, isOffered: own is not null); break;
+            case TransactionVerb.Await: Await(context, request, isWoken: own is not null); break;
             case TransactionVerb.Serve: _hold?.DefersWaiters = false; Turn.Begin(context, request); break;
             case TransactionVerb.Renew: request.Reply(context, TransactionReply.Empty); break;
             case TransactionVerb.Release: Release(context, request, own); break;
@@ -129,7 +129,7 @@ internal sealed class KeyGate(HoldTable table, KeyRequest first)
                 Start(context, Waiting.TakeNext());
         }
 
-        if (_hold is { Draft.HasResult: true, IsOffer: false } && _successor is null && WaiterCount == 0 && !Key.IsStrong
+        if (_hold is { Draft.HasResult: true, IsWakeUp: false } && _successor is null && WaiterCount == 0 && !Key.IsStrong
             && Waiting.HasSuccessor)
             BeginSuccessor(context, Waiting.TakeNext(), _hold.Draft);
         if ((_successor ?? _hold) is { Stage: HoldStage.Open, IsWanted: false } hold && Waiting.HasOlderThan(hold.Id))
@@ -232,7 +232,7 @@ internal sealed class KeyGate(HoldTable table, KeyRequest first)
     private void Open(IActorContext context, KeyRequest request, KeyHold hold, KeyDraft draft)
     {
         hold.BecomeOpen(draft);
-        hold.DefersWaiters = !hold.IsOffer && WaiterCount > 0 && (request.Step!.IsWoken || Waiters.UseOtherKeys);
+        hold.DefersWaiters = !hold.IsWakeUp && WaiterCount > 0 && (request.Step!.IsWoken || Waiters.UseOtherKeys);
         Run(context, request, hold);
     }
 
@@ -293,7 +293,7 @@ internal sealed class KeyGate(HoldTable table, KeyRequest first)
             Turn.Defer(context.Now);
 
         // A blocked client does not wait for those after it.
-        if (hold is { IsOffer: false })
+        if (hold is { IsWakeUp: false })
             Drop(hold);
         if (ReferenceEquals(result?.Error, TransactionErrors.Unsettled))
             table.TakeBack(context, request);
@@ -309,13 +309,13 @@ internal sealed class KeyGate(HoldTable table, KeyRequest first)
             table.Schedule(context, this);
     }
 
-    private void Await(IActorContext context, KeyRequest request, bool isOffered)
+    private void Await(IActorContext context, KeyRequest request, bool isWoken)
     {
         bool fits = WaiterCount < table.WaitingMax;
         request.Reply(context, fits ? TransactionReply.Empty : NodeErrors.Busy(context.Self.Node.Name));
 
         // A repair or a write without an order can bring an element too.
-        if (fits && !isOffered && (Waiters.Add(request, context.Now) || context.Now - Inspection.ReadAt > KeyWaiters.RenewalPeriod / 2))
+        if (fits && !isWoken && (Waiters.Add(request, context.Now) || context.Now - Inspection.ReadAt > KeyWaiters.RenewalPeriod / 2))
             Inspection.RequireMajority();
     }
 
@@ -355,7 +355,7 @@ internal sealed class KeyGate(HoldTable table, KeyRequest first)
     private void OnInspected(IActorContext context, HeldValue? value)
     {
         if (value is not null)
-            _hold ??= Waiters.Offer(context, Key, value, Turn);
+            _hold ??= Waiters.Wake(context, Key, value, Turn);
         table.Schedule(context, this);
     }
 }

@@ -29,8 +29,8 @@ internal sealed class KeyHold(TransactionId id, NodeId? via, TimeSpan since)
 
     public TransactionId Id => id;
 
-    /// <summary>It began as an offer to a blocked client.</summary>
-    public bool IsOffer { get; init; }
+    /// <summary>The primary has begun it, to wake a blocked client.</summary>
+    public bool IsWakeUp { get; init; }
 
     /// <summary>Once its changes are applied, the key waits for its <see cref="WaiterTurn"/>.</summary>
     public bool DefersWaiters { get; set; }

@@ -40,7 +40,7 @@ internal sealed class KeyWaiters
 
     /// <summary>Holds the key for the first client that would get a reply, and tells its coordinator.</summary>
     /// <remarks>The client takes its element itself, so none is lost to a client that has left.</remarks>
-    public KeyHold? Offer(IActorContext context, StoreKey key, HeldValue value, WaiterTurn turn)
+    public KeyHold? Wake(IActorContext context, StoreKey key, HeldValue value, WaiterTurn turn)
     {
         CommandOperation? tried = null;
         foreach ((TransactionOperation wait, NodeId? via, _, _) in _waiters)
@@ -52,8 +52,8 @@ internal sealed class KeyWaiters
                     continue;
                 Remove(wait.Id);
                 turn.AddTargets(wait.Keys);
-                var hold = new KeyHold(wait.Id, via, context.Now) { IsOffer = true };
-                hold.Notify(context, key, HoldEvent.Offered, index);
+                var hold = new KeyHold(wait.Id, via, context.Now) { IsWakeUp = true };
+                hold.Notify(context, key, HoldEvent.Woken, index);
                 return hold;
             }
         }

@@ -107,7 +107,7 @@ public sealed record TransactionOperation(TransactionVerb Verb, TransactionId Id
     /// <summary>For a wait: its command has further keys.</summary>
     public bool HasOtherKeys { get; init; }
 
-    /// <summary>For a hold: its client was blocked, and has been offered a key.</summary>
+    /// <summary>For a hold: its client was blocked, and a key has woken it.</summary>
     public bool IsWoken { get; init; }
 
     /// <summary>Its key is that of a <see cref="DecisionRecord"/>.</summary>

@@ -83,7 +83,7 @@ internal sealed class DraftTree(StoreKey key, ulong digest) : UnfinishedTree(Sto
     {
         var output = new ByteWriter(320);
         output.Byte(AnchorFormat);
-        Journal.WriteRoots(ref output, Entries);
+        ChangeList.WriteRoots(ref output, Entries);
         return output.Written;
     }
 
@@ -91,7 +91,7 @@ internal sealed class DraftTree(StoreKey key, ulong digest) : UnfinishedTree(Sto
     public bool TryOpen(PageSource source)
     {
         var input = new ByteReader(source.Read(Anchor));
-        if (input.Byte() != AnchorFormat || (Journal.ReadRoots(ref input, source) is var saved && !input.IsComplete)
+        if (input.Byte() != AnchorFormat || (ChangeList.ReadRoots(ref input, source) is var saved && !input.IsComplete)
             || saved.Digest != digest)
             return false;
         Take(saved);

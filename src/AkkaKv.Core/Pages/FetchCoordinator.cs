@@ -226,7 +226,7 @@ internal sealed class FetchCoordinator(
 
     private void Merge(IActorContext context, SetMerge merge)
     {
-        merge.Step(Options.JournalPlacesMax, Options.FetchBytes);
+        merge.Step(Options.ChangeListPlacesMax, Options.FetchBytes);
         if (merge.IsComplete || !merge.Entries.IsPaged)
             Finish(context, merge.Finish());
         else

@@ -10,7 +10,7 @@ internal sealed class OpenValue(StoreKey key)
     public StoreKey Key => key;
 
     /// <summary>Null when the newest write is not paged.</summary>
-    public Journal? Journal { get; set; }
+    public ChangeList? ChangeList { get; set; }
 
     /// <summary>The durable version, and those that are being written.</summary>
     public List<StoredVersion> Versions { get; } = [];
@@ -51,7 +51,7 @@ internal sealed class OpenValues(long bytesMax)
 
     public long Bytes { get; private set; }
 
-    /// <summary>Journals should be folded now, because one that is closed must be repeated when it is opened again.</summary>
+    /// <summary>Change lists should be folded now, because one that is closed must be repeated when it is opened again.</summary>
     public bool IsNearlyFull => Bytes - _editedBytes > bytesMax / 2;
 
     public OpenValue? Find(StoreKey key) => _byKey.TryGetValue(key, out LinkedListNode<OpenValue>? node) ? node.Value : null;
@@ -84,11 +84,11 @@ internal sealed class OpenValues(long bytesMax)
     public void Measure(OpenValue value)
     {
         Bytes -= value.CountedBytes;
-        Bytes += value.CountedBytes = ValueBytes + value.EditedBytes + (value.Journal?.MemoryBytes ?? 0);
+        Bytes += value.CountedBytes = ValueBytes + value.EditedBytes + (value.ChangeList?.MemoryBytes ?? 0);
         for (LinkedListNode<OpenValue>? node = _byUse.First; node is not null && Bytes > bytesMax;)
         {
             (OpenValue oldest, node) = (node.Value, node.Next);
-            if (oldest != value && oldest is { IsInUse: false, Journal: null or { Folding: null } })
+            if (oldest != value && oldest is { IsInUse: false, ChangeList: null or { Folding: null } })
                 Close(oldest.Key);
         }
     }

@@ -10,14 +10,14 @@ public sealed record PageOptions
     /// <summary>The memory of one event loop: half for decoded pages, half for changes that are not folded into pages yet.</summary>
     public long CacheBytes { get; init; } = 64 << 20;
 
-    /// <summary>Every write repeats the changes in the head. Past this size they move to a page of the journal.</summary>
+    /// <summary>Every write repeats the changes in the head. Past this size they move to a page of the change list.</summary>
     public int HeadBytesMax { get; init; } = 256;
 
-    /// <summary>A journal is folded when it has changed this many places. More share more of the upper pages, but open slower.</summary>
-    public int JournalPlacesMax { get; init; } = 2048;
+    /// <summary>A change list is folded when it has changed this many places. More share more of the upper pages, but open slower.</summary>
+    public int ChangeListPlacesMax { get; init; } = 2048;
 
-    /// <summary>A journal is folded at this size, or at that of its value.</summary>
-    public int JournalBytesMax { get; init; } = 1 << 20;
+    /// <summary>A change list is folded at this size, or at that of its value.</summary>
+    public int ChangeListBytesMax { get; init; } = 1 << 20;
 
     /// <summary>The pages that background work reads or writes at a time, so that requests run in between.</summary>
     public int StepPages { get; init; } = 64;
@@ -31,7 +31,7 @@ public sealed record PageOptions
     /// <summary>What the repairs of one event loop fetch from other datacenters; 0 for no limit.</summary>
     public long FarBytesPerSecondMax { get; init; } = 8 << 20;
 
-    /// <summary>The time between two looks at the values that have journals or unused pages.</summary>
+    /// <summary>The time between two looks at the values that have change lists or unused pages.</summary>
     public TimeSpan UpkeepInterval { get; init; } = TimeSpan.FromSeconds(1);
 
     /// <summary>Unused pages stay this long, for the requests that still read an older version.</summary>

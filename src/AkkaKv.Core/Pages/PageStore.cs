@@ -9,7 +9,7 @@ public sealed class PageStore(IRecordReader store, PageOptions options)
 {
     private const int OpeningsMax = 64;
 
-    private readonly Dictionary<StoreKey, (ObjectHead Head, Func<Journal> Open)> _openings = [];
+    private readonly Dictionary<StoreKey, (ObjectHead Head, Func<ChangeList> Open)> _openings = [];
     private readonly PageCache _cache = new(options.CacheBytes / 2);
     private readonly Dictionary<StoreKey, StoreKey> _damagedPages = [];
     private ulong? _nextNumber;
@@ -174,7 +174,7 @@ public sealed class PageStore(IRecordReader store, PageOptions options)
         if (KnownVersionOf(key, stored) is { } known)
             return known;
         (StoredVersion version, OpenValue value) = (Open(key, stored).Version, Values.Use(key));
-        value.Journal = value.IsInUse ? value.Journal : version.Journal;
+        value.ChangeList = value.IsInUse ? value.ChangeList : version.ChangeList;
         value.Versions.Insert(0, value.Durable = version);
         Values.Measure(value);
         return version;
@@ -224,19 +224,19 @@ public sealed class PageStore(IRecordReader store, PageOptions options)
             : default;
 
     // An opening that has met a cold page is kept for the next attempt.
-    private Journal Open(StoreKey key, ObjectHead stored)
+    private ChangeList Open(StoreKey key, ObjectHead stored)
     {
         if (_openings.Count >= OpeningsMax)
             _openings.Clear();
         if (!_openings.TryGetValue(key, out var opening) || !opening.Head.Rest.Span.SequenceEqual(stored.Rest.Span))
         {
             PageSource source = SourceOf(key);
-            _openings[source.Key] = opening = (stored, Journal.OpenerOf(source, stored));
+            _openings[source.Key] = opening = (stored, ChangeList.OpenerOf(source, stored));
         }
 
-        Journal journal = opening.Open();
+        ChangeList changes = opening.Open();
         _openings.Remove(key);
-        return journal;
+        return changes;
     }
 
     private StoredVersion? KnownVersionOf(StoreKey key, ObjectHead head) =>

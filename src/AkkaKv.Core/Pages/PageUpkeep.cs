@@ -3,22 +3,22 @@ using AkkaKv.Core.Versions;
 
 namespace AkkaKv.Core.Pages;
 
-/// <summary>Timer: folds idle journals, and begins the sweeps that are due.</summary>
+/// <summary>Timer: folds idle change lists, and begins the sweeps that are due.</summary>
 internal sealed record UpkeepDue : Message, IPageNews;
 
-/// <summary>Decides when the journals of one partition are spilled and folded, and when their unused pages are freed.</summary>
+/// <summary>Decides when the change lists of one partition are spilled and folded, and when their unused pages are freed.</summary>
 /// <param name="maySweep">False while the key has pages in use that a sweep could not find, such as those of a fetch.</param>
 internal sealed class PageUpkeep(PageOptions options, Func<IActorContext, StoreKey, bool> maySweep)
 {
-    // A shorter journal opens fast enough, and its fold would write the upper pages for too few changes.
-    private const int ShortJournalShare = 64;
+    // A shorter change list opens fast enough, and its fold would write the upper pages for too few changes.
+    private const int ShortListShare = 64;
 
     // A sweep costs as much as its value is large, so it waits for this share of unused bytes.
     private const int UnusedShare = 8;
 
     private static readonly Comparer<StoreKey> ByHash = Comparer<StoreKey>.Create(StoreKey.CompareByHash);
 
-    // The keys with long journals, and whether they were written since the last look.
+    // The keys with long change lists, and whether they were written since the last look.
     private readonly SortedDictionary<StoreKey, bool> _long = new(ByHash);
     private readonly Dictionary<StoreKey, long> _unusedBytes = [];
     private readonly Dictionary<StoreKey, StoreKey?> _suspects = [];
@@ -29,23 +29,23 @@ internal sealed class PageUpkeep(PageOptions options, Func<IActorContext, StoreK
     private bool _hasFoldFailed;
 
     /// <summary>True when further writes must wait for the fold, which bounds their memory.</summary>
-    public bool IsOverrun(Journal? journal) =>
-        journal is { Folding: not null }
-            && (journal.Places > 3L * options.JournalPlacesMax || journal.Bytes > 3L * options.JournalBytesMax);
+    public bool IsOverrun(ChangeList? changes) =>
+        changes is { Folding: not null }
+            && (changes.Places > 3L * options.ChangeListPlacesMax || changes.Bytes > 3L * options.ChangeListBytesMax);
 
-    public void OnAppended(IActorContext context, Journal journal)
+    public void OnAppended(IActorContext context, ChangeList changes)
     {
         var pages = PageStore.Of(context);
-        long valueBytes = journal.Newest.Tree.Bytes;
-        bool isDue = journal.Places >= options.JournalPlacesMax || valueBytes < journal.Base.Tree.Bytes / 2
-            || journal.Bytes >= Math.Clamp(valueBytes, options.JournalBytesMax / ShortJournalShare, options.JournalBytesMax)
-            || (IsLong(journal) && pages.Values.IsNearlyFull);
-        if (IsLong(journal))
-            Watch(context, journal.Source.Key);
+        long valueBytes = changes.Newest.Tree.Bytes;
+        bool isDue = changes.Places >= options.ChangeListPlacesMax || valueBytes < changes.Base.Tree.Bytes / 2
+            || changes.Bytes >= Math.Clamp(valueBytes, options.ChangeListBytesMax / ShortListShare, options.ChangeListBytesMax)
+            || (IsLong(changes) && pages.Values.IsNearlyFull);
+        if (IsLong(changes))
+            Watch(context, changes.Source.Key);
 
         // A value that is written once needs no second copy.
-        if (!(isDue && TryFold(context, journal)) && journal is { Spilling: null, Edits: > 1 } && journal.TailBytes > options.HeadBytesMax)
-            context.Spawn(ActorRole.Pages, new SpillCoordinator(journal, pages.TakeNumber(context), context.Self));
+        if (!(isDue && TryFold(context, changes)) && changes is { Spilling: null, Edits: > 1 } && changes.TailBytes > options.HeadBytesMax)
+            context.Spawn(ActorRole.Pages, new SpillCoordinator(changes, pages.TakeNumber(context), context.Self));
     }
 
     public void OnFolded(IActorContext context, FoldEnded fold)
@@ -57,7 +57,7 @@ internal sealed class PageUpkeep(PageOptions options, Func<IActorContext, StoreK
 
     public void CountUnused(IActorContext context, StoreKey key, long bytes)
     {
-        long valueBytes = PageStore.Of(context).Values.Find(key)?.Journal?.Newest.Tree.Bytes ?? 0;
+        long valueBytes = PageStore.Of(context).Values.Find(key)?.ChangeList?.Newest.Tree.Bytes ?? 0;
         if (bytes > 0 && (_unusedBytes[key] = _unusedBytes.GetValueOrDefault(key) + bytes) >= valueBytes / UnusedShare)
             Sweep(context, key);
     }
@@ -83,7 +83,7 @@ internal sealed class PageUpkeep(PageOptions options, Func<IActorContext, StoreK
     public void OnMarked(IActorContext context, StoreKey key)
     {
         _marking--;
-        if (PageStore.Of(context).Values.Find(key)?.Journal is { } journal && IsLong(journal))
+        if (PageStore.Of(context).Values.Find(key)?.ChangeList is { } changes && IsLong(changes))
             Watch(context, key);
         SweepNext(context);
     }
@@ -95,8 +95,8 @@ internal sealed class PageUpkeep(PageOptions options, Func<IActorContext, StoreK
         {
             if (wasWritten || foldsLeft == 0)
                 _long[key] = false;
-            else if (_long.Remove(key) && PageStore.Of(context).Values.Find(key)?.Journal is { } journal && IsLong(journal))
-                foldsLeft -= TryFold(context, journal) ? 1 : 0;
+            else if (_long.Remove(key) && PageStore.Of(context).Values.Find(key)?.ChangeList is { } changes && IsLong(changes))
+                foldsLeft -= TryFold(context, changes) ? 1 : 0;
         }
 
         SweepNext(context);
@@ -104,8 +104,8 @@ internal sealed class PageUpkeep(PageOptions options, Func<IActorContext, StoreK
             StartTimer(context);
     }
 
-    private bool IsLong(Journal journal) =>
-        journal.Places > options.JournalPlacesMax / ShortJournalShare || journal.Bytes > options.JournalBytesMax / ShortJournalShare;
+    private bool IsLong(ChangeList changes) =>
+        changes.Places > options.ChangeListPlacesMax / ShortListShare || changes.Bytes > options.ChangeListBytesMax / ShortListShare;
 
     private void Watch(IActorContext context, StoreKey key)
     {
@@ -113,11 +113,11 @@ internal sealed class PageUpkeep(PageOptions options, Func<IActorContext, StoreK
         StartTimer(context);
     }
 
-    private bool TryFold(IActorContext context, Journal journal)
+    private bool TryFold(IActorContext context, ChangeList changes)
     {
-        if (journal.Folding is not null || _hasFoldFailed)
+        if (changes.Folding is not null || _hasFoldFailed)
             return false;
-        context.Spawn(ActorRole.Pages, new FoldCoordinator(PageStore.Of(context), journal, context.Self));
+        context.Spawn(ActorRole.Pages, new FoldCoordinator(PageStore.Of(context), changes, context.Self));
         return true;
     }
 

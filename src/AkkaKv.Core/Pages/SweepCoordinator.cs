@@ -63,11 +63,11 @@ internal sealed class SweepCoordinator(PageStore pages, StoreKey key, StoreKey? 
             pages.VersionOf(key, stored);
         OpenValue? value = pages.Values.Find(key);
         value?.Versions.ForEach(Add);
-        if (value?.Journal is { } journal)
+        if (value?.ChangeList is { } changes)
         {
-            Add(journal.Version);
-            Add(journal.Folding?.Tree ?? EntryTree.Empty);
-            _marked.Add(journal.Spilling ?? 0);
+            Add(changes.Version);
+            Add(changes.Folding?.Tree ?? EntryTree.Empty);
+            _marked.Add(changes.Spilling ?? 0);
         }
 
         pages.Unfinished.FindAll(tree => tree.Key.Equals(key)).ForEach(tree => Add(tree.Entries));
@@ -75,8 +75,8 @@ internal sealed class SweepCoordinator(PageStore pages, StoreKey key, StoreKey? 
             Add(draft.Replaced);
         EntryTree[] snapshots = pages.Snapshots.TreesOf(context, key);
         Array.ForEach(snapshots, Add);
-        _leavesPages = snapshots.Length > 0 || value is { Journal: not null, Durable: null }
-            || value?.Versions.Exists(version => version.Base != value.Journal?.Base.Tree) is true;
+        _leavesPages = snapshots.Length > 0 || value is { ChangeList: not null, Durable: null }
+            || value?.Versions.Exists(version => version.Base != value.ChangeList?.Base.Tree) is true;
         Mark(context);
     }
 

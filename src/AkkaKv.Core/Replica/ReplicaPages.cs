@@ -12,7 +12,7 @@ namespace AkkaKv.Core.Replica;
 /// <summary>Stores the large sets of one replica as heads and pages. The replica's other parts see only sets. See ADR 93.</summary>
 internal sealed class ReplicaPages
 {
-    // Refused writes stay in a journal until the next write undoes them. Past this size the journal is opened again instead.
+    // Refused writes stay in a change list until the next write undoes them. Past this size the change list is opened again instead.
     private const int RefusedBytesMax = 16 << 10;
 
     // Clients repeat writes that time out. Without a limit, a slow disk would work only for those who have stopped waiting.
@@ -86,7 +86,7 @@ internal sealed class ReplicaPages
     public bool IsDamaged(StoreKey key) => Store.IsDamaged(key);
 
     /// <summary>True when the key's record is a head, whose size says nothing about a response.</summary>
-    public bool IsOpen(StoreKey key) => Store.Values.Find(key)?.Journal is not null;
+    public bool IsOpen(StoreKey key) => Store.Values.Find(key)?.ChangeList is not null;
 
     /// <inheritdoc cref="OpenValue.Edited"/>
     public SiblingSet? EditedOf(IActorContext context, StoreKey key) =>
@@ -170,7 +170,7 @@ internal sealed class ReplicaPages
             _records.Refuse(context, change, ReplicaOutcome.Corrupt);
         else if (change is ReplicaChange.Put && context.Now - change.DeferredAt > DeferralMax)
             _records.Refuse(context, change, ReplicaOutcome.Busy);
-        else if (!_deferred.ContainsKey(work.Key) && !_upkeep.IsOverrun(Store.Values.Find(work.Key)?.Journal))
+        else if (!_deferred.ContainsKey(work.Key) && !_upkeep.IsOverrun(Store.Values.Find(work.Key)?.ChangeList))
             return true;
         else
             Defer(context, work.Key, change);
@@ -238,21 +238,21 @@ internal sealed class ReplicaPages
         if (DraftTree.Under(set) is { } draft)
             Rebase(work.Key, draft.ToSet());
         OpenValue value = BeginWrite(work.Key);
-        value.Journal = set.IsPaged ? value.Journal ?? new Journal(Store.SourceOf(work.Key), EntryTree.Empty) : null;
-        if (value.Journal is not { } journal)
+        value.ChangeList = set.IsPaged ? value.ChangeList ?? new ChangeList(Store.SourceOf(work.Key), EntryTree.Empty) : null;
+        if (value.ChangeList is not { } changes)
             return (set, bytes);
-        journal.IsDraining = !context.Store.HasRoomFor(0) && !SpaceRules.NeedsSpace(work.Key, work.Durable ?? SiblingSet.Empty, set);
-        journal.Append(set.StoredEntries);
-        value.Versions.Add(journal.Version);
-        (set, bytes) = (set.With(journal.Newest.Tree), journal.EncodeHead(set));
+        changes.IsDraining = !context.Store.HasRoomFor(0) && !SpaceRules.NeedsSpace(work.Key, work.Durable ?? SiblingSet.Empty, set);
+        changes.Append(set.StoredEntries);
+        value.Versions.Add(changes.Version);
+        (set, bytes) = (set.With(changes.Newest.Tree), changes.EncodeHead(set));
         Store.Values.Measure(value);
-        _upkeep.OnAppended(context, journal);
+        _upkeep.OnAppended(context, changes);
         return (set, bytes);
     }
 
     /// <summary>The next write starts from these entries. If they are paged, all their pages are saved.</summary>
     public void Rebase(StoreKey key, SiblingSet saved) =>
-        BeginWrite(key).Journal = saved.IsPaged ? new Journal(Store.SourceOf(key), saved.StoredEntries) : null;
+        BeginWrite(key).ChangeList = saved.IsPaged ? new ChangeList(Store.SourceOf(key), saved.StoredEntries) : null;
 
     public void OnDurable(IActorContext context, StagedWrite<SiblingSet, ReplicaChange> write)
     {
@@ -263,7 +263,7 @@ internal sealed class ReplicaPages
         if (Store.Values.Find(key) is not { } value)
             return;
         int at = value.PlaceOf(write.Record.StoredEntries);
-        bool isReplaced = at < 0 || value.Durable?.Journal != value.Versions[at].Journal;
+        bool isReplaced = at < 0 || value.Durable?.ChangeList != value.Versions[at].ChangeList;
         value.Durable = at < 0 ? null : value.Versions[at];
         value.Versions.RemoveRange(0, at >= 0 ? at : write.Work.WritesUnderWay == 0 ? value.Versions.Count : 0);
         value.IsAhead = write.Work.Staged != write.Record;
@@ -290,10 +290,10 @@ internal sealed class ReplicaPages
         if (Store.Values.Find(key) is not { } value)
             return;
         value.IsInUse = false;
-        if (value is { Edited: not null, Journal: null, Versions: [] })
+        if (value is { Edited: not null, ChangeList: null, Versions: [] })
             return;
-        if (value is not { Journal: { } journal, Durable: { } durable } || durable.Journal != journal
-            || (value.IsAhead && journal.TailBytes > RefusedBytesMax))
+        if (value is not { ChangeList: { } changes, Durable: { } durable } || durable.ChangeList != changes
+            || (value.IsAhead && changes.TailBytes > RefusedBytesMax))
             Store.Values.Close(key);
         else
             value.KeepOnly(durable);
@@ -301,8 +301,8 @@ internal sealed class ReplicaPages
 
     public void Apply(IActorContext context, Work work, ReplicaChange.NewBase change)
     {
-        if (work.Staged!.IsPaged && Store.Values.Find(work.Key) is { Journal: { } journal, Versions: [.., var last] }
-            && last.Base != journal.Base.Tree)
+        if (work.Staged!.IsPaged && Store.Values.Find(work.Key) is { ChangeList: { } changes, Versions: [.., var last] }
+            && last.Base != changes.Base.Tree)
             _records.Write(context, work, work.Staged, SiblingSetCodec.Encode(work.Staged), change);
     }
 
@@ -366,7 +366,7 @@ internal sealed class ReplicaPages
     private void OnMarked(IActorContext context, SweepMarked marked)
     {
         _upkeep.OnMarked(context, marked.Key);
-        if (Store.Values.Find(marked.Key) is { Journal: { } journal, Versions: [.., var last] } && last.Base != journal.Base.Tree)
+        if (Store.Values.Find(marked.Key) is { ChangeList: { } changes, Versions: [.., var last] } && last.Base != changes.Base.Tree)
             _records.Change(context, marked.Key, ReplicaChange.NewBase.Instance);
         if (marked.Damaged is not { } page)
             return;

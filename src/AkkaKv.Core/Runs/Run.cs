@@ -13,7 +13,7 @@ internal enum StepState : byte
     Waiting,
 
     /// <summary>It was sent in a batch that runs only after this node's decision.</summary>
-    Offered,
+    Reserving,
 
     /// <summary>Its primary has reserved its key.</summary>
     Reserved,

@@ -80,18 +80,18 @@ internal sealed class RunSender(RouteTable routes)
     {
         if (Find(response.Ticket, out int first) is not { } run)
             return null;
-        (int position, bool isOffer, bool awaitsOthers) = (0, run.Steps[first].State == StepState.Offered, false);
+        (int position, bool reserves, bool awaitsOthers) = (0, run.Steps[first].State == StepState.Reserving, false);
         foreach (ref Step step in run.Steps)
         {
             if (step.Batch != first)
-                awaitsOthers |= step.State == StepState.Offered;
+                awaitsOthers |= step.State == StepState.Reserving;
             else if (position++ < response.Taken)
-                step.State = isOffer ? StepState.Reserved : step.State;
-            else if (step.State is StepState.Offered or StepState.Sent)
+                step.State = reserves ? StepState.Reserved : step.State;
+            else if (step.State is StepState.Reserving or StepState.Sent)
                 TakeBack(run, ref step, window: 2 * response.Taken);
         }
 
-        if (isOffer && !awaitsOthers)
+        if (reserves && !awaitsOthers)
             Decide(context, run);
         return run.Awaited == 0 ? run : null;
     }
@@ -103,11 +103,11 @@ internal sealed class RunSender(RouteTable routes)
         TimeSpan deadline = run.SentAt + run.Quorum.Timeout < run.Deadline ? run.SentAt + run.Quorum.Timeout : run.Deadline;
         for (int at = 0; at < run.Steps.Length; at++)
         {
-            if (run.Steps[at] is not { State: StepState.Offered or StepState.Sent, Route: { } route } step)
+            if (run.Steps[at] is not { State: StepState.Reserving or StepState.Sent, Route: { } route } step)
                 continue;
             (bool isLate, bool isLost) = routes.Review(route, run.SentAt, deadline, now);
-            decides |= step.State == StepState.Offered && (isLost || isLate);
-            if (step.State == StepState.Offered || !isLost)
+            decides |= step.State == StepState.Reserving && (isLost || isLate);
+            if (step.State == StepState.Reserving || !isLost)
                 continue;
             run.Fail(context, at, OrderErrors.NotConfirmed(route.Way.Owner.Name));
             run.Awaited--;
@@ -144,10 +144,10 @@ internal sealed class RunSender(RouteTable routes)
         (int running, bool isCut) = (0, false);
         foreach (ref Step step in run.Steps)
         {
-            isCut |= step.State is StepState.Waiting or StepState.Offered;
+            isCut |= step.State is StepState.Waiting or StepState.Reserving;
             if (!isCut && step.State == StepState.Reserved)
                 (step.State, counts[step.Batch], running) = (StepState.Sent, counts[step.Batch] + 1, running + 1);
-            else if (step.State is StepState.Offered or StepState.Reserved)
+            else if (step.State is StepState.Reserving or StepState.Reserved)
                 TakeBack(run, ref step, window: 1);
         }
 
@@ -199,7 +199,7 @@ internal sealed class RunSender(RouteTable routes)
 
         bool reserves = _batch.Count < _chosen.Count;
         foreach (OrderRequest request in _batch)
-            steps[IndexOf(request.Ticket)].State = reserves ? StepState.Offered : StepState.Sent;
+            steps[IndexOf(request.Ticket)].State = reserves ? StepState.Reserving : StepState.Sent;
         if (_chosen.Count == 1)
             context.Send(target.Way.Ahead(new Address(context.Self.Node, ActorRole.Order, (ulong)target.Partition)), _batch[0]);
         else

@@ -11,10 +11,10 @@ internal sealed class BlockedWait(TransactionId id, TransactionAttempt attempt, 
     private readonly StoreKey[] _targets = [.. keys.Where(static one => one.Steps.Count == 0).Select(static one => one.Key)];
     private TimeSpan _renewAt;
 
-    /// <summary>The position of the step whose key was offered; null while the client waits.</summary>
+    /// <summary>The position of the step whose key has woken the client; null while that waits.</summary>
     public int? Ready { get; set; }
 
-    /// <param name="answered">Is called when all primaries have answered, unless an offer has come.</param>
+    /// <param name="answered">Is called when all primaries have answered, unless one has woken the client.</param>
     public void Announce(IActorContext context, Action<IActorContext>? answered)
     {
         (_renewAt, int open) = (context.Now + KeyWaiters.RenewalPeriod, keys.Length - _targets.Length);

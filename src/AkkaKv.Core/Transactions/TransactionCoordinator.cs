@@ -182,7 +182,7 @@ internal sealed class TransactionCoordinator(TransactionId id, TransactionAttemp
         if (!_participants.TryGetValue(StoreKey.Of(notice.Key.Bucket, notice.Key.Name.Span), out Participant? participant))
             return false;
         if (_wait is { Ready: null })
-            return notice.Event == HoldEvent.Offered && TryTakeOffer(context, participant, notice.Command);
+            return notice.Event == HoldEvent.Woken && TryWake(context, participant, notice.Command);
         participant.IsWanted |= notice.Event == HoldEvent.Wanted;
         if (notice.Event == HoldEvent.Lapsing)
             calls.Tell(context, participant.Key, TransactionVerb.Renew, id);
@@ -306,16 +306,16 @@ internal sealed class TransactionCoordinator(TransactionId id, TransactionAttemp
         return replies;
     }
 
-    private bool TryTakeOffer(IActorContext context, Participant offered, int command)
+    private bool TryWake(IActorContext context, Participant ready, int command)
     {
-        if (command >= offered.Steps.Count)
+        if (command >= ready.Steps.Count)
             return false;
-        _participants.Remove(offered.Key);
+        _participants.Remove(ready.Key);
         ReleaseAll(context);
         _participants.Clear();
-        _participants.Add(offered.Key, offered);
-        _wait!.Ready = offered.Steps[command].Index;
-        offered.Steps.Clear();
+        _participants.Add(ready.Key, ready);
+        _wait!.Ready = ready.Steps[command].Index;
+        ready.Steps.Clear();
         RespondToWait(context);
         return true;
     }

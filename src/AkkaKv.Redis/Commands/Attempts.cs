@@ -48,7 +48,7 @@ internal sealed class Attempts(RedisClient client, IEnumerable<EntryKey> keys)
     public (ProgramKind Kind, IReadOnlyList<Request> Requests)? Program { get; init; }
 
     /// <summary>The attempt in which a blocked client has got its key; null for none.</summary>
-    public ICommandTransaction? Offered { get; init; }
+    public ICommandTransaction? Woken { get; init; }
 
     /// <summary>Takes its place where the store <see cref="ICommandStore.AllowsUnordered"/>. Null runs its body on one slot.</summary>
     public Func<ValueTask<Reply>>? Unordered { get; init; }
@@ -84,7 +84,7 @@ internal sealed class Attempts(RedisClient client, IEnumerable<EntryKey> keys)
 
         // Commands on one key share their writes at its primary. Each write of a strong key has a version of its own.
         _isOrdered = AreOrdered(client, _keys);
-        _isGrouped = _isOrdered && !OnlyReads && !UsesPieces && Offered is null && client.Options == RequestOptions.Default
+        _isGrouped = _isOrdered && !OnlyReads && !UsesPieces && Woken is null && client.Options == RequestOptions.Default
             && _keys.Count > (IsScript ? 0 : 1) && _keys.Count <= SharedKeysMax
             && !_keys.Any(static key => StrongNames.IsStrong(key.Bucket));
         if (client.Forwarded is { } forwarded)
@@ -108,7 +108,7 @@ internal sealed class Attempts(RedisClient client, IEnumerable<EntryKey> keys)
             }
 
             // An element that is taken for a client that has left is lost.
-            if (Offered is not null)
+            if (Woken is not null)
                 client.Closed.ThrowIfCancellationRequested();
             _keys.UnionWith(_used);
             _options = _options with { IsOptimistic = false, IsRepeated = true };
@@ -167,7 +167,7 @@ internal sealed class Attempts(RedisClient client, IEnumerable<EntryKey> keys)
                 ? ProgramCodec.Encode(client, kind, requests)
                 : default,
         };
-        ICommandTransaction core = (options.IsRepeated ? null : Offered) ?? Node.Commands!.Begin(options);
+        ICommandTransaction core = (options.IsRepeated ? null : Woken) ?? Node.Commands!.Begin(options);
         using var transaction = new PrimaryTransaction(core, Node.Api.Limits.ValueBytesMax)
         {
             Now = Node.Store.Now,

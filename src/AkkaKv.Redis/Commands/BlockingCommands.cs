@@ -48,7 +48,7 @@ internal static class BlockingCommands
         if (reply is null && !ended.IsCancellationRequested)
         {
             client.IsWaiting = true;
-            reply = await client.Node.Blocked.WaitAsync(keys, () => FirstOfAsync(client, request, attempts, offered: null), ended.Token);
+            reply = await client.Node.Blocked.WaitAsync(keys, () => FirstOfAsync(client, request, attempts, woken: null), ended.Token);
         }
 
 
@@ -120,7 +120,7 @@ internal static class BlockingCommands
 
     // After an error without an effect, the command keeps waiting.
     private static async ValueTask<Reply?> FirstOfAsync(
-        RedisClient client, Request request, Request[] attempts, ICommandTransaction? offered)
+        RedisClient client, Request request, Request[] attempts, ICommandTransaction? woken)
     {
         Authorization.Require(client, request);
         try
@@ -128,7 +128,7 @@ internal static class BlockingCommands
             foreach (Request attempt in attempts)
             {
                 client.Closed.ThrowIfCancellationRequested();
-                if (await TakeAsync(client, attempt, offered) is { IsNull: false } reply)
+                if (await TakeAsync(client, attempt, woken) is { IsNull: false } reply)
                     return reply;
             }
         }
@@ -140,11 +140,11 @@ internal static class BlockingCommands
         return null;
     }
 
-    private static ValueTask<Reply> TakeAsync(RedisClient client, Request attempt, ICommandTransaction? offered)
+    private static ValueTask<Reply> TakeAsync(RedisClient client, Request attempt, ICommandTransaction? woken)
     {
         EntryKey[] keys = KeysOf(client, attempt);
         Func<ValueTask<Reply>> unordered = () => client.Node.Router.RunAsync(client.OperationOnAllOf(attempt));
-        return new Attempts(client, keys) { Offered = offered, Unordered = unordered }
+        return new Attempts(client, keys) { Woken = woken, Unordered = unordered }
             .RunAsync(async transaction => keys is [var only]
                 ? (await transaction.RunLastAsync([new KeyStep(only, attempt, client.Resp)]))[0]
                 : await Atomic.CallAsync(client, attempt));

@@ -84,7 +84,7 @@ internal static class TransactionMessages
         return new(
             FromProto(notice.Holder, sender),
             key,
-            (HoldEvent)Fields.IntOf(notice.Event, 0, (int)HoldEvent.Offered, "an event of a hold is known"),
+            (HoldEvent)Fields.IntOf(notice.Event, 0, (int)HoldEvent.Woken, "an event of a hold is known"),
             Fields.IntOf(notice.Command, 0, int.MaxValue, "commands are counted in 31 bits"));
     }
 

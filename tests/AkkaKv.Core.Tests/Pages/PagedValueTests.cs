@@ -106,7 +106,7 @@ public sealed partial class PagedValueTests(ITestOutputHelper output)
     }
 
     [Fact]
-    public void A_restart_repeats_the_journal_and_frees_the_pages_of_an_unfinished_fold()
+    public void A_restart_repeats_the_change_list_and_frees_the_pages_of_an_unfinished_fold()
     {
         Fill(2000, "zadd", "# member#");
         for (int one = 0; one < 10; one++)
@@ -231,7 +231,7 @@ public sealed partial class PagedValueTests(ITestOutputHelper output)
 
     // A fixture is never overwritten: a new format gets a new file.
     [Fact]
-    public void The_first_format_of_heads_journals_pages_and_hints_opens()
+    public void The_first_format_of_heads_change_lists_pages_and_hints_opens()
     {
         if (Environment.GetEnvironmentVariable("AKKAKV_WRITE_PAGES") == "1" && !File.Exists(FixturePath()))
             WriteFixture();

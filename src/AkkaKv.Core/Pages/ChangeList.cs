@@ -4,21 +4,21 @@ using AkkaKv.Core.Versions;
 
 namespace AkkaKv.Core.Pages;
 
-/// <summary>A point in a journal: the entries, and the edits that have led to them.</summary>
+/// <summary>A point in a change list: the entries, and the edits that have led to them.</summary>
 /// <param name="Places">About the number of leaves that the edits have changed.</param>
-internal readonly record struct JournalMark(EntryTree Tree, long Edits, long Places, long Bytes);
+internal readonly record struct ChangeMark(EntryTree Tree, long Edits, long Places, long Bytes);
 
 /// <summary>The entries of one head, and the pages from which they can be made again.</summary>
-internal sealed record StoredVersion(Journal Journal, EntryTree Tree, EntryTree Base, ImmutableStack<(ulong Page, long LastEdit)> Pages);
+internal sealed record StoredVersion(ChangeList ChangeList, EntryTree Tree, EntryTree Base, ImmutableStack<(ulong Page, long LastEdit)> Pages);
 
 /// <summary>How a node stores the entries of one key: a tree in pages, and the edits since then.</summary>
 /// <remarks>
 /// Invariant: a head names only durable pages, and holds all other edits itself. So a write is one record, and a crash between pages leaves
 /// only unused ones. Layout after the shared part of a head: the roots of the entries and of their index, each 0, or 1 and a reference; the
-/// number of edits since; their places; their size; the newest page of the journal (8 bytes); the newest edits, each with its length.
-/// A page of the journal has the format byte, the number of the page before it, and edits.
+/// number of edits since; their places; their size; the newest page of the change list (8 bytes); the newest edits, each with its length.
+/// A page of the change list has the format byte, the number of the page before it, and edits.
 /// </remarks>
-internal sealed class Journal
+internal sealed class ChangeList
 {
     private const byte PageFormat = 2;
 
@@ -30,25 +30,25 @@ internal sealed class Journal
     private ImmutableStack<(ulong Page, long LastEdit)> _pages = [];
 
     /// <param name="saved">All its nodes are saved, and those of its index.</param>
-    public Journal(PageSource source, EntryTree saved)
+    public ChangeList(PageSource source, EntryTree saved)
     {
         Source = source;
-        Base = Newest = new JournalMark(VersionOf(saved, new object()), 0, 0, 0);
+        Base = Newest = new ChangeMark(VersionOf(saved, new object()), 0, 0, 0);
     }
 
     public PageSource Source { get; }
 
-    public JournalMark Base { get; private set; }
+    public ChangeMark Base { get; private set; }
 
-    public JournalMark Newest { get; private set; }
+    public ChangeMark Newest { get; private set; }
 
     /// <summary>The next base while its pages are written; else null.</summary>
-    public JournalMark? Folding { get; set; }
+    public ChangeMark? Folding { get; set; }
 
     /// <summary>The store is full, and takes the latest write all the same. So it takes the pages that follow from it too.</summary>
     public bool IsDraining { get; set; }
 
-    /// <summary>The next page of the journal while it is written; else null.</summary>
+    /// <summary>The next page of the change list while it is written; else null.</summary>
     public ulong? Spilling { get; private set; }
 
     /// <summary>The edits that the next head would repeat.</summary>
@@ -68,14 +68,14 @@ internal sealed class Journal
 
     /// <summary>Prepares to repeat the edits of a stored head.</summary>
     /// <returns>Repeats them. After a page that it could not read, its next call continues there.</returns>
-    public static Func<Journal> OpenerOf(PageSource source, ObjectHead head)
+    public static Func<ChangeList> OpenerOf(PageSource source, ObjectHead head)
     {
         var input = new ByteReader(head.Rest);
         EntryTree saved = ReadRoots(ref input, source);
-        (var journal, int count) = (new Journal(source, saved), input.Count(int.MaxValue));
+        (var changes, int count) = (new ChangeList(source, saved), input.Count(int.MaxValue));
         (long places, long bytes, ulong page) = ((long)input.VarInt(), (long)input.VarInt(), input.UInt64());
         List<ReadOnlyMemory<byte>> edits = ReadEdits(ref input);
-        journal._tail.AddRange(edits);
+        changes._tail.AddRange(edits);
         var pages = new Stack<(ulong, long)>();
         (EntryTree tree, int left) = (saved, count);
         return () =>
@@ -91,9 +91,9 @@ internal sealed class Journal
 
             for (; left > 0; left--)
                 tree = TreeEdit.Decode(edits[^left])?.ApplyTo(tree) ?? tree;
-            (journal._pages, journal.TailBytes) = (ImmutableStack.CreateRange(pages), journal._tail.Sum(static edit => edit.Length));
-            journal.Newest = new JournalMark(journal.VersionOf(tree, new object()), count, places, bytes);
-            return head.Describes(tree) ? journal : throw source.Unavailable(0);
+            (changes._pages, changes.TailBytes) = (ImmutableStack.CreateRange(pages), changes._tail.Sum(static edit => edit.Length));
+            changes.Newest = new ChangeMark(changes.VersionOf(tree, new object()), count, places, bytes);
+            return head.Describes(tree) ? changes : throw source.Unavailable(0);
         };
     }
 
@@ -131,7 +131,7 @@ internal sealed class Journal
         long bytes = Math.Max(output.Written.Length, edit.Added.Sum(static entry => (long)EntryNode.BytesOf(entry)));
         _tail.Add(output.Written);
         TailBytes += output.Written.Length;
-        Newest = new JournalMark(next, Newest.Edits + 1, Newest.Places + places, Newest.Bytes + bytes);
+        Newest = new ChangeMark(next, Newest.Edits + 1, Newest.Places + places, Newest.Bytes + bytes);
     }
 
     /// <summary>The record of a set that has the newest entries.</summary>
