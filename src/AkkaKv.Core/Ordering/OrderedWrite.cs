@@ -228,7 +228,8 @@ internal sealed class OrderedWrite
             || (_start.Ballot == 0 && _requests.OnlyRead);
 
         // A write may find its effect there, from recovery or from an attempt that missed W. Its reply still promises W copies.
-        if (!_batch!.IsChanged && isFenced && Round.IsOn(_requests.PromiseCopies ? Quorum : _view.Owners.Majorities, VersionHash.Of(_start)))
+        JointQuorum promised = _requests.PromiseCopies ? Quorum : _view.Owners.Majorities;
+        if (!_batch!.IsChanged && isFenced && Round.IsOn(promised, VersionHash.Of(_start)))
             Complete(context);
         else if (_batch.IsChanged || Round.IsComplete || context.Now - Round.AskedAt > ReadPatience)
             Accept(context, WriteStage.Accepting);

@@ -122,7 +122,7 @@ internal sealed class Settlements(KeyCalls calls)
     private void Remove(IActorContext context, StoreKey record, DecisionId last, DecisionRecord? found)
     {
         RequestOptions options =
-            found is { IsWide: true } ? KeyCalls.Majority with { W = calls.Routes.Ring.ReplicaCount } : KeyCalls.Majority;
+            found is { IsWide: true } ? KeyCalls.Majority with { W = calls.Routes.Ring.OwnersPerPartition } : KeyCalls.Majority;
         bool areApplied = true;
         KeyCalls.ForEach(context, found?.Keys ?? [], Apply, then =>
         {
