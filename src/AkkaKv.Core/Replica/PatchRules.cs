@@ -21,7 +21,9 @@ internal static class PatchRules
         IActorContext context, PageStore pages, StagedWork<SiblingSet, ReplicaChange> work, SiblingSet set, ReadOnlyMemory<byte> received)
     {
         int aboveBytes = pages.Options.Shape.InlineBytesMax;
-        if (work is not { Durable: { } durable, Staged: { } staged, WholeWritesUnderWay: 0 }
+
+        // A set that is being written comes again only to replace a damaged record.
+        if (work.Newest?.Record == set || work is not { Durable: { } durable, Staged: { } staged, WholeWritesUnderWay: 0 }
             || KeptPayload.OnlyOf(set, aboveBytes) is not { IsEmpty: false } payload
             || work.Key.IsStrong || !KeptPayload.Follows(set, staged))
             return default;

@@ -103,6 +103,16 @@ internal sealed class ReplicaPages
         return true;
     }
 
+    /// <summary>A record may have been damaged after it was read for a write. A whole write replaces it, but a patch does not.</summary>
+    /// <param name="isDamaged">The tree counts the key as damaged now.</param>
+    public void OnSuspected(IActorContext context, Work work, bool isDamaged)
+    {
+        if (isDamaged)
+            work.Durable = null;
+        if (work is { WholeWritesUnderWay: 0, Newest.Record: { } patched })
+            _records.Write(context, work, patched, SiblingSetCodec.Encode(patched), ReplicaChange.Heal.Instance);
+    }
+
     /// <summary>Decodes the record that the work on a key begins with.</summary>
     /// <exception cref="PageUnavailableException">Its pages are damaged.</exception>
     public bool TryLoad(StoreKey key, ReadOnlyMemory<byte> stored, out SiblingSet set)

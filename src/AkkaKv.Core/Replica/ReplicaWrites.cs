@@ -195,7 +195,7 @@ internal sealed class ReplicaWrites : IRecordRules<SiblingSet, ReplicaChange>
             case ReplicaChange.Evict evict: Space.Apply(context, work, evict); break;
             case ReplicaChange.Fetched fetched: Pages.Apply(context, work, fetched); break;
             case ReplicaChange.NewBase fold: Pages.Apply(context, work, fold); break;
-            case ReplicaChange.Heal: Apply(work); break;
+            case ReplicaChange.Heal: Pages.OnSuspected(context, work, isDamaged: _damaged.Contains(work.Key)); break;
             default: throw new InvariantException($"A replica applies puts, merges and removals; found {change.GetType().Name}");
         }
     }
@@ -252,13 +252,6 @@ internal sealed class ReplicaWrites : IRecordRules<SiblingSet, ReplicaChange>
     }
 
     void IRecordRules<SiblingSet, ReplicaChange>.OnForgotten(StoreKey key) => Pages.OnForgotten(key);
-
-    // The record was damaged after it was read for a write, which replaces it. The tree counts the key as damaged now.
-    private void Apply(StagedWork<SiblingSet, ReplicaChange> work)
-    {
-        if (_damaged.Contains(work.Key))
-            work.Durable = null;
-    }
 
     private void Apply(IActorContext context, StagedWork<SiblingSet, ReplicaChange> work, ReplicaChange.Put change)
     {
