@@ -59,6 +59,8 @@ internal sealed class SettledCluster(SimWorld world)
             return "the cluster is not founded";
         if (newest.Phase != TopologyPhase.Settled)
             return $"the change is still in {newest.Phase}, epoch {newest.Epoch}";
+        if (IsForgotten(newest))
+            return null;
         foreach (RingMember member in newest.Members)
         {
             SimNode node = world.Nodes[SimNode.IndexOf(member.Node)];
@@ -71,7 +73,15 @@ internal sealed class SettledCluster(SimWorld world)
         return MayRaiseFormats(newest) && newest.Formats.Active < world.Shape.LastFormats ? "the format level has not risen" : null;
     }
 
+    // The only node that learned the decision has lost its directory, and so have most voters. No protocol can find it again.
+    private bool IsForgotten(ClusterConfiguration newest) =>
+        !world.Shape.Changes && world.Line.Deciders.All(static voter => voter.StoreId != 0) && !CanDecide(world.Line.Deciders)
+        && world.Members.All(node => world.Line.EnteredBy(node)?.Epoch == newest.Epoch - 1);
+
+    private bool MayRaiseFormats(ClusterConfiguration newest) =>
+        world.Shape.Formats != FormatScenario.Held && newest.Staged.Count == 0 && CanDecide(newest.Members);
+
     // Without a majority of the recorded directories nothing can be decided.
-    private bool MayRaiseFormats(ClusterConfiguration newest) => world.Shape.Formats != FormatScenario.Held && newest.Staged.Count == 0
-        && newest.Members.Count(member => world.Nodes[SimNode.IndexOf(member.Node)].StoreId == member.StoreId) > newest.Members.Count / 2;
+    private bool CanDecide(IReadOnlyList<RingMember> voters) =>
+        voters.Count(member => world.Nodes[SimNode.IndexOf(member.Node)].StoreId == member.StoreId) > voters.Count / 2;
 }
