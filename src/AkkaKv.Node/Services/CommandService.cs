@@ -86,10 +86,11 @@ internal sealed class CommandService(
         using RequestSpan? span = RequestSpan.IsWanted ? RequestSpan.Start(name, new EntryKey(bucket, commands[0].Key)) : null;
         options = ForEvents(options);
         GatewayRunResponse done;
+        int? readLoop = isAtomic ? gateways.ReadLoops.Enter(run.Length) : null;
         try
         {
             bool isAsked = runtime.TryAsk(
-                gateways.Of(run[0].Key),
+                readLoop is { } loop ? gateways.Of(loop) : gateways.Of(run[0].Key),
                 (bucket, run, options, isAtomic),
                 static (ask, replyTo) => new GatewayRunRequest(ask.bucket, ask.run, ask.options, replyTo) { IsAtomic = ask.isAtomic },
                 CancellationToken.None,
@@ -99,6 +100,11 @@ internal sealed class CommandService(
         catch (NodeStoppedException)
         {
             done = Stopped(run);
+        }
+        finally
+        {
+            if (readLoop is { } loop)
+                gateways.ReadLoops.Leave(loop, run.Length);
         }
 
         for (int at = 0; at < done.Results.Length; at++)

@@ -17,6 +17,8 @@ internal sealed class GatewayCalls(INodeRuntime runtime, NodeId self, int partit
     /// <summary>The requests that were refused before they reached a gateway.</summary>
     public long ShedRequests => Interlocked.Read(ref _shedRequests);
 
+    public ReadLoops ReadLoops { get; } = new(loops);
+
     /// <summary>Null for an invalid key, which any gateway refuses.</summary>
     public static StoreKey? HashOf(EntryKey key) =>
         StoreKey.CanBe(key.Bucket, key.Name.Span) ? StoreKey.Holding(key.Bucket, key.Name.Span) : null;
