@@ -71,7 +71,7 @@ def main() -> None:
     parser.add_argument("--loops", type=int, default=1, help="event loops of each node")
     parser.add_argument("--rounds", type=int, default=3)
     parser.add_argument("--seconds", type=float, default=3, help="of a round")
-    parser.add_argument("--warm-up", type=float, default=15, help="seconds for each workload")
+    parser.add_argument("--warm-up", type=float, default=30, help="seconds for each workload, while the nodes compile")
     parser.add_argument("--workloads", nargs="+", choices=WORKLOADS, default=list(WORKLOADS))
     options = parser.parse_args()
     with scratch_directory() as data:
