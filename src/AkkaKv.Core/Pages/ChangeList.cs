@@ -9,7 +9,8 @@ namespace AkkaKv.Core.Pages;
 internal readonly record struct ChangeMark(EntryTree Tree, long Edits, long Places, long Bytes);
 
 /// <summary>The entries of one head, and the pages from which they can be made again.</summary>
-internal sealed record StoredVersion(ChangeList ChangeList, EntryTree Tree, EntryTree Base, ImmutableStack<(ulong Page, long LastEdit)> Pages);
+internal sealed record StoredVersion(
+    ChangeList ChangeList, EntryTree Tree, EntryTree Base, ImmutableStack<(ulong Page, long LastEdit)> Pages);
 
 /// <summary>How a node stores the entries of one key: a tree in pages, and the edits since then.</summary>
 /// <remarks>

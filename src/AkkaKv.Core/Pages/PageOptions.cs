@@ -13,7 +13,7 @@ public sealed record PageOptions
     /// <summary>Every write repeats the changes in the head. Past this size they move to a page of the change list.</summary>
     public int HeadBytesMax { get; init; } = 256;
 
-    /// <summary>A change list is folded when it has changed this many places. More share more of the upper pages, but open slower.</summary>
+    /// <summary>A change list is folded at this many changed places. More share more of the upper pages, but open slower.</summary>
     public int ChangeListPlacesMax { get; init; } = 2048;
 
     /// <summary>A change list is folded at this size, or at that of its value.</summary>

@@ -81,7 +81,8 @@ internal sealed class SimNetwork : INodeNetwork
         // A second copy of a forwarded write would be a second write: the host's contract guarantees at-most-once
         // delivery, and only these messages rely on it.
         if (_random.Chance(link.Duplicates)
-            && message is not (GatewayForwardedPutRequest or RegisterRequest or OrderRequest or BatchRequest or StepsRequest or ProgramRequest))
+            && message is not (GatewayForwardedPutRequest or RegisterRequest or OrderRequest or BatchRequest
+                or StepsRequest or ProgramRequest))
             Carry(link, frame);
     }
 
