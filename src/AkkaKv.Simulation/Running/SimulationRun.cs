@@ -96,6 +96,7 @@ public sealed class SimulationRun
             Lists = options.Listings,
             Batches = options.Batches,
             FreesExpired = options.Expiry,
+            RepeatsUpdates = options.Structures,
             Ids = IdShape.Draw(streams.Of("ids"), shape, options.Ids),
             Strong = options.Strong || options.Transfers || options.Ordered,
             Formats = (options.Ordered || options.Transfers || options.Pages || options.Expiry) && options.Formats == FormatScenario.Held

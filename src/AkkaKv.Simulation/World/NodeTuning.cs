@@ -54,7 +54,7 @@ internal static class NodeTuning
             Ids = shape.Ids?.OptionsOf(world, node),
             Votes = shape.Strong,
             Watches = shape.Watches ? WatchesOf(world.Streams.Of("watches")) : null,
-            Membership = new MembershipOptions { SetsClusterClock = shape.FreesExpired },
+            Membership = new MembershipOptions { SetsClusterClock = shape.FreesExpired || shape.RepeatsUpdates },
             ExpiryInterval = shape.FreesExpired ? TimeSpan.FromMilliseconds(500) : null,
             Transfer = Moving,
             AntiEntropy = Comparisons(shape),

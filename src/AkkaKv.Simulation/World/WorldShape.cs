@@ -115,6 +115,9 @@ internal sealed record WorldShape
     /// <summary>Values expire by the cluster's time, and markers replace them.</summary>
     public bool FreesExpired { get; init; }
 
+    /// <summary>Clients repeat updates. Owners need the cluster's clock for the age of their ids, also where nothing expires.</summary>
+    public bool RepeatsUpdates { get; init; }
+
     /// <summary>Structured values have tiny pages.</summary>
     public bool HasTinyPages { get; init; }
 
