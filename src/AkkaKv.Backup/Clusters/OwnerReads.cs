@@ -31,6 +31,21 @@ internal sealed class OwnerReads(IBackupCluster cluster, ProgressLine progress)
     public Task<KvResult<EntrySummary>> HeadAsync(EntryKey key, CancellationToken cancellation) =>
         ReadAsync(key, options => cluster.Store.HeadAsync(key, options, cancellation), cancellation);
 
+    /// <summary>Reads the context for a write. With <paramref name="needsAll"/>, it fails unless every owner responds.</summary>
+    public async Task<KvResult<EntrySummary>> ContextAsync(EntryKey key, bool needsAll, CancellationToken cancellation)
+    {
+        KvResult<EntrySummary> read = await HeadAsync(key, cancellation);
+        for (int owners = Math.Min(read.ValueOrDefault?.Quorum?.N ?? 0, _members); needsAll && owners > 0; owners--)
+        {
+            read = await cluster.Store.HeadAsync(key, Strict with { R = owners }, cancellation);
+            bool hasFewerMembers = _isRingHidden && read.Error is { Code: KvErrorCode.NotEnoughReplicas, Nodes: null or [] };
+            if (!hasFewerMembers)
+                break;
+        }
+
+        return read;
+    }
+
     /// <summary>Reads keys of one bucket in one request. After an error, <see cref="HeadAsync"/> tries fewer owners.</summary>
     public async Task<IReadOnlyList<KvResult<EntrySummary>>> HeadManyAsync(IReadOnlyList<EntryKey> keys, CancellationToken cancellation)
     {

@@ -42,7 +42,7 @@ internal sealed class EntryBatches(IKeyValueStore client, OwnerReads reads)
                 if (write.Error is { } error ? RequestErrors.IsExpired(error) && present is not { Found: true } : write.Value.Siblings <= 1)
                     done(entry, write.IsSuccess);
                 else
-                    left.Enqueue(entry);
+                    left.Enqueue(entry.After(write.Error));
             }
         });
         return left;

@@ -18,10 +18,13 @@ internal sealed class EntryUpload(IKeyValueStore store, OwnerReads reads, Progre
 
     private readonly ulong _id = (ulong)Random.Shared.NextInt64();
     private int _steps;
+    private bool _mayBeCommitted;
 
     /// <returns><see cref="KvErrorCode.InvalidUpdate"/> when the key's owner has an older release or a lower format level.</returns>
     public async Task<KvError?> BeginAsync(CancellationToken cancellation) =>
-        (await SendAsync(new UploadStep(UploadVerb.Begin, _id, 0), cancellation)).Error;
+        (await SendAsync(new UploadStep(UploadVerb.Begin, _id, 0), cancellation)).Error is { } error
+            ? error with { Outcome = KvOutcome.NotAttempted }
+            : null;
 
     /// <summary>Sends the values, and commits them.</summary>
     /// <returns>The receipt counts the values that have not expired.</returns>
@@ -36,7 +39,9 @@ internal sealed class EntryUpload(IKeyValueStore store, OwnerReads reads, Progre
             progress.Update($"{entry.Key}: sent {Shown.Count(_steps)} pieces");
         }
 
-        return await SendAsync(new UploadStep(UploadVerb.Commit, _id, ++_steps) { FencingToken = entry.FencingToken }, cancellation);
+        var commit = new UploadStep(UploadVerb.Commit, _id, ++_steps) { FencingToken = entry.FencingToken };
+        KvResult<WriteReceipt> committed = await SendAsync(commit, cancellation);
+        return _mayBeCommitted && committed.Error is { } last ? last with { Outcome = KvOutcome.Indeterminate } : committed;
     }
 
     // A later time of writing counts as now.
@@ -53,9 +58,10 @@ internal sealed class EntryUpload(IKeyValueStore store, OwnerReads reads, Progre
         {
             // The read brings the values of the other owners to the one that commits, so that it replaces them too.
             bool readsFirst = commits && !StrongNames.IsStrong(entry.Key.Bucket);
-            KvResult<EntrySummary> present = readsFirst ? await reads.HeadAsync(entry.Key, cancellation) : default;
+            KvResult<EntrySummary> present = readsFirst ? await reads.ContextAsync(entry.Key, entry.IsInDoubt, cancellation) : default;
             put = put with { Context = present.ValueOrDefault?.Context };
             KvResult<WriteReceipt> sent = present.Error ?? await store.PutAsync(entry.Key, put, ValuePieces.Patient, cancellation);
+            _mayBeCommitted |= commits && sent.Error is { Outcome: KvOutcome.Indeterminate };
             if (sent.Error is not ({ Retryable: true } or { Outcome: KvOutcome.Indeterminate }))
                 return sent;
             bool waitsForOwners = commits && sent.Error.Code != KvErrorCode.NotEnoughReplicas && !UploadErrors.IsUnknown(sent.Error);

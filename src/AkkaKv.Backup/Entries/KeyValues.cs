@@ -22,10 +22,22 @@ internal sealed record KeyValues(EntryKey Key, IReadOnlyList<PutRequest> Values)
     /// <summary>Why the backup's values of the key cannot be read; null when they can.</summary>
     public string? Damage { get; init; }
 
+    /// <summary>
+    /// An earlier write of its structured value may be on a single owner. A second write must cover it, or the two are merged: their
+    /// counters added, and their lists joined.
+    /// </summary>
+    public bool IsInDoubt { get; private init; }
+
     public bool IsAbsent => Values.Count == 0 && Damage is null;
 
     /// <summary>With pieces, it is only an outline.</summary>
     public PutRequest? Structure => Values.FirstOrDefault(static value => value.ContentType == ContentTypes.Structured);
+
+    /// <summary>The entry for the next attempt, after a write with this error.</summary>
+    public KeyValues After(KvError? error) =>
+        error is { Outcome: KvOutcome.Indeterminate } && Structure is not null && !StrongNames.IsStrong(Key.Bucket)
+            ? this with { IsInDoubt = true }
+            : this;
 
     /// <summary>The same entry, with the outline and the pieces of a value in the place of its structured one.</summary>
     public KeyValues With(ValueSnapshot local)

@@ -74,7 +74,7 @@ internal sealed class KeyWriter(IAkkaKvClient store, OwnerReads reads, ProgressL
         // The token is first, because its write has the present time.
         if (_entry.FencingToken != 0 && !_lacksToken && await FenceAsync() is { } unfenced)
             return unfenced;
-        if (!(await reads.HeadAsync(Key, stop)).TryGetValue(out EntrySummary? present, out KvError? unread))
+        if (!(await reads.ContextAsync(Key, _entry.IsInDoubt, stop)).TryGetValue(out EntrySummary? present, out KvError? unread))
             return unread;
         if (Sequences.Has(Key))
         {
@@ -133,6 +133,8 @@ internal sealed class KeyWriter(IAkkaKvClient store, OwnerReads reads, ProgressL
     {
         for (int attempt = 1; await write() is { } error; attempt++)
         {
+            _entry = _entry.After(error);
+
             // The metadata of many small items may take a whole value past the limit of one write.
             if (error.Code == KvErrorCode.ValueTooLarge && _entry.InPieces() is { } divided)
             {
@@ -146,6 +148,13 @@ internal sealed class KeyWriter(IAkkaKvClient store, OwnerReads reads, ProgressL
             if (IsRefusal(error) && !needsNewContext)
             {
                 progress.Announce($"akkakv: {Key} {(_isPartial ? "is incomplete" : "was refused")}: {error.Detail}");
+                return false;
+            }
+
+            if (!mayRepeat && _entry.IsInDoubt && !error.IsAccessDenied)
+            {
+                progress.Announce($"akkakv: {Key} {(_isPartial ? "is incomplete" : "may not be written")}: {error.Detail} "
+                    + "Repeat the command when all its owners are reachable.");
                 return false;
             }
 

@@ -34,6 +34,9 @@ internal sealed class RestoreDrill(SimWorld world)
     ];
 
     private readonly RandomSource _random = world.Streams.Of("restore");
+
+    // A single owner may have the structured values of these keys, so the restore reads all owners before it writes again.
+    private readonly HashSet<EntryKey> _inDoubt = [];
     private (Account Value, string Write, string Read)[] _ordered = [];
 
     public void Run()
@@ -121,14 +124,18 @@ internal sealed class RestoreDrill(SimWorld world)
 
     private KvError? Restore(DrillCluster cluster, ClusterCopy backup, EntryKey key)
     {
-        if (!cluster.Get(key, new RequestOptions(Mode: QuorumMode.Strict)).TryGetValue(out EntrySnapshot? present, out KvError? error))
+        RequestOptions read = _inDoubt.Contains(key) ? cluster.AllOwners : new RequestOptions(Mode: QuorumMode.Strict);
+        if (!cluster.Get(key, read).TryGetValue(out EntrySnapshot? present, out KvError? error))
             return error;
         PutRequest[] values = [.. backup.ValuesOf(key.Bucket, key.Name.Span)
             .Select(value => world.Seams.RestoredValue(new PutRequest(value.Value, value.ContentType)))];
         // The calls of a drill's cluster are complete when they return.
-        return values.Length == 0
+        error = values.Length == 0
             ? cluster.Delete(key, present.Context).Error
             : cluster.PutSiblingsAsync(key, values, world.Seams.RestoreContext(present.Context)).GetAwaiter().GetResult();
+        if (error is { Outcome: KvOutcome.Indeterminate } && values.Any(static value => value.ContentType == ContentTypes.Structured))
+            _inDoubt.Add(key);
+        return error;
     }
 
     private KvError? Compare(DrillCluster cluster, EntryKey key, byte[] expected)
