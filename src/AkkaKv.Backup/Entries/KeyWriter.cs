@@ -18,9 +18,9 @@ internal enum KeyOutcome
 /// <summary>Replaces or deletes the values of one key by requests of its own.</summary>
 internal sealed class KeyWriter(IAkkaKvClient store, OwnerReads reads, ProgressLine progress, KeyValues entry, CancellationToken stop)
 {
-    private const int AttemptsMax = 5;
+    private const int AttemptsMax = 6;
 
-    private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(800);
 
     private KeyValues _entry = entry;
     private bool _isLive;

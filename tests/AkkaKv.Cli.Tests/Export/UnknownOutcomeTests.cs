@@ -28,15 +28,9 @@ public sealed class UnknownOutcomeTests
             _ => null,
         };
 
-        CliRun run = await CliRun.RunAsync(["import", file, .. shell.Cluster.Split(' ')], time: new NoPauses());
+        CliRun run = await CliRun.RunAsync(["import", file, .. shell.Cluster.Split(' ')]);
 
         run.Code.ShouldBe(code, run.Error);
         (sent, run.Error.Contains("default/k may not be written", StringComparison.Ordinal)).ShouldBe((puts, puts == 1));
-    }
-
-    private sealed class NoPauses : TimeProvider
-    {
-        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>
-            base.CreateTimer(callback, state, dueTime == TimeSpan.FromSeconds(1) ? TimeSpan.Zero : dueTime, period);
     }
 }
