@@ -29,10 +29,7 @@ internal sealed class ProposerLocator(PartitionView view)
     {
         bool isAvoided = _avoided is var (node, until) && node == _primary && context.Now < until;
         context.Send(request.ReplyTo, new ProposerResponse(isAvoided ? null : _primary, view.Reachability.Reachable));
-        if (context.Now - _searchedAt < ReviewPeriod)
-            return;
-        _searchedAt = context.Now;
-        _search.Start(context);
+        SearchIfDue(context);
     }
 
     public void OnPrimary(IActorContext context, PrimaryResponse response)
@@ -49,6 +46,10 @@ internal sealed class ProposerLocator(PartitionView view)
         if (time > TimeSpan.Zero)
             _avoided = (failed.Primary, context.Now + (time < AvoidTimeMax ? time : AvoidTimeMax));
         Replace(failed.Primary, guess: null);
+
+        // The primary may only have waited for an intent. If the next request began the search, a transaction would take its hold at
+        // another owner, and lose it when its next step goes to the primary.
+        SearchIfDue(context);
     }
 
     // An owner that withdraws a bid usually wins the next one.
@@ -68,6 +69,14 @@ internal sealed class ProposerLocator(PartitionView view)
         if (context.Now - _searchedAt > SearchTimeMax)
             _search.Stop();
         _search.OnTick(context);
+    }
+
+    private void SearchIfDue(IActorContext context)
+    {
+        if (context.Now - _searchedAt < ReviewPeriod)
+            return;
+        _searchedAt = context.Now;
+        _search.Start(context);
     }
 
     // The first reachable owner usually wins the search.
