@@ -27,7 +27,7 @@ internal sealed record AttemptOptions(RequestOptions Options, DateTimeOffset Beg
     /// <summary>It chooses each command from the replies so far.</summary>
     public bool IsInteractive { get; init; }
 
-    /// <summary>It needs no reply of its commands.</summary>
+    /// <summary>Copies of its values would save it no message.</summary>
     public bool IsBlind { get; init; }
 
     /// <summary>It may share its commit and defer its writes, so it must run again alone after a refusal.</summary>
@@ -38,6 +38,9 @@ internal sealed record AttemptOptions(RequestOptions Options, DateTimeOffset Beg
 
     /// <summary>Its program may write, and names one key. It saves a round trip, and its outcome is unknown if its primary dies.</summary>
     public bool WritesOneKey { get; init; }
+
+    /// <summary>Its keys are registers. The result of its commit ends with their versions.</summary>
+    public bool ReportsVersions { get; init; }
 
     /// <summary>The node's handle of a <see cref="ForwardedProgram"/>; null for a client of this node.</summary>
     public object? Origin { get; init; }

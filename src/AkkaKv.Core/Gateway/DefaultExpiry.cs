@@ -15,8 +15,8 @@ internal static class DefaultExpiry
             ? put with { Put = put.Put with { ExpiresAt = context.ClusterNow + ttl } }
             : put;
 
-    public static StrongRequest AddTo(StrongRequest request, BucketCatalog buckets, IActorContext context) =>
-        buckets.Find(request.Bucket)?.Settings?.DefaultTtl is { } ttl ? EndingAt(request, context.ClusterNow + ttl) : request;
+    public static StrongRequest AddTo(StrongRequest request, BucketCatalog buckets, DateTimeOffset now) =>
+        buckets.Find(request.Bucket)?.Settings?.DefaultTtl is { } ttl ? EndingAt(request, now + ttl) : request;
 
     private static StrongRequest EndingAt(StrongRequest request, DateTimeOffset end) => request with
     {

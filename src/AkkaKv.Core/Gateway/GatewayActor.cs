@@ -90,7 +90,7 @@ public sealed class GatewayActor(GatewayOptions options) : Actor
     private void OnStrong(IActorContext context, GatewayStrongRequest strong)
     {
         StrongRequest request = _offers.IsDraining ? strong.Request.WaitingAtMost(TimeSpan.Zero) : strong.Request;
-        request = DefaultExpiry.AddTo(request, _options.Agreed, context);
+        request = DefaultExpiry.AddTo(request, _options.Agreed, context.ClusterNow);
         KvError? error = StrongChecks.Check(request, _options.LimitsAt(_adoption.Ring)) ?? NotReady() ?? NotMember() ?? Shed(context)
             ?? CheckClock(context, request.Steps.Max(static step => step.ExpiresAt));
         if (error is not null)

@@ -44,6 +44,15 @@ internal static class RetryPolicy
         _ => FallsBack(error.Code, need) ? NextAttempt.Unordered : NextAttempt.None,
     };
 
+    /// <summary>For a request on several registers. Its client repeats it by itself, so the node waits for no majority.</summary>
+    /// <param name="isDoubtful">The refusal may be due to another member of its group, or to an old copy at a proposer.</param>
+    public static NextAttempt OfRegisters(KvError error, bool isDoubtful, bool hasTime) => error switch
+    {
+        { Code: KvErrorCode.PreconditionFailed } => hasTime ? NextAttempt.Same : NextAttempt.NoneForConflicts,
+        { Outcome: KvOutcome.NotAttempted } when isDoubtful && (hasTime || !error.Retryable) => NextAttempt.Alone,
+        _ => NextAttempt.None,
+    };
+
     private static bool FallsBack(KvErrorCode refusal, OrderNeed need) =>
         refusal == KvErrorCode.NotEnoughReplicas && need <= OrderNeed.Optional;
 }

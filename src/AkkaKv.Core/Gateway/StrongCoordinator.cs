@@ -223,8 +223,7 @@ public sealed class StrongCoordinator(RequestPlan plan, StrongRequest request, b
     {
         if (result.ValueOrDefault is { } done && done.Steps.Count != request.Steps.Count)
             return; // Not a response to this request.
-        if (result.Error is not { Outcome: KvOutcome.NotAttempted, Retryable: true, Code: not KvErrorCode.QuorumNotReached } refusal
-            || WouldLeakHold(rank, refusal))
+        if (result.Error is not { } refusal || !RegisterResponse.LetsOthersTry(refusal) || WouldLeakHold(rank, refusal))
         {
             End(context, result);
             return;

@@ -25,7 +25,7 @@ internal static class AccessRules
             _ when step.IsOnRecord => Decide(context, value, step),
             TransactionVerb.Apply when !LargeDraft.TryObtain(context, value) => ReplicaErrors.Busy(context.Self.Node.Name),
             TransactionVerb.Apply or TransactionVerb.Discard => new AccessResult(Settle(context, value, step), TransactionReply.Empty),
-            TransactionVerb.Fence => new AccessResult(value, FindIntent(value, step.Decision)),
+            TransactionVerb.Fence => Fence(value, step.Decision),
             // The own copy may have missed the settlement. The next attempt holds the key, and reads a majority.
             TransactionVerb.Peek when !step.ReadsMajority && !value.Intent.IsEmpty => TransactionErrors.Conflict,
             _ when !value.Intent.IsEmpty => TransactionErrors.Unsettled,
@@ -91,8 +91,13 @@ internal static class AccessRules
             ? new AccessResult(value, read.Reply with { Version = value.History })
             : error;
 
-    private static TransactionReply FindIntent(HeldValue value, DecisionId decision) =>
-        new([], Version: Intent.DecisionOf(value.Intent) == decision ? decision.Sequence : 0) { Generation = value.Key.Generation };
+    private static AccessResult Fence(HeldValue value, DecisionId decision)
+    {
+        var missing = new TransactionReply([]) { Generation = value.Key.Generation };
+        return Intent.DecisionOf(value.Intent) == decision
+            ? new AccessResult(value, missing with { Version = decision.Sequence })
+            : new AccessResult(value.Fenced(), missing);
+    }
 
     private static KvResult<AccessResult> Decide(IActorContext context, HeldValue value, TransactionOperation step)
     {

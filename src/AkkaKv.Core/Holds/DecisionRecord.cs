@@ -64,7 +64,7 @@ public sealed record DecisionRecord(ulong Sequence, bool IsCommitted, long Writt
             TransactionVerb.Stage when isNew =>
                 new(sequence, IsCommitted: false, nowMillis, operation.Keys) { Staged = new(operation.Id.Number, (long)operation.Version) },
             TransactionVerb.DecideCommit when isNew =>
-                new(sequence, IsCommitted: true, nowMillis, operation.Keys) { IsWide = operation.Version == 1 },
+                new(sequence, IsCommitted: true, nowMillis, operation.Keys) { IsWide = operation.IsWide },
             TransactionVerb.DecideCommit when isStaged => new(sequence, IsCommitted: true, nowMillis, record!.Keys),
             TransactionVerb.DecideAbort when isNew => new(sequence, IsCommitted: false, nowMillis, []),
             TransactionVerb.AbortStaged when isNew || isStaged => new(sequence, IsCommitted: false, nowMillis, []),

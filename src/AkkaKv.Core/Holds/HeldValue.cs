@@ -69,6 +69,9 @@ internal abstract record HeldValue
 
     public abstract HeldValue WithIntent(IActorContext context, ReadOnlyMemory<byte> intent);
 
+    /// <summary>What recovery stores so that a missing intent never appears. An ordinary key needs only the end of its hold.</summary>
+    public virtual HeldValue Fenced() => this;
+
     /// <summary>The value after commands that have run before. They may have committed, so their work has no limit.</summary>
     public abstract HeldValue Replay(IActorContext context, Intent intent);
 

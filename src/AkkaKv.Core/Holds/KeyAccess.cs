@@ -4,7 +4,7 @@ using AkkaKv.Core.Operations;
 
 namespace AkkaKv.Core.Holds;
 
-/// <summary>What an access must know of the other owners. Registers always read a majority.</summary>
+/// <summary>What an access must know of the other owners. Of a register, only the latest proposer reads its own copy.</summary>
 internal enum AccessMode
 {
     /// <summary>It reads the primary's own copy, and a later access confirms that.</summary>

@@ -106,6 +106,8 @@ internal sealed class KeyDraft
         Invariant.Require(_unwritten is null, "the step that finishes a draft writes its commands first", _start.Key);
         if (!stored.Intent.IsEmpty || stored.Version != _startVersion.Value)
             return TransactionErrors.Conflict;
+        if (step.IsPinned && stored.WriteVersion != step.Version)
+            return TransactionErrors.Conflict;
         if (step.Verb is not (TransactionVerb.Prepare or TransactionVerb.Commit))
             return Publish(stored);
         bool isReusable = HasChanges && stored.IsSameObjectAs(_start);

@@ -92,9 +92,16 @@ public sealed record TransactionOperation(TransactionVerb Verb, TransactionId Id
     /// <summary>For a hold: it begins with a read of a majority, because the primary's own copy may be old.</summary>
     public bool ReadsMajority { get; init; }
 
-    /// <summary>For a validation: that of the peek. For a stage: the bucket's generation. For a fence: the holder's number.</summary>
-    /// <remarks>For the record of a commit: 1 if it <see cref="DecisionRecord.IsWide"/>.</remarks>
+    /// <summary>
+    /// For a validation or a pinned prepare: that of the read. For a stage: the bucket's generation. For a fence: the holder's number.
+    /// </summary>
     public ulong Version { get; init; }
+
+    /// <summary>For the prepare of a register: it succeeds only at the ballot that follows its hold. So any write fences it.</summary>
+    public bool IsPinned { get; init; }
+
+    /// <summary>For the record of a commit: see <see cref="DecisionRecord.IsWide"/>.</summary>
+    public bool IsWide { get; init; }
 
     public DecisionId Decision { get; init; }
 

@@ -26,10 +26,9 @@ internal sealed class BatchedStep(Sequencer sequencer, OrderRequest request, Loo
             base.Reply(context, reply);
     }
 
-    // A large reply would take the others of its batch to the bulk connection.
     private void Respond(IActorContext context, in StepDone done)
     {
-        if (done.Result?.ValueOrDefault?.Reply.Length > CommandDone.ReplyBytesMax || Holds.Withholds(Key))
+        if (done.IsLarge || Holds.Withholds(Key))
             Holds.Respond(context, Key, replyTo, new StepsResponse([done], context.Now));
         else
             loop.Answer(context, replyTo, done);

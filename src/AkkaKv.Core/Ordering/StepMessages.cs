@@ -11,7 +11,11 @@ public sealed record StepsRequest(OrderRequest[] Steps, Address ReplyTo) : Messa
 
 /// <param name="Result">As in <see cref="OrderResponse"/>.</param>
 /// <param name="Reply">Within a node it may take the place of the encoded one in the result.</param>
-public readonly record struct StepDone(ulong Ticket, KvResult<OperationResult>? Result, TransactionReply? Reply = null);
+public readonly record struct StepDone(ulong Ticket, KvResult<OperationResult>? Result, TransactionReply? Reply = null)
+{
+    /// <summary>It travels alone, because it would take the others of a batch to the bulk connection.</summary>
+    internal bool IsLarge => Result?.ValueOrDefault?.Reply.Length > CommandDone.ReplyBytesMax;
+}
 
 /// <summary>The steps of one coordinator that have ended in one turn.</summary>
 /// <param name="Now">The primary's monotonic clock.</param>

@@ -30,7 +30,7 @@ internal sealed class HeldRegisterRequest(Proposer proposer, RegisterRequest cal
     public override void Submit(IActorContext context, KeyAccess access, TimeSpan? timeout = null)
     {
         RegisterRequest timed = At(context.Now, timeout);
-        var write = new StrongRequest(Key.Bucket, [new StrongStep(StepKind.Delete, Key.Name)]) { Timeout = timed.Request.Timeout };
+        StrongRequest write = RegisterRequest.Naming(Key, timed.Request.Timeout);
         proposer.Propose(context, timed with { Request = write, Operation = access, Yields = false });
     }
 

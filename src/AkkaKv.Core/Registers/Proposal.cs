@@ -169,8 +169,7 @@ internal sealed class Proposal(Proposer proposer, StoreKey key, RequestBatch bat
         bool mayConfirm = _attempts == 1 || (_attempts <= ConfirmationsMax && !batch.IsUrgent(context.Now));
         if (ReferenceEquals(changed, content) && _state.IsCurrent && !batch.IsInDoubt && mayConfirm)
         {
-            Open(context, Stage.Confirming, _request);
-            AskOthers(context, known: ulong.MaxValue);
+            Confirm(context, content);
         }
         else if (HoldsRound(content))
         {
@@ -192,10 +191,22 @@ internal sealed class Proposal(Proposer proposer, StoreKey key, RequestBatch bat
         }
     }
 
+    private void Confirm(IActorContext context, RegisterContent content)
+    {
+        if (batch.NeedsOnlyOwnCopy && HoldsRound(content))
+        {
+            Complete(context);
+            return;
+        }
+
+        Open(context, Stage.Confirming, _request);
+        AskOthers(context, known: ulong.MaxValue);
+    }
+
     private bool HoldsRound(RegisterContent content) =>
         content.Marks is [.., var last] && last.Node == proposer.Node && last.Incarnation == _incarnation
         && RegisterState.RoundOf(_state.Accepted) == _highestRound
-        && RegisterState.RoundOf(_state.Accepted + RequestBatch.RequestsMax) == _highestRound;
+        && RegisterState.RoundOf(_state.Accepted + RequestBatch.RequestsMax + RegisterSteps.RequestsMax) == _highestRound;
 
     // A proposal that has lost bids higher, so that it wins the next tie.
     private void Prepare(IActorContext context)
@@ -218,7 +229,8 @@ internal sealed class Proposal(Proposer proposer, StoreKey key, RequestBatch bat
         batch.Record(_attempt = context.Random.NextUInt64());
         var mark = new AttemptMark(proposer.Node, _incarnation, _attempt);
         ValueContent value = changed.With(mark).ToValue(context.ClusterNow.ToUnixTimeMilliseconds());
-        RegisterVoteRequest accept = VoteOf(context, VoteKind.Accept, after + (ulong)batch.Count, after);
+        int versions = batch.Count + (changed.Intent.IsEmpty ? 0 : RegisterSteps.RequestsMax);
+        RegisterVoteRequest accept = VoteOf(context, VoteKind.Accept, after + (ulong)versions, after);
         var next = new RegisterState(RegisterState.RoundOf(accept.Ballot), accept.Ballot, value) { Entries = changed.Tree.Entries };
         AskSelf(context, Stage.Accepting, changed.Tree.IsEmpty
             ? accept with { Value = value }
@@ -248,15 +260,20 @@ internal sealed class Proposal(Proposer proposer, StoreKey key, RequestBatch bat
             return;
         if (_stage != Stage.Preparing)
         {
-            batch.Complete(context);
-            (_attempts, _responsive, _highestRound) = (0, 0, 0);
-            Begin(context);
+            Complete(context);
             return;
         }
 
         batch.Admit();
         if (ContentOrRefuse(context) is { } content)
             Accept(context, Run(context, content, _request.Ballot), _request.Ballot);
+    }
+
+    private void Complete(IActorContext context)
+    {
+        batch.Complete(context);
+        (_attempts, _responsive, _highestRound) = (0, 0, 0);
+        Begin(context);
     }
 
     private void OnOwnRefusal(IActorContext context, RegisterOutcome outcome)
@@ -292,7 +309,8 @@ internal sealed class Proposal(Proposer proposer, StoreKey key, RequestBatch bat
     }
 
     private RegisterContent Run(IActorContext context, RegisterContent content, ulong ballot) => batch.Run(
-        context, content, ballot, AdoptedIn(content), new LockRules(lease => proposer.Leases.AgeOf(key, lease, context.Now)));
+        context, content, ballot, AdoptedIn(content), new LockRules(lease => proposer.Leases.AgeOf(key, lease, context.Now)),
+        holdsRound: _stage == Stage.Loading && HoldsRound(content));
 
     /// <returns>Null at a cold page. The own vote then arrives again.</returns>
     private RegisterContent? RunWarm(IActorContext context, RegisterContent content, RegisterVoteResponse vote)

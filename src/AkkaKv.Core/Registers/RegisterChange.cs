@@ -33,6 +33,9 @@ internal sealed class RegisterChange(RegisterContent content, RegisterRequest ca
     /// <summary>None in a transaction, whose replay on another node must have the same result.</summary>
     public RecentTimes Recent { get; init; }
 
+    /// <summary>In a transaction: its first version. A draft and its replay number differently, so no condition may match these.</summary>
+    public long FirstUnseenVersion { get; init; } = long.MaxValue;
+
     private IReadOnlyList<StrongStep> Steps => call.Request.Steps;
 
     private int BytesMax => BytesMaxOf(valueBytesMax);
@@ -154,7 +157,7 @@ internal sealed class RegisterChange(RegisterContent content, RegisterRequest ca
         if (step.Kind == StepKind.Renew)
             return Content.LockOf(step.Key)?.Holder == step.Owner;
         KeyEntry? key = Content.KeyOf(step.Key);
-        return (step.IfVersion is null || step.IfVersion == (key?.Version ?? 0))
+        return (step.IfVersion is null || (step.IfVersion == (key?.Version ?? 0) && step.IfVersion < FirstUnseenVersion))
             && (step.FencingToken is null || step.FencingToken >= (key?.FencingToken ?? 0));
     }
 

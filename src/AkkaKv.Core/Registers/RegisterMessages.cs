@@ -40,15 +40,31 @@ public sealed record RegisterRequest(StoreKey Key, StrongRequest Request, long N
     /// <summary>For a read of this node: it is refused where it would disturb another proposer.</summary>
     internal bool Yields { get; init; }
 
+    /// <summary>For a hold, from format level 3: the proposer does not know the ballot of the register's next write.</summary>
+    internal bool NeedsRound { get; init; }
+
     /// <summary>For the work of a transaction: the ballot of its dots. All its keys get one version, which may be older.</summary>
     internal long? TransactionBallot { get; init; }
 
     /// <summary>The kind of the step that a command replaces.</summary>
     public static StepKind StepOf(CommandOperation command) =>
         command.Command is { Writes: false } ? StepKind.Get : command.Deletes ? StepKind.Delete : StepKind.Put;
+
+    /// <summary>The request of a transaction's step. It only names the register. As a write, it is delivered at most once.</summary>
+    internal static StrongRequest Naming(StoreKey register, TimeSpan? timeout) =>
+        new(register.Bucket, [new StrongStep(StepKind.Delete, register.Name)]) { Timeout = timeout };
 }
 
-public sealed record RegisterResponse(KvResult<StrongResult> Result, ulong Ticket = 0) : Message;
+public sealed record RegisterResponse(KvResult<StrongResult> Result, ulong Ticket = 0) : Message
+{
+    /// <summary>True for a refusal that concerns only its owner.</summary>
+    internal static bool LetsOthersTry(KvError? error) =>
+        error is { Outcome: KvOutcome.NotAttempted, Retryable: true, Code: not KvErrorCode.QuorumNotReached };
+
+    /// <summary>The reply to a step of a transaction is the value of the request's only step.</summary>
+    internal KvResult<OperationResult> ToStepResult() =>
+        Result.Error ?? (KvResult<OperationResult>)new OperationResult(Result.Value.Steps is [var one] ? one.Value : default);
+}
 
 /// <summary>The numbers travel between nodes.</summary>
 public enum VoteKind : byte

@@ -24,8 +24,11 @@ public sealed record StepsOutcome(StrongResult Result, bool IsRepeated);
 /// <summary>The steps of a <see cref="StrongRequest"/> as a command, which a transaction can run and an intent can store.</summary>
 public static class RegisterSteps
 {
-    /// <summary>The version of a written key until its transaction commits. No real version is as large.</summary>
+    /// <summary>The first version of a transaction until it commits. No real version is as large.</summary>
     public const long PendingVersion = 1L << 53;
+
+    /// <summary>The requests that can share an intent. It reserves a version for each.</summary>
+    internal const int RequestsMax = 64;
 
     internal const string CommandName = "kv.steps";
 
@@ -56,13 +59,16 @@ public static class RegisterSteps
     public static StepsOutcome? OutcomeOf(ReadOnlyMemory<byte> reply) =>
         !reply.IsEmpty && RegisterCodec.DecodeResult(reply[1..]) is { } result ? new(result, reply.Span[0] == 1) : null;
 
+    internal static bool MayWrite(CommandOperation command) =>
+        command is { Request.Name: CommandName, Parts: [_, [(byte)StepsMode.Run, ..]] };
+
     internal static byte[] Encode(StepsOutcome outcome) =>
         [outcome.IsRepeated ? (byte)1 : (byte)0, .. RegisterCodec.Encode(outcome.Result).Span];
 
-    /// <returns>Null when the command is malformed.</returns>
-    internal static StrongRequest? Decode(CommandOperation command, string bucket, out StepsMode mode)
+    /// <returns>Null when the argument of the command is malformed.</returns>
+    internal static StrongRequest? Decode(ReadOnlyMemory<byte> encoded, string bucket, out StepsMode mode)
     {
-        var input = new ByteReader(command.Parts[^1]);
+        var input = new ByteReader(encoded);
         (mode, string? id, List<StrongStep> steps) = ((StepsMode)input.Count((int)StepsMode.Describe), ReadOptional(ref input), []);
         while (input is { Left: > 0, Failed: false } && steps.Count < StrongRequest.StepsMax)
         {

@@ -41,8 +41,13 @@ internal sealed record RegisterValue(RegisterContent Content, RegisterRequest Or
 
     public override ulong WriteVersion => (ulong)Ballot;
 
+    public override bool NeedsRead => Origin.NeedsRound;
+
     public override bool HasGrown => Content.Bytes + Content.Tree.Entries.Bytes > _atStart.Bytes + _atStart.Tree.Entries.Bytes
         && (Content.Bytes > _atStart.Bytes || Growth.AddsData(_atStart.Tree.Entries, Content.Tree.Entries));
+
+    /// <summary>The requests that have changed it in this transaction. Each has the next version.</summary>
+    private int Requests { get; init; }
 
     /// <summary>Runs an access in its turn among the requests of a register.</summary>
     public static (KvResult<StrongResult> Result, RegisterContent Content) Access(
@@ -78,6 +83,9 @@ internal sealed record RegisterValue(RegisterContent Content, RegisterRequest Or
         var entry = new KeyEntry(Name: default, Version: 0, FencingToken: 0, new ValueContent(intent, null, NowMillis));
         return this with { Content = Content with { Keys = intent.IsEmpty ? others : others.Insert(0, entry) } };
     }
+
+    // Another owner may have the hold. A new instance is written under a later ballot, which refuses that owner's pinned prepare.
+    public override HeldValue Fenced() => this with { Content = Content with { } };
 
     // The commands have run on this very content, so only a faulty peer's intent can fail.
     public override HeldValue Replay(IActorContext context, Intent intent) =>
@@ -128,7 +136,7 @@ internal sealed record RegisterValue(RegisterContent Content, RegisterRequest Or
     private KvResult<HeldValue> Run(
         IActorContext context, IReadOnlyList<CommandOperation> commands, List<CommandResult> results, long? preparedVersion)
     {
-        (RegisterContent content, long workBytes) = (Content, 0);
+        (RegisterContent content, long workBytes, int requests) = (Content, 0, Requests);
         while (results.Count < commands.Count)
         {
             CommandOperation next = commands[results.Count];
@@ -141,13 +149,13 @@ internal sealed record RegisterValue(RegisterContent Content, RegisterRequest Or
                 results.Add(new CommandResult(Reply.Status($"{content.KeyOf(NameOf(next))?.Version}").Bytes));
             else if (next.Request.Name != RegisterSteps.CommandName)
                 (content, refusal) = RunCommands(context, content, commands, results, preparedVersion ?? Ballot);
-            else if (RunSteps(ref content, next, results, preparedVersion ?? RegisterSteps.PendingVersion) is { } error)
+            else if (RunSteps(ref content, ref requests, next, results, preparedVersion ?? RegisterSteps.PendingVersion) is { } error)
                 return error;
             if (refusal is not null && preparedVersion is null)
                 return refusal;
         }
 
-        return ReferenceEquals(content, Content) ? this : this with { Content = content };
+        return ReferenceEquals(content, Content) ? this : this with { Content = content, Requests = requests };
     }
 
     private (RegisterContent Content, KvError? Refusal) RunCommands(
@@ -164,19 +172,24 @@ internal sealed record RegisterValue(RegisterContent Content, RegisterRequest Or
         return (run.Content, run.Refusal);
     }
 
-    private KvError? RunSteps(ref RegisterContent content, CommandOperation command, List<CommandResult> results, long version)
+    private KvError? RunSteps(
+        ref RegisterContent content, ref int requests, CommandOperation command, List<CommandResult> results, long firstVersion)
     {
-        if (RegisterSteps.Decode(command, Key.Bucket, out StepsMode mode) is not { } request)
+        if (RegisterSteps.Decode(command.Parts[^1], Key.Bucket, out StepsMode mode) is not { } request
+            || requests == RegisterSteps.RequestsMax)
             return TransactionErrors.Unreadable();
         if (mode == StepsMode.Describe)
             request = new StrongRequest(Key.Bucket, [.. request.Steps.Select(DescriptionOf)]);
-        var change = new RegisterChange(content, CallOf(request), version, Frozen, ValueBytesMax);
+        var change = new RegisterChange(content, CallOf(request), firstVersion + requests, Frozen, ValueBytesMax)
+        {
+            FirstUnseenVersion = firstVersion,
+        };
         if (!change.Run().TryGetValue(out StrongResult? result, out KvError? error))
             return error;
         bool changes = mode == StepsMode.Run && !ReferenceEquals(change.Content, content);
         var outcome = new StepsOutcome(result, IsRepeated: content.Ids.Any(known => known.Id == request.Id));
         results.Add(new CommandResult(RegisterSteps.Encode(outcome), changes ? KeyEventKind.Put : null));
-        content = changes ? change.Content : content;
+        (content, requests) = changes ? (change.Content, requests + 1) : (content, requests);
         return null;
     }
 

@@ -2,6 +2,7 @@ using AkkaKv.Api;
 using AkkaKv.Core.Holds;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Operations;
+using AkkaKv.Core.Ring;
 
 namespace AkkaKv.Core.Registers;
 
@@ -29,6 +30,9 @@ internal sealed class RequestBatch(Proposer proposer, RequestBound bound, int va
 
     public bool YieldsWholly => _requests.TrueForAll(static pending => pending.Call.Yields);
 
+    /// <summary>A later step confirms what these requests read.</summary>
+    public bool NeedsOnlyOwnCopy => _requests.TrueForAll(static one => one.Call.Operation is ReadAccess { Mode: AccessMode.OwnCopy });
+
     /// <summary>The number of requests of the latest <see cref="Run"/>.</summary>
     public int Count { get; private set; }
 
@@ -43,7 +47,9 @@ internal sealed class RequestBatch(Proposer proposer, RequestBound bound, int va
 
     /// <summary>Runs the oldest requests. Their versions follow the ballot.</summary>
     /// <param name="adopted">This node's latest attempt that the content includes; null for none.</param>
-    public RegisterContent Run(IActorContext context, RegisterContent content, ulong ballot, ulong? adopted, LockRules locks)
+    /// <param name="holdsRound">This node can write under the next ballot without a prepare.</param>
+    public RegisterContent Run(
+        IActorContext context, RegisterContent content, ulong ballot, ulong? adopted, LockRules locks, bool holdsRound)
     {
         _requests.ForEach(static pending => pending.Result = null);
         (long work, RegisterContent start) = (0, content);
@@ -64,7 +70,10 @@ internal sealed class RequestBatch(Proposer proposer, RequestBound bound, int va
             {
                 // A batch of reads takes no ballots, and the next write must cover the dots of a draft that begins here.
                 long version = (long)ballot + 1 + (ReferenceEquals(content, start) ? 0 : Count);
-                (pending.Result, content) = RegisterValue.Access(context, content, pending.Call, version, locks, valueBytesMax);
+                RegisterRequest call = proposer.Ring!.Formats < FormatLevel.ParallelCommits
+                    ? pending.Call
+                    : pending.Call with { NeedsRound = !holdsRound || !ReferenceEquals(content, start) };
+                (pending.Result, content) = RegisterValue.Access(context, content, call, version, locks, valueBytesMax);
                 continue;
             }
 

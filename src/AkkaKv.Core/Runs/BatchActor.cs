@@ -1,5 +1,6 @@
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Ordering;
+using AkkaKv.Core.Registers;
 using AkkaKv.Core.Replica;
 
 namespace AkkaKv.Core.Runs;
@@ -14,10 +15,15 @@ internal sealed class BatchActor(LoopPartitions partitions) : Actor
 
     private readonly List<Reservation> _reservations = [];
     private LoopWrites _writes = null!;
+    private ProposedSteps _proposed = null!;
     private bool _isTicking;
     private bool _awaitsHints;
 
-    public override void Start(IActorContext context) => _writes = LoopWrites.Of(context, partitions);
+    public override void Start(IActorContext context)
+    {
+        _writes = LoopWrites.Of(context, partitions);
+        _proposed = new ProposedSteps(partitions, _writes);
+    }
 
     public override void Receive(IActorContext context, Message message)
     {
@@ -27,6 +33,7 @@ internal sealed class BatchActor(LoopPartitions partitions) : Actor
             case AcceptsResponse votes: _writes.OnVotes(context, votes); break;
             case HintsDue: _awaitsHints = false; _writes.Missed.OnTick(context); break;
             case StepsRequest steps: OnSteps(context, steps); break;
+            case RegisterResponse done: _proposed.OnResponse(context, done); break;
             case CopiesRequest read: OnRead(context, read); break;
             case BatchRequest { Reserves: true } batch: Reserve(context, batch); break;
             case BatchRequest batch: Run(context, batch); break;
@@ -41,7 +48,7 @@ internal sealed class BatchActor(LoopPartitions partitions) : Actor
             context.StartTimer(HintPeriod, new HintsDue());
         }
 
-        if (!_isTicking && _reservations.Count > 0)
+        if (!_isTicking && (_reservations.Count > 0 || _proposed.IsBusy))
         {
             _isTicking = true;
             context.StartTimer(TickPeriod, new Tick());
@@ -66,10 +73,12 @@ internal sealed class BatchActor(LoopPartitions partitions) : Actor
         context.Store.Prefetch<OrderRequest>(batch.Steps, static step => step.Key);
         foreach (OrderRequest step in batch.Steps)
         {
-            if (partitions.SequencerOf(step.Key) is { } primary && primary.Takes(context, step) && !partitions.IsReserved(step.Key))
-                context.Deliver(OrderOf(context, step), new StepAdmitted(new BatchedStep(primary, step, _writes, batch.ReplyTo)));
-            else
+            if (partitions.SequencerOf(step.Key) is not { } primary || !primary.Takes(context, step) || partitions.IsReserved(step.Key))
                 _writes.Answer(context, batch.ReplyTo, new StepDone(step.Ticket, Result: null));
+            else if (step.Key.IsStrong)
+                _proposed.Add(context, step, batch.ReplyTo);
+            else
+                context.Deliver(OrderOf(context, step), new StepAdmitted(new BatchedStep(primary, step, _writes, batch.ReplyTo)));
         }
     }
 
@@ -106,6 +115,7 @@ internal sealed class BatchActor(LoopPartitions partitions) : Actor
     private void OnTick(IActorContext context)
     {
         _isTicking = false;
+        _proposed.OnTick(context);
         while (_reservations is [var oldest, ..] && context.Now >= oldest.Until)
         {
             foreach (OrderRequest request in oldest.Requests)

@@ -194,7 +194,7 @@ internal sealed class CommitGroup
         }
 
         List<GroupMember> forwarded = _members.FindAll(one => one.Group == this && one.Attempt.Origin is not null);
-        (_stage, Consents) = (Stage.Committing, forwarded.Count == 0 ? null : new Consents(forwarded, _id));
+        (_stage, Consents) = (Stage.Committing, forwarded.Count == 0 ? null : new Consents(forwarded, _id, Coordinator));
         Coordinator.Commit(context, _workspace.TakeUnsent(), _workspace.Used, Consents);
     }
 
@@ -221,8 +221,10 @@ internal sealed class CommitGroup
         int ended = concernsAll ? _members.Count : Turns;
         for (int at = 0; at < ended; at++)
         {
-            if (_members[at].Failure is null)
-                _queues.End(context, _members[at], response);
+            GroupMember member = _members[at];
+            bool getsVersions = member.Attempt.ReportsVersions && response.Error is null;
+            if (member.Failure is null)
+                _queues.End(context, member, getsVersions ? response with { Result = member.ResultIn(Coordinator) } : response);
 
             // The host reports the changes once.
             response = at == 0 && ended > 1 ? response with { Changes = [] } : response;

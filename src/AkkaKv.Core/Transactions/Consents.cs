@@ -5,7 +5,7 @@ namespace AkkaKv.Core.Transactions;
 
 /// <summary>Gets the consent of the origins of a group. After it, each can learn the outcome without this node. See ADR 103.</summary>
 /// <param name="forwarded">The members that have an origin.</param>
-internal sealed class Consents(List<GroupMember> forwarded, TransactionId id)
+internal sealed class Consents(List<GroupMember> forwarded, TransactionId id, TransactionCoordinator coordinator)
 {
     private static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(500);
 
@@ -25,7 +25,7 @@ internal sealed class Consents(List<GroupMember> forwarded, TransactionId id)
         foreach (GroupMember member in forwarded)
         {
             ProgramRequest origin = member.Attempt.Origin!;
-            context.Send(origin.ReplyTo, new ConsentRequest(origin.Ticket, id.Number, decision, member.Request!.Result, context.Self)
+            context.Send(origin.ReplyTo, new ConsentRequest(origin.Ticket, id.Number, decision, member.ResultIn(coordinator), context.Self)
             {
                 HasWideQuorum = hasWideQuorum,
             });

@@ -1,5 +1,6 @@
 using AkkaKv.Api;
 using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Registers;
 
 namespace AkkaKv.Core.Transactions;
 
@@ -9,7 +10,7 @@ internal sealed class GroupQueues(KeyCalls calls, DecisionRecords records)
     /// <summary>A group takes no further member at this number of declared keys, because their copies must fit into one response.</summary>
     public const int KeysMax = 256;
 
-    private const int MembersMax = 64;
+    private const int MembersMax = RegisterSteps.RequestsMax;
 
     // A group that was cut short has taken keys for members that did not run. So the next one is smaller, but has at least this size.
     private const int MembersMin = 8;
@@ -93,7 +94,7 @@ internal sealed class GroupQueues(KeyCalls calls, DecisionRecords records)
     private void Add(IActorContext context, GroupMember member)
     {
         _members.Add(member.Attempt.Number, member);
-        foreach (EntryKey key in member.Attempt.MayShare ? member.Attempt.Keys : [])
+        foreach (EntryKey key in member.JoinsOthers ? member.Attempt.Keys : [])
         {
             if (!_byKey.TryGetValue(key, out CommitGroup? running))
                 continue;
@@ -112,7 +113,7 @@ internal sealed class GroupQueues(KeyCalls calls, DecisionRecords records)
         while (count < Math.Min(waiting.Count, membersMax) && workspace.KeyCount < KeysMax)
             workspace.Declare(waiting[count++].Attempt, isShared: waiting.Count > 2);
         var group = new CommitGroup(context.Self, waiting[..count], workspace, this, calls, records) { Followers = waiting[count..] };
-        foreach (EntryKey key in first.MayShare ? workspace.Keys : [])
+        foreach (EntryKey key in waiting[0].JoinsOthers ? workspace.Keys : [])
         {
             if (_byKey.TryAdd(key, group))
                 group.Claimed.Add(key);

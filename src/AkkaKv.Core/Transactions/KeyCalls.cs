@@ -123,6 +123,10 @@ internal sealed class KeyCalls(GatewayOptions gateway, LoopPartitions partitions
     public void Tell(IActorContext context, StoreKey key, TransactionVerb verb, TransactionId id) =>
         Send(context, key, new TransactionOperation(verb, id), Majority, static (_, _) => { });
 
+    /// <inheritdoc cref="Tell(IActorContext, StoreKey, TransactionVerb, TransactionId)"/>
+    public void Tell(IActorContext context, Participant to, TransactionVerb verb, TransactionId id) =>
+        Send(context, to, new TransactionOperation(verb, id), Majority, static (_, _) => { });
+
     public void OnResponse(IActorContext context, GatewayOperationResponse done)
     {
         if (_open.Remove(done.Ticket, out var open))
@@ -224,19 +228,16 @@ internal sealed class KeyCalls(GatewayOptions gateway, LoopPartitions partitions
         {
             context.StartTimer(patience, new RegisterResponse(TransactionErrors.Undecided()));
 
-            // The step only names the register. As a write, it is delivered at most once.
             StoreKey key = call.Hashed!;
-            var request = new StrongRequest(key.Bucket, [new StrongStep(StepKind.Delete, key.Name)]) { Timeout = call.Options.Timeout };
+            StrongRequest request = RegisterRequest.Naming(key, call.Options.Timeout);
             context.Send(gateway, new GatewayStrongRequest(request, context.Self, key) { Operation = call.Operation });
         }
 
         public override void Receive(IActorContext context, Message message)
         {
-            if (message is not RegisterResponse { Result: var done })
+            if (message is not RegisterResponse done)
                 return; // Reply to a different request; ignore.
-            KvResult<OperationResult> result =
-                done.Error ?? (KvResult<OperationResult>)new OperationResult(done.Value.Steps is [var one] ? one.Value : default);
-            context.Send(call.ReplyTo, new GatewayOperationResponse(result) { Ticket = call.Ticket });
+            context.Send(call.ReplyTo, new GatewayOperationResponse(done.ToStepResult()) { Ticket = call.Ticket });
             context.Stop();
         }
     }

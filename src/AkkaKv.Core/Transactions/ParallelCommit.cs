@@ -45,6 +45,9 @@ internal sealed class ParallelCommit(TransactionId id, TransactionAttempt attemp
     // False below format level 3: the backup of an older release would miss a change that is still an intent.
     private bool _repliesEarly;
 
+    // Its registers take their intents only at the ballots that follow their holds.
+    private bool _isPinned;
+
     // A write that the commit needs has certainly not happened.
     private bool _lacksWrite;
     private bool _mayHaveCommitted;
@@ -102,16 +105,21 @@ internal sealed class ParallelCommit(TransactionId id, TransactionAttempt attemp
         Become(CommitStage.Confirming);
         (_decision, _error, _wideQuorum) = (decision, error, calls.WideQuorumOf(_written, attempt.Options));
         _repliesEarly = calls.Formats >= FormatLevel.ParallelCommits;
+        bool mayStage = _repliesEarly && _wideQuorum is null && AreInOneBucket(_written);
+
+        // Any write refuses a pinned intent, so a repeated attempt does without. Otherwise renewals of a lock could starve it.
+        _isPinned = mayStage && !attempt.IsRepeated && _read.Length == 0
+            && Array.TrueForAll(_written, static one => one is { Key.IsStrong: true, NeedsRead: false });
         if (error is not null)
         {
             EndWithoutEffect(context);
         }
-        else if (Array.Exists(_written, static one => one.Key.IsStrong))
+        else if (!_isPinned && Array.Exists(_written, static one => one.Key.IsStrong))
         {
             // The hold of a register is not exclusive, so the reads count only from its intent.
             Ask(context, _written, TransactionVerb.Prepare, then => Confirm(then, OnPrepared));
         }
-        else if (!_repliesEarly || _wideQuorum is not null || !AreInOneBucket(_written))
+        else if (!mayStage)
         {
             // Recovery decides a staged commit with a majority, which would not keep a wider promise:
             // 1. The far site has the staged record and both intents, and the client has its reply.
@@ -268,7 +276,8 @@ internal sealed class ParallelCommit(TransactionId id, TransactionAttempt attemp
         {
             Decision = _decision,
             Keys = Array.ConvertAll(_written, static one => one.Key),
-            Version = verb == TransactionVerb.Stage ? (ulong)_written[0].Generation : _wideQuorum is null ? 0UL : 1,
+            Version = verb == TransactionVerb.Stage ? (ulong)_written[0].Generation : 0,
+            IsWide = _wideQuorum is not null,
         };
         RequestOptions options = _wideQuorum is null ? KeyCalls.Majority : KeyCalls.Majority with { W = _wideQuorum };
         calls.SendToRecord(context, step, options, (then, record, error) =>
@@ -303,7 +312,7 @@ internal sealed class ParallelCommit(TransactionId id, TransactionAttempt attemp
 
             TransactionOperation step = settles || (one.Steps.Count == 0 && one.Version == 0)
                 ? shared
-                : shared with { Commands = one.Commands, Version = one.Version };
+                : shared with { Commands = one.Commands, Version = one.Version, IsPinned = _isPinned };
             calls.Send(now, one, step, attempt.Options, answered ??= AnswerOf(verb, next));
             return true;
         }

@@ -16,6 +16,9 @@ internal sealed class Participant(StoreKey key, EntryKey name)
 
     public EntryKey Name => name;
 
+    /// <summary>For a register: its steps go to the primary without an offer. After a failure, an attempt that is alone follows.</summary>
+    public bool IsAtPrimary { get; init; }
+
     /// <summary>Its commands in the present request, with their positions there.</summary>
     public List<(int Index, TransactionStep Step)> Steps { get; } = new(capacity: 1);
 
@@ -89,7 +92,7 @@ internal sealed class Participant(StoreKey key, EntryKey name)
     public void Release(IActorContext context, KeyCalls calls, TransactionId id)
     {
         if (NeedsRelease)
-            calls.Tell(context, key, TransactionVerb.Release, id);
+            calls.Tell(context, this, TransactionVerb.Release, id);
         NeedsRelease = false;
     }
 

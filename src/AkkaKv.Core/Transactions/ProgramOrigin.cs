@@ -82,10 +82,10 @@ internal sealed class ProgramOrigin(KeyCalls calls, Settlements settlements, Act
     }
 
     // Null for a key that has no route: its coordinator reports an invalid one.
-    private StoreKey? KeyOf(EntryKey name) => calls.Formats >= FormatLevel.ParallelCommits && !StrongNames.IsStrong(name.Bucket)
-        && RequestChecks.CheckKey(name, calls.Gateway.Limits) is null
-        ? StoreKey.Of(name.Bucket, name.Name.Span)
-        : null;
+    private StoreKey? KeyOf(EntryKey name) =>
+        calls.Formats >= FormatLevel.ParallelCommits && RequestChecks.CheckKey(name, calls.Gateway.Limits) is null
+            ? StoreKey.Holding(name.Bucket, name.Name.Span)
+            : null;
 
     private void Recover(IActorContext context, Sent sent)
     {

@@ -24,7 +24,8 @@ internal sealed class StepSender(GatewayOptions gateway, LoopPartitions partitio
     private readonly Outbox<OrderRequest> _steps = new(static (context, to, all) => context.Send(to, new StepsRequest(all, context.Self)));
     private (RingSnapshot? Ring, string? Bucket, RequestOptions? Options, Quorum? Quorum) _last, _lastOfRecord;
 
-    public bool Leads(StoreKey key) => PrimaryOf(key) is not null;
+    /// <summary>True when the draft of a held key is in reach.</summary>
+    public bool Leads(StoreKey key) => !key.IsStrong && PrimaryOf(key) is not null;
 
     /// <returns>Null when the step must go to the gateway.</returns>
     public SentStep? TrySend(IActorContext context, in KeyCall call, ulong ticket)
@@ -32,7 +33,7 @@ internal sealed class StepSender(GatewayOptions gateway, LoopPartitions partitio
         if (QuorumOf(context, call) is not { } quorum)
             return null;
         (TimeSpan now, TimeSpan deadline) = (context.Now, context.Now + quorum.Timeout);
-        if (OwnRequestOf(context, call, quorum, ticket) is { } own)
+        if (PrimaryOf(call.Key) is { } primary && OwnRequestOf(context, primary, call, quorum, ticket) is { } own)
         {
             _steps.Add(context.Self with { Role = ActorRole.Batches }, own);
             return new SentStep(Route: null, now, deadline);
@@ -55,8 +56,9 @@ internal sealed class StepSender(GatewayOptions gateway, LoopPartitions partitio
     /// <returns>The reply of the hold; null when nothing was done.</returns>
     public TransactionReply? TryHold(IActorContext context, in KeyCall hold)
     {
-        if (QuorumOf(context, hold) is not { } quorum || OwnRequestOf(context, hold, quorum, ticket: 0) is not { } request
-            || PrimaryOf(hold.Key) is not { } primary || partitions.IsReserved(request.Key) || !primary.Admits(context, request)
+        if (QuorumOf(context, hold) is not { } quorum || PrimaryOf(hold.Key) is not { } primary
+            || OwnRequestOf(context, primary, hold, quorum, ticket: 0) is not { } request
+            || partitions.IsReserved(request.Key) || !primary.Admits(context, request)
             || primary.PeekOwnCopy(context, request) is not { Intent.IsEmpty: true } value)
             return null;
         var step = new BatchedStep(primary, request, LoopWrites.Of(context, partitions), context.Self) { Value = value };
@@ -75,12 +77,12 @@ internal sealed class StepSender(GatewayOptions gateway, LoopPartitions partitio
         OrderedCall.ReceiptOf(result, routes.Ring.Buckets.Current(key), _seal, report: null);
 
     private Sequencer? PrimaryOf(StoreKey key) =>
-        !key.IsStrong && routes.IsKnown && partitions.SequencerOf(key) is { } own && own.Leads(own.Term) ? own : null;
+        routes.IsKnown && partitions.SequencerOf(key) is { } own && own.Leads(own.Term) ? own : null;
 
-    private OrderRequest? OwnRequestOf(IActorContext context, in KeyCall call, in Quorum quorum, ulong ticket)
+    private OrderRequest? OwnRequestOf(IActorContext context, Sequencer primary, in KeyCall call, in Quorum quorum, ulong ticket)
     {
         // An idle primary may not know that it was deposed. A blocked client would lose its place there.
-        if (PrimaryOf(call.Key) is not { } primary || routes.TermOf(partitions.PartitionOf(call.Key)) > primary.Term)
+        if (routes.TermOf(partitions.PartitionOf(call.Key)) > primary.Term)
             return null;
         (StoreKey key, NodeId self) = (routes.Ring.Buckets.Current(call.Key), context.Self.Node);
         return new(new OrderRoute(self, self), key, call.Step, quorum.W, primary.Term, context.Now + quorum.Timeout, ticket);
@@ -89,7 +91,7 @@ internal sealed class StepSender(GatewayOptions gateway, LoopPartitions partitio
     // The gateway checks and resolves all that a majority of the ring's owners does not satisfy.
     private Quorum? QuorumOf(IActorContext context, in KeyCall call)
     {
-        if (call.Key.IsStrong || !routes.IsKnown)
+        if (!routes.IsKnown || (call.Key.IsStrong && call.To is not { IsAtPrimary: true }))
             return null;
         (RingSnapshot ring, string bucket, RequestOptions options) = (routes.Ring, call.Name.Bucket, call.Options);
         ref var last = ref call.Step.IsOnRecord ? ref _lastOfRecord : ref _last;

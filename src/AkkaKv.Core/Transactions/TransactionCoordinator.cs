@@ -73,6 +73,9 @@ internal sealed class TransactionCoordinator(TransactionId id, TransactionAttemp
     /// <param name="key">One that it holds.</param>
     public bool HasBlockedClients(EntryKey key) => _hasBlockedClients && ParticipantOf(key).HasBlockedClients;
 
+    /// <summary>The version of a register's intent. It is known from the prepare, or from the hold if that is pinned.</summary>
+    public ulong VersionOf(EntryKey key) => ParticipantOf(key).Version;
+
     /// <inheritdoc cref="TransactionAction.Run"/>
     public void Run(IActorContext context, IReadOnlyList<TransactionStep> steps)
     {
@@ -185,7 +188,7 @@ internal sealed class TransactionCoordinator(TransactionId id, TransactionAttemp
             return notice.Event == HoldEvent.Woken && TryWake(context, participant, notice.Command);
         participant.IsWanted |= notice.Event == HoldEvent.Wanted;
         if (notice.Event == HoldEvent.Lapsing)
-            calls.Tell(context, participant.Key, TransactionVerb.Renew, id);
+            calls.Tell(context, participant, TransactionVerb.Renew, id);
         YieldIfWanted(context, participant);
         return true;
     }
@@ -230,7 +233,7 @@ internal sealed class TransactionCoordinator(TransactionId id, TransactionAttemp
                 return invalid;
             var key = StoreKey.Holding(step.Key.Bucket, step.Key.Name.Span);
             if (!_participants.TryGetValue(key, out Participant? participant))
-                _participants.Add(key, participant = new Participant(key, step.Key));
+                _participants.Add(key, participant = new Participant(key, step.Key) { IsAtPrimary = attempt.MayShare });
             if (_participants.Count > TransactionErrors.KeysMax)
                 return TransactionErrors.TooManyKeys();
             if (participant.Request != _requests)
@@ -262,7 +265,7 @@ internal sealed class TransactionCoordinator(TransactionId id, TransactionAttemp
             if (_stage != Stage.Ended)
                 OnReply(then, participant, call.Result);
             else if (call.Result.IsSuccess && !attempt.IsOptimistic)
-                calls.Tell(then, participant.Key, TransactionVerb.Release, id);
+                calls.Tell(then, participant, TransactionVerb.Release, id);
             next?.Invoke(then);
         });
         return true;

@@ -1,6 +1,7 @@
 using AkkaKv.Api;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Operations;
+using AkkaKv.Core.Registers;
 
 namespace AkkaKv.Core.Transactions;
 
@@ -28,6 +29,10 @@ public sealed record TransactionAttempt(ulong Number, long BeganTicks, RequestOp
 
     /// <summary>Its client makes a <see cref="DraftCall"/> for the keys of this event loop, so it needs no copies of them.</summary>
     public bool CallsDrafts { get; init; }
+
+    /// <summary>Its keys are registers, and its commands are <see cref="RegisterSteps"/>, whose versions only the commit knows.</summary>
+    /// <remarks>The result of its commit ends with the first version of each key, in eight bytes.</remarks>
+    public bool ReportsVersions { get; init; }
 
     /// <summary>Null when it must run on this node.</summary>
     public TransactionProgram? Program { get; init; }
@@ -119,7 +124,7 @@ public sealed record TransactionResponse(KvError? Error) : Message
     /// <summary>The client may use it until its next request.</summary>
     public Workspace? Workspace { get; init; }
 
-    /// <summary>Ends the attempt: another node has run its program.</summary>
+    /// <summary>Ends the attempt: another node has run its program, or its commit reports versions.</summary>
     public ReadOnlyMemory<byte>? Result { get; init; }
 
     /// <summary>After a wait: the position of the step that has a reply.</summary>

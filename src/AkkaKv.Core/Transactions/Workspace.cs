@@ -3,6 +3,7 @@ using AkkaKv.Commands.Protocol;
 using AkkaKv.Commands.Values;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Operations;
+using AkkaKv.Core.Registers;
 
 namespace AkkaKv.Core.Transactions;
 
@@ -255,7 +256,7 @@ public sealed class Workspace
     {
         WorkspaceKey key = KeyOf(step.Key);
         (key.Dump, key.IsUsed) = (null, true);
-        if (step.Command is { Command.Writes: true, Request.Name: not PieceSteps.AddName } write)
+        if (step.Command is { Request.Name: not PieceSteps.AddName } write && (write.Command?.Writes ?? RegisterSteps.MayWrite(write)))
             NoteWrite(key, write);
         return key;
     }

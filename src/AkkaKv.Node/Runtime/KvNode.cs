@@ -38,6 +38,7 @@ public sealed class KvNode : NodeService, IObservedNode, ILocalNode, IBackupRela
 
     private readonly INodeStore _store;
     private readonly bool _evicts;
+    private readonly bool _votes;
     private readonly INodeStoreLayer? _layer;
     private readonly NodeRuntime _runtime;
     private readonly NodeRelay _relay;
@@ -56,11 +57,14 @@ public sealed class KvNode : NodeService, IObservedNode, ILocalNode, IBackupRela
         _runtime = runtime;
         foreach (ActorPlan actor in actors)
             _runtime.Spawn(actor.Role, actor.Number, actor.Make);
-        bool votes = plan.Node.Actors.Votes;
+        _votes = plan.Node.Actors.Votes;
         var peers = new NodePeers(runtime, plan.Node.Actors, Gateways, () => Ring, runtime.Fail)
         {
             Commands = new CommandService(
-                runtime, Gateways, plan.Node.Actors.CompleteGateway(), () => votes ? Ring : null, Events, Traffic),
+                runtime, Gateways, plan.Node.Actors.CompleteGateway(), () => _votes ? Ring : null, Events, Traffic)
+            {
+                Programs = Programs,
+            },
             HasOlderPeer = () => runtime.HasOlderPeer,
         };
         peers.Relay = _relay = new NodeRelay(runtime, peers, Gateways, runtime.Fail);
@@ -83,7 +87,7 @@ public sealed class KvNode : NodeService, IObservedNode, ILocalNode, IBackupRela
         });
     }
 
-    private protected override bool HasTransactions => Ring?.Formats >= FormatLevel.OrderedWrites;
+    private protected override RingSnapshot? RingOfTransactions => Ring;
 
     /// <summary>Calls between a facade of this node and those of other nodes.</summary>
     [Obsolete("Send messages between your programs with Akka.NET, or watch a key with IKeyWatcher.")]
@@ -166,6 +170,8 @@ public sealed class KvNode : NodeService, IObservedNode, ILocalNode, IBackupRela
         _runtime.PostAlways(new Address(Self, ActorRole.RingManager, 0), new RingSubscribe(new Address(Self, ActorRole.Network, 0)));
         Readiness.Founding.Start();
         _runtime.Start();
+        for (int loop = 0; _votes && loop < Loops.Count; loop++)
+            _ = Programs.ServeAsync(new Address(Self, ActorRole.Transactions, (ulong)loop));
     }
 
     /// <summary>Stops the node. When it returns, no actor runs, and the store is closed.</summary>

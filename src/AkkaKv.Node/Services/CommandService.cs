@@ -31,6 +31,8 @@ internal sealed class CommandService(
     private GatewayOptions _settings = settings;
     private Action<TransactionResponse>? _observe;
 
+    public required ProgramService Programs { get; init; }
+
     public bool Orders(string bucket, RequestOptions options) => PolicyOf(bucket, options).Writes != OrderNeed.None;
 
     public bool OrdersReads(string bucket, RequestOptions options) => PolicyOf(bucket, options).Reads != OrderNeed.None;
@@ -132,11 +134,7 @@ internal sealed class CommandService(
         HasPieces = ring()?.Formats >= FormatLevel.ParallelCommits,
     };
 
-    public void Serve(ProgramRunner run)
-    {
-        for (int loop = 0; loop < _settings.Gateways; loop++)
-            _ = new ProgramService(runtime, gateways.Of(loop) with { Role = ActorRole.Transactions }, run).ServeAsync();
-    }
+    public void Serve(ProgramRunner run) => Programs.RunOfFacade = run;
 
     private void Observe(TransactionResponse commit)
     {

@@ -5,6 +5,7 @@ using AkkaKv.Core.Coordination;
 using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Node;
+using AkkaKv.Core.Ring;
 using AkkaKv.Node.Callers;
 using AkkaKv.Node.Events;
 using AkkaKv.Node.Listings;
@@ -56,7 +57,13 @@ public abstract class NodeService : IAkkaKvNode, IKeepsWriteOrder, IBucketCounte
         _gateway = new GatewayCalls(runtime, self, store.Partitions, plan.Loops);
         _reports = new ReportService(runtime, plan, _store, _gateway, clock);
         Traffic = new TrafficMeter(clock);
-        _strong = new StrongService(runtime, _gateway, Events, Traffic, clock) { Limits = Limits, HasTransactions = () => HasTransactions };
+        _strong = new StrongService(runtime, _gateway, Events, Traffic, clock)
+        {
+            Limits = Limits,
+            Ring = () => RingOfTransactions,
+            ClusterNow = () => clock.GetUtcNow() + ((this as ILocalNode)?.ClockCorrection ?? TimeSpan.Zero),
+        };
+        Programs = new ProgramService(runtime, _strong.RunForwardedAsync);
         Ids = new IdService(runtime, _strong, _gateway, self, plan.Actors.Ids, Limits, clock);
         Buckets = new BucketService(this, _gateway, self, plan.Actors.Gateway);
         _checkpoints = new CheckpointService(_store, clock);
@@ -75,7 +82,9 @@ public abstract class NodeService : IAkkaKvNode, IKeepsWriteOrder, IBucketCounte
     /// <inheritdoc/>
     public IBucketAdmin Buckets { get; }
 
-    private protected virtual bool HasTransactions => false;
+    private protected virtual RingSnapshot? RingOfTransactions => null;
+
+    private protected ProgramService Programs { get; }
 
     TimeProvider IKeyValueStore.Clock => _clock;
 

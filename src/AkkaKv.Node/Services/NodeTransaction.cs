@@ -24,7 +24,8 @@ internal sealed class NodeTransaction(
         Keys = options.Keys,
         Style = options.IsInteractive ? TransactionStyle.Interactive : options.IsBlind ? TransactionStyle.Blind : TransactionStyle.Listed,
         MayShare = options.MayShare,
-        CallsDrafts = options.MayShare && !runtime.IsInProgram,
+        ReportsVersions = options.ReportsVersions,
+        CallsDrafts = options is { MayShare: true, ReportsVersions: false } && !runtime.IsInProgram,
         Program = options.Program.IsEmpty ? null : new TransactionProgram(options.Program, options.WritesOneKey),
         Origin = (ProgramRequest?)options.Origin,
     };

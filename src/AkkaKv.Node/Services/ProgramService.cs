@@ -1,5 +1,6 @@
 using AkkaKv.Api;
 using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Registers;
 using AkkaKv.Core.Transactions;
 using AkkaKv.Node.Callers;
 using AkkaKv.Node.Events;
@@ -7,11 +8,14 @@ using AkkaKv.Serving;
 
 namespace AkkaKv.Node.Services;
 
-/// <summary>Passes the programs that other nodes send to one event loop to the facade that runs them.</summary>
-internal sealed class ProgramService(INodeRuntime runtime, Address executor, ProgramRunner run)
+/// <summary>Passes the programs that other nodes send to the service or the facade that runs them.</summary>
+internal sealed class ProgramService(INodeRuntime runtime, ProgramRunner runOnRegisters)
 {
-    /// <summary>Ends when the node stops.</summary>
-    public async Task ServeAsync()
+    /// <summary>Null on a node without the port of Redis, which declines such programs.</summary>
+    public ProgramRunner? RunOfFacade { get; set; }
+
+    /// <summary>Serves one event loop until the node stops.</summary>
+    public async Task ServeAsync(Address executor)
     {
         try
         {
@@ -24,7 +28,7 @@ internal sealed class ProgramService(INodeRuntime runtime, Address executor, Pro
                 }
 
                 foreach (ProgramRequest request in ((NextProgramsResponse)await reply.ConfigureAwait(false)).Programs)
-                    _ = RunAsync(request);
+                    _ = RunAsync(executor, request);
             }
         }
         catch (NodeStoppedException)
@@ -34,7 +38,7 @@ internal sealed class ProgramService(INodeRuntime runtime, Address executor, Pro
     }
 
     // After an exception the origin runs the program itself or reports an unknown outcome, so a bug concerns only its client.
-    private async Task RunAsync(ProgramRequest request)
+    private async Task RunAsync(Address executor, ProgramRequest request)
     {
         var options = new AttemptOptions(RequestOptions.Default, new DateTimeOffset(request.BeganTicks, TimeSpan.Zero))
         {
@@ -44,7 +48,8 @@ internal sealed class ProgramService(INodeRuntime runtime, Address executor, Pro
         (ProgramOutcome outcome, ReadOnlyMemory<byte> result) = (ProgramOutcome.Unknown, default);
         try
         {
-            (outcome, result) = await run(new ForwardedProgram(request.Body, options));
+            ProgramRunner? run = RegisterParts.IsProgram(request.Body) ? runOnRegisters : RunOfFacade;
+            (outcome, result) = run is null ? (ProgramOutcome.Declined, default) : await run(new ForwardedProgram(request.Body, options));
         }
         finally
         {

@@ -3,6 +3,8 @@ using AkkaKv.Api.Security;
 using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Pages;
+using AkkaKv.Core.Registers;
+using AkkaKv.Core.Ring;
 using AkkaKv.Node.Callers;
 using AkkaKv.Node.Listings;
 using AkkaKv.Node.Tracing;
@@ -22,8 +24,10 @@ internal sealed class StrongService(INodeRuntime runtime, GatewayCalls gateways,
 
     public required KvLimits Limits { get; init; }
 
-    /// <summary>False until all members are upgraded.</summary>
-    public required Func<bool> HasTransactions { get; init; }
+    /// <summary>The newest ring; null before the first, and on a host without transactions.</summary>
+    public required Func<RingSnapshot?> Ring { get; init; }
+
+    public required Func<DateTimeOffset> ClusterNow { get; init; }
 
     public ValueTask<KvResult<StrongResult>> ExecuteAsync(StrongRequest request, CancellationToken cancellationToken = default)
     {
@@ -50,6 +54,13 @@ internal sealed class StrongService(INodeRuntime runtime, GatewayCalls gateways,
     public async Task<KvResult<StrongResult>> ExecuteOnLeasesAsync(StrongStep step) => runtime.PeerWithoutRegisters is { } older
         ? StrongErrors.OlderPeer(older)
         : await RunAsync(new StrongRequest(Principal.ReservedBucket, [step with { Key = LeasesKey }]));
+
+    /// <inheritdoc cref="ProgramRunner"/>
+    public ValueTask<(ProgramOutcome Outcome, ReadOnlyMemory<byte> Result)> RunForwardedAsync(ForwardedProgram program) =>
+        RegisterParts.RequestOf(program.Body) is { } request && RegisterParts.AreSeveral(request)
+            && StrongChecks.Check(request, Limits, spansTags: true) is null
+            ? TransactionOf(request).RunForwardedAsync(program.Options)
+            : new((ProgramOutcome.Declined, default));
 
     /// <summary>Replaces the registers of tags in a page of a scan by their keys, and hides the users. The page may end earlier.</summary>
     public async ValueTask<KvResult<KeyPage>> ExpandAsync(KeyPage page, CancellationToken cancellation)
@@ -102,9 +113,9 @@ internal sealed class StrongService(INodeRuntime runtime, GatewayCalls gateways,
     {
         var key = new EntryKey(request.Bucket, request.Steps[0].Key);
         using RequestSpan? span = RequestSpan.IsWanted && !IsReserved(key) ? RequestSpan.Start("execute", key) : null;
-        KvResult<StrongResult> result = StrongTransaction.IsNeededBy(request) && HasTransactions()
+        KvResult<StrongResult> result = RegisterParts.AreSeveral(request) && Ring() is { Formats: >= FormatLevel.OrderedWrites } ring
             ? StrongChecks.Check(request, Limits, spansTags: true)
-                ?? await new StrongTransaction(runtime, gateways, request).RunAsync(Limits, clock)
+                ?? await TransactionOf(DefaultExpiry.AddTo(request, ring.Buckets, ClusterNow())).RunAsync(Limits, ring.Formats, clock)
             : await new RegisterCalls(runtime, gateways).AskAsync(request, operation: null);
         if (events.IsActive && !IsReserved(key) && result.ValueOrDefault is not { Succeeded: false })
             Record(request, result);
@@ -113,6 +124,8 @@ internal sealed class StrongService(INodeRuntime runtime, GatewayCalls gateways,
         span?.End(result);
         return result;
     }
+
+    private StrongTransaction TransactionOf(StrongRequest request) => new(runtime, gateways, new RegisterParts(request));
 
     // A large tag takes several reads.
     private async ValueTask<KvResult<StrongResult>> ListTagAsync(StrongRequest request, CancellationToken cancellation)

@@ -1,7 +1,8 @@
 using AkkaKv.Api;
+using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Registers;
-using AkkaKv.Core.Transactions;
+using AkkaKv.Core.Ring;
 using AkkaKv.Node.Callers;
 using AkkaKv.Serving;
 
@@ -9,76 +10,100 @@ namespace AkkaKv.Node.Services;
 
 /// <summary>Runs a request on strong keys with different tags, as a transaction with a part for each register.</summary>
 /// <remarks>Each register that takes part in the outcome records the request's id, so a repetition finds that outcome.</remarks>
-internal sealed class StrongTransaction(INodeRuntime runtime, GatewayCalls gateways, StrongRequest request)
+internal sealed class StrongTransaction(INodeRuntime runtime, GatewayCalls gateways, RegisterParts parts)
 {
-    // The positions of the steps of each register.
-    private readonly int[][] _parts =
-    [
-        .. Enumerable.Range(0, request.Steps.Count).GroupBy(at => StoreKey.Holding(request.Bucket, request.Steps[at].Key.Span))
-            .Select(static part => part.ToArray()),
-    ];
+    // A larger request or result stays on its client's node, which has reserved memory for it.
+    private const int ProgramBytesMax = 256 << 10;
 
-    public static bool IsNeededBy(StrongRequest request) => request.Steps.Count > 1 && request.Steps.Any(
-        step => !StrongNames.RegisterOf(step.Key.Span).SequenceEqual(StrongNames.RegisterOf(request.Steps[0].Key.Span)));
+    // That of the present attempt, once its steps have run on this node.
+    private StrongResult? _pending;
 
-    public async Task<KvResult<StrongResult>> RunAsync(KvLimits limits, TimeProvider clock)
+    private StrongRequest Request => parts.Request;
+
+    public async Task<KvResult<StrongResult>> RunAsync(KvLimits limits, FormatLevel formats, TimeProvider clock)
     {
         long began = clock.GetTimestamp(), bytesMax = 3L * limits.ValueBytesMax;
-        bool isBounded = request is { IsRead: true, ObjectBytesMax: > 0 } && request.ObjectBytesMax < bytesMax;
-        var options = new AttemptOptions(new RequestOptions(Timeout: request.Timeout), clock.GetUtcNow())
+        bool isBounded = Request is { IsRead: true, ObjectBytesMax: > 0 } && Request.ObjectBytesMax < bytesMax;
+
+        // A group has one timeout. A read holds no key at first, so it waits for no commit that it could share.
+        bool mayShare = formats >= FormatLevel.ParallelCommits && Request is { IsRead: false, Timeout: null }
+            && Request.Steps.Sum(static step => step.Key.Length + step.Value.Length) <= ProgramBytesMax;
+        var options = new AttemptOptions(new RequestOptions(Timeout: Request.Timeout), clock.GetUtcNow())
         {
-            IsOptimistic = request.IsRead,
-            ReplyBytesMax = isBounded ? request.ObjectBytesMax : bytesMax,
+            IsOptimistic = Request.IsRead,
+            ReplyBytesMax = isBounded ? Request.ObjectBytesMax : bytesMax,
+            MayShare = mayShare,
+            Program = mayShare ? parts.ToProgram() : default,
         };
-        do
+        while (true)
         {
-            KvResult<StrongResult> result = await AttemptAsync(options);
-            if (result.Error is { Code: KvErrorCode.ObjectTooLarge } large)
-                return isBounded ? large with { ObjectBytes = bytesMax } : StrongErrors.ResultTooLarge((int)bytesMax);
-            if (result.Error is not { Code: KvErrorCode.PreconditionFailed })
-                return result;
-            options = options with { IsOptimistic = false, IsRepeated = true };
+            (ReadOnlyMemory<byte> committed, KvError? error) = await AttemptAsync(options);
+            if (error is null)
+                return parts.WithVersions(committed, _pending) ?? (KvResult<StrongResult>)TransactionErrors.Undecided();
+            bool hasTime = clock.GetElapsedTime(began) < (Request.Timeout ?? limits.RequestTimeout);
+            bool isDoubtful = options.MayShare || options is { IsRepeated: false, IsOptimistic: false };
+            switch (RetryPolicy.OfRegisters(error, isDoubtful, hasTime))
+            {
+                case NextAttempt.Same: break;
+                case NextAttempt.Alone: options = options with { MayShare = false, Program = default }; break;
+                case NextAttempt.NoneForConflicts: return TransactionErrors.Contended();
+                case var _ when error.Code != KvErrorCode.ObjectTooLarge: return error;
+                default: return isBounded ? error with { ObjectBytes = bytesMax } : StrongErrors.ResultTooLarge((int)bytesMax);
+            }
+
+            (options, _pending) = (options with { IsOptimistic = false, IsRepeated = true }, null);
         }
-        while (clock.GetElapsedTime(began) < (request.Timeout ?? limits.RequestTimeout));
-        return TransactionErrors.Contended();
     }
 
-    private async Task<KvResult<StrongResult>> AttemptAsync(AttemptOptions options)
+    /// <summary>Makes one attempt for the client of another node.</summary>
+    public async ValueTask<(ProgramOutcome Outcome, ReadOnlyMemory<byte> Result)> RunForwardedAsync(AttemptOptions options) =>
+        await AttemptAsync(options with { MayShare = true }) switch
+        {
+            { Error: null } done => (ProgramOutcome.Done, done.Result),
+            { Error.Outcome: not KvOutcome.NotAttempted } => (ProgramOutcome.Unknown, default),
+            { Error.Code: KvErrorCode.PreconditionFailed } => (ProgramOutcome.Conflict, default),
+            _ => (ProgramOutcome.Declined, default),
+        };
+
+    private async ValueTask<(ReadOnlyMemory<byte> Result, KvError? Error)> AttemptAsync(AttemptOptions options)
     {
-        IReadOnlyList<KeyChange> changes = [];
-        using var transaction = new NodeTransaction(runtime, gateways, options, done => changes = done.Changes);
-        if (!(await RunPartsAsync(transaction, static _ => StepsMode.Try)).TryGetValue(out StepsOutcome[]? tried, out KvError? error))
+        ReadOnlyMemory<byte> committed = default;
+        options = options with { Keys = parts.Registers, IsBlind = true, ReportsVersions = true };
+        using var transaction = new NodeTransaction(runtime, gateways, options, done => committed = done.Result.GetValueOrDefault());
+        (ReadOnlyMemory<byte>? ofOtherNode, KvError? error) = options.MayShare ? await transaction.BeginAsync() : default;
+        if (ofOtherNode is { } result)
+            return (result, null);
+        if (error is not null || !(await RunStepsAsync(transaction)).TryGetValue(out _pending, out error))
+            return (default, error);
+        ReadOnlyMemory<byte> forOrigin = options.Origin is null ? default : RegisterCodec.Encode(_pending);
+        error = forOrigin.Length > ProgramBytesMax
+            ? TransactionErrors.MustRunAlone
+            : await transaction.CommitAsync(forOrigin, hasEffects: false);
+        return (committed, error);
+    }
+
+    private async ValueTask<KvResult<StrongResult>> RunStepsAsync(NodeTransaction transaction)
+    {
+        if (!OutcomesOf(await transaction.RunAsync(StepsOf(static _ => StepsMode.Try))).TryGetValue(out var tried, out KvError? error))
             return error;
         bool succeeds = Array.TrueForAll(tried, static part => part.Result.Succeeded);
         if (tried.Any(static part => part is { IsRepeated: true, Result.Succeeded: true }) && !tried.All(static part => part.IsRepeated))
             return StrongErrors.IdReused();
+        if (Request.IsRead)
+            return parts.Join(succeeds, tried);
 
         // After a failed condition only its own register runs its steps, to record the failure.
-        KvResult<StepsOutcome[]> run = request.IsRead
-            ? tried
-            : await RunPartsAsync(transaction, at => tried[at].Result.Succeeded == succeeds ? StepsMode.Run : StepsMode.Describe);
-        if ((run.Error ?? await transaction.CommitAsync(result: default, hasEffects: false)) is { } failure)
-            return failure;
-        var results = new StepResult[request.Steps.Count];
-        foreach ((int[] part, StepsOutcome outcome) in _parts.Zip(run.Value))
-        {
-            long version = changes.FirstOrDefault(change => change.Key == KeyOf(part))?.Version ?? 0;
-            foreach ((int at, StepResult step) in part.Zip(outcome.Result.Steps))
-                results[at] = step.Version == RegisterSteps.PendingVersion ? step with { Version = version } : step;
-        }
-
-        return new StrongResult(succeeds, results);
+        CommandStep[] steps = StepsOf(at => tried[at].Result.Succeeded == succeeds ? StepsMode.Run : StepsMode.Describe);
+        KvResult<StepsOutcome[]> run = succeeds && transaction.TryDefer(steps) ? tried : OutcomesOf(await transaction.RunAsync(steps));
+        return run.Error is { } failure ? failure : parts.Join(succeeds, run.Value);
     }
 
-    private async Task<KvResult<StepsOutcome[]>> RunPartsAsync(NodeTransaction transaction, Func<int, StepsMode> modeOf)
+    private CommandStep[] StepsOf(Func<int, StepsMode> modeOf) =>
+        [.. parts.Registers.Select((register, at) => new CommandStep(register, parts.CommandOf(at, modeOf(at))))];
+
+    private KvResult<StepsOutcome[]> OutcomesOf(KvResult<ReadOnlyMemory<byte>[]> replies)
     {
-        KvResult<ReadOnlyMemory<byte>[]> replies = await transaction.RunAsync([.. _parts.Select(StepOf)]);
         StepsOutcome[] outcomes = [.. (replies.ValueOrDefault ?? []).Select(RegisterSteps.OutcomeOf).OfType<StepsOutcome>()];
-        return outcomes.Length == _parts.Length ? outcomes : replies.Error ?? TransactionErrors.Unreadable();
-
-        CommandStep StepOf(int[] part, int index) => new(
-            KeyOf(part), RegisterSteps.Encode(modeOf(index), request.IsRead ? null : request.Id, part.Select(at => request.Steps[at])));
+        return outcomes.Length == parts.Registers.Length ? outcomes : replies.Error ?? TransactionErrors.Unreadable();
     }
-
-    private EntryKey KeyOf(int[] part) => new(request.Bucket, request.Steps[part[0]].Key);
 }

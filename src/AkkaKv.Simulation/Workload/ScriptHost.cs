@@ -34,6 +34,7 @@ internal sealed class ScriptHost(SimWorld world)
             Keys = Array.ConvertAll(declared, static one => one.Key),
             Style = _random.Of(TransactionStyle.Interactive, TransactionStyle.Listed, TransactionStyle.Blind),
             MayShare = true,
+            ReportsVersions = Array.TrueForAll(declared, static one => one.Stored.IsStrong),
             CallsDrafts = _random.Chance(0.7),
         };
         var program = new TransactionProgram(BitConverter.GetBytes(_scripts.Count), HasOneKey: declared.Length == 1);
@@ -41,7 +42,9 @@ internal sealed class ScriptHost(SimWorld world)
         var coordinator = new Address(node.Id, ActorRole.Transactions, node.Life?.GatewayOf(declared[0].Stored).Number ?? 0);
         Attempt(node, coordinator, steps, attempt with { Program = program }, (outcome, error, result) =>
         {
-            IEnumerable<CommandResult> replies = outcome == OperationOutcome.Ok ? TransactionCodec.DecodeReply(result)!.Results : [];
+            int versionBytes = attempt.ReportsVersions ? sizeof(ulong) * declared.Length : 0;
+            IEnumerable<CommandResult> replies =
+                outcome == OperationOutcome.Ok ? TransactionCodec.DecodeReply(result[..^versionBytes])!.Results : [];
             foreach ((BookingStep step, CommandResult one) in steps.Zip(replies).Where(static pair => !pair.Second.Reply.IsEmpty))
                 step.Take(one.Reply);
             done(outcome, error);

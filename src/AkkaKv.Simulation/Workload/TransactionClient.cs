@@ -27,7 +27,7 @@ internal sealed class TransactionClient(SimWorld world)
         Queue<(TransactionAction Action, BookingStep[] Steps)> plan = PlanOf(steps);
         if (!attempt.IsOptimistic && world.Shape.HasTinyPages && world.Ring.Formats >= FormatLevel.ParallelCommits && _drafts.Chance(0.2))
             RunOnLargeDrafts(node, attempt with { IsRepeated = true }, steps, done);
-        else if (!attempt.IsOptimistic && !Array.Exists(steps, static step => step.Account.Stored.IsStrong) && _random.Chance(0.6))
+        else if (!attempt.IsOptimistic && _random.Chance(0.6))
             _scripts.Run(node, steps, attempt, done);
         else if (attempt.IsOptimistic || !_random.Chance(0.1))
             Next(isFirst: true);

@@ -70,7 +70,7 @@ internal static class StepMessages
             step = reader.Flag() ? step : UnpackStep(ref reader);
             Fields.Require(step is not null, "the first step repeats none", at);
             (StoreKey key, int w) = (reader.Key(), reader.Count(1, QuorumRules.ReplicasMax, "W is 1 to 15"));
-            Fields.Require(!key.IsStrong, "an ordered write is about an ordinary key", key);
+            Fields.Require(!key.IsStrong || StoreKey.CanBe(key.Bucket, key.Name.Span), "a register is one of a client", key);
             Fields.Require(step.IsOnRecord == key.IsDecision, "only a decision record takes decisions", key);
             requests[at] = new(route, key, step, w, reader.Number32(), new TimeSpan((long)reader.Fixed()), reader.Fixed());
         }
@@ -93,6 +93,8 @@ internal static class StepMessages
         writer.Flag(step.ReadsMajority);
         writer.Flag(step.HasOtherKeys);
         writer.Flag(step.IsWoken);
+        writer.Flag(step.IsPinned);
+        writer.Flag(step.IsWide);
         writer.Number(step.Version);
         writer.Fixed(step.Decision.Record);
         writer.Number(step.Decision.Sequence);
@@ -115,6 +117,8 @@ internal static class StepMessages
             ReadsMajority = reader.Flag(),
             HasOtherKeys = reader.Flag(),
             IsWoken = reader.Flag(),
+            IsPinned = reader.Flag(),
+            IsWide = reader.Flag(),
             Version = reader.Number(),
             Decision = new DecisionId(reader.Fixed(), reader.Number()),
             Waited = ElectionMessages.TimeOf((long)reader.Number()),

@@ -30,6 +30,8 @@ internal sealed class TestPrograms
 
     public RequestOptions Options { get; set; } = RequestOptions.Default;
 
+    public string Bucket { get; init; } = "db0";
+
     public List<KeyChange> Changes { get; } = [];
 
     /// <returns>Gets the replies with commas between them, or the code of the failure. After a conflict the script runs again.</returns>
@@ -75,7 +77,7 @@ internal sealed class TestPrograms
         _world.Run();
     }
 
-    private static TransactionStep StepOf(string line) => new(EntryKey.FromText("db0", line.Split(' ')[1]), OrderWorld.CommandOf(line.TrimStart('!')));
+    private TransactionStep StepOf(string line) => new(EntryKey.FromText(Bucket, line.Split(' ')[1]), OrderWorld.CommandOf(line.TrimStart('!')));
 
     private TransactionAttempt AttemptOf(string script) => new(++_lastNumber, (long)_lastNumber, Options)
     {

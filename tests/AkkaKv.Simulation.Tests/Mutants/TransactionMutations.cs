@@ -8,6 +8,7 @@ using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Node;
 using AkkaKv.Core.Operations;
 using AkkaKv.Core.Ordering;
+using AkkaKv.Core.Registers;
 using AkkaKv.Core.Transactions;
 using AkkaKv.Simulation.Checkers;
 using AkkaKv.Simulation.Running;
@@ -32,6 +33,7 @@ internal static class TransactionMutants
             step.Verb is TransactionVerb.Confirm or TransactionVerb.ConfirmAndRelease ? step with { Verb = TransactionVerb.Release } : step, stallsAt: TransactionVerb.Hold)),
         WithTrustingSuccessors(Of("commits on the changes of an aborted predecessor", TransactionChecker.Serial, () => new RefusesDecisions())),
         Of("takes an intent after its recovery", TransactionChecker.Serial, () => new RecoversEarly(), ActorRole.Transactions),
+        Of("takes the intent of a register after its recovery", TransactionChecker.Serial, () => new IgnoresPins()),
         Of("commits a staged transaction that lacks an intent", TransactionChecker.Serial, Rewriting(static step =>
             step.Verb == TransactionVerb.AbortStaged ? step with { Verb = TransactionVerb.DecideCommit } : step, stallsAt: TransactionVerb.Prepare)),
         Of("aborts a staged transaction that has all its intents", TransactionChecker.Serial, Rewriting(static step =>
@@ -101,6 +103,30 @@ internal sealed class RecoversEarly : Mutation
             return step.Verb == TransactionVerb.Fence ? request with { Operation = step with { Version = 0 } } : message;
         context.StartTimer(TimeSpan.FromMilliseconds(150), message);
         return null;
+    }
+}
+
+/// <summary>The same for registers, whose fences may run at another owner than their holds. Its late intents take any ballot.</summary>
+internal sealed class IgnoresPins : Mutation
+{
+    public override Message? In(IActorContext context, Message message)
+    {
+        switch (message)
+        {
+            case GatewayOperationRequest { Operation: TransactionOperation { Verb: TransactionVerb.Stage, Keys: [{ IsStrong: true } key, ..] } stage }:
+                context.StartTimer(TimeSpan.FromMilliseconds(30), new IntentAbandoned(key, stage.Decision));
+                return message;
+            case IntentAbandoned:
+                context.Send(context.Self with { Role = ActorRole.Transactions }, message);
+                return null;
+            case GatewayStrongRequest { Operation: TransactionOperation { Verb: TransactionVerb.Fence } fence } request:
+                return request with { Operation = fence with { Version = 0 } };
+            case GatewayStrongRequest { Operation: TransactionOperation { IsPinned: true } prepare } request when context.Random.Next(2) == 0:
+                context.StartTimer(TimeSpan.FromMilliseconds(150), request with { Operation = prepare with { IsPinned = false } });
+                return null;
+            default:
+                return message;
+        }
     }
 }
 

@@ -207,7 +207,7 @@ internal sealed class MessageGenerator(ulong seed)
     {
         Commands = [new CommandOperation([Bytes(9), Bytes(30)], Flip())], ReadsMajority = Flip(), Version = Random.NextUInt64(),
         Decision = new(Random.NextUInt64(), Term()), Keys = [Key(), Register], Waited = new TimeSpan(Epoch()),
-        HasOtherKeys = Flip(), IsWoken = Flip(),
+        HasOtherKeys = Flip(), IsWoken = Flip(), IsPinned = Flip(), IsWide = Flip(),
     };
 
     private OrderedOperation Operation() => Random.Next(4) switch
