@@ -16,16 +16,26 @@ internal sealed class HintKeepingChecker(SimWorld world) : IWorldObserver
 
     private readonly Dictionary<(NodeId Holder, Address ReplyTo, ulong Ticket), List<HintStoreRequest>> _asked = [];
 
+    // A slow disk can delay an acknowledgement until the owner has got the write, and has lost it to the emptying of its bucket.
+    private readonly HashSet<HintStoreRequest> _delivered = new(ReferenceEqualityComparer.Instance);
+
     public void MessageSent(NodeLifecycle process, Address from, Address to, Message message, int operation)
     {
         if (message is HintStoreRequest store)
         {
             var question = (to.Node, store.ReplyTo, store.Ticket);
-            if (!_asked.TryGetValue(question, out List<HintStoreRequest>? asked))
-                _asked.Add(question, asked = []);
-            asked.Add(store);
+            if (!_asked.TryGetValue(question, out List<HintStoreRequest>? earlier))
+                _asked.Add(question, earlier = []);
+            earlier.Add(store);
         }
-        else if (from.Role == ActorRole.Hints && message is ReplicaMergeResponse { Outcome: ReplicaOutcome.Done } done
+        else if (to.Role == ActorRole.Hints && message is ReplicaMergeResponse { Outcome: ReplicaOutcome.Done })
+        {
+            _delivered.UnionWith(_asked.Where(one => one.Key.Holder == to.Node).SelectMany(static one => one.Value).Where(hint =>
+                hint.Target == from.Node && !_delivered.Contains(hint)
+                && ObjectBundle.TryDecode(hint.Object, out ObjectBundle set) && IsDelivered(hint, set)));
+        }
+
+        if (from.Role == ActorRole.Hints && message is ReplicaMergeResponse { Outcome: ReplicaOutcome.Done } done
             && _asked.TryGetValue((from.Node, to, done.Ticket), out List<HintStoreRequest>? asked))
         {
             // Several requests have the same ticket, and the response does not say which one it answers.
@@ -42,7 +52,8 @@ internal sealed class HintKeepingChecker(SimWorld world) : IWorldObserver
             return;
 
         // The emptying of its bucket deletes a write wherever it is.
-        if ((hint.IsHandedOver && world.Ring.Buckets.IsRetired(hint.Key)) || IsKept(holder, hint, set) || IsDelivered(hint, set))
+        bool isEmptied = world.Ring.Buckets.IsRetired(hint.Key) && (hint.IsHandedOver || _delivered.Contains(hint));
+        if (isEmptied || IsKept(holder, hint, set) || IsDelivered(hint, set))
             return;
         world.Fail(Promise, $"{holder.Id} acknowledged a hint with {set.Set} of {hint.Key} for {hint.Target}, but does not hold it");
     }
