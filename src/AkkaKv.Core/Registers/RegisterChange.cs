@@ -72,7 +72,7 @@ internal sealed class RegisterChange(RegisterContent content, RegisterRequest ca
     private KvResult<StrongResult> RunOnce(string id, ulong hash)
     {
         if (Content.Ids.FirstOrDefault(known => known.Id == id) is { } first)
-            return first.StepsHash == hash ? Repeat(first) : StrongErrors.IdReused();
+            return first.StepsHash == hash || WasWithoutDefaultExpiry(first) ? Repeat(first) : StrongErrors.IdReused();
         RegisterContent before = Content;
         KvResult<StrongResult> result = RunWithinLimits();
         StrongResult? kept = result.ValueOrDefault is { Succeeded: false } failed ? failed with { Steps = [] } : result.ValueOrDefault;
@@ -87,6 +87,10 @@ internal sealed class RegisterChange(RegisterContent content, RegisterRequest ca
         Content = error is null ? Content with { Ids = ids } : before;
         return error ?? result;
     }
+
+    // The bucket may have got its default lifetime between two tries.
+    private bool WasWithoutDefaultExpiry(RecordedId first) => call.DefaultExpiryMillis != 0
+        && first.StepsHash == Steps.Aggregate(0UL, static (seed, step) => HashOf(step with { ExpiresAt = null }, seed));
 
     private KvResult<StrongResult> Repeat(RecordedId first) => RegisterCodec.DecodeResult(first.Result) switch
     {

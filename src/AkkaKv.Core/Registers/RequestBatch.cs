@@ -30,8 +30,9 @@ internal sealed class RequestBatch(Proposer proposer, RequestBound bound, int va
 
     public bool YieldsWholly => _requests.TrueForAll(static pending => pending.Call.Yields);
 
-    /// <summary>A later step confirms what these requests read.</summary>
-    public bool NeedsOnlyOwnCopy => _requests.TrueForAll(static one => one.Call.Operation is ReadAccess { Mode: AccessMode.OwnCopy });
+    /// <summary>A later step confirms what these requests read. An earlier release would pass on the errors of an old copy.</summary>
+    public bool NeedsOnlyOwnCopy => proposer.Ring!.Formats >= FormatLevel.ParallelCommits
+        && _requests.TrueForAll(static one => one.Call.Operation is ReadAccess { Mode: AccessMode.OwnCopy });
 
     /// <summary>The number of requests of the latest <see cref="Run"/>.</summary>
     public int Count { get; private set; }

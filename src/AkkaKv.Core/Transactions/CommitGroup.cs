@@ -230,6 +230,6 @@ internal sealed class CommitGroup
             response = at == 0 && ended > 1 ? response with { Changes = [] } : response;
         }
 
-        _queues.OnOutcome(context, this, _members[ended..]);
+        _queues.OnOutcome(context, this, _members[ended..], hasFailed: response.Error is not null);
     }
 }

@@ -15,6 +15,8 @@ internal sealed class GroupMember(TransactionAttempt attempt)
     /// <summary>The request that has no response yet; null while the client works.</summary>
     public TransactionRequest? Request { get; set; }
 
+    public TimeSpan ArrivedAt { get; init; }
+
     /// <summary>Null before its turn.</summary>
     public CommitGroup? Group { get; set; }
 

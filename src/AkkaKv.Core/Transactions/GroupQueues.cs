@@ -33,7 +33,7 @@ internal sealed class GroupQueues(KeyCalls calls, DecisionRecords records)
     {
         if (request.IsFirst)
         {
-            Add(context, new GroupMember(request.Attempt) { Request = request });
+            Add(context, new GroupMember(request.Attempt) { Request = request, ArrivedAt = context.Now });
             return;
         }
 
@@ -78,13 +78,18 @@ internal sealed class GroupQueues(KeyCalls calls, DecisionRecords records)
 
     /// <summary>A group has its outcome, so the next one can run while its intents are applied.</summary>
     /// <param name="leftOver">Its members that have had no turn.</param>
-    public void OnOutcome(IActorContext context, CommitGroup group, List<GroupMember> leftOver)
+    public void OnOutcome(IActorContext context, CommitGroup group, List<GroupMember> leftOver, bool hasFailed)
     {
         foreach (EntryKey key in group.Claimed)
             _byKey.Remove(key);
         if (leftOver.Count + group.Followers.Count == 0)
             return;
         List<GroupMember> waiting = [.. leftOver.Concat(group.Followers).Where(static one => one.Failure is null)];
+
+        // While a key stays blocked, each group ends only its first member. The others must not wait for that one after the other.
+        foreach (GroupMember late in hasFailed ? waiting.Where(one => context.Now - one.ArrivedAt > calls.Gateway.Timeout) : [])
+            End(context, late, new TransactionResponse(late.Failure = TransactionErrors.Conflict));
+        waiting.RemoveAll(static one => one.Failure is not null);
         if (waiting.Count > 0)
             Start(context, waiting, leftOver.Count == 0 ? MembersMax : Math.Clamp(2 * group.Turns, MembersMin, MembersMax));
     }

@@ -216,6 +216,9 @@ internal sealed class KeyCalls(GatewayOptions gateway, LoopPartitions partitions
             return;
         }
 
+        // The gateway may choose another owner, and the later steps must find the hold there.
+        if (call.Step.Verb == TransactionVerb.Hold)
+            call.To?.IsAtPrimary = false;
         Address atRegister = own with { Number = (ulong)(PartitionOf(register) % gateway.Gateways) };
         context.Spawn(ActorRole.Request, new RegisterCall(request, atRegister, patience: 2 * (request.Options.Timeout ?? gateway.Timeout)));
     }

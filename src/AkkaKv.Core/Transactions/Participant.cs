@@ -16,8 +16,8 @@ internal sealed class Participant(StoreKey key, EntryKey name)
 
     public EntryKey Name => name;
 
-    /// <summary>For a register: its steps go to the primary without an offer. After a failure, an attempt that is alone follows.</summary>
-    public bool IsAtPrimary { get; init; }
+    /// <summary>For a register: its steps go to the primary without an offer. A repeated attempt takes any owner.</summary>
+    public bool IsAtPrimary { get; set; }
 
     /// <summary>Its commands in the present request, with their positions there.</summary>
     public List<(int Index, TransactionStep Step)> Steps { get; } = new(capacity: 1);

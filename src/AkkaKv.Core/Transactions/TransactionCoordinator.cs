@@ -233,7 +233,7 @@ internal sealed class TransactionCoordinator(TransactionId id, TransactionAttemp
                 return invalid;
             var key = StoreKey.Holding(step.Key.Bucket, step.Key.Name.Span);
             if (!_participants.TryGetValue(key, out Participant? participant))
-                _participants.Add(key, participant = new Participant(key, step.Key) { IsAtPrimary = attempt.MayShare });
+                _participants.Add(key, participant = new(key, step.Key) { IsAtPrimary = attempt.MayShare && !attempt.IsRepeated });
             if (_participants.Count > TransactionErrors.KeysMax)
                 return TransactionErrors.TooManyKeys();
             if (participant.Request != _requests)

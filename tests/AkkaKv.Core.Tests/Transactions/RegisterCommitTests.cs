@@ -122,6 +122,19 @@ public sealed class RegisterCommitTests
         VersionAfter(new StrongStep(StepKind.Get, Key.Name)).ShouldBe(guess);
     }
 
+    [Fact]
+    public void The_waits_of_a_queue_for_a_blocked_register_do_not_add_up()
+    {
+        new TestTransaction(_world, Primary, Bucket, 1).Run("incr k");
+
+        ulong[] calls = [.. Enumerable.Range(2, 20).Select(at => _world.Ask(new Address(Primary, ActorRole.Transactions, 0), to => new TransactionRequest(
+            new((ulong)at, at, RequestOptions.Default) { Keys = [Key], MayShare = true, ReportsVersions = true },
+            TransactionAction.Run, [new(Key, null)], IsFirst: true, to)))];
+        _world.Advance(TimeSpan.FromSeconds(4));
+
+        calls.Select(call => _world.Reply<TransactionResponse>(call)?.Error?.Code).ShouldAllBe(code => code == KvErrorCode.PreconditionFailed);
+    }
+
     private static StrongStep Put(string key) => Registers.RegisterWorld.Put("v", key);
 
     private static TransactionOperation? StepOf(Message message) => (message as StepsRequest)?.Steps[0].Operation as TransactionOperation;

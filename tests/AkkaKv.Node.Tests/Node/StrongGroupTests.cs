@@ -52,12 +52,15 @@ public sealed class StrongGroupTests
     public async Task Keys_with_different_tags_get_the_default_lifetime_of_their_bucket()
     {
         await using TestStore store = await TestStore.StartAsync(new() { Nodes = 1 });
+        var earlier = new StrongRequest(Bucket, [Put("c", "1"), Put("d", "1")]) { Id = "earlier" };
+        long version = (await store.Client.ExecuteAsync(earlier)).Value.Steps[0].Version;
         (await store.Client.Buckets.ConfigureAsync(Bucket, new() { DefaultTtl = TimeSpan.FromHours(1) })).Error.ShouldBeNull();
 
         (await store.Client.ExecuteAsync(new(Bucket, [Put("a", "1"), Put("b", "1")]))).Value.Succeeded.ShouldBeTrue();
 
         foreach (StepResult read in (await store.Client.ExecuteAsync(new(Bucket, [Get("a"), Get("b")]))).Value.Steps)
             (read.ExpiresAt - read.WrittenAt).ShouldNotBeNull().ShouldBe(TimeSpan.FromHours(1), tolerance: TimeSpan.FromMinutes(1));
+        (await store.Client.ExecuteAsync(earlier)).Value.Steps[0].Version.ShouldBe(version);
     }
 
     private static StrongStep Get(string key) => new(StepKind.Get, Encoding.ASCII.GetBytes(key));
