@@ -20,6 +20,7 @@ internal sealed class OwnerReads(IBackupCluster cluster, ProgressLine progress)
     private volatile int _unreachable;
     private volatile int _members = int.MaxValue;
     private volatile bool _isRingHidden;
+    private volatile bool _hasMissedOwner;
     private long _failedAt;
 
     public Task<KvResult<EntrySnapshot>> GetAsync(EntryKey key, CancellationToken cancellation) =>
@@ -31,25 +32,35 @@ internal sealed class OwnerReads(IBackupCluster cluster, ProgressLine progress)
     public Task<KvResult<EntrySummary>> HeadAsync(EntryKey key, CancellationToken cancellation) =>
         ReadAsync(key, options => cluster.Store.HeadAsync(key, options, cancellation), cancellation);
 
-    /// <summary>Reads the context for a write. With <paramref name="needsAll"/>, it fails unless every owner responds.</summary>
-    public async Task<KvResult<EntrySummary>> ContextAsync(EntryKey key, bool needsAll, CancellationToken cancellation)
+    /// <summary>The quorum of a restored key: a majority of its owners, which every ordered read meets. Fallbacks do not count.</summary>
+    /// <remarks>Where the bucket's reads rely on more owners, as with R = 1 and W = N, it also waits for the reachable ones.</remarks>
+    public async Task<KvResult<RequestOptions>> WriteQuorumAsync(EntryKey key, CancellationToken cancellation)
     {
-        KvResult<EntrySummary> read = await HeadAsync(key, cancellation);
-        for (int owners = Math.Min(read.ValueOrDefault?.Quorum?.N ?? 0, _members); needsAll && owners > 0; owners--)
-        {
-            read = await cluster.Store.HeadAsync(key, Strict with { R = owners }, cancellation);
-            bool hasFewerMembers = _isRingHidden && read.Error is { Code: KvErrorCode.NotEnoughReplicas, Nodes: null or [] };
-            if (!hasFewerMembers)
-                break;
-        }
+        if (StrongNames.IsStrong(key.Bucket))
+            return RequestOptions.Default;
+        (QuorumReport? usual, KvError? error) = await QuorumOfAsync(key, cancellation);
+        if (usual is null)
+            return error ?? (KvResult<RequestOptions>)Strict;
+        int owners = Math.Min(usual.N, _members);
+        int forReads = usual.Overlapping && !_hasMissedOwner ? Math.Min(owners - usual.Needed + 1, owners - _unreachable) : 0;
+        return Strict with { W = Math.Max((owners / 2) + 1, forReads) };
+    }
 
-        return read;
+    /// <summary>After a write has missed its quorum, later ones ask only for a majority.</summary>
+    public void OnWriteFailed(KvError error)
+    {
+        if (error.Code is KvErrorCode.NotEnoughReplicas or KvErrorCode.QuorumNotReached or KvErrorCode.InsufficientStorage)
+            _hasMissedOwner = true;
+
+        // No node is named if the cluster has fewer members than that.
+        if (error is { Code: KvErrorCode.NotEnoughReplicas, Nodes: null or [], Needed: int needed and > 1 })
+            _members = Math.Min(_members, needed - 1);
     }
 
     /// <summary>Reads keys of one bucket in one request. After an error, <see cref="HeadAsync"/> tries fewer owners.</summary>
     public async Task<IReadOnlyList<KvResult<EntrySummary>>> HeadManyAsync(IReadOnlyList<EntryKey> keys, CancellationToken cancellation)
     {
-        QuorumReport? usual = StrongNames.IsStrong(keys[0].Bucket) ? null : await QuorumOfAsync(keys[0], cancellation);
+        QuorumReport? usual = StrongNames.IsStrong(keys[0].Bucket) ? null : (await QuorumOfAsync(keys[0], cancellation)).Usual;
         int owners = Math.Min(usual?.N ?? 0, _members) - _unreachable;
         return await cluster.HeadManyAsync(keys, owners > usual?.Needed ? Strict with { R = owners } : Strict, cancellation);
     }
@@ -76,7 +87,7 @@ internal sealed class OwnerReads(IBackupCluster cluster, ProgressLine progress)
         EntryKey key, Func<RequestOptions, ValueTask<KvResult<T>>> read, CancellationToken cancellation)
         where T : class
     {
-        QuorumReport? usual = StrongNames.IsStrong(key.Bucket) ? null : await QuorumOfAsync(key, cancellation);
+        QuorumReport? usual = StrongNames.IsStrong(key.Bucket) ? null : (await QuorumOfAsync(key, cancellation)).Usual;
         int all = Math.Min(usual?.N ?? 0, _members);
         for (int owners = all - _unreachable; owners > usual?.Needed; owners--)
         {
@@ -110,11 +121,11 @@ internal sealed class OwnerReads(IBackupCluster cluster, ProgressLine progress)
         }
     }
 
-    private async Task<QuorumReport?> QuorumOfAsync(EntryKey key, CancellationToken cancellation)
+    private async Task<(QuorumReport? Usual, KvError? Error)> QuorumOfAsync(EntryKey key, CancellationToken cancellation)
     {
         if (_quorums.TryGetValue(key.Bucket, out QuorumReport? known))
-            return known;
-        QuorumReport? found = (await cluster.Store.HeadAsync(key, Strict, cancellation)).ValueOrDefault?.Quorum;
-        return found is null ? null : _quorums.GetOrAdd(key.Bucket, found);
+            return (known, null);
+        KvResult<EntrySummary> read = await cluster.Store.HeadAsync(key, Strict, cancellation);
+        return (read.ValueOrDefault?.Quorum is { } found ? _quorums.GetOrAdd(key.Bucket, found) : null, read.Error);
     }
 }

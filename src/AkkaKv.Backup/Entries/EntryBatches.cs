@@ -17,12 +17,21 @@ internal sealed class EntryBatches(IKeyValueStore client, OwnerReads reads)
     /// <param name="done">Called for each finished entry, with false if the cluster has refused its value as expired.</param>
     /// <returns>The other entries. Each needs requests of its own, which also report its error.</returns>
     public async Task<IEnumerable<KeyValues>> WriteAsync(
-        IEnumerable<KeyValues> entries, IReadOnlySet<EntryKey>? scanned, Action<KeyValues, bool> done, CancellationToken cancellation)
+        IReadOnlyList<KeyValues> entries, IReadOnlySet<EntryKey>? scanned, Action<KeyValues, bool> done, CancellationToken cancellation)
     {
+        // Otherwise each of the first batches would ask for the quorum of their bucket.
+        if (entries is [var first, ..])
+            await reads.WriteQuorumAsync(first.Key, cancellation);
         var left = new ConcurrentQueue<KeyValues>();
         var atOnce = new ParallelOptions { MaxDegreeOfParallelism = BatchesAtOnce, CancellationToken = cancellation };
         await Parallel.ForEachAsync(Split(entries, left), atOnce, async (batch, stop) =>
         {
+            if ((await reads.WriteQuorumAsync(batch.Entries[0].Key, stop)).ValueOrDefault is not { } quorum)
+            {
+                batch.Entries.ForEach(left.Enqueue);
+                return;
+            }
+
             var read = new List<(KeyValues Entry, EntrySummary? Present)>();
             bool areAbsent = scanned is not null && !batch.Entries.Exists(entry => scanned.Contains(entry.Key));
             var heads = areAbsent ? null : await reads.HeadManyAsync([.. batch.Entries.Select(static entry => entry.Key)], stop);
@@ -35,21 +44,23 @@ internal sealed class EntryBatches(IKeyValueStore client, OwnerReads reads)
                     left.Enqueue(entry);
             }
 
-            var writes = await client.PutManyAsync([.. read.Select(static one => PutOf(one.Entry, one.Present))], null, stop);
+            var writes = await client.PutManyAsync([.. read.Select(static one => PutOf(one.Entry, one.Present))], quorum, stop);
             _size.Observe(writes, batch.Bytes);
             foreach (var ((entry, present), write) in read.Zip(writes))
             {
+                if (write.Error is { } failure)
+                    reads.OnWriteFailed(failure);
                 if (write.Error is { } error ? RequestErrors.IsExpired(error) && present is not { Found: true } : write.Value.Siblings <= 1)
                     done(entry, write.IsSuccess);
                 else
-                    left.Enqueue(entry.After(write.Error));
+                    left.Enqueue(entry);
             }
         });
         return left;
     }
 
     private static BatchPut PutOf(KeyValues entry, EntrySummary? present) =>
-        new(entry.Key, entry.Values[0] with { Context = present?.Context, LastWriteWins = false, HasStoredExpiry = true });
+        new(entry.Key, entry.PutOf(entry.Values[0], present?.Context));
 
     // By bucket, because each has its own quorum.
     private IEnumerable<(List<KeyValues> Entries, long Bytes)> Split(IEnumerable<KeyValues> entries, ConcurrentQueue<KeyValues> left)

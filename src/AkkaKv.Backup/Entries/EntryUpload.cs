@@ -18,13 +18,10 @@ internal sealed class EntryUpload(IKeyValueStore store, OwnerReads reads, Progre
 
     private readonly ulong _id = (ulong)Random.Shared.NextInt64();
     private int _steps;
-    private bool _mayBeCommitted;
 
     /// <returns><see cref="KvErrorCode.InvalidUpdate"/> when the key's owner has an older release or a lower format level.</returns>
     public async Task<KvError?> BeginAsync(CancellationToken cancellation) =>
-        (await SendAsync(new UploadStep(UploadVerb.Begin, _id, 0), cancellation)).Error is { } error
-            ? error with { Outcome = KvOutcome.NotAttempted }
-            : null;
+        (await SendAsync(new UploadStep(UploadVerb.Begin, _id, 0), cancellation)).Error;
 
     /// <summary>Sends the values, and commits them.</summary>
     /// <returns>The receipt counts the values that have not expired.</returns>
@@ -35,13 +32,12 @@ internal sealed class EntryUpload(IKeyValueStore store, OwnerReads reads, Progre
         await foreach (var content in entry.Values.Select(ContentOf).ToAsyncEnumerable().Concat(pieces).WithCancellation(cancellation))
         {
             if ((await SendAsync(new UploadStep(UploadVerb.Add, _id, ++_steps) { Content = content }, cancellation)).Error is { } error)
-                return error with { Outcome = KvOutcome.NotAttempted };
+                return error;
             progress.Update($"{entry.Key}: sent {Shown.Count(_steps)} pieces");
         }
 
         var commit = new UploadStep(UploadVerb.Commit, _id, ++_steps) { FencingToken = entry.FencingToken };
-        KvResult<WriteReceipt> committed = await SendAsync(commit, cancellation);
-        return _mayBeCommitted && committed.Error is { } last ? last with { Outcome = KvOutcome.Indeterminate } : committed;
+        return await SendAsync(commit, cancellation);
     }
 
     // A later time of writing counts as now.
@@ -58,12 +54,14 @@ internal sealed class EntryUpload(IKeyValueStore store, OwnerReads reads, Progre
         {
             // The read brings the values of the other owners to the one that commits, so that it replaces them too.
             bool readsFirst = commits && !StrongNames.IsStrong(entry.Key.Bucket);
-            KvResult<EntrySummary> present = readsFirst ? await reads.ContextAsync(entry.Key, entry.IsInDoubt, cancellation) : default;
+            KvResult<EntrySummary> present = readsFirst ? await reads.HeadAsync(entry.Key, cancellation) : default;
             put = put with { Context = present.ValueOrDefault?.Context };
-            KvResult<WriteReceipt> sent = present.Error ?? await store.PutAsync(entry.Key, put, ValuePieces.Patient, cancellation);
-            _mayBeCommitted |= commits && sent.Error is { Outcome: KvOutcome.Indeterminate };
+            KvResult<RequestOptions> quorum = present.Error ?? await reads.WriteQuorumAsync(entry.Key, cancellation);
+            KvResult<WriteReceipt> sent =
+                quorum.Error ?? await store.PutAsync(entry.Key, put, ValuePieces.Patient(quorum.Value), cancellation);
             if (sent.Error is not ({ Retryable: true } or { Outcome: KvOutcome.Indeterminate }))
                 return sent;
+            reads.OnWriteFailed(sent.Error);
             bool waitsForOwners = commits && sent.Error.Code != KvErrorCode.NotEnoughReplicas && !UploadErrors.IsUnknown(sent.Error);
             if (attempt >= (waitsForOwners ? CommitAttemptsMax : AttemptsMax))
                 return sent;

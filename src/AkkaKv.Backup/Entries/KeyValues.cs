@@ -7,6 +7,9 @@ namespace AkkaKv.Backup.Entries;
 /// <summary>A key and the concurrent values that it is to have.</summary>
 internal sealed record KeyValues(EntryKey Key, IReadOnlyList<PutRequest> Values)
 {
+    // As a time of writing, it counts as the cluster's present time.
+    private static readonly DateTimeOffset Future = DateTimeOffset.UnixEpoch.AddYears(1000);
+
     /// <summary>A strong key is to refuse writes with a lower token; 0 for none.</summary>
     public long FencingToken { get; init; }
 
@@ -22,22 +25,20 @@ internal sealed record KeyValues(EntryKey Key, IReadOnlyList<PutRequest> Values)
     /// <summary>Why the backup's values of the key cannot be read; null when they can.</summary>
     public string? Damage { get; init; }
 
-    /// <summary>
-    /// An earlier write of its structured value may be on a single owner. A second write must cover it, or the two are merged: their
-    /// counters added, and their lists joined.
-    /// </summary>
-    public bool IsInDoubt { get; private init; }
-
     public bool IsAbsent => Values.Count == 0 && Damage is null;
 
     /// <summary>With pieces, it is only an outline.</summary>
     public PutRequest? Structure => Values.FirstOrDefault(static value => value.ContentType == ContentTypes.Structured);
 
-    /// <summary>The entry for the next attempt, after a write with this error.</summary>
-    public KeyValues After(KvError? error) =>
-        error is { Outcome: KvOutcome.Indeterminate } && Structure is not null && !StrongNames.IsStrong(Key.Bucket)
-            ? this with { IsInDoubt = true }
-            : this;
+    /// <summary>The write of one of its values, which replaces what the context covers.</summary>
+    /// <remarks>A node knows a copy by its time of writing, so a structured value always names one.</remarks>
+    public PutRequest PutOf(PutRequest value, CausalContext? context) => value with
+    {
+        Context = context,
+        LastWriteWins = false,
+        HasStoredExpiry = true,
+        WrittenAt = value.WrittenAt ?? (value.ContentType == ContentTypes.Structured && !StrongNames.IsStrong(Key.Bucket) ? Future : null),
+    };
 
     /// <summary>The same entry, with the outline and the pieces of a value in the place of its structured one.</summary>
     public KeyValues With(ValueSnapshot local)

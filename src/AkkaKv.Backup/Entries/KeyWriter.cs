@@ -23,6 +23,7 @@ internal sealed class KeyWriter(IAkkaKvClient store, OwnerReads reads, ProgressL
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(800);
 
     private KeyValues _entry = entry;
+    private RequestOptions _quorum = RequestOptions.Default;
     private bool _isLive;
     private bool _hasReadPieces;
     private bool _lacksToken;
@@ -47,7 +48,7 @@ internal sealed class KeyWriter(IAkkaKvClient store, OwnerReads reads, ProgressL
             if (!(await reads.HeadAsync(Key, stop)).TryGetValue(out EntrySummary? present, out KvError? unread))
                 return unread;
             hadValue |= present.Found;
-            return hadValue ? (await store.DeleteAsync(Key, present.Context, null, stop)).Error : null;
+            return hadValue ? (await store.DeleteAsync(Key, present.Context, _quorum, stop)).Error : null;
         }
     }
 
@@ -74,7 +75,7 @@ internal sealed class KeyWriter(IAkkaKvClient store, OwnerReads reads, ProgressL
         // The token is first, because its write has the present time.
         if (_entry.FencingToken != 0 && !_lacksToken && await FenceAsync() is { } unfenced)
             return unfenced;
-        if (!(await reads.ContextAsync(Key, _entry.IsInDoubt, stop)).TryGetValue(out EntrySummary? present, out KvError? unread))
+        if (!(await reads.HeadAsync(Key, stop)).TryGetValue(out EntrySummary? present, out KvError? unread))
             return unread;
         if (Sequences.Has(Key))
         {
@@ -90,8 +91,7 @@ internal sealed class KeyWriter(IAkkaKvClient store, OwnerReads reads, ProgressL
         (var order, bool hasOutline) = (new SiblingOrder(), false);
         foreach (PutRequest value in _entry.Values.OrderBy(static value => value.WrittenAt))
         {
-            PutRequest exact = value with { HasStoredExpiry = true, Context = present.Context, LastWriteWins = false };
-            KvResult<WriteReceipt> write = await store.PutAsync(Key, exact, null, stop);
+            KvResult<WriteReceipt> write = await store.PutAsync(Key, _entry.PutOf(value, present.Context), _quorum, stop);
             if ((write.Error ?? order.Add(value, write.Value)) is { } error && !RequestErrors.IsExpired(error))
                 return error;
             (_isLive, _isPartial) = (_isLive || write.IsSuccess, _isPartial || write.IsSuccess);
@@ -99,7 +99,7 @@ internal sealed class KeyWriter(IAkkaKvClient store, OwnerReads reads, ProgressL
         }
 
         return hasOutline ? await FillAsync()
-            : !_isLive && present.Found ? (await store.DeleteAsync(Key, present.Context, null, stop)).Error : null;
+            : !_isLive && present.Found ? (await store.DeleteAsync(Key, present.Context, _quorum, stop)).Error : null;
     }
 
     private async Task<KvError?> FillAsync()
@@ -108,7 +108,7 @@ internal sealed class KeyWriter(IAkkaKvClient store, OwnerReads reads, ProgressL
             return unread;
         progress.Announce($"{Key} is written in pieces, so readers see it grow");
         _hasReadPieces = true;
-        return await ValuePieces.WriteAsync(store, _entry, outline.Context, stop);
+        return await ValuePieces.WriteAsync(store, _entry, outline.Context, _quorum, stop);
     }
 
     // A key keeps its largest token in later writes. The step fails without an error if the key has a larger one.
@@ -128,12 +128,19 @@ internal sealed class KeyWriter(IAkkaKvClient store, OwnerReads reads, ProgressL
         return null;
     }
 
-    // Each attempt reads the context again, which then covers what the attempt before has written.
+    private async Task<KvError?> ChooseQuorumAsync()
+    {
+        KvResult<RequestOptions> chosen = await reads.WriteQuorumAsync(Key, stop);
+        _quorum = chosen.ValueOrDefault ?? _quorum;
+        return chosen.Error;
+    }
+
+    // Each attempt reads the context again. A structured value also replaces that of an earlier attempt which the read has missed.
     private async Task<bool> TryAsync(Func<Task<KvError?>> write)
     {
-        for (int attempt = 1; await write() is { } error; attempt++)
+        for (int attempt = 1; (await ChooseQuorumAsync() ?? await write()) is { } error; attempt++)
         {
-            _entry = _entry.After(error);
+            reads.OnWriteFailed(error);
 
             // The metadata of many small items may take a whole value past the limit of one write.
             if (error.Code == KvErrorCode.ValueTooLarge && _entry.InPieces() is { } divided)
@@ -148,13 +155,6 @@ internal sealed class KeyWriter(IAkkaKvClient store, OwnerReads reads, ProgressL
             if (IsRefusal(error) && !needsNewContext)
             {
                 progress.Announce($"akkakv: {Key} {(_isPartial ? "is incomplete" : "was refused")}: {error.Detail}");
-                return false;
-            }
-
-            if (!mayRepeat && _entry.IsInDoubt && !error.IsAccessDenied)
-            {
-                progress.Announce($"akkakv: {Key} {(_isPartial ? "is incomplete" : "may not be written")}: {error.Detail} "
-                    + "Repeat the command when all its owners are reachable.");
                 return false;
             }
 

@@ -12,7 +12,7 @@ internal static class ValuePieces
     public const int AddedBytesMax = 128;
 
     /// <summary>A piece that times out may make the whole value start again.</summary>
-    public static RequestOptions Patient { get; } = new(Timeout: TimeSpan.FromSeconds(8));
+    public static RequestOptions Patient(RequestOptions quorum) => quorum with { Timeout = TimeSpan.FromSeconds(8) };
 
     /// <summary>True when its metadata could take one write past the limit.</summary>
     public static bool IsLarge(Sibling value) => value is { ContentType: ContentTypes.Structured, ValueBytes: > 256 << 10 };
@@ -36,7 +36,8 @@ internal static class ValuePieces
 
     /// <summary>Runs the updates on the key itself, each after the one before it. Readers see the value grow.</summary>
     /// <returns>The first error. None is repeated, because a push would add its elements twice.</returns>
-    public static async Task<KvError?> WriteAsync(IKeyValueStore store, KeyValues entry, CausalContext? outline, CancellationToken stop)
+    public static async Task<KvError?> WriteAsync(
+        IKeyValueStore store, KeyValues entry, CausalContext? outline, RequestOptions quorum, CancellationToken stop)
     {
         // Only an owner that has the writes of its context runs an update.
         CausalContext? context = outline;
@@ -51,7 +52,7 @@ internal static class ValuePieces
                 ? (byte[])[.. update.Span[..^1], (byte)',', .. expiry.Span[1..]]
                 : update;
             PutRequest put = new(body, ContentTypes.Update, context) { WrittenAt = entry.Structure.WrittenAt ?? store.Clock.GetUtcNow() };
-            KvResult<WriteReceipt> written = await store.PutAsync(entry.Key, put, Patient, stop);
+            KvResult<WriteReceipt> written = await store.PutAsync(entry.Key, put, Patient(quorum), stop);
             if (!written.IsSuccess)
                 return written.Error;
             context = written.Value.Context;

@@ -69,6 +69,7 @@ public sealed class QuorumWrite(RequestPlan plan, WriteContent write, TimeSpan l
             {
                 IsClockAhead = write.IsClockAhead,
                 ReplacesOlder = write.ReplacesOlder,
+                IsCopy = write.IsCopy,
                 MayLeaveEarly = _plan.MayOverlapSyncs && !write.IsStructured,
             });
     }

@@ -115,6 +115,7 @@ public sealed class ForwardCoordinator(RequestPlan plan, WriteContent write, Tim
             plan.Epoch)
         {
             ReplacesOlder = write.ReplacesOlder,
+            IsCopy = write.IsCopy,
             Named = plan.Named,
         });
     }

@@ -192,6 +192,7 @@ public sealed class GatewayActor(GatewayOptions options) : Actor
             IsClockAhead = IsClockAhead(context, out _),
             WithoutContext = request.Options.WithoutContext,
             ReplacesOlder = request.Options.ReplacesOlder,
+            IsCopy = request is GatewayPutRequest { Put.WrittenAt: not null },
         });
     }
 
@@ -307,6 +308,7 @@ public sealed class GatewayActor(GatewayOptions options) : Actor
             {
                 IsClockAhead = IsClockAhead(context, out _),
                 ReplacesOlder = forwarded.ReplacesOlder,
+                IsCopy = forwarded.IsCopy,
             });
     }
 

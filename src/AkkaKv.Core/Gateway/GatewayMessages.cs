@@ -86,6 +86,9 @@ public sealed record GatewayForwardedPutRequest(
     /// <summary>As in <see cref="RequestOptions"/>. An owner of an earlier release replaces only what the context covers.</summary>
     public bool ReplacesOlder { get; init; }
 
+    /// <summary>A restore or an import writes it. See <see cref="CopyDots"/>.</summary>
+    public bool IsCopy { get; init; }
+
     /// <summary>Set when N is that of the sender's ring. The owner then takes the N of its own ring, and of each half of it.</summary>
     public NamedQuorum? Named { get; init; }
 }

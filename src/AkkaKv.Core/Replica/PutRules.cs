@@ -8,6 +8,13 @@ namespace AkkaKv.Core.Replica;
 /// <summary>Decides whether a client's write may be applied to the replica's set.</summary>
 internal static class PutRules
 {
+    /// <param name="hasUploads">Without them, a large copy arrives as an outline and updates.</param>
+    /// <returns>Null for a write that takes the replica's own dot.</returns>
+    public static Dot? CopyDotOf(IActorContext context, SiblingSet staged, ReplicaPutRequest put, bool hasUploads) =>
+        put.IsCopy && (hasUploads ? put.Content.ContentType == ContentTypes.Structured : ContentTypes.IsStructured(put.Content.ContentType))
+            ? CopyDots.Next(context, staged.Seen.Join(put.Context))
+            : null;
+
     /// <param name="dot">The next dot; it is taken only when the write is not refused.</param>
     /// <returns>Null when the write may be applied.</returns>
     public static ReplicaOutcome? RefusalOf(SiblingSet staged, ReplicaPutRequest put, Dot dot)

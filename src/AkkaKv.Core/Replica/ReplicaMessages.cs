@@ -109,6 +109,9 @@ public sealed record ReplicaPutRequest(
     /// <summary>As in <see cref="RequestOptions"/>.</summary>
     public bool ReplacesOlder { get; init; }
 
+    /// <summary>A restore or an import writes it. See <see cref="CopyDots"/>.</summary>
+    public bool IsCopy { get; init; }
+
     /// <summary>The sender takes a <see cref="ReplicaPutStaged"/>.</summary>
     internal bool MayLeaveEarly { get; init; }
 

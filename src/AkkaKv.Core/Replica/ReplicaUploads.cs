@@ -87,6 +87,11 @@ internal sealed class ReplicaUploads(
         {
             Refuse(context, put, UploadErrors.Unknown());
         }
+        else if (upload.IsOvertakenIn(held.Seen.Join(put.Context)))
+        {
+            End(context, upload);
+            Refuse(context, put, UploadErrors.Unknown());
+        }
         else if (PutRules.RefusalOf(held, put, upload.NextDot) is { } refusal)
         {
             Respond(context, put, refusal);
@@ -136,10 +141,9 @@ internal sealed class ReplicaUploads(
 
     private void Begin(IActorContext context, ReplicaPutRequest put, UploadStep step)
     {
-        // The lowest and the highest writer ids are reserved.
-        ulong writer = (context.Random.NextUInt64() >> 1) | (1UL << 62);
+        Dot first = CopyDots.Next(context, PageStore.Of(context).TryRead(context, put.Key)?.Seen ?? VersionVector.Empty);
         var tree = new UnfinishedTree(StoreKey.OfStored(put.Key.Bytes.ToArray())) { MemoryBytes = Upload.OverheadBytes };
-        _open.Add(new Upload(step.Id, writer, tree, options.At(pages.Formats)) { UsedAt = context.Now });
+        _open.Add(new Upload(step.Id, first, tree, options.At(pages.Formats)) { UsedAt = context.Now });
         PageStore.Of(context).Unfinished.Add(tree);
         StartTimer(context);
         Respond(context, put, ReplicaOutcome.Done);

@@ -265,7 +265,7 @@ internal sealed class ReplicaWrites : IRecordRules<SiblingSet, ReplicaChange>
         }
 
         Dot? early = _dots.PeekEarly(staged, put);
-        Dot dot = early ?? _dots.Peek();
+        Dot dot = early ?? PutRules.CopyDotOf(context, staged, put, Pages.MayPage) ?? _dots.Peek();
         if (PutRules.RefusalOf(staged, put, dot) is { } refusal)
         {
             Refuse(context, put, refusal);

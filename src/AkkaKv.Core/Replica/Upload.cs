@@ -20,8 +20,8 @@ internal enum UploadStage
 }
 
 /// <summary>The next values of a key, which no reader sees before their commit. See ADR 106.</summary>
-/// <param name="writer">Makes all its dots and no others, so no write during the upload covers them.</param>
-internal sealed class Upload(ulong id, ulong writer, UnfinishedTree tree, ReplicaOptions options)
+/// <param name="first">One of the <see cref="CopyDots"/>, so only another copy can cover its dots before the commit.</param>
+internal sealed class Upload(ulong id, Dot first, UnfinishedTree tree, ReplicaOptions options)
 {
     /// <summary>An upload counts as at least this much memory, which bounds their number.</summary>
     public const int OverheadBytes = 16 << 10;
@@ -45,14 +45,17 @@ internal sealed class Upload(ulong id, ulong writer, UnfinishedTree tree, Replic
     public long UnsweptBytes { get; set; }
 
     /// <summary>The dot of the next step, or of the commit.</summary>
-    public Dot NextDot => new(writer, (ulong)Steps + 1);
+    public Dot NextDot => first with { Counter = first.Counter + (ulong)Steps };
 
     /// <summary>Its structured value alone.</summary>
     public SiblingSet Structure =>
-        new(Steps == 0 ? VersionVector.Empty : VersionVector.Of(new Dot(writer, (ulong)Steps)), [], tree.Entries);
+        new(Steps == 0 ? VersionVector.Empty : VersionVector.Of(first with { Counter = NextDot.Counter - 1 }), [], tree.Entries);
 
     /// <summary>Its memory while no pages are being written.</summary>
     public long RestingBytes => OverheadBytes + _plainBytes;
+
+    /// <summary>True when the key has a later copy, so a merge would drop this one.</summary>
+    public bool IsOvertakenIn(VersionVector seen) => seen.Covers(first);
 
     /// <returns>Why the upload cannot take the value or the update; null when it has.</returns>
     public KvError? Add(ValueContent content, long nowMillis, PageStore pages)
@@ -94,6 +97,8 @@ internal sealed class Upload(ulong id, ulong writer, UnfinishedTree tree, Replic
         _structureMillis = before.HasPaths ? _structureMillis : content.WrittenAtMillis;
         WriteEffect effect = new StructuredWrite(content, before.Seen, ReplacesAll: true, NextDot, _structureMillis)
         {
+            // With the long counter of a copy in each position, a full list would exceed its limit.
+            PositionDot = new Dot(first.Counter, (ulong)Steps + 1),
             AllowsLarge = true,
             AllowsLongNames = options.AllowsLongNames,
             WrittenBytesMax = 2 * options.ShareBytesMax,

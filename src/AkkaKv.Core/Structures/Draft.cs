@@ -87,6 +87,9 @@ internal sealed class Draft(DotView root, Dot dot, long nowMillis, long addedByt
     /// <summary>Grows with each position that the dot gets in a list.</summary>
     public ulong NextPosition { get; set; }
 
+    /// <inheritdoc cref="StructuredWrite.PositionDot"/>
+    public Dot? PositionDot { get; set; }
+
     public bool IsRead => dot == default;
 
     public DotView Root { get; private set; } = root;
@@ -146,7 +149,7 @@ internal sealed class Draft(DotView root, Dot dot, long nowMillis, long addedByt
 
     /// <summary>A new position in a list; empty neighbours are its ends.</summary>
     public ReadOnlyMemory<byte> PositionBetween(ReadOnlyMemory<byte> left, ReadOnlyMemory<byte> right) =>
-        ListPosition.Between(left.Span, right.Span, dot, NextPosition++);
+        ListPosition.Between(left.Span, right.Span, PositionDot ?? dot, NextPosition++);
 
     /// <summary>Makes the changes so far visible.</summary>
     public void Commit()

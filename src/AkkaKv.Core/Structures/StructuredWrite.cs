@@ -52,6 +52,9 @@ public sealed record StructuredWrite(ValueContent Content, VersionVector Context
     /// <summary>Above the positions of earlier writes with the same dot.</summary>
     internal ulong FirstPosition { get; init; }
 
+    /// <summary>Takes the place of the dot in the positions of lists, and is as unique; null for none.</summary>
+    internal Dot? PositionDot { get; init; }
+
     /// <summary>The key has no siblings, so an update cannot keep a plain value beside its own.</summary>
     internal bool HasOneValue { get; init; }
 
@@ -76,6 +79,7 @@ public sealed record StructuredWrite(ValueContent Content, VersionVector Context
             var draft = new Draft(root, Dot, NowMillis, WrittenBytesMax) { IsClockAhead = IsClockAhead, NextPosition = FirstPosition };
             draft.ForgetsIds = draft.Summary.Live == 0 || draft.Summary.BookkeepingBytes > UpdatedBytesMax / ShareOfOldIds;
             (draft.Recent, draft.AllowsLongNames, draft.DenseBytesMax) = (Recent, AllowsLongNames, DenseBytesMax);
+            draft.PositionDot = PositionDot;
             using JsonDocument? update = Changes is null && Content.ContentType == ContentTypes.Update ? Parse() : null;
             JsonElement operations = update is null ? default : BeginUpdate(draft, update.RootElement);
             Sweep.Run(draft);

@@ -59,7 +59,9 @@ public sealed class ObjectHead
     /// <summary>A set for replicas that probably have an earlier version: the change if both are paged, and else all of it.</summary>
     public static ReadOnlyMemory<byte> EncodeChange(SiblingSet from, SiblingSet set)
     {
-        if (!from.IsPaged || !set.IsPaged || (TreeEdit.Between(from.StoredEntries, set.StoredEntries) is var edit
+        // An edit would not remove an earlier copy that only its receiver has.
+        bool isCopy = set.Ballot == from.Ballot && set.Seen.CounterOf(CopyDots.Writer) != from.Seen.CounterOf(CopyDots.Writer);
+        if (!from.IsPaged || !set.IsPaged || isCopy || (TreeEdit.Between(from.StoredEntries, set.StoredEntries) is var edit
             && edit.Added.Length == set.StoredEntries.Count))
             return SiblingSetCodec.EncodeWhole(set);
         ByteWriter output = Of(set).Begin(ChangeFormat, restBytes: 256);

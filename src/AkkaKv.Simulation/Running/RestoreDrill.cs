@@ -34,9 +34,6 @@ internal sealed class RestoreDrill(SimWorld world)
     ];
 
     private readonly RandomSource _random = world.Streams.Of("restore");
-
-    // A single owner may have the structured values of these keys, so the restore reads all owners before it writes again.
-    private readonly HashSet<EntryKey> _inDoubt = [];
     private (Account Value, string Write, string Read)[] _ordered = [];
 
     public void Run()
@@ -124,18 +121,15 @@ internal sealed class RestoreDrill(SimWorld world)
 
     private KvError? Restore(DrillCluster cluster, ClusterCopy backup, EntryKey key)
     {
-        RequestOptions read = _inDoubt.Contains(key) ? cluster.AllOwners : new RequestOptions(Mode: QuorumMode.Strict);
-        if (!cluster.Get(key, read).TryGetValue(out EntrySnapshot? present, out KvError? error))
+        var majority = new RequestOptions(W: (cluster.World.Shape.Replicas / 2) + 1, Mode: QuorumMode.Strict);
+        if (!cluster.Get(key, majority).TryGetValue(out EntrySnapshot? present, out KvError? error))
             return error;
-        PutRequest[] values = [.. backup.ValuesOf(key.Bucket, key.Name.Span)
-            .Select(value => world.Seams.RestoredValue(new PutRequest(value.Value, value.ContentType)))];
-        // The calls of a drill's cluster are complete when they return.
-        error = values.Length == 0
-            ? cluster.Delete(key, present.Context).Error
-            : cluster.PutSiblingsAsync(key, values, world.Seams.RestoreContext(present.Context)).GetAwaiter().GetResult();
-        if (error is { Outcome: KvOutcome.Indeterminate } && values.Any(static value => value.ContentType == ContentTypes.Structured))
-            _inDoubt.Add(key);
-        return error;
+        CausalContext? context = world.Seams.RestoreContext(present.Context);
+        PutRequest[] puts = [.. backup.ValuesOf(key.Bucket, key.Name.Span).Select(value =>
+            new PutRequest(value.Value, value.ContentType, context, LastWriteWins: false) { WrittenAt = value.WrittenAt })];
+        return puts.Length == 0
+            ? cluster.Delete(key, present.Context, majority).Error
+            : puts.Select(put => cluster.Put(key, world.Seams.RestoredValue(put), majority).Error).OfType<KvError>().FirstOrDefault();
     }
 
     private KvError? Compare(DrillCluster cluster, EntryKey key, byte[] expected)

@@ -72,6 +72,7 @@ internal static class GatewayMessages
             Content = ToProto(put.Content),
             LastWriteWins = put.LastWriteWins,
             ReplacesOlder = put.ReplacesOlder,
+            IsCopy = put.IsCopy,
             N = (uint)put.N,
             R = (uint)put.R,
             W = (uint)put.W,
@@ -106,6 +107,7 @@ internal static class GatewayMessages
             Fields.EpochOf(put.Epoch))
         {
             ReplacesOlder = put.ReplacesOlder,
+            IsCopy = put.IsCopy,
             Named = put.Named is null ? null : new NamedQuorum(NamedOf(put.Named.R), NamedOf(put.Named.W)),
         };
     }

@@ -9,10 +9,9 @@ namespace AkkaKv.Cli.Tests.Export;
 public sealed class UnknownOutcomeTests
 {
     [Theory]
-    [InlineData(ContentTypes.Structured, true, 2, ExitCode.Ok)]
-    [InlineData(ContentTypes.Structured, false, 1, ExitCode.LoadIncomplete)]
-    [InlineData("text/plain", false, 2, ExitCode.Ok)]
-    public async Task An_import_repeats_a_structured_value_only_when_all_owners_respond(string type, bool returns, int puts, int code)
+    [InlineData(ContentTypes.Structured)]
+    [InlineData("text/plain")]
+    public async Task An_import_repeats_a_write_of_unknown_outcome_while_an_owner_is_away(string type)
     {
         using var shell = new AccessShell();
         await shell.RunAsync($"put k v {shell.Cluster}");
@@ -23,14 +22,14 @@ public sealed class UnknownOutcomeTests
         {
             _ when request.Path.StartsWith("/cluster", StringComparison.Ordinal) => new FakeAnswer(403, []),
             { Method: "PUT" } => ++sent == 1 ? FakeAnswer.Problem(503, "quorum-not-reached", "indeterminate", retryable: false) : null,
-            _ when sent > 0 && !returns && request.Query.Contains("r=3", StringComparison.Ordinal) =>
+            _ when sent > 0 && request.Query.Contains("r=3", StringComparison.Ordinal) =>
                 FakeAnswer.Problem(503, "not-enough-replicas", "not-attempted", retryable: false),
             _ => null,
         };
 
         CliRun run = await CliRun.RunAsync(["import", file, .. shell.Cluster.Split(' ')]);
 
-        run.Code.ShouldBe(code, run.Error);
-        (sent, run.Error.Contains("default/k may not be written", StringComparison.Ordinal)).ShouldBe((puts, puts == 1));
+        run.Code.ShouldBe(ExitCode.Ok, run.Error);
+        sent.ShouldBe(2);
     }
 }

@@ -48,6 +48,18 @@ public sealed class EarlyElectionTests
     }
 
     [Fact]
+    public void After_a_read_has_given_up_on_a_living_primary_the_next_strong_request_goes_there_again()
+    {
+        NodeId[] owners = _world.CandidatesOf(OrderWorld.Key);
+        var order = new Address(owners[1], ActorRole.Order, (ulong)_world.Ring.PartitionOf(StoreKey.Of("db0", "k"u8)));
+
+        _world.Post(order, new ProposerFailed(owners[0], Waited: TimeSpan.Zero));
+        _world.Run();
+
+        _world.TakeReply<ProposerResponse>(_world.Ask(order, to => new ProposerRequest(to))).Primary.ShouldBe(owners[0]);
+    }
+
+    [Fact]
     public void Nodes_that_met_one_by_one_name_the_same_proposer_to_their_first_strong_request()
     {
         NodeId first = _world.CandidatesOf(OrderWorld.Key)[0];

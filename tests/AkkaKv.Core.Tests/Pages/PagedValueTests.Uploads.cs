@@ -75,6 +75,69 @@ public sealed partial class PagedValueTests
             _world.Ask(Owners[0], caller => new GatewayPutRequest(OrderWorld.Key, step.ToPut(), new(), caller))).Result.Error;
     }
 
+    [Theory]
+    [InlineData(3, 1)]
+    [InlineData(3, 0)]
+    [InlineData(3, -1)]
+    [InlineData(3000, 1)]
+    [InlineData(1000 * UploadPieces, 1)]
+    [InlineData(1000 * UploadPieces, -1)]
+    public void A_list_that_is_restored_on_both_sides_of_a_split_is_not_doubled(int length, int secondsLater)
+    {
+        Fill(2000, "rpush", "old#");
+        _world.Split(Owners[2]);
+
+        Restore(Owners[2]);
+        _world.WallNow += TimeSpan.FromSeconds(secondsLater);
+        Restore(Owners[1]);
+        _world.Heal();
+        Rest();
+
+        Run("llen k").ShouldBe($"{length}");
+        RequireAgreement();
+
+        void Restore(NodeId node)
+        {
+            PutRequest[] puts = length == 1000 * UploadPieces
+                ? [.. UploadSteps().Append(UploadCommit).Select(static step => step.ToPut())]
+                : [CopyOf($"[{string.Join(',', Enumerable.Repeat("\"new\"", length))}]")];
+            Array.ForEach(puts, put => Put(node, put, w: 1));
+        }
+    }
+
+    [Fact]
+    public void The_later_of_two_restored_counters_wins_whichever_node_has_forwarded_it()
+    {
+        _world.Split(Owners[2]);
+        Put(Owners[2], CopyOf("""{"$counter":5}"""), w: 1);
+        _world.WallNow += TimeSpan.FromSeconds(1);
+        foreach (NodeId node in Owners[..2])
+            Put(node, CopyOf("""{"$counter":7}"""));
+
+        _world.Heal();
+
+        Encoding.UTF8.GetString(Get(Owners[2], new(R: 3)).Value.Siblings.ShouldHaveSingleItem().Value.Span).ShouldBe("""{"$counter":7}""");
+        new PageStore(_world.Stores[Owners[0]], new PageOptions()).Read(Stored).Seen.Newest.Length.ShouldBe(1);
+    }
+
+    [Fact]
+    public void An_upload_that_another_restore_has_overtaken_must_start_again_and_then_wins_against_a_later_clock()
+    {
+        Array.ForEach(UploadSteps(), step => Put(Owners[0], step.ToPut()));
+        _world.WallNow += TimeSpan.FromSeconds(1);
+        Put(Owners[0], CopyOf("[1]"));
+        _world.WallNow -= TimeSpan.FromSeconds(1);
+
+        _world.Wait<PutResponse>(_world.Ask(Owners[0], to => new GatewayPutRequest(OrderWorld.Key, UploadCommit.ToPut(), new(), to)))
+            .Result.Error.ShouldNotBeNull().Code.ShouldBe(KvErrorCode.UpdateFailed);
+        Array.ForEach([.. UploadSteps(), UploadCommit], step => Put(Owners[0], step.ToPut(), w: 3));
+
+        Run("llen k").ShouldBe("4000");
+    }
+
+    private static PutRequest CopyOf(string json) =>
+        new(Encoding.UTF8.GetBytes(json), ContentTypes.Structured, LastWriteWins: true) { WrittenAt = DateTimeOffset.UnixEpoch.AddDays(1) };
+
     private static UploadStep[] UploadSteps() =>
     [
         new(UploadVerb.Begin, UploadCommit.Id, 0),

@@ -39,6 +39,7 @@ internal sealed class LocalCluster(FormatLevel formats) : IAsyncDisposable
 
     private readonly ScratchDirectory _data = new();
     private readonly List<(StartingNodeService Facade, RedisFacade Redis, WebApplication App)> _servers = [];
+    private QuorumDefaults? _quorum;
     private int _urls = int.MaxValue;
 
     public List<KvNode> Nodes { get; } = [];
@@ -55,10 +56,14 @@ internal sealed class LocalCluster(FormatLevel formats) : IAsyncDisposable
     /// <summary>The paths of all HTTP requests.</summary>
     public ConcurrentQueue<string> Requests { get; } = new();
 
+    /// <summary>For a client on a fake clock, where such a pause would never end.</summary>
+    public bool OmitsRetryAfter { get; set; }
+
     /// <param name="authority">The directory of the certificates, for a cluster with logins.</param>
-    public static async Task<LocalCluster> StartAsync(int nodes = 1, string? authority = null, FormatLevel formats = FormatLevels.Newest)
+    public static async Task<LocalCluster> StartAsync(
+        int nodes = 1, string? authority = null, FormatLevel formats = FormatLevels.Newest, QuorumDefaults? quorum = null)
     {
-        var cluster = new LocalCluster(formats);
+        var cluster = new LocalCluster(formats) { _quorum = quorum };
         await cluster.OpenAsync(nodes, new KvLimits(), authority);
         return cluster;
     }
@@ -176,7 +181,7 @@ internal sealed class LocalCluster(FormatLevel formats) : IAsyncDisposable
             UseMoreRoutes = OptionalRoutes.Use,
         };
         WebApplication app = HttpFacade.Build(options, facade, TimeProvider.System);
-        app.Services.GetRequiredService<DiagnosticListener>().Subscribe(new RequestLog(Requests));
+        app.Services.GetRequiredService<DiagnosticListener>().Subscribe(new RequestLog(this));
         await app.StartAsync();
         _servers.Add((facade, redis, app));
     }
@@ -188,7 +193,7 @@ internal sealed class LocalCluster(FormatLevel formats) : IAsyncDisposable
         var gateway = new GatewayOptions
         {
             ContextSecret = "s"u8.ToArray(), Places = [], Gateways = 1, Timeout = Patience, Limits = limits,
-            Quorum = new QuorumDefaults(replicas, majority, majority),
+            Quorum = _quorum ?? new QuorumDefaults(replicas, majority, majority),
         };
         var actors = new NodeOptions(self, new RingTopology(1, partitions, replicas, members), gateway, new ReplicaOptions())
         {
@@ -216,16 +221,19 @@ internal sealed class LocalCluster(FormatLevel formats) : IAsyncDisposable
             await StopLastAsync();
     }
 
-    private sealed class RequestLog(ConcurrentQueue<string> paths) : IObserver<KeyValuePair<string, object?>>
+    private sealed class RequestLog(LocalCluster cluster) : IObserver<KeyValuePair<string, object?>>
     {
         public void OnNext(KeyValuePair<string, object?> value)
         {
-            if (value is { Key: "Microsoft.AspNetCore.Hosting.HttpRequestIn.Start", Value: HttpContext context })
-                paths.Enqueue(context.Request.Path.ToString());
+            if (value is not { Key: "Microsoft.AspNetCore.Hosting.HttpRequestIn.Start", Value: HttpContext context })
+                return;
+            cluster.Requests.Enqueue(context.Request.Path.ToString());
+            if (cluster.OmitsRetryAfter)
+                context.Response.OnStarting(() => Task.FromResult(context.Response.Headers.Remove("Retry-After")));
         }
 
         public void OnError(Exception error) => throw error;
 
-        public void OnCompleted() => paths.Clear();
+        public void OnCompleted() => cluster.Requests.Clear();
     }
 }

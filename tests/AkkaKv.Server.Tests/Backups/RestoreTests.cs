@@ -140,9 +140,9 @@ public sealed class RestoreTests(ITestOutputHelper output) : IDisposable
 
         (await CountAsync(old, "load", records, "--key", "id")).ShouldBeInRange(80, Keys / 4);
         await old.RunAsync("backup", "create", "--to", Backups);
-        (await CountAsync(fresh, "restore", Backups)).ShouldBe(40);
+        (await CountAsync(fresh, "restore", Backups)).ShouldBe(41, "one for each batch, and one for the quorum");
         (await TextAsync(fresh, EntryKey.FromText("default", "77"))).ShouldBe("""{"id":"77"}""");
-        (await CountAsync(fresh, "import", ExportOf(Keys))).ShouldBeInRange(81, 84, "two for each batch; the first ones ask for the quorum");
+        (await CountAsync(fresh, "import", ExportOf(Keys))).ShouldBe(81, "two for each batch");
 
         (await TextAsync(fresh, EntryKey.FromText("default", "77"))).ShouldBe("new");
         Directory.GetFiles(Backups, "*", SearchOption.AllDirectories).Sum(file => new FileInfo(file).Length).ShouldBeLessThan(200 * Keys);
