@@ -57,6 +57,8 @@ internal sealed class CommitGroup
 
     public TransactionCoordinator Coordinator { get; }
 
+    public IReadOnlyList<GroupMember> Members => _members;
+
     /// <summary>Null before the commit, and when no member has an origin.</summary>
     public Consents? Consents { get; private set; }
 

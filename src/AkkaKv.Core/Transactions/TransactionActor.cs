@@ -65,6 +65,9 @@ internal sealed class TransactionActor(GatewayOptions gateway, LoopPartitions lo
         }
     }
 
+    /// <summary>For the host's traces; empty for a group that has ended.</summary>
+    public IReadOnlyList<GroupMember> MembersOf(ulong group) => _groups.Find(group)?.Members ?? [];
+
     private void OnNotice(IActorContext context, HoldNotice notice)
     {
         if (_groups.Find(notice.Holder.Number)?.Coordinator.OnNotice(context, notice) is not true)

@@ -121,7 +121,7 @@ internal sealed class NodeTransaction(
     {
         bool commits = request.Action is TransactionAction.Commit or TransactionAction.Execute;
         if (request is { IsFirst: true, Action: not TransactionAction.Block } && RequestSpan.IsWanted)
-            _span = RequestSpan.Start("transaction", FirstKeyOf(request));
+            _span = TransactionTraces.StartSpan(_attempt, FirstKeyOf(request));
         _coordinator ??= gateways.Of(GatewayCalls.HashOf(FirstKeyOf(request))) with { Role = ActorRole.Transactions };
         if (!runtime.TryAsk(_coordinator.Value, request, static (ask, to) => ask with { ReplyTo = to }, cancellation, out var reply))
             return new(gateways.Busy());

@@ -6,13 +6,14 @@ using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Ordering;
 using AkkaKv.Core.Registers;
 using AkkaKv.Core.Replica;
+using AkkaKv.Core.Transactions;
 using AkkaKv.Wire.Codec;
 
 namespace AkkaKv.Node.Tracing;
 
 /// <summary>Follows sampled requests through the actors of one event loop, on its thread. The actors know nothing of it.</summary>
 /// <remarks>
-/// A coordinator serves one request, so everything that it sends belongs to the trace in which it was spawned. A replica serves many,
+/// All that a coordinator sends belongs to the trace in which it was spawned, or in a batch to that of its key. A replica serves many,
 /// so its votes and store writes are assigned to its open spans by their key. See ADR 71.
 /// </remarks>
 internal sealed class LoopTracer(NodeId node, ActorTable actors, TimeProvider clock)
@@ -30,11 +31,12 @@ internal sealed class LoopTracer(NodeId node, ActorTable actors, TimeProvider cl
 
     // The sampled accepts of the batch that is being handled.
     private readonly Dictionary<StoreKey, ActivityContext> _accepts = [];
-    private (int Operation, ActivityContext Parent)[]? _operations;
+    private readonly TransactionTraces _transactions = new();
+    private OperationTrace?[]? _operations;
     private int _lastOperation;
 
     /// <summary>False while no sent message can belong to a trace.</summary>
-    public bool IsActive => actors.Operation != 0 || _open.Count != 0 || _accepts.Count != 0;
+    public bool IsActive => actors.Operation != 0 || _open.Count != 0 || _accepts.Count != 0 || !_transactions.IsEmpty;
 
     /// <summary>The timestamps of the sync whose writes the store is acknowledging now.</summary>
     public (long Start, long End)? Sync { get; set; }
@@ -46,11 +48,10 @@ internal sealed class LoopTracer(NodeId node, ActorTable actors, TimeProvider cl
         if (message is TracedRequest traced)
         {
             message = traced.Request;
-            if (traced is { Request: AcceptsRequest batch, ItemParents: { } parents })
-                NoteAccepts(batch, parents);
+            Note(cell, traced);
             Activity? span = RequestStep.Of(message, cell.Self) is { } step ? Open(step, cell.Self, traced.Parent) : null;
             if (cell.Self.Role == ActorRole.Gateway)
-                actors.Operation = BeginOperation(span?.Context ?? traced.Parent);
+                actors.Operation = BeginOperation(traced, span?.Context ?? traced.Parent);
         }
 
         actors.Handle(cell, message);
@@ -63,11 +64,11 @@ internal sealed class LoopTracer(NodeId node, ActorTable actors, TimeProvider cl
     {
         if (RequestStep.EndOf(message) is var (ticket, error))
             Close(to, message.GetType(), ticket, error);
-        if (OnSendBatched(to, message) is { } batched)
+        if ((OnSendBatched(to, message) ?? OnSendOfTransaction(to, message)) is { } batched)
             return batched;
-        if (message is WriteHandBack && ParentOfOperation() is { } restarted)
+        if (message is WriteHandBack back && ParentOfOperation(back.Plan.Key) is { } restarted)
             return new TracedRequest(message, restarted);
-        if (message is IKeyRequest { Hashed: { } key } && (ParentOfOperation() ?? ParentOfUnordered(key)) is { } unordered)
+        if (message is IKeyRequest { Hashed: { } key } && (ParentOfOperation(key) ?? ParentOfUnordered(key)) is { } unordered)
             return new TracedRequest(message, unordered);
         if (RequestStep.Of(message, to) is not { } step || ParentOf(message, step) is not { } parent)
             return message;
@@ -80,10 +81,35 @@ internal sealed class LoopTracer(NodeId node, ActorTable actors, TimeProvider cl
     /// <summary>Ends the spans of requests that their actors have dropped.</summary>
     public void EndOverdue()
     {
+        if (!_transactions.IsEmpty)
+            _transactions.RemoveEnded();
         while (_open.Count > 0 && actors.NowTicks - _open[0].StartTicks > ResponseWaitMax.Ticks)
         {
             LoopSpans.End(_open[0].Span, "no-response");
             _open.RemoveAt(0);
+        }
+    }
+
+    private void Note(ActorCell cell, TracedRequest traced)
+    {
+        switch (traced)
+        {
+            case { Request: AcceptsRequest batch, ItemParents: { } parents }: NoteAccepts(batch, parents); break;
+            case { Request: StepsRequest batch, ItemParents: { } parents }: OpenSteps(cell.Self, batch, parents); break;
+            case { Request: ProgramRequest program }: TransactionTraces.Note(program, traced.Parent); break;
+            case { Request: TransactionRequest { IsFirst: true } first, Span: { } span } when cell.Actor is TransactionActor actor:
+                _transactions.Add(actor, first.Attempt, span);
+                break;
+            default: break;
+        }
+    }
+
+    private void OpenSteps(Address actor, StepsRequest batch, ActivityContext[] parents)
+    {
+        for (int at = 0; at < parents.Length; at++)
+        {
+            if (parents[at] != default)
+                Open(RequestStep.OfBatched(batch.Steps[at], batch.ReplyTo), actor, parents[at]);
         }
     }
 
@@ -103,9 +129,7 @@ internal sealed class LoopTracer(NodeId node, ActorTable actors, TimeProvider cl
         switch (message)
         {
             case AcceptsRequest batch:
-                ActivityContext[] parents = Array.ConvertAll(batch.Accepts, one => ParentOfAccept(one.Key) ?? default);
-                bool isSampled = Array.Exists(parents, static one => one != default);
-                return isSampled ? new TracedRequest(batch, default) { ItemParents = parents } : batch;
+                return WithParents(batch, batch.Accepts, static (tracer, one) => tracer.ParentOfAccept(one.Key));
             case OrderVoteRequest unusual when _accepts.TryGetValue(unusual.Key, out ActivityContext parent):
                 return new TracedRequest(unusual, parent);
             // The usual accept goes to the store without a message to its replica, and is granted when it is durable.
@@ -123,21 +147,53 @@ internal sealed class LoopTracer(NodeId node, ActorTable actors, TimeProvider cl
         }
     }
 
+    /// <returns>The message to send instead; null for one that belongs to no sampled transaction.</returns>
+    private Message? OnSendOfTransaction(Address to, Message message)
+    {
+        switch (message)
+        {
+            case StepsRequest batch:
+                return WithParents(batch, batch.Steps, static (tracer, one) => tracer._transactions.ParentOf(one.Operation));
+            case StepsResponse done:
+                foreach (StepDone one in done.Results)
+                    Close(to, typeof(StepsResponse), one.Ticket, RequestStep.ErrorOf(one.Result));
+                return done;
+            case ProgramRequest program: return Below(_transactions.ParentOf(program.Ticket));
+            case GatewayOperationRequest step: return Below(_transactions.ParentOf(step.Operation));
+            case GatewayStrongRequest step: return Below(_transactions.ParentOf(step.Operation));
+            default: return null;
+        }
+
+        TracedRequest? Below(ActivityContext? parent) => parent is null ? null : new(message, parent.Value);
+    }
+
+    private Message WithParents<T>(Message batch, T[] items, Func<LoopTracer, T, ActivityContext?> parentOf)
+    {
+        ActivityContext[]? parents = null;
+        for (int at = 0; at < items.Length; at++)
+        {
+            if (parentOf(this, items[at]) is { } parent)
+                (parents ??= new ActivityContext[items.Length])[at] = parent;
+        }
+
+        return parents is null ? batch : new TracedRequest(batch, default) { ItemParents = parents };
+    }
+
     private ActivityContext? ParentOfAccept(StoreKey key) => _accepts.TryGetValue(key, out ActivityContext parent)
         ? parent
         : _open.Find(open => open.Step.Causes == typeof(OrderVoteRequest) && open.Step.Key.Equals(key))?.Span.Context;
 
-    private int BeginOperation(ActivityContext parent)
+    private int BeginOperation(TracedRequest traced, ActivityContext parent)
     {
-        _operations ??= new (int, ActivityContext)[OperationsMax];
+        _operations ??= new OperationTrace?[OperationsMax];
         _lastOperation = (_lastOperation % int.MaxValue) + 1;
-        _operations[_lastOperation % OperationsMax] = (_lastOperation, parent);
+        _operations[_lastOperation % OperationsMax] = new OperationTrace(_lastOperation, traced, parent);
         return _lastOperation;
     }
 
-    private ActivityContext? ParentOfOperation() =>
-        actors.Operation != 0 && _operations![actors.Operation % OperationsMax] is var (operation, parent) && operation == actors.Operation
-            ? parent
+    private ActivityContext? ParentOfOperation(StoreKey key) =>
+        actors.Operation != 0 && _operations![actors.Operation % OperationsMax] is { } trace && trace.Number == actors.Operation
+            ? trace.ParentOf(key)
             : null;
 
     // A gateway passes a forwarded write to the loop of its partition, so this loop never sees the response.
@@ -158,11 +214,11 @@ internal sealed class LoopTracer(NodeId node, ActorTable actors, TimeProvider cl
     private ActivityContext? ParentOf(Message request, RequestStep step)
     {
         if (actors.Operation != 0)
-            return ParentOfOperation();
+            return ParentOfOperation(step.Key);
         Type type = request.GetType();
         foreach (OpenSpan open in _open)
         {
-            if (open.Step.Causes != type || open.HasWritten || !open.Step.Key.Equals(step.Key) || open.Actor != actors.Current?.Self)
+            if (open.Step.Causes != type || open.HasWritten || !open.Step.Key.Equals(step.Key) || !open.IsServedBy(actors.Current?.Self))
                 continue;
             if (step.Operation is not null && !ReferenceEquals(step.Operation, open.Step.Operation))
                 continue;
@@ -205,5 +261,8 @@ internal sealed class LoopTracer(NodeId node, ActorTable actors, TimeProvider cl
     private sealed record OpenSpan(RequestStep Step, Address Actor, ActivityContext Parent, Activity Span, long StartTicks)
     {
         public bool HasWritten { get; set; }
+
+        // A batch hands its steps to the primaries on its event loop.
+        public bool IsServedBy(Address? sender) => sender == Actor || (Actor.Role == ActorRole.Batches && sender?.Role == ActorRole.Order);
     }
 }

@@ -30,9 +30,10 @@ internal sealed class RequestSpan : IDisposable
     /// <summary>Starts the span of a request that follows.</summary>
     /// <param name="operation">The name of the operation: get, put, delete, command, hold, release, or execute in a strong bucket.</param>
     /// <param name="key">The key that a client sent. It may be invalid.</param>
-    public static RequestSpan Start(string operation, EntryKey key)
+    /// <param name="parent">The default is the current span.</param>
+    public static RequestSpan Start(string operation, EntryKey key, ActivityContext parent = default)
     {
-        Activity? span = Source.StartActivity(operation, ActivityKind.Client);
+        Activity? span = Source.StartActivity(operation, ActivityKind.Client, parent);
         if (span is { IsAllDataRequested: true })
         {
             bool isValid = StoreKey.CanBe(key.Bucket, key.Name.Span);
@@ -45,7 +46,7 @@ internal sealed class RequestSpan : IDisposable
 
     /// <summary>Lets a message to the actors continue the trace, if the current span is that of a sampled request.</summary>
     public static Message Attach(Message request) => IsWanted && Activity.Current is { Recorded: true } span && span.Source == Source
-        ? new TracedRequest(request, span.Context)
+        ? new TracedRequest(request, span.Context) { Span = span }
         : request;
 
     /// <summary>Records how the request ended.</summary>

@@ -2,6 +2,7 @@ using AkkaKv.Api;
 using AkkaKv.Core.Coordination;
 using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Hints;
+using AkkaKv.Core.Holds;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Operations;
 using AkkaKv.Core.Ordering;
@@ -32,7 +33,7 @@ internal readonly record struct RequestStep(string Name, StoreKey Key, Address R
         RegisterRequest call =>
             new("propose", call.Key, call.ReplyTo, call.Ticket, typeof(RegisterResponse)) { Causes = typeof(RegisterVoteRequest) },
         RegisterVoteRequest vote => Writing(new(NameOf(vote.Kind), vote.Key, vote.ReplyTo, vote.Ticket, typeof(RegisterVoteResponse))),
-        OrderedCall call => new("route to primary", call.Plan.Key, call.Plan.ReplyTo, Ticket: 0, ResponseTo(call))
+        OrderedCall call => new("route to primary", call.Plan.Key, call.Plan.ReplyTo, call.Plan.ReplyTicket, ResponseTo(call))
         {
             Causes = typeof(OrderRequest),
             Operation = call.Operation,
@@ -61,13 +62,27 @@ internal readonly record struct RequestStep(string Name, StoreKey Key, Address R
         ReplicaMergeResponse done => (done.Ticket, ErrorOf(done.Outcome, ReplicaOutcome.Done)),
         RegisterResponse done => (done.Ticket, done.Result.Error?.Slug),
         RegisterVoteResponse done => (done.Ticket, ErrorOf(done.Outcome, RegisterOutcome.Granted)),
-        GatewayOperationResponse done => (0UL, done.Result.Error?.Slug),
+        GatewayOperationResponse done => (done.Ticket, done.Result.Error?.Slug),
         GatewayRunResponse done => (0UL, done.Results[0].Error?.Slug),
-        OrderResponse done => (done.Ticket, done.Result is { } result ? result.Error?.Slug : "not-primary"),
+        OrderResponse done => (done.Ticket, ErrorOf(done.Result)),
         OrderVoteResponse done => (done.Ticket, ErrorOf(done.Outcome, RegisterOutcome.Granted)),
         StoreWriteResponse done => (done.Ticket, ErrorOf(done.Outcome, StoreOutcome.Done)),
         _ => null,
     };
+
+    /// <summary>A step of a transaction, at the primary that has its batch.</summary>
+    public static RequestStep OfBatched(OrderRequest step, Address replyTo)
+    {
+        TransactionVerb verb = ((TransactionOperation)step.Operation).Verb;
+
+        // A hold that waits would get the votes of the key's holder.
+        return new($"step {EnumText.Of(verb)}", step.Key, replyTo, step.Ticket, typeof(StepsResponse))
+        {
+            Causes = step.Key.IsStrong ? typeof(RegisterRequest) : verb == TransactionVerb.Hold ? null : typeof(OrderVoteRequest),
+        };
+    }
+
+    public static string? ErrorOf(KvResult<OperationResult>? result) => result is { } ended ? ended.Error?.Slug : "not-primary";
 
     private static Type ResponseTo(OrderedCall call) =>
         call.Operation is WriteOperation ? typeof(PutResponse) : typeof(GatewayOperationResponse);

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Ordering;
 using AkkaKv.Core.Replica;
 using Google.Protobuf;
 
@@ -12,19 +13,22 @@ public sealed record TracedRequest(Message Request, ActivityContext Parent) : Me
     private const int TraceIdBytes = 16;
     private const int ParentBytes = TraceIdBytes + 8;
 
-    /// <summary>For a batch of accepts, in place of its one parent: that of each, or the default if it is not sampled.</summary>
+    /// <summary>For a batch, in place of its one parent: that of each item, or the default if it is not sampled.</summary>
     public ActivityContext[]? ItemParents { get; init; }
+
+    /// <summary>The parent itself, if a caller of this node has sent the request.</summary>
+    public Activity? Span { get; init; }
 
     internal static Message Unwrap(Message message) => message is TracedRequest traced ? traced.Request : message;
 
     /// <summary>A malformed parent loses the trace, but not the request.</summary>
     internal static Message Read(Message request, ReadOnlySpan<byte> parents)
     {
-        if (request is not AcceptsRequest batch)
+        if (((request as AcceptsRequest)?.Accepts.Length ?? (request as StepsRequest)?.Steps.Length) is not { } count)
             return parents.Length == ParentBytes ? new TracedRequest(request, ReadParent(parents)) : request;
-        if (parents.Length != batch.Accepts.Length * ParentBytes)
+        if (parents.Length != count * ParentBytes)
             return request;
-        var items = new ActivityContext[batch.Accepts.Length];
+        var items = new ActivityContext[count];
         for (int at = 0; at < items.Length; at++)
         {
             ReadOnlySpan<byte> one = parents.Slice(at * ParentBytes, ParentBytes);

@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Net;
 using System.Net.Sockets;
 using System.Text;
@@ -20,6 +21,7 @@ using AkkaKv.Node.Stores;
 using AkkaKv.Redis;
 using AkkaKv.Server.Metrics;
 using AkkaKv.Storage;
+using AkkaKv.Wire.Codec;
 using Microsoft.AspNetCore.Builder;
 
 namespace AkkaKv.Server.Tests.Metrics;
@@ -38,17 +40,21 @@ internal sealed class ObservedCluster : IAsyncDisposable
 
     private readonly DirectoryInfo _data = Directory.CreateTempSubdirectory("akkakv-telemetry-");
     private readonly WebApplication _app;
+    private readonly Action<Message>? _sent;
 
-    private ObservedCluster((string From, string To)? cut)
+    private ObservedCluster((string From, string To)? cut, Action<Message>? sent)
     {
+        _sent = sent;
         Nodes = [.. Names.Select(Open)];
         foreach (KvNode node in Nodes)
         {
-            foreach (KvNode peer in Nodes.Where(peer => peer != node && (node.Self.Name, peer.Self.Name) != cut))
+            foreach (KvNode peer in Nodes.Where(peer => sent is null && peer != node && (node.Self.Name, peer.Self.Name) != cut))
                 node.SetPeerEndpoint(peer.Self, "127.0.0.1", peer.Bind().Port);
             node.Start();
         }
 
+        foreach (KvNode node in sent is null ? [] : Nodes)
+            Array.ForEach([.. Names.Except([node.Self])], peer => node.Host.ReportLink(peer, isOpen: true));
         Metrics = new NodeMetrics(Nodes[0], "a", TimeProvider.System);
         (var redis, var any) = (new RedisFacade(), new IPEndPoint(IPAddress.Loopback, 0));
         var options = new HttpFacadeOptions
@@ -59,6 +65,10 @@ internal sealed class ObservedCluster : IAsyncDisposable
         };
         _app = HttpFacade.Build(options, Nodes[0], TimeProvider.System);
         redis.Open(Nodes[0], Nodes[0].Peers, _app.Services, TimeProvider.System);
+
+        // Without a facade, a node declines the transactions of others.
+        foreach (KvNode node in sent is null ? [] : Nodes[1..])
+            new RedisFacade().Open(node, node.Peers, _app.Services, TimeProvider.System);
     }
 
     public List<KvNode> Nodes { get; }
@@ -68,9 +78,10 @@ internal sealed class ObservedCluster : IAsyncDisposable
     public HttpClient Http { get; } = new();
 
     /// <param name="cut">A node that cannot dial another one, because it does not know its port.</param>
-    public static async Task<ObservedCluster> StartAsync((string From, string To)? cut = null)
+    /// <param name="sent">Gets each message between nodes, which then passes the codec but no socket.</param>
+    public static async Task<ObservedCluster> StartAsync((string From, string To)? cut = null, Action<Message>? sent = null)
     {
-        var cluster = new ObservedCluster(cut);
+        var cluster = new ObservedCluster(cut, sent);
         await cluster._app.StartAsync();
         cluster.Http.BaseAddress = new Uri(cluster._app.Urls.First());
         foreach (KvNode node in cluster.Nodes)
@@ -87,9 +98,9 @@ internal sealed class ObservedCluster : IAsyncDisposable
     }
 
     /// <summary>Returns when all partitions order their writes.</summary>
-    public static async Task<ObservedCluster> StartOrderingAsync()
+    public static async Task<ObservedCluster> StartOrderingAsync(Action<Message>? sent = null)
     {
-        ObservedCluster cluster = await StartAsync();
+        ObservedCluster cluster = await StartAsync(sent: sent);
         (var put, var ifAbsent) = (new PutRequest(new byte[1], LastWriteWins: true), new RequestOptions { Order = WriteOrder.IfUnchanged });
         IEnumerable<EntryKey> keys = Enumerable.Range(0, 1000).Select(number => EntryKey.FromText("first", $"{number}"));
         foreach (EntryKey key in keys.DistinctBy(key => PartitionShards.PartitionOf(key, Partitions)))
@@ -155,6 +166,15 @@ internal sealed class ObservedCluster : IAsyncDisposable
         var plan = new KvNodePlan(
             new NodePlan(actors, Loops, store, directory, SiblingsWarn: 25, _ => { }),
             new RuntimeOptions { Self = self, Cluster = "test", RingPartitions = Partitions, Loops = Loops, Peers = peers });
-        return KvNode.Open(plan, TimeProvider.System);
+        return KvNode.Open(_sent is null ? plan : plan with { Runtime = plan.Runtime with { Transport = Send } }, TimeProvider.System);
+
+        void Send(Address to, Message message)
+        {
+            _sent(message);
+            var bytes = new ArrayBufferWriter<byte>();
+            WireCodec.Instance.Encode(self, to.Role, to.Number, message, bytes);
+            WireCodec.Instance.TryDecode(self, bytes.WrittenSpan, out Received received).ShouldBeTrue();
+            Nodes.Single(node => node.Self == to.Node).Host.Receive(received);
+        }
     }
 }

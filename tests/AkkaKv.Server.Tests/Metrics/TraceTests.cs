@@ -3,6 +3,11 @@ using System.Diagnostics;
 using AkkaKv.Api;
 using AkkaKv.Client;
 using AkkaKv.Cluster.Tests.Processes;
+using AkkaKv.Core.Holds;
+using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Ordering;
+using AkkaKv.Core.Transactions;
+using AkkaKv.Wire.Codec;
 using Microsoft.Extensions.DependencyInjection;
 using OpenTelemetry;
 using OpenTelemetry.Trace;
@@ -26,8 +31,7 @@ public sealed class TraceTests : IAsyncLifetime
     {
         _cluster = await ObservedCluster.StartAsync();
         _client = _cluster.Connect();
-        _traces = Sdk.CreateTracerProviderBuilder()
-            .AddAkkaKvInstrumentation().AddSource("Microsoft.AspNetCore", "System.Net.Http").AddProcessor(new Recorder(_spans)).Build();
+        Listen();
     }
 
     public async Task DisposeAsync()
@@ -101,6 +105,50 @@ public sealed class TraceTests : IAsyncLifetime
         }));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_traced_transaction_shows_its_steps_and_sends_no_more_messages(bool isScript)
+    {
+        var sent = new ConcurrentQueue<Message>();
+        _traces.Dispose();
+        await using ObservedCluster ordering = await ObservedCluster.StartOrderingAsync(sent.Enqueue);
+        string[] keys = [.. Enumerable.Range(0, 24).Select(number => $"k{number}")], writes = [.. keys.Select(key => $"incr {key}")];
+        string[] lines = isScript
+            ? [$"eval \"for _, key in ipairs(KEYS) do redis.call('incr', key) end\" {keys.Length} {string.Join(' ', keys)}"]
+            : ["multi", .. writes, "exec"];
+
+        Message[] untraced = await RequestsAsync();
+        Listen();
+        Message[] traced = await RequestsAsync();
+
+        untraced.OfType<TracedRequest>().ShouldBeEmpty();
+        traced.Length.ShouldBeLessThanOrEqualTo(untraced.Length);
+        ActivityTraceId trace = traced.Cast<TracedRequest>().Single(one => one.Request is ProgramRequest).Parent.TraceId;
+        foreach (string step in new[] { "prepare", "apply" })
+        {
+            string path = $"transaction db0 > transaction db0 > step {step}";
+            await Wait.UntilAsync(path, () => CountOf(path) == keys.Length);
+            await Wait.UntilAsync("its syncs", () => CountOf($"{path} > vote accept > store write > disk sync") >= keys.Length);
+        }
+
+        int CountOf(string path) => _spans.Count(span => span.TraceId == trace && PathOf(span) == path);
+
+        // The first runs also find routes, and open a decision record. The single writes wait until the intents are applied.
+        async Task<Message[]> RequestsAsync()
+        {
+            var runs = new List<Message[]>();
+            for (sent.Clear(); runs.Count < 6; sent.Clear())
+            {
+                await ordering.SendAsync("redis", [.. lines, .. writes]);
+                runs.Add([.. sent.Where(one =>
+                    Unwrap(one) is ProgramRequest or StepsRequest or OrderRequest { Operation: TransactionOperation })]);
+            }
+
+            return runs.MinBy(run => run.Length)!;
+        }
+    }
+
     [Fact]
     public async Task A_put_that_cannot_be_ordered_keeps_its_trace()
     {
@@ -164,6 +212,11 @@ public sealed class TraceTests : IAsyncLifetime
             throw new InvalidOperationException("A defect of the listener.");
         }
     }
+
+    private static Message Unwrap(Message message) => (message as TracedRequest)?.Request ?? message;
+
+    private void Listen() => _traces = Sdk.CreateTracerProviderBuilder()
+        .AddAkkaKvInstrumentation().AddSource("Microsoft.AspNetCore", "System.Net.Http").AddProcessor(new Recorder(_spans)).Build();
 
     private Task<Activity> SpanAsync(string path) =>
         Wait.ForAsync(path, () => Task.FromResult(_spans.FirstOrDefault(span => PathOf(span) == path)));
