@@ -130,6 +130,9 @@ public sealed record KvError(
     /// <summary>The permanent name of the code: <c>quorum-not-reached</c>. It is part of public URLs.</summary>
     public string Slug => EnumText.Of(Code);
 
+    /// <summary>The client's endpoint does not know the route. Such an error has the code of an invalid request.</summary>
+    internal bool LacksRoute { get; init; }
+
     /// <summary>True when only other credentials or grants can help.</summary>
     internal bool IsAccessDenied => Code is KvErrorCode.Unauthenticated or KvErrorCode.Forbidden;
 }

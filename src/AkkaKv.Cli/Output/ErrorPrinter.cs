@@ -1,6 +1,5 @@
 using AkkaKv.Api;
 using AkkaKv.Cli.Shell;
-using AkkaKv.Client.Sending;
 
 namespace AkkaKv.Cli.Output;
 
@@ -12,7 +11,7 @@ internal sealed class ErrorPrinter(Terminal terminal, bool json)
         int code = CodeOf(error);
         if (json)
             terminal.Error.WriteLine(JsonText.LineOf(new { error = Fields(error), exitCode = code }));
-        else if (ClientErrors.LacksRoute(error))
+        else if (error.LacksRoute)
             TextPrinter.ForError(terminal).WriteLine($"akkakv: {error.Detail} {advice}".TrimEnd(), Tone.Bad);
         else
             PrintText(error, advice ?? Advice(error));

@@ -48,9 +48,6 @@ internal static class ClientErrors
         $"The response of {endpoint} is not valid ({reason}). Check that it is an AkkaKv node.",
         isRead ? KvOutcome.NotAttempted : KvOutcome.Indeterminate);
 
-    /// <summary>True when the endpoint does not know the route. Such an error has the code of an invalid request.</summary>
-    public static bool LacksRoute(KvError error) => error.Detail.Contains(RoutesAdvice, StringComparison.Ordinal);
-
     /// <summary>An error response without problem details. Only the status shows whether a write may have had an effect.</summary>
     public static KvError OfStatus(Uri endpoint, HttpStatusCode status, bool isRead)
     {
@@ -66,7 +63,7 @@ internal static class ClientErrors
             HttpStatusCode.Forbidden => new KvError(KvErrorCode.Forbidden, $"{endpoint} refused the request. Check the user's grants."),
             HttpStatusCode.TooManyRequests => new KvError(KvErrorCode.Busy, detail, Retryable: true),
             HttpStatusCode.RequestEntityTooLarge => new KvError(KvErrorCode.ValueTooLarge, detail),
-            HttpStatusCode.NotFound => new KvError(KvErrorCode.InvalidMetadata, detail + RoutesAdvice),
+            HttpStatusCode.NotFound => new KvError(KvErrorCode.InvalidMetadata, detail + RoutesAdvice) { LacksRoute = true },
             HttpStatusCode.Conflict => new KvError(KvErrorCode.TooManySiblings, detail),
             >= (HttpStatusCode)400 and < (HttpStatusCode)500 => new KvError(KvErrorCode.InvalidMetadata, detail),
             _ => new KvError(

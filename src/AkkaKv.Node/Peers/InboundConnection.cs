@@ -108,16 +108,16 @@ internal sealed class InboundConnection(
         if (tls is not null && tls.Node != other.Node)
             throw tls.Refuse(NodeTls.WrongNode(tls.Node!, other.Node));
         Hello own = options.HelloTo(other.Node, other.Class, listener.ClusterId, listener.Process, listener.ProtocolMin);
-        string? refusal = own.RefusalOf(other) ?? listener.RefusalOf(other);
+        HelloAnswer answer = own.RefusalOf(other) is { } mismatch ? new(own, mismatch) : listener.AnswerTo(other, own);
+        string? refusal = answer.Refusal;
         if (refusal is null)
             listener.Welcomes(this);
         else
             _ = tls?.Refuse(refusal);
-        await HandshakeExchange.SendAsync(
-            connection, output => HandshakeCodec.Write(new HelloAnswer(own, refusal), output), CancellationToken.None);
+        await HandshakeExchange.SendAsync(connection, output => HandshakeCodec.Write(answer, output), CancellationToken.None);
         if (refusal is not null)
         {
-            if (listener.Unknown.MayBeJoining(other, own, refusal))
+            if (listener.Unknown.MayBeJoining(other, answer))
                 Interlocked.Increment(ref listener.Counters.RefusedConnections);
             else
                 listener.Refused($"{Address} {refusal}", $"Refused a connection of {other.Node}: {refusal}");

@@ -82,10 +82,8 @@ internal sealed class PeerDialler(
         peers.Met(answer.Hello.ClusterId);
         ThrowIfShutOut();
         string? refusal = answer.Refusal ?? own.RefusalOf(answer.Hello);
-        if (UnknownPeers.IsOfSameCluster(own, answer.Hello, refusal))
-            throw new PeerClosedException(refusal);
         if (refusal is not null)
-            throw new WireFormatException(refusal);
+            throw UnknownPeers.IsOfSameCluster(own, answer) ? new PeerClosedException(refusal) : new WireFormatException(refusal);
         return (own.VersionWith(answer.Hello), answer.Hello.Process);
     }
 

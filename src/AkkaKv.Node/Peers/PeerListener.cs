@@ -85,17 +85,17 @@ internal sealed class PeerListener(
         await Task.WhenAll(open.Select(connection => connection.Ended));
     }
 
-    /// <summary>The reason why a node with a valid handshake may not connect; null when it may.</summary>
-    public string? RefusalOf(Hello other)
+    /// <summary>Welcomes or refuses a node with a valid handshake.</summary>
+    public HelloAnswer AnswerTo(Hello other, Hello own)
     {
         if (peers.Find(new NodeId(other.Node)) is not { } link)
-            return UnknownPeers.RefusalOf(other.Node, options.Cluster, options.Self.Name);
+            return new(own, UnknownPeers.RefusalOf(other.Node, options.Cluster, options.Self.Name)) { IsUnknownNode = true };
 
         // When a node restarts, the connections of its former process are closed first.
-        return link.IsAnotherProcess(other.Process)
+        return new(own, link.IsAnotherProcess(other.Process)
             ? $"another process of {other.Node} answers at {link.Endpoint.Host}:{link.Endpoint.Port}, where {options.Self} reaches it. "
                 + $"Two processes must not be one node: stop the one that runs on a copy of the data directory of {other.Node}."
-            : null;
+            : null);
     }
 
     /// <summary>The connection is about to be welcomed, so it no longer counts as a handshake.</summary>

@@ -1,4 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
 using AkkaKv.Wire.Handshake;
 
 namespace AkkaKv.Node.Peers;
@@ -22,13 +21,12 @@ internal sealed class UnknownPeers(TimeSpan patience, TimeProvider clock)
             + $"correct the address that {node} dials.";
 
     /// <summary>True when a node of the listener's cluster was refused only for its name.</summary>
-    public static bool IsOfSameCluster(Hello dialler, Hello listener, [NotNullWhen(true)] string? refusal) =>
-        dialler.ClusterId != 0 && dialler.ClusterId == listener.ClusterId
-        && refusal == RefusalOf(dialler.Node, listener.Cluster, listener.Node);
+    public static bool IsOfSameCluster(Hello dialler, HelloAnswer answer) =>
+        answer.IsUnknownNode && dialler.ClusterId != 0 && dialler.ClusterId == answer.Hello.ClusterId;
 
-    public bool MayBeJoining(Hello other, Hello own, string refusal)
+    public bool MayBeJoining(Hello other, HelloAnswer answer)
     {
-        if (!IsOfSameCluster(other, own, refusal))
+        if (!IsOfSameCluster(other, answer))
             return false;
         lock (_gate)
         {

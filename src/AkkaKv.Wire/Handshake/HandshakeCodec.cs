@@ -22,8 +22,8 @@ public static class HandshakeCodec
     public static void Write(Hello hello, FrameBuffer output) => WriteFramed(ToProto(hello), output);
 
     /// <summary>Appends the acceptor's words.</summary>
-    public static void Write(HelloAnswer answer, FrameBuffer output) =>
-        WriteFramed(new V1.HelloAnswer { Hello = ToProto(answer.Hello), Refusal = answer.Refusal ?? "" }, output);
+    public static void Write(HelloAnswer answer, FrameBuffer output) => WriteFramed(
+        new V1.HelloAnswer { Hello = ToProto(answer.Hello), Refusal = answer.Refusal ?? "", IsUnknownNode = answer.IsUnknownNode }, output);
 
     /// <summary>Looks for magic and frame at the start of what has been received.</summary>
     /// <param name="handshakeBytes">What to consume when found, else the least to wait for.</param>
@@ -52,7 +52,7 @@ public static class HandshakeCodec
         if (answer.Hello is null)
             throw new WireFormatException("A handshake answer names its node; found none.");
         string refusal = Checked(answer.Refusal, "refusal");
-        return new HelloAnswer(FromProto(answer.Hello), refusal.Length == 0 ? null : refusal);
+        return new HelloAnswer(FromProto(answer.Hello), refusal.Length == 0 ? null : refusal) { IsUnknownNode = answer.IsUnknownNode };
     }
 
     private static void WriteFramed(IMessage message, FrameBuffer output)

@@ -94,4 +94,8 @@ public sealed record Hello(
 
 /// <summary>The acceptor's answer.</summary>
 /// <param name="Refusal">Why not, for people; null is a welcome.</param>
-public sealed record HelloAnswer(Hello Hello, string? Refusal);
+public sealed record HelloAnswer(Hello Hello, string? Refusal)
+{
+    /// <summary>The only reason is that the acceptor knows no member of that name. An earlier release never says so.</summary>
+    public bool IsUnknownNode { get; init; }
+}

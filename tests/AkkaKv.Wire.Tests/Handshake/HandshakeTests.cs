@@ -13,7 +13,7 @@ public sealed class HandshakeTests
     public void Both_sides_words_come_back()
     {
         HandshakeCodec.ReadHello(Written(buffer => HandshakeCodec.Write(FromB, buffer))).ShouldBe(FromB);
-        var answer = new HelloAnswer(FromB, "no");
+        var answer = new HelloAnswer(FromB, "no") { IsUnknownNode = true };
         HandshakeCodec.ReadAnswer(Written(buffer => HandshakeCodec.Write(answer, buffer))).ShouldBe(answer);
         HandshakeCodec.ReadAnswer(Written(buffer => HandshakeCodec.Write(answer with { Refusal = null }, buffer))).Refusal.ShouldBeNull();
     }
