@@ -31,6 +31,11 @@ internal static class OrderErrors
         "No primary of the key began the write in time. Nothing was changed. Retry.",
         Retryable: true);
 
+    public static KvError NoTurn() => new(
+        KvErrorCode.QuorumNotReached,
+        "The command waited too long for other commands of its key, or for the key's first owner. Nothing was changed. Retry.",
+        Retryable: true);
+
     public static KvError NotConfirmed(string primary) => new(
         KvErrorCode.QuorumNotReached,
         $"The key's primary {primary} did not confirm that enough owners have the write. It may still take effect. Read the key before "

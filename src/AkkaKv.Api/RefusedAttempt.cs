@@ -5,15 +5,8 @@ namespace AkkaKv.Api;
 /// <param name="Elapsed">The time since the first attempt began.</param>
 internal readonly record struct RefusedAttempt(KvErrorCode Refusal, TimeSpan Elapsed)
 {
-    /// <summary>It could share its commit, so another member of its group or a deferred write may have caused the refusal.</summary>
-    public bool WasGrouped { get; init; }
-
-    public bool WasOrdered { get; init; }
-
-    public bool WasRepeated { get; init; }
-
-    /// <summary>The time since the first <see cref="NextAttempt.WhenMajorityReturns"/>.</summary>
-    public TimeSpan WithoutMajority { get; init; }
+    /// <summary>A command was too long for one step.</summary>
+    public bool AsksForPieces { get; init; }
 
     /// <summary>The time since its client last got <see cref="NextAttempt.NoneInOutage"/>; null for never.</summary>
     public TimeSpan? SinceOutage { get; init; }

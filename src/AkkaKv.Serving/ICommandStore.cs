@@ -33,8 +33,16 @@ internal interface ICommandStore
     /// <summary>True where the user has chosen that all commands run without a majority, at the risk of their results.</summary>
     bool AllowsUnordered(string bucket, RequestOptions options);
 
-    /// <summary>What follows an attempt of a transaction on these keys.</summary>
-    NextAttempt After(RefusedAttempt attempt, IEnumerable<EntryKey> keys, RequestOptions options);
+    /// <summary>True where commands that are not ordered go to the node of their slot. That ends at format level 3.</summary>
+    bool Relays(string bucket, RequestOptions options);
+
+    /// <summary>Plans the first attempt of a transaction.</summary>
+    /// <param name="keys">The distinct keys that it will probably use.</param>
+    /// <param name="bucket">Decides if there is no key.</param>
+    AttemptPlan Plan(TransactionTraits traits, EntryKey[] keys, string bucket, RequestOptions options);
+
+    /// <summary>Plans the attempt that follows a refused one.</summary>
+    AttemptPlan After(AttemptPlan last, RefusedAttempt refused, EntryKey[] keys, string bucket, RequestOptions options);
 
     /// <summary>What follows the error of a command on one key, which has been sent so many times.</summary>
     NextAttempt After(KvError error, int tries, string bucket, RequestOptions options);
@@ -53,8 +61,11 @@ internal interface ICommandStore
     /// <returns>False when that takes a transaction: a key is being changed, large or not in memory, or there are too many.</returns>
     ValueTask<bool> TryReadAllAsync(string bucket, PipelinedCommand[] reads, bool isResp3, RequestOptions options);
 
-    /// <summary>Begins a transaction on keys whose buckets it <see cref="Orders"/>.</summary>
+    /// <summary>Begins an attempt that is neither relayed nor split.</summary>
     ICommandTransaction Begin(AttemptOptions attempt);
+
+    /// <summary>Begins an attempt on keys whose buckets it <see cref="Orders"/>.</summary>
+    IBlockedTransaction BeginOrdered(AttemptOptions attempt);
 
     /// <summary>Lets other nodes send their transactions to this one, until it stops. It is called once.</summary>
     void Serve(ProgramRunner run);

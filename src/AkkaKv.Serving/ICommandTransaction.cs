@@ -13,6 +13,8 @@ internal readonly record struct CommandStep(EntryKey Key, byte[][]? Parts, bool 
 /// <param name="BeganAt">The cluster's time at the first attempt. The older of two transactions goes first.</param>
 internal sealed record AttemptOptions(RequestOptions Options, DateTimeOffset BeganAt)
 {
+    public AttemptPath Path { get; init; } = AttemptPath.Ordered;
+
     /// <summary>It only reads, holds no key, and fails if one changes.</summary>
     public bool IsOptimistic { get; init; }
 
@@ -46,7 +48,7 @@ internal sealed record AttemptOptions(RequestOptions Options, DateTimeOffset Beg
     public object? Origin { get; init; }
 }
 
-/// <summary>One attempt of a transaction at the primaries of its keys. It takes one call at a time; disposing it aborts it.</summary>
+/// <summary>One attempt of a transaction. It takes one call at a time; disposing it aborts it.</summary>
 /// <remarks>Each error ends it. After <see cref="KvErrorCode.PreconditionFailed"/> another attempt may succeed.</remarks>
 internal interface ICommandTransaction : IDisposable
 {
@@ -79,7 +81,11 @@ internal interface ICommandTransaction : IDisposable
     /// <param name="result">That of a forwarded program, in case this node dies after the commit.</param>
     /// <param name="hasEffects">Such a program must not run twice, even if it writes nothing.</param>
     ValueTask<KvError?> CommitAsync(ReadOnlyMemory<byte> result, bool hasEffects);
+}
 
+/// <summary>An attempt that first waits at the primaries of its keys.</summary>
+internal interface IBlockedTransaction : ICommandTransaction
+{
     /// <summary>Takes a place among the blocked clients of some keys.</summary>
     /// <param name="waited">The earlier waits of the client, which decide that place.</param>
     ValueTask<KvError?> BlockAsync(IReadOnlyList<CommandStep> steps, TimeSpan waited, CancellationToken cancellation);

@@ -20,6 +20,8 @@ public sealed class ForwardCoordinator(RequestPlan plan, WriteContent write, Tim
     /// <summary>The owner answers by its own deadline. This margin only matters when that answer is lost.</summary>
     private static readonly TimeSpan Grace = TimeSpan.FromMilliseconds(100);
 
+    private static readonly TimeSpan UpdatePatienceMax = TimeSpan.FromMilliseconds(200);
+
     private readonly bool[] _asked = new bool[plan.Owners.Count];
     private readonly bool[] _offered = new bool[plan.Owners.Count];
     private readonly bool[] _refused = new bool[plan.Owners.Count];
@@ -30,6 +32,9 @@ public sealed class ForwardCoordinator(RequestPlan plan, WriteContent write, Tim
     private int _sentTo = -1;
     private KvError? _refusal;
     private bool _awaitsRing;
+
+    /// <summary>A second owner would run updates concurrently with the first, so a short pause of the first must not be enough.</summary>
+    internal static TimeSpan UpdatePatienceOf(RequestPlan plan) => new(Math.Min(UpdatePatienceMax.Ticks, plan.Quorum.Timeout.Ticks / 4));
 
     public override void Start(IActorContext context)
     {

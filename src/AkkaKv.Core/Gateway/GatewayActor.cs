@@ -28,6 +28,7 @@ public sealed class GatewayActor(GatewayOptions options) : Actor
     private RunPlan? _runs;
     private readonly WriteOffers _offers = new();
     private readonly QuorumBatch _batch = new();
+    private readonly UnorderedTurns _turns = new(options.RequestsMax);
 
     public override void Start(IActorContext context)
     {
@@ -59,6 +60,8 @@ public sealed class GatewayActor(GatewayOptions options) : Actor
             case GatewayOfferRequest offer: _offers.OnOffer(context, offer, RingIfOpen); break;
             case OfferDue due: WriteOffers.Accept(context, due.Offer, RingIfOpen); break;
             case GatewayDrainRequest drain: _offers.OnDrain(context, drain, _adoption.UnderWay); break;
+            case TurnRequest turn: _turns.OnRequest(context, turn); break;
+            case TurnsDue due: _turns.OnDue(context, due); break;
             case WriteHandBack back: OnHandBack(context, back); break;
             case DiskWasFull full: _full.Note(full.Node, context.Now); break;
             case StoreRecordDamaged damaged: OnDamaged(context, damaged); break;
@@ -69,7 +72,7 @@ public sealed class GatewayActor(GatewayOptions options) : Actor
             case RingChanged changed: _adoption.Adopt(context, changed.Ring); _options = _options.With(Ring.Buckets); break;
             case RingNewer newer: _adoption.OnNewer(context, newer); break;
             case CatchUpDue: _adoption.OnCatchUpDue(context); break;
-            case ReachabilityChanged changed: _reachability = changed.Snapshot; break;
+            case ReachabilityChanged changed: _reachability = changed.Snapshot; _turns.Pause(context.Now); break;
             case PeerClocksChanged changed: _clocks.Take(changed); break;
             default: throw new InvariantException($"a gateway does not handle {message.GetType().Name}");
         }
@@ -227,7 +230,7 @@ public sealed class GatewayActor(GatewayOptions options) : Actor
         var call = new OrderedCall(request, operation, plan, OrderOf(request, plan.Quorum).NeedOf(operation));
         _adoption.Begin();
         TimeSpan deadline = context.Now + call.Plan.Quorum.Timeout;
-        if (call.Need != OrderNeed.None && Ring.HasPrimaries)
+        if (call.Need != OrderNeed.None && Ring.HasPrimaries && operation is not UnorderedHold)
             context.Send(context.Self with { Role = ActorRole.Runs }, call);
         else
             context.Spawn(ActorRole.Request, new UnorderedCoordinator(call, _options.Limits.ValueBytesMax, deadline));
@@ -258,9 +261,8 @@ public sealed class GatewayActor(GatewayOptions options) : Actor
             return;
         }
 
-        // A second owner would run updates concurrently with the first, so a short pause of the first must not be enough.
-        TimeSpan patience = TimeSpan.FromTicks(Math.Min(UpdatePatienceMax.Ticks, plan.Quorum.Timeout.Ticks / 4));
-        Begin(context, new ForwardCoordinator(plan, write, write.IsStructured ? patience : _options.Lateness.Initial));
+        TimeSpan patience = write.IsStructured ? ForwardCoordinator.UpdatePatienceOf(plan) : _options.Lateness.Initial;
+        Begin(context, new ForwardCoordinator(plan, write, patience));
     }
 
     private void OnHandBack(IActorContext context, WriteHandBack back)
@@ -371,8 +373,6 @@ public sealed class GatewayActor(GatewayOptions options) : Actor
         error = QuorumRules.Check(request.Options, quorum, Ring.MembersInOrder.Count);
         return error is null;
     }
-
-    private static readonly TimeSpan UpdatePatienceMax = TimeSpan.FromMilliseconds(200);
 
     /// <param name="content">The content of a write; null for a read.</param>
     private RequestPlan PlanOf(

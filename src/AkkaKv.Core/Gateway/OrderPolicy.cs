@@ -39,6 +39,10 @@ public readonly record struct OrderPolicy(OrderNeed Writes, OrderNeed Reads)
         return settings.ExpectsOrder && later.Writes == OrderNeed.Required && !StrongNames.IsStrong(bucket) ? later : Unordered;
     }
 
+    /// <summary>The ring may arrive between the parts of a command, so a bucket that refuses must not be split before it.</summary>
+    internal static OrderPolicy WithoutRing(GatewayOptions settings, string bucket) =>
+        settings.WithoutMajorityOf(bucket) == WithoutMajority.Refuse ? new(OrderNeed.Required, OrderNeed.Required) : Unordered;
+
     private static OrderPolicy At(FormatLevel formats, GatewayOptions settings, RingSnapshot ring, string bucket, Quorum quorum)
     {
         // A register orders its reads by itself.
@@ -58,9 +62,16 @@ public readonly record struct OrderPolicy(OrderNeed Writes, OrderNeed Reads)
         return new(writes, writes == OrderNeed.Required ? OrderNeed.Required : OrderNeed.Optional);
     }
 
+    /// <summary>Without a primary any command runs, in a turn of its key.</summary>
+    internal static bool TakesTurns(OrderNeed need, FormatLevel formats) => need <= OrderNeed.Optional && !Relays(need, formats);
+
+    /// <summary>Without a primary the node of a slot runs the commands, because an earlier release sends its own there.</summary>
+    internal static bool Relays(OrderNeed need, FormatLevel formats) => need <= OrderNeed.Optional && formats < FormatLevel.ParallelCommits;
+
     public OrderNeed NeedOf(OrderedOperation operation) => operation switch
     {
         CommandOperation command => command.IsRead ? Reads : Writes,
+        UnorderedHold => Writes,
         // Its client sees siblings, so it loses nothing without an order.
         WriteOperation => Writes == OrderNeed.None ? OrderNeed.None : OrderNeed.Optional,
         // A step of a transaction.

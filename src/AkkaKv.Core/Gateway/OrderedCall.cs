@@ -43,10 +43,10 @@ public sealed record OrderedCall(IKeyRequest Request, OrderedOperation Operation
             ? DatacenterQuorum.ShortageOfVoters(Plan) ?? OrderErrors.NoMajority()
             : null;
 
-    internal void Fail(IActorContext context, KvError error) => End(
-        context,
-        Operation is WriteOperation ? new PutResponse(error) : new GatewayOperationResponse(error) { Ticket = Plan.ReplyTicket },
-        latency: null);
+    internal Message ResponseOf(KvError error) =>
+        Operation is WriteOperation ? new PutResponse(error) : new GatewayOperationResponse(error) { Ticket = Plan.ReplyTicket };
+
+    internal void Fail(IActorContext context, KvError error) => End(context, ResponseOf(error), latency: null);
 
     internal void Succeed(IActorContext context, OperationResult result, NodeId primary, TimeSpan latency)
     {

@@ -14,20 +14,23 @@ internal static class RetryPolicy
 
     /// <param name="need">The greatest of its keys' buckets.</param>
     /// <param name="timeout">The node's default for a request.</param>
-    public static NextAttempt OfTransaction(RefusedAttempt attempt, OrderNeed need, RequestOptions options, TimeSpan timeout)
+    public static NextAttempt OfTransaction(
+        in AttemptPlan plan, RefusedAttempt attempt, OrderNeed need, RequestOptions options, TimeSpan timeout)
     {
         bool hasTime = attempt.Elapsed < (2 * options.Timeout ?? PatienceTimeouts * timeout);
 
         // During an outage, the waits of a pipeline must not add up.
         bool waits = hasTime && !attempt.IsAbandoned && !(attempt.SinceOutage < timeout);
+        TimeSpan withoutMajority = attempt.Elapsed - (plan.MajorityLostAt ?? attempt.Elapsed);
         return attempt.Refusal switch
         {
             KvErrorCode.PreconditionFailed => hasTime ? NextAttempt.Same : NextAttempt.NoneForConflicts,
-            _ when attempt.WasGrouped => NextAttempt.Alone,
-            _ when attempt.WasOrdered && FallsBack(attempt.Refusal, need) => NextAttempt.Unordered,
-            KvErrorCode.UpdateFailed when !attempt.WasRepeated => NextAttempt.Alone,
+            // Another member of its group, or a deferred write, may have caused the refusal.
+            _ when plan.MayShare => NextAttempt.Alone,
+            KvErrorCode.NotEnoughReplicas when plan.Path == AttemptPath.Ordered && need <= OrderNeed.Optional => NextAttempt.Unordered,
+            KvErrorCode.UpdateFailed when !plan.IsRepeated || (attempt.AsksForPieces && !plan.UsesPieces) => NextAttempt.Alone,
             KvErrorCode.ObjectTooLarge => NextAttempt.WithLargerReplies,
-            KvErrorCode.NotEnoughReplicas or KvErrorCode.NotReady => waits && attempt.WithoutMajority < MajorityPatienceTimeouts * timeout
+            KvErrorCode.NotEnoughReplicas or KvErrorCode.NotReady => waits && withoutMajority < MajorityPatienceTimeouts * timeout
                 ? NextAttempt.WhenMajorityReturns
                 : NextAttempt.NoneInOutage,
             KvErrorCode.QuorumNotReached => waits ? NextAttempt.AfterPause : NextAttempt.NoneInOutage,
@@ -36,12 +39,14 @@ internal static class RetryPolicy
     }
 
     /// <summary>For a command on one key. A register has tried all its owners already.</summary>
-    public static NextAttempt OfCommand(KvError error, int tries, string bucket, OrderNeed need, RequestOptions options) => error switch
+    /// <param name="relays">See <see cref="OrderPolicy.Relays"/>. Otherwise the gateway has already tried it without an order.</param>
+    public static NextAttempt OfCommand(KvError error, int tries, string bucket, bool relays, RequestOptions options) => error switch
     {
         { Outcome: not KvOutcome.NotAttempted } => NextAttempt.None,
         { Code: KvErrorCode.QuorumNotReached } when options.Timeout is null && tries < CommandTriesMax && !StrongNames.IsStrong(bucket) =>
             NextAttempt.Same,
-        _ => FallsBack(error.Code, need) ? NextAttempt.Unordered : NextAttempt.None,
+        { Code: KvErrorCode.NotEnoughReplicas } when relays => NextAttempt.Unordered,
+        _ => NextAttempt.None,
     };
 
     /// <summary>For a request on several registers. Its client repeats it by itself, so the node waits for no majority.</summary>
@@ -52,7 +57,4 @@ internal static class RetryPolicy
         { Outcome: KvOutcome.NotAttempted } when isDoubtful && (hasTime || !error.Retryable) => NextAttempt.Alone,
         _ => NextAttempt.None,
     };
-
-    private static bool FallsBack(KvErrorCode refusal, OrderNeed need) =>
-        refusal == KvErrorCode.NotEnoughReplicas && need <= OrderNeed.Optional;
 }

@@ -2,32 +2,103 @@ using AkkaKv.Core.Kernel;
 
 namespace AkkaKv.Core.Gateway;
 
-/// <summary>The earlier commands of a key have ended.</summary>
-internal sealed record TurnCame : Message;
+/// <summary>The timer of one key's queue.</summary>
+internal sealed record TurnsDue(StoreKey Key) : Message;
 
-/// <summary>Lets the unordered commands of a key run one after the other on this node, so that a lone node counts correctly.</summary>
-/// <remarks>Invariant: a key has a queue exactly while one of its commands runs. The gateway bounds the commands.</remarks>
-internal sealed class UnorderedTurns
+/// <summary>Lets the unordered commands of all nodes use a key one after the other. Nothing fences a turn. See ADR 102.</summary>
+/// <remarks>
+/// Invariants: no queue is empty, each has one timer, and only its first place can have the turn.
+/// A lease is counted in timer periods, so a pause of this node ends none.
+/// </remarks>
+internal sealed class UnorderedTurns(int placesMax)
 {
-    private readonly Dictionary<StoreKey, Queue<Address>> _waiting = [];
+    /// <summary>A place ends after so many periods without a request.</summary>
+    public const int LeasePeriods = 13;
 
-    public static UnorderedTurns Of(IActorContext context) =>
-        context.Shared.Find<UnorderedTurns>() ?? context.Shared.Add(new UnorderedTurns());
+    public static readonly TimeSpan Period = TimeSpan.FromMilliseconds(250);
 
-    /// <returns>False when the caller must wait for <see cref="TurnCame"/>.</returns>
-    public bool TryEnter(IActorContext context, StoreKey key)
+    private readonly Dictionary<StoreKey, TurnQueue> _queues = [];
+    private int _places;
+    private TimeSpan _pausedUntil;
+
+    /// <summary>A member has left or returned. Commands that have their turns from another owner get some time to end.</summary>
+    public void Pause(TimeSpan now) => _pausedUntil = now + Period;
+
+    public void OnRequest(IActorContext context, TurnRequest request)
     {
-        if (_waiting.TryAdd(key, []))
-            return true;
-        _waiting[key].Enqueue(context.Self);
-        return false;
+        TurnQueue? queue = _queues.GetValueOrDefault(request.Key);
+        Place? place = queue?.Places.Find(one => one.Holder == request.ReplyTo);
+        if (request.Verb == TurnVerb.Release)
+        {
+            if (place is not null)
+                Remove(context, queue!, one => one == place);
+            return;
+        }
+
+        bool isRefused = request.Verb == TurnVerb.Renew
+            ? place is not { HasTurn: true }
+            : place is null && (_places >= placesMax || (request.Verb == TurnVerb.Try && queue is not null));
+        if (isRefused)
+        {
+            context.Send(request.ReplyTo, new TurnResponse(IsGranted: false, request.SentAt));
+            return;
+        }
+
+        queue ??= _queues[request.Key] = new TurnQueue(request.Key) { Timer = context.StartTimer(Period, new TurnsDue(request.Key)) };
+        if (place is null)
+        {
+            queue.Places.Add(place = new Place(request.ReplyTo));
+            _places++;
+        }
+
+        (place.SentAt, place.SilentPeriods) = (request.SentAt, 0);
+        if (place == queue.Places[0])
+            Grant(context, place);
     }
 
-    public void Leave(IActorContext context, StoreKey key)
+    public void OnDue(IActorContext context, TurnsDue due)
     {
-        if (_waiting[key].TryDequeue(out Address next))
-            context.Send(next, new TurnCame());
-        else
-            _waiting.Remove(key);
+        TurnQueue queue = _queues[due.Key];
+        queue.Timer = context.StartTimer(Period, due);
+        queue.Places.ForEach(static place => place.SilentPeriods++);
+        Remove(context, queue, static place => place.SilentPeriods >= LeasePeriods);
+    }
+
+    private void Remove(IActorContext context, TurnQueue queue, Predicate<Place> hasEnded)
+    {
+        _places -= queue.Places.RemoveAll(hasEnded);
+        if (queue.Places is [{ HasTurn: false } next, ..])
+            Grant(context, next);
+        if (queue.Places.Count > 0)
+            return;
+        context.CancelTimer(queue.Timer);
+        _queues.Remove(queue.Key);
+    }
+
+    private void Grant(IActorContext context, Place first)
+    {
+        first.HasTurn |= context.Now >= _pausedUntil;
+        if (first.HasTurn)
+            context.Send(first.Holder, new TurnResponse(IsGranted: true, first.SentAt));
+    }
+
+    private sealed class TurnQueue(StoreKey key)
+    {
+        public StoreKey Key => key;
+
+        public List<Place> Places { get; } = [];
+
+        public TimerId Timer { get; set; }
+    }
+
+    private sealed class Place(Address holder)
+    {
+        public Address Holder => holder;
+
+        public TimeSpan SentAt { get; set; }
+
+        public int SilentPeriods { get; set; }
+
+        public bool HasTurn { get; set; }
     }
 }

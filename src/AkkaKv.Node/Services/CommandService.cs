@@ -39,14 +39,17 @@ internal sealed class CommandService(
 
     public bool AllowsUnordered(string bucket, RequestOptions options) => PolicyOf(bucket, options).Writes <= OrderNeed.Optional;
 
-    public NextAttempt After(RefusedAttempt attempt, IEnumerable<EntryKey> keys, RequestOptions options)
-    {
-        OrderNeed need = keys.Select(key => PolicyOf(key.Bucket, options).Writes).DefaultIfEmpty().Max();
-        return RetryPolicy.OfTransaction(attempt, need, options, _settings.Limits.RequestTimeout);
-    }
+    public bool Relays(string bucket, RequestOptions options) =>
+        (ring()?.Formats ?? FormatLevel.None) is var formats && OrderPolicy.Relays(PolicyOf(bucket, options).Writes, formats);
+
+    public AttemptPlan Plan(TransactionTraits traits, EntryKey[] keys, string bucket, RequestOptions options) =>
+        PolicyOf(keys, bucket, options).First(traits, keys);
+
+    public AttemptPlan After(AttemptPlan last, RefusedAttempt refused, EntryKey[] keys, string bucket, RequestOptions options) =>
+        PolicyOf(keys, bucket, options).After(last, refused, keys, options, _settings.Limits.RequestTimeout);
 
     public NextAttempt After(KvError error, int tries, string bucket, RequestOptions options) =>
-        RetryPolicy.OfCommand(error, tries, bucket, PolicyOf(bucket, options).Writes, options);
+        RetryPolicy.OfCommand(error, tries, bucket, Relays(bucket, options), options);
 
     public int CopiesOf(string bucket, RequestOptions options) => ring() is not { } known ? 1
         : StrongNames.IsStrong(bucket) ? (known.ReplicaCount / 2) + 1
@@ -54,7 +57,17 @@ internal sealed class CommandService(
 
     private OrderPolicy PolicyOf(string bucket, RequestOptions options) => ring() is { } known && SettingsOf(known) is var now
         ? OrderPolicy.Of(now, known, bucket, now.QuorumOf(bucket, options, known.ReplicaCount))
-        : OrderPolicy.Unordered;
+        : OrderPolicy.WithoutRing(_settings, bucket);
+
+    private AttemptPolicy PolicyOf(EntryKey[] keys, string bucket, RequestOptions options)
+    {
+        FormatLevel formats = ring()?.Formats ?? FormatLevel.None;
+        OrderNeed first = PolicyOf(keys.Length > 0 ? keys[0].Bucket : bucket, options).Writes;
+        var policy = new AttemptPolicy(first, first, formats);
+        for (int at = 1; at < keys.Length; at++)
+            policy = keys[at].Bucket == keys[at - 1].Bucket ? policy : policy.With(PolicyOf(keys[at].Bucket, options).Writes);
+        return policy;
+    }
 
     // An event has the context of its write.
     private RequestOptions ForEvents(RequestOptions options) => options.WithoutContext != events.IsActive ? options
@@ -128,7 +141,12 @@ internal sealed class CommandService(
         return done.Results.Length;
     }
 
-    public ICommandTransaction Begin(AttemptOptions attempt) => new NodeTransaction(
+    public ICommandTransaction Begin(AttemptOptions attempt) => attempt.Path == AttemptPath.Ordered
+        ? BeginOrdered(attempt)
+        : new UnorderedTransaction(
+            runtime, gateways, attempt with { Options = ForEvents(attempt.Options) }, _settings.Limits.ValueBytesMax, Observe);
+
+    public IBlockedTransaction BeginOrdered(AttemptOptions attempt) => new NodeTransaction(
         runtime, gateways, attempt with { Options = ForEvents(attempt.Options) }, _observe ??= Observe)
     {
         HasPieces = ring()?.Formats >= FormatLevel.ParallelCommits,

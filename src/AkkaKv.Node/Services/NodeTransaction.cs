@@ -14,7 +14,7 @@ namespace AkkaKv.Node.Services;
 /// <param name="ended">Gets the response to its commit, before the client does.</param>
 internal sealed class NodeTransaction(
     INodeRuntime runtime, GatewayCalls gateways, AttemptOptions options, Action<TransactionResponse> ended)
-    : ICommandTransaction
+    : IBlockedTransaction
 {
     private readonly TransactionAttempt _attempt = new((ulong)Random.Shared.NextInt64(), options.BeganAt.UtcTicks, options.Options)
     {

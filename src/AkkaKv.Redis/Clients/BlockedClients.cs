@@ -1,10 +1,10 @@
 using System.Threading.Channels;
 using AkkaKv.Api;
 
-namespace AkkaKv.Redis.Legacy;
+namespace AkkaKv.Redis.Clients;
 
 /// <summary>The commands of this node's clients that wait for an element. A write of a key wakes the one that has waited longest.</summary>
-/// <remarks>It serves keys without primaries.</remarks>
+/// <remarks>It serves keys without primaries, and only decides when a client tries again.</remarks>
 internal sealed class BlockedClients(IKeyWatcher watcher, TimeProvider clock)
 {
     // A repair or a hint can bring an element without an event.

@@ -9,28 +9,16 @@ using AkkaKv.Serving.Budget;
 
 namespace AkkaKv.Redis.Commands;
 
-/// <summary>Runs a transaction of a client until it commits, or the core decides that no further attempt follows.</summary>
+/// <summary>Runs the attempts that the core plans for a transaction of a client.</summary>
 /// <param name="keys">The keys that it will probably use.</param>
 internal sealed class Attempts(RedisClient client, IEnumerable<EntryKey> keys)
 {
-    // A larger transaction would keep the others of its group waiting.
-    private const int SharedKeysMax = 256;
-
-    // Later attempts run here, where they take at once all keys that the earlier ones have used.
-    private const int ForwardsMax = 3;
-
-    private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(50);
-
-    private readonly HashSet<EntryKey> _keys = [.. keys];
     private readonly HashSet<EntryKey> _used = [];
     private readonly int _database = client.Database;
+    private EntryKey[] _keys = [.. new HashSet<EntryKey>(keys)];
     private Func<KeyTransaction, ValueTask<Reply>> _body = null!;
-    private AttemptOptions _options = OptionsOf(client);
-    private TimeSpan? _majorityLostAt;
-    private int _forwards;
-    private bool _isGrouped;
-    private bool _isOrdered;
-    private NextAttempt _next;
+    private AttemptOptions _options = client.Forwarded ?? OptionsOf(client);
+    private AttemptPlan _plan;
 
     /// <summary>Its first attempt holds no key.</summary>
     public bool OnlyReads { get; init; }
@@ -42,7 +30,7 @@ internal sealed class Attempts(RedisClient client, IEnumerable<EntryKey> keys)
     public bool IsBlind { get; init; }
 
     /// <inheritdoc cref="PrimaryTransaction.UsesPieces"/>
-    public bool UsesPieces { get; set; }
+    public bool UsesPieces { get; init; }
 
     /// <summary>What another node needs to compute the reply of the body; null when it must run here.</summary>
     public (ProgramKind Kind, IReadOnlyList<Request> Requests)? Program { get; init; }
@@ -50,10 +38,23 @@ internal sealed class Attempts(RedisClient client, IEnumerable<EntryKey> keys)
     /// <summary>The attempt in which a blocked client has got its key; null for none.</summary>
     public ICommandTransaction? Woken { get; init; }
 
-    /// <summary>Takes its place where the store <see cref="ICommandStore.AllowsUnordered"/>. Null runs its body on one slot.</summary>
-    public Func<ValueTask<Reply>>? Unordered { get; init; }
+    /// <summary>The same work as commands on one key each, for an attempt that is not ordered; null when it has no such form.</summary>
+    public Func<ValueTask<Reply>>? KeyByKey { get; init; }
+
+    /// <summary>The same work as one call to the node of a slot. Null runs the body of a relayed attempt on this node.</summary>
+    public Func<ValueTask<Reply>>? Relayed { get; init; }
 
     private RedisNode Node => client.Node;
+
+    private TransactionTraits Traits => new()
+    {
+        OnlyReads = OnlyReads,
+        IsScript = IsScript,
+        UsesPieces = UsesPieces,
+        IsWoken = Woken is not null,
+        HasOwnOptions = client.Options != RequestOptions.Default,
+        IsForwarded = _options.Origin is not null,
+    };
 
     /// <inheritdoc cref="ICommandStore.Orders"/>
     public static bool AreOrdered(RedisClient client, IEnumerable<EntryKey> keys)
@@ -80,18 +81,12 @@ internal sealed class Attempts(RedisClient client, IEnumerable<EntryKey> keys)
         if (client.Running is { } running)
             return await body(running);
         (_body, long began) = (body, Node.Clock.GetTimestamp());
-        _options = OnlyReads || UsesPieces ? _options with { IsOptimistic = OnlyReads, IsRepeated = UsesPieces } : _options;
-
-        // Commands on one key share their writes at its primary. Each write of a strong key has a version of its own.
-        _isOrdered = AreOrdered(client, _keys);
-        _isGrouped = _isOrdered && !OnlyReads && !UsesPieces && Woken is null && client.Options == RequestOptions.Default
-            && _keys.Count > (IsScript ? 0 : 1) && _keys.Count <= SharedKeysMax
-            && !_keys.Any(static key => StrongNames.IsStrong(key.Bucket));
-        if (client.Forwarded is { } forwarded)
+        _plan = Node.Commands?.Plan(Traits, _keys, client.Bucket, client.Options) ?? new(AttemptPath.Relayed);
+        if (client.Forwarded is not null)
         {
             // The client's own node decides about further attempts.
-            (_options, client.Forwarded) = (forwarded, null);
-            return _isGrouped ? await AttemptAtPrimariesAsync() : throw RedisException.Of(TransactionErrors.MustRunAlone);
+            client.Forwarded = null;
+            return _plan.MayShare ? await AttemptInCoreAsync() : throw RedisException.Of(TransactionErrors.MustRunAlone);
         }
 
         using ResponseLease lease = Node.Gate.Responses.Open();
@@ -99,51 +94,48 @@ internal sealed class Attempts(RedisClient client, IEnumerable<EntryKey> keys)
         {
             try
             {
-                return await (_isOrdered ? AttemptAtPrimariesAsync() : Unordered?.Invoke() ?? AttemptAtSlotAsync());
+                return await AttemptAsync();
             }
             catch (RedisException error) when (error.Refusal is not null)
             {
-                await Task.Delay(PauseAfter(error, Node.Clock.GetElapsedTime(began), lease), Node.Clock)
-                    .ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+                PlanAfter(error, Node.Clock.GetElapsedTime(began), lease);
+                await Task.Delay(_plan.Pause, Node.Clock).ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
             }
 
             // An element that is taken for a client that has left is lost.
             if (Woken is not null)
                 client.Closed.ThrowIfCancellationRequested();
-            _keys.UnionWith(_used);
-            _options = _options with { IsOptimistic = false, IsRepeated = true };
-            _isOrdered = _next != NextAttempt.Unordered && AreOrdered(client, _keys);
         }
     }
 
     /// <exception cref="RedisException">No further attempt follows.</exception>
-    private TimeSpan PauseAfter(RedisException error, TimeSpan elapsed, ResponseLease lease)
+    private void PlanAfter(RedisException error, TimeSpan elapsed, ResponseLease lease)
     {
         var refused = new RefusedAttempt(error.Refusal!.Value, elapsed)
         {
-            WasGrouped = _isGrouped,
-            WasOrdered = _isOrdered,
-            WasRepeated = _options.IsRepeated && (UsesPieces || !error.AsksForPieces),
-            WithoutMajority = elapsed - (_majorityLostAt ?? elapsed),
+            AsksForPieces = error.AsksForPieces,
             SinceOutage = client.GaveUpAt is { } last ? Node.Clock.GetElapsedTime(last) : null,
             IsAbandoned = client.Closed.IsCancellationRequested || Node.Stopping.IsCancellationRequested,
         };
-        UsesPieces |= error.AsksForPieces;
-        _next = Node.Commands?.After(refused, _keys.Concat(_used), client.Options) ?? NextAttempt.None;
-        _isGrouped &= _next == NextAttempt.Same && _used.Count <= SharedKeysMax;
-        switch (_next)
+        _keys = [.. _keys.Union(_used)];
+        _plan = Node.Commands?.After(_plan, refused, _keys, RedisClient.Buckets[_database], client.Options) ?? throw error;
+        switch (_plan.Next)
         {
             case NextAttempt.None: throw error;
             case NextAttempt.NoneInOutage: client.GaveUpAt = Node.Clock.GetTimestamp(); throw error;
             case NextAttempt.NoneForConflicts: throw RedisException.Of(TransactionErrors.Contended());
-            case NextAttempt.WhenMajorityReturns: _majorityLostAt ??= elapsed; return RetryPause;
-            case NextAttempt.AfterPause: return RetryPause;
-            case NextAttempt.WithLargerReplies:
-                _options = _options with { ReplyBytesMax = Enlarge(lease, _options.ReplyBytesMax) };
-                return TimeSpan.Zero;
-            default: return TimeSpan.Zero;
+            case NextAttempt.WithLargerReplies: _options = _options with { ReplyBytesMax = Enlarge(lease, _options.ReplyBytesMax) }; break;
+            default: break;
         }
     }
+
+    private ValueTask<Reply> AttemptAsync() => _plan.Path switch
+    {
+        not AttemptPath.Ordered when KeyByKey is not null => KeyByKey(),
+        AttemptPath.KeyByKey => throw RedisException.Of(TransactionErrors.PartlyOrdered()),
+        AttemptPath.Relayed => Relayed?.Invoke() ?? AttemptAtSlotAsync(),
+        _ => AttemptInCoreAsync(),
+    };
 
     private async ValueTask<Reply> AttemptAtSlotAsync()
     {
@@ -152,20 +144,21 @@ internal sealed class Attempts(RedisClient client, IEnumerable<EntryKey> keys)
     }
 
     [AsyncMethodBuilder(typeof(ReusingTaskBuilder<>))]
-    private async ValueTask<Reply> AttemptAtPrimariesAsync()
+    private async ValueTask<Reply> AttemptInCoreAsync()
     {
         using GatePlace place = Node.Admit();
         client.Database = _database;
         AttemptOptions options = _options with
         {
-            Keys = [.. _keys],
+            Path = _plan.Path,
+            Keys = _keys,
+            IsOptimistic = _plan.IsOptimistic,
+            IsRepeated = _plan.IsRepeated || _options.IsRepeated,
             IsInteractive = IsScript,
             IsBlind = IsBlind,
-            WritesOneKey = _keys.Count == 1 && Program?.Requests.All(ScriptCommands.MayWriteOneKey) is true,
-            MayShare = _isGrouped,
-            Program = _isGrouped && _options.Origin is null && _forwards++ < ForwardsMax && Program is var (kind, requests)
-                ? ProgramCodec.Encode(client, kind, requests)
-                : default,
+            WritesOneKey = _keys.Length == 1 && Program?.Requests.All(ScriptCommands.MayWriteOneKey) is true,
+            MayShare = _plan.MayShare,
+            Program = _plan.MayForward && Program is var (kind, requests) ? ProgramCodec.Encode(client, kind, requests) : default,
         };
         ICommandTransaction core = (options.IsRepeated ? null : Woken) ?? Node.Commands!.Begin(options);
         using var transaction = new PrimaryTransaction(core, Node.Api.Limits.ValueBytesMax)
@@ -173,10 +166,10 @@ internal sealed class Attempts(RedisClient client, IEnumerable<EntryKey> keys)
             Now = Node.Store.Now,
             Used = _used,
             IsRepeated = options.IsRepeated,
-            UsesPieces = UsesPieces,
+            UsesPieces = _plan.UsesPieces,
             ReplyBytesMax = options.ReplyBytesMax,
         };
-        if (!_isGrouped && (!IsScript || _keys.Count == 0))
+        if (!_plan.MayShare && (!IsScript || _keys.Length == 0))
             return await CommitAsync(transaction);
         if (await transaction.BeginAsync() is { Bytes.IsEmpty: false } ofOtherNode)
             return ofOtherNode;
@@ -201,7 +194,7 @@ internal sealed class Attempts(RedisClient client, IEnumerable<EntryKey> keys)
         await RunBodyAsync(transaction);
         if (_options.Origin is not null && transaction.Result.Bytes.Length > ProgramCodec.BytesMax)
             throw RedisException.Of(TransactionErrors.MustRunAlone);
-        using EffectOrder.Place? place = transaction.Effects.Count == 0 ? null : Node.Effects.Take(_isGrouped ? [.. _used] : []);
+        using EffectOrder.Place? place = transaction.Effects.Count == 0 ? null : Node.Effects.Take(_plan.MayShare ? [.. _used] : []);
         await transaction.CommitAsync();
         if (place is not null)
             await place.Turn.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);

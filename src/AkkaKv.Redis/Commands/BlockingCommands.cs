@@ -51,7 +51,6 @@ internal static class BlockingCommands
             reply = await client.Node.Blocked.WaitAsync(keys, () => FirstOfAsync(client, request, attempts, woken: null), ended.Token);
         }
 
-
         // The client has left, or the node stops: the commands after this one must not run as if it had timed out.
         return reply ?? unblocking.Reply
             ?? (timer.IsCancellationRequested ? client.Resp.NullArray : throw new OperationCanceledException());
@@ -97,7 +96,7 @@ internal static class BlockingCommands
             while (true)
             {
                 AttemptOptions options = Attempts.OptionsOf(client) with { IsRepeated = true, Keys = ofMove };
-                using (ICommandTransaction wait = client.Node.Commands!.Begin(options))
+                using (IBlockedTransaction wait = client.Node.Commands!.BeginOrdered(options))
                 {
                     client.IsWaiting = await wait.BlockAsync(probes, clock.GetElapsedTime(began), ended) is null;
                     if (client.IsWaiting && await wait.AwaitAsync(ended) is { } ready
@@ -143,8 +142,8 @@ internal static class BlockingCommands
     private static ValueTask<Reply> TakeAsync(RedisClient client, Request attempt, ICommandTransaction? woken)
     {
         EntryKey[] keys = KeysOf(client, attempt);
-        Func<ValueTask<Reply>> unordered = () => client.Node.Router.RunAsync(client.OperationOnAllOf(attempt));
-        return new Attempts(client, keys) { Woken = woken, Unordered = unordered }
+        Func<ValueTask<Reply>> alone = () => client.Node.Router.RunAsync(client.OperationOnAllOf(attempt));
+        return new Attempts(client, keys) { Woken = woken, KeyByKey = keys.Length == 1 ? alone : null, Relayed = alone }
             .RunAsync(async transaction => keys is [var only]
                 ? (await transaction.RunLastAsync([new KeyStep(only, attempt, client.Resp)]))[0]
                 : await Atomic.CallAsync(client, attempt));

@@ -29,7 +29,7 @@ internal sealed class ExecRun(RedisClient client, IReadOnlyList<UsedKey> keys, I
             Program = keys.Count > 1 && commands.All(RunsOnAnyNode)
                 ? (ProgramKind.Exec, [ProgramCodec.RequestOf(keys), .. commands.Select(static queued => queued.Request)])
                 : null,
-            Unordered = onlyKeyCommands && keys.Count > 0 ? RunAtSlotAsync : null,
+            Relayed = onlyKeyCommands && keys.Count > 0 ? RunAtSlotAsync : null,
         };
         Reply reply = await attempts.RunAsync(AttemptAsync);
         return _hasLateReplies ? Reply.Array(_replies) : reply;

@@ -46,16 +46,28 @@ internal static class KeyByKeyCommands
     public static async ValueTask<Reply> CopyAsync(RedisClient client, KeyCopying copying)
     {
         using ResponseLease lease = client.Node.Gate.Responses.Open();
-        KeyReading source = await client.ReadAsync(copying.Source, lease);
-        if (source.State.Value is not { } value)
+        (StoredValue? found, string? version) = (null, null);
+        await new Attempts(client, [copying.Source]).RunAsync(ReadAsync);
+        if (found is not { } value)
             return client.Resp.Null;
+        if (!lease.TryHold(value.Size))
+            throw RedisException.Of(client.Node.Gate.Responses.Busy());
         if (copying.Source == copying.Target
             || (await client.Node.Router.RunAsync(client.OperationOf(copying.StoreOf(value), copying.Target.Bucket))).Number == 0)
             return 0;
-        KeyOperation delete = client.TransactionOf([new(copying.Source, source.Version)], [KeyTransaction.WriteOf(copying.Source, null)]);
-        return !copying.RemovesSource ? 1 : await InStepsAsync(async () => (await client.Node.Router.RunAsync(delete)).IsNull
-            ? throw new RedisException("the old key was changed after it was copied, so it was not deleted.")
-            : 1);
+        return copying.RemovesSource ? await InStepsAsync(() => new Attempts(client, [copying.Source]).RunAsync(DeleteAsync)) : 1;
+
+        async ValueTask<string> VersionAsync(KeyTransaction source) => (await source.VersionsAsync([copying.Source], isLast: false))[0];
+
+        async ValueTask<Reply> ReadAsync(KeyTransaction source)
+        {
+            (version, found) = (await VersionAsync(source), (await source.ReadAsync(copying.Source)).Value);
+            return Reply.None;
+        }
+
+        async ValueTask<Reply> DeleteAsync(KeyTransaction source) => await VersionAsync(source) == version
+            ? await source.RunAsync(copying.Source, KeyTransaction.WriteOf(copying.Source, null))
+            : throw new RedisException("the old key was changed after it was copied, so it was not deleted.");
     }
 
     /// <param name="pairs">Distinct keys, each with its value.</param>

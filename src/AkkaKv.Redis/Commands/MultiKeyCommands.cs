@@ -26,17 +26,17 @@ internal static class MultiKeyCommands
     public static ValueTask<Reply> RunAsync(RedisClient client, KeyCommand command, Request request)
     {
         EntryKey[] keys = [.. command.KeysOf(request).Select(client.KeyOf)];
+        Func<ValueTask<Reply>> inParts = () => KeyByKeyCommands.RunAsync(client, command, request);
         return keys.Length == 1 || (keys.Length > TransactionErrors.KeysMax && command.Run is not null)
-            ? KeyByKeyAsync()
+            ? inParts()
             : new Attempts(client, keys)
             {
                 OnlyReads = !command.Writes,
                 IsBlind = request.Name == "mset",
                 Program = (ProgramKind.Command, [request]),
-                Unordered = KeyByKeyAsync,
+                KeyByKey = command.Run is not null || command.Attempts?.Invoke(request).Skip(1).Any() is true ? inParts : null,
+                Relayed = inParts,
             }.RunAsync(_ => Atomic.CallAsync(client, request));
-
-        ValueTask<Reply> KeyByKeyAsync() => KeyByKeyCommands.RunAsync(client, command, request);
     }
 
     /// <exception cref="RedisException">An option of COPY is malformed.</exception>
@@ -83,7 +83,7 @@ internal static class MultiKeyCommands
 
     /// <returns>Null without the source, and else the number of written keys.</returns>
     private static ValueTask<Reply> RunAsync(RedisClient client, KeyCopying copying) =>
-        new Attempts(client, [copying.Source, copying.Target]) { Unordered = () => KeyByKeyCommands.CopyAsync(client, copying) }
+        new Attempts(client, [copying.Source, copying.Target]) { KeyByKey = () => KeyByKeyCommands.CopyAsync(client, copying) }
             .RunAsync(async transaction =>
             {
                 Reply stored = await StoreAsync(transaction, copying, client.Resp);
@@ -107,7 +107,7 @@ internal static class MultiKeyCommands
         byte[][][] pairs = [.. request.Parts.Skip(1).Chunk(2).Reverse().DistinctBy(static pair => pair[0], BytesComparer.Instance)];
         return pairs.Length > TransactionErrors.KeysMax && client.Running is null
             ? KeyByKeyAsync()
-            : new Attempts(client, pairs.Select(pair => client.KeyOf(pair[0]))) { Unordered = KeyByKeyAsync }.RunAsync(SetAsync);
+            : new Attempts(client, pairs.Select(pair => client.KeyOf(pair[0]))) { KeyByKey = KeyByKeyAsync }.RunAsync(SetAsync);
 
         ValueTask<Reply> KeyByKeyAsync() => KeyByKeyCommands.SetIfAllAbsentAsync(client, pairs);
 
@@ -128,7 +128,7 @@ internal static class MultiKeyCommands
         EntryKey[] keys = [client.KeyOf(request[1]), client.KeyOf(request[2])];
         using ResponseLease left = client.Node.Gate.Responses.Open(), right = client.Node.Gate.Responses.Open();
         KeyState[] both = [];
-        await new Attempts(client, keys) { OnlyReads = true, Unordered = () => ReadAsync(null) }.RunAsync(ReadAsync);
+        await new Attempts(client, keys) { OnlyReads = true, KeyByKey = () => ReadAsync(null) }.RunAsync(ReadAsync);
         if (Array.Exists(both, static key => key.Value is { IsString: false }))
             return Reply.Error("ERR The specified keys must contain string values");
         return await Task.Run(() => CommonSubsequence.Of(both[0].String, both[1].String, request, client.Resp), CancellationToken.None);

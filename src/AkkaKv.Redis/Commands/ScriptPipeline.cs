@@ -49,7 +49,7 @@ internal sealed class ScriptPipeline(RedisClient client)
             {
                 IsScript = true,
                 Program = (ProgramKind.Scripts, _scripts),
-                Unordered = () => new(Reply.None),
+                KeyByKey = () => new(Reply.None),
             }.RunAsync(AttemptAsync);
         }
         catch (RedisException error) when (error is { Refusal: null, IsIndeterminate: false })

@@ -74,7 +74,7 @@ internal static class TransactionCommands
         {
             if (keys.Length > TransactionErrors.KeysMax)
                 throw RedisException.Of(TransactionErrors.TooManyKeys());
-            await new Attempts(client, keys) { OnlyReads = true, Unordered = ReadEachAsync }.RunAsync(async transaction =>
+            await new Attempts(client, keys) { OnlyReads = true, KeyByKey = ReadEachAsync }.RunAsync(async transaction =>
             {
                 versions = await transaction.VersionsAsync(keys, isLast: true);
                 return Reply.Ok;

@@ -16,7 +16,7 @@ internal sealed record KeyReading(KeyState State, EntrySnapshot Entry)
     public bool IsOfOtherSlot { get; init; }
 
     /// <summary>A text that changes with each write, and when the value expires.</summary>
-    public string Version => $"{Entry.Siblings.Count}:{Entry.Context}";
+    public string Version => Entry.Version;
 
     /// <summary>Whether a read shows that the written value is the only one, or that only later writes remain.</summary>
     /// <param name="tag">The tag of the write of <see cref="State"/>.</param>

@@ -6,9 +6,9 @@ using AkkaKv.Serving.Budget;
 namespace AkkaKv.Redis.Execution;
 
 /// <summary>Runs reads on this node, and changes on the primary of their key.</summary>
-/// <param name="runUnordered">Runs a change that the store does not order, at the node of a slot.</param>
+/// <param name="runRelayed">Runs a change at the node of a slot, below format level 3.</param>
 internal sealed class OperationRunner(
-    KeyStore store, OrderedCommands? ordered, Func<KeyOperation, int, ValueTask<Reply>> runUnordered, RequestGate gate)
+    KeyStore store, OrderedCommands? ordered, Func<KeyOperation, int, ValueTask<Reply>> runRelayed, RequestGate gate)
 {
     public const int UncountedReplyBytesMax = 1 << 10;
 
@@ -171,7 +171,7 @@ internal sealed class OperationRunner(
     private async ValueTask<Reply> RunAtPrimaryAsync(KeyOperation operation, bool isPipelined) =>
         ordered is not null && await ordered.TryRunAsync(operation) is { Bytes.IsEmpty: false } done
             ? done
-            : await runUnordered(operation with { IsPipelined = isPipelined }, SlotOf(operation.Key));
+            : await runRelayed(operation with { IsPipelined = isPipelined }, SlotOf(operation.Key));
 
     private readonly record struct Running(KeyOperation Operation, ResponseLease Lease, Task<Reply> Reply);
 }

@@ -5,17 +5,17 @@ using AkkaKv.Serving.Budget;
 
 namespace AkkaKv.Redis.Execution;
 
-/// <summary>Gives commands to the primaries of their keys. See ADR 84.</summary>
+/// <summary>Gives commands to the core, which runs them at their primaries or in turns. See ADRs 84 and 102.</summary>
 internal sealed class OrderedCommands(ICommandStore commands, KeyStore store, RequestGate gate)
 {
     public ICommandStore Commands => commands;
 
-    /// <returns>No reply when the operation must run unordered, and the store allows that.</returns>
+    /// <returns>No reply when the operation must be relayed.</returns>
     /// <exception cref="RedisException">The operation has failed.</exception>
     public async ValueTask<Reply> TryRunAsync(KeyOperation operation)
     {
         (string bucket, RequestOptions options) = (operation.Key.Bucket, operation.Options);
-        // Several commands or keys arrive here only in place of a transaction. Its script may have chosen another database.
+        // Several commands or keys arrive here only for a relayed attempt. Its script may have chosen another database.
         if (operation is not { IsTransaction: false, Keys: [{ Watched: null }], Requests: [{ Bytes: var bytes } request] })
         {
             return Array.TrueForAll(operation.Keys, used => commands.AllowsUnordered(used.Key.Bucket, options))
@@ -23,7 +23,7 @@ internal sealed class OrderedCommands(ICommandStore commands, KeyStore store, Re
                 : throw RedisException.Of(OrderErrors.NoMajority());
         }
 
-        if (!commands.Orders(bucket, options))
+        if (!commands.Orders(bucket, options) && commands.Relays(bucket, options))
             return Reply.None;
         if (!store.LargeWrites.TryEnter(bytes, out long began))
             throw RedisException.Of(gate.Shed(WriteWindow.Limit));

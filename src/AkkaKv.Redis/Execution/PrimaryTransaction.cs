@@ -6,7 +6,7 @@ using AkkaKv.Serving;
 
 namespace AkkaKv.Redis.Execution;
 
-/// <summary>A transaction at the primaries of its keys. The core groups and commits it; see ADR 103.</summary>
+/// <summary>A transaction that the core commits: at the primaries of its keys (ADR 103), or in their turns (ADR 102).</summary>
 internal sealed class PrimaryTransaction(ICommandTransaction core, int valueBytesMax) : KeyTransaction
 {
     // A reply ends on an event loop. More work would delay its other clients.

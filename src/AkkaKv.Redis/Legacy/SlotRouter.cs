@@ -7,7 +7,7 @@ using AkkaKv.Serving.Legacy;
 namespace AkkaKv.Redis.Legacy;
 
 /// <summary>Brings a change to the <see cref="KeyQueues"/> of its slot's node. Nothing fences that node. See ADRs 49 and 50.</summary>
-/// <remarks>It serves a cluster that is being upgraded, and users who have chosen to do without an order (ADR 102).</remarks>
+/// <remarks>It serves only below format level 3, where a member of an earlier release may do the same (ADR 102).</remarks>
 internal sealed class SlotRouter(KeyQueues queues, ILegacyRelay relay, RequestGate gate)
 {
     // The wait in the queue, the read and the write.

@@ -2,7 +2,7 @@ using AkkaKv.Api;
 
 namespace AkkaKv.Serving.Legacy;
 
-/// <summary>Calls of bytes between facades: for members of an earlier release, and for commands that the store does not order.</summary>
+/// <summary>Calls of bytes between facades, as earlier releases make them. A node at format level 3 makes none.</summary>
 public interface ILegacyRelay
 {
     /// <inheritdoc cref="INodePeers.Self"/>

@@ -30,6 +30,7 @@ internal sealed class OrderedWorkload(SimWorld world, SimNetwork network, long d
     private readonly OrderedCalls _counter = new(world, "counter", merges: true);
     private readonly OrderedCalls _hash = new(world, "hash", merges: true);
     private readonly PipelineWorkload _pipelines = new(world);
+    private readonly TurnWorkload _turns = new(world);
     private long _end;
     private int _sessions;
 
@@ -63,6 +64,7 @@ internal sealed class OrderedWorkload(SimWorld world, SimNetwork network, long d
         for (int turn = 1; isolates && turn < Bursts - 1; turn++)
             world.After((turn * durationTicks / Bursts) + _random.Micros(10, 20_000), IsolateOne);
 
+        _turns.Start(durationTicks);
         RandomSource detours = world.Streams.Of("detours");
         if (isolates && detours.Chance(0.2))
             world.After(detours.Next(Bursts) * durationTicks / Bursts, () => PartOwners(detours.Of(All)));
@@ -78,6 +80,7 @@ internal sealed class OrderedWorkload(SimWorld world, SimNetwork network, long d
         End(_hash, "hkeys").CheckFields();
         End(_log, "append #,");
         _pipelines.Check();
+        _turns.Check();
         CutOneLink();
         End(_log, "getex").CheckLog();
         foreach (OrderedCalls calls in All)

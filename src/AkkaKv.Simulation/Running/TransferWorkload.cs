@@ -99,7 +99,7 @@ internal sealed class TransferWorkload(SimWorld world, SimNetwork network, long 
         Account[] keys = Shuffled;
         switch (_random.Next(14))
         {
-            case < 6: _bank.Transact(AnyNode, TransactionOn(keys), _ => Continue()); break;
+            case < 6: _bank.Transact(AnyNode, TransactionOn(keys), _ => Continue(), retries: true); break;
             case < 9: WriteThenRead(keys[0], _random.Of(keys)); break;
             case < 12: _bank.Pipe(AnyNode, [.. Reads(keys[.._random.Between(2, 4)])], isAtomic: true, Continue); break;
             case < 13: _bank.Pipe(AnyNode, [.. Writes(keys[.._random.Next(3)]), .. Reads(keys[1..3])], isAtomic: false, Continue); break;

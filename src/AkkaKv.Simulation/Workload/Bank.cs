@@ -81,10 +81,26 @@ internal sealed class Bank : IWorldObserver
             Stores?.Invoke(node);
     }
 
-    public void Transact(SimNode node, IEnumerable<(Account, StepVerb)> steps, Action<Booking> done)
+    /// <param name="retries">Follows the core's plan after a refusal. Each attempt is a booking of its own.</param>
+    public void Transact(SimNode node, IEnumerable<(Account, StepVerb)> steps, Action<Booking> done, bool retries = false)
     {
-        Booking booking = Begin("a transaction", node, steps);
-        Transactions.Run(node, booking.Steps, Options, (outcome, error) => done(End(booking, outcome, error)));
+        ((Account, StepVerb)[] all, long began) = ([.. steps], _world.Now);
+        Attempt(planned: null);
+
+        void Attempt(AttemptPlan? planned)
+        {
+            Booking booking = Begin("a transaction", node, all);
+            AttemptPlan plan = planned ?? Transactions.First(booking.Steps);
+            Transactions.Run(node, booking.Steps, plan, Options, (outcome, error) =>
+            {
+                End(booking, outcome, error);
+                if (retries && Excuse is null && error is { Outcome: KvOutcome.NotAttempted, Code: var code }
+                    && Transactions.After(plan, new(code, new TimeSpan(_world.Now - began)), booking.Steps) is { IsOver: false } next)
+                    _world.After(next.Pause.Ticks + _random.Micros(10, 1_000), () => Attempt(next));
+                else
+                    done(booking);
+            });
+        }
     }
 
     /// <summary>A command outside of a transaction, where its reply is promised to be right; otherwise a transaction of it.</summary>

@@ -18,7 +18,7 @@ internal sealed class ScriptHost(SimWorld world)
 
     private delegate void Ending(OperationOutcome outcome, KvError? error, ReadOnlyMemory<byte> result);
 
-    public void Run(SimNode node, BookingStep[] steps, TransactionAttempt attempt, Action<OperationOutcome, KvError?> done)
+    public void Run(SimNode node, BookingStep[] steps, TransactionAttempt attempt, bool mayForward, Action<OperationOutcome, KvError?> done)
     {
         foreach (NodeLifecycle life in world.Deployed.Select(static one => one.Life).OfType<NodeLifecycle>().Where(_serving.Add))
         {
@@ -40,7 +40,7 @@ internal sealed class ScriptHost(SimWorld world)
         var program = new TransactionProgram(BitConverter.GetBytes(_scripts.Count), HasOneKey: declared.Length == 1);
         _scripts.Add((steps, attempt));
         var coordinator = new Address(node.Id, ActorRole.Transactions, node.Life?.GatewayOf(declared[0].Stored).Number ?? 0);
-        Attempt(node, coordinator, steps, attempt with { Program = program }, (outcome, error, result) =>
+        Attempt(node, coordinator, steps, attempt with { Program = mayForward ? program : null }, (outcome, error, result) =>
         {
             int versionBytes = attempt.ReportsVersions ? sizeof(ulong) * declared.Length : 0;
             IEnumerable<CommandResult> replies =

@@ -1,4 +1,5 @@
 using AkkaKv.Api;
+using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Operations;
 using AkkaKv.Core.Ring;
@@ -12,23 +13,46 @@ internal sealed class TransactionClient(SimWorld world)
 {
     private const long PatienceTicks = 4 * TimeSpan.TicksPerSecond;
 
+    // It keeps the retries within half a second, so that a client whose node is cut off soon tries another.
+    private static readonly TimeSpan RetryTimeout = TimeSpan.FromMilliseconds(50);
+
     private readonly RandomSource _random = world.Streams.Of("transaction-client");
     private readonly RandomSource _drafts = world.Streams.Of("large-drafts");
     private readonly ScriptHost _scripts = new(world);
 
-    /// <summary>Runs the steps as one transaction, and gives them the replies that it gets.</summary>
-    public void Run(SimNode node, BookingStep[] steps, RequestOptions options, Action<OperationOutcome, KvError?> done)
+    private AttemptPolicy Policy => new(OrderNeed.Required, OrderNeed.Required, world.Ring.Formats) { GroupsStrongKeys = true };
+
+    /// <summary>Draws the traits of a transaction, and lets the core plan its first attempt.</summary>
+    public AttemptPlan First(BookingStep[] steps)
     {
+        bool onlyReads = Array.TrueForAll(steps, static step => step.Verb == StepVerb.Read) && _random.Chance(0.5);
+        var traits = new TransactionTraits
+        {
+            OnlyReads = onlyReads,
+            IsScript = true,
+            UsesPieces = !onlyReads && world.Shape.HasTinyPages && world.Ring.Formats >= FormatLevel.ParallelCommits && _drafts.Chance(0.2),
+            HasOwnOptions = _random.Chance(0.4),
+        };
+        return Policy.First(traits, KeysOf(steps));
+    }
+
+    public AttemptPlan After(AttemptPlan last, RefusedAttempt refused, BookingStep[] steps) =>
+        Policy.After(last, refused, KeysOf(steps), RequestOptions.Default, RetryTimeout);
+
+    /// <summary>Runs the steps as one attempt, and gives them the replies that it gets.</summary>
+    public void Run(SimNode node, BookingStep[] steps, AttemptPlan planned, RequestOptions options, Action<OperationOutcome, KvError?> done)
+    {
+        // Drills make only first attempts, and must cover repeated ones too.
         TransactionAttempt attempt = AttemptOf(node, options) with
         {
-            IsOptimistic = Array.TrueForAll(steps, static step => step.Verb == StepVerb.Read) && _random.Chance(0.5),
-            IsRepeated = _random.Chance(0.4),
+            IsOptimistic = planned.IsOptimistic,
+            IsRepeated = planned.IsRepeated || _random.Chance(0.4),
         };
         Queue<(TransactionAction Action, BookingStep[] Steps)> plan = PlanOf(steps);
-        if (!attempt.IsOptimistic && world.Shape.HasTinyPages && world.Ring.Formats >= FormatLevel.ParallelCommits && _drafts.Chance(0.2))
-            RunOnLargeDrafts(node, attempt with { IsRepeated = true }, steps, done);
-        else if (!attempt.IsOptimistic && _random.Chance(0.6))
-            _scripts.Run(node, steps, attempt, done);
+        if (planned.UsesPieces)
+            RunOnLargeDrafts(node, attempt, steps, done);
+        else if (planned.MayShare)
+            _scripts.Run(node, steps, attempt, planned.MayForward, done);
         else if (attempt.IsOptimistic || !_random.Chance(0.1))
             Next(isFirst: true);
         else
@@ -63,6 +87,8 @@ internal sealed class TransactionClient(SimWorld world)
         Block(node, attempt, step, _ => Ask(node, attempt, TransactionAction.Execute, [step], isFirst: false, reply =>
             done(reply is { Error: null, Replies: [var only] } ? only : default)));
     }
+
+    private static EntryKey[] KeysOf(BookingStep[] steps) => [.. steps.Select(static step => step.Account.Key).Distinct()];
 
     // With tiny pages, the draft of a short statement is saved, copied and sealed like that of a large collection.
     private void RunOnLargeDrafts(SimNode node, TransactionAttempt attempt, BookingStep[] steps, Action<OperationOutcome, KvError?> done)

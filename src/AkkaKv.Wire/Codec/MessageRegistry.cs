@@ -39,6 +39,7 @@ internal static class MessageRegistry
             .. AcceptMessages.All,
             .. TransactionMessages.All,
             .. ProgramMessages.All,
+            .. TurnMessages.All,
             .. StepMessages.All,
             .. ElectionMessages.All,
             .. DetourMessages.All,

@@ -15,15 +15,16 @@ public sealed class RetryPolicyTests
     [InlineData(KvErrorCode.ValueTooLarge, OrderNeed.Optional, 0, "None")]
     public void A_transaction_is_split_only_where_the_user_chose_that(KvErrorCode refusal, OrderNeed need, int seconds, string next)
     {
-        var attempt = new RefusedAttempt(refusal, TimeSpan.FromSeconds(seconds)) { WasOrdered = true, WithoutMajority = TimeSpan.FromSeconds(seconds) };
+        var attempt = new RefusedAttempt(refusal, TimeSpan.FromSeconds(seconds));
+        var plan = new AttemptPlan(AttemptPath.Ordered) { MajorityLostAt = TimeSpan.Zero };
 
-        $"{RetryPolicy.OfTransaction(attempt, need, RequestOptions.Default, TimeSpan.FromSeconds(2))}".ShouldBe(next);
+        $"{RetryPolicy.OfTransaction(plan, attempt, need, RequestOptions.Default, TimeSpan.FromSeconds(2))}".ShouldBe(next);
     }
 
     [Fact]
     public void A_command_is_repeated_only_if_it_had_no_effect()
     {
-        RetryPolicy.OfCommand(OrderErrors.NotBegun(), 1, "db0", OrderNeed.Optional, RequestOptions.Default).ShouldBe(NextAttempt.Same);
-        RetryPolicy.OfCommand(OrderErrors.NotConfirmed("n"), 1, "db0", OrderNeed.Optional, RequestOptions.Default).ShouldBe(NextAttempt.None);
+        RetryPolicy.OfCommand(OrderErrors.NotBegun(), 1, "db0", relays: true, RequestOptions.Default).ShouldBe(NextAttempt.Same);
+        RetryPolicy.OfCommand(OrderErrors.NotConfirmed("n"), 1, "db0", relays: true, RequestOptions.Default).ShouldBe(NextAttempt.None);
     }
 }

@@ -41,6 +41,7 @@ internal sealed class LocalCluster(FormatLevel formats) : IAsyncDisposable
     private readonly List<(StartingNodeService Facade, RedisFacade Redis, WebApplication App)> _servers = [];
     private QuorumDefaults? _quorum;
     private int _urls = int.MaxValue;
+    private Dictionary<string, BucketDefaults> _buckets = [];
 
     public List<KvNode> Nodes { get; } = [];
 
@@ -65,6 +66,14 @@ internal sealed class LocalCluster(FormatLevel formats) : IAsyncDisposable
     {
         var cluster = new LocalCluster(formats) { _quorum = quorum };
         await cluster.OpenAsync(nodes, new KvLimits(), authority);
+        return cluster;
+    }
+
+    /// <summary>Three nodes with settings of buckets.</summary>
+    public static async Task<LocalCluster> StartAsync(FormatLevel formats, Dictionary<string, BucketDefaults> buckets)
+    {
+        var cluster = new LocalCluster(formats) { _buckets = buckets };
+        await cluster.OpenAsync(nodes: 3, new KvLimits(), authority: null);
         return cluster;
     }
 
@@ -111,6 +120,8 @@ internal sealed class LocalCluster(FormatLevel formats) : IAsyncDisposable
 
     public Task<string> RedisAsync(params string[] lines) => SendAsync(1, lines);
 
+    public Task<string> RedisAtAsync(int node, string[] lines) => SendAsync(1, lines, node);
+
     public Task<string> MemcachedAsync(params string[] lines) => SendAsync(2, lines);
 
     public async ValueTask DisposeAsync()
@@ -121,10 +132,10 @@ internal sealed class LocalCluster(FormatLevel formats) : IAsyncDisposable
 
     private string UrlOf(int node) => _servers[node].App.Urls.First();
 
-    private async Task<string> SendAsync(int listener, string[] lines)
+    private async Task<string> SendAsync(int listener, string[] lines, int node = 0)
     {
         using var connection = new TcpClient();
-        await connection.ConnectAsync(IPAddress.Loopback, new Uri(_servers[0].App.Urls.ElementAt(listener)).Port);
+        await connection.ConnectAsync(IPAddress.Loopback, new Uri(_servers[node].App.Urls.ElementAt(listener)).Port);
         await connection.GetStream().WriteAsync(Encoding.Latin1.GetBytes(string.Join("\r\n", [.. lines, "quit", ""])));
         using var replies = new StreamReader(connection.GetStream(), Encoding.Latin1);
         return (await replies.ReadToEndAsync().WaitAsync(Patience)).Replace("\r\n", " ", StringComparison.Ordinal);
@@ -192,7 +203,7 @@ internal sealed class LocalCluster(FormatLevel formats) : IAsyncDisposable
         (NodeId self, int majority) = (members[index].Node, (replicas / 2) + 1);
         var gateway = new GatewayOptions
         {
-            ContextSecret = "s"u8.ToArray(), Places = [], Gateways = 1, Timeout = Patience, Limits = limits,
+            ContextSecret = "s"u8.ToArray(), Places = [], Gateways = 1, Timeout = Patience, Limits = limits, Buckets = _buckets,
             Quorum = _quorum ?? new QuorumDefaults(replicas, majority, majority),
         };
         var actors = new NodeOptions(self, new RingTopology(1, partitions, replicas, members), gateway, new ReplicaOptions())

@@ -1,3 +1,4 @@
+using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Ordering;
 using AkkaKv.Core.Registers;
@@ -21,6 +22,14 @@ internal static class OrderMutants
         Of("runs a forwarded command twice", OrderChecker.Once, ActorRole.Runs, () => new ForwardsTwice()),
         Of("runs a command after its deadline", OrderChecker.Fenced, ActorRole.Order, () => new RunsLateSets()),
         Of("replaces unordered updates", OrderChecker.Merged, ActorRole.Order, () => new DropsUnordered()),
+        Of("ends a turn before its write", TurnWorkload.Exclusive, ActorRole.Gateway, () => new ChangesInput(static (context, message) =>
+        {
+            if (message is TurnRequest { Verb: TurnVerb.Wait } turn)
+                context.Send(context.Self, turn with { Verb = TurnVerb.Release });
+            return message;
+        })),
+        Of("never ends a turn", TurnWorkload.Free, ActorRole.Gateway, () => new ChangesInput(static (_, message) =>
+            message is TurnRequest { Verb: TurnVerb.Release } || message.GetType().Name == "TurnsDue" ? null : message)),
         Of("takes no detour", OrderedWorkload.Available, ActorRole.Order, () => new ChangesInput(static (_, message) =>
             message is PrimaryRequest { Route.Via: not null } or PrimaryResponse { Route.Via: not null } ? null : message)),
     ];

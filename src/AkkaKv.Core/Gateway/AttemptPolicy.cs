@@ -1,0 +1,77 @@
+using AkkaKv.Api;
+using AkkaKv.Core.Ring;
+
+namespace AkkaKv.Core.Gateway;
+
+/// <summary>Plans the attempts of a transaction: their path, their group, their node, and the pauses between them. See ADR 102.</summary>
+/// <param name="Least">The least <see cref="OrderPolicy.Writes"/> among the buckets of its keys.</param>
+/// <param name="Greatest">The greatest one.</param>
+internal readonly record struct AttemptPolicy(OrderNeed Least, OrderNeed Greatest, FormatLevel Formats)
+{
+    // A larger transaction would keep the others of its group waiting.
+    private const int SharedKeysMax = 256;
+
+    // Later attempts run at the origin, where they take at once all keys that the earlier ones have used.
+    private const int ForwardsMax = 3;
+
+    private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(50);
+
+    /// <summary>False for commands, where each write of a strong key has a version of its own.</summary>
+    public bool GroupsStrongKeys { get; init; }
+
+    /// <summary>The policy for one more bucket.</summary>
+    public AttemptPolicy With(OrderNeed need) =>
+        this with { Least = need < Least ? need : Least, Greatest = need > Greatest ? need : Greatest };
+
+    /// <param name="keys">The distinct keys that it will probably use.</param>
+    public AttemptPlan First(TransactionTraits traits, ReadOnlySpan<EntryKey> keys)
+    {
+        // Commands on one key share their writes at its primary, without a group.
+        bool mayShare = traits is { OnlyReads: false, UsesPieces: false, IsWoken: false, HasOwnOptions: false }
+            && keys.Length > (traits.IsScript ? 0 : 1) && MayShare(keys);
+        return new(PathOf(fallsBack: false))
+        {
+            MayShare = mayShare,
+            MayForward = mayShare && !traits.IsForwarded,
+            IsOptimistic = traits.OnlyReads,
+            UsesPieces = traits.UsesPieces,
+        };
+    }
+
+    /// <param name="keys">Includes those that its attempts have used.</param>
+    /// <param name="timeout">The node's default for a request.</param>
+    public AttemptPlan After(
+        in AttemptPlan last, RefusedAttempt refused, ReadOnlySpan<EntryKey> keys, RequestOptions options, TimeSpan timeout)
+    {
+        NextAttempt next = RetryPolicy.OfTransaction(last, refused, Greatest, options, timeout);
+        bool mayShare = last.MayShare && next == NextAttempt.Same && MayShare(keys);
+        return new(PathOf(fallsBack: next == NextAttempt.Unordered))
+        {
+            Next = next,
+            Refusals = last.Refusals + 1,
+            Pause = next is NextAttempt.AfterPause or NextAttempt.WhenMajorityReturns ? RetryPause : TimeSpan.Zero,
+            MayShare = mayShare,
+            MayForward = mayShare && last.MayForward && last.Refusals + 1 < ForwardsMax,
+            UsesPieces = last.UsesPieces || refused.AsksForPieces,
+            MajorityLostAt = last.MajorityLostAt ?? (next == NextAttempt.WhenMajorityReturns ? refused.Elapsed : null),
+        };
+    }
+
+    private bool MayShare(ReadOnlySpan<EntryKey> keys)
+    {
+        foreach (EntryKey key in keys)
+        {
+            if (!GroupsStrongKeys && StrongNames.IsStrong(key.Bucket))
+                return false;
+        }
+
+        return Least != OrderNeed.None && keys.Length <= SharedKeysMax;
+    }
+
+    private AttemptPath PathOf(bool fallsBack) =>
+        Least != OrderNeed.None && !fallsBack ? AttemptPath.Ordered
+        : OrderPolicy.Relays(Least, Formats) ? AttemptPath.Relayed
+        : Least != Greatest ? AttemptPath.KeyByKey
+        : Least == OrderNeed.None ? AttemptPath.Unordered
+        : AttemptPath.WithoutMajority;
+}

@@ -1,0 +1,57 @@
+using AkkaKv.Core.Gateway;
+using AkkaKv.Core.Kernel;
+using BodyCase = AkkaKv.Wire.V1.Envelope.BodyOneofCase;
+
+namespace AkkaKv.Wire.Codec;
+
+/// <summary>The messages by which unordered commands take turns, and their bytes.</summary>
+internal static class TurnMessages
+{
+    public static readonly MessageRegistration[] All =
+    [
+        new PackedRegistration<TurnRequest>
+        {
+            Case = BodyCase.TurnRequest,
+            Version = WireCodec.VersionOfParallelCommits,
+            TakenBy = [ActorRole.Gateway],
+            Class = ClassRules.Data,
+            Response = new(typeof(TurnResponse), request => request.ReplyTo),
+            PartitionKey = null,
+            Packer = Pack,
+            Unpacker = UnpackRequest,
+        },
+        new PackedRegistration<TurnResponse>
+        {
+            Case = BodyCase.TurnResponse,
+            Version = WireCodec.VersionOfParallelCommits,
+            TakenBy = [ActorRole.Request],
+            Class = ClassRules.Data,
+            Response = null,
+            PartitionKey = null,
+            Packer = Pack,
+            Unpacker = UnpackResponse,
+        },
+    ];
+
+    private static void Pack(ref PackedWriter writer, TurnRequest request)
+    {
+        writer.Block(request.Key.Span);
+        writer.Number((uint)request.Verb);
+        writer.Fixed((ulong)request.SentAt.Ticks);
+        writer.Address(request.ReplyTo);
+    }
+
+    private static TurnRequest UnpackRequest(ref PackedReader reader) => new(
+        reader.Key(),
+        (TurnVerb)Fields.IntOf(reader.Number32(), 0, (int)TurnVerb.Release, "the verb of a turn"),
+        new TimeSpan((long)reader.Fixed()),
+        reader.Address());
+
+    private static void Pack(ref PackedWriter writer, TurnResponse response)
+    {
+        writer.Flag(response.IsGranted);
+        writer.Fixed((ulong)response.SentAt.Ticks);
+    }
+
+    private static TurnResponse UnpackResponse(ref PackedReader reader) => new(reader.Flag(), new TimeSpan((long)reader.Fixed()));
+}

@@ -1,0 +1,53 @@
+using AkkaKv.Api;
+using AkkaKv.Core.Gateway;
+using AkkaKv.Core.Ring;
+
+namespace AkkaKv.Core.Tests.Gateway;
+
+public sealed class AttemptPolicyTests
+{
+    private static readonly EntryKey[] Keys = [EntryKey.FromText("db0", "a"), EntryKey.FromText("db0", "b")];
+    private static readonly AttemptPolicy Refusing = new(OrderNeed.Required, OrderNeed.Required, FormatLevels.Newest);
+
+    [Theory]
+    [InlineData(OrderNeed.None, OrderNeed.None, FormatLevel.OrderedWrites, "Relayed Relayed")]
+    [InlineData(OrderNeed.Optional, OrderNeed.Optional, FormatLevel.OrderedWrites, "Ordered Relayed")]
+    [InlineData(OrderNeed.None, OrderNeed.None, FormatLevels.Newest, "Unordered Unordered")]
+    [InlineData(OrderNeed.Optional, OrderNeed.Optional, FormatLevels.Newest, "Ordered WithoutMajority")]
+    [InlineData(OrderNeed.Optional, OrderNeed.Required, FormatLevels.Newest, "Ordered Ordered")]
+    [InlineData(OrderNeed.Required, OrderNeed.None, FormatLevels.Newest, "KeyByKey KeyByKey")]
+    public void The_buckets_and_the_level_decide_the_path(OrderNeed one, OrderNeed other, FormatLevel formats, string paths)
+    {
+        AttemptPolicy policy = new AttemptPolicy(one, one, formats).With(other);
+        AttemptPlan first = policy.First(new() { HasOwnOptions = true }, Keys);
+
+        $"{first.Path} {After(policy, first, KvErrorCode.NotEnoughReplicas).Path}".ShouldBe(paths);
+    }
+
+    [Fact]
+    public void No_series_of_refusals_takes_a_refusing_bucket_from_its_primaries()
+    {
+        AttemptPlan[] plans = [Refusing.First(default, Keys)];
+        for (int refusals = 0; refusals < 5; refusals++)
+        {
+            plans = [.. plans.SelectMany(_ => Enum.GetValues<KvErrorCode>(), (plan, code) => After(Refusing, plan, code)).Distinct()];
+            plans.ShouldAllBe(plan => plan.Path == AttemptPath.Ordered);
+        }
+    }
+
+    [Fact]
+    public void A_transaction_is_forwarded_three_times_and_shares_until_a_refusal_that_is_no_conflict()
+    {
+        List<AttemptPlan> plans = [Refusing.First(default, Keys)];
+        while (plans.Count < 4)
+            plans.Add(After(Refusing, plans[^1], KvErrorCode.PreconditionFailed));
+        plans.Add(After(Refusing, plans[^1], KvErrorCode.ValueTooLarge));
+
+        plans.Select(plan => plan.MayForward).ShouldBe([true, true, true, false, false]);
+        plans.Select(plan => plan.MayShare).ShouldBe([true, true, true, true, false]);
+        After(Refusing, plans[^1], KvErrorCode.ValueTooLarge).IsOver.ShouldBeTrue();
+    }
+
+    private static AttemptPlan After(AttemptPolicy policy, AttemptPlan last, KvErrorCode code) =>
+        policy.After(last, new RefusedAttempt(code, TimeSpan.Zero), Keys, RequestOptions.Default, TimeSpan.FromSeconds(2));
+}

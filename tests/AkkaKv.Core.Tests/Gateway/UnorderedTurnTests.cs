@@ -1,0 +1,103 @@
+using AkkaKv.Api;
+using AkkaKv.Core.Gateway;
+using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Ring;
+using AkkaKv.Core.Tests.Harness;
+using AkkaKv.Core.Tests.Ordering;
+using static AkkaKv.Core.Tests.Ordering.OrderWorld;
+
+namespace AkkaKv.Core.Tests.Gateway;
+
+public sealed class UnorderedTurnTests
+{
+    private static readonly RequestOptions OwnN = new(N: 2);
+
+    private readonly TestWorld _world = Of(nodes: 5, WithoutMajority.Refuse, FormatLevels.Newest);
+
+    [Theory]
+    [InlineData(1, 1, 1)]
+    [InlineData(2, 1, 1)]
+    [InlineData(5, 2, 2)]
+    public void The_waiting_commands_of_each_node_share_one_turn_and_one_write(int n, int r, int w)
+    {
+        Address holder = Hold(_world.Nodes[0]);
+        ulong[] calls = [.. Enumerable.Range(0, 50).Select(at => Start(_world.Nodes[at % 5], "append k x", new(n, r, w)))];
+
+        _world.Post(holder, new UnorderedHoldEnded());
+
+        calls.Select(_world.Finish).ToArray().ShouldBe(Enumerable.Range(1, 50).Select(length => $"{length}"), ignoreOrder: true);
+        _world.Counted[Counter.UnorderedWrites].ShouldBe(5);
+    }
+
+    [Fact]
+    public void Commands_on_a_large_value_run_one_by_one()
+    {
+        NodeId node = _world.Nodes[0];
+        _world.Finish(Start(node, "setrange k 99999 x", OwnN)).ShouldBe("100000");
+        Address holder = Hold(node);
+        ulong[] calls = [.. Enumerable.Range(0, 3).Select(_ => Start(node, "append k x", OwnN))];
+
+        _world.Post(holder, new UnorderedHoldEnded());
+
+        calls.Select(_world.Finish).ToArray().ShouldBe(["100001", "100002", "100003"]);
+    }
+
+    [Fact]
+    public void With_a_W_of_1_one_client_of_a_minority_gets_a_lock()
+    {
+        NodeId[] side = [_world.OwnersOf(Key)[1], .. _world.Nodes.Except(_world.OwnersOf(Key))];
+        _world.Split(side);
+
+        ulong[] calls = [.. side.Select(node => Start(node, "setnx k v", new(W: 1)))];
+
+        calls.Select(_world.Finish).ToArray().ShouldBe(["1", "0", "0"], ignoreOrder: true);
+    }
+
+    [Fact]
+    public void A_turn_lasts_while_its_holder_is_heard_and_a_silent_holder_writes_nothing()
+    {
+        NodeId[] owners = _world.OwnersOf(Key);
+        Address holder = Hold(owners[1]);
+        _world.Advance(TimeSpan.FromSeconds(10));
+        _world.Finish(Start(owners[2], "append k x", OwnN)).ShouldBe(nameof(KvOutcome.NotAttempted));
+
+        _world.Loses = (from, _, message) => from == holder && message is TurnRequest;
+        _world.Advance(TimeSpan.FromSeconds(4));
+        _world.Finish(Start(owners[2], "append k x", OwnN)).ShouldBe("1");
+        _world.Post(holder, new UnorderedWriteRequest(new PutRequest("late"u8.ToArray()), new Address(owners[1], ActorRole.Caller, 0)));
+
+        _world.Heal().ShouldBe(["x"]);
+    }
+
+    [Fact]
+    public void A_transaction_never_waits_for_a_key_that_sorts_before_one_of_its_own()
+    {
+        Hold(_world.Nodes[0]);
+        (UnorderedWorkspace other, EntryKey later) = (WorkspaceOf(OwnN), EntryKey.FromText("db0", "z"));
+        other.Add(later, _world.Wait<UnorderedHoldResponse>(_world.Ask(_world.Nodes[1], to => other.HoldOf(later, to))));
+
+        RefusalOf(other).ShouldBe(TransactionErrors.Conflict);
+    }
+
+    [Fact]
+    public void An_unordered_transaction_gets_no_key_of_a_bucket_that_refuses() =>
+        RefusalOf(WorkspaceOf(RequestOptions.Default)).ShouldBe(TransactionErrors.Conflict);
+
+    [Fact]
+    public void A_commit_is_refused_only_if_no_write_can_have_had_an_effect()
+    {
+        UnorderedWorkspace.FailureOf([OrderErrors.NoTurn(), OrderErrors.NoTurn()]).ShouldBe(OrderErrors.NoTurn());
+        UnorderedWorkspace.FailureOf([null, OrderErrors.NoTurn()])!.Outcome.ShouldBe(KvOutcome.Indeterminate);
+    }
+
+    private static UnorderedWorkspace WorkspaceOf(RequestOptions options) => new(AttemptPath.WithoutMajority, options, 1 << 20, 1 << 20);
+
+    private KvError? RefusalOf(UnorderedWorkspace workspace) =>
+        _world.Wait<GatewayOperationResponse>(_world.Ask(_world.Nodes[1], to => workspace.HoldOf(Key, to))).Result.Error;
+
+    private Address Hold(NodeId node) =>
+        _world.Wait<UnorderedHoldResponse>(_world.Ask(node, to => WorkspaceOf(OwnN).HoldOf(Key, to))).Coordinator;
+
+    private ulong Start(NodeId node, string line, RequestOptions options) =>
+        _world.Ask(node, caller => new GatewayOperationRequest(Key, CommandOf(line), options, caller));
+}
