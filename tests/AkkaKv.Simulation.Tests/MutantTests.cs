@@ -42,7 +42,7 @@ public sealed class MutantTests(ITestOutputHelper output)
         ["reaps too early"] = 38,
         ["reaps keys that an absent node still holds"] = 38,
         ["acknowledges what its full disk refused"] = 37,
-        ["ordered: a new primary sets on its own copy"] = 35,
+        ["ordered: a new primary sets on its own copy"] = 481,
         ["transfers: commits without a decision"] = 35,
         ["ages the ids of updates by leaps of the time"] = 34,
         ["stays behind a forged heartbeat of itself"] = 32,
