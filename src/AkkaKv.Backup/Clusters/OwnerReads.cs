@@ -1,6 +1,8 @@
 using System.Collections.Concurrent;
 using AkkaKv.Api;
 using AkkaKv.Api.Structures;
+using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Ring;
 
 namespace AkkaKv.Backup.Clusters;
 
@@ -20,8 +22,12 @@ internal sealed class OwnerReads(IBackupCluster cluster, ProgressLine progress)
     private volatile int _unreachable;
     private volatile int _members = int.MaxValue;
     private volatile bool _isRingHidden;
-    private volatile bool _hasMissedOwner;
+    private volatile bool _hasDatacenters;
+    private volatile RingInfo? _ring;
     private long _failedAt;
+
+    /// <summary>The quorums of writes need a <see cref="RefreshAsync"/>: the ring is unknown, or a member may have returned.</summary>
+    public bool NeedsRing => _ring is null || _unreachable > 0;
 
     public Task<KvResult<EntrySnapshot>> GetAsync(EntryKey key, CancellationToken cancellation) =>
         ReadAsync(key, options => cluster.GetStoredAsync(key, options, cancellation), cancellation);
@@ -33,8 +39,9 @@ internal sealed class OwnerReads(IBackupCluster cluster, ProgressLine progress)
         ReadAsync(key, options => cluster.Store.HeadAsync(key, options, cancellation), cancellation);
 
     /// <summary>The quorum of a restored key: a majority of its owners, which every ordered read meets. Fallbacks do not count.</summary>
-    /// <remarks>Where the bucket's reads rely on more owners, as with R = 1 and W = N, it also waits for the reachable ones.</remarks>
-    public async Task<KvResult<RequestOptions>> WriteQuorumAsync(EntryKey key, CancellationToken cancellation)
+    /// <remarks>Reads may rely on more owners, as with R = 1 or in several datacenters. It then includes the reachable ones.</remarks>
+    /// <param name="ownersMax">Limits the owners beyond a majority.</param>
+    public async Task<KvResult<RequestOptions>> WriteQuorumAsync(EntryKey key, int ownersMax, CancellationToken cancellation)
     {
         if (StrongNames.IsStrong(key.Bucket))
             return RequestOptions.Default;
@@ -42,16 +49,14 @@ internal sealed class OwnerReads(IBackupCluster cluster, ProgressLine progress)
         if (usual is null)
             return error ?? (KvResult<RequestOptions>)Strict;
         int owners = Math.Min(usual.N, _members);
-        int forReads = usual.Overlapping && !_hasMissedOwner ? Math.Min(owners - usual.Needed + 1, owners - _unreachable) : 0;
-        return Strict with { W = Math.Max((owners / 2) + 1, forReads) };
+        int forReads = _hasDatacenters ? owners : usual.Overlapping ? owners - usual.Needed + 1 : 0;
+        int available = Math.Min(ownersMax, owners - AbsentOwnersOf(key, owners));
+        return Strict with { W = Math.Max((owners / 2) + 1, Math.Min(forReads, available)) };
     }
 
-    /// <summary>After a write has missed its quorum, later ones ask only for a majority.</summary>
+    /// <summary>Learns the size of a cluster whose ring is hidden.</summary>
     public void OnWriteFailed(KvError error)
     {
-        if (error.Code is KvErrorCode.NotEnoughReplicas or KvErrorCode.QuorumNotReached or KvErrorCode.InsufficientStorage)
-            _hasMissedOwner = true;
-
         // No node is named if the cluster has fewer members than that.
         if (error is { Code: KvErrorCode.NotEnoughReplicas, Nodes: null or [], Needed: int needed and > 1 })
             _members = Math.Min(_members, needed - 1);
@@ -81,6 +86,15 @@ internal sealed class OwnerReads(IBackupCluster cluster, ProgressLine progress)
             return;
         IReadOnlyList<MemberInfo> members = ring.Value.Members;
         (_members, _unreachable) = (members.Count, members.Count(static member => !member.Reachable));
+        (_ring, _hasDatacenters) = (ring.Value, members.Any(member => member.Datacenter != members[0].Datacenter));
+    }
+
+    private int AbsentOwnersOf(EntryKey key, int owners)
+    {
+        if (_unreachable == 0 || _ring is not { } ring || !StoreKey.CanBe(key.Bucket, key.Name.Span))
+            return 0;
+        int partition = new Token(StoreKey.Of(key.Bucket, key.Name.Span).Hash).PartitionIn(ring.Partitions);
+        return ring.Owners[partition].Take(owners).Count(name => ring.Members.Any(member => !member.Reachable && member.Name == name));
     }
 
     private async Task<KvResult<T>> ReadAsync<T>(

@@ -19,19 +19,27 @@ internal sealed class EntryBatches(IKeyValueStore client, OwnerReads reads)
     public async Task<IEnumerable<KeyValues>> WriteAsync(
         IReadOnlyList<KeyValues> entries, IReadOnlySet<EntryKey>? scanned, Action<KeyValues, bool> done, CancellationToken cancellation)
     {
-        // Otherwise each of the first batches would ask for the quorum of their bucket.
-        if (entries is [var first, ..])
-            await reads.WriteQuorumAsync(first.Key, cancellation);
         var left = new ConcurrentQueue<KeyValues>();
-        var atOnce = new ParallelOptions { MaxDegreeOfParallelism = BatchesAtOnce, CancellationToken = cancellation };
-        await Parallel.ForEachAsync(Split(entries, left), atOnce, async (batch, stop) =>
+        var chosen = new List<(KeyValues Entry, RequestOptions Quorum)>();
+        bool hasFailed = false;
+        foreach (KeyValues entry in entries)
         {
-            if ((await reads.WriteQuorumAsync(batch.Entries[0].Key, stop)).ValueOrDefault is not { } quorum)
+            if (!hasFailed && (await reads.WriteQuorumAsync(entry.Key, int.MaxValue, cancellation)).ValueOrDefault is { } quorum)
             {
-                batch.Entries.ForEach(left.Enqueue);
-                return;
+                chosen.Add((entry, quorum));
+                continue;
             }
 
+            // Each further entry could wait for the same timeout.
+            hasFailed = true;
+            left.Enqueue(entry);
+        }
+
+        var batches = chosen.GroupBy(static one => one.Quorum, static one => one.Entry)
+            .SelectMany(same => Split(same, left).Select(batch => (batch.Entries, batch.Bytes, Quorum: same.Key)));
+        var atOnce = new ParallelOptions { MaxDegreeOfParallelism = BatchesAtOnce, CancellationToken = cancellation };
+        await Parallel.ForEachAsync(batches, atOnce, async (batch, stop) =>
+        {
             var read = new List<(KeyValues Entry, EntrySummary? Present)>();
             bool areAbsent = scanned is not null && !batch.Entries.Exists(entry => scanned.Contains(entry.Key));
             var heads = areAbsent ? null : await reads.HeadManyAsync([.. batch.Entries.Select(static entry => entry.Key)], stop);
@@ -44,7 +52,7 @@ internal sealed class EntryBatches(IKeyValueStore client, OwnerReads reads)
                     left.Enqueue(entry);
             }
 
-            var writes = await client.PutManyAsync([.. read.Select(static one => PutOf(one.Entry, one.Present))], quorum, stop);
+            var writes = await client.PutManyAsync([.. read.Select(static one => PutOf(one.Entry, one.Present))], batch.Quorum, stop);
             _size.Observe(writes, batch.Bytes);
             foreach (var ((entry, present), write) in read.Zip(writes))
             {

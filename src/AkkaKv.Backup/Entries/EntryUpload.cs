@@ -7,7 +7,7 @@ using AkkaKv.Core.Versions;
 namespace AkkaKv.Backup.Entries;
 
 /// <summary>One upload, which replaces all values of a key at once or not at all. See ADR 106.</summary>
-internal sealed class EntryUpload(IKeyValueStore store, OwnerReads reads, ProgressLine progress, KeyValues entry)
+internal sealed class EntryUpload(IKeyValueStore store, OwnerReads reads, WriteQuorum quorum, ProgressLine progress, KeyValues entry)
 {
     private const int AttemptsMax = 3;
 
@@ -56,14 +56,17 @@ internal sealed class EntryUpload(IKeyValueStore store, OwnerReads reads, Progre
             bool readsFirst = commits && !StrongNames.IsStrong(entry.Key.Bucket);
             KvResult<EntrySummary> present = readsFirst ? await reads.HeadAsync(entry.Key, cancellation) : default;
             put = put with { Context = present.ValueOrDefault?.Context };
-            KvResult<RequestOptions> quorum = present.Error ?? await reads.WriteQuorumAsync(entry.Key, cancellation);
             KvResult<WriteReceipt> sent =
-                quorum.Error ?? await store.PutAsync(entry.Key, put, ValuePieces.Patient(quorum.Value), cancellation);
+                present.Error ?? await store.PutAsync(entry.Key, put, ValuePieces.Patient(quorum.Options), cancellation);
             if (sent.Error is not ({ Retryable: true } or { Outcome: KvOutcome.Indeterminate }))
                 return sent;
-            reads.OnWriteFailed(sent.Error);
             bool waitsForOwners = commits && sent.Error.Code != KvErrorCode.NotEnoughReplicas && !UploadErrors.IsUnknown(sent.Error);
-            if (attempt >= (waitsForOwners ? CommitAttemptsMax : AttemptsMax))
+            bool isLast = attempt >= (waitsForOwners ? CommitAttemptsMax : AttemptsMax);
+
+            // A healthy owner that is still fetching the value also misses the deadline.
+            if ((isLast || sent.Error.Code != KvErrorCode.QuorumNotReached) && await quorum.TryLowerAsync(sent.Error, cancellation))
+                continue;
+            if (isLast)
                 return sent;
             await progress.WaitAsync($"retrying {entry.Key}: {sent.Error.Detail}", Pause, cancellation);
         }

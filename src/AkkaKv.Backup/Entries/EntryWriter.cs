@@ -64,7 +64,7 @@ internal sealed class EntryWriter(IBackupCluster cluster, EntryCheck check, Prog
             KeyValues[] taken = [.. batch.Select(check.Admit).OfType<KeyValues>()];
             Interlocked.Add(ref _failed, batch.Count - taken.Length);
             bool reads = Present is null || batch.Any(entry => Present.Contains(entry.Key));
-            await (reads ? _reads.RefreshAsync(cancellation) : Task.CompletedTask);
+            await (reads || _reads.NeedsRing ? _reads.RefreshAsync(cancellation) : Task.CompletedTask);
             IEnumerable<KeyValues> left = await batches.WriteAsync(taken, Present, Count, cancellation);
             await (!reads && left.Any() ? _reads.RefreshAsync(cancellation) : Task.CompletedTask);
             await Parallel.ForEachAsync(left, AtOnce(cancellation), WriteAsync);

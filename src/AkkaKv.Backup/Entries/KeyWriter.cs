@@ -22,8 +22,8 @@ internal sealed class KeyWriter(IAkkaKvClient store, OwnerReads reads, ProgressL
 
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(800);
 
+    private readonly WriteQuorum _quorum = new(reads, progress, entry.Key);
     private KeyValues _entry = entry;
-    private RequestOptions _quorum = RequestOptions.Default;
     private bool _isLive;
     private bool _hasReadPieces;
     private bool _lacksToken;
@@ -48,7 +48,7 @@ internal sealed class KeyWriter(IAkkaKvClient store, OwnerReads reads, ProgressL
             if (!(await reads.HeadAsync(Key, stop)).TryGetValue(out EntrySummary? present, out KvError? unread))
                 return unread;
             hadValue |= present.Found;
-            return hadValue ? (await store.DeleteAsync(Key, present.Context, _quorum, stop)).Error : null;
+            return hadValue ? (await store.DeleteAsync(Key, present.Context, _quorum.Options, stop)).Error : null;
         }
     }
 
@@ -60,7 +60,7 @@ internal sealed class KeyWriter(IAkkaKvClient store, OwnerReads reads, ProgressL
         // One write is atomic by itself, and a strong key has no siblings.
         if (_entry is { Values: [_], Pieces: null } || (StrongNames.IsStrong(Key.Bucket) && _entry.Values.Count > 1))
             return await PutAllAsync();
-        var upload = new EntryUpload(store, reads, progress, _entry);
+        var upload = new EntryUpload(store, reads, _quorum, progress, _entry);
         if (await upload.BeginAsync(stop) is { } refusal)
             return refusal.Code == KvErrorCode.InvalidUpdate ? await PutAllAsync() : refusal;
         _hasReadPieces = _entry.Pieces is not null;
@@ -91,7 +91,7 @@ internal sealed class KeyWriter(IAkkaKvClient store, OwnerReads reads, ProgressL
         (var order, bool hasOutline) = (new SiblingOrder(), false);
         foreach (PutRequest value in _entry.Values.OrderBy(static value => value.WrittenAt))
         {
-            KvResult<WriteReceipt> write = await store.PutAsync(Key, _entry.PutOf(value, present.Context), _quorum, stop);
+            KvResult<WriteReceipt> write = await store.PutAsync(Key, _entry.PutOf(value, present.Context), _quorum.Options, stop);
             if ((write.Error ?? order.Add(value, write.Value)) is { } error && !RequestErrors.IsExpired(error))
                 return error;
             (_isLive, _isPartial) = (_isLive || write.IsSuccess, _isPartial || write.IsSuccess);
@@ -99,7 +99,7 @@ internal sealed class KeyWriter(IAkkaKvClient store, OwnerReads reads, ProgressL
         }
 
         return hasOutline ? await FillAsync()
-            : !_isLive && present.Found ? (await store.DeleteAsync(Key, present.Context, _quorum, stop)).Error : null;
+            : !_isLive && present.Found ? (await store.DeleteAsync(Key, present.Context, _quorum.Options, stop)).Error : null;
     }
 
     private async Task<KvError?> FillAsync()
@@ -108,7 +108,7 @@ internal sealed class KeyWriter(IAkkaKvClient store, OwnerReads reads, ProgressL
             return unread;
         progress.Announce($"{Key} is written in pieces, so readers see it grow");
         _hasReadPieces = true;
-        return await ValuePieces.WriteAsync(store, _entry, outline.Context, _quorum, stop);
+        return await ValuePieces.WriteAsync(store, _entry, outline.Context, _quorum.Options, stop);
     }
 
     // A key keeps its largest token in later writes. The step fails without an error if the key has a larger one.
@@ -128,19 +128,14 @@ internal sealed class KeyWriter(IAkkaKvClient store, OwnerReads reads, ProgressL
         return null;
     }
 
-    private async Task<KvError?> ChooseQuorumAsync()
-    {
-        KvResult<RequestOptions> chosen = await reads.WriteQuorumAsync(Key, stop);
-        _quorum = chosen.ValueOrDefault ?? _quorum;
-        return chosen.Error;
-    }
-
     // Each attempt reads the context again. A structured value also replaces that of an earlier attempt which the read has missed.
     private async Task<bool> TryAsync(Func<Task<KvError?>> write)
     {
-        for (int attempt = 1; (await ChooseQuorumAsync() ?? await write()) is { } error; attempt++)
+        for (int attempt = 1; (await _quorum.ChooseAsync(stop) ?? await write()) is { } error; attempt++)
         {
-            reads.OnWriteFailed(error);
+            // A lower quorum gets all attempts again.
+            if (await _quorum.TryLowerAsync(error, stop))
+                attempt = 0;
 
             // The metadata of many small items may take a whole value past the limit of one write.
             if (error.Code == KvErrorCode.ValueTooLarge && _entry.InPieces() is { } divided)

@@ -69,7 +69,7 @@ public sealed class QuorumWrite(RequestPlan plan, WriteContent write, TimeSpan l
             {
                 IsClockAhead = write.IsClockAhead,
                 ReplacesOlder = write.ReplacesOlder,
-                IsCopy = write.IsCopy,
+                CopiedAtMillis = write.CopiedAtMillis,
                 MayLeaveEarly = _plan.MayOverlapSyncs && !write.IsStructured,
             });
     }

@@ -18,8 +18,8 @@ public sealed record WriteContent(
     /// <summary>As in <see cref="RequestOptions"/>.</summary>
     public bool ReplacesOlder { get; init; }
 
-    /// <summary>A restore or an import writes it. See <see cref="CopyDots"/>.</summary>
-    public bool IsCopy { get; init; }
+    /// <summary>When the first node received a copy, in Unix milliseconds; 0 for other writes. See <see cref="CopyDots"/>.</summary>
+    public long CopiedAtMillis { get; init; }
 
     /// <summary>The write is an update or a structured value.</summary>
     public bool IsStructured => ContentTypes.IsStructured(Value.ContentType);

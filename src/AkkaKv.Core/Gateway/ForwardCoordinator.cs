@@ -120,7 +120,7 @@ public sealed class ForwardCoordinator(RequestPlan plan, WriteContent write, Tim
             plan.Epoch)
         {
             ReplacesOlder = write.ReplacesOlder,
-            IsCopy = write.IsCopy,
+            CopiedAtMillis = write.CopiedAtMillis,
             Named = plan.Named,
         });
     }

@@ -195,7 +195,7 @@ public sealed class GatewayActor(GatewayOptions options) : Actor
             IsClockAhead = IsClockAhead(context, out _),
             WithoutContext = request.Options.WithoutContext,
             ReplacesOlder = request.Options.ReplacesOlder,
-            IsCopy = request is GatewayPutRequest { Put.WrittenAt: not null },
+            CopiedAtMillis = request is GatewayPutRequest { Put.WrittenAt: not null } ? CopyDots.MillisOf(context) : 0,
         });
     }
 
@@ -310,7 +310,7 @@ public sealed class GatewayActor(GatewayOptions options) : Actor
             {
                 IsClockAhead = IsClockAhead(context, out _),
                 ReplacesOlder = forwarded.ReplacesOlder,
-                IsCopy = forwarded.IsCopy,
+                CopiedAtMillis = forwarded.CopiedAtMillis,
             });
     }
 

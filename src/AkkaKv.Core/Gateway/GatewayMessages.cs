@@ -86,8 +86,8 @@ public sealed record GatewayForwardedPutRequest(
     /// <summary>As in <see cref="RequestOptions"/>. An owner of an earlier release replaces only what the context covers.</summary>
     public bool ReplacesOlder { get; init; }
 
-    /// <summary>A restore or an import writes it. See <see cref="CopyDots"/>.</summary>
-    public bool IsCopy { get; init; }
+    /// <summary>When the first node received a copy, in Unix milliseconds; 0 for other writes. See <see cref="CopyDots"/>.</summary>
+    public long CopiedAtMillis { get; init; }
 
     /// <summary>Set when N is that of the sender's ring. The owner then takes the N of its own ring, and of each half of it.</summary>
     public NamedQuorum? Named { get; init; }

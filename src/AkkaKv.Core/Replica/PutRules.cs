@@ -11,9 +11,13 @@ internal static class PutRules
     /// <param name="hasUploads">Without them, a large copy arrives as an outline and updates.</param>
     /// <returns>Null for a write that takes the replica's own dot.</returns>
     public static Dot? CopyDotOf(IActorContext context, SiblingSet staged, ReplicaPutRequest put, bool hasUploads) =>
-        put.IsCopy && (hasUploads ? put.Content.ContentType == ContentTypes.Structured : ContentTypes.IsStructured(put.Content.ContentType))
-            ? CopyDots.Next(context, staged.Seen.Join(put.Context))
-            : null;
+        put is { CopiedAtMillis: > 0, Content.ContentType: ContentTypes.Structured }
+            ? CopyDots.Next(context, staged.Seen.Join(put.Context), put.CopiedAtMillis)
+            : !hasUploads && IsPiece(put) ? CopyDots.NextPiece(context, put.Context) : null;
+
+    /// <summary>True for a piece of a copy that another copy has replaced, and for a repeated piece.</summary>
+    public static bool IsLatePiece(SiblingSet staged, ReplicaPutRequest put) =>
+        IsPiece(put) && staged.Seen.CounterOf(CopyDots.Writer) > put.Context.CounterOf(CopyDots.Writer);
 
     /// <param name="dot">The next dot; it is taken only when the write is not refused.</param>
     /// <returns>Null when the write may be applied.</returns>
@@ -48,6 +52,9 @@ internal static class PutRules
         return effect with { Set = Layers.AfterUnordered(staged, effect.Set, dot, replaces) };
     }
 
+    private static bool IsPiece(ReplicaPutRequest put) =>
+        put is { CopiedAtMillis: > 0, Content.ContentType: ContentTypes.Update } && put.Context.CounterOf(CopyDots.Writer) > 0;
+
     private static WriteEffect VisibleEffectOf(
         SiblingSet staged, SiblingSet visible, ReplicaPutRequest put, Dot dot, long nowMillis, ReplicaOptions options,
         RecentTimes recent, bool mayPage)
@@ -58,6 +65,7 @@ internal static class PutRules
             return new StructuredWrite(put.Content, put.Context, replacesAll, dot, nowMillis)
             {
                 Changes = put.Changes,
+                PositionDot = put.PositionDot,
                 KeepsRedisTypes = put.Changes is null && RedisDatabases.Contains(put.Key.Bucket),
                 DefaultExpiryMillis = put.DefaultExpiryMillis,
                 AllowsLarge = mayPage,

@@ -109,8 +109,11 @@ public sealed record ReplicaPutRequest(
     /// <summary>As in <see cref="RequestOptions"/>.</summary>
     public bool ReplacesOlder { get; init; }
 
-    /// <summary>A restore or an import writes it. See <see cref="CopyDots"/>.</summary>
-    public bool IsCopy { get; init; }
+    /// <summary>When the first node received a copy, in Unix milliseconds; 0 for other writes. See <see cref="CopyDots"/>.</summary>
+    public long CopiedAtMillis { get; init; }
+
+    /// <inheritdoc cref="Structures.StructuredWrite.PositionDot"/>
+    internal Dot? PositionDot { get; init; }
 
     /// <summary>The sender takes a <see cref="ReplicaPutStaged"/>.</summary>
     internal bool MayLeaveEarly { get; init; }

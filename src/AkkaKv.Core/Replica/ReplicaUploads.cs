@@ -92,7 +92,7 @@ internal sealed class ReplicaUploads(
             End(context, upload);
             Refuse(context, put, UploadErrors.Unknown());
         }
-        else if (PutRules.RefusalOf(held, put, upload.NextDot) is { } refusal)
+        else if (upload.RefusalOf(held, put) is { } refusal)
         {
             Respond(context, put, refusal);
         }
@@ -101,6 +101,9 @@ internal sealed class ReplicaUploads(
             Replace(context, work, change, upload);
         }
     }
+
+    /// <summary>Refuses a piece of a replaced copy, so that its client starts again.</summary>
+    public void RefuseLate(IActorContext context, ReplicaChange.Put piece) => Refuse(context, piece.Request, UploadErrors.Ended());
 
     private static ReplicaPutResponse ResponseOf(IActorContext context, ReplicaPutRequest put, SiblingSet set, Dot dot)
     {
@@ -141,7 +144,8 @@ internal sealed class ReplicaUploads(
 
     private void Begin(IActorContext context, ReplicaPutRequest put, UploadStep step)
     {
-        Dot first = CopyDots.Next(context, PageStore.Of(context).TryRead(context, put.Key)?.Seen ?? VersionVector.Empty);
+        VersionVector seen = PageStore.Of(context).TryRead(context, put.Key)?.Seen ?? VersionVector.Empty;
+        Dot first = CopyDots.Next(context, seen, CopyDots.MillisOf(context));
         var tree = new UnfinishedTree(StoreKey.OfStored(put.Key.Bytes.ToArray())) { MemoryBytes = Upload.OverheadBytes };
         _open.Add(new Upload(step.Id, first, tree, options.At(pages.Formats)) { UsedAt = context.Now });
         PageStore.Of(context).Unfinished.Add(tree);

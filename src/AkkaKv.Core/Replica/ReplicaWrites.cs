@@ -186,6 +186,7 @@ internal sealed class ReplicaWrites : IRecordRules<SiblingSet, ReplicaChange>
         {
             case ReplicaChange.Put { Commits: not null } commit: Uploads.Commit(context, work, commit); break;
             case ReplicaChange.Put put when IntentWaits.Postpones(context, put, work.Staged!): break;
+            case ReplicaChange.Put put when PutRules.IsLatePiece(work.Staged!, put.Request): Uploads.RefuseLate(context, put); break;
             case ReplicaChange.Put put: Apply(context, work, put); break;
             case ReplicaChange.Merge merge: Apply(context, work, merge); break;
             case ReplicaChange.Forget forget: Apply(context, work, forget); break;
@@ -271,6 +272,10 @@ internal sealed class ReplicaWrites : IRecordRules<SiblingSet, ReplicaChange>
             Refuse(context, put, refusal);
             return;
         }
+
+        // With the long counter of a copy in each position, a full list would exceed its limit.
+        if (dot.Writer == CopyDots.Writer)
+            put = put with { PositionDot = _dots.Peek() };
 
         // A write also replaces what no reader can see, because nothing is lost with it: tombstones and expired values.
         // By a clock that is far ahead, valid values would have expired.

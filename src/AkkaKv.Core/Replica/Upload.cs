@@ -54,6 +54,13 @@ internal sealed class Upload(ulong id, Dot first, UnfinishedTree tree, ReplicaOp
     /// <summary>Its memory while no pages are being written.</summary>
     public long RestingBytes => OverheadBytes + _plainBytes;
 
+    // Under the writer of copies, a later copy would remove plain values that it has not seen. The lowest and highest ids are reserved.
+    private ulong PlainWriter => (first.Counter & long.MaxValue) | (1UL << 62);
+
+    /// <returns>Null when the key can take the dots of both its writers.</returns>
+    public ReplicaOutcome? RefusalOf(SiblingSet held, ReplicaPutRequest commit) => PutRules.RefusalOf(held, commit, NextDot)
+        ?? (_plain is [var one, ..] ? PutRules.RefusalOf(held, commit with { Context = commit.Context.With(NextDot) }, one.Dot) : null);
+
     /// <summary>True when the key has a later copy, so a merge would drop this one.</summary>
     public bool IsOvertakenIn(VersionVector seen) => seen.Covers(first);
 
@@ -74,7 +81,8 @@ internal sealed class Upload(ulong id, Dot first, UnfinishedTree tree, ReplicaOp
             return deleted;
         EntryTree left = deleted.StoredEntries;
         VersionedValue[] plain = [.. deleted.StoredPlain.Where(value => value.Dot != NextDot).Concat(_plain).Order(VersionedValue.Order)];
-        return new SiblingSet(deleted.Seen, plain, tree.Entries.Splice([], [.. left.In(left.All)]), deleted.Intent);
+        VersionVector seen = _plain is [.., var last] ? deleted.Seen.With(last.Dot) : deleted.Seen;
+        return new SiblingSet(seen, plain, tree.Entries.Splice([], [.. left.In(left.All)]), deleted.Intent);
     }
 
     // Merges may have given the key more values than one owner accepts.
@@ -82,7 +90,7 @@ internal sealed class Upload(ulong id, Dot first, UnfinishedTree tree, ReplicaOp
     {
         if (content.Payload.Length > options.StructureBytesMax)
             return RequestErrors.ValueTooLarge(content.Payload.Length, options.StructureBytesMax);
-        _plain.Add(new VersionedValue(NextDot, content));
+        _plain.Add(new VersionedValue(new Dot(PlainWriter, (ulong)Steps + 1), content));
         _plainBytes += content.Payload.Length;
         long bytesMax = Math.Min(options.ObjectBytesMax, (long)CopyLimits.Owners * options.ShareBytesMax);
         return _plain.Count > CopyLimits.Owners * options.SiblingsMax || _plainBytes > bytesMax

@@ -72,7 +72,7 @@ internal static class GatewayMessages
             Content = ToProto(put.Content),
             LastWriteWins = put.LastWriteWins,
             ReplacesOlder = put.ReplacesOlder,
-            IsCopy = put.IsCopy,
+            CopiedAtMillis = put.CopiedAtMillis,
             N = (uint)put.N,
             R = (uint)put.R,
             W = (uint)put.W,
@@ -107,7 +107,7 @@ internal static class GatewayMessages
             Fields.EpochOf(put.Epoch))
         {
             ReplacesOlder = put.ReplacesOlder,
-            IsCopy = put.IsCopy,
+            CopiedAtMillis = put.CopiedAtMillis,
             Named = put.Named is null ? null : new NamedQuorum(NamedOf(put.Named.R), NamedOf(put.Named.W)),
         };
     }

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using AkkaKv.Api;
 using AkkaKv.Cli.Shell;
 using AkkaKv.Cli.Tests.Access;
@@ -31,5 +32,49 @@ public sealed class UnknownOutcomeTests
 
         run.Code.ShouldBe(ExitCode.Ok, run.Error);
         sent.ShouldBe(2);
+    }
+
+    [Theory]
+    [InlineData(1, "east", "d", 3)]
+    [InlineData(1, "east", "c", 2)]
+    [InlineData(2, "west", "d", 3)]
+    public async Task An_import_lowers_W_only_for_a_key_whose_owner_is_away(int r, string siteOfC, string away, int w)
+    {
+        using var shell = new AccessShell();
+        IEnumerable<string> members = "a b c d".Split(' ').Select(name => $$"""
+            {"name":"{{name}}","endpoint":"","httpEndpoint":"{{shell.Store.Url}}","zone":"a","weight":1,"self":false,"partitions":1,
+             "datacenter":"{{(name == "c" ? siteOfC : "east")}}","reachable":{{(name == away ? "false" : "true")}}}
+            """);
+        string ring = $$"""
+            {"epoch":1,"partitions":2,"n":3,"owners":[["a","b","c"],["a","b","c"]],"members":[{{string.Join(',', members)}}]}
+            """;
+        string file = shell.Work.Write("keys.jsonl", """
+            {"bucket":"default","key":"stalled","siblings":[{"value":"1"}]}
+            {"bucket":"default","key":"healthy","siblings":[{"value":"1"}]}
+            """);
+        var healthy = new ConcurrentQueue<string>();
+        shell.Store.Before = request =>
+        {
+            if (request.Method == "HEAD")
+                return new FakeAnswer(404, [], FakeAnswer.Siblings(0), ("X-AkkaKv-Quorum", $"n=3 r={r} got={r} overlapping=true"));
+            if (request.Path.StartsWith("/cluster", StringComparison.Ordinal))
+                return request.Path == "/cluster/ring" ? FakeAnswer.Json(200, ring) : new FakeAnswer(403, []);
+            if (request.Method != "PUT")
+                return null;
+            if (request.Path.EndsWith("stalled", StringComparison.Ordinal))
+                return request.Query.Contains("w=3", StringComparison.Ordinal) ? Failure("quorum-not-reached") : null;
+
+            // Its second write follows the failure of the other key.
+            healthy.Enqueue(request.Query);
+            return healthy.Count == 1 ? Failure("overloaded") : null;
+        };
+
+        CliRun run = await CliRun.RunAsync(["import", file, .. shell.Cluster.Split(' ')]);
+
+        run.Code.ShouldBe(ExitCode.Ok, run.Error);
+        healthy.Select(query => query.Contains($"w={w}", StringComparison.Ordinal)).ShouldBe([true, true]);
+        run.Error.Contains("stalled is written to fewer owners", StringComparison.Ordinal).ShouldBe(w == 3);
+
+        static FakeAnswer Failure(string slug) => FakeAnswer.Problem(503, slug, "indeterminate", retryable: false);
     }
 }

@@ -58,7 +58,14 @@ internal sealed class MessageGenerator(ulong seed)
             Part = g.Maybe(() => new ValuePart(PartKind.Map, g.Epoch())), Error = g.Maybe(g.Error),
         },
         g => new ReplicaMergeResponse(g.Random.NextUInt64(), g.Outcome()) { HeldNothingElse = g.Flip() },
-        g => new GatewayForwardedPutRequest(g.Key(), g.Vector(), g.Content(), g.Flip(), 1 + g.Random.Next(15), g.Random.Next(16), 1 + g.Random.Next(15), g.Flip(), g.Random.Next(60_001), g.Random.NextUInt64(), g.Reply(), g.Epoch()) { ReplacesOlder = g.Flip(), Named = g.Flip() ? new NamedQuorum((sbyte)g.Random.Next(16), (sbyte)g.Random.Next(16)) : null },
+        g => new GatewayForwardedPutRequest(
+            g.Key(), g.Vector(), g.Content(), g.Flip(), 1 + g.Random.Next(15), g.Random.Next(16), 1 + g.Random.Next(15),
+            g.Flip(), g.Random.Next(60_001), g.Random.NextUInt64(), g.Reply(), g.Epoch())
+        {
+            ReplacesOlder = g.Flip(),
+            CopiedAtMillis = g.Epoch(),
+            Named = g.Flip() ? new NamedQuorum((sbyte)g.Random.Next(16), (sbyte)g.Random.Next(16)) : null,
+        },
         g => new PutResponse(g.Flip() ? g.Error() : new WriteReceipt(
             g.Maybe(() => g.Text(40)), g.Maybe(() => new CausalContext(g.Bytes(g.Random.Next(20) == 0 ? CausalContext.TokenBytesMax : 200))), g.Random.Next(101),
             g.Maybe(g.Quorum)) { ReplacedAll = g.Flip(), Results = g.Bytes(100) }, g.Random.NextUInt64(), g.Epoch()),

@@ -1,0 +1,96 @@
+using System.Text;
+using AkkaKv.Api;
+using AkkaKv.Core.Coordination;
+using AkkaKv.Core.Gateway;
+using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Pages;
+using AkkaKv.Core.Ring;
+using AkkaKv.Core.Tests.Ordering;
+
+namespace AkkaKv.Core.Tests.Pages;
+
+public sealed partial class PagedValueTests
+{
+    private NodeId[] RingOwners => [.. _world.Ring.OwnersOf(_world.Ring.PartitionOf(Stored))];
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_late_piece_of_a_failed_copy_leaves_the_next_copy_intact(bool hasNextCopy)
+    {
+        _world = OrderWorld.Of(3, formats: (FormatLevel)1);
+        CausalContext? first = Send(RingOwners[0], CopyOf("[]"), w: 3).Value.Context;
+        _world.Split(RingOwners[0]);
+        _world.WallNow += TimeSpan.FromSeconds(1);
+        CausalContext? second = Send(RingOwners[1], CopyOf("[]")).Value.Context;
+        Put(RingOwners[1], PushOf("2", Send(RingOwners[1], PushOf("1", second)).Value.Context));
+        _world.WallNow += TimeSpan.FromSeconds(1);
+        if (hasNextCopy)
+            _world.Heal();
+
+        Send(RingOwners[0], PushOf("1", first), w: 1);
+
+        _world.Heal().ShouldBe(["[1,2]"]);
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    public void A_copy_that_a_stalled_owner_applies_late_loses_to_the_next_copy(int level)
+    {
+        _world = OrderWorld.Of(3, formats: (FormatLevel)level);
+        (Address To, Message Put)? late = null;
+        _world.Loses = (_, to, message) => message is GatewayForwardedPutRequest && (late = (to, message)) is not null;
+        Send(RingOwners[1], CopyOf("[1]")).Error.ShouldNotBeNull();
+        _world.Split(late.ShouldNotBeNull().To.Node);
+        _world.WallNow += TimeSpan.FromSeconds(1);
+        Put(RingOwners[1], CopyOf("[2]"));
+        _world.WallNow += TimeSpan.FromSeconds(1);
+
+        _world.Post(late.Value.To, (GatewayForwardedPutRequest)late.Value.Put with { W = 1, Named = null });
+        _world.Run();
+
+        Get(late.Value.To.Node, new(R: 1)).Value.Siblings.ShouldHaveSingleItem().Value.ToArray().ShouldBe("[1]"u8.ToArray());
+        _world.Heal().ShouldBe(["[2]"]);
+    }
+
+    [Fact]
+    public void The_copy_of_a_full_list_fits_at_format_level_1()
+    {
+        string items = string.Join(',', Enumerable.Repeat("1", 1000));
+
+        PiecesThatFit(static put => put).ShouldBe(PiecesThatFit(static put => put with { WrittenAt = null }));
+
+        int PiecesThatFit(Func<PutRequest, PutRequest> adapt)
+        {
+            _world = OrderWorld.Of(3, formats: (FormatLevel)1);
+            int pieces = 0;
+            for (var last = Send(RingOwners[0], adapt(CopyOf("[]"))); last.IsSuccess; pieces++)
+                last = Send(RingOwners[0], adapt(PushOf(items, last.Value.Context)));
+            return pieces;
+        }
+    }
+
+    [Fact]
+    public void Uploaded_plain_siblings_survive_a_structured_copy_that_has_not_seen_them()
+    {
+        _world.Split(Owners[2]);
+        UploadStep[] steps =
+            [UploadSteps()[0], PieceOf(1, "a", "text/plain"), PieceOf(2, "b", "text/plain"), UploadCommit with { Number = 3 }];
+        Array.ForEach(steps, step => Put(Owners[0], step.ToPut()));
+        _world.WallNow += TimeSpan.FromSeconds(1);
+
+        Put(Owners[2], CopyOf("[1]") with { LastWriteWins = false }, w: 1);
+
+        _world.Heal().ShouldBe(["a", "b", "[1]"], ignoreOrder: true);
+    }
+
+    private static PutRequest PushOf(string items, CausalContext? context) =>
+        new(Encoding.UTF8.GetBytes($$"""[{"op":"push","path":"","values":[{{items}}]}]"""), ContentTypes.Update, context)
+        {
+            WrittenAt = DateTimeOffset.UnixEpoch.AddDays(1),
+        };
+
+    private KvResult<WriteReceipt> Send(NodeId node, PutRequest put, int w = 2) =>
+        _world.Wait<PutResponse>(_world.Ask(node, caller => new GatewayPutRequest(OrderWorld.Key, put, new(W: w), caller))).Result;
+}
