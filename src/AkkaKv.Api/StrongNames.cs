@@ -19,4 +19,8 @@ public static class StrongNames
 
     /// <summary>The name of the register that holds a key: its tag, or else the key itself.</summary>
     public static ReadOnlySpan<byte> RegisterOf(ReadOnlySpan<byte> key) => TagOf(key) is { IsEmpty: false } tag ? tag : key;
+
+    /// <summary>True for the same key, and for two keys of one register.</summary>
+    internal static bool ShareObject(EntryKey one, EntryKey other) => one == other
+        || (one.Bucket == other.Bucket && IsStrong(one.Bucket) && RegisterOf(one.Name.Span).SequenceEqual(RegisterOf(other.Name.Span)));
 }

@@ -16,9 +16,6 @@ internal readonly record struct AttemptPolicy(OrderNeed Least, OrderNeed Greates
 
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(50);
 
-    /// <summary>False for commands, where each write of a strong key has a version of its own.</summary>
-    public bool GroupsStrongKeys { get; init; }
-
     /// <summary>The policy for one more bucket.</summary>
     public AttemptPolicy With(OrderNeed need) =>
         this with { Least = need < Least ? need : Least, Greatest = need > Greatest ? need : Greatest };
@@ -57,15 +54,18 @@ internal readonly record struct AttemptPolicy(OrderNeed Least, OrderNeed Greates
         };
     }
 
+    // A transaction on one register needs no primary, so it does not risk a hung one.
     private bool MayShare(ReadOnlySpan<EntryKey> keys)
     {
+        (bool hasStrong, bool spansObjects) = (false, false);
         foreach (EntryKey key in keys)
         {
-            if (!GroupsStrongKeys && StrongNames.IsStrong(key.Bucket))
-                return false;
+            hasStrong |= StrongNames.IsStrong(key.Bucket);
+            spansObjects = spansObjects || !StrongNames.ShareObject(key, keys[0]);
         }
 
-        return Least != OrderNeed.None && keys.Length <= SharedKeysMax;
+        return Least != OrderNeed.None && keys.Length <= SharedKeysMax
+            && (!hasStrong || (spansObjects && Formats >= FormatLevel.ParallelCommits));
     }
 
     private AttemptPath PathOf(bool fallsBack) =>

@@ -33,7 +33,7 @@ internal sealed class LargeKeys(Func<IReadOnlyList<KeyStep>, ValueTask<Reply[]>>
 
     private KeyStep[] StepsOf(string name, IEnumerable<EntryKey> keys) =>
     [
-        .. keys.Where(key => _keys.Exists(large => PrimaryTransaction.SharesObject(large, key)))
+        .. keys.Where(key => _keys.Exists(large => StrongNames.ShareObject(large, key)))
             .Select(key => new KeyStep(key, Request.Of(name, key.Name.ToArray()))),
     ];
 

@@ -99,7 +99,7 @@ internal sealed class PrimaryTransaction(ICommandTransaction core, int valueByte
 
     public override async ValueTask<Reply[]> RunLastAsync(IReadOnlyList<KeyStep> steps)
     {
-        if (_hasBegun || steps.Count == 0 || MayNeedPieces(steps) || steps.Any(step => !SharesObject(step.Key, steps[0].Key)))
+        if (_hasBegun || steps.Count == 0 || MayNeedPieces(steps) || steps.Any(step => !StrongNames.ShareObject(step.Key, steps[0].Key)))
             return await RunAsync(steps);
         return await RepliesOfAsync(core.ExecuteAsync(Admit(steps)));
     }
@@ -146,10 +146,6 @@ internal sealed class PrimaryTransaction(ICommandTransaction core, int valueByte
     }
 
     public override void Dispose() => core.Dispose();
-
-    public static bool SharesObject(EntryKey one, EntryKey other) => one == other || (one.Bucket == other.Bucket
-        && StrongNames.IsStrong(one.Bucket)
-        && StrongNames.RegisterOf(one.Name.Span).SequenceEqual(StrongNames.RegisterOf(other.Name.Span)));
 
     // Few walks are long, so an attempt first sends its commands as they are.
     private bool MayNeedPieces(IReadOnlyList<KeyStep> steps) =>

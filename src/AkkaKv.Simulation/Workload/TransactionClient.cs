@@ -20,7 +20,7 @@ internal sealed class TransactionClient(SimWorld world)
     private readonly RandomSource _drafts = world.Streams.Of("large-drafts");
     private readonly ScriptHost _scripts = new(world);
 
-    private AttemptPolicy Policy => new(OrderNeed.Required, OrderNeed.Required, world.Ring.Formats) { GroupsStrongKeys = true };
+    private AttemptPolicy Policy => new(OrderNeed.Required, OrderNeed.Required, world.Ring.Formats);
 
     /// <summary>Draws the traits of a transaction, and lets the core plan its first attempt.</summary>
     public AttemptPlan First(BookingStep[] steps)

@@ -6,6 +6,14 @@ namespace AkkaKv.Core.Tests.Gateway;
 
 public sealed class AttemptPolicyTests
 {
+    [Theory]
+    [InlineData("{y}b", FormatLevel.ParallelCommits, true)]
+    [InlineData("{x}b", FormatLevel.ParallelCommits, false)]
+    [InlineData("{y}b", FormatLevel.OrderedWrites, false)]
+    public void Only_a_transaction_on_several_registers_goes_to_a_primary(string second, FormatLevel formats, bool isForwarded) =>
+        new AttemptPolicy(OrderNeed.Required, OrderNeed.Required, formats)
+            .First(default, [EntryKey.FromText("strong:b", "{x}a"), EntryKey.FromText("strong:b", second)]).MayForward.ShouldBe(isForwarded);
+
     private static readonly EntryKey[] Keys = [EntryKey.FromText("db0", "a"), EntryKey.FromText("db0", "b")];
     private static readonly AttemptPolicy Refusing = new(OrderNeed.Required, OrderNeed.Required, FormatLevels.Newest);
 
