@@ -28,11 +28,11 @@ public sealed class GatewayActor(GatewayOptions options) : Actor
     private RunPlan? _runs;
     private readonly WriteOffers _offers = new();
     private readonly QuorumBatch _batch = new();
-    private readonly UnorderedTurns _turns = new(options.RequestsMax);
+    private UnorderedTurns _turns = null!;
 
     public override void Start(IActorContext context)
     {
-        NodeId self = context.Self.Node;
+        (NodeId self, _turns) = (context.Self.Node, new UnorderedTurns(_options.RequestsMax, _offers));
         context.Send(new Address(self, ActorRole.RingManager, 0), new RingSubscribe(context.Self));
         context.Send(new Address(self, ActorRole.Membership, 0), new SubscribeReachability(context.Self));
         context.Send(new Address(self, ActorRole.Membership, 0), new SubscribePeerClocks(context.Self));
@@ -59,7 +59,7 @@ public sealed class GatewayActor(GatewayOptions options) : Actor
             case GatewayForwardedPutRequest forwarded: OnForwardedPut(context, forwarded); break;
             case GatewayOfferRequest offer: _offers.OnOffer(context, offer, RingIfOpen); break;
             case OfferDue due: WriteOffers.Accept(context, due.Offer, RingIfOpen); break;
-            case GatewayDrainRequest drain: _offers.OnDrain(context, drain, _adoption.UnderWay); break;
+            case GatewayDrainRequest drain: _offers.OnDrain(context, drain, _adoption.UnderWay + _turns.Count); break;
             case TurnRequest turn: _turns.OnRequest(context, turn); break;
             case TurnsDue due: _turns.OnDue(context, due); break;
             case WriteHandBack back: OnHandBack(context, back); break;
@@ -72,10 +72,12 @@ public sealed class GatewayActor(GatewayOptions options) : Actor
             case RingChanged changed: _adoption.Adopt(context, changed.Ring); _options = _options.With(Ring.Buckets); break;
             case RingNewer newer: _adoption.OnNewer(context, newer); break;
             case CatchUpDue: _adoption.OnCatchUpDue(context); break;
-            case ReachabilityChanged changed: _reachability = changed.Snapshot; _turns.Pause(context.Now); break;
+            case ReachabilityChanged changed: _reachability = changed.Snapshot; break;
             case PeerClocksChanged changed: _clocks.Take(changed); break;
             default: throw new InvariantException($"a gateway does not handle {message.GetType().Name}");
         }
+        if (message is RingChanged or ReachabilityChanged)
+            _turns.OnView(context, _adoption.Ring, _reachability);
     }
 
     private void OnGet(IActorContext context, GatewayGetRequest get)

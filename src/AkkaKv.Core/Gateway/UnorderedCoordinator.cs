@@ -24,6 +24,7 @@ public sealed class UnorderedCoordinator(OrderedCall call, int valueBytesMax, Ti
     private TurnLease? _turn;
     private UnorderedBatch? _batch;
     private int _reads;
+    private long _largeBytes;
     private CausalContext? _seen;
     private CommandEffect? _effect;
     private PutRequest? _put;
@@ -55,6 +56,8 @@ public sealed class UnorderedCoordinator(OrderedCall call, int valueBytesMax, Ti
     /// <summary>The user has chosen that one node is enough.</summary>
     private bool MayBeAlone => ChangesKey && call is { Need: OrderNeed.Optional, Plan.Quorum.W: 1 };
 
+    private bool IsEffectBounded => RunsAnyCommand && _largeBytes == 0 && call.Operation is CommandOperation { Overwrites: false };
+
     private bool IsShared => _batch is { HasFollowers: true };
 
     public override void Start(IActorContext context)
@@ -81,9 +84,13 @@ public sealed class UnorderedCoordinator(OrderedCall call, int valueBytesMax, Ti
             case GetResponse { Result.Error.Code: KvErrorCode.ObjectTooLarge or KvErrorCode.CollectionTooLarge } when IsShared:
                 ReadAlone(context);
                 break;
+            case GetResponse { Result.Error: { Code: KvErrorCode.ObjectTooLarge } large } when IsEffectBounded:
+                ReadLarge(context, large.ObjectBytes);
+                break;
             case GetResponse { Result.Error: { } error }: Fail(context, error); break;
             case GetResponse read: OnRead(context, read.Result.Value); break;
             case UnorderedWriteRequest write: OnCommit(context, write); break;
+            case UnorderedCheckRequest check: context.Send(check.ReplyTo, new UnorderedCheckResponse(_turn!.IsHeld(context))); break;
             case UnorderedHoldEnded: Stop(context); break;
             case PutResponse { Result.Error: { } error } when _stage == Stage.Writing: OnWriteFailed(context, error); break;
             case PutResponse written when _stage == Stage.Writing: OnWritten(context, written.Result.Value); break;
@@ -112,14 +119,14 @@ public sealed class UnorderedCoordinator(OrderedCall call, int valueBytesMax, Ti
 
     private void OnTurn(IActorContext context, TurnResponse response)
     {
-        _turn!.OnResponse(response, context.Now);
+        bool isRefused = !_turn!.OnResponse(context, response);
         if (_stage != Stage.Waiting)
             return;
-        if (!response.IsGranted)
+        if (isRefused)
         {
             Fail(context, call.Operation is UnorderedHold { Verb: TurnVerb.Try } ? TransactionErrors.Conflict : OrderErrors.NoTurn());
         }
-        else if (_turn.IsHeldAt(context.Now))
+        else if (_turn.IsHeld(context))
         {
             // A write that began just before its deadline would have an unknown outcome, although all nodes are well.
             _deadline = context.Now + Plan.Quorum.Timeout;
@@ -148,7 +155,9 @@ public sealed class UnorderedCoordinator(OrderedCall call, int valueBytesMax, Ti
             WithoutValues = !IsShared && (call.Operation is WriteOperation || call.Operation.Overwrites),
             ForCommands = atOwner is null,
             Part = atOwner is null ? null : new PartQuery { Command = atOwner },
-            ObjectBytesMax = call.Operation is UnorderedHold ? call.Request.Options.ObjectBytesMax : IsShared ? UnorderedBatch.BytesMax : 0,
+            ObjectBytesMax = call.Operation is UnorderedHold ? call.Request.Options.ObjectBytesMax
+                : IsShared ? UnorderedBatch.BytesMax
+                : IsEffectBounded ? LargeEffects.UncountedBytesMax : 0,
         };
         context.Send(Plan.Gateway, new GatewayGetRequest(call.Request.Key, read, context.Self, Plan.Key));
     }
@@ -157,7 +166,8 @@ public sealed class UnorderedCoordinator(OrderedCall call, int valueBytesMax, Ti
     // After a refused update, it must also meet the owner that has refused.
     private int? RepliesToRead()
     {
-        int meeting = Math.Min(Plan.ReachableOwners, _reads > 1 ? Plan.Quorum.N : Plan.Quorum.N - Plan.Quorum.W + 1);
+        bool readsAll = _reads > 1 || call.Operation is UnorderedHold { ReadsAllOwners: true };
+        int meeting = Math.Min(Plan.ReachableOwners, readsAll ? Plan.Quorum.N : Plan.Quorum.N - Plan.Quorum.W + 1);
         return MayBeAlone && Plan.Shortage(Plan.Quorum.R) is not null ? Plan.ReachableOwners
             : RunsAnyCommand && meeting > Plan.Quorum.R ? meeting
             : null;
@@ -167,6 +177,18 @@ public sealed class UnorderedCoordinator(OrderedCall call, int valueBytesMax, Ti
     {
         _reads -= IsShared ? 1 : 0;
         _batch?.Dissolve(context);
+        Read(context);
+    }
+
+    private void ReadLarge(IActorContext context, long bytes)
+    {
+        if (!LargeEffects.Of(context).TryEnter(bytes = Math.Max(bytes, LargeEffects.UncountedBytesMax)))
+        {
+            Fail(context, NodeErrors.Busy(context.Self.Node.Name));
+            return;
+        }
+
+        (_largeBytes, _reads) = (bytes, _reads - 1);
         Read(context);
     }
 
@@ -211,7 +233,7 @@ public sealed class UnorderedCoordinator(OrderedCall call, int valueBytesMax, Ti
 
     private void Write(IActorContext context, PutRequest? put)
     {
-        if (_turn?.IsHeldAt(context.Now) is false)
+        if (_turn?.IsHeld(context) is false)
         {
             Fail(context, OrderErrors.NoTurn());
             return;
@@ -269,6 +291,7 @@ public sealed class UnorderedCoordinator(OrderedCall call, int valueBytesMax, Ti
     private void Stop(IActorContext context)
     {
         _turn?.Release(context);
+        LargeEffects.Of(context).Leave(_largeBytes);
         context.Send(Plan.Gateway, new RequestEnded(RequestKind.Write, null, Plan.Epoch));
         context.Stop();
     }

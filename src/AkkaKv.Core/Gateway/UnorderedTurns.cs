@@ -1,4 +1,6 @@
 using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Membership;
+using AkkaKv.Core.Ring;
 
 namespace AkkaKv.Core.Gateway;
 
@@ -10,7 +12,7 @@ internal sealed record TurnsDue(StoreKey Key) : Message;
 /// Invariants: no queue is empty, each has one timer, and only its first place can have the turn.
 /// A lease is counted in timer periods, so a pause of this node ends none.
 /// </remarks>
-internal sealed class UnorderedTurns(int placesMax)
+internal sealed class UnorderedTurns(int placesMax, WriteOffers offers)
 {
     /// <summary>A place ends after so many periods without a request.</summary>
     public const int LeasePeriods = 13;
@@ -21,8 +23,15 @@ internal sealed class UnorderedTurns(int placesMax)
     private int _places;
     private TimeSpan _pausedUntil;
 
-    /// <summary>A member has left or returned. Commands that have their turns from another owner get some time to end.</summary>
-    public void Pause(TimeSpan now) => _pausedUntil = now + Period;
+    /// <summary>The keys whose turns a stop should wait for.</summary>
+    public int Count => _queues.Count;
+
+    /// <summary>The ring or the reachable members have changed. Writes in the turns of another owner get some time to end.</summary>
+    public void OnView(IActorContext context, RingSnapshot? ring, ReachabilitySnapshot? reachability)
+    {
+        TurnOwners owners = TurnOwners.Of(context);
+        (owners.Ring, owners.Reachability, _pausedUntil) = (ring, reachability, context.Now + Period);
+    }
 
     public void OnRequest(IActorContext context, TurnRequest request)
     {
@@ -40,7 +49,7 @@ internal sealed class UnorderedTurns(int placesMax)
             : place is null && (_places >= placesMax || (request.Verb == TurnVerb.Try && queue is not null));
         if (isRefused)
         {
-            context.Send(request.ReplyTo, new TurnResponse(IsGranted: false, request.SentAt));
+            context.Send(request.ReplyTo, new TurnResponse(context.Self.Node, IsGranted: false, request.SentAt));
             return;
         }
 
@@ -51,7 +60,7 @@ internal sealed class UnorderedTurns(int placesMax)
             _places++;
         }
 
-        (place.SentAt, place.SilentPeriods) = (request.SentAt, 0);
+        (place.SentAt, place.SilentPeriods, place.HasOtherOwner) = (request.SentAt, 0, request.HasOtherOwner);
         if (place == queue.Places[0])
             Grant(context, place);
     }
@@ -77,9 +86,10 @@ internal sealed class UnorderedTurns(int placesMax)
 
     private void Grant(IActorContext context, Place first)
     {
-        first.HasTurn |= context.Now >= _pausedUntil;
-        if (first.HasTurn)
-            context.Send(first.Holder, new TurnResponse(IsGranted: true, first.SentAt));
+        bool passesOn = offers.IsDraining && first is { HasTurn: false, HasOtherOwner: true };
+        first.HasTurn |= !passesOn && context.Now >= _pausedUntil;
+        if (first.HasTurn || passesOn)
+            context.Send(first.Holder, new TurnResponse(context.Self.Node, first.HasTurn, first.SentAt) { IsStopping = passesOn });
     }
 
     private sealed class TurnQueue(StoreKey key)
@@ -98,6 +108,8 @@ internal sealed class UnorderedTurns(int placesMax)
         public TimeSpan SentAt { get; set; }
 
         public int SilentPeriods { get; set; }
+
+        public bool HasOtherOwner { get; set; }
 
         public bool HasTurn { get; set; }
     }

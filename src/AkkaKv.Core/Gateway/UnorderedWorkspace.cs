@@ -23,6 +23,8 @@ internal sealed class UnorderedWorkspace(AttemptPath path, RequestOptions option
     private readonly SortedList<EntryKey, (UnorderedHoldResponse Hold, CommandRun Run)> _keys = new(KeyOrder);
     private long _bytes;
 
+    public bool IsRepeated { get; init; }
+
     public IEnumerable<Address> Coordinators => _keys.Values.Select(static key => key.Hold.Coordinator);
 
     private static Comparer<EntryKey> KeyOrder { get; } = Comparer<EntryKey>.Create(static (one, other) =>
@@ -38,7 +40,10 @@ internal sealed class UnorderedWorkspace(AttemptPath path, RequestOptions option
     public GatewayOperationRequest HoldOf(EntryKey key, Address replyTo)
     {
         TurnVerb verb = _keys.Count == 0 || KeyOrder.Compare(_keys.Keys[^1], key) < 0 ? TurnVerb.Wait : TurnVerb.Try;
-        var hold = new UnorderedHold(verb, path == AttemptPath.WithoutMajority ? OrderNeed.Optional : OrderNeed.None);
+        var hold = new UnorderedHold(verb, path == AttemptPath.WithoutMajority ? OrderNeed.Optional : OrderNeed.None)
+        {
+            ReadsAllOwners = IsRepeated,
+        };
         return new(key, hold, options with { ObjectBytesMax = Math.Max(1, bytesMax - _bytes) }, replyTo);
     }
 

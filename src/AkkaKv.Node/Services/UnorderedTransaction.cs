@@ -15,7 +15,11 @@ internal sealed class UnorderedTransaction(
     INodeRuntime runtime, GatewayCalls gateways, AttemptOptions options, int valueBytesMax, Action<TransactionResponse> written)
     : ICommandTransaction
 {
-    private readonly UnorderedWorkspace _workspace = new(options.Path, options.Options, valueBytesMax, options.ReplyBytesMax);
+    private readonly UnorderedWorkspace _workspace = new(options.Path, options.Options, valueBytesMax, options.ReplyBytesMax)
+    {
+        IsRepeated = options.IsRepeated,
+    };
+
     private readonly HashSet<Address> _ended = [];
     private IReadOnlyList<EntryKey> _declared = options.Keys;
 
@@ -45,6 +49,12 @@ internal sealed class UnorderedTransaction(
     {
         if (!_workspace.Rounds().TryGetValue(out UnorderedWrite[][]? rounds, out KvError? error))
             return error;
+
+        // A key that has lost its turn may have changed, also one that was only read. So far no write can be half done.
+        UnorderedCheckResponse?[] checks = await Task.WhenAll(_workspace.Coordinators.Except(_ended).Select(async coordinator =>
+            await gateways.AskAsync<UnorderedCheckResponse>(coordinator, static to => new UnorderedCheckRequest(to), default)));
+        if (!Array.TrueForAll(checks, static check => check is { IsHeld: true }))
+            return TransactionErrors.Conflict;
         List<KvError?> outcomes = [];
         for (int at = 0; at < rounds.Length && error is null; at++)
         {

@@ -39,19 +39,26 @@ internal static class TurnMessages
         writer.Number((uint)request.Verb);
         writer.Fixed((ulong)request.SentAt.Ticks);
         writer.Address(request.ReplyTo);
+        writer.Flag(request.HasOtherOwner);
     }
 
     private static TurnRequest UnpackRequest(ref PackedReader reader) => new(
         reader.Key(),
         (TurnVerb)Fields.IntOf(reader.Number32(), 0, (int)TurnVerb.Release, "the verb of a turn"),
         new TimeSpan((long)reader.Fixed()),
-        reader.Address());
+        reader.Address())
+    {
+        HasOtherOwner = reader.Flag(),
+    };
 
     private static void Pack(ref PackedWriter writer, TurnResponse response)
     {
+        writer.Node(response.Owner);
         writer.Flag(response.IsGranted);
         writer.Fixed((ulong)response.SentAt.Ticks);
+        writer.Flag(response.IsStopping);
     }
 
-    private static TurnResponse UnpackResponse(ref PackedReader reader) => new(reader.Flag(), new TimeSpan((long)reader.Fixed()));
+    private static TurnResponse UnpackResponse(ref PackedReader reader) =>
+        new(reader.Node(), reader.Flag(), new TimeSpan((long)reader.Fixed())) { IsStopping = reader.Flag() };
 }

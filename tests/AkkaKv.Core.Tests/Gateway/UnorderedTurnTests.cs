@@ -1,4 +1,5 @@
 using AkkaKv.Api;
+using AkkaKv.Core.Coordination;
 using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Ring;
@@ -89,6 +90,52 @@ public sealed class UnorderedTurnTests
         UnorderedWorkspace.FailureOf([OrderErrors.NoTurn(), OrderErrors.NoTurn()]).ShouldBe(OrderErrors.NoTurn());
         UnorderedWorkspace.FailureOf([null, OrderErrors.NoTurn()])!.Outcome.ShouldBe(KvOutcome.Indeterminate);
     }
+
+    [Fact]
+    public void The_return_of_the_first_owner_ends_the_turn_at_the_second_and_moves_its_queue()
+    {
+        (NodeId first, NodeId client) = (_world.OwnersOf(Key)[0], _world.OwnersOf(Key)[2]);
+        _world.Split([first]);
+        Address holder = Hold(client);
+        ulong waiting = Start(client, "append k x", OwnN);
+        IsHeld(holder).ShouldBeTrue();
+
+        _world.Loses = (_, _, _) => false;
+        Array.ForEach([.. _world.Nodes.Where(node => node != first)], node => _world.Connect(node, first));
+
+        (_world.Finish(waiting), IsHeld(holder)).ShouldBe(("1", false));
+    }
+
+    [Fact]
+    public void An_owner_that_stops_passes_its_queue_on_when_its_last_turn_has_ended()
+    {
+        NodeId[] owners = _world.OwnersOf(Key);
+        Address holder = Hold(owners[2]);
+        _world.Wait<GatewayDrainResponse>(_world.Ask(owners[0], to => new GatewayDrainRequest(to))).ShouldBe(new(1));
+        ulong waiting = Start(owners[1], "append k x", OwnN);
+        _world.Advance(TimeSpan.FromMilliseconds(600));
+        _world.Reply<GatewayOperationResponse>(waiting).ShouldBeNull();
+
+        _world.Post(holder, new UnorderedHoldEnded());
+
+        _world.Finish(waiting).ShouldBe("1");
+        _world.Trace.Last(sent => sent.Message is TurnResponse { IsGranted: true }).From.Node.ShouldBe(owners[1]);
+    }
+
+    [Fact]
+    public void A_short_command_on_a_long_string_needs_memory_for_the_string()
+    {
+        _world.Finish(Start(_world.Nodes[0], "setrange k 99999 x", OwnN)).ShouldBe("100000");
+        _world.Trace.Clear();
+
+        _world.Finish(Start(_world.Nodes[0], "append k x", OwnN)).ShouldBe("100001");
+
+        _world.Trace.Select(sent => sent.Message).OfType<GetResponse>().First().Result.Error!.Code.ShouldBe(KvErrorCode.ObjectTooLarge);
+        var effects = new LargeEffects();
+        (effects.TryEnter(128 << 20), effects.TryEnter(1)).ShouldBe((true, false));
+    }
+
+    private bool IsHeld(Address holder) => _world.Wait<UnorderedCheckResponse>(_world.Ask(holder, to => new UnorderedCheckRequest(to))).IsHeld;
 
     private static UnorderedWorkspace WorkspaceOf(RequestOptions options) => new(AttemptPath.WithoutMajority, options, 1 << 20, 1 << 20);
 
