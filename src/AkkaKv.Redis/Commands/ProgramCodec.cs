@@ -70,10 +70,13 @@ internal static class ProgramCodec
 
     /// <summary>The bucket, the name and the watched version of each key.</summary>
     public static Request RequestOf(IEnumerable<UsedKey> keys) => Request.Of(
-        "keys", [.. keys.SelectMany(static used => new[] { Bytes(used.Key.Bucket), used.Key.Name.ToArray(), Bytes(used.Watched) })]);
+        "keys", [.. keys.SelectMany(static used => new[] { Bytes(used.Key.Bucket), used.Key.Name.ToArray(), WatchOf(used) })]);
 
     public static UsedKey[] KeysOf(Request request) => [.. request.Parts.Skip(1).Chunk(3)
-        .Select(static one => new UsedKey(new(Encoding.UTF8.GetString(one[0]), one[1]), TextOrNull(one[2])))];
+        .Select(static one => new UsedKey(new(Encoding.UTF8.GetString(one[0]), one[1]), TextOrNull(one[2])?[1..]))];
+
+    // An absent strong key has an empty version, which must differ from no watch.
+    private static byte[] WatchOf(UsedKey used) => used.Watched is null ? [] : Bytes($"={used.Watched}");
 
     private static Request LoginOf(Principal user, IPAddress? address) => new(
     [
