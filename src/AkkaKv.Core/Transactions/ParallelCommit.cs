@@ -208,17 +208,19 @@ internal sealed class ParallelCommit(TransactionId id, TransactionAttempt attemp
         {
             Discard(context);
         }
-        else if (error is not null && context.Now < _givesUpAt && _wideQuorum is null)
+        else if (error is not null && MayRetry(context))
         {
             KeyCalls.RetryLater(context, Decide);
         }
         else
         {
             // Also without a record: it may have been removed after the commit.
-            // A wide quorum is not tried again, because a lost owner would keep the keys held. Recovery needs only a majority.
             End(context, TransactionErrors.Undecided());
         }
     }
+
+    // A wide quorum is not tried again, because a lost owner would keep the keys held. Recovery needs only a majority.
+    private bool MayRetry(IActorContext context) => context.Now < _givesUpAt && _wideQuorum is null;
 
     private void Acknowledge(IActorContext context)
     {
@@ -240,7 +242,7 @@ internal sealed class ParallelCommit(TransactionId id, TransactionAttempt attemp
         bool areApplied = !Array.Exists(_written, static one => one.NeedsRelease);
         if (areApplied)
             records.Return(context, _decision);
-        if (!areApplied && context.Now < _givesUpAt)
+        if (!areApplied && MayRetry(context))
             KeyCalls.RetryLater(context, Apply);
         else
             End(context, areApplied ? null : TransactionErrors.Undecided());
