@@ -175,8 +175,10 @@ internal sealed class BucketWorkload(SimWorld world, SimNetwork network, long du
         world.RunUntil(() => IsOver, long.MaxValue);
     }
 
+    // The settled members have entered the newest decision, unless most voters have lost it with their directories.
     private string? RetiredKey() => world.Members
-        .SelectMany(node => (node.Life?.Store.KeysOf(StoreSpace.Objects) ?? []).Where(world.Ring.Buckets.IsRetired)
+        .SelectMany(node => (node.Life?.Store.KeysOf(StoreSpace.Objects) ?? [])
+            .Where((world.Line.EnteredBy(node)?.Buckets ?? world.Ring.Buckets).IsRetired)
             .Select(key => $"{key} on {node.Id}"))
         .FirstOrDefault();
 
