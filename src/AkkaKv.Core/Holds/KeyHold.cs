@@ -24,6 +24,9 @@ internal sealed class KeyHold(TransactionId id, NodeId? via, TimeSpan since)
     private static readonly TimeSpan RenewalPatience = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan SilenceMax = TimeSpan.FromSeconds(4);
 
+    // A coordinator that only seems unreachable still has time to answer.
+    private static readonly TimeSpan CutPatience = TimeSpan.FromMilliseconds(400);
+
     private TimeSpan _heardAt = since;
     private TimeSpan? _askedAt;
 
@@ -74,9 +77,12 @@ internal sealed class KeyHold(TransactionId id, NodeId? via, TimeSpan since)
     public bool TryKeep(IActorContext context, StoreKey key, bool othersWait)
     {
         Draft?.Large?.Renew();
+
+        // All holds of a dead node must lapse together. A client that takes its keys in turn would otherwise wait at each.
+        bool isCut = HolderLinks.Of(context).IsCut(via ?? id.Coordinator.Node);
         if (_askedAt is { } asked)
-            return context.Now - asked < RenewalPatience;
-        if (context.Now - _heardAt > (othersWait ? WantedSilenceMax : SilenceMax))
+            return context.Now - asked < (isCut ? CutPatience : RenewalPatience);
+        if (context.Now - _heardAt > (othersWait || isCut ? WantedSilenceMax : SilenceMax))
         {
             // The notice of an older transaction may have been lost.
             IsWanted = false;

@@ -66,6 +66,7 @@ internal sealed class PartitionView(GatewayOptions gateway, ReplicaOptions repli
         (Ring, Reachability, _lastQuorum) = (ring, reachability, ((-1, false), default));
         if (!IsKnown)
             return;
+        HolderLinks.Of(context).Reachable = reachability.Reachable;
         Replica = Replica.At(ring.Formats);
         Owners = JointOwners.Of(ring, (int)context.Self.Number);
         All = (uint)((1UL << Owners.Count) - 1);
