@@ -211,7 +211,7 @@ internal sealed class ClusterCommand(Terminal terminal, ConnectionFlags connecti
         if (connection.IsJson(parse))
             JsonText.Print(terminal, new { plan, estimate = estimate.Json() });
         else
-            new PlanPrinter(terminal).Print(plan, estimate);
+            new PlanPrinter(terminal).Print(plan, estimate, PlanPlaces.Of(plan, members));
         return ExitCode.Ok;
     }
 

@@ -9,7 +9,7 @@ namespace AkkaKv.Cli.Output;
 /// <summary>Prints a plan: the staged changes, the moves, and the balance before and after.</summary>
 internal sealed class PlanPrinter(Terminal terminal)
 {
-    public void Print(ChangePlanInfo plan, PlanEstimate estimate)
+    public void Print(ChangePlanInfo plan, PlanEstimate estimate, PlanPlaces places)
     {
         var output = TextPrinter.ForOut(terminal);
         foreach (ClusterChange change in plan.Staged)
@@ -34,26 +34,26 @@ internal sealed class PlanPrinter(Terminal terminal)
                 + $"{Shown.Count(PlanEstimate.BytesPerSecond)} bytes a second.");
         if (estimate.Unknown.Count > 0)
             output.WriteLine($"! {string.Join(", ", estimate.Unknown)} did not report their bytes, so the average of the others is used.");
-        PrintLoads(plan);
+        PrintLoads(places);
         foreach (string warning in plan.Warnings)
             output.WriteLine("! " + warning);
         output.WriteLine(string.Create(CultureInfo.InvariantCulture, $"Start it with 'akkakv cluster commit --epoch {plan.Epoch}'."));
     }
 
-    private void PrintLoads(ChangePlanInfo plan)
+    private void PrintLoads(PlanPlaces places)
     {
-        var before = plan.Before.ToDictionary(load => load.Node, StringComparer.Ordinal);
-        var after = plan.After.ToDictionary(load => load.Node, StringComparer.Ordinal);
+        var before = places.Before.ToDictionary(load => load.Node, StringComparer.Ordinal);
+        var after = places.After.ToDictionary(load => load.Node, StringComparer.Ordinal);
         TablePrinter.ForOut(terminal).Print(
-            ["NODE", "ZONE", "WEIGHT", "REPLICAS BEFORE", "AFTER", "SHARE BEFORE", "AFTER"],
+            ["NODE", places.Heading, "WEIGHT", "REPLICAS BEFORE", "AFTER", "SHARE BEFORE", "AFTER"],
             before.Keys
                 .Union(after.Keys, StringComparer.Ordinal)
                 .Order(StringComparer.Ordinal)
                 .Select(node => Cells(node, before.GetValueOrDefault(node), after.GetValueOrDefault(node))));
         TextPrinter.ForOut(terminal).WriteLine(string.Create(
             CultureInfo.InvariantCulture,
-            $"balance {Balance(plan.Before):0.000} before, {Balance(plan.After):0.000} after (mean ÷ hottest; 1 is even)"));
-        TextPrinter.ForOut(terminal).WriteLine($"zones {Zones(plan.Before)} before, {Zones(plan.After)} after (replicas in each)");
+            $"balance {Balance(places.Before):0.000} before, {Balance(places.After):0.000} after (mean ÷ hottest; 1 is even)"));
+        TextPrinter.ForOut(terminal).WriteLine($"zones {Zones(places.Before)} before, {Zones(places.After)} after (replicas in each)");
     }
 
     private static IReadOnlyList<string> Cells(string node, LoadInfo? before, LoadInfo? after)

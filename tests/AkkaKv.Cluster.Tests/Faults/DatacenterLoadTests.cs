@@ -78,6 +78,8 @@ public sealed class DatacenterLoadTests(ITestOutputHelper output)
                 (int code, string text) = await ChildProcess.RunAsync(
                     [Programs.Dotnet, "exec", Programs.CommandLineTool, .. command.Split(' '), $"--endpoint={east[0].Url}"], cluster.Work.Path);
                 code.ShouldBe(0, text);
+                if (command == "cluster plan")
+                    Array.ForEach([.. east, .. west], node => text.ShouldMatch($"{node.Name} +{DatacenterOf(node)} "));
                 output.WriteLine($"after {load.Rounds} rounds: {command}");
             }
         }
