@@ -36,10 +36,7 @@ internal sealed class MigrationRun(
     {
         _ = changes.TakeGap();
         foreach ((int database, long keys) in await ClaimAllAsync())
-        {
-            if (await RetryAsync(() => claims.IsEmptyAsync(database)))
-                await ScanAsync(sides.Source, database, keys, CopyMode.Write);
-        }
+            await CopyIfEmptyAsync(database, keys);
 
         // A cursor is of no use after a restart, so without a feed only an unbroken comparison proves anything.
         for (int retries = _retries; (await CompareAllAsync() > 0 || retries < _retries) && feed is null; retries = _retries)
@@ -63,6 +60,18 @@ internal sealed class MigrationRun(
     }
 
     private Task<(int Database, long Keys)[]> ClaimAllAsync() => RetryAsync(() => ClaimAllAsync(sides.Source, claims, changes));
+
+    private async Task CopyIfEmptyAsync(int database, long keys)
+    {
+        if (!await RetryAsync(() => claims.IsEmptyAsync(database)))
+        {
+            Progress.Announce($"database {database}: not empty in the cluster, so only the keys that differ are copied");
+            return;
+        }
+
+        long copied = await ScanAsync(sides.Source, database, keys, CopyMode.Write);
+        Progress.Announce($"database {database}: copied {Shown.Count(copied)} keys");
+    }
 
     private async Task FollowAsync(ReplicationFeed replica, Func<TimeSpan?> quiet)
     {

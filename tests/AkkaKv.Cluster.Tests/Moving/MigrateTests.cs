@@ -24,6 +24,22 @@ public sealed class MigrateTests(ITestOutputHelper output, SharedCluster shared)
     public Task It_follows_Redis_through_breaks_of_both_sides() =>
         shared.RunAsync(output, cluster => FollowAsync(cluster, RealRedis.Programs[0], new Random(0)));
 
+    [ToolFact(RealRedis.IsInstalled)]
+    public Task It_reports_how_many_keys_it_has_copied() => shared.RunAsync(output, async cluster =>
+    {
+        await using var redis = new RealRedis();
+        await redis.StartAsync();
+        redis.Run("mset a 1 b 2", "setrange large 100000 x", $"set {new string('k', 2000)} refused", "select 2", "mset c 3 d 4");
+
+        string first = await cluster.ExpectAsync(7, "migrate", redis.Url, "--scan");
+        first.ShouldContain("database 0: copied 3 keys");
+        first.ShouldContain("database 2: copied 2 keys");
+
+        redis.Run("select 2", "set e 5");
+        string second = await cluster.ExpectAsync(7, "migrate", redis.Url, "--scan", "--replace");
+        second.ShouldMatch("(?s)database 2: not empty in the cluster.*brought 1 up to date");
+    });
+
     [Trait(Tier.Name, Tier.Full)]
     [ToolFact("test -n \"$AKKAKV_REDIS_SERVERS\"")]
     public async Task It_follows_random_writes_of_other_releases()
