@@ -1,5 +1,6 @@
 using AkkaKv.Simulation.Faults;
 using AkkaKv.Simulation.Running;
+using AkkaKv.Simulation.Seeds;
 using AkkaKv.Simulation.World;
 
 namespace AkkaKv.Simulation.Tests;
@@ -27,6 +28,16 @@ public sealed class DrawTests
         Drawn("--changes never").ShouldAllBe(run => !run.Resize && run.Changes == Occurrence.Never);
         Drawn("--formats held").ShouldAllBe(run => !run.Ordered && !run.Transfers && !run.Pages && !run.Expiry && !run.Resize);
     }
+
+    [Theory]
+    [InlineData("--transactions")]
+    [InlineData("--transfers")]
+    public void Both_names_turn_on_transactions_and_the_present_one_is_printed(string flag) =>
+        Drawn("--exact " + flag).ShouldAllBe(run => run.Transfers && run.Command.Contains(" --transactions", StringComparison.Ordinal));
+
+    [Fact]
+    public void A_renamed_flag_is_drawn_by_the_same_seeds() => Drawn("--formats newest")
+        .ShouldAllBe(run => run.Transfers == new SeedStreams(run.Seed).Of("draw--transfers").Chance(0.8));
 
     [Fact]
     public void The_printed_command_has_the_whole_draw()

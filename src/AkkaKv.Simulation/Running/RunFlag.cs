@@ -19,8 +19,8 @@ internal sealed record RunFlag(
             "Structured values have tiny pages."),
         new("--strong", 0.2, NeedsOrder: false, run => run.Strong, (run, on) => run with { Strong = on },
             "Further clients use strong keys and a lock."),
-        new("--transfers", 0.8, NeedsOrder: true, run => run.Transfers, (run, on) => run with { Transfers = on },
-            "Further clients run transactions, and commands on their keys."),
+        new("--transactions", 0.8, NeedsOrder: true, run => run.Transfers, (run, on) => run with { Transfers = on },
+            "Further clients run transactions, and commands on their keys.") { FormerName = "--transfers" },
         new("--refuse", 0.7, NeedsOrder: true, run => run.Refuse, (run, on) => run with { Refuse = on },
             "Commands are refused without a majority, so no split excuses a reply."),
         new("--expiry", 0.6, NeedsOrder: true, run => run.Expiry, (run, on) => run with { Expiry = on },
@@ -52,4 +52,7 @@ internal sealed record RunFlag(
         new("--backups", 0.3, NeedsOrder: true, run => run.Backups, (run, on) => run with { Backups = on },
             "An operator takes backups of one instant, and a client uploads large values."),
     ];
+
+    /// <summary>A released name that is still accepted. It also names the flag's random stream, so each seed keeps its draw.</summary>
+    public string? FormerName { get; init; }
 }

@@ -48,7 +48,8 @@ internal sealed record SeedDraw
         };
         foreach (RunFlag flag in RunFlag.All)
         {
-            if (streams.Of("draw" + flag.Name).Chance(flag.Chance) && !(flag.NeedsOrder && run.Formats == FormatScenario.Held))
+            bool isDrawn = streams.Of("draw" + (flag.FormerName ?? flag.Name)).Chance(flag.Chance);
+            if (isDrawn && !(flag.NeedsOrder && run.Formats == FormatScenario.Held))
                 run = flag.With(run, true);
         }
 

@@ -35,7 +35,7 @@ internal sealed class SweepArguments
     private readonly Option<Occurrence?> _ids =
         When("--ids", "Whether clients ask for unique ids: always, never or sometimes (the default).");
 
-    private readonly Option<bool>[] _flags = [.. RunFlag.All.Select(static flag => CheckedOption.Flag(flag.Name, flag.Description))];
+    private readonly Option<bool>[] _flags = [.. RunFlag.All.Select(OptionOf)];
     private readonly Option<bool> _exact = CheckedOption.Flag("--exact", "The seed adds no flag, and draws neither nodes nor level.");
 
     private readonly Option<FormatScenario?> _formats = CheckedOption.Of<FormatScenario?>(
@@ -109,6 +109,14 @@ internal sealed class SweepArguments
 
         // An array option that is not given has an empty value, which would mean no faults.
         return parse.IsGiven(_faults) ? run with { Faults = parse.GetValue(_faults)! } : run;
+    }
+
+    private static Option<bool> OptionOf(RunFlag flag)
+    {
+        Option<bool> option = CheckedOption.Flag(flag.Name, flag.Description);
+        if (flag.FormerName is { } former)
+            option.Aliases.Add(former);
+        return option;
     }
 
     private static Option<int?> Count(string name, string value, string description, int max) => CheckedOption.Of<int?>(
