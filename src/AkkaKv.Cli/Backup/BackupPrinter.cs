@@ -39,6 +39,7 @@ internal sealed class BackupPrinter(Terminal terminal, bool isJson)
             ["NODE", "KEYS", "FILES", "BYTES"],
             backup.Manifest.Nodes.Select(static IReadOnlyList<string> (node) =>
                 [node.Node, Shown.Count(node.Keys), Shown.Count(node.Files.Count), Shown.Count(BytesOf(node))]));
+        terminal.Error.WriteLine("KEYS counts each node's replicas, with deleted keys and internal records. A restore counts a key once");
         string without = backup.Manifest.Without.Count == 0 ? "" : $", without {string.Join(", ", backup.Manifest.Without)}";
         terminal.OutText.WriteLine($"{backup.Folder} is verified: the cluster at {Shown.Moment(backup.Manifest.StartedAt)}{without}");
         terminal.OutText.WriteLine(backup.Instant ? "it is of one instant" : "it is not of one instant");

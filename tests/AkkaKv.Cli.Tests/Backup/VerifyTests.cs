@@ -12,6 +12,7 @@ public sealed class VerifyTests
 {
     [Theory]
     [InlineData(true, 0, "decoded the values of 1 keys")]
+    [InlineData(true, 0, "KEYS counts each node's replicas")]
     [InlineData(false, 10, "b/k cannot be restored")]
     public async Task A_value_with_a_right_checksum_must_also_decode(bool isValid, int code, string text)
     {
