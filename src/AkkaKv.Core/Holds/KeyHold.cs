@@ -24,7 +24,7 @@ internal sealed class KeyHold(TransactionId id, NodeId? via, TimeSpan since)
     private static readonly TimeSpan RenewalPatience = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan SilenceMax = TimeSpan.FromSeconds(4);
 
-    // A coordinator that only seems unreachable still has time to answer.
+    // Others wait less for a coordinator that the question has probably not reached.
     private static readonly TimeSpan CutPatience = TimeSpan.FromMilliseconds(400);
 
     private TimeSpan _heardAt = since;
@@ -79,9 +79,9 @@ internal sealed class KeyHold(TransactionId id, NodeId? via, TimeSpan since)
         Draft?.Large?.Renew();
 
         // All holds of a dead node must lapse together. A client that takes its keys in turn would otherwise wait at each.
-        bool isCut = HolderLinks.Of(context).IsCut(via ?? id.Coordinator.Node);
+        bool isCut = HolderLinks.Of(context).IsCut(id.Coordinator.Node);
         if (_askedAt is { } asked)
-            return context.Now - asked < (isCut ? CutPatience : RenewalPatience);
+            return context.Now - asked < (isCut && othersWait && via is null ? CutPatience : RenewalPatience);
         if (context.Now - _heardAt > (othersWait || isCut ? WantedSilenceMax : SilenceMax))
         {
             // The notice of an older transaction may have been lost.

@@ -93,13 +93,13 @@ public sealed class TransactionTests
     }
 
     [Theory, MemberData(nameof(Buckets))]
-    public void All_holds_of_an_unreachable_coordinator_lapse_within_a_second_although_no_client_waits(string bucket)
+    public void All_holds_of_an_unreachable_coordinator_lapse_together_although_no_client_waits(string bucket)
     {
         _bucket = bucket;
         Abandon(TransactionVerb.Apply, [.. "abcdefgh".Select(key => $"incr {key}")]);
         _world.Trace.Clear();
 
-        _world.Advance(TimeSpan.FromSeconds(1));
+        _world.Advance(TimeSpan.FromSeconds(1.5));
 
         int asked = _world.Trace.Count(sent => sent.Message is IntentAbandoned);
         asked.ShouldBe("abcdefgh".Count(key => _world.CandidatesOf(EntryKey.FromText(bucket, $"{key}"))[0] != Other));
