@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using AkkaKv.Api;
 using AkkaKv.Client.Options;
 using AkkaKv.Client.Sending;
@@ -18,6 +19,9 @@ internal sealed class QueuedCall<T>(EntryKey key, byte[] entry, RequestOptions o
     public Deadline Deadline => deadline;
 
     public Uri? Server { get; set; }
+
+    /// <summary>The unsampled span of its caller; null for none.</summary>
+    public Activity? Span { get; init; }
 
     public CancellationTokenRegistration CancelWith(CancellationToken cancellation) =>
         cancellation.UnsafeRegister(static (call, token) => ((QueuedCall<T>)call!).TrySetCanceled(token), this);

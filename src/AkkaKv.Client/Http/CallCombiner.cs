@@ -32,12 +32,15 @@ internal sealed class CallCombiner<TCall, TResult>(
     {
         (asked, Deadline deadline) = (asked ?? RequestOptions.Default, sender.NewDeadline());
         bool isCrowded = Interlocked.Increment(ref _running) > AloneMax || _queue.IsBusy;
+        CallSpan? span = null;
         try
         {
-            if (isCrowded && MayCombine() && operation.EntryOf(call, asked) is { } entry && _queue.Takes(entry))
+            // A request has one trace header, so a sampled call goes alone.
+            if (isCrowded && MayCombine() && operation.EntryOf(call, asked) is { } entry && _queue.Takes(entry)
+                && (span = CallTelemetry.StartSpan(operation.Name)) is { IsSampled: false })
             {
                 cancellation.ThrowIfCancellationRequested();
-                var queued = new QueuedCall<TResult>(key, entry, asked, deadline);
+                var queued = new QueuedCall<TResult>(key, entry, asked, deadline) { Span = Activity.Current };
                 using CancellationTokenRegistration registration = queued.CancelWith(cancellation);
                 _queue.Add(queued, _sendBatch ??= SendToOwnersAsync);
                 if (await queued.Task.ConfigureAwait(false) is { } result
@@ -46,17 +49,16 @@ internal sealed class CallCombiner<TCall, TResult>(
             }
 
             CallShape shape = operation.ShapeOf(call, asked);
-            return AnswerReader.Read(await sender.SendAsync(shape, deadline, cancellation).ConfigureAwait(false), operation.Read);
+            return AnswerReader.Read(await sender.SendAsync(shape, deadline, span, cancellation).ConfigureAwait(false), operation.Read);
         }
         finally
         {
             Interlocked.Decrement(ref _running);
+            span?.Activity?.Dispose();
         }
     }
 
-    // A request has one trace header.
-    private bool MayCombine() =>
-        _isEnabled && _pause is not { HasPassed: false } && !CallTelemetry.HasSpans && Activity.Current is not { Recorded: true };
+    private bool MayCombine() => _isEnabled && _pause is not { HasPassed: false } && Activity.Current is not { Recorded: true };
 
     private async ValueTask<bool> IsFinalAsync(KvError error, Deadline deadline, CancellationToken cancellation)
     {
@@ -98,6 +100,9 @@ internal sealed class CallCombiner<TCall, TResult>(
             Body = BatchEntries.BodyOf(calls.ConvertAll(static call => call.Entry)),
             Endpoint = endpoint,
         };
+
+        // Without the header of an unsampled trace, the node would begin a trace of its own.
+        Activity.Current = calls.Find(static call => call.Span is { IsStopped: false })?.Span;
         Attempt attempt = await sender.AttemptAsync(shape, calls[0].Deadline).ConfigureAwait(false);
         KvResult<KvResult<TResult>[]> response = AnswerReader.Read(
             attempt, received => KvReader.Results(received, calls.Count, shape.IsRead, operation.ReadEntry), shape.IsRead);

@@ -4,22 +4,32 @@ using AkkaKv.Api.Telemetry;
 
 namespace AkkaKv.Client.Sending;
 
+/// <summary>The sampler's decision on a call. Asking it twice would raise the share of sampled calls.</summary>
+internal readonly record struct CallSpan(Activity? Activity)
+{
+    public bool IsSampled => Activity is { IsAllDataRequested: true } or { Recorded: true };
+}
+
 /// <summary>The span and the duration of a call with all its attempts. They contain neither keys nor the texts of errors.</summary>
 internal static class CallTelemetry
 {
     private static readonly ActivitySource Source = new(TelemetryNames.ClientSource);
 
     /// <summary>True when a listener wants spans or durations.</summary>
-    public static bool IsWanted => HasSpans || OperationMetrics.OfProcess.IsEnabled;
+    public static bool IsWanted => Source.HasListeners() || OperationMetrics.OfProcess.IsEnabled;
 
-    public static bool HasSpans => Source.HasListeners();
+    public static CallSpan StartSpan(string operation) => new(Source.StartActivity(operation, ActivityKind.Client));
 
     public static async Task<Attempt> ObserveAsync(
-        Func<CallShape, Deadline, CancellationToken, Task<Attempt>> send, CallShape shape, Deadline deadline, CancellationToken token)
+        Func<CallShape, Deadline, CancellationToken, Task<Attempt>> send,
+        CallShape shape,
+        Deadline deadline,
+        CallSpan? started,
+        CancellationToken token)
     {
         if (OperationOf(shape) is not ({ } operation, var bucket))
             return await send(shape, deadline, token).ConfigureAwait(false);
-        using Activity? span = Source.StartActivity(operation, ActivityKind.Client);
+        using Activity? span = (started ?? StartSpan(operation)).Activity;
         long startedAt = Stopwatch.GetTimestamp();
         try
         {

@@ -42,9 +42,14 @@ internal sealed class RequestSender : IDisposable
 
     public Task<Attempt> SendAsync(CallShape shape, CancellationToken cancellation) => SendAsync(shape, NewDeadline(), cancellation);
 
-    public Task<Attempt> SendAsync(CallShape shape, Deadline deadline, CancellationToken cancellation) => CallTelemetry.IsWanted
-        ? CallTelemetry.ObserveAsync(RepeatAsync, shape, deadline, cancellation)
-        : RepeatAsync(shape, deadline, cancellation);
+    public Task<Attempt> SendAsync(CallShape shape, Deadline deadline, CancellationToken cancellation) =>
+        SendAsync(shape, deadline, span: null, cancellation);
+
+    /// <remarks>The span is null when the sampler has not seen the call yet.</remarks>
+    public Task<Attempt> SendAsync(CallShape shape, Deadline deadline, CallSpan? span, CancellationToken cancellation) =>
+        CallTelemetry.IsWanted
+            ? CallTelemetry.ObserveAsync(RepeatAsync, shape, deadline, span, cancellation)
+            : RepeatAsync(shape, deadline, cancellation);
 
     private async Task<Attempt> RepeatAsync(CallShape shape, Deadline deadline, CancellationToken cancellation)
     {

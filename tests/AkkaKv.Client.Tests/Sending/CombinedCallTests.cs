@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Text;
 using System.Text.Json;
 using AkkaKv.Api;
@@ -10,6 +11,7 @@ namespace AkkaKv.Client.Tests.Sending;
 public sealed class CombinedCallTests
 {
     private const int Calls = 400;
+    private const int HangingCalls = 4;
 
     [Fact]
     public async Task Concurrent_writes_share_requests_and_each_gets_its_own_result()
@@ -22,6 +24,35 @@ public sealed class CombinedCallTests
         results.Select(result => result.Value.Tag).ShouldBe(Names);
         Written(node).ShouldBe(Names, ignoreOrder: true);
         node.Requests.Count.ShouldBeLessThan(Calls / 2);
+    }
+
+    [Theory]
+    [InlineData(ActivitySamplingResult.None, false)]
+    [InlineData(ActivitySamplingResult.PropagationData, false)]
+    [InlineData(ActivitySamplingResult.None, true)]
+    public async Task The_sampler_sees_each_call_once_and_only_sampled_calls_lose_their_batch(ActivitySamplingResult dropped, bool refuses)
+    {
+        using var node = new FakeNode(request =>
+            refuses && request.Method == "POST" ? FakeAnswer.Problem(403, "forbidden", "not-attempted", retryable: false) : Write(request));
+        using AkkaKvClient client = ClientOf(node);
+        using var parent = new Activity("unsampled");
+        (ActivityTraceId trace, int asked, int recorded) = (parent.Start().TraceId, 0, 0);
+        using var listener = new ActivityListener
+        {
+            ShouldListenTo = source => source.Name == "AkkaKv.Client",
+            Sample = (ref call) => call.Parent.TraceId != trace ? ActivitySamplingResult.None
+                : Interlocked.Increment(ref asked) % 40 == 0 ? ActivitySamplingResult.AllDataAndRecorded
+                : dropped,
+            ActivityStopped = span => Interlocked.Add(ref recorded, span is { Recorded: true, DisplayName: "put b" } ? 1 : 0),
+        };
+        ActivitySource.AddActivityListener(listener);
+
+        (await PutAllAsync(client)).ShouldAllBe(result => result.IsSuccess);
+
+        (asked, recorded).ShouldBe((HangingCalls + Calls, Calls / 40));
+        node.Requests.Count(request => request.Method == "PUT").ShouldBeInRange(recorded, refuses ? asked : Calls / 2);
+        node.Requests.Where(request => request.Method == "POST").Select(request => request.Header("traceparent"))
+            .ShouldAllBe(header => header != null && header.EndsWith("-00", StringComparison.Ordinal));
     }
 
     [Fact]
@@ -118,7 +149,7 @@ public sealed class CombinedCallTests
     private static Task<KvResult<WriteReceipt>[]> PutAllAsync(AkkaKvClient client)
     {
         // These never end, so that the calls are concurrent however fast the node responds.
-        for (int call = 0; call < 4; call++)
+        for (int call = 0; call < HangingCalls; call++)
             _ = PutAsync(client, "hang0");
         return Task.WhenAll(Names.Select(name => PutAsync(client, name)));
     }
