@@ -148,6 +148,19 @@ await run({
     await see(/No change is staged/);
   },
 
+  async 'Staged datacenters are named, also in the command for a new node'() {
+    await first.json('POST', '/cluster/changes', { kind: 'replicas', node: '*', datacenters: 'east=2,north=1' });
+    await type('Datacenter', 'north');
+    await press('Stage and plan');
+    await see(/The replicas become east=2,north=1/, card('Staged changes'));
+    await see(/node-2 gets the zone west, in the datacenter north/, card('Staged changes'));
+    await see(/,datacenter=north/, card('Add a node'));
+    await press('Unstage node-2');
+    await press('Unstage *');
+    await see(/No change is staged/);
+    await type('Datacenter', '');
+  },
+
   async 'A change that waits for an absent node shows in every view, and is aborted'() {
     await choose('Change', 'join');
     await type('New name', 'spare');

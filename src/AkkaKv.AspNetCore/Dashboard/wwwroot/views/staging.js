@@ -5,20 +5,24 @@ import { confirmByName } from '../parts/confirm.js';
 import { checkbox, fields, form, input, select, submit } from '../parts/controls.js';
 import { card, note, row } from '../parts/layout.js';
 
+const newMember = ['name', 'endpoint', 'http', 'datacenter', 'zone', 'weight'];
 const kinds = {
   leave: { parts: ['node', 'dead'], describe: () => 'leaves' },
-  join: { parts: ['name', 'endpoint', 'http', 'zone', 'weight'], describe: member => `joins at ${member.endpoint}` },
-  replace: { parts: ['node', 'name', 'endpoint', 'http', 'zone', 'weight', 'dead'], describe: member => `is replaced by ${member.name}` },
+  join: { parts: newMember, describe: member => `joins at ${member.endpoint}` },
+  replace: { parts: ['node', ...newMember, 'dead'], describe: member => `is replaced by ${member.name}` },
   weight: { parts: ['node', 'weight'], describe: member => `gets the weight ${member.weight}` },
-  zone: { parts: ['node', 'zone'], describe: member => member.zone ? `gets the zone ${member.zone}` : 'gets no zone' },
+  zone: { parts: ['node', 'datacenter', 'zone'], describe: member => member.zone ? `gets the zone ${member.zone}` : 'gets no zone' },
   move: { parts: ['node', 'endpoint', 'http'], describe: member => `moves to ${member.endpoint}` },
 };
 
-const draft = { kind: 'leave', node: '', name: '', endpoint: '', http: '', zone: '', weight: '1', dead: false };
+const draft = { kind: 'leave', node: '', name: '', endpoint: '', http: '', datacenter: '', zone: '', weight: '1', dead: false };
 const has = part => kinds[draft.kind].parts.includes(part);
 
-export const describeChange = ({ kind, node, member, dead, n }) =>
-  kind === 'replicas' ? `N becomes ${n}` : `${node}${dead ? ' is dead and' : ''} ${kinds[kind].describe(member)}`;
+export function describeChange({ kind, node, member, dead, n, datacenters }) {
+  if (kind === 'replicas') return datacenters ? `The replicas become ${datacenters}` : `N becomes ${n}`;
+  const place = member?.datacenter && kinds[kind].parts.includes('datacenter') ? `, in the datacenter ${member.datacenter}` : '';
+  return `${node}${dead ? ' is dead and' : ''} ${kinds[kind].describe(member)}${place}`;
+}
 
 export function stageCard({ changes }) {
   const names = changes.members.map(member => member.name);
@@ -30,6 +34,7 @@ export function stageCard({ changes }) {
       has('name') && input('New name', draft, 'name', { required: true }),
       has('endpoint') && input('Peer address', draft, 'endpoint', { required: true, placeholder: 'host:port' }),
       has('http') && input('URL for clients', draft, 'http', { type: 'url' }),
+      has('datacenter') && input('Datacenter', draft, 'datacenter'),
       has('zone') && input('Zone', draft, 'zone'),
       has('weight') && input('Weight', draft, 'weight', { required: true, inputmode: 'decimal', pattern: '\\d+(\\.\\d+)?' })),
     has('dead') && checkbox('The member is dead and will never return', draft, 'dead'),
@@ -37,9 +42,10 @@ export function stageCard({ changes }) {
 }
 
 async function stage() {
-  const { name, node = name, dead = false, weight = 1, endpoint = '', http = '', zone = '' } =
+  const { name, node = name, dead = false, weight = 1, endpoint = '', http = '', datacenter, zone = '' } =
     Object.fromEntries(kinds[draft.kind].parts.map(part => [part, draft[part]]));
-  const member = draft.kind === 'leave' ? undefined : { name: name ?? node, endpoint, http, zone, weight: Number(weight) };
+  const member = draft.kind === 'leave' ? undefined
+    : { name: name ?? node, endpoint, http, datacenter: datacenter || undefined, zone, weight: Number(weight) };
   const content = () => 'After the commit nothing is fetched from this member. Writes that only it holds are lost.';
   if (dead && !await confirmByName({ title: `Declare ${node} dead`, name: node, content })) return undefined;
   const { detail } = await call('POST', 'cluster/changes', { json: { kind: draft.kind, node, member, dead } });
@@ -59,9 +65,10 @@ export function joinCard({ cluster, changes: { members, staged } }) {
   const portAfter = part => 1 + Math.max(7000, ...taken.map(member => Number(/:(\d+)\/?$/.exec(member[part])?.[1] ?? 0)));
   const [peer, http] = isLocal ? ['endpoint', 'http'].map(part => `127.0.0.1:${portAfter(part)}`) : ['HOST:7101', 'HOST:7001'];
   const { protocol } = new URL(seed);
+  const datacenter = taken.findLast(member => member.datacenter)?.datacenter;
   const command = [
     `akkakv-server --node node-${index}`,
-    `--member name=node-${index},endpoint=${peer},http=${protocol}//${http}`,
+    `--member name=node-${index},endpoint=${peer},http=${protocol}//${http}${datacenter ? `,datacenter=${datacenter}` : ''}`,
     `--join ${seed}`,
     cluster !== 'akkakv' && `--Cluster:Name=${cluster}`,
     protocol === 'https:' ? '--certs certs' : !isLocal && '--insecure',
@@ -69,6 +76,7 @@ export function joinCard({ cluster, changes: { members, staged } }) {
   return card('Add a node',
     h('p', 'Start it with the settings of the other members. It stages its own join, which you then commit here.'),
     h('pre', command.filter(Boolean).join(' \\\n  ')),
+    datacenter && note(`Replace ${datacenter} if the node is in another datacenter.`),
     note('In a checkout, the program is: dotnet run -c Release --project src/AkkaKv.Server --'),
     note(inProgram));
 }
