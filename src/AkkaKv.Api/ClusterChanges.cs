@@ -95,4 +95,9 @@ public sealed record MoveInfo(string From, string To, int Partitions);
 /// <param name="Weight">Its weight.</param>
 /// <param name="Replicas">Replicas of partitions that it holds.</param>
 /// <param name="Share">Its replicas divided by its fair number of them; 1 is even.</param>
-public sealed record LoadInfo(string Node, string Zone, double Weight, int Replicas, double Share);
+public sealed record LoadInfo(string Node, string Zone, double Weight, int Replicas, double Share)
+{
+    /// <summary>Its datacenter; null for none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Datacenter { get; init; }
+}

@@ -211,7 +211,7 @@ internal sealed class ClusterCommand(Terminal terminal, ConnectionFlags connecti
         if (connection.IsJson(parse))
             JsonText.Print(terminal, new { plan, estimate = estimate.Json() });
         else
-            new PlanPrinter(terminal).Print(plan, estimate, PlanPlaces.Of(plan, members));
+            new PlanPrinter(terminal).Print(plan, estimate);
         return ExitCode.Ok;
     }
 

@@ -9,7 +9,7 @@ namespace AkkaKv.Cli.Output;
 /// <summary>Prints a plan: the staged changes, the moves, and the balance before and after.</summary>
 internal sealed class PlanPrinter(Terminal terminal)
 {
-    public void Print(ChangePlanInfo plan, PlanEstimate estimate, PlanPlaces places)
+    public void Print(ChangePlanInfo plan, PlanEstimate estimate)
     {
         var output = TextPrinter.ForOut(terminal);
         foreach (ClusterChange change in plan.Staged)
@@ -34,26 +34,27 @@ internal sealed class PlanPrinter(Terminal terminal)
                 + $"{Shown.Count(PlanEstimate.BytesPerSecond)} bytes a second.");
         if (estimate.Unknown.Count > 0)
             output.WriteLine($"! {string.Join(", ", estimate.Unknown)} did not report their bytes, so the average of the others is used.");
-        PrintLoads(places);
+        PrintLoads(plan);
         foreach (string warning in plan.Warnings)
             output.WriteLine("! " + warning);
         output.WriteLine(string.Create(CultureInfo.InvariantCulture, $"Start it with 'akkakv cluster commit --epoch {plan.Epoch}'."));
     }
 
-    private void PrintLoads(PlanPlaces places)
+    private void PrintLoads(ChangePlanInfo plan)
     {
-        var before = places.Before.ToDictionary(load => load.Node, StringComparer.Ordinal);
-        var after = places.After.ToDictionary(load => load.Node, StringComparer.Ordinal);
+        var before = plan.Before.ToDictionary(load => load.Node, StringComparer.Ordinal);
+        var after = plan.After.ToDictionary(load => load.Node, StringComparer.Ordinal);
+        string place = Shown.PlaceHeading(plan.Before.Concat(plan.After).Select(static load => load.Datacenter));
         TablePrinter.ForOut(terminal).Print(
-            ["NODE", places.Heading, "WEIGHT", "REPLICAS BEFORE", "AFTER", "SHARE BEFORE", "AFTER"],
+            ["NODE", place, "WEIGHT", "REPLICAS BEFORE", "AFTER", "SHARE BEFORE", "AFTER"],
             before.Keys
                 .Union(after.Keys, StringComparer.Ordinal)
                 .Order(StringComparer.Ordinal)
                 .Select(node => Cells(node, before.GetValueOrDefault(node), after.GetValueOrDefault(node))));
         TextPrinter.ForOut(terminal).WriteLine(string.Create(
             CultureInfo.InvariantCulture,
-            $"balance {Balance(places.Before):0.000} before, {Balance(places.After):0.000} after (mean ÷ hottest; 1 is even)"));
-        TextPrinter.ForOut(terminal).WriteLine($"zones {Zones(places.Before)} before, {Zones(places.After)} after (replicas in each)");
+            $"balance {Balance(plan.Before):0.000} before, {Balance(plan.After):0.000} after (mean ÷ hottest; 1 is even)"));
+        TextPrinter.ForOut(terminal).WriteLine($"zones {Zones(plan.Before)} before, {Zones(plan.After)} after (replicas in each)");
     }
 
     private static IReadOnlyList<string> Cells(string node, LoadInfo? before, LoadInfo? after)
@@ -62,7 +63,7 @@ internal sealed class PlanPrinter(Terminal terminal)
         return
         [
             node,
-            shown.Zone,
+            Shown.Place(shown.Datacenter, shown.Zone),
             shown.Weight.ToString("0.##", CultureInfo.InvariantCulture),
             before is null ? "-" : Shown.Count(before.Replicas),
             after is null ? "-" : Shown.Count(after.Replicas),
@@ -79,7 +80,7 @@ internal sealed class PlanPrinter(Terminal terminal)
     }
 
     private static string Zones(IReadOnlyList<LoadInfo> loads) => string.Join(", ", loads
-        .GroupBy(load => load.Zone, StringComparer.Ordinal)
+        .GroupBy(load => Shown.Place(load.Datacenter, load.Zone), StringComparer.Ordinal)
         .OrderBy(zone => zone.Key, StringComparer.Ordinal)
         .Select(zone => $"{(zone.Key.Length > 0 ? zone.Key : "(none)")} {Shown.Count(zone.Sum(load => load.Replicas))}"));
 }

@@ -76,7 +76,7 @@ public static class ChangePlanning
             member.Zone,
             member.Weight,
             ring.ReplicasOf(member.Node),
-            ring.ReplicasOf(member.Node) / FairShareOf(member)))];
+            ring.ReplicasOf(member.Node) / FairShareOf(member)) { Datacenter = member.Datacenter })];
 
         double FairShareOf(RingMember member) => (double)ring.Partitions * ring.RanksOf(member.Datacenter).Count * member.Weight
             / ring.MembersInOrder.Where(other => other.Datacenter == member.Datacenter).Sum(static other => other.Weight);

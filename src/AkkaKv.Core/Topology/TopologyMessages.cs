@@ -159,4 +159,8 @@ public sealed record ChangePlan(
 public sealed record PlannedMove(NodeId From, NodeId To, int Partitions);
 
 /// <param name="Share">Its replicas divided by the share of its weight; 1 is even.</param>
-public sealed record PlannedLoad(NodeId Node, string Zone, double Weight, int Replicas, double Share);
+public sealed record PlannedLoad(NodeId Node, string Zone, double Weight, int Replicas, double Share)
+{
+    /// <inheritdoc cref="RingMember.Datacenter"/>
+    public string? Datacenter { get; init; }
+}

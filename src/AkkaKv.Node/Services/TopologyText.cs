@@ -158,7 +158,8 @@ internal static class TopologyText
             Datacenters = staged.Datacenters?.ToString(),
         };
 
-    private static LoadInfo Of(PlannedLoad load) => new(load.Node.Name, load.Zone, load.Weight, load.Replicas, load.Share);
+    private static LoadInfo Of(PlannedLoad load) =>
+        new(load.Node.Name, load.Zone, load.Weight, load.Replicas, load.Share) { Datacenter = load.Datacenter };
 
     private static MemberProgress Of(TopologyPollResponse status) => new(
         status.From.Name,

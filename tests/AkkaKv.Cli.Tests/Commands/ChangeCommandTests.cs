@@ -1,5 +1,4 @@
 using System.Text;
-using System.Text.Json;
 using System.Text.Json.Nodes;
 using AkkaKv.Cli.Shell;
 using AkkaKv.Cli.Tests.Shell;
@@ -98,35 +97,18 @@ public sealed class ChangeCommandTests : IDisposable
         run.Out.ShouldContain("'akkakv cluster commit --epoch 7'");
     }
 
-    [Theory]
-    [InlineData(null, "replicas", "join", "east/a", "a 4 before, east/a 2, west/b 2 after")]
-    [InlineData("north", "replicas", "join", "north/a", "north/a 4 before, north/a 2, west/b 2 after")]
-    [InlineData("east", "zone", "join", "north/a", "east/a 4 before, north/a 2, west/b 2 after")]
-    [InlineData("east", "weight", "replace", "east/a", "east/a 4 before, east/a 2, west/b 2 after")]
-    public async Task A_plan_shows_the_datacenter_of_each_member_after_the_commit(
-        string? present, string change, string arrival, string place, string sums)
+    [Fact]
+    public async Task A_plan_shows_the_datacenter_of_each_member_after_the_commit()
     {
-        JsonNode plan = JsonNode.Parse(Plan)!, second = plan["staged"]![0]!;
-        (second["kind"], second["node"], second["member"]!["datacenter"]) = (arrival, arrival == "join" ? "node-2" : "old", "west");
-        plan["staged"]!.AsArray().Add(JsonNode.Parse(change == "replicas"
-            ? """{"kind":"replicas","node":"*","datacenters":"east=1,west=1,north=1"}"""
-            : $$"""{"member":{"name":"node-1","endpoint":"","zone":"a","datacenter":"north"},"kind":"{{change}}","node":"node-1"}"""));
-        string members = $$"""
-            [{"name":"node-1","endpoint":"h:1","httpEndpoint":null,"zone":"a","weight":1,"reachable":true,"self":true,"partitions":4,
-            "datacenter":{{JsonSerializer.Serialize(present)}}}]
-            """;
-        _store.Before = request => request.Path switch
-        {
-            "/cluster/plan" => FakeAnswer.Json(200, plan.ToJsonString()),
-            "/cluster/members" => FakeAnswer.Json(200, members),
-            _ => null,
-        };
+        JsonNode plan = JsonNode.Parse(Plan)!;
+        (plan["after"]![0]!["datacenter"], plan["after"]![1]!["datacenter"]) = ("east", "west");
+        _store.Before = request => request.Path == "/cluster/plan" ? FakeAnswer.Json(200, plan.ToJsonString()) : null;
 
         CliRun run = await CliRun.AgainstAsync(_store, "cluster", "plan");
 
         run.Code.ShouldBe(ExitCode.Ok, run.Error);
-        run.Out.ShouldMatch($@"NODE +DATACENTER/ZONE .*\s+node-1 +{place} .*\s+node-2 +west/b ");
-        run.Out.ShouldContain("zones " + sums);
+        run.Out.ShouldMatch(@"NODE +DATACENTER/ZONE .*\s+node-1 +east/a .*\s+node-2 +west/b ");
+        run.Out.ShouldContain("zones a 4 before, east/a 2, west/b 2 after");
     }
 
     [Fact]
