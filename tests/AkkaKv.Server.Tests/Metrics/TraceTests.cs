@@ -150,6 +150,20 @@ public sealed class TraceTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_transaction_on_strong_keys_is_traced_from_its_client_to_the_syncs_of_its_intents()
+    {
+        await using ObservedCluster ordering = await ObservedCluster.StartOrderingAsync();
+        using AkkaKvClient client = ordering.Connect();
+        StrongStep[] puts = [.. "abcd".Select(key => new StrongStep(StepKind.Put, new[] { (byte)key }) { Value = Put.Value })];
+
+        // The first runs find the routes.
+        await Wait.UntilAsync("an intent has its spans", async () =>
+            (await client.ExecuteAsync(new StrongRequest("strong:s", puts))).IsSuccess
+            && _spans.Where(span => span.DisplayName == "disk sync").Select(PathOf).Any(path =>
+                path.StartsWith($"execute strong:s > {WebServer}", StringComparison.Ordinal) && path.Contains(" > step prepare > ")));
+    }
+
+    [Fact]
     public async Task A_put_that_cannot_be_ordered_keeps_its_trace()
     {
         RequestOptions ownN = RequestOptions.One with { N = 1, Order = WriteOrder.Replace };
