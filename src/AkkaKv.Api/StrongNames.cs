@@ -22,5 +22,8 @@ public static class StrongNames
 
     /// <summary>True for the same key, and for two keys of one register.</summary>
     internal static bool ShareObject(EntryKey one, EntryKey other) => one == other
-        || (one.Bucket == other.Bucket && IsStrong(one.Bucket) && RegisterOf(one.Name.Span).SequenceEqual(RegisterOf(other.Name.Span)));
+        || (one.Bucket == other.Bucket && IsStrong(one.Bucket) && ShareRegister(one.Name.Span, other.Name.Span));
+
+    internal static bool ShareRegister(ReadOnlySpan<byte> one, ReadOnlySpan<byte> other) =>
+        RegisterOf(one).SequenceEqual(RegisterOf(other));
 }

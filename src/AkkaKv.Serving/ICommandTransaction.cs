@@ -13,6 +13,9 @@ internal readonly record struct CommandStep(EntryKey Key, byte[][]? Parts, bool 
 /// <param name="BeganAt">The cluster's time at the first attempt. The older of two transactions goes first.</param>
 internal sealed record AttemptOptions(RequestOptions Options, DateTimeOffset BeganAt)
 {
+    /// <summary>A transaction with a larger program or result runs on its client's node, which has reserved memory for it.</summary>
+    public const int ProgramBytesMax = 256 << 10;
+
     public AttemptPath Path { get; init; } = AttemptPath.Ordered;
 
     /// <summary>It only reads, holds no key, and fails if one changes.</summary>

@@ -30,7 +30,7 @@ internal sealed class RegisterParts
     public EntryKey[] Registers { get; }
 
     public static bool AreSeveral(StrongRequest request) => request.Steps.Count > 1 && request.Steps.Any(
-        step => !StrongNames.RegisterOf(step.Key.Span).SequenceEqual(StrongNames.RegisterOf(request.Steps[0].Key.Span)));
+        step => !StrongNames.ShareRegister(step.Key.Span, request.Steps[0].Key.Span));
 
     public static bool IsProgram(ReadOnlyMemory<byte> body) => body.Span is [ProgramKind, ..];
 

@@ -12,9 +12,6 @@ namespace AkkaKv.Node.Services;
 /// <remarks>Each register that takes part in the outcome records the request's id, so a repetition finds that outcome.</remarks>
 internal sealed class StrongTransaction(INodeRuntime runtime, GatewayCalls gateways, RegisterParts parts)
 {
-    // A larger request or result stays on its client's node, which has reserved memory for it.
-    private const int ProgramBytesMax = 256 << 10;
-
     // That of the present attempt, once its steps have run on this node.
     private StrongResult? _pending;
 
@@ -27,7 +24,7 @@ internal sealed class StrongTransaction(INodeRuntime runtime, GatewayCalls gatew
 
         // A group has one timeout. A read holds no key at first, so it waits for no commit that it could share.
         bool mayShare = formats >= FormatLevel.ParallelCommits && Request is { IsRead: false, Timeout: null }
-            && Request.Steps.Sum(static step => step.Key.Length + step.Value.Length) <= ProgramBytesMax;
+            && Request.Steps.Sum(static step => step.Key.Length + step.Value.Length) <= AttemptOptions.ProgramBytesMax;
         var options = new AttemptOptions(new RequestOptions(Timeout: Request.Timeout), clock.GetUtcNow())
         {
             IsOptimistic = Request.IsRead,
@@ -76,7 +73,7 @@ internal sealed class StrongTransaction(INodeRuntime runtime, GatewayCalls gatew
         if (error is not null || !(await RunStepsAsync(transaction)).TryGetValue(out _pending, out error))
             return (default, error);
         ReadOnlyMemory<byte> forOrigin = options.Origin is null ? default : RegisterCodec.Encode(_pending);
-        error = forOrigin.Length > ProgramBytesMax
+        error = forOrigin.Length > AttemptOptions.ProgramBytesMax
             ? TransactionErrors.MustRunAlone
             : await transaction.CommitAsync(forOrigin, hasEffects: false);
         return (committed, error);

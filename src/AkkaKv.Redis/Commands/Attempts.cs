@@ -192,7 +192,7 @@ internal sealed class Attempts(RedisClient client, IEnumerable<EntryKey> keys)
     private async ValueTask<Reply> CommitAsync(KeyTransaction transaction)
     {
         await RunBodyAsync(transaction);
-        if (_options.Origin is not null && transaction.Result.Bytes.Length > ProgramCodec.BytesMax)
+        if (_options.Origin is not null && transaction.Result.Bytes.Length > AttemptOptions.ProgramBytesMax)
             throw RedisException.Of(TransactionErrors.MustRunAlone);
         using EffectOrder.Place? place = transaction.Effects.Count == 0 ? null : Node.Effects.Take(_plan.MayShare ? [.. _used] : []);
         await transaction.CommitAsync();

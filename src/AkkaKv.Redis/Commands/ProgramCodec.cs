@@ -6,6 +6,7 @@ using AkkaKv.Api.Security;
 using AkkaKv.Commands.Protocol;
 using AkkaKv.Redis.Clients;
 using AkkaKv.Redis.Execution;
+using AkkaKv.Serving;
 
 namespace AkkaKv.Redis.Commands;
 
@@ -29,9 +30,6 @@ internal enum ProgramKind : byte
 /// </remarks>
 internal static class ProgramCodec
 {
-    /// <summary>A transaction with a larger program or result runs on its client's node, which has reserved memory for it.</summary>
-    public const int BytesMax = 256 << 10;
-
     private const int HeadBytes = 4;
     private const int LineBytesMax = 16;
 
@@ -39,7 +37,7 @@ internal static class ProgramCodec
     public static ReadOnlyMemory<byte> Encode(RedisClient client, ProgramKind kind, IReadOnlyList<Request> requests)
     {
         long bytes = requests.Sum(static request => request.Bytes);
-        if (bytes > BytesMax || client.Login.Principal is not { } user)
+        if (bytes > AttemptOptions.ProgramBytesMax || client.Login.Principal is not { } user)
             return default;
         var output = new ArrayBufferWriter<byte>((int)bytes);
         output.Write([(byte)kind, (byte)client.Database, (byte)(client.Resp.IsThree ? 3 : 2), (byte)(client.Login.IsRequired ? 1 : 0)]);

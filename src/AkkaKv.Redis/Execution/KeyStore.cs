@@ -160,8 +160,7 @@ internal sealed class KeyStore(IKeyValueStore store, IStrongStore strong, ILegac
     public static void RequireOneRegister(UsedKey[] keys)
     {
         EntryKey first = keys[0].Key;
-        if (!Array.TrueForAll(keys, used => used.Key.Bucket == first.Bucket
-            && StrongNames.RegisterOf(used.Key.Name.Span).SequenceEqual(StrongNames.RegisterOf(first.Name.Span))))
+        if (!Array.TrueForAll(keys, used => StrongNames.ShareObject(used.Key, first)))
             throw new RedisException("CROSSSLOT Strong keys that are used together must have one database and one tag, as in {user}:a.");
     }
 
