@@ -53,9 +53,15 @@ internal sealed class ChangeProgress(Terminal terminal)
         int done = info.Progress.Sum(member => member.PartitionsDone);
         int all = info.Progress.Sum(member => member.Partitions);
         long rate = info.Progress.Sum(member => member.BytesPerSecond);
-        string text =
-            $"{EnumText.Of(info.Phase)}{(info.TakenBack ? " (reverting)" : "")}: {Shown.Count(done)} of {Shown.Count(all)} partitions, "
-            + $"{Shown.Count(info.Progress.Sum(member => member.BytesMoved))} bytes moved, {Shown.Count(rate)} bytes/s";
+        string text = $"{EnumText.Of(info.Phase)}{(info.TakenBack ? " (reverting)" : "")}";
+
+        // Before the first report, zeros would say that nothing has to move.
+        if (all > 0)
+        {
+            text += $": {Shown.Count(done)} of {Shown.Count(all)} partitions, "
+                + $"{Shown.Count(info.Progress.Sum(member => member.BytesMoved))} bytes moved, {Shown.Count(rate)} bytes/s";
+        }
+
         if (TimeLeft(info) is { } left)
             text += $", about {Shown.Clock(left)} left";
         string waiting = string.Join(

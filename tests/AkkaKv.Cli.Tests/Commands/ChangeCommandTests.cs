@@ -127,6 +127,18 @@ public sealed class ChangeCommandTests : IDisposable
     }
 
     [Fact]
+    public async Task A_change_without_a_report_shows_its_phase_and_no_zeros()
+    {
+        JsonNode begun = JsonNode.Parse(Changes("write-both-read-old"))!;
+        begun["progress"] = new JsonArray();
+        Array.ForEach([Changes("settled", epoch: 7), begun.ToJsonString(), Changes("settled", epoch: 12)], _changes.Enqueue);
+
+        CliRun run = await CliRun.AgainstAsync(_store, "cluster", "commit", "--wait");
+
+        run.Error.ShouldContain("write-both-read-old; waits: node-2");
+    }
+
+    [Fact]
     public async Task A_refusal_is_said_and_has_its_exit_code()
     {
         _store.Before = _ => FakeAnswer.Problem(409, "change-refused", "not-attempted", retryable: false);
