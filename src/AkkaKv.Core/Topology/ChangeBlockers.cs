@@ -62,7 +62,9 @@ internal static class ChangeBlockers
     private static Reason WhyNotDone(ClusterConfiguration configuration, NodeId node, MemberStatuses statuses, TimeSpan now)
     {
         TopologyPollResponse? status = statuses.Of(node);
-        if (DriverRules.IsDone(configuration, status))
+
+        // A reachable member with a later epoch sends it soon.
+        if ((status?.Epoch > configuration.Epoch && statuses.IsReachable(node)) || DriverRules.IsDone(configuration, status))
             return Reason.None;
         return Reason.Join(
             ProgressOf(configuration, node.Name, status), statuses.IsReachable(node) ? Reason.None : Unreachable(node, statuses, now));
@@ -70,7 +72,7 @@ internal static class ChangeBlockers
 
     private static Reason ProgressOf(ClusterConfiguration configuration, string node, TopologyPollResponse? status)
     {
-        if (status is null)
+        if (status is null || status.Epoch > configuration.Epoch)
             return ProgressReasons.NoAnswer(node);
         if (status.Epoch < configuration.Epoch)
             return ProgressReasons.Behind(node, status.Epoch);

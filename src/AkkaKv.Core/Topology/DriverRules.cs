@@ -58,10 +58,10 @@ internal static class DriverRules
 
     /// <summary>
     /// Whether the node has entered the epoch and done its work. It must report this very epoch, so that its data directory
-    /// is known.
+    /// is known. A later epoch is either false, or shows that the next step is decided already.
     /// </summary>
     public static bool IsDone(ClusterConfiguration configuration, TopologyPollResponse? status) =>
-        status?.Epoch >= configuration.Epoch && status.EnteredEpoch >= configuration.WorkEpoch
+        status?.Epoch == configuration.Epoch && status.EnteredEpoch >= configuration.WorkEpoch
         && (!configuration.HasWork || (status.Work.Epoch == configuration.WorkEpoch && status.Work.IsDone));
 
     /// <summary>The number of votes that decide the next epoch: all members to found a cluster, otherwise a majority.</summary>

@@ -130,8 +130,10 @@ public sealed class FaultyPeerTests
         Report(Named(2), current.Epoch + 1);
         Report(Named(3), 1L << 40);
         DriverRules.HaveAllEntered(current, current.Members, statuses, aheadMax: 16).ShouldBeFalse();
+        DriverRules.IsDone(current, statuses.Of(Named(3))).ShouldBeFalse();
         Report(Named(3), current.Epoch);
         DriverRules.HaveAllEntered(current, current.Members, statuses, aheadMax: 16).ShouldBeTrue();
+        DriverRules.IsDone(current, statuses.Of(Named(3))).ShouldBeTrue();
 
         void Report(NodeId node, long epoch) => statuses.Take(
             new TopologyPollResponse(node, epoch, epoch, 1, new EpochWork(0, false, 0, 0, 0, 0, 0, Reason.None)), TimeSpan.Zero);
