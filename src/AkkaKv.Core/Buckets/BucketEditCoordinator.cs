@@ -19,10 +19,12 @@ public sealed class BucketEditCoordinator(BucketEditRequest request, GatewayOpti
     private static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan StepTimeout = TimeSpan.FromSeconds(4);
     private static readonly TimeSpan PauseMin = TimeSpan.FromMilliseconds(1);
+    private static readonly int EpochsAheadMax = new TopologyOptions().UnconfirmedEpochsMax;
 
     private readonly SortedSet<NodeId> _behind = [];
     private TimeSpan _stepBegan;
     private TimerId? _timer;
+    private long _ownEpoch;
     private long _decidedIn;
     private long _enteredByAll = long.MaxValue;
     private int _absentMax;
@@ -44,9 +46,12 @@ public sealed class BucketEditCoordinator(BucketEditRequest request, GatewayOpti
     private static void Ask(IActorContext context, NodeId node, Message message) =>
         context.Send(new Address(node, ActorRole.Topology, 0), message);
 
+    private static void AskStatus(IActorContext context, NodeId node) =>
+        Ask(context, node, new TopologyPollRequest(Epoch: 0, AllEntered: false, context.Self));
+
     private void OnConfiguration(IActorContext context, ClusterConfiguration configuration)
     {
-        (_stepBegan, _absentMax) = (context.Now, AbsenceRules.AbsentMax(request, configuration, options));
+        (_stepBegan, _ownEpoch, _absentMax) = (context.Now, configuration.Epoch, AbsenceRules.AbsentMax(request, configuration, options));
         _behind.UnionWith(configuration.Everyone.Select(static member => member.Node));
         string[] away = [.. _behind.Where(node => !reachable.Contains(node)).Select(static node => node.Name)];
         if (configuration.Formats.Active < FormatLevel.OrderedWrites)
@@ -60,12 +65,23 @@ public sealed class BucketEditCoordinator(BucketEditRequest request, GatewayOpti
     private void Poll(IActorContext context)
     {
         foreach (NodeId node in _behind)
-            Ask(context, node, new TopologyPollRequest(Epoch: 0, AllEntered: false, context.Self));
+            AskStatus(context, node);
         _timer = context.StartTimer(PauseMin + ((context.Now - _stepBegan) / 2), new PollDue());
     }
 
     private void OnStatus(IActorContext context, TopologyPollResponse status)
     {
+        if (status.From == context.Self.Node)
+        {
+            _ownEpoch = status.Epoch;
+        }
+        else if (status.EnteredEpoch - _ownEpoch > EpochsAheadMax)
+        {
+            // A faulty member may report any epoch. If this one is true, this node adopts it soon, and a later poll counts.
+            AskStatus(context, context.Self.Node);
+            return;
+        }
+
         _enteredByAll = Math.Min(_enteredByAll, status.EnteredEpoch);
         if (status.EnteredEpoch >= _decidedIn && _behind.Remove(status.From))
             TryEndStep(context);

@@ -1,9 +1,11 @@
 using AkkaKv.Api;
+using AkkaKv.Api.Reasons;
 using AkkaKv.Core.Agreement;
 using AkkaKv.Core.Buckets;
 using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Ring;
+using AkkaKv.Core.Tests.Harness;
 using AkkaKv.Core.Topology;
 using static AkkaKv.Core.Tests.Topology.TopologyWorld;
 
@@ -12,6 +14,7 @@ namespace AkkaKv.Core.Tests.Topology;
 public sealed class BucketDecisionTests
 {
     private static readonly BucketEdit Emptying = new(["b"], Empties: true);
+    private static readonly GatewayOptions Options = new() { ContextSecret = default, Places = [] };
 
     private readonly TopologyWorld _world = new(1, formats: FormatLevels.Newest);
 
@@ -56,6 +59,25 @@ public sealed class BucketDecisionTests
     }
 
     [Fact]
+    public void An_edit_believes_an_epoch_far_ahead_only_once_its_own_node_has_it()
+    {
+        var request = new BucketEditRequest(Emptying, RequestOptions.Default, default);
+        HashSet<NodeId> members = [Named(1), Named(2), Named(3)];
+        var edit = new SingleActor(Named(1), ActorRole.Request, new BucketEditCoordinator(request, Options, members));
+        (long present, long far) = (Current.Epoch, Current.Epoch + 1000);
+        edit.Receive(new ConfigurationResponse(Current));
+
+        Report((1, present), (2, present), (3, far));
+        edit.SentOf<BucketDecisionRequest>().ShouldBeEmpty();
+
+        Report((1, far), (3, far));
+        edit.SentOf<BucketDecisionRequest>().ShouldHaveSingleItem();
+
+        void Report(params (int Node, long Epoch)[] all) => Array.ForEach(all, one => edit.Receive(
+            new TopologyPollResponse(Named(one.Node), one.Epoch, one.Epoch, 1, new EpochWork(0, false, 0, 0, 0, 0, 0, Reason.None))));
+    }
+
+    [Fact]
     public void No_configuration_lowers_a_generation_or_gives_one_to_a_strong_bucket()
     {
         ClusterConfiguration emptied = After(Current, Emptying), next = After(emptied, Emptying);
@@ -81,13 +103,12 @@ public sealed class BucketDecisionTests
     [Fact]
     public void A_former_quorum_counts_until_all_members_know_its_successor()
     {
-        var options = new GatewayOptions { ContextSecret = default, Places = [] };
         var request = new BucketEditRequest(Emptying, new RequestOptions(W: 2), default);
         ClusterConfiguration raised = After(After(Current, new(["b"], false, new() { W = 1 })), new(["b"], false, new() { W = 2 }));
         ClusterConfiguration known = BucketRules.Change(raised, Emptying, 1, enteredByAll: raised.Epoch).Configuration!;
 
-        new[] { Current, raised, known }.Select(one => AbsenceRules.AbsentMax(request, one, options)).ShouldBe([1, 0, 1]);
-        AbsenceRules.AbsentMax(request with { Clients = RequestOptions.Default }, known, options).ShouldBe(0);
+        new[] { Current, raised, known }.Select(one => AbsenceRules.AbsentMax(request, one, Options)).ShouldBe([1, 0, 1]);
+        AbsenceRules.AbsentMax(request with { Clients = RequestOptions.Default }, known, Options).ShouldBe(0);
     }
 
     [Fact]
