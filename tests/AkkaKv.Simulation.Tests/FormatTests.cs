@@ -15,10 +15,14 @@ public sealed class FormatTests
         .ToArray()
         .ShouldBeEmpty();
 
-    [Fact]
-    public void Ordered_writes_and_transfers_stay_right_while_the_previous_level_rises() => Enumerable.Range(1, 12).AsParallel()
+    [Theory]
+    [InlineData(FormatScenario.Previous, 12)]
+    [InlineData(FormatScenario.Earlier, 4)]
+    [InlineData(FormatScenario.Third, 4)]
+    public void Ordered_writes_and_transfers_stay_right_on_and_from_older_levels(FormatScenario scenario, int seeds) => ParallelEnumerable
+        .Range(1, seeds)
         .Select(seed => new SimulationOptions((ulong)seed, 3, 40) { Ordered = seed % 2 == 0, Transfers = seed % 2 == 1 })
-        .Select(options => SimulationRun.Of(options with { Formats = FormatScenario.Previous }))
+        .Select(options => SimulationRun.Of(options with { Formats = scenario }))
         .Where(result => result.Violation is not null)
         .Select(result => FailureReport.Of(result))
         .ToArray()

@@ -10,6 +10,9 @@ namespace AkkaKv.Cli.Commands;
 /// <summary><c>akkakv cluster upgrade-check</c>: the members' versions, and whether a node may be stopped or rolled back.</summary>
 internal sealed class UpgradeCheckCommand(Terminal terminal, ConnectionFlags connection)
 {
+    // FormatLevels.Newest of the core, which this project does not reference. The test of the rolling upgrade fails if they differ.
+    private const int NewestLevel = 4;
+
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(500);
     private static readonly FormatStatus BeforeLevels = new(1, 1, CanRollBack: true, "The node that answered runs an older release.");
 
@@ -86,7 +89,7 @@ internal sealed class UpgradeCheckCommand(Terminal terminal, ConnectionFlags con
     private static FormatStatus FormatsOf(ClusterStatus cluster) => cluster.Formats switch
     {
         null => BeforeLevels,
-        { Newest: null, CanRollBack: false } older => older with { CanRollBack = true, Waiting = BeforeLevels.Waiting },
+        { Newest: null or < NewestLevel, CanRollBack: false } older => older with { CanRollBack = true, Waiting = BeforeLevels.Waiting },
         { } formats => formats,
     };
 

@@ -14,14 +14,17 @@ public enum FormatLevel : byte
 
     /// <summary>The messages and objects of peer protocol 8.</summary>
     ParallelCommits = 3,
+
+    /// <summary>The messages and objects of peer protocol 9.</summary>
+    PromptReaping = 4,
 }
 
 /// <summary>The format levels of this release.</summary>
 public static class FormatLevels
 {
     /// <summary>The highest level that it reads.</summary>
-    public const FormatLevel Newest = FormatLevel.ParallelCommits;
+    public const FormatLevel Newest = FormatLevel.PromptReaping;
 
     /// <summary>The highest level that the previous release reads.</summary>
-    public const FormatLevel Previous = FormatLevel.OrderedWrites;
+    public const FormatLevel Previous = FormatLevel.ParallelCommits;
 }

@@ -66,7 +66,7 @@ internal sealed class RestoreDrill(SimWorld world)
 
     private WorldShape Reshape(WorldShape shape) => _ordered.Length == 0 ? shape : shape with
     {
-        Formats = world.Shape.Formats == FormatScenario.Second ? FormatScenario.Second : FormatScenario.Newest,
+        Formats = world.Shape.Formats is FormatScenario.Second or FormatScenario.Third ? world.Shape.Formats : FormatScenario.Newest,
         Strong = true,
         Refuses = true,
         HasTinyPages = true,

@@ -29,9 +29,11 @@ internal sealed record SeedDraw
 
     private static FormatScenario FormatsOf(int percentile) => percentile switch
     {
-        < 6 => FormatScenario.Held,
-        < 14 => FormatScenario.Second,
-        < 19 => FormatScenario.Upgrade,
+        < 4 => FormatScenario.Held,
+        < 9 => FormatScenario.Second,
+        < 15 => FormatScenario.Third,
+        < 18 => FormatScenario.Upgrade,
+        < 22 => FormatScenario.Earlier,
         < 30 => FormatScenario.Previous,
         _ => FormatScenario.Newest,
     };

@@ -195,7 +195,7 @@ public sealed class SimulationRun
         _faults.Start(_schedule);
         if (_options.Memory)
             MemoryShortage.Start(_world, _plan.FaultTicks);
-        if (_world.Shape.Formats is FormatScenario.Upgrade or FormatScenario.Previous)
+        if (_world.Shape.FirstFormats < _world.Shape.LastFormats)
             RollingUpgrade.Start(_world, _plan.FaultTicks / 2);
         foreach (ClientSession session in _sessions)
             session.StartBusy();

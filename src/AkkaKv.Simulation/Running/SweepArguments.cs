@@ -41,8 +41,8 @@ internal sealed class SweepArguments
     private readonly Option<FormatScenario?> _formats = CheckedOption.Of<FormatScenario?>(
         "--formats",
         "WHICH",
-        "The format level: held at 1, the second, the newest, or an upgrade under faults from 1 or from the previous.",
-        "held, second, newest, upgrade or previous",
+        "The format level: held at 1, the second, the third, the newest, or an upgrade under faults from 1, from 2 or from the previous.",
+        "held, second, third, newest, upgrade, earlier or previous",
         text => NameOf<FormatScenario>(text));
 
     private readonly Option<int[]?> _without = CheckedOption.Of(

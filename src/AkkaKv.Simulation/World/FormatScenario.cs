@@ -17,4 +17,10 @@ public enum FormatScenario
 
     /// <summary>Level 2 throughout.</summary>
     Second,
+
+    /// <summary>Level 3 throughout.</summary>
+    Third,
+
+    /// <summary>As <see cref="Previous"/>, but from level 2, so the upgrade skips a release.</summary>
+    Earlier,
 }

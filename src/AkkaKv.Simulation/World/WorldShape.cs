@@ -105,12 +105,14 @@ internal sealed record WorldShape
     {
         FormatScenario.Newest => FormatLevels.Newest,
         FormatScenario.Previous => FormatLevels.Previous,
-        FormatScenario.Second => FormatLevel.OrderedWrites,
+        FormatScenario.Second or FormatScenario.Earlier => FormatLevel.OrderedWrites,
+        FormatScenario.Third => FormatLevel.ParallelCommits,
         _ => FormatLevel.Baseline,
     };
 
     /// <summary>The level that all processes allow in the end.</summary>
-    public FormatLevel LastFormats => Formats is FormatScenario.Held or FormatScenario.Second ? FirstFormats : FormatLevels.Newest;
+    public FormatLevel LastFormats =>
+        Formats is FormatScenario.Held or FormatScenario.Second or FormatScenario.Third ? FirstFormats : FormatLevels.Newest;
 
     /// <summary>Values expire by the cluster's time, and markers replace them.</summary>
     public bool FreesExpired { get; init; }

@@ -26,6 +26,9 @@ public sealed class WireCodec : IMessageCodec
     /// <summary>The first version with format level 3.</summary>
     public const int VersionOfParallelCommits = 8;
 
+    /// <summary>The first version with format level 4.</summary>
+    public const int VersionOfPromptReaping = 9;
+
     /// <summary>The codec has no state, so one instance serves all.</summary>
     public static WireCodec Instance { get; } = new();
 

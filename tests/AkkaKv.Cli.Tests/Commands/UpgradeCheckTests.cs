@@ -32,8 +32,9 @@ public sealed class UpgradeCheckTests : IDisposable
     [InlineData("null", true, "level 1: a rollback is still possible. The node that answered runs an older release.")]
     [InlineData("{'level':1,'required':1,'canRollBack':true,'waiting':'Held.'}", true, "level 1: a rollback is still possible. Held.")]
     [InlineData("{'level':2,'required':2,'canRollBack':false,'waiting':''}", true, "level 2: a rollback is still possible. The node that")]
-    [InlineData("{'level':2,'required':2,'canRollBack':false,'waiting':'','newest':3}", false, "2: a rollback is no longer possible.")]
-    [InlineData("{'level':3,'required':3,'canRollBack':false,'waiting':'','newest':3}", false, "3: a rollback is no longer possible.")]
+    [InlineData("{'level':3,'required':3,'canRollBack':false,'waiting':'','newest':3}", true, "3: a rollback is still possible. The")]
+    [InlineData("{'level':3,'required':3,'canRollBack':false,'waiting':'','newest':4}", false, "3: a rollback is no longer possible.")]
+    [InlineData("{'level':4,'required':4,'canRollBack':false,'waiting':'','newest':4}", false, "4: a rollback is no longer possible.")]
     public async Task The_check_says_whether_a_rollback_is_possible(string formats, bool canRollBack, string expected)
     {
         Replace("'n':3", $"'n':3,'formats':{formats}");

@@ -16,7 +16,7 @@ namespace AkkaKv.Cluster.Tests.Upgrades;
 public sealed class RollingUpgradeTests(ITestOutputHelper output) : IDisposable
 {
     private static readonly string Previous = Environment.GetEnvironmentVariable("AKKAKV_PREVIOUS_SERVER") ?? "";
-    private static readonly int PreviousLevel = int.Parse(Environment.GetEnvironmentVariable("AKKAKV_PREVIOUS_LEVEL") ?? "2");
+    private static readonly int PreviousLevel = int.Parse(Environment.GetEnvironmentVariable("AKKAKV_PREVIOUS_LEVEL") ?? "3");
     private static readonly string Hold = $"--Cluster:FormatLevelMax={PreviousLevel}";
 
     // The rollback makes the previous release open files of this one, with worker numbers that are reserved for clients.

@@ -44,7 +44,7 @@ public sealed class FormatLevelTests
         Upgrade(world, 1, 2);
 
         world.History.Values.Last().Formats.Required.ShouldBe(FormatLevels.Previous);
-        world.View(Named(2)).FormatsWaiting.Text.ShouldBe("node-3 allows only level 2 (an older release, or Cluster:FormatLevelMax).");
+        world.View(Named(2)).FormatsWaiting.Text.ShouldBe("node-3 allows only level 3 (an older release, or Cluster:FormatLevelMax).");
         Upgrade(world, 3);
         world.Alive.Select(world.RingOf).ShouldAllBe(ring => ring.Formats == FormatLevels.Newest && ring.OwnersEpoch == 1);
     }

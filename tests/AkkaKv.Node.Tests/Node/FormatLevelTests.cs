@@ -16,10 +16,10 @@ public sealed class FormatLevelTests
         await OpenNode.WaitReadyAsync(node);
 
         node.Ring!.Formats.ShouldBe(FormatLevels.Newest);
-        (await node.StatusAsync(default)).Value.Formats.ShouldBe(new FormatStatus(3, 3, CanRollBack: false, "") { Newest = 3 });
-        Hello older = RawPeer.HelloFrom("b", "a", MessageClass.Control) with { ProtocolMin = 1, ProtocolMax = 7 };
+        (await node.StatusAsync(default)).Value.Formats.ShouldBe(new FormatStatus(4, 4, CanRollBack: false, "") { Newest = 4 });
+        Hello older = RawPeer.HelloFrom("b", "a", MessageClass.Control) with { ProtocolMin = 1, ProtocolMax = 8 };
         (var socket, HelloAnswer answer) = await RawPeer.DialAsync(node.Bind(), older);
         socket.Dispose();
-        answer.Refusal.ShouldEndWith("b speaks 1 to 7. Upgrade the older node.");
+        answer.Refusal.ShouldEndWith("b speaks 1 to 8. Upgrade the older node.");
     }
 }
