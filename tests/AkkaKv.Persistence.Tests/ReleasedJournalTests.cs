@@ -18,11 +18,13 @@ namespace AkkaKv.Persistence.Tests;
 /// <summary>Opens the directories of tests/Released/write-journal.</summary>
 public sealed class ReleasedJournalTests
 {
-    [Fact]
-    public async Task Actors_continue_with_the_events_tags_and_snapshots_of_a_release()
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    public async Task Actors_continue_with_the_events_tags_and_snapshots_of_a_release(int layout)
     {
         using var data = new TempDirectory();
-        string fixture = Path.Combine(SourceTree.Root, "tests", "Released", "journal-1.tar.gz");
+        string fixture = Path.Combine(SourceTree.Root, "tests", "Released", $"journal-{layout}.tar.gz");
         await using (var archive = new GZipStream(File.OpenRead(fixture), CompressionMode.Decompress))
             await TarFile.ExtractToDirectoryAsync(archive, data.Path, overwriteFiles: true);
         AkkaKvMember[] members = [.. FreePorts.Take(3).Select((port, index) => new AkkaKvMember($"bank-{index + 1}", $"127.0.0.1:{port}"))];
@@ -30,7 +32,7 @@ public sealed class ReleasedJournalTests
         try
         {
             await Task.WhenAll(servers.Select(server => server.StartAsync()));
-            await CheckAsync(servers[0].Services.GetRequiredService<ActorSystem>()).WaitAsync(Wait.Long);
+            await CheckAsync(servers[0].Services.GetRequiredService<ActorSystem>(), layout).WaitAsync(Wait.Long);
         }
         finally
         {
@@ -39,7 +41,7 @@ public sealed class ReleasedJournalTests
         }
     }
 
-    private static async Task CheckAsync(ActorSystem system)
+    private static async Task CheckAsync(ActorSystem system, int layout)
     {
         int[] amounts = [.. Enumerable.Range(1, 320)];
         string id = AccountActor.IdOf("ada");
@@ -57,13 +59,17 @@ public sealed class ReleasedJournalTests
             .ShouldBe([.. amounts, 7, 1000]);
 
         EventEnvelope stored = await journal.CurrentEventsByTag(Tagger.Tag, Offset.FromEnd(2)).RunAsAsyncEnumerable(system).FirstAsync();
-        (await Should.ThrowAsync<InvalidOperationException>(() => journal.EraseAsync([id]))).Message.ShouldContain("MigrateAsync");
+        if (layout == 1)
+            (await Should.ThrowAsync<InvalidOperationException>(() => journal.EraseAsync([id]))).Message.ShouldContain("MigrateAsync");
         await journal.MigrateAsync();
         await system.ActorOf(Props.Create(() => new AccountActor("ada"))).Ask<BookResponse>(new BookRequest("ada", 2000));
 
         (await AmountsAsync(journal.CurrentEventsByTag(Tagger.Tag, stored.Offset).RunAsAsyncEnumerable(system))).ShouldBe([1000, 2000]);
         var all = journal.CurrentAllEvents(Offset.NoOffset()).Where(envelope => envelope.Event is Booked);
-        (await AmountsAsync(all.RunAsAsyncEnumerable(system))).ShouldBe([.. amounts, 1000, 7, 2000]);
+
+        // A migration lists the earlier events actor by actor.
+        int[] later = layout == 1 ? [1000, 7, 2000] : [7, 1000, 2000];
+        (await AmountsAsync(all.RunAsAsyncEnumerable(system))).ShouldBe([.. amounts, .. later]);
     }
 
     private static ValueTask<int[]> AmountsAsync(IAsyncEnumerable<EventEnvelope> events) =>

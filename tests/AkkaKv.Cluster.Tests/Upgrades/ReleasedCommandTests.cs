@@ -26,7 +26,7 @@ public sealed class ReleasedCommandTests(ITestOutputHelper output)
         "cluster status", "cluster upgrade-check", "cluster zone node-1 east", "cluster plan", "cluster abort",
         "whoami", "role set shop read@carts", "role list", "user set shop --role shop", "user list", "token create shop", "token list",
         "cert show ~/certs", "store key create ~/keys", "store key list ~/keys",
-        "bucket set carts --ttl 1h", "bucket list", "bucket empty carts --yes",
+        "bucket set carts --ttl 1h", "bucket list", "bucket empty carts --yes", "restore ~/backups --dry-run", "import ~/export --dry-run",
     ];
 
     [Fact]

@@ -79,6 +79,32 @@ internal static class ReleasedData
         }
     }
 
+    public static async Task CheckAndChangeLargeValuesAsync(ProcessCluster cluster)
+    {
+        (string Command, string Reply)[] conversation =
+        [
+            ("APPEND edited !", ":50003"), ("GETRANGE edited 49999 -1", "$xyz!"), ("GETRANGE edited 20000 20005", "$middle"),
+            ("GETRANGE edited 0 0", "$@"), ("HDEL long-names short", ":1"), ("HGETALL long-names", $"*2 ${new string('n', 70_000)} $long"),
+            ("EXISTS source", ":0"), ("SADD drafted 1 5000 5001", ":1"), ("SINTERCARD 2 drafted drafted", ":5001"),
+        ];
+        using var redis = new RawClient(cluster.Nodes[0].ClientPort());
+        foreach (int database in new[] { 0, 16 })
+        {
+            foreach ((string command, string reply) in conversation.Prepend(($"SELECT {database}", "+OK")))
+                redis.Ask(command).ShouldBe(reply, $"{command} in database {database}");
+        }
+
+        (await ReadAsync(cluster, "db0/edited")).Text.ShouldEndWith("xyz!");
+    }
+
+    /// <summary>The release was killed right after it had acknowledged this copy of a large set.</summary>
+    public static void CheckUnsettledDraft(ProcessCluster cluster)
+    {
+        using var redis = new RawClient(cluster.Nodes[2].ClientPort());
+        redis.Ask("SMEMBERS unsettled").Split(" $").Skip(1).Select(int.Parse).Order().ShouldBe(Enumerable.Range(1, 5000));
+        redis.Ask("SADD unsettled 5000 5001").ShouldBe(":1");
+    }
+
     /// <summary>Each pair of accounts had one payment under way when the release was killed. It counts for both, or for neither.</summary>
     public static void CheckUnsettledPayments(ProcessCluster cluster)
     {

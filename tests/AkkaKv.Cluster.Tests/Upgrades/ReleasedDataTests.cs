@@ -16,6 +16,7 @@ public sealed class ReleasedDataTests(ITestOutputHelper output)
 {
     private const string WithUsers = "users-and-backups";
     private const string Ordered = "format-level-2";
+    private const string WithDatacenters = "format-level-3";
 
     [Theory]
     [InlineData("directory-1", 1, false)]
@@ -23,8 +24,9 @@ public sealed class ReleasedDataTests(ITestOutputHelper output)
     [InlineData("directory-3", 3, true)]
     [InlineData(WithUsers, 2, true)]
     [InlineData(Ordered, 2, true)]
+    [InlineData(WithDatacenters, 2, true)]
     public Task A_cluster_continues_on_the_directories_of_a_release(string fixture, int format, bool hasStructures) =>
-        ProcessCluster.RunAsync(output, new ClusterShape { Prepare = node => Prepare(node, fixture, format) }, async cluster =>
+        ProcessCluster.RunAsync(output, ShapeOf(fixture, format), async cluster =>
         {
             using AkkaKvClient client = await cluster.ConnectVotersAsync();
 
@@ -43,11 +45,19 @@ public sealed class ReleasedDataTests(ITestOutputHelper output)
                 (await client.StrongBucket("strong:names").DeleteAsync("ada", version)).Value.Succeeded.ShouldBeTrue();
             }
 
-            if (fixture == Ordered)
+            if (fixture is Ordered or WithDatacenters)
             {
                 ReleasedData.CheckUnsettledPayments(cluster);
                 await ReleasedData.CheckAndChangeOrderedValuesAsync(cluster);
                 (await client.Buckets.GetAsync("emptied")).Value.LastWriteWins.ShouldBeTrue();
+            }
+
+            if (fixture == WithDatacenters)
+            {
+                ReleasedData.CheckUnsettledDraft(cluster);
+                await ReleasedData.CheckAndChangeLargeValuesAsync(cluster);
+                (await client.Admin.StatusAsync()).Value.Datacenters.ShouldBe("east=2,west=1");
+                (await client.Buckets.GetAsync("nearby")).Value.W.ShouldBe(Quorums.Each);
             }
 
             if (fixture == WithUsers)
@@ -59,6 +69,8 @@ public sealed class ReleasedDataTests(ITestOutputHelper output)
     [InlineData(WithUsers, "import", "export.jsonl")]
     [InlineData(Ordered, "restore", "backups")]
     [InlineData(Ordered, "import", "export.jsonl")]
+    [InlineData(WithDatacenters, "restore", "backups")]
+    [InlineData(WithDatacenters, "import", "export.jsonl")]
     public Task A_new_cluster_takes_the_backup_and_the_export_of_a_release(string fixture, string command, string source)
     {
         ClusterShape shape = RedisCluster.Shape;
@@ -71,9 +83,21 @@ public sealed class ReleasedDataTests(ITestOutputHelper output)
             await cluster.RunToolAsync(0, command, files.Of(source));
             await ReleasedData.CheckPlainValuesAsync(cluster);
             await ReleasedData.CheckAndChangeStructuresAsync(cluster);
-            if (fixture == Ordered)
+            if (fixture is Ordered or WithDatacenters)
                 await ReleasedData.CheckAndChangeOrderedValuesAsync(cluster);
+            if (fixture == WithDatacenters)
+                await ReleasedData.CheckAndChangeLargeValuesAsync(cluster);
         });
+    }
+
+    private static ClusterShape ShapeOf(string fixture, int format)
+    {
+        var shape = new ClusterShape { Prepare = node => Prepare(node, fixture, format) };
+        return fixture != WithDatacenters ? shape : shape with
+        {
+            Settings = [.. shape.Settings, "--Cluster:Datacenters=east=2,west=1"],
+            MemberFor = static (_, member) => $"{member.Member},datacenter={(member.Name == "node-3" ? "west" : "east")}",
+        };
     }
 
     private static void Prepare(NodeProcess node, string fixture, int format)
