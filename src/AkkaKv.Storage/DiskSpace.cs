@@ -42,6 +42,9 @@ internal sealed class DiskSpace(IStoreDisk disk, LogEngine engine, StoreOptions 
     /// <summary>The disk space that a running compaction takes until it ends.</summary>
     public Func<long> TemporaryBytes { get; set; } = static () => 0;
 
+    /// <summary>The length of the backlog's files.</summary>
+    public Func<long> BacklogBytes { get; init; } = static () => 0;
+
     /// <summary>The time until <see cref="Measure"/> is due without any commit; null while all writes are accepted.</summary>
     public TimeSpan? IdleDelay
     {
@@ -118,7 +121,7 @@ internal sealed class DiskSpace(IStoreDisk disk, LogEngine engine, StoreOptions 
     private long FreeBytes(long temporary)
     {
         long free = DiskFreeBytes() - engine.MissingBytes;
-        return Math.Max(0, options.BytesMax == 0 ? free : Math.Min(free, options.BytesMax - engine.FileBytes - temporary));
+        return Math.Max(0, options.BytesMax == 0 ? free : Math.Min(free, options.BytesMax - engine.FileBytes - BacklogBytes() - temporary));
     }
 
     // A disk that does not tell its free space may still work. If it is full, a write tells.

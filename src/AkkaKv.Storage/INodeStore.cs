@@ -1,4 +1,5 @@
 using AkkaKv.Core.Kernel;
+using AkkaKv.Storage.Backlog;
 using AkkaKv.Storage.Backup;
 using AkkaKv.Storage.Encryption;
 using AkkaKv.Storage.Log;
@@ -117,6 +118,15 @@ public sealed record StoreStatus(
     long CutBytes,
     string? PrepareFault)
 {
+    /// <summary>The part of <see cref="Keys"/> that is deleted or expired, and waits for reaping.</summary>
+    public long DeadKeys { get; init; }
+
+    /// <summary>The part of <see cref="Keys"/> that is the cluster's own live records: terms, floors, users, leases, decisions.</summary>
+    public long SystemKeys { get; init; }
+
+    /// <summary>Null for a store without a disk.</summary>
+    public BacklogStatus? Backlog { get; init; }
+
     /// <summary>The number of pages of large values.</summary>
     public long PageKeys { get; init; }
 

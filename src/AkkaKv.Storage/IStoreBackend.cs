@@ -1,4 +1,5 @@
 using AkkaKv.Core.Kernel;
+using AkkaKv.Storage.Index;
 using AkkaKv.Storage.Log;
 
 namespace AkkaKv.Storage;
@@ -32,7 +33,7 @@ internal interface IStoreBackend
     long SizeOf(StoreKey key, ReadOnlyMemory<byte> stored);
 
     /// <summary>About the size of an object that is in the index.</summary>
-    long ObjectBytesOf(StoreSpace space, int number, StoreKey key);
+    long ObjectBytesOf(in EntryRead read);
 
     /// <returns>Null when the read would have to wait for the disk, and may not.</returns>
     StoreOutcome? Read(in EntryRead read, out ReadOnlyMemory<byte> stored);
@@ -53,12 +54,27 @@ internal interface IStoreBackend
 }
 
 /// <summary>The read of a key that is in the index.</summary>
-/// <param name="Number">The key's entry.</param>
+/// <param name="Number">The key's entry in memory; −1 for one in the backlog.</param>
 /// <param name="IsUse">As <see cref="StoreReadRequest.IsUse"/>.</param>
 internal readonly record struct EntryRead(StoreKey Key, StoreSpace Space, int Number, bool IsUse, bool MayWait)
 {
+    public required (LogPosition At, int Bytes) Record { get; init; }
+
     /// <summary>A record of the key that was fetched for this read. A write or a compaction may have replaced it since.</summary>
     public FetchedRecord? Fetched { get; init; }
+
+    /// <summary>Only objects with an entry in memory are cached and patched.</summary>
+    public bool IsObjectInMemory => Space == StoreSpace.Objects && Number >= 0;
+
+    /// <returns>Null for a key that is not in the index.</returns>
+    public static EntryRead? Of(LoopIndex index, StoreKey key, StoreSpace space, bool isUse, bool mayWait)
+    {
+        KeyIndex keys = index.Of(space);
+        int number = keys.NumberOf(key.Span, key.Hash);
+        return number >= 0 ? new(key, space, number, isUse, mayWait) { Record = keys.RecordOf(number) }
+            : keys.Backlog?.Find(key.Span, key.Hash) is { } one ? new(key, space, number, isUse, mayWait) { Record = (one.At, one.Bytes) }
+            : null;
+    }
 }
 
 /// <param name="Bytes">Null when they could not be read.</param>

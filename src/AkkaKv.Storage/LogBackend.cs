@@ -26,15 +26,14 @@ internal sealed class LogBackend(
     public long SizeOf(StoreKey key, ReadOnlyMemory<byte> stored) =>
         RecordFormat.SizeOf(key.Bytes.Length, stored.Length + (_decryptor is null || stored.IsEmpty ? 0 : EnvelopeFormat.HeaderBytes));
 
-    public long ObjectBytesOf(StoreSpace space, int number, StoreKey key) =>
-        index.Of(space).RecordOf(number).Bytes - RecordFormat.HeaderBytes - key.Bytes.Length;
+    public long ObjectBytesOf(in EntryRead read) => read.Record.Bytes - RecordFormat.HeaderBytes - read.Key.Bytes.Length;
 
     public StoreOutcome? Read(in EntryRead read, out ReadOnlyMemory<byte> stored)
     {
         stored = default;
-        if (read.Space == StoreSpace.Objects && index.Cache.TryGet(read.Number, out stored))
+        if (read.IsObjectInMemory && index.Cache.TryGet(read.Number, out stored))
             return StoreOutcome.Done;
-        (LogPosition at, int recordBytes) = index.Of(read.Space).RecordOf(read.Number);
+        (LogPosition at, int recordBytes) = read.Record;
         bool isFetched = read.Fetched?.At == at;
         byte[]? bytes = isFetched ? read.Fetched!.Bytes : GC.AllocateUninitializedArray<byte>(recordBytes);
         if ((isFetched ? true : TryReadRecord(at, bytes!, read.MayWait)) is not { } isRead)
@@ -57,16 +56,16 @@ internal sealed class LogBackend(
         // A crash has prevented the removal of this patch. The next edit must not extend it, because its record is gone.
         if (!patch.IsEmpty && !KeptPayload.TryPatch(value, patch, bytes, out stored))
             index.Patches.OnReplaced(read.Key);
-        if (read.Space == StoreSpace.Objects)
+        if (read.IsObjectInMemory)
             index.Cache.Offer(read.Number, stored, recordBytes);
         return StoreOutcome.Done;
     }
 
     public void Fetch(in EntryRead read, Action<FetchedRecord> fetched)
     {
-        (LogPosition at, int recordBytes) = index.Of(read.Space).RecordOf(read.Number);
+        (LogPosition at, int recordBytes) = read.Record;
         byte[] bytes = GC.AllocateUninitializedArray<byte>(recordBytes);
-        (LogPosition At, int Bytes) patch = PatchOf(read) is { } ofPatch ? index.Of(StoreSpace.Pages).RecordOf(ofPatch.Number) : default;
+        (LogPosition At, int Bytes) patch = PatchOf(read)?.Record ?? default;
         ScheduleRead(() =>
         {
             // The loop then finds it in the page cache.
@@ -102,8 +101,8 @@ internal sealed class LogBackend(
         : new StoreReserveDotsResponse(outcome, log.Identity.WriterId, 0, 0);
 
     private EntryRead? PatchOf(in EntryRead read) =>
-        read.Space == StoreSpace.Objects && index.Patches.Has(read.Number) && ObjectPatches.KeyOf(read.Key) is var key
-            ? new(key, StoreSpace.Pages, index.Of(StoreSpace.Pages).NumberOf(key.Span, key.Hash), IsUse: false, read.MayWait)
+        read.IsObjectInMemory && index.Patches.Has(read.Number) && ObjectPatches.KeyOf(read.Key) is var key
+            ? EntryRead.Of(index, key, StoreSpace.Pages, isUse: false, read.MayWait)
             : null;
 
     // A record that cannot be read and one that does not match have the same outcome. A compaction may close the file during a fetch.

@@ -33,6 +33,7 @@ internal sealed class LogOpening : IDisposable
     private readonly LoopIndex[] _indexes;
     private readonly IndexLoader _loader;
     private readonly FactTable _facts = new();
+    private BacklogRebuild? _backlog;
     private long _reportedAt;
     private ulong _dotsInUse;
     private SessionRecord? _lastSession;
@@ -43,7 +44,7 @@ internal sealed class LogOpening : IDisposable
     {
         Invariant.Require(loops is > 0 and <= ushort.MaxValue, "a store has 1 to 65,535 loops", loops);
         (_disk, _options, _loopOfHash) = (disk, options, loopOfHash);
-        _indexes = Enumerable.Range(0, loops).Select(_ => new LoopIndex(cacheBytesMax: options.CacheBytesMax / loops)).ToArray();
+        _indexes = [.. Enumerable.Range(0, loops).Select(_ => new LoopIndex(options.Partitions, false, options.CacheBytesMax / loops))];
         _loader = new IndexLoader(_indexes, options.WorkBytesMax);
     }
 
@@ -54,7 +55,11 @@ internal sealed class LogOpening : IDisposable
         return opening.Run();
     }
 
-    public void Dispose() => _loader.Dispose();
+    public void Dispose()
+    {
+        _loader.Dispose();
+        _backlog?.Dispose();
+    }
 
     private OpenedLog Run()
     {
@@ -72,6 +77,7 @@ internal sealed class LogOpening : IDisposable
         catch (Exception failure)
         {
             segments.Dispose();
+            Array.ForEach(_indexes, static index => index.CloseBacklogs());
             held?.Dispose();
             if (failure.GetBaseException() is OutOfMemoryException or AggregateException { InnerException: OutOfMemoryException })
             {
@@ -95,6 +101,8 @@ internal sealed class LogOpening : IDisposable
         Manifest manifest = _disk.Exists(Manifest.FileName) ? Manifest.Load(_disk) : Create(keys);
         manifest.RequireOwner(_disk.Directory, _options.Node, _options.Cluster);
         RequireKeys(manifest, keys);
+        _backlog = new BacklogRebuild(_options, segments, manifest.StoreId, keys);
+        _backlog.Begin(_disk, _indexes);
         using var recovery = new LogRecovery(_disk, manifest.StoreId, segments, Take, Report)
         {
             FreedSliceBytes = _options.FreedSliceBytes,
@@ -262,9 +270,8 @@ internal sealed class LogOpening : IDisposable
     private void Put(StoreSpace space, LogPosition at, in RecordView record)
     {
         ulong hash = StoreKey.HashOf(record.Key);
-        IndexState state = record is { Type: RecordType.Put, Object.IsEmpty: false } ? IndexStates.OfSmall(record.Key, record.Object)
-            : record.State;
-        _loader.Put(_loopOfHash(hash), space, record.Key, hash, at, record.Bytes, state);
+        (IndexState, bool) known = space == StoreSpace.Objects ? _backlog!.Describe(at, record, _loader.IndexBytes) : default;
+        _loader.Put(_loopOfHash(hash), space, record.Key, hash, at, record.Bytes, known);
     }
 
     private void Remove(StoreSpace space, in RecordView record)

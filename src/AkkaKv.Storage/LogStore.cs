@@ -1,4 +1,5 @@
 using AkkaKv.Core.Kernel;
+using AkkaKv.Storage.Backlog;
 using AkkaKv.Storage.Backup;
 using AkkaKv.Storage.Disk;
 using AkkaKv.Storage.Index;
@@ -16,6 +17,8 @@ public sealed class LogStore : INodeStore
     private readonly OpenedLog _log;
     private readonly StoreOptions _options;
     private readonly Func<ulong, int> _loopOfHash;
+    private readonly BacklogTable[] _backlogs;
+    private readonly BacklogGrowth _growth;
     private readonly DiskSpace _space;
     private readonly MemorySpace _memory;
     private readonly Committer _committer;
@@ -34,7 +37,9 @@ public sealed class LogStore : INodeStore
         _options = options;
         _loopOfHash = loopOfHash;
         _queue = new CommitQueue(options.PendingBytesMax);
-        _space = new DiskSpace(log.Disk, log.Engine, options, _queue);
+        _backlogs = [.. log.Indexes.SelectMany(static index => index.Backlogs)];
+        _growth = new BacklogGrowth(options.Time, _backlogs.Sum(static one => one.DiskBytes));
+        _space = new DiskSpace(log.Disk, log.Engine, options, _queue) { BacklogBytes = () => _backlogs.Sum(static one => one.File.Length) };
         _memory = new MemorySpace(options with { Evicts = false });
         _committer = new Committer(log.Engine, options, log.DotsInUse, _space, log.Encryption?.NewEncryptor());
         _ports = new StorePort?[log.Indexes.Length];
@@ -77,6 +82,9 @@ public sealed class LogStore : INodeStore
         Compaction = _compactor.Status,
         Scrub = _compactor.Scrubber.Status,
         Disk = _space.Status,
+        DeadKeys = _log.Indexes.Sum(static index => index.Counts.Dead),
+        SystemKeys = _log.Indexes.Sum(static index => index.Counts.System),
+        Backlog = DescribeBacklog(),
         PageKeys = _log.Indexes.Sum(index => index.Of(StoreSpace.Pages).Count),
         PageLiveBytes = _log.Indexes.Sum(index => index.Of(StoreSpace.Pages).LiveBytes),
         Memory = _memory.Status,
@@ -131,6 +139,7 @@ public sealed class LogStore : INodeStore
         Invariant.Require(_ports[loop] is null, "each loop opens its port once", loop);
         LoopIndex index = _log.Indexes[loop];
         index.Patches.Load();
+        index.Clock.Open(_options.Time);
         var backend = new LogBackend(index, _log, _queue, _committer, _space, _compactor.Damaged)
         {
             ScheduleRead = _options.ScheduleRead ?? _readers.Run,
@@ -196,6 +205,13 @@ public sealed class LogStore : INodeStore
     /// <summary>Releases the directory as a killed process does: without committing or recording a close.</summary>
     internal void Abandon() => Shut(cleanly: false);
 
+    private BacklogStatus DescribeBacklog()
+    {
+        long bytes = _backlogs.Sum(static one => one.DiskBytes);
+        string? fault = Array.Find(_backlogs, static one => one.Fault is not null)?.Fault;
+        return new BacklogStatus(_backlogs.Sum(static one => one.Count), bytes, fault) { BytesPerSecond = _growth.Measure(bytes) };
+    }
+
     // The manifest lists the keys of all files: it is read before they are held, and no file gets a newer key before the next commit.
     private StoreCheckpoint MakeCheckpoint() =>
         new(_log.Disk, _log.Encryption?.Manifest ?? _log.Manifest, _log.Engine, () => _queue.Pause(_options.Time));
@@ -216,6 +232,7 @@ public sealed class LogStore : INodeStore
             _committer.Close(_queue);
         }
 
+        Array.ForEach(_log.Indexes, static index => index.CloseBacklogs());
         _log.Engine.Dispose();
         _log.Encryption?.Dispose();
         _log.Held.Dispose();

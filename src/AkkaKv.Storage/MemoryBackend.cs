@@ -38,7 +38,7 @@ internal sealed class MemoryBackend(
 
     public long SizeOf(StoreKey key, ReadOnlyMemory<byte> stored) => key.Bytes.Length + (long)stored.Length;
 
-    public long ObjectBytesOf(StoreSpace space, int number, StoreKey key) => ObjectsOf(space)[number]!.Length;
+    public long ObjectBytesOf(in EntryRead read) => read.Record.Bytes;
 
     public StoreOutcome? Read(in EntryRead read, out ReadOnlyMemory<byte> stored)
     {

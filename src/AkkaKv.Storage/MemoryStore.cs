@@ -25,7 +25,7 @@ public sealed class MemoryStore : INodeStore
         _loopOfHash = loopOfHash;
         _pending = new CommitQueue(options.PendingBytesMax);
         _memory = new MemorySpace(options);
-        _indexes = Enumerable.Range(0, loops).Select(_ => new LoopIndex(options.Partitions)).ToArray();
+        _indexes = Enumerable.Range(0, loops).Select(_ => new LoopIndex(options.Partitions, isOrdered: true)).ToArray();
         _backends = new MemoryBackend?[loops];
         ulong actor = options.DrawId();
         actor = actor == 0 ? 1 : actor;
@@ -56,6 +56,8 @@ public sealed class MemoryStore : INodeStore
         CutBytes: 0,
         PrepareFault: null)
     {
+        DeadKeys = _indexes.Sum(static index => index.Counts.Dead),
+        SystemKeys = _indexes.Sum(static index => index.Counts.System),
         PageKeys = _indexes.Sum(index => index.Of(StoreSpace.Pages).Count),
         PageLiveBytes = _indexes.Sum(index => index.Of(StoreSpace.Pages).LiveBytes),
         Memory = _memory.Status,
@@ -74,6 +76,7 @@ public sealed class MemoryStore : INodeStore
             EvictorOfHash = _options.Evicts ? ReplicaOfHash : null,
         };
         _backends[loop] = backend;
+        _indexes[loop].Clock.Open(_options.Time);
         return new StorePort(loop, completed, _indexes[loop], _pending, _loopOfHash, backend, _facts, _memory);
     }
 

@@ -1,3 +1,4 @@
+using AkkaKv.Storage.Backlog;
 using AkkaKv.Storage.Disk;
 using AkkaKv.Storage.Identity;
 using AkkaKv.Storage.Log;
@@ -11,6 +12,6 @@ public static class StoreFiles
     public static IReadOnlyList<string> Names { get; } =
     [
         LocalDisk.LockName, Manifest.FileName, OriginFile.FileName, SyncedMark.FileName, DamagedLog.FolderName,
-        "segment-*", "compacted-*", "*" + WholeFile.UnfinishedExtension,
+        "segment-*", "compacted-*", BacklogFile.NamePrefix + "*", "*" + WholeFile.UnfinishedExtension,
     ];
 }

@@ -1,3 +1,4 @@
+using AkkaKv.Storage.Backlog;
 using AkkaKv.Storage.Disk;
 using AkkaKv.Storage.Encryption;
 using AkkaKv.Storage.Log;
@@ -82,6 +83,8 @@ public sealed record StoreOptions
 
     /// <summary>The memory for the index, and for the objects of a memory store; 0 for no limit. A quarter more is the reserve.</summary>
     public long MemoryBytesMax { get; init; }
+
+    public BacklogOptions Backlog { get; init; } = new();
 
     /// <summary>At that limit a memory store has its least recently used keys removed.</summary>
     public bool Evicts { get; init; }

@@ -18,6 +18,10 @@ internal sealed class StorePort(
     MemorySpace memory)
     : IStorePort
 {
+    // Each batch moves more keys to the backlog than it adds. An idle loop moves them when it looks for expired keys.
+    private const int SpillStepsMin = 64;
+    private const int IdleSpillSteps = 512;
+
     private readonly Stack<StoreCompletion> _free = new();
     private StoreCompletion? _turn;
     private (long Bytes, long IdleBytes) _reported;
@@ -138,9 +142,9 @@ internal sealed class StorePort(
         // Only a batch of actors is followed by removals, so one that fails is not repeated at once.
         while (completion.Bytes > 0 && !backend.IsReadOnly && index.Patches.TakeUnused() is { } unused)
             Add(new StagedOperation(StagedKind.Remove, StoreSpace.Pages, unused, default, 0, default), 0);
+        Spill(SpillStepsMin + (2 * completion.Count));
         completion.Clear();
         _free.Push(completion);
-        ReportMemory();
     }
 
     /// <summary>Brings this loop's part of the store's memory up to date.</summary>
@@ -187,10 +191,19 @@ internal sealed class StorePort(
         return !needsMore || memory.Admits(write, isNewKey: number < 0);
     }
 
+    // On a nearly full disk the keys stay in memory. The backlog needs the remaining space for its removals.
+    private void Spill(int steps)
+    {
+        index.Spill(backend.HasSpace(freesSpace: false) && !backend.IsReadOnly ? steps : 0);
+        ReportMemory();
+    }
+
     private StoreDueResponse TakeDue(StoreDueRequest due)
     {
         var found = new List<StoreKey>();
         long bytes = index.Of(StoreSpace.Objects).TakeDue(due, found);
+        index.Of(StoreSpace.Objects).Backlog?.File.NotePassed(due.PassedMillis);
+        Spill(_underWay == 0 ? IdleSpillSteps : 0);
         return new StoreDueResponse(found, bytes, memory.IsShort || !backend.HasSpace(freesSpace: false));
     }
 

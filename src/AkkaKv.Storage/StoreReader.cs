@@ -1,4 +1,5 @@
 using AkkaKv.Core.Kernel;
+using AkkaKv.Storage.Backlog;
 using AkkaKv.Storage.Index;
 
 namespace AkkaKv.Storage;
@@ -18,28 +19,27 @@ internal sealed class StoreReader(
 
     public bool HasRoomFor(int bytes) => HasRoom(bytes);
 
+    public bool IsReadOnly => backend.IsReadOnly;
+
     public bool HasPages => index.Of(StoreSpace.Pages).Count > 0;
 
     public StoreOutcome Read(StoreKey key, StoreSpace space, out ReadOnlyMemory<byte> stored)
     {
         stored = default;
-        int number = NumberOf(key, space);
-        return number < 0 ? StoreOutcome.Done : backend.Read(new(key, space, number, IsUse: false, MayWait: true), out stored)!.Value;
+        return Find(key, space, isUse: false, mayWait: true) is { } read ? backend.Read(read, out stored)!.Value : StoreOutcome.Done;
     }
 
     public StoreOutcome? ReadCachedPage(StoreKey page, out ReadOnlyMemory<byte> stored)
     {
         stored = default;
-        int number = NumberOf(page, StoreSpace.Pages);
-        return number < 0 ? StoreOutcome.Done : backend.Read(new(page, StoreSpace.Pages, number, IsUse: false, MayWait: false), out stored);
+        return Find(page, StoreSpace.Pages, isUse: false, mayWait: false) is { } read ? backend.Read(read, out stored) : StoreOutcome.Done;
     }
 
     public bool TryRead(StoreKey key, bool isUse, out ReadOnlyMemory<byte> stored)
     {
         stored = default;
-        int number = NumberOf(key, StoreSpace.Objects);
-        return number < 0 || (backend.ObjectBytesOf(StoreSpace.Objects, number, key) <= SmallBytesMax
-            && backend.Read(new(key, StoreSpace.Objects, number, isUse, MayWait: false), out stored) == StoreOutcome.Done);
+        return Find(key, StoreSpace.Objects, isUse, mayWait: false) is not { } read
+            || (backend.ObjectBytesOf(read) <= SmallBytesMax && backend.Read(read, out stored) == StoreOutcome.Done);
     }
 
     public ReadOnlyMemory<byte>? ReadPatch(StoreKey key)
@@ -50,8 +50,20 @@ internal sealed class StoreReader(
         return patch;
     }
 
-    public ulong? VersionOf(StoreKey key) => NumberOf(key, StoreSpace.Objects) is not (>= 0 and var number) ? 0
-        : index.Of(StoreSpace.Objects).VersionOf(number);
+    public ulong? VersionOf(StoreKey key) => NumberOf(key, StoreSpace.Objects) is >= 0 and var number
+        ? index.Of(StoreSpace.Objects).VersionOf(number)
+        : index.Of(StoreSpace.Objects).Backlog?.Find(key.Span, key.Hash)?.Version ?? 0;
+
+    public DeadRecord? DeadOf(StoreKey key)
+    {
+        requireOwned(key);
+        return index.Of(StoreSpace.Objects).Find(key.Span, key.Hash) is { Since: > 0 } found ? DeadOf(key, found) : null;
+    }
+
+    public DeadCount CountDead(ulong hash) => index.Counts.DeadIn(hash);
+
+    public ulong? ListDead(ulong firstHash, ulong lastHash, TimeSpan age, int keysMax, List<DeadRecord> found) =>
+        index.Of(StoreSpace.Objects).Scan(firstHash, lastHash, index.Clock.Before(age), keysMax, (key, one) => found.Add(DeadOf(key, one)));
 
     public ulong? ReplaceableVersionOf(StoreKey key) =>
         NumberOf(key, StoreSpace.Objects) is >= 0 and var number ? index.Of(StoreSpace.Objects).ReplaceableVersionOf(number) : null;
@@ -74,17 +86,15 @@ internal sealed class StoreReader(
     /// <returns>Null while the record is being fetched.</returns>
     private StoreReadResponse? ResponseOf(StoreReadRequest request, FetchedRecord? fetched)
     {
-        int number = NumberOf(request.Key, request.Space);
-        if (number < 0)
+        // A record that has replaced the fetched one was just written, so the page cache has it.
+        if (Find(request.Key, request.Space, request.IsUse, mayWait: fetched is not null) is not { } read)
             return new StoreReadResponse(request.Ticket, StoreOutcome.Done, default);
-        long objectBytes = backend.ObjectBytesOf(request.Space, number, request.Key);
+        long objectBytes = backend.ObjectBytesOf(read);
         if (request.Refuses(objectBytes))
             return StoreReadResponse.TooLarge(request.Ticket, objectBytes);
         try
         {
-            // A record that has replaced the fetched one was just written, so the page cache has it.
-            var read = new EntryRead(request.Key, request.Space, number, request.IsUse, MayWait: fetched is not null) { Fetched = fetched };
-            if (backend.Read(read, out ReadOnlyMemory<byte> stored) is { } outcome)
+            if (backend.Read(read with { Fetched = fetched }, out ReadOnlyMemory<byte> stored) is { } outcome)
                 return new StoreReadResponse(request.Ticket, outcome, stored);
             Fetch(request, read);
             return null;
@@ -98,6 +108,15 @@ internal sealed class StoreReader(
 
     private void Fetch(StoreReadRequest request, in EntryRead read) =>
         backend.Fetch(read, fetched => post(send => Answer(request, send, fetched)));
+
+    private DeadRecord DeadOf(StoreKey key, in WaitingRecord record) =>
+        new(key, record.Version, index.Clock.AgeOf(record.Since)) { PrecedesStart = record.Since == IndexClock.Opening };
+
+    private EntryRead? Find(StoreKey key, StoreSpace space, bool isUse, bool mayWait)
+    {
+        requireOwned(key);
+        return EntryRead.Of(index, key, space, isUse, mayWait);
+    }
 
     private int NumberOf(StoreKey key, StoreSpace space)
     {

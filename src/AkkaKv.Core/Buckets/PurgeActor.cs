@@ -25,6 +25,12 @@ public sealed class PurgeActor(int loops) : Actor
     private int _open;
     private bool _sweepsAgain;
 
+    // The queries miss the dead keys that the store has moved to the disk. So a sweep without removals is followed by a search for these,
+    // until one has found none.
+    private ulong? _nextDeadHash;
+    private bool _mayHaveDead;
+    private bool _hasSearchedDead;
+
     public override void Start(IActorContext context)
     {
         _partition = (int)context.Self.Number;
@@ -48,7 +54,7 @@ public sealed class PurgeActor(int loops) : Actor
         _ring = ring;
         if (ring.Buckets.LastGeneration == known)
             return;
-        (_restTime, _sweepsAgain) = (RestMin, known != 0 && _rest is null);
+        (_restTime, _sweepsAgain, _mayHaveDead) = (RestMin, known != 0 && _rest is null, true);
         if (_rest is { } rest)
             context.CancelTimer(rest);
         if (!_sweepsAgain)
@@ -68,10 +74,24 @@ public sealed class PurgeActor(int loops) : Actor
             }
         }
 
+        if (_nextDeadHash is { } first)
+            RemoveDead(context, first);
         if (_open == 0)
             Continue(context);
 
         bool HasRoom() => _open < KeysPerStep && bytes < BytesPerStep;
+    }
+
+    private void RemoveDead(IActorContext context, ulong firstHash)
+    {
+        List<DeadRecord> found = [];
+        _nextDeadHash = context.Store.ListDead(firstHash, ulong.MaxValue, TimeSpan.Zero, KeysPerStep, found);
+        foreach (StoreKey key in found.Select(static dead => dead.Key).Where(_ring!.Buckets.IsRetired))
+        {
+            _open++;
+            var replica = new Address(context.Self.Node, ActorRole.Replica, (ulong)_ring.PartitionOf(key));
+            context.Send(replica, new ReplicaForgetRequest(key, Version: 0, context.Self));
+        }
     }
 
     private IEnumerable<IndexedKey> RetiredKeys(IActorContext context)
@@ -84,7 +104,7 @@ public sealed class PurgeActor(int loops) : Actor
 
     private void OnRemoved(IActorContext context, bool isRemoved)
     {
-        _sweepsAgain |= isRemoved;
+        (_sweepsAgain, _mayHaveDead) = (_sweepsAgain || isRemoved, true);
         if (--_open == 0)
             Continue(context);
     }
@@ -92,13 +112,15 @@ public sealed class PurgeActor(int loops) : Actor
     // Sweeps never end: the store may have refused a removal, and a write that was staged before the emptying may become durable later.
     private void Continue(IActorContext context)
     {
-        bool isAtEnd = _partition >= _ring!.Partitions;
+        if (_partition >= _ring!.Partitions && !_hasSearchedDead && !_sweepsAgain && _mayHaveDead && _restTime > RestMin)
+            (_nextDeadHash, _mayHaveDead, _hasSearchedDead) = (0, false, true);
+        bool isAtEnd = _partition >= _ring.Partitions && _nextDeadHash is null;
         if (isAtEnd && !_sweepsAgain)
             (_rest, _restTime) = (context.StartTimer(_restTime, new StepDue()), _restTime * 2 < RestMax ? _restTime * 2 : RestMax);
         else
             context.StartTimer(StepPause, new StepDue());
         if (isAtEnd)
-            (_partition, _sweepsAgain) = ((int)context.Self.Number, false);
+            (_partition, _sweepsAgain, _hasSearchedDead) = ((int)context.Self.Number, false, false);
     }
 
     private sealed record StepDue : Message;

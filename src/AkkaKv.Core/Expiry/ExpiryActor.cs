@@ -29,6 +29,8 @@ public sealed class ExpiryActor(TimeSpan interval, GatewayOptions gateway) : Act
     private RingSnapshot? _ring;
     private TimerId? _idleTimer;
     private long _passedMillis;
+    private long _presumedMillis;
+    private long? _passedAtStartMillis;
     private double _pauseSeconds;
     private int _open;
     private bool _isShortOfSpace;
@@ -82,10 +84,20 @@ public sealed class ExpiryActor(TimeSpan interval, GatewayOptions gateway) : Act
         // before the expiry may still prolong the value.
         long passed = _ring.Formats >= FormatLevel.OrderedWrites ? context.Clock.PassedByMajority(context.WallNow, context.Now) : 0;
         _passedMillis = Math.Max(0, passed - (long)gateway.Timeout.TotalMilliseconds);
+        Presume(context);
         ulong first = Token.FirstOf(PartitionOf(context), _ring.Partitions).Value;
         ulong last = Token.LastOf(PartitionOf(context), _ring.Partitions).Value;
-        long until = Math.Max(_passedMillis, _reports.HorizonOf(context));
-        context.Send(new Address(context.Self.Node, ActorRole.Store, 0), new StoreDueRequest(first, last, until, context.Self));
+        long known = Math.Max(_passedMillis, _presumedMillis), until = Math.Max(known, _reports.HorizonOf(context));
+        var request = new StoreDueRequest(first, last, until, context.Self) { PassedMillis = known };
+        context.Send(new Address(context.Self.Node, ActorRole.Store, 0), request);
+    }
+
+    // The majority's last time continues by the monotonic clock, because this node's wall clock may be wrong.
+    private void Presume(IActorContext context)
+    {
+        long elapsed = (long)context.Now.TotalMilliseconds, own = context.ClusterNow.ToUnixTimeMilliseconds();
+        _passedAtStartMillis = _passedMillis > 0 ? _passedMillis - elapsed : _passedAtStartMillis;
+        _presumedMillis = _passedMillis > 0 ? 0 : Math.Min(_passedAtStartMillis + elapsed ?? 0, own);
     }
 
     private void OnDueKeys(IActorContext context, StoreDueResponse due)
@@ -95,7 +107,12 @@ public sealed class ExpiryActor(TimeSpan interval, GatewayOptions gateway) : Act
         (_open, _pauseSeconds, _isShortOfSpace) = (due.Keys.Count, due.RecordBytes / BytesPerSecond, due.IsShortOfSpace);
         (Address replica, long horizon) = (context.Self with { Role = ActorRole.Replica }, _reports.HorizonOf(context));
         foreach (StoreKey key in due.Keys)
-            context.Send(replica, new ReplicaExpireRequest(key, _passedMillis, context.Self) { HorizonMillis = horizon });
+        {
+            context.Send(
+                replica,
+                new ReplicaExpireRequest(key, _passedMillis, context.Self) { HorizonMillis = horizon, PresumedMillis = _presumedMillis });
+        }
+
         if (_open == 0)
             _idleTimer = context.StartTimer(horizon == 0 ? interval : ExpiryReports.Interval, new BatchDue());
     }
@@ -109,11 +126,14 @@ public sealed class ExpiryActor(TimeSpan interval, GatewayOptions gateway) : Act
         else if (done.QuorumDueMillis != 0 && _ring!.Second is null
             && _passedMillis - done.QuorumDueMillis >= OwnersBefore(context) * RankDelayMillis)
             _forQuorum.Enqueue(done.Key);
-        else if (done.Expiries.Count == 0 || done.QuorumDueMillis != 0)
+        else if ((done.Expiries.Count == 0 || done.QuorumDueMillis != 0) && !HasDiedNow(context, done.Key))
             _pauseSeconds += 1 / UnexpiredKeysPerSecond;
         if (--_open == 0)
             Continue(context);
     }
+
+    // Clients set the rate of these keys, so a pause would let them fill the memory.
+    private static bool HasDiedNow(IActorContext context, StoreKey key) => context.Store.DeadOf(key) is { PrecedesStart: false };
 
     private int OwnersBefore(IActorContext context) =>
         _ring!.OwnersOf(PartitionOf(context)).TakeWhile(owner => owner != context.Self.Node).Count();

@@ -19,26 +19,27 @@ public sealed class HintActor : Actor
 {
     private readonly RequestBound _bound;
     private readonly HintPartition _partition;
-    private readonly HintLedger _ledger = new();
+    private readonly HintLedger _ledger;
     private readonly HintTable _table;
     private readonly HintReplay _replay;
     private readonly HintExpiry _expiry;
-    private readonly HintRebuild _rebuild;
+    private readonly HintScan _scan;
     private BucketCatalog _buckets = BucketCatalog.Empty;
 
     public HintActor(HintOptions options, HintPartition partition)
     {
         _bound = new RequestBound(options.UnderWayMax);
         _partition = partition;
+        _ledger = new HintLedger(Math.Max(options.ListedKeysMax, options.BatchKeysMax));
         _table = new HintTable(options, partition, _ledger);
         _replay = new HintReplay(options, _ledger, _table);
         _expiry = new HintExpiry(options, _ledger, _table);
-        _rebuild = new HintRebuild(options, partition, _ledger, _table);
+        _scan = new HintScan(options, partition, _ledger, _table, _expiry);
     }
 
     public override void Start(IActorContext context)
     {
-        _rebuild.Start(context);
+        _scan.Start(context);
         context.Send(new Address(context.Self.Node, ActorRole.Membership, 0), new SubscribeReachability(context.Self));
         context.Send(new Address(context.Self.Node, ActorRole.RingManager, 0), new RingSubscribe(context.Self));
     }
@@ -52,7 +53,7 @@ public sealed class HintActor : Actor
             case HintsStatusRequest ask: OnAsk(context, ask); break;
             case StoreReadResponse done: _table.OnStoreReadDone(context, done); break;
             case StoreWriteResponse done: _table.OnStoreWriteDone(context, done); break;
-            case StoreScanResponse done: _rebuild.OnScanDone(context, done); break;
+            case StoreScanResponse done: _scan.OnScanDone(done); break;
             case ReachabilityChanged changed: _replay.OnReachability(context, changed.Snapshot); break;
             case RingChanged changed: OnRing(context, changed.Ring); break;
             case StoreRecordDamaged damaged: _table.Change(context, new HintLookup(damaged.Key, static (_, _, _) => { })); break;
@@ -60,13 +61,14 @@ public sealed class HintActor : Actor
             case ReplicaMergeResponse done: _replay.OnMergeDone(context, done); break;
             case HintWake wake: _replay.OnWake(context, wake); break;
             case HintBatchTimeout timeout: _replay.OnTimeout(context, timeout); break;
-            case HintSweep: _expiry.OnSweep(context); break;
-            case HintsUnread: _rebuild.OnUnread(context); break;
+            case HintSweep: OnSweep(context); break;
+            case HintsUnread: _scan.OnUnread(context); break;
 
             // A peer may send any message to any actor; ignore those that mean nothing here.
             default: break;
         }
 
+        _scan.Continue(context);
         _replay.WakeQueues(context);
         _expiry.Schedule(context);
     }
@@ -78,6 +80,12 @@ public sealed class HintActor : Actor
         _replay.OnRing(context, ring);
     }
 
+    private void OnSweep(IActorContext context)
+    {
+        if (_expiry.OnSweep(context))
+            _scan.Expire();
+    }
+
     private void OnStore(IActorContext context, HintStoreRequest store)
     {
         bool isReadable = ObjectBundle.TryDecode(store.Object, out ObjectBundle bundle);
@@ -87,7 +95,7 @@ public sealed class HintActor : Actor
             context.Send(store.ReplyTo, new ReplicaMergeResponse(
                 store.Ticket, store.IsHandedOver ? ReplicaOutcome.Done : ReplicaOutcome.OlderRing));
         else if (_bound.TryEnter())
-            _table.Change(context, new HintAddition(store, bundle, context.WallNow.ToUnixTimeMilliseconds(), OnStored));
+            Add(context, store, bundle);
         else
             Refuse(context, store);
     }
@@ -98,9 +106,16 @@ public sealed class HintActor : Actor
     private static bool IsTarget(IActorContext context, NodeId target) =>
         target != context.Self.Node && target.Name is { Length: > 0 and <= 255 };
 
+    private void Add(IActorContext context, HintStoreRequest store, ObjectBundle bundle)
+    {
+        RecentHints.Of(context).OnArriving(store.Key, 1);
+        _table.Change(context, new HintAddition(store, bundle, context.WallNow.ToUnixTimeMilliseconds(), OnStored));
+    }
+
     private void OnStored(IActorContext context, HintAddition addition, ReplicaOutcome outcome)
     {
         _bound.Leave();
+        RecentHints.Of(context).OnArriving(addition.Key, -1);
         if (addition.IsNews && outcome == ReplicaOutcome.Done)
             context.Count(Counter.HintsStored);
         context.Send(addition.Store.ReplyTo, new ReplicaMergeResponse(addition.Store.Ticket, outcome));
@@ -139,8 +154,8 @@ public sealed class HintActor : Actor
         var backlogs = new List<HintBacklog>();
         foreach (HintQueue queue in _ledger.Queues)
         {
-            if (queue.Keys > 0)
-                backlogs.Add(new HintBacklog(queue.Target, queue.Keys, queue.Bytes, queue.OldestAgeAt(context.Now)));
+            if (queue.Keys + queue.Unlisted.Keys is > 0 and var keys)
+                backlogs.Add(new HintBacklog(queue.Target, keys, queue.Bytes + queue.Unlisted.Bytes, queue.OldestAgeAt(context.Now)));
         }
 
         context.Send(ask.ReplyTo, new HintsStatusResponse((int)context.Self.Number, backlogs));

@@ -75,13 +75,18 @@ internal sealed class HintDelivered(HintDelivery delivery, Action<IActorContext,
 }
 
 /// <summary>Removes a target whose hint is too old.</summary>
-internal sealed class HintExpiring(HintMark mark, Action<IActorContext, HintMark, ReplicaOutcome> finish) : HintChange(mark.Entry.Key)
+/// <param name="finish">Learns whether it has.</param>
+internal sealed class HintExpiring(StoreKey key, HintTarget target, Action<IActorContext, bool> finish) : HintChange(key)
 {
-    private readonly long _keptAtMillis = mark.KeptAtMillis;
+    private bool _removes;
 
     // A hint that was replaced meanwhile is young again, so it stays.
-    public override HintRecord Apply(HintRecord record) =>
-        record.KeptAtMillisOf(mark.Queue.Target) == _keptAtMillis ? record.Without(mark.Queue.Target) : record;
+    public override HintRecord Apply(HintRecord record)
+    {
+        _removes = record.KeptAtMillisOf(target.Node) == target.KeptAtMillis;
+        return _removes ? record.Without(target.Node) : record;
+    }
 
-    public override void Finish(IActorContext context, ReplicaOutcome outcome) => finish(context, mark, outcome);
+    public override void Finish(IActorContext context, ReplicaOutcome outcome) =>
+        finish(context, _removes && outcome == ReplicaOutcome.Done);
 }

@@ -3,13 +3,15 @@ using AkkaKv.Core.Kernel;
 namespace AkkaKv.Core.Hints;
 
 /// <summary>
-/// The durable hints of one partition, without their objects: by key, and by target in the order of delivery.
+/// The durable hints of one partition, without their objects: by key, and by target in the order of delivery. It lists a few
+/// for each target, and has only sums of the others.
 /// </summary>
 /// <remarks>
-/// Invariants: an entry has a mark for each target of its record. A mark that is not gone is either in
+/// Invariants: each target of a record has a mark, or <see cref="UnlistedHints"/>. A mark that is not gone is either in
 /// <see cref="HintQueue.Waiting"/> or with the code that took it from there and returns it. So no hint is left undelivered.
 /// </remarks>
-internal sealed class HintLedger
+/// <param name="listedMax">The marks of one target.</param>
+internal sealed class HintLedger(int listedMax)
 {
     // The memory of an entry, a mark and their places in collections, roughly: many small hints are bounded as well.
     private const int EntryBytes = 256;
@@ -18,20 +20,28 @@ internal sealed class HintLedger
     private readonly Dictionary<StoreKey, HintEntry> _entries = [];
     private readonly SortedDictionary<NodeId, HintQueue> _queues = [];
     private readonly Queue<HintQueue> _awakened = new();
+    private long _listedBytes;
+    private long _unlistedBytes;
 
-    /// <summary>Bytes of all records, with the memory that they need.</summary>
-    public long Bytes { get; private set; }
+    // The first scan has added the unlisted hints up to this hash to the sums.
+    private ulong? _countedUpTo;
 
-    public int Keys => _entries.Count;
+    /// <summary>Bytes of all records, with the memory that they need when they are listed or in a database.</summary>
+    public long Bytes => _listedBytes + _unlistedBytes;
+
+    public bool IsEmpty => _entries.Count == 0 && !HasUnlisted;
+
+    /// <summary>The most marks that a target with unlisted hints can take.</summary>
+    public int RoomForUnlisted => HasUnlisted ? Queues.Max(queue => queue.Unlisted.Exist ? listedMax - queue.Keys : 0) : 0;
 
     /// <summary>The queues of the targets that have hints, by name.</summary>
     public IReadOnlyCollection<HintQueue> Queues => _queues.Values;
 
-    public bool Knows(StoreKey key) => _entries.ContainsKey(key);
+    private bool HasUnlisted { get; set; }
+
+    public bool Lists(StoreKey key, NodeId target) => _entries.GetValueOrDefault(key)?.MarkOf(target) is not null;
 
     public HintQueue? QueueOf(NodeId target) => _queues.GetValueOrDefault(target);
-
-    public long BytesOf(StoreKey key) => _entries.TryGetValue(key, out HintEntry? entry) ? entry.Bytes : 0;
 
     public static long BytesOf(StoreKey key, HintRecord record) =>
         record.IsEmpty ? 0 : EntryBytes + key.Bytes.Length + record.Object.Length + (record.Targets.Length * TargetBytes);
@@ -39,71 +49,139 @@ internal sealed class HintLedger
     /// <summary>Takes a queue to which a hint was added since the last call.</summary>
     public bool TryTakeAwakened(out HintQueue queue) => _awakened.TryDequeue(out queue!);
 
-    /// <summary>The store holds this record of the key now; the empty record for none.</summary>
-    /// <param name="isOwn">This process stored it; otherwise it was found in the store, and the wall clock tells its age.</param>
-    public void Put(IActorContext context, StoreKey key, HintRecord record, bool isOwn)
+    /// <summary>The store holds another record of the key now, or has returned the same one. The empty record is none.</summary>
+    /// <param name="before">Null when it was damaged.</param>
+    public void Put(IActorContext context, StoreKey key, HintRecord? before, HintRecord record)
     {
-        if (!_entries.TryGetValue(key, out HintEntry? entry))
-        {
-            if (record.IsEmpty)
-                return;
-            entry = new HintEntry(key);
-            _entries.Add(key, entry);
-        }
-
+        bool isCounted = key.Hash <= _countedUpTo;
+        CountUnlisted(key, isCounted ? before : null, -1);
+        HintEntry entry = _entries.GetValueOrDefault(key) ?? new HintEntry(key);
         for (int i = entry.Marks.Count - 1; i >= 0; i--)
         {
             if (!record.IsFor(entry.Marks[i].Queue.Target))
                 Drop(entry, i);
         }
 
-        Bytes += BytesOf(key, record) - entry.Bytes;
-        entry.Bytes = BytesOf(key, record);
         foreach (HintMark mark in entry.Marks)
             mark.Queue.Bytes += record.Object.Length - entry.ObjectBytes;
         entry.ObjectBytes = record.Object.Length;
         foreach (HintTarget target in record.Targets)
-            Stamp(context, entry, target, isOwn);
-        if (record.IsEmpty)
-            _entries.Remove(key);
+            Stamp(context, entry, target, isNew: before?.KeptAtMillisOf(target.Node) != target.KeptAtMillis);
+        Keep(entry, BytesOf(key, record));
+        CountUnlisted(key, isCounted ? record : null, 1);
+    }
+
+    /// <summary>Gives the place of a hint that was not delivered to another one. A later scan lists it again.</summary>
+    public void Unlist(HintMark mark)
+    {
+        (HintEntry entry, long bytes) = (mark.Entry, mark.Entry.Bytes);
+        Drop(entry, entry.Marks.IndexOf(mark));
+        Keep(entry, bytes);
+        NoteUnlisted(mark.Queue, mark.StoredAt);
+        if (entry.Key.Hash <= _countedUpTo)
+        {
+            mark.Queue.Unlisted.Count(entry.ObjectBytes, 1);
+            _unlistedBytes += bytes - entry.Bytes;
+        }
+    }
+
+    public void BeginScan()
+    {
+        foreach (HintQueue queue in Queues)
+            queue.Unlisted.BeginScan();
+    }
+
+    /// <summary>Adds a record that the first scan has read to the sums.</summary>
+    public void Count(StoreKey key, HintRecord record)
+    {
+        _countedUpTo = Math.Max(_countedUpTo ?? 0, key.Hash);
+        CountUnlisted(key, record, 1);
+    }
+
+    public void EndScan()
+    {
+        foreach (HintQueue queue in Queues)
+            queue.Unlisted.EndScan();
+        HasUnlisted = Queues.Any(static queue => queue.Unlisted.Exist);
+        (_countedUpTo, _unlistedBytes) = (ulong.MaxValue, HasUnlisted ? _unlistedBytes : 0);
     }
 
     /// <summary>Removes a queue that is empty and idle.</summary>
     public void Prune(HintQueue queue)
     {
-        if (queue.IsIdle && queue.Keys == 0)
+        if (queue is { IsIdle: true, Keys: 0, Unlisted.Exist: false })
             _queues.Remove(queue.Target);
     }
 
-    private void Stamp(IActorContext context, HintEntry entry, HintTarget target, bool isOwn)
+    /// <summary>When a hint without a mark was stored, in the time of this process.</summary>
+    /// <remarks>
+    /// A time in the future means that the clock was or is wrong: then the hint counts as new. A clock that jumps ahead makes no hint
+    /// older than the oldest one of its target.
+    /// </remarks>
+    public TimeSpan StoredAt(IActorContext context, StoreKey key, HintTarget target)
     {
-        HintMark? mark = entry.Marks.Find(candidate => candidate.Queue.Target == target.Node);
-        if (mark is null)
+        long age = Math.Max(0, context.WallNow.ToUnixTimeMilliseconds() - Math.Max(0, target.KeptAtMillis));
+        TimeSpan byClock = context.Now - TimeSpan.FromMilliseconds(age);
+        return key.Hash <= _countedUpTo && QueueOf(target.Node)?.Unlisted.Oldest is { } oldest && oldest > byClock ? oldest : byClock;
+    }
+
+    private void Stamp(IActorContext context, HintEntry entry, HintTarget target, bool isNew)
+    {
+        HintMark? mark = entry.MarkOf(target.Node);
+        if (mark?.KeptAtMillis == target.KeptAtMillis)
+            return;
+        if (!_queues.TryGetValue(target.Node, out HintQueue? queue))
+            _queues.Add(target.Node, queue = new HintQueue(target.Node));
+        TimeSpan storedAt = isNew ? context.Now : StoredAt(context, entry.Key, target);
+        if (mark is null && queue.Keys >= listedMax)
         {
-            if (!_queues.TryGetValue(target.Node, out HintQueue? queue))
-                _queues.Add(target.Node, queue = new HintQueue(target.Node));
-            mark = new HintMark(entry, queue);
-            entry.Marks.Add(mark);
-            queue.Keys++;
-            queue.Bytes += entry.ObjectBytes;
-            queue.Waiting.Enqueue(mark);
-            _awakened.Enqueue(queue);
-        }
-        else if (mark.KeptAtMillis == target.KeptAtMillis)
-        {
+            NoteUnlisted(queue, storedAt);
             return;
         }
 
-        mark.KeptAtMillis = target.KeptAtMillis;
-        mark.Since = context.Now;
-        mark.AgeThen = isOwn ? TimeSpan.Zero : AgeOf(context, target.KeptAtMillis);
+        mark ??= AddMark(entry, queue);
+        (mark.KeptAtMillis, mark.StoredAt) = (target.KeptAtMillis, storedAt);
     }
 
-    // A time in the future means that the clock was or is wrong: then the hint counts as new.
-    private static TimeSpan AgeOf(IActorContext context, long keptAtMillis)
+    private HintMark AddMark(HintEntry entry, HintQueue queue)
     {
-        long age = context.WallNow.ToUnixTimeMilliseconds() - Math.Max(0, keptAtMillis);
-        return age > 0 ? TimeSpan.FromMilliseconds(age) : TimeSpan.Zero;
+        var mark = new HintMark(entry, queue);
+        entry.Marks.Add(mark);
+        queue.Keys++;
+        queue.Bytes += entry.ObjectBytes;
+        queue.Waiting.Enqueue(mark);
+        _awakened.Enqueue(queue);
+        return mark;
+    }
+
+    // An entry stays as long as it has a mark.
+    private void Keep(HintEntry entry, long recordBytes)
+    {
+        long bytes = entry.Marks.Count > 0 ? recordBytes : 0;
+        (_listedBytes, entry.Bytes) = (_listedBytes + bytes - entry.Bytes, bytes);
+        if (entry.Marks.Count > 0)
+            _entries[entry.Key] = entry;
+        else
+            _entries.Remove(entry.Key);
+    }
+
+    private void NoteUnlisted(HintQueue queue, TimeSpan storedAt)
+    {
+        queue.Unlisted.Note(storedAt);
+        HasUnlisted = true;
+    }
+
+    private void CountUnlisted(StoreKey key, HintRecord? record, int times)
+    {
+        if (record is null || !HasUnlisted)
+            return;
+        if (!_entries.ContainsKey(key))
+            _unlistedBytes = Math.Max(0, _unlistedBytes + (times * BytesOf(key, record)));
+        foreach (HintTarget target in record.Targets)
+        {
+            if (!Lists(key, target.Node))
+                QueueOf(target.Node)?.Unlisted.Count(record.Object.Length, times);
+        }
     }
 
     private static void Drop(HintEntry entry, int place)

@@ -27,6 +27,9 @@ public sealed record HintOptions
     /// <summary>Keys that one partition delivers at a time, to all targets together.</summary>
     public int BatchKeysMax { get; init; } = 64;
 
+    /// <summary>The hints of one target that a partition lists in memory; at least a batch. A scan finds the others.</summary>
+    public int ListedKeysMax { get; init; } = 64;
+
     /// <summary>Bytes of their objects; a larger one travels alone.</summary>
     public long BatchBytesMax { get; init; } = 256 << 10;
 

@@ -13,11 +13,16 @@ internal sealed class HintQueue(NodeId target)
     /// <summary>Hints that are neither under way nor expiring; some of them may be gone.</summary>
     public Queue<HintMark> Waiting { get; } = new();
 
-    /// <summary>Keys that wait or are under way.</summary>
+    /// <summary>Listed keys that wait or are under way.</summary>
     public int Keys { get; set; }
 
     /// <summary>Bytes of the objects of those keys.</summary>
     public long Bytes { get; set; }
+
+    public UnlistedHints Unlisted { get; } = new();
+
+    /// <summary>A next batch would find hints, now or after the scan.</summary>
+    public bool HasWaiting => (Keys > 0 && Waiting.Count > 0) || Unlisted.Exist;
 
     /// <summary>The batch that is under way; null between batches.</summary>
     public HintBatch? Batch { get; set; }
@@ -33,7 +38,7 @@ internal sealed class HintQueue(NodeId target)
     /// <summary>The age of the oldest hint that waits or is under way.</summary>
     public TimeSpan OldestAgeAt(TimeSpan now)
     {
-        TimeSpan oldest = TimeSpan.Zero;
+        TimeSpan oldest = now - Unlisted.Oldest ?? TimeSpan.Zero;
         foreach (HintMark mark in Waiting)
             oldest = Older(oldest, mark, now);
         foreach (HintDelivery delivery in Batch?.Deliveries ?? [])
@@ -74,16 +79,13 @@ internal sealed class HintMark(HintEntry entry, HintQueue queue)
     /// <summary>The target's time in the record.</summary>
     public long KeptAtMillis { get; set; }
 
-    /// <summary>When this process stored or found it.</summary>
-    public TimeSpan Since { get; set; }
+    /// <summary>In the time of this process; negative for the hint of an earlier one.</summary>
+    public TimeSpan StoredAt { get; set; }
 
-    /// <summary>Its age at that time.</summary>
-    public TimeSpan AgeThen { get; set; }
-
-    /// <summary>The record no longer names the target.</summary>
+    /// <summary>The record no longer names the target, or the hint is no longer listed.</summary>
     public bool IsGone { get; set; }
 
-    public TimeSpan AgeAt(TimeSpan now) => AgeThen + (now - Since);
+    public TimeSpan AgeAt(TimeSpan now) => now - StoredAt;
 }
 
 /// <summary>One key in the ledger.</summary>
@@ -96,4 +98,6 @@ internal sealed class HintEntry(StoreKey key)
     public long Bytes { get; set; }
 
     public int ObjectBytes { get; set; }
+
+    public HintMark? MarkOf(NodeId target) => Marks.Find(mark => mark.Queue.Target == target);
 }

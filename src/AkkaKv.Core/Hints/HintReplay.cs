@@ -139,7 +139,7 @@ internal sealed class HintReplay(HintOptions options, HintLedger ledger, HintTab
 
     private void Begin(IActorContext context, HintQueue queue)
     {
-        if (queue.IsIdle && queue.Keys > 0 && queue.Waiting.Count > 0 && CanSend(context, queue))
+        if (queue.IsIdle && queue.HasWaiting && CanSend(context, queue))
             WakeIn(context, queue, options.SpreadMax * context.Random.NextDouble());
     }
 
@@ -268,6 +268,8 @@ internal sealed class HintReplay(HintOptions options, HintLedger ledger, HintTab
         _keysUnderWay--;
         _bytesUnderWay -= delivery.Bytes;
         HintBatch batch = delivery.Batch;
+        if (!delivery.Mark.IsGone && batch.Queue.Unlisted.Exist)
+            ledger.Unlist(delivery.Mark);
         batch.Queue.Return(delivery.Mark);
         batch.Left--;
         if (batch.Left > 0)
@@ -287,7 +289,7 @@ internal sealed class HintReplay(HintOptions options, HintLedger ledger, HintTab
     {
         if (!CanSend(context, queue))
             queue.Failures = 0;
-        else if (queue.Waiting.Count > 0)
+        else if (queue.HasWaiting)
             WakeIn(context, queue, pause);
     }
 

@@ -69,7 +69,7 @@ internal sealed class HintTable : IRecordRules<HintRecord, HintChange>
 
         HintRecord record = _damaged.ForOwners(context, done);
         _records.Replace(context, work, record, Encode(record), new HintLookup(work.Key, static (_, _, _) => { }));
-        Measure(work);
+        Measure(work, work.Durable);
     }
 
     bool IRecordRules<HintRecord, HintChange>.TryDecode(StoreKey key, ReadOnlyMemory<byte> bytes, out HintRecord record) =>
@@ -83,8 +83,7 @@ internal sealed class HintTable : IRecordRules<HintRecord, HintChange>
     void IRecordRules<HintRecord, HintChange>.OnLoaded(IActorContext context, StagedWork<HintRecord, HintChange> work)
     {
         _damaged.Remove(work.Key);
-        if (!_ledger.Knows(work.Key))
-            _ledger.Put(context, work.Key, work.Staged!, isOwn: false);
+        _ledger.Put(context, work.Key, work.Staged, work.Staged!);
     }
 
     void IRecordRules<HintRecord, HintChange>.Apply(IActorContext context, StagedWork<HintRecord, HintChange> work, HintChange change)
@@ -106,7 +105,7 @@ internal sealed class HintTable : IRecordRules<HintRecord, HintChange>
         else
         {
             _records.Write(context, work, changed, Encode(changed), change);
-            Measure(work);
+            Measure(work, work.Durable);
         }
     }
 
@@ -117,12 +116,15 @@ internal sealed class HintTable : IRecordRules<HintRecord, HintChange>
         IActorContext context, StagedWrite<HintRecord, HintChange> write, StoreOutcome outcome)
     {
         if (outcome == StoreOutcome.Done)
-        {
             _damaged.Remove(write.Work.Key);
-            _ledger.Put(context, write.Work.Key, write.Record, isOwn: true);
-        }
 
-        Measure(write.Work);
+        // Also after a failure: a scan that has met this write has not read the durable record.
+        HintRecord? durable = outcome == StoreOutcome.Done ? write.Record : write.Work.Durable;
+        if (durable is not null)
+            _ledger.Put(context, write.Work.Key, write.Work.Durable, durable);
+        if (write.Record.IsEmpty)
+            RecentHints.Of(context).OnRemoved(write.Work.Key, context.Now);
+        Measure(write.Work, durable);
     }
 
     void IRecordRules<HintRecord, HintChange>.Finish(IActorContext context, HintChange change, ReplicaOutcome outcome) =>
@@ -153,9 +155,9 @@ internal sealed class HintTable : IRecordRules<HintRecord, HintChange>
         change.Finish(context, ReplicaOutcome.Busy);
     }
 
-    private void Measure(StagedWork<HintRecord, HintChange> work)
+    private void Measure(StagedWork<HintRecord, HintChange> work, HintRecord? durable)
     {
-        long growth = HintLedger.BytesOf(work.Key, work.Staged!) - _ledger.BytesOf(work.Key);
+        long growth = HintLedger.BytesOf(work.Key, work.Staged!) - HintLedger.BytesOf(work.Key, durable ?? HintRecord.Empty);
         _growth += growth - _growths.GetValueOrDefault(work.Key);
         _growths[work.Key] = growth;
     }

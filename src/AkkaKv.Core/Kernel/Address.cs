@@ -84,6 +84,9 @@ public enum ActorRole : byte
     /// <summary>Background work on the pages of one value. Its number is drawn by the host.</summary>
     Pages = 33,
 
+    /// <summary>One sweep or check of a reaper. Its number is drawn by the host.</summary>
+    Reaping = 34,
+
     /// <summary>Empties buckets and changes their settings. Its number is always 0.</summary>
     Buckets = 37,
 
@@ -120,6 +123,7 @@ public readonly record struct Address(NodeId Node, ActorRole Role, ulong Number)
         ActorRole.Buckets => "buckets",
         ActorRole.Purge => "purge",
         ActorRole.Reaper => "reaper",
+        ActorRole.Reaping => "reaping",
         ActorRole.Expiry => "expiry",
         ActorRole.Agreement => "agreement",
         ActorRole.Topology => "topology",

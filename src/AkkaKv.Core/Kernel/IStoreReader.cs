@@ -6,6 +6,9 @@ public interface IStoreReader : IRecordReader
     /// <summary>True when the event loop has any record in <see cref="StoreSpace.Pages"/>.</summary>
     bool HasPages { get; }
 
+    /// <summary>A write has failed, so the next opening may find records that the index lacks.</summary>
+    bool IsReadOnly => false;
+
     /// <summary>Reads a small object of a replica if that needs no wait.</summary>
     /// <param name="isUse">As <see cref="StoreReadRequest.IsUse"/>.</param>
     /// <param name="stored">Empty when there is none.</param>
@@ -21,6 +24,17 @@ public interface IStoreReader : IRecordReader
 
     /// <summary>The version of an object that <see cref="RecordLife.IsReplaceable"/>; null for any other.</summary>
     ulong? ReplaceableVersionOf(StoreKey key) => null;
+
+    /// <summary>What the index knows of an object that <see cref="RecordLife.IsDead"/>; null for any other.</summary>
+    DeadRecord? DeadOf(StoreKey key) => null;
+
+    /// <summary>The dead objects of the partition with this hash.</summary>
+    DeadCount CountDead(ulong hash) => default;
+
+    /// <summary>Adds the dead objects of the next part of a range that have this age, or precede the start.</summary>
+    /// <param name="keysMax">The memory and the disk each add about so many.</param>
+    /// <returns>The first hash after the part; null at the end of the range.</returns>
+    ulong? ListDead(ulong firstHash, ulong lastHash, TimeSpan age, int keysMax, List<DeadRecord> found) => null;
 
     /// <summary>Lets the processor load the index entries of these hashes at once, which lookups would load one by one.</summary>
     void Prefetch(ReadOnlySpan<ulong> hashes, bool withObjects)

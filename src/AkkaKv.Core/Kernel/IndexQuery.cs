@@ -35,7 +35,7 @@ public sealed record IndexQuery(IndexView View, int Limit)
     /// <summary>The time by which values have expired, in Unix milliseconds. All owners use the coordinator's.</summary>
     public long NowMillis { get; init; }
 
-    /// <summary>Every record counts, also a deleted or an unexamined one.</summary>
+    /// <summary>Every record with an entry in memory counts, also a deleted or an unexamined one.</summary>
     public bool WithDeleted { get; init; }
 
     public bool Includes(ReadOnlySpan<byte> name) =>

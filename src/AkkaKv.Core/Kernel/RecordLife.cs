@@ -15,11 +15,29 @@ public readonly record struct RecordLife(long DueMillis, bool IsDead)
     public bool IsReplaceable { get; init; }
 }
 
+/// <summary>An object without a value, as the index knows it.</summary>
+/// <param name="Version">As in <see cref="IndexState"/>.</param>
+/// <param name="Age">The store has held this version for at least so long, in monotonic time.</param>
+public readonly record struct DeadRecord(StoreKey Key, ulong Version, TimeSpan Age)
+{
+    /// <summary>An earlier process has written it.</summary>
+    public bool PrecedesStart { get; init; }
+}
+
+/// <param name="Keys">The dead objects now.</param>
+/// <param name="Deaths">All that this process has found or made.</param>
+[StructLayout(LayoutKind.Auto)]
+public readonly record struct DeadCount(long Keys, long Deaths);
+
 /// <summary>
 /// Takes some due keys of a partition. They are not due again until a write or a <see cref="StoreRecordExamined"/> says so. Answered by
 /// <see cref="StoreDueResponse"/>.
 /// </summary>
-public sealed record StoreDueRequest(ulong FirstHash, ulong LastHash, long NowMillis, Address ReplyTo) : Message;
+public sealed record StoreDueRequest(ulong FirstHash, ulong LastHash, long NowMillis, Address ReplyTo) : Message
+{
+    /// <summary>A time that the clocks of a majority have passed; 0 when none is known.</summary>
+    public long PassedMillis { get; init; }
+}
 
 /// <param name="RecordBytes">The size of their records together.</param>
 /// <param name="IsShortOfSpace">The store needs the space of its dead keys.</param>

@@ -77,9 +77,14 @@ public sealed class StoreKey : IEquatable<StoreKey>
     public bool IsStrong { get; }
 
     /// <summary>True for the cluster's own records: terms, floors, users and leases.</summary>
-    public bool IsSystem => IsDecision || (IsStrong && (Span[0] == StrongNames.Prefix.Length || IsIn(Principal.ReservedBucket)));
+    public bool IsSystem => IsOfSystem(Span);
 
     public bool IsDecision => Span[1] == '.' && IsIn(DecisionBucket);
+
+    /// <summary><see cref="IsSystem"/> for the bytes of a key.</summary>
+    public static bool IsOfSystem(ReadOnlySpan<byte> bytes) =>
+        bytes is [var length, (byte)'.' or (byte)'s', ..] && length < bytes.Length && StoredBucketOf(bytes) is var bucket
+        && (Ascii.Equals(bucket, DecisionBucket) || bucket.SequenceEqual("strong:"u8) || Ascii.Equals(bucket, Principal.ReservedBucket));
 
     /// <summary>The key of the object that holds a client's key. Strong keys with the same tag share one.</summary>
     public static StoreKey Holding(string bucket, ReadOnlySpan<byte> name) =>

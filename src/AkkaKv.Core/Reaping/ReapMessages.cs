@@ -3,22 +3,22 @@ using AkkaKv.Core.Kernel;
 namespace AkkaKv.Core.Reaping;
 
 /// <summary>A key that is dead on this node: all its values are deleted or expired.</summary>
-/// <param name="Version">Hash of the encoded object. Equal objects have equal bytes.</param>
+/// <param name="Version">Its <see cref="IndexState.Version"/>; below format level 4, the hash of the encoded object.</param>
 public readonly record struct DeadKey(StoreKey Key, ulong Version);
 
 /// <summary>A member's answer about a dead key.</summary>
 public enum ReapVerdict : byte
 {
-    /// <summary>It holds the same object, or is not an owner and holds none.</summary>
+    /// <summary>It holds the same object, or none.</summary>
     Agreed = 0,
 
-    /// <summary>It holds another object, or is an owner and holds none yet.</summary>
+    /// <summary>It holds another object. Below format level 4, an owner without the key says so too.</summary>
     Differs = 1,
 
     /// <summary>It holds a hint of the key.</summary>
     Hinted = 2,
 
-    /// <summary>The key has not been expired for long enough by that member's clock.</summary>
+    /// <summary>The key has not been dead for long enough at that member.</summary>
     StillAlive = 3,
 
     /// <summary>It can't decide: it does not reach every member, the members are changing, or it is busy.</summary>
@@ -26,7 +26,19 @@ public enum ReapVerdict : byte
 }
 
 /// <summary>
-/// Asks a member whether some keys of the partition are dead there too. Answered by <see cref="ReapCheckResponse"/>.
+/// Asks a member whether it has held nothing but these versions for a grace. Answered by a <see cref="ReapCheckResponse"/> without a view.
+/// </summary>
+/// <param name="Keys">Of one partition; at most 1,024.</param>
+/// <param name="Floor">The highest round of the registers among them; 0 for none.</param>
+/// <param name="Epoch">Of the ring whose members are asked.</param>
+public sealed record DeadKeysRequest(ulong Round, IReadOnlyList<DeadKey> Keys, TimeSpan Grace, ulong Floor, long Epoch, Address ReplyTo)
+    : Message;
+
+/// <summary>All members have agreed to remove these versions. A member that misses it asks about them in a sweep of its own.</summary>
+public sealed record DeadKeysAgreed(IReadOnlyList<DeadKey> Keys) : Message;
+
+/// <summary>
+/// Below format level 4: asks a member whether some keys are dead there too. Answered by <see cref="ReapCheckResponse"/>.
 /// </summary>
 /// <param name="Keys">At most 1,024.</param>
 public sealed record ReapCheckRequest(ulong Round, IReadOnlyList<DeadKey> Keys, Address ReplyTo) : Message
@@ -53,7 +65,7 @@ public sealed record SpaceChanged(bool IsShort) : Message;
 /// <summary>Requests the reaping status of one partition. Answered by <see cref="ReapStatusResponse"/>.</summary>
 public sealed record ReapStatusRequest(Address ReplyTo) : Message;
 
-/// <param name="Dead">Dead keys that the last sweep found; 0 when another node sweeps the partition.</param>
+/// <param name="Dead">The dead keys; 0 when another owner reports the partition.</param>
 /// <param name="Waiting">Why they were not removed, most frequent reason first.</param>
 public sealed record ReapStatusResponse(int Partition, int Dead, IReadOnlyList<ReapWait> Waiting) : Message;
 

@@ -2,26 +2,48 @@ namespace AkkaKv.Core.Reaping;
 
 /// <summary>Settings of the removal of deleted and expired keys.</summary>
 /// <param name="Grace">
-/// Time between the two agreements of all members that a key is dead, during which all members reach each other. Must be
-/// longer than the lifetime of hints and of any message in flight. Default one day.
+/// How long every member must have held nothing older than a key's tombstone, and have reached all others. It must be longer than the
+/// lifetime of any request and message. Default five minutes.
 /// </param>
-/// <param name="SweepInterval">Time between two sweeps of a partition for dead keys. Default one hour.</param>
-/// <param name="BatchKeysMax">Maximum number of dead keys in one request to the members. Default 64, a few kilobytes.</param>
+/// <param name="SweepInterval">Time between two sweeps of a partition for dead keys. Default one minute.</param>
+/// <param name="BatchKeysMax">The usual number of dead keys in one request to the members. Default 64, a few kilobytes.</param>
 /// <param name="AgreedMax">
-/// Maximum number of dead keys of one partition in their grace period; more wait for the next sweep. Default 65,536.
+/// Below format level 4: the most dead keys of one partition in their grace period; more wait for the next sweep. Default 65,536.
 /// </param>
 public sealed record ReapOptions(TimeSpan Grace, TimeSpan SweepInterval, int BatchKeysMax = 64, int AgreedMax = 65_536)
 {
     /// <summary>
-    /// Maximum number of concurrent checks of a partition; further ones are answered with <see cref="ReapVerdict.Unsure"/>.
+    /// Maximum number of concurrent checks of a partition; further ones agree to nothing.
     /// </summary>
     public const int ChecksMax = 8;
 
-    public static ReapOptions Default { get; } = new(TimeSpan.FromDays(1), TimeSpan.FromHours(1));
+    public static ReapOptions Default { get; } = new(TimeSpan.FromMinutes(5), TimeSpan.FromMinutes(1))
+    {
+        BelowLevel4 = new(TimeSpan.FromDays(1), TimeSpan.FromHours(1)),
+    };
+
+    /// <summary>The options of a cluster at a lower format level; null for the same.</summary>
+    public ReapOptions? BelowLevel4 { get; init; }
+
+    /// <summary>What a node's sweeps remove beyond twice the rate at which keys die, for all partitions together.</summary>
+    public double BacklogKeysPerSecond { get; init; } = 4000;
+
+    /// <summary>A dead key waits no longer than this for its request ids. It is the grace, if an operator has set that.</summary>
+    public TimeSpan IdLifetimeMax { get; init; } = TimeSpan.MaxValue;
 
     /// <summary>The grace of deleted keys while a node is short of space; at most the usual one. Default five minutes.</summary>
     public TimeSpan ShortGrace { get => field < Grace ? field : Grace; init; } = TimeSpan.FromMinutes(5);
 
     /// <summary>Time limit for the members' responses.</summary>
     public TimeSpan AnswerTimeout { get; init; } = TimeSpan.FromSeconds(5);
+
+    /// <summary>An operator who has lengthened the short grace does not want any key to go sooner.</summary>
+    internal static TimeSpan DefaultGraceOf(TimeSpan shortGrace) =>
+        new(Math.Clamp(shortGrace.Ticks, Default.Grace.Ticks, Default.BelowLevel4!.Grace.Ticks));
+
+    /// <summary>Each sweep passes all dead keys, so a longer grace needs rarer ones.</summary>
+    internal static TimeSpan DefaultIntervalOf(TimeSpan grace) =>
+        new(Math.Clamp(grace.Ticks / 5, Default.SweepInterval.Ticks, Default.BelowLevel4!.SweepInterval.Ticks));
+
+    internal TimeSpan IntervalOf(bool isShortOfSpace) => isShortOfSpace && ShortGrace / 4 < SweepInterval ? ShortGrace / 4 : SweepInterval;
 }

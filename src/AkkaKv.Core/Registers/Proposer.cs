@@ -84,6 +84,8 @@ internal sealed class Proposer(int requestsMax, Func<FormatLevel, int> valueByte
 
     public void ClosePhase(ulong phase) => _byPhase.Remove(phase);
 
+    public bool Has(StoreKey key) => _proposals.ContainsKey(key);
+
     public void Remove(StoreKey key) => _proposals.Remove(key);
 
     /// <summary>Runs a request that waits for no lock and no hold any longer.</summary>

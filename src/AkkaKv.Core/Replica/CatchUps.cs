@@ -44,6 +44,8 @@ internal sealed class CatchUps(StagedRecords<SiblingSet, ReplicaChange> records)
 
     public bool IsFetching(StoreKey key) => _byKey.GetValueOrDefault(key)?.Fetch is not null || _heals.ContainsKey(key);
 
+    public bool Has(StoreKey key) => _byKey.ContainsKey(key) || _heals.ContainsKey(key);
+
     public bool IsWanted(StoreKey key) => !_byKey[key].IsCancelled;
 
     public void Adopt(IActorContext context, RingSnapshot ring)

@@ -32,6 +32,17 @@ public static class IndexStates
             ? Of(StoreKey.OfStored(key.ToArray()), set)
             : default;
 
+    /// <summary>For a record that an opening reads to learn whether it is dead; null for a paged one.</summary>
+    /// <param name="passedMillis">A time that the clocks of a majority have passed.</param>
+    public static (IndexState State, bool IsDead)? OfRead(StoreKey key, ReadOnlyMemory<byte> stored, long passedMillis) =>
+        !ObjectHead.NeedsPages(stored) && SiblingSetCodec.TryDecode(stored, out SiblingSet set)
+            ? (Of(key, set), WriteTraits.LifeOf(key, set).IsDead || HasExpired(key, set, passedMillis))
+            : null;
+
+    /// <summary>Such a key is dead, although its value cannot be freed while members are away.</summary>
+    internal static bool HasExpired(StoreKey key, SiblingSet set, long passedMillis) =>
+        !key.IsStrong && set is { Count: > 0, Intent.IsEmpty: true } && !StructuredValue.HasAnyValue(set, passedMillis);
+
     private static IndexState OfValues(SiblingSet set)
     {
         long? end = null;

@@ -68,6 +68,7 @@ public sealed class ReplicaActor : Actor
             case ReplicaScanRequest scan: OnScan(context, scan); break;
             case RingChanged changed: OnRing(context, changed.Ring); break;
             case CompletenessChanged changed: _writes.Completeness = changed.Completeness; break;
+            case ReplicaAgesRequest ages: _writes.Ages.Answer(context, ages, _proposer); break;
             case ReplicaForgetRequest forget: OnForget(context, forget); break;
             case ReplicaExpireRequest expire: _writes.Space.Expire(context, expire); break;
             case StoreEvictionDue due: _writes.Space.Evict(context, due.Key); break;

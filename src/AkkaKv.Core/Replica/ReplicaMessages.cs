@@ -215,6 +215,13 @@ public sealed record ReplicaForgetRequest(StoreKey Key, ulong Version, Address R
     /// it holds, unless it was written or a newer ring became known since. Null when the members agreed on a version.
     /// </summary>
     public long? ClearStamp { get; init; }
+
+    /// <summary>The version is a <see cref="Trees.VersionHash"/> instead.</summary>
+    public bool IsVersionHash { get; init; }
+
+    internal bool NamesDead(SiblingSet set, long nowMillis) =>
+        set is { Count: > 0, Intent.IsEmpty: true } && !Structures.StructuredValue.HasAnyValue(set, nowMillis)
+        && Version == (IsVersionHash ? Trees.VersionHash.Of(set) : StableHash.Of(SiblingSetCodec.Encode(set).Span));
 }
 
 /// <param name="IsForgotten">

@@ -15,6 +15,9 @@ public sealed record ReplicaExpireRequest(StoreKey Key, long PassedMillis, Addre
     /// <summary>The response lists the expiries up to this time; 0 for none.</summary>
     public long HorizonMillis { get; init; }
 
+    /// <summary>While the node hears no majority, the time that their clocks should have passed; else 0.</summary>
+    public long PresumedMillis { get; init; }
+
     /// <summary>It frees nothing, and leaves the index alone.</summary>
     public bool OnlyLists { get; init; }
 }
@@ -84,7 +87,11 @@ internal sealed class ReplicaSpace(StagedRecords<SiblingSet, ReplicaChange> reco
         else if (work.Key.IsStrong && RegisterState.Of(held).Decode()?.Names.Any() is not true)
             life = new RecordLife(0, IsDead: true); // Wall clocks must not end a lease.
         else
-            (change.QuorumDueMillis, life) = (life.DueMillis, retry);
+            (change.QuorumDueMillis, life) = (life.DueMillis, retry with { IsDead = IndexStates.HasExpired(work.Key, held, now) });
+
+        // Without a majority no value is freed, but the store may move an expired key to the disk.
+        if (change.Request.PresumedMillis is > 0 and var presumed && life.DueMillis > 0 && life.DueMillis <= presumed)
+            life = new RecordLife(presumed + RetryMillis, work.WritesUnderWay == 0 && IndexStates.HasExpired(work.Key, held, presumed));
 
         // The key was taken ahead of its time. It is due again when that time has passed, or for its next expiry.
         if (life.DueMillis != 0 && life.DueMillis <= horizon)

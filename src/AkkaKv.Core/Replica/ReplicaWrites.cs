@@ -49,10 +49,13 @@ internal sealed class ReplicaWrites : IRecordRules<SiblingSet, ReplicaChange>
             GaveUp = (context, work) => _records.GiveUp(context, work, ReplicaOutcome.Corrupt),
         };
         _unread = new UnreadWrites(_records, _damaged, tree, clearing);
+        Ages = new ReplicaAges(_unread, Pages);
         Order = new OrderAcceptor(_records, _unread, Pages, fence, bound, partitions);
     }
 
     public OrderAcceptor Order { get; }
+
+    public ReplicaAges Ages { get; }
 
     public ReplicaPages Pages { get; }
 
@@ -221,6 +224,7 @@ internal sealed class ReplicaWrites : IRecordRules<SiblingSet, ReplicaChange>
             _damaged.Remove(context, write.Work.Key);
             Order.OnDurable(write.Work.Key, write.Record);
             Pages.OnDurable(context, write);
+            Ages.OnDurable(context, write);
         }
 
         _clearing.Note(write);
@@ -357,10 +361,7 @@ internal sealed class ReplicaWrites : IRecordRules<SiblingSet, ReplicaChange>
     private void Apply(IActorContext context, StagedWork<SiblingSet, ReplicaChange> work, ReplicaChange.Forget change)
     {
         ReplicaForgetRequest forget = change.Request;
-        bool isAgreed = work.WritesUnderWay == 0
-            && work.Staged is { Count: > 0, Intent.IsEmpty: true }
-            && !StructuredValue.HasAnyValue(work.Staged, context.ClusterNow.ToUnixTimeMilliseconds())
-            && StableHash.Of(SiblingSetCodec.Encode(work.Staged).Span) == forget.Version;
+        bool isAgreed = work.WritesUnderWay == 0 && forget.NamesDead(work.Staged!, context.ClusterNow.ToUnixTimeMilliseconds());
         ClearVerdict verdict = isAgreed ? ClearVerdict.Goes : ClearVerdict.Waits;
         if (forget.ClearStamp is { } stamp)
             verdict = _clearing.Judge(work.Key, work.WritesUnderWay, stamp);

@@ -50,6 +50,8 @@ internal readonly record struct WriteTraits(bool FreesSpace, bool IsCopy = false
             due = first == 0 ? due : Math.Min(due, first > afterMillis ? first : afterMillis + TimeSpan.MillisecondsPerMinute);
         }
 
+        // A delete only masks the values of the other layer.
+        isDead |= set.Count > 0 && set.Count < set.StoredPlain.Length + set.StoredEntries.Count && set.VisibleAt(long.MinValue) == 0;
         return new RecordLife(isDead || due == long.MaxValue ? 0 : due, isDead);
     }
 }

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Net;
 using AkkaKv.Api;
+using AkkaKv.Core.Reaping;
 using Microsoft.Extensions.Logging;
 
 namespace AkkaKv.Node.Settings;
@@ -221,11 +222,18 @@ internal sealed class OptionsBuilder
         FarBytesPerSecondMax = Long(DatacenterSettings.RepairRateName),
         AntiEntropyInterval = Seconds("AntiEntropy:IntervalSeconds"),
         AntiEntropyWindow = Optional("AntiEntropy:Window") is { } window ? SettingRule.AsWindow(window) : null,
-        TombstoneGrace = Seconds("Tombstones:GraceSeconds"),
-        TombstoneSweepInterval = Seconds("Tombstones:SweepIntervalSeconds"),
+        TombstoneGrace = TombstoneGrace(),
+        TombstoneSweepInterval = SecondsIfSet("Tombstones:SweepIntervalSeconds") ?? ReapOptions.DefaultIntervalOf(TombstoneGrace()),
+        HasDefaultGrace = SecondsIfSet("Tombstones:GraceSeconds") is null,
+        HasDefaultSweepInterval = SecondsIfSet("Tombstones:SweepIntervalSeconds") is null,
         LowSpaceGrace = Seconds("Tombstones:LowSpaceGraceSeconds"),
         AllowShortGrace = bool.Parse(values["Tombstones:AllowShortGrace"].Text),
     };
+
+    private TimeSpan TombstoneGrace() =>
+        SecondsIfSet("Tombstones:GraceSeconds") ?? ReapOptions.DefaultGraceOf(Seconds("Tombstones:LowSpaceGraceSeconds"));
+
+    private TimeSpan? SecondsIfSet(string name) => values[name].Origin == SettingOrigin.Default ? null : Seconds(name);
 
     private Dictionary<string, BucketOptions> Buckets()
     {

@@ -1,4 +1,5 @@
 using AkkaKv.Core.Hints;
+using AkkaKv.Core.Reaping;
 
 namespace AkkaKv.Node.Settings;
 
@@ -16,7 +17,7 @@ public sealed record UpkeepOptions
     /// <summary>Bytes of all hints on this node.</summary>
     public required long HintBytesMax { get; init; }
 
-    /// <summary>The longest time that a hint waits for its target, less than <see cref="TombstoneGrace"/>; null for no limit.</summary>
+    /// <summary>The longest time that a hint waits for its target; null for no limit.</summary>
     public required TimeSpan? HintLifetime { get; init; }
 
     /// <summary>Each partition begins to deliver its hints at a random time up to this.</summary>
@@ -42,6 +43,15 @@ public sealed record UpkeepOptions
 
     /// <summary>Permits a grace below five minutes, with which deleted keys may return.</summary>
     public bool AllowShortGrace { get; init; }
+
+    internal bool HasDefaultGrace { get; init; }
+
+    internal bool HasDefaultSweepInterval { get; init; }
+
+    /// <summary>Without a setting, a cluster at a lower format level keeps the times of its release.</summary>
+    internal ReapOptions ReapingBelowLevel4 => new(
+        HasDefaultGrace ? ReapOptions.Default.BelowLevel4!.Grace : TombstoneGrace,
+        HasDefaultSweepInterval ? ReapOptions.Default.BelowLevel4!.SweepInterval : TombstoneSweepInterval);
 }
 
 /// <summary>The export of metrics, in addition to <c>/metrics</c>.</summary>

@@ -13,6 +13,7 @@ internal sealed class LiveCheckers
         world.Observers.Add(Dots);
         world.Observers.Add(new HintKeepingChecker(world));
         world.Observers.Add(new MarkerChecker(world, Dots));
+        world.Observers.Add(new ReapChecker(world));
         world.Observers.Add(new StoreChecker(world));
         world.Observers.Add(new AcceptChecker(world));
         world.Observers.Add(new PageChecker(world));

@@ -50,7 +50,7 @@ internal sealed class StoreChecker(SimWorld world) : IWorldObserver
             return;
         var place = new Place(read.Space, read.Key);
         if (_twins[node.Index].Known.TryGetValue(place, out Expected? expected)
-            && (found.Outcome != StoreOutcome.Done || !expected.IsNow(found.Object)))
+            && !expected.Explains(read, found))
             Fail(node, place, found, "while it ran");
     }
 
@@ -155,6 +155,10 @@ internal sealed class StoreChecker(SimWorld world) : IWorldObserver
         }
 
         public bool IsNow(ReadOnlyMemory<byte> found) => found.Span.SequenceEqual(_sure.Span);
+
+        public bool Explains(StoreReadRequest read, StoreReadResponse found) => read.Refuses(_sure.Length)
+            ? found.Outcome == StoreOutcome.ObjectTooLarge
+            : found.Outcome == StoreOutcome.Done && IsNow(found.Object);
 
         public bool Allows(ReadOnlyMemory<byte> found) =>
             IsNow(found)

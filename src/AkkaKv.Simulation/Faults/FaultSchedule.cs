@@ -30,7 +30,8 @@ internal static class FaultSchedule
             (all[i], all[other]) = (all[other], all[i]);
         }
 
-        int count = random.Between(4, 30);
+        // Each fault that a member notices begins the grace again.
+        int count = shape.Churns ? random.Between(2, 10) : random.Between(4, 30);
         var faults = new List<PlannedFault>(count);
         for (int i = 0; i < count; i++)
         {
@@ -99,7 +100,7 @@ internal static class FaultSchedule
                 (long)(length * 0.3 * random.NextDouble()),
                 random.Next(shape.Machines),
                 0,
-                random.Between(10_000, 60_000) * TimeSpan.TicksPerMillisecond,
+                random.Between(10_000, shape.Churns ? 16_000 : 60_000) * TimeSpan.TicksPerMillisecond,
                 random.NextUInt64());
             if (kinds.Contains(fault.Kind))
                 faults.Add(fault);

@@ -43,6 +43,8 @@ internal sealed record RunFlag(
             "Clients send several reads and writes at once."),
         new("--memory", 0.1, NeedsOrder: false, run => run.Memory, (run, on) => run with { Memory = on },
             "Nodes reach the limit of their memory."),
+        new("--churn", 0.15, NeedsOrder: false, run => run.Churn, (run, on) => run with { Churn = on },
+            "Many keys die while a member is away for long. They move to the disk, and are reaped under load."),
         new("--founded", 0.85, NeedsOrder: false, run => run.Founded, (run, on) => run with { Founded = on },
             "The faults wait until the new cluster has reached its format level."),
         new("--roomy", 0.6, NeedsOrder: false, run => run.Roomy, (run, on) => run with { Roomy = on },

@@ -65,6 +65,9 @@ public sealed record SimulationOptions(ulong Seed, int Nodes = 5, int Operations
     /// <summary>An operator takes backups of one instant, and a client uploads large values.</summary>
     public bool Backups { get; init; }
 
+    /// <summary>Keys come and go while a member is away for long, and are reaped while the clients still work.</summary>
+    public bool Churn { get; init; }
+
     /// <summary>Nodes reach the limit of their memory.</summary>
     public bool Memory { get; init; }
 

@@ -1,4 +1,5 @@
 using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Ring;
 using AkkaKv.Simulation.Checkers;
 using AkkaKv.Simulation.Faults;
 using AkkaKv.Simulation.Network;
@@ -44,7 +45,11 @@ public sealed class SimulationRun
         var streams = new SeedStreams(options.Seed);
         WorldShape drawn = ShapeOf(options, streams);
         drawn = options.Datacenters ? drawn.WithDatacenters(streams.Of("datacenters")) : drawn;
+        drawn = options.Churn ? drawn.WithChurn() : drawn;
         WorldShape shape = seams.Shape(options.Resize ? drawn.WithResizing() : drawn);
+
+        // From this level on, the reaper relies on the expiry to find dead keys.
+        shape = shape with { FreesExpired = shape.FreesExpired || shape.LastFormats >= FormatLevel.PromptReaping };
         _world = new SimWorld(streams, shape, seams);
         _network = new SimNetwork(_world);
         _world.Network = _network;

@@ -47,7 +47,7 @@ internal sealed record WorkloadPlan
     {
         int sessions = random.Between(2, 10);
         var keys = new List<WorkloadKey>();
-        int shared = random.Of(1, 2, 4, 8, 16, 32);
+        int shared = shape.Churns ? random.Of(8, 16, 32) : random.Of(1, 2, 4, 8, 16, 32);
         for (int i = 0; i < shared; i++)
         {
             // While the members change, no node fetches for owners beyond the cluster's N.
@@ -59,7 +59,8 @@ internal sealed record WorkloadPlan
 
         for (int session = 0; session < sessions; session++)
             keys.Add(WorkloadKey.Named(keys.Count, "quiet-" + session, shape.Replicas, owner: session));
-        int millis = shape.Changes ? random.Between(6_000, 25_000)
+        int millis = shape.Churns ? random.Between(30_000, 45_000)
+            : shape.Changes ? random.Between(6_000, 25_000)
             : shape.IsLong ? random.Between(20_000, 80_000)
             : random.Between(1_500, 8_000);
         long length = millis * TimeSpan.TicksPerMillisecond;
@@ -70,7 +71,7 @@ internal sealed record WorkloadPlan
             Hot = random.Of(0, 0.3, 0.8),
             Reads = random.Of(0.2, 0.5, 0.8),
             Blind = random.Of(0, 0.1, 0.5),
-            Deletes = random.Of(0, 0.1, 0.4),
+            Deletes = shape.Churns ? random.Of(0.4, 0.7) : random.Of(0, 0.1, 0.4),
             Expiring = random.Of(0, 0.1, 0.5),
             Strict = random.Of(0, 0.5, 1.0, 1.0),
             Overlapping = random.Of(0.5, 0.9, 1.0),

@@ -15,6 +15,7 @@ using AkkaKv.Core.Trees;
 using AkkaKv.Core.Versions;
 using AkkaKv.Core.Watching;
 using AkkaKv.Simulation.Seeds;
+using AkkaKv.Storage.Backlog;
 using AkkaKv.Storage.Log;
 
 namespace AkkaKv.Simulation.World;
@@ -58,11 +59,28 @@ internal static class NodeTuning
             ExpiryInterval = shape.FreesExpired ? TimeSpan.FromMilliseconds(500) : null,
             Transfer = Moving,
             AntiEntropy = Comparisons(shape),
-            Hints = HintsOf(shape),
-            Reaping = new ReapOptions(
-                new TimeSpan(shape.Grace), TimeSpan.FromSeconds(1), BatchKeysMax: 3) { AnswerTimeout = TimeSpan.FromSeconds(1) },
+            Hints = shape.Churns ? Churning(HintsOf(shape), world.Streams.Of("hints")) : HintsOf(shape),
+            Reaping = new ReapOptions(new TimeSpan(shape.Grace), TimeSpan.FromSeconds(1), BatchKeysMax: 3)
+            {
+                AnswerTimeout = TimeSpan.FromSeconds(1),
+                IdLifetimeMax = new TimeSpan(shape.Grace),
+            },
         };
     }
+
+    public static BacklogOptions TinyBacklog(RandomSource random) => new()
+    {
+        Delay = TimeSpan.FromMilliseconds(random.Of(0, 200, 2000)),
+        BlockBytes = 160,
+        ChunkBlocks = random.Of(1, 2),
+        BufferKeys = random.Of(1, 2, 4),
+        Fanout = 2,
+    };
+
+    // Some hints wait for longer than the grace although their target is back.
+    private static HintOptions Churning(HintOptions usual, RandomSource random) =>
+        (random.Chance(0.25) ? usual with { Lifetime = null, SpreadMax = TimeSpan.FromSeconds(25) } : usual)
+            with { ListedKeysMax = 1, BatchKeysMax = random.Of(1, 3) };
 
     private static PageOptions TinyPages(RandomSource random) => new()
     {

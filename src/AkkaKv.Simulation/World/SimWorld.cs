@@ -309,6 +309,7 @@ internal sealed class SimWorld
             SegmentBytes = Shape.SegmentBytes,
             PendingBytesMax = Shape.PendingBytesMax,
             MemoryBytesMax = node.MemoryBytesMax,
+            Backlog = Shape.Churns ? NodeTuning.TinyBacklog(Streams.Of("backlog-" + node.Index, node.Boots)) : new(),
             DotsPerBlock = Shape.DotsPerBlock,
             DotsPerReservation = 8L * Shape.DotsPerBlock,
             SpaceInterval = TimeSpan.FromMilliseconds(100),

@@ -120,6 +120,9 @@ internal sealed record WorldShape
     /// <summary>Clients repeat updates. Owners need the cluster's clock for the age of their ids, also where nothing expires.</summary>
     public bool RepeatsUpdates { get; init; }
 
+    /// <summary>Many keys die, and stores soon move them and their hints to tiny backlogs.</summary>
+    public bool Churns { get; init; }
+
     /// <summary>Structured values have tiny pages.</summary>
     public bool HasTinyPages { get; init; }
 
@@ -187,6 +190,9 @@ internal sealed record WorldShape
             RepairsItself = true,
         };
     }
+
+    /// <summary>The same with an absence that outlasts the grace, and time to reap after it.</summary>
+    public WorldShape WithChurn() => this with { Churns = true, IsLong = true, Grace = 8 * TimeSpan.TicksPerSecond };
 
     /// <summary>The same with operators who also change N. The members must change already.</summary>
     public WorldShape WithResizing() => this with

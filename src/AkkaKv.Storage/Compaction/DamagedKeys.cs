@@ -1,5 +1,6 @@
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Pages;
+using AkkaKv.Storage.Backlog;
 using AkkaKv.Storage.Index;
 using AkkaKv.Storage.Log;
 
@@ -17,6 +18,7 @@ internal sealed class DamagedKeys(FileCheck check, int loops)
     private readonly List<DamagedKey>[] _found = [.. Enumerable.Range(0, loops).Select(static _ => new List<DamagedKey>())];
     private readonly long[] _counts = new long[loops];
     private volatile bool _hasMore;
+    private volatile bool _hasBacklog;
 
     /// <summary>The number of all damaged keys.</summary>
     public long Count => _counts.Sum();
@@ -36,17 +38,43 @@ internal sealed class DamagedKeys(FileCheck check, int loops)
                 Search(loop, index, StoreSpace.Pages, first);
             });
         }
+
+        // The backlogs come last, because an entry that keeps its record moves only in their direction.
+        foreach (StoreSpace space in _hasBacklog ? (StoreSpace[])[StoreSpace.Objects, StoreSpace.Hints] : [])
+        {
+            ulong?[] next = [.. Enumerable.Repeat<ulong?>(0, loops)];
+            while (Array.Exists(next, static hash => hash is not null))
+                yield return new CompactionStep(OnLoops: (loop, index) => next[loop] = SearchBacklog(loop, index, space, next[loop]));
+        }
     }
 
     private void Search(int loop, LoopIndex index, StoreSpace space, int first)
     {
-        bool hasMore = index.Of(space).Visit(first, EntriesPerStep, (key, at) =>
-        {
-            if (check.IsDamaged(at) && ++_counts[loop] <= KeysPerLoopMax)
-                _found[loop].Add(DamagedKey.Of(StoreKey.OfStored(key.ToArray()), space, at));
-        });
-        if (hasMore)
+        if (index.Of(space).Visit(first, EntriesPerStep, (key, at) => Examine(loop, space, key, at)))
             _hasMore = true;
+        if (index.Of(space).Backlog is { Count: > 0 })
+            _hasBacklog = true;
+    }
+
+    /// <returns>The hash at which it continues; null at the end.</returns>
+    private ulong? SearchBacklog(int loop, LoopIndex index, StoreSpace space, ulong? firstHash)
+    {
+        (int examined, ulong previous) = (0, 0);
+        foreach (BacklogEntry entry in firstHash is { } first ? index.Of(space).Backlog!.Scan(first, ulong.MaxValue) : [])
+        {
+            if (++examined > EntriesPerStep / 4 && entry.Hash != previous)
+                return entry.Hash;
+            Examine(loop, space, entry.Key, entry.Record.At);
+            previous = entry.Hash;
+        }
+
+        return null;
+    }
+
+    private void Examine(int loop, StoreSpace space, ReadOnlySpan<byte> key, LogPosition at)
+    {
+        if (check.IsDamaged(at) && ++_counts[loop] <= KeysPerLoopMax)
+            _found[loop].Add(DamagedKey.Of(StoreKey.OfStored(key.ToArray()), space, at));
     }
 }
 

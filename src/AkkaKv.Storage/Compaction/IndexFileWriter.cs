@@ -67,8 +67,12 @@ internal sealed class IndexFileWriter : IDisposable
         KeyIndex objects = index.Of(StoreSpace.Objects);
         foreach (ref FoundRecord record in _records.Records)
         {
-            if (record.Type == RecordType.Put && objects.NumberOf(_records.KeyOf(record), record.Hash) is >= 0 and var number
-                && objects.RecordOf(number).At == record.At && !index.Patches.Has(number)
+            if (record.Type != RecordType.Put)
+                continue;
+            int number = objects.NumberOf(_records.KeyOf(record), record.Hash);
+            if (number < 0 && objects.Backlog?.Find(_records.KeyOf(record), record.Hash) is { } dead)
+                record.State = dead.At == record.At && dead.Presence <= Presence.Hidden ? new(dead.Presence, dead.Version) : default;
+            else if (number >= 0 && objects.RecordOf(number).At == record.At && !index.Patches.Has(number)
                 && objects.StateOf(number) is { IsKnown: true, PageBytes: 0 } state)
                 record.State = state;
         }

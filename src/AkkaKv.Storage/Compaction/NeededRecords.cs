@@ -35,8 +35,8 @@ internal sealed class NeededRecords(CompactionScope scope, CompactedFile target,
             if (SpaceOf(record.Type) is not { } space || scope.LoopOfHash(record.Hash) != loop)
                 continue;
             record.IsNeeded = RecordTypes.IsRemoval(record.Type)
-                ? KeepsRemovals && index.Of(space).NumberOf(piece.KeyOf(record), record.Hash) < 0
-                : index.Of(space).RefersTo(record.At, record.Hash);
+                ? KeepsRemovals && index.Of(space).Find(piece.KeyOf(record), record.Hash) is null
+                : index.Of(space).RefersTo(record.At, piece.KeyOf(record), record.Hash);
         }
     }
 

@@ -35,6 +35,10 @@ internal enum EntryTraits : byte
     Dead = 2,
     Expires = 4,
     Paged = 8,
+
+    /// <summary>This process has written the record.</summary>
+    Written = 16,
+
     Replaceable = 128,
 }
 
@@ -80,15 +84,19 @@ internal sealed class IndexEntries
     }
 
     /// <summary>Unix seconds; <see cref="uint.MaxValue"/> for never.</summary>
-    public uint DueOf(int number) => !this[number].Has(EntryTraits.Examined) ? 0
-        : _times[number / EntriesPerChunk]?[number % EntriesPerChunk].Due is > 0 and uint due ? due : uint.MaxValue;
+    public uint DueOf(int number)
+    {
+        uint due = this[number].Has(EntryTraits.Examined) ? _times[number / EntriesPerChunk]?[number % EntriesPerChunk].Due ?? 0
+            : SecondsOf(StateOf(number).ExpiresAtMillis);
+        return due == 0 ? uint.MaxValue : due;
+    }
 
     /// <param name="dueMillis">As in <see cref="RecordLife"/>.</param>
     public void SetDue(int number, long dueMillis)
     {
         this[number].Set(EntryTraits.Examined, true);
         if (dueMillis != 0 || _times[number / EntriesPerChunk] is not null)
-            TimesOf(number).Due = dueMillis == 0 ? 0 : (uint)Math.Clamp((dueMillis + 999) / 1000, 1, uint.MaxValue);
+            TimesOf(number).Due = SecondsOf(dueMillis);
     }
 
     public IndexState StateOf(int number)
@@ -129,6 +137,8 @@ internal sealed class IndexEntries
         entry = new IndexEntry { Place = (ulong)_free };
         _free = number + 1;
     }
+
+    private static uint SecondsOf(long millis) => millis == 0 ? 0 : (uint)Math.Clamp((millis + 999) / 1000, 1, uint.MaxValue);
 
     private int TakeNumber()
     {

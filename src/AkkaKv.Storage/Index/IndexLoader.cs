@@ -29,16 +29,20 @@ internal sealed class IndexLoader(LoopIndex[] indexes, long batchBytesMax = long
     private int _count;
     private int _keyBytes;
 
-    public void Put(int loop, StoreSpace space, ReadOnlySpan<byte> key, ulong hash, LogPosition at, int bytes, IndexState state = default)
+    /// <summary>The memory of all indexes after the last batch.</summary>
+    public long IndexBytes { get; private set; }
+
+    public void Put(
+        int loop, StoreSpace space, ReadOnlySpan<byte> key, ulong hash, LogPosition at, int bytes, (IndexState State, bool IsDead) known)
     {
         if (_count == ChangesMax || _keyBytes + key.Length > KeyBytesMax || _keyBytes + ((long)_count * ChangeBytes) > batchBytesMax)
             Apply();
         key.CopyTo(_keys.Span[_keyBytes..]);
-        _changes.Span[_count++] = new Change(hash, at, bytes, _keyBytes, (ushort)key.Length, (ushort)loop, space, state);
+        _changes.Span[_count++] = new Change(hash, at, bytes, _keyBytes, (ushort)key.Length, (ushort)loop, space, known.IsDead, known.State);
         _keyBytes += key.Length;
     }
 
-    public void Remove(int loop, StoreSpace space, ReadOnlySpan<byte> key, ulong hash) => Put(loop, space, key, hash, default, 0);
+    public void Remove(int loop, StoreSpace space, ReadOnlySpan<byte> key, ulong hash) => Put(loop, space, key, hash, default, 0, default);
 
     /// <summary>Applies the remaining changes, and orders the keys of the objects.</summary>
     public void Finish(int partitions)
@@ -60,6 +64,7 @@ internal sealed class IndexLoader(LoopIndex[] indexes, long batchBytesMax = long
     {
         SortByHash();
         ForEachLoop(_count, Apply);
+        IndexBytes = indexes.Sum(static index => index.Bytes);
         _count = 0;
         _keyBytes = 0;
     }
@@ -85,7 +90,7 @@ internal sealed class IndexLoader(LoopIndex[] indexes, long batchBytesMax = long
             KeyIndex index = indexes[loop].Of(change.Space);
             ReadOnlySpan<byte> key = _sortedKeys.Span.Slice(change.KeyStart, change.KeyBytes);
             if (change.RecordBytes > 0)
-                index.Put(key, change.Hash, change.At, change.RecordBytes, change.State);
+                indexes[loop].Load(change.Space, index.Put(key, change.Hash, change.At, change.RecordBytes, change.State), change.IsDead);
             else
                 index.Remove(key, change.Hash);
         }
@@ -119,5 +124,6 @@ internal sealed class IndexLoader(LoopIndex[] indexes, long batchBytesMax = long
     /// <param name="RecordBytes">0 for a removal.</param>
     [StructLayout(LayoutKind.Auto)]
     private readonly record struct Change(
-        ulong Hash, LogPosition At, int RecordBytes, int KeyStart, ushort KeyBytes, ushort Loop, StoreSpace Space, IndexState State);
+        ulong Hash, LogPosition At, int RecordBytes, int KeyStart, ushort KeyBytes, ushort Loop, StoreSpace Space, bool IsDead,
+        IndexState State);
 }

@@ -18,7 +18,7 @@ internal sealed class KeyBucket(int depth)
     private const int SlotsMax = 1024;
 
     // The object and the header of its array, as the runtime lays them out on 64 bits.
-    private const int OverheadBytes = 40 + 24;
+    private const int OverheadBytes = 48 + 24;
 
     private int[] _slots = [];
     private int _numberMask;
@@ -29,6 +29,9 @@ internal sealed class KeyBucket(int depth)
 
     /// <summary>No entry is due before these Unix seconds.</summary>
     public uint DueMin { get; set; }
+
+    /// <summary>All entries are <see cref="EntryTraits.Examined"/>.</summary>
+    public bool IsExamined { get; set; }
 
     public int Bytes => OverheadBytes + (_slots.Length * sizeof(int));
 

@@ -1,4 +1,5 @@
 using AkkaKv.Core.Kernel;
+using AkkaKv.Storage.Backlog;
 using AkkaKv.Storage.Log;
 
 namespace AkkaKv.Storage.Index;
@@ -16,6 +17,7 @@ namespace AkkaKv.Storage.Index;
 /// The top 8 bits choose a directory; each directory doubles independently. The bits below choose the bucket, which occupies
 /// several directory slots when its range is wider than one slot. Partitions of other loops are wide buckets without
 /// entries. Buckets are not merged: an empty one takes 64 bytes.
+/// Invariant: a key has an entry in memory or one in the <see cref="Backlog"/>, never both. Only the former has a number.
 /// </remarks>
 internal sealed class KeyIndex
 {
@@ -26,14 +28,6 @@ internal sealed class KeyIndex
     // crafted to collide cost time for themselves, not memory for all.
     private const int DepthMax = 24;
 
-    // One part of a scan takes tens of microseconds, and its response is tens of kilobytes.
-    private const int ScanKeys = 1024;
-    private const int ScanKeyBytes = 128;
-
-    // The replica holds the objects of all due keys of a batch at once.
-    private const int DueKeysMax = 64;
-    private const int DueBytesMax = 128 << 10;
-
     // Shared by all indexes for ranges that never held a key; nothing is added to it.
     private static readonly KeyBucket[] Unused = [new KeyBucket(DirectoryBits)];
 
@@ -43,7 +37,6 @@ internal sealed class KeyIndex
     private readonly ulong _hashMask;
     private KeyOrder? _order;
     private long _count;
-    private long _deadBytes;
     private long _liveBytes;
     private long _tableBytes;
 
@@ -60,17 +53,34 @@ internal sealed class KeyIndex
     /// <summary>
     /// Safe to read from any thread, as are the other counters: each is an aligned number written by one thread.
     /// </summary>
-    public long Count => Volatile.Read(ref _count);
+    public long Count => CountInMemory + (Backlog?.Count ?? 0);
+
+    public long CountInMemory => Volatile.Read(ref _count);
+
+    /// <summary>Takes the entries that wait; null keeps them in memory.</summary>
+    public BacklogTable? Backlog { get; set; }
+
+    public IndexClock Clock { get; init; } = new();
+
+    /// <summary>Set for objects, of which the dead ones wait. In any other index with a backlog, all entries wait.</summary>
+    public KeyCounts? Counts { get; init; }
+
+    public WaitingTimes Waiting { get; } = new();
+
+    /// <summary>The memory of the entries that wait.</summary>
+    public long WaitingBytes { get; private set; }
 
     public long LiveBytes => Volatile.Read(ref _liveBytes);
 
     /// <summary>The memory of the index: entries, buckets and keys.</summary>
-    public long Bytes => _entries.Bytes + Volatile.Read(ref _tableBytes) + (_order?.Bytes ?? 0);
+    public long Bytes => _entries.Bytes + Volatile.Read(ref _tableBytes) + (_order?.Bytes ?? 0) + BacklogBytes;
 
     /// <summary>The part of <see cref="Bytes"/> that dead keys and free entries take.</summary>
-    public long IdleBytes => _deadBytes + ((_entries.Count - _count) * IndexEntries.EntryBytes);
+    public long IdleBytes => (Counts is null ? 0 : WaitingBytes) + BacklogBytes + ((_entries.Count - _count) * IndexEntries.EntryBytes);
 
-    /// <returns>The number of the key's entry, which it keeps until it is removed; −1 when it is not in the index.</returns>
+    private long BacklogBytes => Waiting.Bytes + (Backlog?.MemoryBytes ?? 0);
+
+    /// <returns>The number of the key's entry, which it keeps as long as it is in memory; −1 when it is not.</returns>
     public int NumberOf(ReadOnlySpan<byte> key, ulong hash) => BucketOf(TopOf(hash)).Find(_entries, key, TopOf(hash));
 
     /// <summary>Each pass makes loads that do not depend on each other, so their cache misses overlap.</summary>
@@ -88,8 +98,10 @@ internal sealed class KeyIndex
         return sum;
     }
 
-    /// <summary>True when a record is the newest of its key. A position names one record, so no key is compared.</summary>
-    public bool RefersTo(LogPosition at, ulong hash) => BucketOf(TopOf(hash)).RefersTo(_entries, TopOf(hash), at.Packed);
+    /// <summary>True when a record is the newest of its key.</summary>
+    public bool RefersTo(LogPosition at, ReadOnlySpan<byte> key, ulong hash) =>
+        BucketOf(TopOf(hash)).RefersTo(_entries, TopOf(hash), at.Packed)
+        || (Backlog is { Count: > 0 } && NumberOf(key, hash) < 0 && Backlog.Find(key, hash)?.At == at);
 
     public bool IsDead(int number) => _entries[number].Has(EntryTraits.Dead);
 
@@ -114,35 +126,35 @@ internal sealed class KeyIndex
 
     public (LogPosition At, int Bytes) RecordOf(int number) => (LogPosition.Unpack(_entries[number].Place), _entries[number].RecordBytes);
 
+    public WaitingRecord WaitingOf(int number) =>
+        new(RecordOf(number).At, _entries[number].RecordBytes, _entries[number].Presence, _entries[number].Version, Waiting[number]);
+
+    /// <summary>Searches the memory and the backlog. The time of a key that does not wait is 0.</summary>
+    public WaitingRecord? Find(ReadOnlySpan<byte> key, ulong hash) =>
+        NumberOf(key, hash) is >= 0 and var number ? WaitingOf(number) : Backlog?.Find(key, hash);
+
     public bool TryFind(ReadOnlySpan<byte> key, ulong hash, out LogPosition at, out int recordBytes)
     {
-        int number = NumberOf(key, hash);
-        if (number < 0)
-        {
-            (at, recordBytes) = (default, 0);
-            return false;
-        }
-
-        ref IndexEntry entry = ref _entries[number];
-        (at, recordBytes) = (LogPosition.Unpack(entry.Place), entry.RecordBytes);
-        return true;
+        WaitingRecord? found = Find(key, hash);
+        (at, recordBytes) = (found?.At ?? default, found?.Bytes ?? 0);
+        return found is not null;
     }
 
-    /// <summary>Points a key at its newest record and drops the older position.</summary>
+    /// <summary>Points a key at its newest record and drops the older position. The key is in memory afterwards.</summary>
     /// <returns>The number of its entry.</returns>
     public int Put(ReadOnlySpan<byte> key, ulong hash, LogPosition at, int recordBytes, in IndexState state = default)
     {
         int number = NumberOf(key, hash);
         bool isNew = number < 0;
         if (isNew)
-            number = Add(key, TopOf(hash));
+            number = Add(key, hash);
         else
             _order?.Tally(number, -1);
-        ref IndexEntry entry = ref _entries[number];
-        CountBytes(entry, at, recordBytes);
-        entry.Place = at.Packed;
-        entry.RecordBytes = recordBytes;
+        Point(number, at, recordBytes);
+        _entries[number].Set(EntryTraits.Written, Clock.IsOpen);
+        _entries[number].Set(EntryTraits.Examined, false);
         _entries.SetState(number, state);
+        SetDead(number, isDead: false);
         if (isNew)
             _order?.Add(number, hash);
         else
@@ -163,9 +175,7 @@ internal sealed class KeyIndex
     public void SetLife(int number, RecordLife life)
     {
         ref IndexEntry entry = ref _entries[number];
-        if (entry.Has(EntryTraits.Dead) != life.IsDead)
-            _deadBytes += (life.IsDead ? 1 : -1) * (entry.KeyBytes + IndexEntries.EntryBytes + (2 * sizeof(int)));
-        entry.Set(EntryTraits.Dead, life.IsDead);
+        SetDead(number, life.IsDead);
         entry.Set(EntryTraits.Replaceable, life.IsReplaceable);
         _entries.SetDue(number, life.DueMillis);
         if (life.DueMillis == 0)
@@ -174,69 +184,49 @@ internal sealed class KeyIndex
         bucket.DueMin = Math.Min(bucket.DueMin, _entries.DueOf(number));
     }
 
-    /// <summary>Adds some due keys; see <see cref="StoreDueRequest"/>. It visits only buckets that have one.</summary>
+    /// <summary>Adds some due keys; see <see cref="StoreDueRequest"/>.</summary>
     /// <returns>The bytes of their records.</returns>
-    public long TakeDue(StoreDueRequest request, List<StoreKey> found)
-    {
-        (uint first, uint last, long bytes) = (TopOf(request.FirstHash), TopOf(request.LastHash), 0);
-        long now = Math.Clamp(request.NowMillis / 1000, 0, uint.MaxValue - 1);
-        for (long next = first; next <= last; next = EndOf(BucketOf((uint)next), next))
-        {
-            KeyBucket bucket = BucketOf((uint)next);
-            if (bucket.Count == 0 || bucket.DueMin > now)
-                continue;
-            uint dueMin = uint.MaxValue;
-            for (int slot = 0; slot < bucket.SlotCount; slot++)
-            {
-                int number = bucket.NumberAt(slot);
-                if (number < 0)
-                    continue;
-                if (_entries.DueOf(number) > now || _entries[number].HashTop < first || _entries[number].HashTop > last)
-                {
-                    dueMin = Math.Min(dueMin, _entries.DueOf(number));
-                    continue;
-                }
-
-                _entries.SetDue(number, 0);
-                found.Add(KeyOf(number));
-                if ((bytes += _entries[number].RecordBytes) >= DueBytesMax || found.Count == DueKeysMax)
-                    return bytes;
-            }
-
-            bucket.DueMin = dueMin;
-        }
-
-        return bytes;
-    }
+    public long TakeDue(StoreDueRequest request, List<StoreKey> found) => new DueKeys(this, _entries, request, found).Take();
 
     /// <summary>Points a key at the copy of its record, unless the key was written or removed since.</summary>
     /// <param name="fromFiles">The files that the copy replaces.</param>
     /// <param name="recordBytes">The length of the copy, which is longer if it was encrypted.</param>
     public void Move(ReadOnlySpan<byte> key, ulong hash, IReadOnlySet<uint> fromFiles, LogPosition to, int recordBytes)
     {
-        if (NumberOf(key, hash) is >= 0 and var number && fromFiles.Contains(RecordOf(number).At.Segment))
-            Put(key, hash, to, recordBytes, StateOf(number));
+        int number = NumberOf(key, hash);
+        if (number >= 0 && fromFiles.Contains(RecordOf(number).At.Segment))
+        {
+            _order?.Tally(number, -1);
+            Point(number, to, recordBytes);
+            _order?.Tally(number, 1);
+        }
+        else if (number < 0 && Backlog?.Find(key, hash) is { } before && fromFiles.Contains(before.At.Segment))
+        {
+            CountBytes((before.At, before.Bytes), to, recordBytes);
+            Backlog.Change(key, hash, before, before with { At = to, Bytes = recordBytes });
+        }
     }
 
     /// <returns>False when the key is not in the index.</returns>
     public bool Remove(ReadOnlySpan<byte> key, ulong hash)
     {
-        uint top = TopOf(hash);
-        KeyBucket bucket = BucketOf(top);
-        int number = bucket.Find(_entries, key, top);
-        if (number < 0)
-            return false;
-        CountBytes(_entries[number], default, 0);
-        SetLife(number, default);
-        _order?.Remove(number, hash);
-        ReadOnlySpan<byte> lastKey = _entries.LastKey(key.Length);
-        int last = NumberOf(lastKey, StoreKey.HashOf(lastKey) & _hashMask);
-        int before = bucket.Bytes;
-        bucket.Remove(_entries, number);
-        _entries.Remove(number, last);
-        NoteTables(bucket.Bytes - before);
-        Volatile.Write(ref _count, _count - 1);
+        if (NumberOf(key, hash) is not (>= 0 and var number))
+            return RemoveFromBacklog(key, hash);
+        CountBytes(RecordOf(number), default, 0);
+        Counts?.Add(key, TopOf(hash), IsDead(number), -1);
+        Release(number, hash);
         return true;
+    }
+
+    /// <summary>Moves an entry that waits to the backlog. An object with pages stays, because its removal must free them.</summary>
+    public void TrySpill(int number)
+    {
+        ReadOnlySpan<byte> key = _entries.KeyOf(number);
+        if (!Backlog!.Fits(key.Length) || (Counts is not null && StateOf(number) is not { IsKnown: true, PageBytes: 0 }))
+            return;
+        ulong hash = StoreKey.HashOf(key) & _hashMask;
+        Backlog.Change(key, hash, before: null, WaitingOf(number));
+        Release(number, hash);
     }
 
     /// <summary>Adds the keys of the next part of a range; see <see cref="Core.Kernel.StoreScanRequest"/>.</summary>
@@ -248,22 +238,16 @@ internal sealed class KeyIndex
     {
         Invariant.Require(cursor is >= 0 and <= uint.MaxValue, "a scan continues with the cursor of its last response", cursor);
         ulong from = Math.Max(firstHash, (ulong)cursor << 32);
-        if (from > lastHash)
-            return -1;
-        long next = TopOf(from);
-        for (int examined = 0; examined < ScanKeys;)
-        {
-            KeyBucket bucket = BucketOf((uint)next);
-            examined += 1 + Math.Max(bucket.Count, Tell(bucket, from, lastHash, onlyDead, found) / ScanKeyBytes);
-            next = EndOf(bucket, next);
-            if (next > TopOf(lastHash))
-                return -1;
-        }
-
-        return next;
+        ulong? next = from > lastHash ? null
+            : Scan(from, lastHash, onlyDead ? uint.MaxValue : null, int.MaxValue, (key, _) => found.Add(key));
+        return next is { } hash ? TopOf(hash) : -1;
     }
 
-    /// <summary>Visits the keys and positions of some entries. A key keeps the number of its entry until it is removed.</summary>
+    /// <inheritdoc cref="IndexScan.Run"/>
+    public ulong? Scan(ulong firstHash, ulong lastHash, uint? latest, int keysMax, Action<StoreKey, WaitingRecord> found) =>
+        new IndexScan(this, _entries, firstHash, lastHash, latest, keysMax).Run(found);
+
+    /// <summary>Visits the keys and positions of some entries in memory.</summary>
     /// <returns>Whether further entries follow.</returns>
     public bool Visit(int first, int count, Action<ReadOnlySpan<byte>, LogPosition> visit)
     {
@@ -281,28 +265,58 @@ internal sealed class KeyIndex
     /// <summary>The first hash after the bucket that holds this one.</summary>
     public static long EndOf(KeyBucket bucket, long top) => (top | ((1L << (32 - bucket.Depth)) - 1)) + 1;
 
-    /// <returns>The bytes of the keys that it has copied.</returns>
-    private int Tell(KeyBucket bucket, ulong from, ulong lastHash, bool onlyDead, List<StoreKey> found)
+    private bool RemoveFromBacklog(ReadOnlySpan<byte> key, ulong hash)
     {
-        int bytes = 0;
-        for (int slot = 0; slot < bucket.SlotCount; slot++)
-        {
-            if (bucket.NumberAt(slot) is not (>= 0 and var number))
-                continue;
-            ref IndexEntry entry = ref _entries[number];
-            if (entry.HashTop < TopOf(from) || entry.HashTop > TopOf(lastHash) || (onlyDead && !entry.Has(EntryTraits.Dead)))
-                continue;
-            StoreKey key = KeyOf(number);
-            bytes += entry.KeyBytes;
-            if (key.Hash >= from && key.Hash <= lastHash)
-                found.Add(key);
-        }
-
-        return bytes;
+        if (Backlog?.Find(key, hash) is not { } before)
+            return false;
+        CountBytes((before.At, before.Bytes), default, 0);
+        Counts?.Add(key, TopOf(hash), isDead: true, -1);
+        Backlog.Change(key, hash, before, after: null);
+        return true;
     }
 
-    private int Add(ReadOnlySpan<byte> key, uint top)
+    private void SetDead(int number, bool isDead)
     {
+        ref IndexEntry entry = ref _entries[number];
+        if (entry.Has(EntryTraits.Dead) == isDead)
+            return;
+        entry.Set(EntryTraits.Dead, isDead);
+        Counts?.Add(_entries.KeyOf(entry), entry.HashTop, !isDead, -1);
+        Counts?.Add(_entries.KeyOf(entry), entry.HashTop, isDead, 1);
+        SetWaiting(number, !isDead ? 0 : entry.Has(EntryTraits.Written) ? Clock.Now : IndexClock.Opening);
+    }
+
+    private void SetWaiting(int number, uint since)
+    {
+        Waiting[number] = since;
+        WaitingBytes += (since == 0 ? -1 : 1) * (_entries[number].KeyBytes + IndexEntries.EntryBytes + (2 * sizeof(int)));
+    }
+
+    private void Point(int number, LogPosition at, int recordBytes)
+    {
+        CountBytes(RecordOf(number), at, recordBytes);
+        (_entries[number].Place, _entries[number].RecordBytes) = (at.Packed, recordBytes);
+    }
+
+    private void Release(int number, ulong hash)
+    {
+        if (Waiting[number] != 0)
+            SetWaiting(number, 0);
+        _order?.Remove(number, hash);
+        ReadOnlySpan<byte> lastKey = _entries.LastKey(_entries[number].KeyBytes);
+        int last = NumberOf(lastKey, StoreKey.HashOf(lastKey) & _hashMask);
+        KeyBucket bucket = BucketOf(TopOf(hash));
+        int before = bucket.Bytes;
+        bucket.Remove(_entries, number);
+        _entries.Remove(number, last);
+        NoteTables(bucket.Bytes - before);
+        Volatile.Write(ref _count, _count - 1);
+    }
+
+    private int Add(ReadOnlySpan<byte> key, ulong hash)
+    {
+        RemoveFromBacklog(key, hash);
+        uint top = TopOf(hash);
         if (_directories[top >> (32 - DirectoryBits)] == Unused)
             _directories[top >> (32 - DirectoryBits)] = [new KeyBucket(DirectoryBits)];
         KeyBucket bucket = BucketOf(top);
@@ -317,6 +331,9 @@ internal sealed class KeyIndex
         bucket.Add(_entries, number);
         NoteTables(bucket.Bytes - before);
         Volatile.Write(ref _count, _count + 1);
+        Counts?.Add(key, top, isDead: false, 1);
+        if (Counts is null && Backlog is not null)
+            SetWaiting(number, Clock.Now);
         return number;
     }
 
@@ -359,13 +376,13 @@ internal sealed class KeyIndex
 
     private static uint TopOf(ulong hash) => (uint)(hash >> 32);
 
-    private void CountBytes(in IndexEntry before, LogPosition at, int recordBytes)
+    private void CountBytes((LogPosition At, int Bytes) before, LogPosition at, int recordBytes)
     {
-        Volatile.Write(ref _liveBytes, _liveBytes + recordBytes - before.RecordBytes);
-        uint earlier = LogPosition.Unpack(before.Place).Segment;
+        Volatile.Write(ref _liveBytes, _liveBytes + recordBytes - before.Bytes);
+        uint earlier = before.At.Segment;
         if (earlier != at.Segment)
-            _files.Add(earlier, -before.RecordBytes);
-        _files.Add(at.Segment, earlier == at.Segment ? recordBytes - before.RecordBytes : recordBytes);
+            _files.Add(earlier, -before.Bytes);
+        _files.Add(at.Segment, earlier == at.Segment ? recordBytes - before.Bytes : recordBytes);
     }
 
     private void NoteTables(int bytes)

@@ -30,7 +30,7 @@ internal sealed class ObjectPatches(KeyIndex objects, KeyIndex pages)
         if (!IsPatch(key))
             return;
         StoreKey owner = PageKeys.OwnerOf(StoreKey.OfStored(key.ToArray()));
-        if (NumberOf(owner) < 0)
+        if (objects.Find(owner.Span, owner.Hash) is null)
             _suspects.Enqueue(owner);
         else
             Attach(owner, state: default);

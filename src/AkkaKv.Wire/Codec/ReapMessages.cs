@@ -1,5 +1,6 @@
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Reaping;
+using AkkaKv.Core.Registers;
 using BodyCase = AkkaKv.Wire.V1.Envelope.BodyOneofCase;
 
 namespace AkkaKv.Wire.Codec;
@@ -9,6 +10,28 @@ internal static class ReapMessages
 {
     public static readonly MessageRegistration[] All =
     [
+        new MessageRegistration<DeadKeysRequest>
+        {
+            Case = BodyCase.DeadKeysRequest,
+            Version = WireCodec.VersionOfPromptReaping,
+            TakenBy = [ActorRole.Reaper],
+            Class = ClassRules.Data,
+            Response = new(typeof(ReapCheckResponse), request => request.ReplyTo),
+            PartitionKey = null,
+            ToProto = (envelope, request, sender) => envelope.DeadKeysRequest = ToProto(request, sender),
+            FromProto = (envelope, sender) => FromProto(envelope.DeadKeysRequest, sender),
+        },
+        new MessageRegistration<DeadKeysAgreed>
+        {
+            Case = BodyCase.DeadKeysAgreed,
+            Version = WireCodec.VersionOfPromptReaping,
+            TakenBy = [ActorRole.Reaper],
+            Class = ClassRules.Data,
+            Response = null,
+            PartitionKey = null,
+            ToProto = (envelope, agreed, _) => envelope.DeadKeysAgreed = new() { Keys = { agreed.Keys.Select(ToProto) } },
+            FromProto = (envelope, _) => new DeadKeysAgreed(FromProto(envelope.DeadKeysAgreed.Keys)),
+        },
         new MessageRegistration<ReapCheckRequest>
         {
             Case = BodyCase.ReapCheckRequest,
@@ -24,7 +47,7 @@ internal static class ReapMessages
         {
             Case = BodyCase.ReapCheckResponse,
             Version = 1,
-            TakenBy = [ActorRole.Reaper],
+            TakenBy = [ActorRole.Reaper, ActorRole.Reaping],
             Class = ClassRules.Data,
             Response = null,
             PartitionKey = null,
@@ -52,11 +75,8 @@ internal static class ReapMessages
         return proto;
     }
 
-    public static ReapCheckRequest FromProto(V1.ReapCheckRequest check, NodeId sender)
-    {
-        Fields.Require(check.Keys.Count <= ReapCheckRequest.KeysMax, "a check asks about at most 1024 keys", check.Keys.Count);
-        return new ReapCheckRequest(check.Round, [.. check.Keys.Select(FromProto)], Fields.FromProto(check.ReplyTo, sender));
-    }
+    public static ReapCheckRequest FromProto(V1.ReapCheckRequest check, NodeId sender) =>
+        new(check.Round, FromProto(check.Keys), Fields.FromProto(check.ReplyTo, sender));
 
     public static V1.ReapCheckResponse ToProto(ReapCheckResponse done)
     {
@@ -79,6 +99,30 @@ internal static class ReapMessages
     {
         Fields.Require(forget.Key is not null, "what is to be forgotten has a key", "none");
         return new ReapForget(FromProto(forget.Key));
+    }
+
+    private static V1.DeadKeysRequest ToProto(DeadKeysRequest request, NodeId sender) => new()
+    {
+        Round = request.Round,
+        Keys = { request.Keys.Select(ToProto) },
+        ReplyTo = Fields.ToProto(request.ReplyTo, sender),
+        GraceTicks = request.Grace.Ticks,
+        Floor = request.Floor,
+        Epoch = request.Epoch,
+    };
+
+    private static DeadKeysRequest FromProto(V1.DeadKeysRequest request, NodeId sender)
+    {
+        Fields.Require(request.GraceTicks >= 0, "a grace is not negative", request.GraceTicks);
+        Fields.Require(request.Floor <= RegisterState.RoundMax, "a floor is a round", request.Floor);
+        Address replyTo = Fields.FromProto(request.ReplyTo, sender);
+        return new(request.Round, FromProto(request.Keys), new TimeSpan(request.GraceTicks), request.Floor, request.Epoch, replyTo);
+    }
+
+    private static DeadKey[] FromProto(IReadOnlyList<V1.DeadKey> keys)
+    {
+        Fields.Require(keys.Count <= ReapCheckRequest.KeysMax, "a check asks about at most 1024 keys", keys.Count);
+        return [.. keys.Select(FromProto)];
     }
 
     private static V1.DeadKey ToProto(DeadKey key) => new() { Key = Fields.Opaque(key.Key.Bytes), Version = key.Version };

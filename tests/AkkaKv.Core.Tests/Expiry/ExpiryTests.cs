@@ -64,6 +64,26 @@ public sealed class ExpiryTests
         Nodes.Except([Nodes[lost]]).Count(IsFound).ShouldBe(0);
     }
 
+    [Theory]
+    [InlineData("set k v", 0)]
+    [InlineData("hset k f v", 0)]
+    [InlineData("hset k f v", 1)]
+    public void An_expired_value_that_a_split_keeps_counts_as_dead_whatever_the_own_clock_says(string write, int alone)
+    {
+        _world.Run(Nodes[0], write);
+        _world.Run(Nodes[0], "expire k 100");
+        int[] sizes = Sizes(Stored);
+        _world.Split(Nodes[alone]);
+        Pass(30);
+        _skews[0] = alone == 0 ? 3600 : 0;
+        Pass(60);
+        _world.Stores[Nodes[0]].DeadOf(Stored).ShouldBeNull();
+
+        Pass(60);
+        _world.Stores[Nodes[0]].DeadOf(Stored).ShouldNotBeNull();
+        Sizes(Stored)[0].ShouldBe(sizes[0]);
+    }
+
     [Fact]
     public void A_clock_that_jumps_is_outvoted_at_once()
     {

@@ -16,6 +16,8 @@ internal sealed class TestStore(TestWorld world, NodeId node, ulong actorId) : I
     private readonly HashSet<(StoreSpace, StoreKey)> _damaged = [];
     private readonly Dictionary<string, ReadOnlyMemory<byte>> _facts = new(StringComparer.Ordinal);
     private readonly Dictionary<StoreKey, RecordLife> _lives = [];
+    private readonly Dictionary<StoreKey, TimeSpan> _writtenAt = [];
+    private TimeSpan _openedAt;
     private ulong _nextDot = 1;
 
     /// <summary>Whether writes and removals wait for <see cref="Release"/>.</summary>
@@ -79,7 +81,28 @@ internal sealed class TestStore(TestWorld world, NodeId node, ulong actorId) : I
     public StoreKey[] KeysIn(StoreSpace space) => [.. _spaces[space].Keys.OrderBy(key => key.Hash)];
 
     /// <summary>Loses all writes that are not durable, like a crash of the process.</summary>
-    public void Crash() => _held.Clear();
+    public void Crash()
+    {
+        _held.Clear();
+        _writtenAt.Clear();
+        _openedAt = world.Now;
+    }
+
+    public bool IsReadOnly => WriteOutcome == StoreOutcome.ReadOnly;
+
+    public DeadRecord? DeadOf(StoreKey key) => !Object(key).IsEmpty && _lives.GetValueOrDefault(key) is { IsDead: true, State: var state }
+        ? new(key, state.Version, world.Now - _writtenAt.GetValueOrDefault(key, _openedAt)) { PrecedesStart = !_writtenAt.ContainsKey(key) }
+        : null;
+
+    public DeadCount CountDead(ulong hash) =>
+        new(Objects.Count(one => DeadOf(one.Key) is not null && world.Ring.PartitionOf(one.Key) == new Token(hash).PartitionIn(world.Ring.Partitions)), 0);
+
+    public ulong? ListDead(ulong firstHash, ulong lastHash, TimeSpan age, int keysMax, List<DeadRecord> found)
+    {
+        found.AddRange(KeysIn(StoreSpace.Objects).Where(key => key.Hash >= firstHash && key.Hash <= lastHash)
+            .Select(DeadOf).OfType<DeadRecord>().Where(dead => dead.Age >= age || dead.PrecedesStart));
+        return null;
+    }
 
     public bool HasPages => Keys(StoreSpace.Pages) > 0;
 
@@ -235,7 +258,7 @@ internal sealed class TestStore(TestWorld world, NodeId node, ulong actorId) : I
             _spaces[write.Space][write.Key] = write.WithoutPatch().Object;
             _damaged.Remove((write.Space, write.Key));
             if (write.Space == StoreSpace.Objects)
-                _lives[write.Key] = write.Life;
+                (_lives[write.Key], _writtenAt[write.Key]) = (write.Life, world.Now);
             Writes++;
         }
 

@@ -1,5 +1,6 @@
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Reaping;
+using AkkaKv.Core.Reaping.Legacy;
 
 namespace AkkaKv.Core.Tests.Reaping;
 

@@ -4,6 +4,7 @@ using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Hints;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Reaping;
+using AkkaKv.Core.Registers;
 using AkkaKv.Core.Replica;
 using AkkaKv.Core.Ring;
 using AkkaKv.Core.Tests.Harness;
@@ -11,293 +12,185 @@ using AkkaKv.Core.Versions;
 
 namespace AkkaKv.Core.Tests.Reaping;
 
-/// <summary>Four nodes, three owners of the key, and a grace period of 20 seconds. Only reads and hints repair replicas.</summary>
+/// <summary>Four nodes at the newest format level, and three owners of the key. The grace is 20 seconds, and a round may take one.</summary>
 public sealed class ReapActorTests
 {
     private static readonly EntryKey Key = EntryKey.FromText("carts", "alice");
     private static readonly StoreKey Stored = StoreKey.Of("carts", "alice"u8);
-    private static readonly TimeSpan Grace = TimeSpan.FromSeconds(20);
+    private static readonly ReapOptions Options = new(TimeSpan.FromSeconds(20), TimeSpan.FromSeconds(2)) { AnswerTimeout = TimeSpan.FromSeconds(1) };
 
-    private readonly TestWorld _world = new(
-        nodes: 4,
-        reaping: new ReapOptions(Grace, TimeSpan.FromSeconds(2)));
+    private TestWorld _world = Start(nodes: 4);
 
     private NodeId[] Owners => _world.OwnersOf(Key);
 
     private NodeId Stranger => _world.Nodes.First(node => !Owners.Contains(node));
 
     [Fact]
-    public void A_deleted_key_is_removed_on_all_members_after_two_agreements()
+    public void A_deleted_key_goes_after_the_grace_in_one_round()
     {
         Delete();
-        _world.Advance(TimeSpan.FromSeconds(15));
-        Holders().ShouldBe(Owners, ignoreOrder: true);
+        HoldersAfter(20).ShouldBe(3);
         Why().ShouldBe(["the grace is running"]);
-        _world.Advance(TimeSpan.FromSeconds(15));
-        Holders().ShouldBeEmpty();
+        HoldersAfter(4).ShouldBe(0);
+        _world.Trace.Count(entry => entry.Message is DeadKeysRequest or DeadKeysAgreed or ReapCheckResponse).ShouldBe(3 * 4);
         _world.Counted[Counter.TombstonesReaped].ShouldBe(3);
-        _world.Get(Stranger, Key).Value.Context.ShouldBeNull();
     }
 
-    [Fact]
-    public void No_key_is_removed_while_any_member_is_unreachable_even_a_non_owner()
+    [Theory]
+    [InlineData("cut")]
+    [InlineData("restart")]
+    [InlineData("change")]
+    [InlineData("delete")]
+    public void A_disturbance_at_any_member_begins_the_grace_again(string disturbance)
     {
         Delete();
-        foreach (NodeId owner in Owners)
-            _world.Disconnect(Stranger, owner);
-        _world.Advance(TimeSpan.FromMinutes(5));
-        Holders().ShouldBe(Owners, ignoreOrder: true);
-        Why().ShouldBe([$"not reachable: {Stranger}"]);
-        foreach (NodeId owner in Owners)
-            _world.Connect(Stranger, owner);
-        _world.Advance(TimeSpan.FromSeconds(40));
-        Holders().ShouldBeEmpty();
+        HoldersAfter(15);
+        switch (disturbance)
+        {
+            case "cut": _world.Disconnect(Stranger, Owners[2]); _world.Connect(Stranger, Owners[2]); break;
+            case "restart": Restart(Stranger); break;
+            case "change": _world.Post(Reaper(Stranger), new ReapingAllowed(false)); _world.Post(Reaper(Stranger), new ReapingAllowed(true)); break;
+            default: Delete(); break;
+        }
+
+        HoldersAfter(20).ShouldBe(3);
+        HoldersAfter(10).ShouldBe(0);
     }
 
     [Fact]
-    public void A_member_that_is_unreachable_for_another_member_prevents_the_removal_too()
+    public void A_member_that_returns_with_the_old_value_meets_the_tombstone()
     {
-        Delete();
-        _world.Disconnect(Stranger, Owners[2]);
-        _world.Advance(TimeSpan.FromMinutes(2));
-        Holders().ShouldBe(Owners, ignoreOrder: true);
-        Why().ShouldBe(["a member did not answer, or does not reach every other"]);
+        _world.Put(Owners[0], Key, "milk", options: new RequestOptions(W: 3));
+        NodeId[] others = [Owners[0], Owners[1], Stranger];
+        Array.ForEach(others, other => _world.Disconnect(other, Owners[2]));
+        Delete(w: 2);
+        HoldersAfter(120).ShouldBe(3);
+        Why().ShouldBe([$"not reachable: {Owners[2]}"]);
+        Array.ForEach(others, other => _world.Connect(other, Owners[2]));
+        HoldersAfter(40).ShouldBe(0);
     }
 
     [Fact]
-    public void A_hint_of_the_key_prevents_the_removal_until_it_is_delivered()
+    public void An_old_hint_keeps_the_key_for_a_grace_after_its_delivery()
     {
-        Delete();
-        var hints = new Address(Stranger, ActorRole.Hints, (ulong)_world.Ring.PartitionOf(Stored));
-        ReadOnlyMemory<byte> old = SiblingSetCodec.Encode(DeadRuleTests.SetOf(DeadRuleTests.Value(0)));
-        _world.Loses = (from, _, message) => message is ReplicaMergeRequest && from.Role == ActorRole.Hints;
-        _world.Ask(hints, caller => new HintStoreRequest(new NodeId("node-9"), Stored, old, 0, caller));
-        _world.Advance(TimeSpan.FromMinutes(2));
-        Holders().ShouldBe(Owners, ignoreOrder: true);
-        Why().ShouldBe(["a hint of the key waits for its delivery"]);
-    }
-
-    [Fact]
-    public void An_owner_without_the_tombstone_prevents_the_removal()
-    {
-        Delete();
-        _world.Stores[Owners[2]].Wipe();
-        _world.Advance(TimeSpan.FromMinutes(2));
-        Holders().ShouldBe(Owners[..2], ignoreOrder: true);
-        Why().ShouldBe(["an owner does not hold it yet, or holds something else"]);
-    }
-
-    [Fact]
-    public void A_non_owner_with_an_old_value_prevents_the_removal()
-    {
-        _world.Put(Owners[0], Key, "milk");
+        _world.Put(Owners[0], Key, "milk", options: new RequestOptions(W: 3));
         ReadOnlyMemory<byte> old = _world.Stores[Owners[0]].Object(Stored);
         Delete();
-        _world.Stores[Stranger].Set(Stored, old);
-        _world.Advance(TimeSpan.FromMinutes(2));
-        Holders().Length.ShouldBe(4);
-    }
+        _world.Loses = (from, _, message) => message is ReplicaMergeRequest && from.Role == ActorRole.Hints;
+        _world.Ask(Reaper(Stranger) with { Role = ActorRole.Hints }, caller => new HintStoreRequest(Owners[1], Stored, old, 0, caller));
+        HoldersAfter(40).ShouldBe(3);
+        Why().ShouldBe(["a hint of the key waits for its delivery"]);
 
-    [Fact]
-    public void A_view_that_changes_between_the_agreements_restarts_the_grace_period()
-    {
-        Delete();
-        _world.Advance(TimeSpan.FromSeconds(12));
-        _world.Disconnect(Stranger, Owners[2]);
-        _world.Connect(Stranger, Owners[2]);
-        _world.Advance(TimeSpan.FromSeconds(17));
-        Holders().ShouldBe(Owners, ignoreOrder: true);
-        _world.Advance(TimeSpan.FromSeconds(30));
-        Holders().ShouldBeEmpty();
-    }
-
-    [Fact]
-    public void A_member_that_restarts_between_the_agreements_restarts_the_grace_period()
-    {
-        Delete();
-        _world.Advance(TimeSpan.FromSeconds(12));
-        _world.Restart(Stranger);
-        _world.Advance(TimeSpan.FromSeconds(17));
-        Holders().ShouldBe(Owners, ignoreOrder: true);
-        _world.Advance(TimeSpan.FromSeconds(40));
-        Holders().ShouldBeEmpty();
-    }
-
-    [Fact]
-    public void During_a_membership_change_no_key_is_removed_and_the_grace_period_restarts()
-    {
-        Delete();
-        _world.Advance(TimeSpan.FromSeconds(12));
-        TellAll(new ReapingAllowed(false));
-        TellAll(new ReapingAllowed(true));
-        _world.Advance(TimeSpan.FromSeconds(17));
-        Holders().ShouldBe(Owners, ignoreOrder: true);
-        TellAll(new ReapingAllowed(false));
-        _world.Advance(TimeSpan.FromMinutes(5));
-        Holders().ShouldBe(Owners, ignoreOrder: true);
-        Why().ShouldBe(["the members are being changed"]);
-        TellAll(new ReapingAllowed(true));
-        Why().ShouldBeEmpty();
-        _world.Advance(TimeSpan.FromSeconds(40));
-        Holders().ShouldBeEmpty();
-    }
-
-    [Fact]
-    public void A_sweep_that_is_due_before_the_first_ring_is_not_reported_as_a_change_of_the_members()
-    {
-        _world.Loses = (_, to, message) => to.Role == ActorRole.Reaper && message is RingChanged;
-        _world.Restart(Owners[0]);
-        _world.Advance(TimeSpan.FromSeconds(2));
         _world.Loses = (_, _, _) => false;
-        TellAll(new RingChanged(_world.Ring));
-        Why().ShouldBeEmpty();
+        for (int second = 0; second < 100 && _world.Stores[Stranger].Keys(StoreSpace.Hints) > 0; second++)
+            HoldersAfter(1);
+        HoldersAfter(19).ShouldBe(3);
+        HoldersAfter(6).ShouldBe(0);
     }
 
     [Fact]
-    public void A_member_in_a_change_prevents_the_removal_even_if_the_sweeping_node_does_not_know_of_it()
+    public void An_old_value_on_any_member_keeps_the_key()
+    {
+        _world.Put(Owners[0], Key, "milk");
+        _world.Stores[Stranger].Set(Stored, _world.Stores[Owners[0]].Object(Stored));
+        Delete();
+        HoldersAfter(60).ShouldBe(4);
+    }
+
+    [Fact]
+    public void A_member_whose_disk_has_failed_keeps_the_key()
     {
         Delete();
-        _world.Post(Reaper(Stranger), new ReapingAllowed(false));
-        _world.Advance(TimeSpan.FromMinutes(5));
-        Holders().ShouldBe(Owners, ignoreOrder: true);
-        Why().ShouldBe(["a member did not answer, or does not reach every other"]);
+        _world.Stores[Stranger].WriteOutcome = StoreOutcome.ReadOnly;
+        HoldersAfter(60).ShouldBe(3);
     }
 
     [Fact]
-    public void A_member_in_a_change_removes_no_key_that_was_agreed_on_before()
+    public void An_owner_that_misses_the_removal_repeats_it_without_a_repair()
     {
         Delete();
-        ulong version = StableHash.Of(_world.Stores[Owners[1]].Object(Stored).Span);
-        _world.Post(Reaper(Owners[1]), new ReapingAllowed(false));
-        _world.Post(Reaper(Owners[1]), new ReapForget(new DeadKey(Stored, version)));
-        _world.Run();
-        Holders().ShouldBe(Owners, ignoreOrder: true);
+        _world.Loses = (from, to, message) => message is DeadKeysAgreed && from.Node == Owners[0] && to.Node == Owners[2];
+        HoldersAfter(24).ShouldBe(1);
+        HoldersAfter(10).ShouldBe(0);
     }
 
     [Fact]
-    public void A_ring_in_transition_stops_the_sweep_and_a_new_epoch_restarts_the_grace_period()
+    public void A_late_agreement_removes_no_key_that_was_created_again()
     {
         Delete();
-        RingTopology both = _world.Topology with { Epoch = 2, SecondMembers = _world.Topology.Members };
-        TellAll(new RingChanged(RingSnapshot.Of(both)));
-        _world.Advance(TimeSpan.FromMinutes(2));
-        Holders().ShouldBe(Owners, ignoreOrder: true);
-        Why().ShouldBe(["the members are being changed"]);
-        TellAll(new RingChanged(RingSnapshot.Of(_world.Topology with { Epoch = 3 })));
-        _world.Advance(TimeSpan.FromSeconds(12));
-        TellAll(new RingChanged(RingSnapshot.Of(_world.Topology with { Epoch = 4 })));
-        _world.Advance(TimeSpan.FromSeconds(17));
-        Holders().ShouldBe(Owners, ignoreOrder: true);
-        _world.Advance(TimeSpan.FromSeconds(40));
-        Holders().ShouldBeEmpty();
+        HoldersAfter(24).ShouldBe(0);
+        Message agreed = _world.Trace.First(entry => entry.Message is DeadKeysAgreed).Message;
+        _world.Put(Owners[0], Key, "bread", options: new RequestOptions(W: 3));
+        Array.ForEach(Owners, owner => _world.Post(Reaper(owner), agreed));
+        _world.Post(Reaper(Owners[0]), new DeadKeysAgreed([new DeadKey(Stored, _world.Stores[Owners[0]].VersionOf(Stored)!.Value)]));
+        HoldersAfter(1).ShouldBe(3);
     }
 
-    private void TellAll(Message message)
+    [Theory]
+    [InlineData(1, 0)]
+    [InlineData(3, 3)]
+    public void Only_a_sole_member_reaps_although_it_restarts_within_each_grace(int nodes, int holders)
     {
-        foreach (NodeId node in _world.Nodes)
-            _world.Post(Reaper(node), message);
-        _world.Run();
-    }
+        _world = Start(nodes);
+        Delete(w: nodes);
+        for (int restart = 0; restart < 3; restart++)
+        {
+            HoldersAfter(10).ShouldBe(nodes);
+            _world.WallNow += TimeSpan.FromSeconds(10);
+            Restart(Owners[0]);
+        }
 
-    [Fact]
-    public void The_members_are_not_asked_about_a_value_that_has_not_been_expired_for_the_grace_period()
-    {
-        Expire(after: TimeSpan.FromMinutes(1));
-        _world.Advance(TimeSpan.FromMinutes(5));
-        _world.Trace.ShouldNotContain(entry => entry.Message is ReapCheckRequest);
-        _world.WallNow += TimeSpan.FromMinutes(1) + Grace + TimeSpan.FromSeconds(1);
-        _world.Advance(TimeSpan.FromSeconds(40));
-        Holders().ShouldBeEmpty();
+        HoldersAfter(10).ShouldBe(holders);
     }
 
     [Fact]
-    public void A_new_value_beside_the_tombstone_keeps_both()
+    public void No_wall_clock_ends_a_lease_and_no_grace_an_id()
     {
-        Delete();
-        _world.Advance(TimeSpan.FromSeconds(12));
-        _world.Put(Owners[1], Key, "bread");
-        _world.Advance(TimeSpan.FromMinutes(2));
-        Holders().ShouldBe(Owners, ignoreOrder: true);
-        _world.Get(Stranger, Key).Value.Found.ShouldBeTrue();
+        RegisterContent locked = RegisterContent.Empty with { Locks = [new LockEntry("lock"u8.ToArray(), 1, [new LockLease("owner", 1, 600_000)])] };
+        RegisterContent withId = RegisterContent.Empty with { Ids = [new RecordedId("id", 1, 1, default)] };
+        (Retention lease, Retention id) = (RetentionOf(locked), RetentionOf(withId));
+
+        lease.HasEnded(TimeSpan.FromMinutes(10), Options.Grace).ShouldBeFalse();
+        lease.HasEndedAfterRestart(TimeSpan.FromMinutes(10), Options.Grace, DateTimeOffset.MaxValue).ShouldBeFalse();
+        lease.HasEnded(TimeSpan.FromMinutes(11), Options.Grace).ShouldBeTrue();
+        id.HasEnded(TimeSpan.FromSeconds(59), Options.Grace).ShouldBeFalse();
+        id.HasEndedAfterRestart(TimeSpan.FromSeconds(59), Options.Grace, DateTimeOffset.UnixEpoch.AddHours(23)).ShouldBeFalse();
+        id.HasEnded(StrongRequest.IdLifetime, Options.Grace).ShouldBeTrue();
+
+        static Retention RetentionOf(RegisterContent content)
+        {
+            SiblingSet set = new RegisterState(1, RegisterState.StartOf(1) + 1, content.ToValue(nowMillis: 1)).ToSet();
+            return Retention.Of(StoreKey.Of("strong:s", "lock"u8), set, Options);
+        }
     }
 
-    [Fact]
-    public void A_node_that_returns_with_the_old_value_before_the_removal_gets_the_tombstone()
+    private static TestWorld Start(int nodes)
     {
-        _world.Put(Owners[0], Key, "milk", options: new RequestOptions(W: 3));
-        _world.Disconnect(Owners[0], Owners[2]);
-        _world.Disconnect(Owners[1], Owners[2]);
-        Delete(w: 2);
-        _world.Advance(TimeSpan.FromMinutes(10));
-        _world.Stores[Owners[2]].Object(Stored).IsEmpty.ShouldBeFalse("it still has the value");
-        _world.Connect(Owners[0], Owners[2]);
-        _world.Connect(Owners[1], Owners[2]);
-        _world.Advance(TimeSpan.FromMinutes(2));
-        Holders().ShouldBeEmpty();
-        _world.Get(Owners[2], Key).Value.Found.ShouldBeFalse();
+        var world = new TestWorld(nodes, n: Math.Min(nodes, 3), reaping: Options);
+        world.Adopt(world.Topology with { Epoch = 2, Formats = FormatLevels.Newest });
+        world.Advance(TimeSpan.FromSeconds(30));
+        return world;
     }
 
-    [Fact]
-    public void A_node_that_misses_the_removal_keeps_a_tombstone_and_no_value_returns()
+    private void Restart(NodeId node)
     {
-        Delete();
-        _world.Loses = (_, to, message) => message is ReapForget && to.Node == Owners[1];
-        _world.Advance(TimeSpan.FromSeconds(30));
-        Holders().ShouldBe([Owners[1]]);
-        _world.Loses = (_, _, _) => false;
-        _world.Get(Stranger, Key, new RequestOptions(R: 3)).Value.Found.ShouldBeFalse();
-        Holders().ShouldBe(Owners, ignoreOrder: true, "read repair brings the tombstone back, not the value");
-        _world.Advance(TimeSpan.FromSeconds(40));
-        Holders().ShouldBeEmpty();
-    }
-
-    [Fact]
-    public void A_value_that_clients_can_still_read_is_not_removed_by_any_message()
-    {
-        _world.Put(Owners[0], Key, "milk", options: new RequestOptions(W: 3));
-        ulong version = StableHash.Of(_world.Stores[Owners[1]].Object(Stored).Span);
-        _world.Post(Reaper(Owners[1]), new ReapForget(new DeadKey(Stored, version)));
-        _world.Run();
-        Holders().ShouldBe(Owners, ignoreOrder: true);
-    }
-
-    [Fact]
-    public void A_write_after_a_removal_that_the_store_refused_is_kept()
-    {
-        Delete();
-        TestStore store = _world.Stores[Owners[0]];
-        ulong version = StableHash.Of(store.Object(Stored).Span);
-        store.Holds = true;
-        _world.Post(Reaper(Owners[0]), new ReapForget(new DeadKey(Stored, version)));
-        ulong call = _world.StartPut(Owners[0], Key, "bread");
-        store.WriteOutcome = StoreOutcome.Failed;
-        store.Release();
-        _world.Run();
-        _world.Reply<PutResponse>(call)!.Result.Error!.Outcome.ShouldBe(KvOutcome.Indeterminate);
-        store.WriteOutcome = StoreOutcome.Done;
-        store.Holds = false;
-        StableHash.Of(store.Object(Stored).Span).ShouldBe(version, "the tombstone is still there");
-        _world.Put(Owners[0], Key, "bread").Error.ShouldBeNull();
+        _world.Restart(node);
+        _world.Adopt(_world.Topology with { Epoch = 2, Formats = FormatLevels.Newest }, node);
     }
 
     private Address Reaper(NodeId node) => new(node, ActorRole.Reaper, (ulong)_world.Ring.PartitionOf(Stored));
 
     private string[] Why() =>
-        [.. _world.Reply<ReapStatusResponse>(_world.Ask(Reaper(Owners[0]), caller => new ReapStatusRequest(caller)))!.Waiting
-            .Select(wait => wait.Reason)];
+        [.. _world.Reply<ReapStatusResponse>(_world.Ask(Reaper(Owners[0]), caller => new ReapStatusRequest(caller)))!.Waiting.Select(wait => wait.Reason)];
 
-    private NodeId[] Holders() => [.. _world.Nodes.Where(node => !_world.Stores[node].Object(Stored).IsEmpty)];
-
-    private void Delete(int w = 3)
+    private int HoldersAfter(int seconds)
     {
-        ulong call = _world.Ask(Owners[0], caller => new GatewayDeleteRequest(Key, null, new RequestOptions(W: w), caller));
-        _world.Reply<PutResponse>(call)!.Result.Error.ShouldBeNull();
+        _world.Run();
+        _world.Advance(TimeSpan.FromSeconds(seconds));
+        return _world.Nodes.Count(node => !_world.Stores[node].Object(Stored).IsEmpty);
     }
 
-    private void Expire(TimeSpan after)
-    {
-        var put = new PutRequest("milk"u8.ToArray(), ExpiresAt: _world.WallNow + after);
-        ulong call = _world.Ask(Owners[0], caller => new GatewayPutRequest(Key, put, new RequestOptions(W: 3), caller));
-        _world.Reply<PutResponse>(call)!.Result.Error.ShouldBeNull();
-    }
+    private void Delete(int w = 3) =>
+        _world.Reply<PutResponse>(_world.Ask(Owners[0], caller => new GatewayDeleteRequest(Key, null, new RequestOptions(R: w, W: w), caller)))!
+            .Result.Error.ShouldBeNull();
 }

@@ -167,6 +167,7 @@ public sealed record Mutant(string Name, string Promise, WorldSeams Seams)
         new("forgets removals in its indexes", Store,
             new WorldSeams { Disk = disk => new ForgetsInIndexes(disk), ActorPlans = StoreExerciser.ActorPlans }),
         new("uses an index although its data file has changed", Store, new WorldSeams { Disk = disk => new KeepsItsFirstIndex(disk) }),
+        .. ChurnMutants.All,
         .. PageMutants.All,
         .. InstantMutants.All,
         OfStructure("merges no structured values", StructureChecker.Agreement, () => new MergesNoStructures()),

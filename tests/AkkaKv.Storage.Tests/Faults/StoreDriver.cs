@@ -81,12 +81,15 @@ public sealed class StoreDriver : IDisposable
     {
         var write = new StoreWriteRequest(Key(key), kept.IsEmpty ? SiblingSetCodec.Encode(set) : KeptPayload.Encode(set, kept), ++_ticket, Asker)
         {
-            Life = new() { State = IndexStates.Of(Key(key), set) },
+            Life = new(0, IsDead: set.VisibleAt(0) == 0) { State = IndexStates.Of(Key(key), set) },
             Whole = kept.IsEmpty ? null : () => SiblingSetCodec.Encode(set),
         };
         _ports[LoopOf(write.Key.Hash)].Submit(write, Receive);
         return _ticket;
     }
+
+    /// <summary>Looks for expired keys, as each partition does every few seconds.</summary>
+    public void AskForDueKeys() => Array.ForEach(_ports, port => port.Submit(new StoreDueRequest(0, ulong.MaxValue, 0, Asker), Receive));
 
     public IStoreReader ReaderOf(string key) => _ports[LoopOf(Key(key).Hash)].Reader;
 

@@ -40,8 +40,8 @@ public class KeyIndexTests
             bool found = index.TryFind(key, hash, out LogPosition at, out int bytes);
             found.ShouldBe(twin.TryGetValue(name, out (LogPosition At, int Bytes) expected), $"seed {seed}, step {step}");
             (at, bytes).ShouldBe(expected, $"seed {seed}, step {step}");
-            index.RefersTo(expected.At, hash).ShouldBe(found, $"seed {seed}, step {step}");
-            index.RefersTo(new LogPosition(10, expected.At.Offset), hash).ShouldBeFalse($"seed {seed}, step {step}");
+            index.RefersTo(expected.At, key, hash).ShouldBe(found, $"seed {seed}, step {step}");
+            index.RefersTo(new LogPosition(10, expected.At.Offset), key, hash).ShouldBeFalse($"seed {seed}, step {step}");
         }
 
         index.Count.ShouldBe(twin.Count);

@@ -75,6 +75,10 @@ internal sealed class MessageGenerator(ulong seed)
         g => new ReapCheckRequest(g.Random.NextUInt64(), [.. Enumerable.Range(0, g.Random.Next(9)).Select(_ => new DeadKey(g.Key(), g.Random.NextUInt64()))], g.Reply()),
         g => new ReapCheckResponse(g.Random.NextUInt64(), Sender, g.Random.NextUInt64(), [.. Enumerable.Range(0, g.Random.Next(9)).Select(_ => (ReapVerdict)g.Random.Next(5))]),
         g => new ReapForget(new DeadKey(g.Key(), g.Random.NextUInt64())),
+        g => new DeadKeysAgreed([.. Enumerable.Range(0, g.Random.Next(9)).Select(_ => new DeadKey(g.Key(), g.Random.NextUInt64()))]),
+        g => new DeadKeysRequest(
+            g.Random.NextUInt64(), [new DeadKey(g.Key(), g.Random.NextUInt64())], TimeSpan.FromSeconds(g.Random.Next(900)),
+            (ulong)g.Random.Next(99), g.Random.Next(99), new Address(Sender, ActorRole.Reaper, g.Random.NextUInt64())),
         g => new HintReadRequest(g.Key(), g.Random.NextUInt64(), g.Reply()) { ObjectBytesMax = g.Random.Next(1 << 30), WithoutValues = g.Random.Next(2) == 0 },
         g => new TreeNodesRequest(g.Leaves(), g.Random.Next(4), g.Indexes(TreeNodesRequest.GroupsMax, TreeShape.LeavesMax), g.Random.NextUInt64(), g.Reply()),
         g => new TreeNodesResponse(g.Random.NextUInt64(), g.State(), g.Hashes(), g.Indexes(100, int.MaxValue)),

@@ -1,7 +1,7 @@
 using System.Runtime.InteropServices;
 using AkkaKv.Core.Kernel;
 
-namespace AkkaKv.Core.Reaping;
+namespace AkkaKv.Core.Reaping.Legacy;
 
 /// <summary>Dead keys on which all members have agreed once, with the time of that agreement.</summary>
 /// <remarks>

@@ -5,7 +5,7 @@ using AkkaKv.Core.Replica;
 using AkkaKv.Core.Ring;
 using AkkaKv.Core.Versions;
 
-namespace AkkaKv.Core.Reaping;
+namespace AkkaKv.Core.Reaping.Legacy;
 
 /// <summary>A check at the member that was asked: looks up each key among its objects and its hints.</summary>
 internal sealed class ReapInquiry(ReapCheckRequest check, bool owns, TimeSpan grace)

@@ -1,11 +1,10 @@
 using AkkaKv.Core.Kernel;
 
-namespace AkkaKv.Core.Reaping;
+namespace AkkaKv.Core.Reaping.Legacy;
 
 /// <summary>One pass over the keys of a partition: the current part of the scan and the dead keys found so far.</summary>
 internal sealed class ReapSweep
 {
-    private readonly SortedDictionary<string, int> _waiting = new(StringComparer.Ordinal);
     private IReadOnlyList<StoreKey> _part = [];
     private int _next;
 
@@ -14,6 +13,8 @@ internal sealed class ReapSweep
 
     /// <summary>Null unless the node is short of space.</summary>
     public TimeSpan? ShortGrace { get; init; }
+
+    public ReapWaits Waits { get; } = new();
 
     public List<DeadKey> Batch { get; } = [];
 
@@ -32,18 +33,5 @@ internal sealed class ReapSweep
         bool any = _next < _part.Count;
         key = any ? _part[_next++] : null!;
         return any;
-    }
-
-    public void Waits(string reason, int keys = 1) => _waiting[reason] = _waiting.GetValueOrDefault(reason) + keys;
-
-    /// <summary>The reasons, most frequent first.</summary>
-    public IReadOnlyList<ReapWait> Waiting()
-    {
-        var reasons = new List<ReapWait>(_waiting.Count);
-        foreach ((string reason, int keys) in _waiting)
-            reasons.Add(new ReapWait(reason, keys));
-        reasons.Sort(static (left, right) =>
-            right.Keys != left.Keys ? right.Keys.CompareTo(left.Keys) : string.CompareOrdinal(left.Reason, right.Reason));
-        return reasons;
     }
 }

@@ -1,0 +1,31 @@
+namespace AkkaKv.Storage.Backlog;
+
+/// <summary>When the index moves dead keys and hints to the disk, and the shape of their files. See ADR 118.</summary>
+public sealed record BacklogOptions
+{
+    /// <summary>A key moves after this time at the latest. Most hints are delivered sooner, and many keys are written again.</summary>
+    public TimeSpan Delay { get; init; } = TimeSpan.FromMinutes(1);
+
+    /// <summary>What a lookup reads. A key that does not fit stays in memory; every key fits the default.</summary>
+    public int BlockBytes { get; init; } = 4096;
+
+    /// <summary>What is written at once. Each chunk takes 32 bytes of memory.</summary>
+    public int ChunkBlocks { get; init; } = 16;
+
+    /// <summary>The changes that are collected in memory for one write.</summary>
+    public int BufferKeys { get; init; } = 2048;
+
+    /// <summary>The ratio between the sizes of two levels. A larger one saves reads, and lengthens each merge.</summary>
+    public int Fanout { get; init; } = 8;
+
+    internal int ChunkBytes => BlockBytes * ChunkBlocks;
+}
+
+/// <summary>The dead keys and hints whose index entries are on the disk.</summary>
+/// <param name="Bytes">The size of their records and of these entries.</param>
+/// <param name="Fault">Why further ones stay in memory; null while they move.</param>
+public sealed record BacklogStatus(long Keys, long Bytes, string? Fault)
+{
+    /// <summary>Its growth in the last minutes; 0 when it does not grow.</summary>
+    public double BytesPerSecond { get; init; }
+}

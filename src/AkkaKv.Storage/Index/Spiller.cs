@@ -1,0 +1,52 @@
+using AkkaKv.Storage.Backlog;
+
+namespace AkkaKv.Storage.Index;
+
+/// <summary>Moves the waiting entries of one index to its backlog: the old ones, and any while they take too much memory.</summary>
+/// <param name="release">Drops what else refers to the number of an entry. False keeps the entry in memory.</param>
+internal sealed class Spiller(KeyIndex index, BacklogTable backlog, TimeSpan delay, long bytesMax, Func<int, bool> release)
+{
+    // Frequent passes move few keys each, so no request waits long.
+    private const int PassesPerDelay = 16;
+
+    private TimeSpan _nextPass;
+    private int _hand;
+    private int _left;
+
+    public BacklogTable Backlog => backlog;
+
+    /// <param name="steps">The most entries that it moves, or groups of entries that it passes.</param>
+    public void Run(int steps)
+    {
+        backlog.Step();
+        if (index.WaitingBytes == 0 && backlog.Fault is null)
+            return;
+        if (index.Clock.Elapsed is var now && now >= _nextPass)
+        {
+            (_nextPass, _left) = (now + (delay / PassesPerDelay), index.Waiting.End);
+            backlog.Retry();
+        }
+
+        // The first reads after an opening are those of repairs, so its keys wait as long as others.
+        uint latest = index.Clock.Before(delay);
+        _left = now < delay ? 0 : _left;
+        for (; steps > 0 && backlog.Fault is null && (_left > 0 || index.WaitingBytes > bytesMax); steps--)
+            MoveNext(index.WaitingBytes > bytesMax ? uint.MaxValue : latest);
+    }
+
+    /// <summary>For an opening, which must not hold all waiting entries at once.</summary>
+    public void OnLoaded(int number)
+    {
+        if (index.WaitingBytes > bytesMax && backlog.Fault is null && index.Waiting[number] != 0)
+            index.TrySpill(number);
+    }
+
+    private void MoveNext(uint latest)
+    {
+        int number = index.Waiting.NextInGroup(_hand, latest);
+        if (number >= 0 && release(number))
+            index.TrySpill(number);
+        int next = number >= 0 ? number + 1 : ((_hand / WaitingTimes.GroupEntries) + 1) * WaitingTimes.GroupEntries;
+        (_left, _hand) = (Math.Max(0, _left - (next - _hand)), next % index.Waiting.End);
+    }
+}
