@@ -152,8 +152,8 @@ internal static class UpdateErrors
     public static KvError TooMuchWork(int operations) =>
         Large($"An update of parts of this size may have {operations} operations. {Unchanged} Send several updates.");
 
-    public static KvError NameTooLong() =>
-        Large($"A member or the name of a field must have at most {StructureLimits.NameBytesMax} bytes. {Unchanged}");
+    public static KvError NameTooLong(int max) =>
+        Large($"A member or the name of a field must have at most {max} bytes. {Unchanged}");
 
     public static KvError PathTooLong(int max) => Large(
         $"The names and list positions that lead to an element would exceed {max} bytes. {Unchanged} Use shorter names. After hundreds of "

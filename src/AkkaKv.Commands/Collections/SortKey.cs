@@ -47,11 +47,12 @@ internal static class SortKey
         return key;
     }
 
-    // LEB128. The store refuses a name that needs a fourth byte.
+    // LEB128. The store refuses a name that needs a fifth byte.
     private static byte[] WithLength(byte[] name) => name.Length switch
     {
         < 1 << 7 and var length => [(byte)length, .. name],
         < 1 << 14 and var length => [(byte)(length | 0x80), (byte)(length >> 7), .. name],
-        var length => [(byte)(length | 0x80), (byte)((length >> 7) | 0x80), (byte)(length >> 14), .. name],
+        < 1 << 21 and var length => [(byte)(length | 0x80), (byte)((length >> 7) | 0x80), (byte)(length >> 14), .. name],
+        var length => [(byte)(length | 0x80), (byte)((length >> 7) | 0x80), (byte)((length >> 14) | 0x80), (byte)(length >> 21), .. name],
     };
 }

@@ -1,4 +1,5 @@
 using AkkaKv.Api;
+using AkkaKv.Api.Structures;
 using AkkaKv.Core.Structures;
 using AkkaKv.Core.Versions;
 
@@ -19,7 +20,8 @@ public static class CopiedSets
     {
         var content = new ValueContent(json, ContentTypes.Structured, WrittenAtMillis: 0);
         var write = new StructuredWrite(content, VersionVector.Empty, ReplacesAll: true, new Dot(1, 1), NowMillis: 0);
-        WriteEffect effect = (write with { WrittenBytesMax = int.MaxValue, AllowsLongNames = true }).ApplyTo(SiblingSet.Empty);
+        write = write with { WrittenBytesMax = int.MaxValue, LongNameBytesMax = StructureLimits.NameBytesMax };
+        WriteEffect effect = write.ApplyTo(SiblingSet.Empty);
         return effect.Refusal is { } refusal ? refusal : effect.Set;
     }
 

@@ -125,7 +125,7 @@ internal sealed class KeyWrites(RegisterRequest call, long version, int valueByt
     // Only commands edit, and members read chunks from format level 3. A value that keeps its bytes keeps its form.
     private bool IsEdit(KeyEntry old, ReadOnlyMemory<byte> payload) => payload.Equals(old.Value.Payload)
         ? old.IsChunked
-        : payload.Length > 2 * KeyTree.ChunkBytes && call is { AllowsLongNames: true, Operation: not null }
+        : payload.Length > 2 * KeyTree.ChunkBytes && call is { LongNameBytesMax: > 0, Operation: not null }
             && PayloadEdit.TryFind(old.Value.Payload, payload, int.MaxValue, out _);
 
     private RegisterContent ExpireUpload(RegisterContent content, ReadOnlyMemory<byte> name) =>
@@ -145,7 +145,8 @@ internal sealed class KeyWrites(RegisterRequest call, long version, int valueByt
         DotView left = new DotView(parsed.Set.Entries).Under(RootOf(content, key.Name).Path);
         return left.Exists && ValueReader.Read(left).Length == key.Value.Payload.Length ? content : Keep(left);
 
-        RegisterContent Keep(DotView rest) => rest.Exists
+        // In Redis, a hash ends with its last field.
+        RegisterContent Keep(DotView rest) => rest.Exists && !(RedisDatabases.Contains(call.Request.Bucket) && CommandView.IsEmpty(rest))
             ? Store(content, new StrongStep(StepKind.Put, key.Name), rest, key.Value.WrittenAtMillis)
             : Store(content, new StrongStep(StepKind.Delete, key.Name), value: null);
     }
@@ -185,7 +186,7 @@ internal sealed class KeyWrites(RegisterRequest call, long version, int valueByt
             KeepsRedisTypes = RedisDatabases.Contains(call.Request.Bucket),
             DefaultExpiryMillis = call.DefaultExpiryMillis,
             AllowsLarge = content.AllowsTree,
-            AllowsLongNames = call.AllowsLongNames,
+            LongNameBytesMax = call.LongNameBytesMax,
             UpdatedBytesMax = valueBytesMax,
             WrittenBytesMax = WrittenBytesMaxOf(valueBytesMax),
             DenseBytesMax = call.Work.DenseBytesMax,

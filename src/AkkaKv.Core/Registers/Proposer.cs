@@ -105,8 +105,8 @@ internal sealed class Proposer(int requestsMax, Func<FormatLevel, int> valueByte
             call = call with { DefaultExpiryMillis = end };
         FormatLevel formats = Ring?.Formats ?? default;
         call = formats < FormatLevel.ParallelCommits
-            ? call with { AllowsLongNames = false, AllowsUploads = false }
-            : call with { Work = Work };
+            ? call with { LongNameBytesMax = 0, AllowsUploads = false }
+            : call with { Work = Work, LongNameBytesMax = formats.LongNameBytesMax() };
         if (!_proposals.TryGetValue(call.Key, out Proposal? proposal))
             _proposals.Add(call.Key, proposal = new Proposal(this, call.Key, new RequestBatch(this, Bound, valueBytesMaxAt(formats))));
         proposal.Add(context, call);

@@ -94,22 +94,31 @@ public static class IndexStates
     private static IndexState OfRegister(StoreKey key, SiblingSet set) => RegisterCodec.Decode(RegisterState.Of(set).Value) switch
     {
         { Keys: [] } when !set.HasPaths => With(Presence.Deleted),
-        { Keys: [], Locks: [] } when StrongNames.TagOf(key.Name.Span).IsEmpty && !MayHaveUpload(key, set) =>
-            With(Presence.Plain, set.Plain[0].Content.ExpiresAtMillis),
+        { Keys: [], Locks: [] } when StrongNames.TagOf(key.Name.Span).IsEmpty => OfKeyInTree(key, set),
         { Keys: [var only] } when StrongNames.TagOf(key.Name.Span).IsEmpty => With(Presence.Plain, only.Value.ExpiresAtMillis),
         _ => With(Presence.Unsure),
     };
 
-    // An upload keeps a register in existence without a key.
-    private static bool MayHaveUpload(StoreKey key, SiblingSet set)
+    private static IndexState OfKeyInTree(StoreKey key, SiblingSet set)
     {
         try
         {
-            return set.Entries.Summary.FirstExpiryMillis != 0 && new KeyTree(set.Entries).UploadOf(key.Name) is not null;
+            // An upload keeps a register in existence without a key.
+            (var tree, long first) = (new KeyTree(set.Entries), set.Entries.Summary.FirstExpiryMillis);
+            if (first != 0 && tree.UploadOf(key.Name) is not null)
+                return With(Presence.Unsure);
+            long end = set.Plain[0].Content.ExpiresAtMillis;
+            if (!RedisDatabases.Contains(key.Bucket) || tree.RootOf(key.Name) is not { Exists: true } value)
+                return With(Presence.Plain, end);
+
+            // The first part that expires may be the last field.
+            return CommandView.IsEmpty(value) ? With(Presence.Unsure)
+                : first != 0 && (end == 0 || first < end) ? With(Presence.Structured, first)
+                : With(Presence.Plain, end);
         }
         catch (PageUnavailableException)
         {
-            return true;
+            return With(Presence.Unsure);
         }
     }
 

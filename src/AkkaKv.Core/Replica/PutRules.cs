@@ -69,7 +69,7 @@ internal static class PutRules
                 KeepsRedisTypes = put.Changes is null && RedisDatabases.Contains(put.Key.Bucket),
                 DefaultExpiryMillis = put.DefaultExpiryMillis,
                 AllowsLarge = mayPage,
-                AllowsLongNames = options.AllowsLongNames,
+                LongNameBytesMax = options.LongNameBytesMax,
                 DenseBytesMax = options.Work.DenseBytesMax,
                 IsClockAhead = put.IsClockAhead,
                 Recent = recent,

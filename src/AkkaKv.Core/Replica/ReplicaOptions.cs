@@ -51,7 +51,7 @@ public sealed record ReplicaOptions(int SiblingsMax = 100, int UnderWayMax = 16_
     public int? RaisedValueBytesMax { get; init; }
 
     /// <summary>Set by <see cref="At"/>.</summary>
-    internal bool AllowsLongNames { get; private init; }
+    internal int LongNameBytesMax { get; private init; }
 
     /// <summary>The write has committed.</summary>
     internal bool IsReplay { get; init; }
@@ -60,9 +60,9 @@ public sealed record ReplicaOptions(int SiblingsMax = 100, int UnderWayMax = 16_
     internal WorkLimits Work { get => IsReplay ? WorkLimits.OfReplay : field; private init; } = WorkLimits.OfValues;
 
     /// <summary>The bounds once the cluster has reached a format level.</summary>
-    internal ReplicaOptions At(FormatLevel level) => level < FormatLevel.ParallelCommits || AllowsLongNames ? this : this with
+    internal ReplicaOptions At(FormatLevel level) => level.LongNameBytesMax() <= LongNameBytesMax ? this : this with
     {
-        AllowsLongNames = true,
+        LongNameBytesMax = level.LongNameBytesMax(),
         Work = WorkLimits.OfPrimary(ObjectBounds.ShareOf(StructureBytesMax)),
         ShareBytesMax = RaisedValueBytesMax is { } raised ? ObjectBounds.ShareOf(raised) : ShareBytesMax,
     };

@@ -1,3 +1,5 @@
+using AkkaKv.Api.Structures;
+
 namespace AkkaKv.Core.Ring;
 
 /// <summary>The formats of messages and objects that the members may write. Each level includes the lower ones. See ADR 83.</summary>
@@ -27,4 +29,12 @@ public static class FormatLevels
 
     /// <summary>The highest level that the previous release reads.</summary>
     public const FormatLevel Previous = FormatLevel.ParallelCommits;
+
+    /// <summary>The longest member or name of a field that a level stores; 0 where a whole path must be short.</summary>
+    internal static int LongNameBytesMax(this FormatLevel level) => level switch
+    {
+        < FormatLevel.ParallelCommits => 0,
+        FormatLevel.ParallelCommits => StructureLimits.EarlierNameBytesMax,
+        _ => StructureLimits.NameBytesMax,
+    };
 }

@@ -14,6 +14,9 @@ internal sealed class CommandView(DotView root) : IStoredEntries
     // Commands can only copy, expire or delete a larger value without a type, so it is not rendered in advance.
     private const int RenderedEntriesMax = 1024;
 
+    // In a register, only a few entries keep a container in existence.
+    private const int EmptyEntriesMax = 4;
+
     /// <returns>Null for a collection without items.</returns>
     /// <exception cref="RedisException">A scalar is malformed.</exception>
     public object? Decode()
@@ -31,6 +34,9 @@ internal sealed class CommandView(DotView root) : IStoredEntries
     }
 
     public ReadOnlyMemory<byte> Render() => Render(root);
+
+    /// <summary>True for a collection without items, which is a value, but no key of Redis.</summary>
+    public static bool IsEmpty(DotView slot) => slot.Summary.Live <= EmptyEntriesMax && SourceOf(slot) is { Count: 0 };
 
     /// <returns>Null when the slot has no collection of Redis.</returns>
     public static EntrySource? SourceOf(DotView slot)

@@ -51,8 +51,11 @@ internal sealed class Draft(DotView root, Dot dot, long nowMillis, long addedByt
     /// <summary>The clock is far ahead of every other member's: nothing counts as expired, and no expiry may depend on it.</summary>
     public bool IsClockAhead { get; init; }
 
-    /// <inheritdoc cref="StructuredWrite.AllowsLongNames"/>
-    public bool AllowsLongNames { get; set; }
+    /// <inheritdoc cref="StructuredWrite.LongNameBytesMax"/>
+    public int LongNameBytesMax { get; set; }
+
+    // The longest name in Base64, and the names above it.
+    private int PathBytesMax => Math.Max(LongNameBytesMax / 2 * 3, SiblingSetCodec.ShortPathBytesMax);
 
     /// <inheritdoc cref="StructuredWrite.DenseBytesMax"/>
     public long DenseBytesMax { get; set; } = long.MaxValue;
@@ -186,13 +189,13 @@ internal sealed class Draft(DotView root, Dot dot, long nowMillis, long addedByt
     {
         ReadOnlySpan<byte> longest = default;
         var slot = new EntryPath(path);
-        while (AllowsLongNames && slot.TryDescend())
+        while (LongNameBytesMax > 0 && slot.TryDescend())
             longest = slot.Container != Part.List && slot.Name.Length > longest.Length ? slot.Name : longest;
-        int bytes = path.Length > SiblingSetCodec.PathBytesMax ? path.Length
-            : longest.Length > StructureLimits.NameBytesMax ? BinaryText.Decode(longest).Length
+        int bytes = path.Length > PathBytesMax ? path.Length
+            : longest.Length > LongNameBytesMax ? BinaryText.Decode(longest).Length
             : longest.Length;
-        if (AllowsLongNames && bytes > StructureLimits.NameBytesMax)
-            throw new RefusedException(UpdateErrors.NameTooLong());
+        if (LongNameBytesMax > 0 && bytes > LongNameBytesMax)
+            throw new RefusedException(UpdateErrors.NameTooLong(LongNameBytesMax));
         if (path.Length - longest.Length > ShortPathBytesMax)
             throw new RefusedException(UpdateErrors.PathTooLong(ShortPathBytesMax));
     }
@@ -208,7 +211,7 @@ internal sealed class Draft(DotView root, Dot dot, long nowMillis, long addedByt
             throw new RefusedException(UpdateErrors.AddsTooMuch(addedBytesMax));
         if (!content.IsTombstone && ++_addedEntries > DenseEntries && _addedBytes > DenseBytesMax)
             throw new RefusedException(UpdateErrors.TooDense(DenseEntries, DenseBytesMax));
-        if (place.Path.Length <= (AllowsLongNames ? SiblingSetCodec.PathBytesMax : SiblingSetCodec.ShortPathBytesMax) && !IsRead)
+        if (place.Path.Length <= PathBytesMax && !IsRead)
             _added.Add(new VersionedValue(dot, content) { Path = place.Path });
     }
 }

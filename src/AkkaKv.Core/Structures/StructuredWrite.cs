@@ -43,8 +43,8 @@ public sealed record StructuredWrite(ValueContent Content, VersionVector Context
     /// <summary>All members store large values in pages, so the <see cref="StructureLimits"/> take the place of these sizes.</summary>
     internal bool AllowsLarge { get; init; }
 
-    /// <summary>All members read names of <see cref="StructureLimits.NameBytesMax"/>.</summary>
-    internal bool AllowsLongNames { get; init; }
+    /// <summary>The longest name that all members read; 0 while they read only short paths.</summary>
+    internal int LongNameBytesMax { get; init; }
 
     /// <summary>The path of the value's slot. The keys of a register share one tree.</summary>
     internal ReadOnlyMemory<byte> RootPath { get; init; }
@@ -78,7 +78,7 @@ public sealed record StructuredWrite(ValueContent Content, VersionVector Context
             DotView root = RootPath.IsEmpty ? new DotView(held.Entries) : new DotView(held.Entries).Under(RootPath);
             var draft = new Draft(root, Dot, NowMillis, WrittenBytesMax) { IsClockAhead = IsClockAhead, NextPosition = FirstPosition };
             draft.ForgetsIds = draft.Summary.Live == 0 || draft.Summary.BookkeepingBytes > UpdatedBytesMax / ShareOfOldIds;
-            (draft.Recent, draft.AllowsLongNames, draft.DenseBytesMax) = (Recent, AllowsLongNames, DenseBytesMax);
+            (draft.Recent, draft.LongNameBytesMax, draft.DenseBytesMax) = (Recent, LongNameBytesMax, DenseBytesMax);
             draft.PositionDot = PositionDot;
             using JsonDocument? update = Changes is null && Content.ContentType == ContentTypes.Update ? Parse() : null;
             JsonElement operations = update is null ? default : BeginUpdate(draft, update.RootElement);

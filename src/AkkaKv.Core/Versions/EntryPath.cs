@@ -43,13 +43,15 @@ internal ref struct EntryPath(ReadOnlySpan<byte> path)
             [var low, > 0 and < MoreBit and var high, ..] => (at + 2, at + 2 + low - MoreBit + (high << 7)),
             [var low, >= MoreBit and var middle, > 0 and < MoreBit and var high, ..] =>
                 (at + 3, at + 3 + low - MoreBit + ((middle - MoreBit) << 7) + (high << 14)),
+            [var low, >= MoreBit and var middle, >= MoreBit and var high, > 0 and < MoreBit and var top, ..] =>
+                (at + 4, at + 4 + low - MoreBit + ((middle - MoreBit) << 7) + ((high - MoreBit) << 14) + (top << 21)),
             _ => (at, int.MaxValue),
         };
     }
 
     public static ReadOnlyMemory<byte> Join(ReadOnlySpan<byte> path, ReadOnlySpan<byte> name)
     {
-        var joined = new ByteWriter(path.Length + name.Length + 3);
+        var joined = new ByteWriter(path.Length + name.Length + 4);
         joined.Bytes(path);
         joined.Block(name);
         return joined.Written;

@@ -26,7 +26,7 @@ public static class SiblingSetCodec
     public const byte FormatWithOrder = 3;
 
     /// <summary>The maximum length of a path in bytes: the longest name in Base64, and the names above it.</summary>
-    public const int PathBytesMax = 3 << 19;
+    public const int PathBytesMax = 3 << 23;
 
     /// <summary>The same below format level 3.</summary>
     public const int ShortPathBytesMax = 8 << 10;

@@ -28,7 +28,7 @@ public sealed class ProgramTests(ITestOutputHelper output)
     public Task Programs_work_with_their_default_settings_on_five_nodes() => RunProgramsAsync(nodes: 5);
 
     [ToolFact("command -v sidekiq && /usr/bin/python3 -c 'import channels_redis'")]
-    public Task Sidekiq_and_Django_Channels_carry_500_kB() => ProcessCluster.RunAsync(output, RedisCluster.Shape with { Settings = [] }, async cluster =>
+    public Task Sidekiq_and_Django_Channels_carry_large_messages() => ProcessCluster.RunAsync(output, RedisCluster.Shape with { Settings = [] }, async cluster =>
     {
         string url = $"REDIS_URL=redis://127.0.0.1:{cluster.Nodes[2].ClientPort()}";
         await using var sidekiq = ChildProcess.Start(["env", url, "sidekiq", "--require", "./Redis/Scripts/sidekiq.rb"], AppContext.BaseDirectory);

@@ -26,7 +26,7 @@ public sealed class SizeTests(ITestOutputHelper output, DefaultSizeCluster nodes
             client.Ask("scard jobs").ShouldBe(":2", command[..8]);
         }
 
-        client.Ask("eval \"redis.call('spop','jobs') redis.pcall('zadd','z',1,string.rep('j',5000000))\" 2 jobs z").ShouldStartWith("-ERR");
+        client.Ask("eval \"redis.call('spop','jobs') redis.pcall('zadd','z',1,string.rep('j',17000000))\" 2 jobs z").ShouldStartWith("-ERR");
         client.Pipeline("multi", "incr jobs", "srem jobs a b", "exec")[^1].ShouldMatch(@"^\*2 -WRONGTYPE .* :2$");
     });
 
@@ -47,9 +47,9 @@ public sealed class SizeTests(ITestOutputHelper output, DefaultSizeCluster nodes
     [InlineData(0, 'j')]
     [InlineData(0, '\xff')]
     [InlineData(16, '\xff')]
-    public Task Members_and_fields_have_a_mebibyte_of_any_bytes(int database, char letter) => RunAsync(database, client =>
+    public Task Members_and_fields_have_more_than_a_mebibyte_of_any_bytes(int database, char letter) => RunAsync(database, client =>
     {
-        foreach (string job in new[] { 3055, 4082, 100_000, 1 << 20 }.Select(bytes => new string(letter, bytes)))
+        foreach (string job in new[] { 3055, 4082, 100_000, 1_200_000 }.Select(bytes => new string(letter, bytes)))
         {
             client.Pipeline(Resp("rpush", "q", job), Resp("sadd", "s", job), Resp("hset", "h", job, job)).ShouldBe([":1", ":1", ":1"]);
             client.Ask("eval \"return redis.call('zadd',KEYS[2],1,redis.call('lpop',KEYS[1]))\" 2 q z").ShouldBe(":1");
@@ -59,7 +59,32 @@ public sealed class SizeTests(ITestOutputHelper output, DefaultSizeCluster nodes
             client.Pipeline(Resp("zrem", "z", job), Resp("hdel", "h", job)).ShouldBe([":1", ":1"]);
         }
 
-        client.Ask(Resp("sadd", "s", new string(letter, (1 << 20) + 1))).ShouldContain("at most 1048576 bytes");
+        client.Ask(Resp("sadd", "s", new string(letter, (16 << 20) + 1))).ShouldContain("at most 16777216 bytes");
+    });
+
+    [Theory]
+    [Trait(Tier.Name, Tier.Full)]
+    [InlineData(0, '\xff')]
+    [InlineData(16, 'j')]
+    public Task Members_of_16_MiB_are_copied_exported_and_read_after_a_restart(int database, char letter) => ProcessCluster.RunAsync(
+        output, RedisCluster.Shape with { Settings = ["--Limits:RequestTimeoutMillis=30000"] }, async cluster =>
+    {
+        string[] jobs = [.. "ab".Select(last => new string(letter, (16 << 20) - 1) + last)];
+        using var client = new RawClient(cluster.Nodes[1].ClientPort());
+        await cluster.Nodes[2].KillAsync();
+        client.Ask($"select {database}");
+        Array.ForEach(jobs, job => client.Ask(Resp("zadd", "z", "1", job)).ShouldBe(":1"));
+        await cluster.Nodes[2].RestartAsync();
+        await cluster.WaitWholeAsync();
+        client.Ask("rename z retries").ShouldBe("+OK");
+        await Moving.SameData.ExpectAsync(cluster, 0, "export", "all.jsonl");
+        client.Ask("del retries").ShouldBe(":1");
+        await Moving.SameData.ExpectAsync(cluster, 0, "import", "all.jsonl");
+        await cluster.Nodes[0].KillAsync();
+
+        RequireEqual(client.Ask("zrangebyscore retries 0 1 limit 0 1"), $"*1 ${jobs[0]}");
+        client.Ask(Resp("zrem", "retries", jobs[0])).ShouldBe(":1");
+        RequireEqual(client.Ask("zpopmin retries"), $"*2 ${jobs[1]} $1");
     });
 
     [Theory]

@@ -142,7 +142,7 @@ public sealed class SizesAsInRedisTests(ITestOutputHelper output, DefaultSizeClu
         string reply = _ours.Pipeline(commands)[^1], shown = Short(string.Join("; ", commands.Take(3).Select(Short)));
         if (commands[0][0] != '*')
             output.WriteLine($"  {shown}");
-        if (reply[0] == '-' && (reply.Contains("Limits:ValueBytesMax", StringComparison.Ordinal) || reply.Contains("at most 1048576 bytes", StringComparison.Ordinal)))
+        if (reply[0] == '-' && (reply.Contains("Limits:ValueBytesMax", StringComparison.Ordinal) || reply.Contains("at most 16777216 bytes", StringComparison.Ordinal)))
             return;
         string expected = _redis.Pipeline(commands)[^1];
         (reply == expected).ShouldBeTrue($"{shown}: {Short(reply)} instead of {Short(expected)}");

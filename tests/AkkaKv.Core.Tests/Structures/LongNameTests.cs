@@ -49,6 +49,28 @@ public sealed class LongNameTests
         Array.ForEach(jobs, job => world.Run(owners[2], "zpopmin k").Replace(job, "job", StringComparison.Ordinal).ShouldBe("job 1"));
     }
 
+    [Theory]
+    [InlineData(FormatLevel.ParallelCommits, "NotAttempted")]
+    [InlineData(FormatLevel.PromptReaping, "1")]
+    public void A_member_above_a_mebibyte_needs_level_4(FormatLevel level, string reply)
+    {
+        TestWorld world = OrderWorld.Of(3);
+        world.Adopt(world.Topology with { Epoch = 3, Formats = FormatLevel.ParallelCommits });
+        world.Run(world.Nodes[0], $"sadd k {new string('j', 1 << 20)}").ShouldBe("1");
+        world.Adopt(world.Topology with { Epoch = 4, Formats = level });
+
+        world.Run(world.Nodes[0], $"sadd k {new string('j', 2 << 20)}").ShouldBe(reply);
+    }
+
+    [Fact]
+    public void The_stored_length_of_a_name_of_2_MiB_has_four_bytes()
+    {
+        ReadOnlySpan<byte> path = EntryPath.Join([1, (byte)Part.Set], new byte[(2 << 20) + 5]).Span;
+
+        Convert.ToHexString(path[2..6]).ShouldBe("85808001");
+        EntryPath.NameAt(path, 2).ShouldBe((6, path.Length));
+    }
+
     [Fact]
     public void The_raised_limit_of_a_write_is_for_large_members_and_not_for_more()
     {

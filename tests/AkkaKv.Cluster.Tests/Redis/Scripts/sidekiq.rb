@@ -1,4 +1,4 @@
-# A Sidekiq server that enqueues jobs of 500 kB. Each fails once, waits in the set of retries, and must then arrive unchanged.
+# A Sidekiq server that enqueues jobs of 1.2 MB. Each fails once, waits in the set of retries, and must then arrive unchanged.
 require "digest"
 require "securerandom"
 
@@ -20,7 +20,7 @@ end
 Sidekiq.configure_server do |config|
   config.error_handlers.replace([proc { |error| puts error.message }])
   config.on(:startup) do
-    Array.new(JOBS) { SecureRandom.hex(250_000) }.each { |payload| LargeJob.perform_async(Digest::SHA256.hexdigest(payload), payload) }
+    Array.new(JOBS) { SecureRandom.hex(600_000) }.each { |payload| LargeJob.perform_async(Digest::SHA256.hexdigest(payload), payload) }
     Thread.new do
       puts "#{Array.new(JOBS) { FINISHED.pop }.count(true)} jobs were retried whole"
       $stdout.flush
