@@ -49,7 +49,7 @@ install_redis_programs() {
 install_redis_releases() {
   local package prefix
   export AKKAKV_REDIS_SERVERS=
-  for package in redis-server=6.2 redis-server=8.8 valkey-server=9.1; do
+  for package in redis-server=6.2 redis-server=8.6 redis-server=8.8 valkey-server=9.0 valkey-server=9.1; do
     prefix=$PWD/artifacts/servers/${package/=/-}
     [ -x "$prefix/bin/redis-server" ] || micromamba create --quiet --yes --prefix "$prefix" --channel conda-forge "$package" || return
     AKKAKV_REDIS_SERVERS+=:$prefix/bin/redis-server

@@ -135,7 +135,16 @@ internal sealed class EntryWriter(IBackupCluster cluster, EntryCheck check, Prog
 
     private async ValueTask WriteAsync(KeyValues entry, CancellationToken cancellation)
     {
-        KeyOutcome outcome = await new KeyWriter(cluster.Store, _reads, progress, entry, cancellation).WriteAsync();
+        KeyOutcome outcome = KeyOutcome.Failed;
+        try
+        {
+            outcome = await new KeyWriter(cluster.Store, _reads, progress, entry, cancellation).WriteAsync();
+        }
+        catch (DamagedValueException damage)
+        {
+            progress.Announce($"akkakv: {entry.Key} cannot be restored: {damage.Message}");
+        }
+
         if (outcome == KeyOutcome.Failed)
             Interlocked.Increment(ref _failed);
         else

@@ -8,7 +8,6 @@ using AkkaKv.Cli.Rdb;
 using AkkaKv.Cli.Shell;
 using AkkaKv.Client;
 using AkkaKv.Client.Reports;
-using AkkaKv.Commands.Rdb;
 
 namespace AkkaKv.Cli.Export;
 
@@ -22,9 +21,10 @@ internal sealed class ExportCommand(Terminal terminal, ConnectionFlags connectio
     private readonly Option<bool> _resume = new("--resume") { Description = "Continue an interrupted export to the same file." };
     private readonly InstantExport _instant = new(terminal);
 
-    private readonly Option<int?> _rdbVersion = new("--rdb-version")
+    private readonly Option<string?> _rdbVersion = new("--rdb-version")
     {
-        Description = "The newest format for FILE.rdb: 9 for Redis 5, 10 for 7.0, 12 (the default) for 7.4, 80 for Valkey 9.",
+        Description = "The newest format for FILE.rdb: 9 for Redis 5, 10 for 7.0, 12 for 7.4, 14 (the default) for 8.8, "
+            + "80 for Valkey 9.1.",
     };
 
     private RdbExport? _rdb;
@@ -37,7 +37,7 @@ internal sealed class ExportCommand(Terminal terminal, ConnectionFlags connectio
         {
             _file, _bucket, _resume, _rdbVersion,
         };
-        _rdbVersion.AcceptOnlyFromAmong("9", "10", "12", "80");
+        _rdbVersion.AcceptOnlyFromAmong("9", "10", "12", "14", "80", RdbExport.Valkey90);
         _instant.AddTo(command);
         command.SetAction(RunAsync);
         return command;
@@ -62,7 +62,7 @@ internal sealed class ExportCommand(Terminal terminal, ConnectionFlags connectio
         using ExportFile? file = path == "-" ? null : new ExportFile(path, clusterId, bucket, parse.GetValue(_resume));
         (_keys, _failed) = (file?.Start.Keys ?? 0, file?.Start.Failed ?? 0);
         if (isRdb)
-            file!.Rdb = _rdb = new RdbExport(file.Output, parse.GetValue(_rdbVersion) ?? RdbVersion.Redis74, terminal.Error.WriteLine);
+            file!.Rdb = _rdb = new RdbExport(file.Output, parse.GetValue(_rdbVersion), terminal.Error.WriteLine);
         try
         {
             if (instant)

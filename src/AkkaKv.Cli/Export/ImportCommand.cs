@@ -44,12 +44,15 @@ internal sealed class ImportCommand(Terminal terminal, ConnectionFlags connectio
         string path = parse.GetRequiredValue(_file);
         if (path.EndsWith(".partial", StringComparison.Ordinal))
             throw new UsageException($"{path} is an unfinished export. Complete it with 'akkakv export --resume', or rename it");
+        AppendOnlyFiles.RefuseDirectory(path);
         await using FileStream? file = path == "-" ? null : File.OpenRead(path);
         using AkkaKvClient client = connection.Connect(parse);
         (var cluster, ProgressLine progress, var encoding) = (new HttpCluster(client), terminal.NewProgress(), _encoding.Read(parse));
         EntryCheck check = await EntryCheck.OfAsync(cluster, progress, cancellation);
         (Stream input, bool isRdb) = await RdbImport.PeekAsync(file ?? terminal.In, cancellation);
         RdbImport? rdb = isRdb ? new RdbImport(input, progress, cancellation) : null;
+        if (!isRdb)
+            AppendOnlyFiles.RefuseLog(path);
 
         // Unlike an export, a snapshot has no key twice.
         var present = rdb?.Check() > RestoreRun.ScanKeysMin ? await PresentKeys.ScanAsync(client, bucket: null, cancellation) : null;
@@ -73,7 +76,7 @@ internal sealed class ImportCommand(Terminal terminal, ConnectionFlags connectio
             JsonText.Print(terminal, new { sink.Written, sink.Failed, sink.Expired });
         else
             await terminal.OutText.WriteLineAsync(_flags.SummaryOf(parse, "imported", sink.Written, sink.Failed, sink.Expired));
-        return sink.Failed == 0 ? ExitCode.Ok : ExitCode.LoadIncomplete;
+        return sink.Failed == 0 && rdb is not { HasLeftData: true } ? ExitCode.Ok : ExitCode.LoadIncomplete;
 
         IEnumerable<KeyValues> Entries() => Read(new ByteSource(input) { Stop = cancellation, Encoding = encoding });
     }

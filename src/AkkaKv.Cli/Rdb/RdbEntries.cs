@@ -2,6 +2,7 @@ using AkkaKv.Api;
 using AkkaKv.Api.Structures;
 using AkkaKv.Backup.Entries;
 using AkkaKv.Commands.Collections;
+using AkkaKv.Commands.Rdb;
 using AkkaKv.Commands.Values;
 
 namespace AkkaKv.Cli.Rdb;
@@ -25,13 +26,35 @@ internal static class RdbEntries
         };
     }
 
+    /// <summary>Reads the pieces of an entry for a caller that would not, and so would miss their damage.</summary>
+    public static KeyValues Checked(KeyValues entry)
+    {
+        try
+        {
+            _ = entry.Pieces?.ToBlockingEnumerable().LongCount();
+            return entry;
+        }
+        catch (DamagedValueException damage)
+        {
+            return entry with { Values = [], Pieces = null, Damage = damage.Message };
+        }
+    }
+
     private static KeyValues WithItems(KeyValues entry, RdbValue.Items items, PutRequest put)
     {
         IEnumerator<List<Member>> pieces = PiecesOf(items.Members).GetEnumerator();
-        List<Member> first = pieces.MoveNext() ? pieces.Current : [];
-        entry = entry with { Values = [put with { Value = Notation.Write(json => CollectionWriter.Write(json, items.Type, first)) }] };
-        if (!pieces.MoveNext())
-            return entry;
+        try
+        {
+            List<Member> first = pieces.MoveNext() ? pieces.Current : [];
+            entry = entry with { Values = [put with { Value = Notation.Write(json => CollectionWriter.Write(json, items.Type, first)) }] };
+            if (!pieces.MoveNext())
+                return entry;
+        }
+        catch (DamagedValueException damage)
+        {
+            return entry with { Values = [], Damage = damage.Message };
+        }
+
         var updates = RdbFile.Remaining(pieces).Prepend(pieces.Current)
             .Select(piece => UpdateWriter.JsonOf([AdditionOf(items.Type, piece)]));
         return entry with { Pieces = updates.ToAsyncEnumerable() };
@@ -40,8 +63,10 @@ internal static class RdbEntries
     private static IEnumerable<List<Member>> PiecesOf(IEnumerable<Member> members)
     {
         (List<Member> piece, long bytes) = ([], 0);
-        foreach (Member member in members)
+        using IEnumerator<Member> remaining = members.GetEnumerator();
+        while (MoveNext(remaining))
         {
+            Member member = remaining.Current;
             if (bytes >= PieceBytes)
             {
                 yield return piece;
@@ -53,6 +78,18 @@ internal static class RdbEntries
         }
 
         yield return piece;
+    }
+
+    private static bool MoveNext(IEnumerator<Member> members)
+    {
+        try
+        {
+            return members.MoveNext();
+        }
+        catch (RdbException fault) when (fault.IsWithinValue)
+        {
+            throw new DamagedValueException($"In the snapshot, {fault.Message}.");
+        }
     }
 
     private static Change AdditionOf(CollectionType type, List<Member> piece) => type switch

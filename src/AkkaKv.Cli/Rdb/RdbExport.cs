@@ -10,6 +10,9 @@ namespace AkkaKv.Cli.Rdb;
 /// <summary>Writes keys as a snapshot that Redis loads. It gets the earliest version that has all its encodings.</summary>
 internal sealed class RdbExport
 {
+    /// <summary>Valkey 9.0 and 9.1 have one version of the format, but not the same streams.</summary>
+    public const string Valkey90 = "valkey-9.0";
+
     private const int DefaultDatabases = 16;
 
     private readonly HashSet<string> _buckets = new(StringComparer.Ordinal);
@@ -19,10 +22,13 @@ internal sealed class RdbExport
     private readonly Action<string> _say;
 
     /// <param name="file">Empty. It must read and seek too.</param>
-    public RdbExport(Stream file, int versionMax, Action<string> say)
+    /// <param name="version">The number of the newest format, or <see cref="Valkey90"/>; null for the newest of Redis.</param>
+    public RdbExport(Stream file, string? version, Action<string> say)
     {
         (_file, _output, _say) = (file, new RdbOutput(file), say);
-        _values = new RdbValueWriter(_output, versionMax);
+        _values = version == Valkey90
+            ? new(_output, RdbVersion.Valkey9) { IsPadded = true }
+            : new(_output, version is null ? RdbVersion.Redis88 : int.Parse(version));
         _output.Bytes(new byte[RdbFile.HeaderBytes]);
     }
 
@@ -33,13 +39,8 @@ internal sealed class RdbExport
     {
         (int database, long start) = (RedisDatabases.Buckets.TakeWhile(bucket => bucket != key.Bucket).Count(), _file.Position);
         bool isDatabase = database < RedisDatabases.Buckets.Count;
-        if (database >= DefaultDatabases && _buckets.Add(key.Bucket))
-        {
-            _say(isDatabase
-                ? $"warning: the file has database {database}, so Redis needs the setting 'databases {RedisDatabases.Buckets.Count}'"
-                : $"warning: bucket '{key.Bucket}' is left out, because it is no database of Redis");
-        }
-
+        if (!isDatabase && siblings.Count > 0 && _buckets.Add(key.Bucket))
+            _say($"warning: bucket '{key.Bucket}' is left out, because it is no database of Redis");
         try
         {
             if (!isDatabase || await ClusterValues.OfAsync(siblings, large, cancellation) is not var (value, expiresAt))
@@ -54,6 +55,8 @@ internal sealed class RdbExport
             }
 
             _values.Write(value, key.Name.ToArray());
+            if (database >= DefaultDatabases && _buckets.Add(key.Bucket))
+                _say($"warning: the file has database {database}, so Redis needs the setting 'databases {RedisDatabases.Buckets.Count}'");
             return (1, 0);
         }
         catch (RedisException refused)
@@ -79,7 +82,14 @@ internal sealed class RdbExport
             RdbVersion.Redis5 => "Redis from 5.0 and Valkey",
             RdbVersion.Redis7 => "Redis from 7.0 and Valkey. For an older Redis, add --rdb-version 9",
             RdbVersion.Redis74 => "Redis from 7.4. For Valkey add --rdb-version 80, and for an older Redis 10",
+            RdbVersion.Redis88 => "Redis from 8.8. For Redis 7.4 to 8.6, add --rdb-version 12",
             _ => "Valkey from 9.0",
         });
+        if (_values is { StreamsWithTwoForms: > 0 and var streams, Version: not RdbVersion.Redis88 })
+        {
+            _say($"warning: {streams} streams have a value whose length " + (_values.IsPadded
+                ? "Redis from 8.8 and Valkey from 9.1 misread in this file. For those, use --rdb-version 14 or 80"
+                : $"Valkey 9.0 misreads in this file. For that release, use --rdb-version {Valkey90}"));
+        }
     }
 }

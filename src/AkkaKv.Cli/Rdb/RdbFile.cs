@@ -1,5 +1,7 @@
 using System.Globalization;
 using AkkaKv.Api.Spelling;
+using AkkaKv.Cli.Shell;
+using AkkaKv.Commands.Collections;
 using AkkaKv.Commands.Rdb;
 using AkkaKv.Commands.Values;
 
@@ -9,7 +11,7 @@ namespace AkkaKv.Cli.Rdb;
 /// <param name="ExpiresAt">Unix milliseconds; null for never.</param>
 internal sealed record TimedValue(RdbValue Value, long? ExpiresAt);
 
-/// <summary>Reads the keys of a snapshot of Redis or Valkey, in one pass.</summary>
+/// <summary>Reads the keys of a snapshot of Redis or Valkey, or of several joined ones, in one pass.</summary>
 /// <param name="warn">Receives a sentence for each thing beside the keys that AkkaKv has no place for.</param>
 internal sealed class RdbFile(Stream stream, Action<string> warn)
 {
@@ -22,13 +24,34 @@ internal sealed class RdbFile(Stream stream, Action<string> warn)
 
     public long Position => _input.Position;
 
+    /// <summary>The name of the key whose value it is reading; null between keys.</summary>
+    public byte[]? OpenKey { get; private set; }
+
+    /// <summary>The snapshots that it has begun.</summary>
+    public int Snapshots { get; private set; }
+
+    /// <summary>A warning has named data of the user that no key has.</summary>
+    public bool HasLeftData { get; private set; }
+
+    /// <summary>It may be the base of append-only files, because those have no later writes.</summary>
+    public bool AllowsBase { get; init; }
+
     public static bool Begins(ReadOnlySpan<byte> start) => start.StartsWith("REDIS"u8) || start.StartsWith("VALKEY"u8);
 
     /// <summary>The members of a key can be read until the next key is requested.</summary>
     /// <exception cref="RdbException">The file is truncated or damaged. A wrong checksum shows only after the last key.</exception>
     public IEnumerable<(ulong Database, byte[] Name, TimedValue Value)> Keys()
     {
-        int version = ReadVersion();
+        for (byte[]? header = _input.Bytes(HeaderBytes); header is not null; header = NextHeader())
+        {
+            Snapshots++;
+            foreach (var key in KeysOfSnapshot(VersionOf(header)))
+                yield return key;
+        }
+    }
+
+    private IEnumerable<(ulong Database, byte[] Name, TimedValue Value)> KeysOfSnapshot(int version)
+    {
         (var values, ulong database, long? expiresAt) = (new RdbValueReader(_input, version), 0, null);
         while ((RdbOpcode)_input.Byte() is not RdbOpcode.End and var code)
         {
@@ -42,11 +65,13 @@ internal sealed class RdbFile(Stream stream, Action<string> warn)
             }
             else if (!TrySkip(code, values, isValkey: version >= RdbVersion.Valkey9))
             {
-                (byte[] name, RdbValue value) = (_input.String(), values.Read((RdbType)code));
+                byte[] name = OpenKey = _input.String();
+                RdbValue value = values.Read((RdbType)code);
                 using var members = ((value as RdbValue.Items)?.Members ?? []).GetEnumerator();
                 value = value is RdbValue.Items items ? items with { Members = Remaining(members) } : value;
                 yield return (database, name, new TimedValue(value, expiresAt));
-                (_, expiresAt) = (Remaining(members).LongCount(), null);
+                Skip(members);
+                (expiresAt, OpenKey) = (null, null);
             }
         }
 
@@ -54,8 +79,6 @@ internal sealed class RdbFile(Stream stream, Action<string> warn)
         ulong sum = _input.Checksum;
         if (version >= FirstVersionWithChecksum && (ulong)_input.Integer(8) is not 0 and var stated && stated != sum)
             throw _input.Damaged("its checksum is wrong");
-        if (stream.ReadByte() == '*')
-            throw new RdbException("it is an append-only file, with commands after its snapshot");
     }
 
     /// <summary>The items that an enumerator has left. Stopping early does not end it.</summary>
@@ -65,41 +88,74 @@ internal sealed class RdbFile(Stream stream, Action<string> warn)
             yield return items.Current;
     }
 
-    private int ReadVersion()
+    private static void Skip(IEnumerator<Member> members)
     {
-        byte[] header = _input.Bytes(HeaderBytes);
-        return Begins(header) && int.TryParse(header.AsSpan(^3), NumberStyles.None, CultureInfo.InvariantCulture, out int version)
+        try
+        {
+            _ = Remaining(members).LongCount();
+        }
+        catch (RdbException fault) when (fault.IsWithinValue)
+        {
+            // It concerns only a caller that reads this value.
+        }
+    }
+
+    private int VersionOf(byte[] header) =>
+        Begins(header) && int.TryParse(header.AsSpan(^3), NumberStyles.None, CultureInfo.InvariantCulture, out int version)
             ? version
             : throw _input.Damaged("it has no version");
+
+    private byte[]? NextHeader()
+    {
+        (long padding, byte[]? header, long others) = RdbBoundary.Read(stream);
+        if (others > 0)
+            Leave($"the last {others} bytes, from byte {Position + padding} on, are left out, because they are no snapshot");
+        if (header is not null)
+            _input.BeginFile(header, Position + padding);
+        return header;
+    }
+
+    private void CheckProperty(byte[] name, byte[] value)
+    {
+        if (name.AsSpan().SequenceEqual("aof-base"u8) && value is [(byte)'1'] && !AllowsBase)
+            throw new UsageException($"this snapshot is the base of append-only files, and lacks their writes. {AppendOnlyFiles.Remedy}");
     }
 
     private bool TrySkip(RdbOpcode code, RdbValueReader values, bool isValkey)
     {
         switch (code)
         {
-            case RdbOpcode.Property: _ = (_input.String(), _input.String()); break;
+            case RdbOpcode.Property: CheckProperty(_input.String(), _input.String()); break;
             case RdbOpcode.Sizes: _ = (_input.Number(), _input.Number()); break;
             case RdbOpcode.SlotSizes: _ = (_input.Number(), _input.Number(), _input.Number()); break;
             case RdbOpcode.IdleTime or RdbOpcode.EnterpriseRecency: _input.Number(); break;
             case RdbOpcode.Frequency: _input.Byte(); break;
             case RdbOpcode.NoEviction when !isValkey: break;
             case RdbOpcode.Template when !isValkey: values.ReadTemplate(); break;
+
+            // A module writes this even if no program uses it, and Redis 8 comes with several.
             case RdbOpcode.ModuleData: Warn($"the data of the module type {values.SkipModule()} is left out"); break;
             case RdbOpcode.Functions:
                 byte[] firstLine = [.. _input.String().TakeWhile(static letter => letter != '\n').Take(100)];
-                Warn($"the functions '{VisibleText.Of(firstLine)}' are left out. AkkaKv has only scripts");
+                Leave($"the functions '{VisibleText.Of(firstLine)}' are left out. AkkaKv has only scripts");
                 break;
             case RdbOpcode.ModuleMetadata when isValkey:
                 throw new RdbException("it was saved while Valkey imported slots, so it has only some of their keys");
             case RdbOpcode.ModuleMetadata:
                 foreach (long _ in _input.Each(() => _input.Integer(4)))
                     values.SkipModuleParts();
-                Warn("the metadata that modules have attached to keys is left out");
+                Leave("the metadata that modules have attached to keys is left out");
                 break;
             default: return false;
         }
 
         return true;
+    }
+
+    private void Leave(string text)
+    {
+        HasLeftData = true;
+        Warn(text);
     }
 
     private void Warn(string text)

@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.IO.Pipelines;
+using AkkaKv.Api.Spelling;
 using AkkaKv.Backup.Clusters;
 using AkkaKv.Backup.Entries;
 using AkkaKv.Cli.Shell;
@@ -11,6 +12,12 @@ namespace AkkaKv.Cli.Rdb;
 internal sealed class RdbImport(Stream input, ProgressLine progress, CancellationToken cancellation)
 {
     private const int BufferBytes = 64 << 10;
+    private const int ShownNameBytesMax = 200;
+
+    private RdbFile? _file;
+
+    /// <inheritdoc cref="RdbFile.HasLeftData"/>
+    public bool HasLeftData => _file is { HasLeftData: true };
 
     /// <returns>The whole input again, and whether it is a snapshot.</returns>
     public static async Task<(Stream Input, bool IsRdb)> PeekAsync(Stream input, CancellationToken cancellation)
@@ -28,7 +35,7 @@ internal sealed class RdbImport(Stream input, ProgressLine progress, Cancellatio
     }
 
     /// <summary>Reads a file to its end, so that a damaged one changes nothing. A pipe can be read only once.</summary>
-    /// <returns>The number of its keys; 0 for a pipe.</returns>
+    /// <returns>The number of its keys; 0 for a pipe, and for joined snapshots, which may have a key twice.</returns>
     public long Check()
     {
         if (!input.CanSeek)
@@ -37,11 +44,11 @@ internal sealed class RdbImport(Stream input, ProgressLine progress, Cancellatio
         {
             long keys = Keys("checked", static _ => { }).LongCount();
             input.Position = 0;
-            return keys;
+            return _file!.Snapshots == 1 ? keys : 0;
         }
         catch (RdbException damage)
         {
-            throw new UsageException($"the RDB file cannot be read, so nothing was imported: {damage.Message}. Save or copy it again");
+            throw new UsageException($"the RDB file cannot be read, so nothing was imported: {CauseOf(damage)}. Save or copy it again");
         }
     }
 
@@ -50,19 +57,26 @@ internal sealed class RdbImport(Stream input, ProgressLine progress, Cancellatio
         try
         {
             var keys = Keys("read", text => progress.Announce($"warning: {text}"));
-            await sink.WriteAsync(
-                keys.Select(key => RdbEntries.Of(key.Database, key.Name, key.Value, progress.Time.GetUtcNow())), resume, cancellation);
+            var entries = keys.Select(key => RdbEntries.Of(key.Database, key.Name, key.Value, progress.Time.GetUtcNow()));
+            await sink.WriteAsync(sink is EntryPreview ? entries.Select(RdbEntries.Checked) : entries, resume, cancellation);
+            if (_file!.Snapshots > 1)
+                progress.Announce($"the input has {_file.Snapshots} snapshots. A key that is in several gets the value of the last");
         }
         catch (RdbException damage)
         {
-            throw new UsageException($"the import has stopped, because the RDB file cannot be read: {damage.Message}. "
+            throw new UsageException($"the import has stopped, because the RDB file cannot be read: {CauseOf(damage)}. "
                 + "Earlier keys were imported before the checksum could be verified. Import an intact file");
         }
     }
 
+    private string CauseOf(RdbException damage) => _file?.OpenKey is { } name
+        ? $"{damage.Message}, in the key '{VisibleText.Of(name.AsSpan(0, Math.Min(name.Length, ShownNameBytesMax)))}'"
+        : damage.Message;
+
     private IEnumerable<(ulong Database, byte[] Name, TimedValue Value)> Keys(string verb, Action<string> warn)
     {
-        (var file, long percent) = (new RdbFile(new BufferedStream(input, BufferBytes), warn), 0);
+        bool allowsBase = input is FileStream named && AppendOnlyFiles.HaveNoWrites(named.Name);
+        (RdbFile file, long percent) = (_file = new(new BufferedStream(input, BufferBytes), warn) { AllowsBase = allowsBase }, 0);
         long length = input.CanSeek ? input.Length : long.MaxValue;
         foreach (var key in file.Keys())
         {

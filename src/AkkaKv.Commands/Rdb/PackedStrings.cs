@@ -23,14 +23,14 @@ internal static class PackedStrings
         byte[] all = input.String();
         int width = all.Length < IntsetHeaderBytes ? 0 : (int)IntegerOf(all.AsSpan(0, 4));
         if (width is not (2 or 4 or 8) || IntegerOf(all.AsSpan(4, 4)) * width != all.Length - IntsetHeaderBytes)
-            throw input.Damaged("a set of integers has a wrong size");
+            throw input.Invalid("a set of integers has a wrong size");
         for (int at = IntsetHeaderBytes; at < all.Length; at += width)
             yield return Request.Digits(IntegerOf(all.AsSpan(at, width)));
     }
 
     /// <summary>The value of an element that must be a number.</summary>
     public static long IntegerIn(this RdbInput input, byte[] element) =>
-        Request.TryParseInteger(element, out long number) ? number : throw input.Damaged("a packed list lacks a number");
+        Request.TryParseInteger(element, out long number) ? number : throw input.Invalid("a packed list lacks a number");
 
     /// <summary>A signed little-endian number of 1 to 8 bytes.</summary>
     public static long IntegerOf(ReadOnlySpan<byte> bytes)
@@ -41,11 +41,11 @@ internal static class PackedStrings
         return number;
     }
 
-    /// <summary>Redis 7 ends such an element of a listpack with one more byte than Redis 8, and neither reads the other's.</summary>
+    /// <summary>Before Redis 8.8 and Valkey 9.1, such an element of a listpack ends with one more byte. Each misreads the other.</summary>
     public static bool HasTwoForms(byte[] element) => element.Length + 5 is (1 << 14) - 1 or (1 << 21) - 1;
 
-    /// <param name="isForRedis7">See <see cref="HasTwoForms"/>.</param>
-    public static byte[] ToListpack(IReadOnlyList<byte[]> elements, bool isForRedis7 = false)
+    /// <param name="isPadded">See <see cref="HasTwoForms"/>.</param>
+    public static byte[] ToListpack(IReadOnlyList<byte[]> elements, bool isPadded = false)
     {
         using var bytes = new MemoryStream();
         var output = new RdbOutput(bytes);
@@ -55,7 +55,7 @@ internal static class PackedStrings
         {
             long start = bytes.Length;
             WriteElement(output, element);
-            int size = (int)(bytes.Length - start), last = TrailerBytesOf(size) - (isForRedis7 && HasTwoForms(element) ? 0 : 1);
+            int size = (int)(bytes.Length - start), last = TrailerBytesOf(size) - (isPadded && HasTwoForms(element) ? 0 : 1);
             for (int at = last; at >= 0; at--)
                 output.Byte(((size >> (7 * at)) & 0x7F) | (at == last ? 0 : 0x80));
         }
@@ -82,16 +82,16 @@ internal static class PackedStrings
     {
         (byte[] all, int at, int count) = (input.String(), headerBytes, 0);
         if (all.Length <= headerBytes || IntegerOf(all.AsSpan(0, 4)) != all.Length || all[^1] != End)
-            throw input.Damaged("a packed list has a wrong size");
+            throw input.Invalid("a packed list has a wrong size");
         for (; at < all.Length - 1; count++)
         {
             (byte[]? value, int bytes) = read(all.AsSpan(at..^1));
             at += bytes;
-            yield return value ?? throw input.Damaged("a packed list has a malformed element");
+            yield return value ?? throw input.Invalid("a packed list has a malformed element");
         }
 
         if (at != all.Length - 1 || ((ushort)IntegerOf(all.AsSpan(headerBytes - 2, 2)) is < ushort.MaxValue and var said && said != count))
-            throw input.Damaged("a packed list has a wrong count");
+            throw input.Invalid("a packed list has a wrong count");
     }
 
     private static (byte[]?, int) OfListpack(ReadOnlySpan<byte> rest)

@@ -12,6 +12,8 @@ internal sealed class RdbInput(Stream stream)
     // The limit of Redis.
     private const int StringBytesMax = 512 << 20;
 
+    private RdbException? _deferred;
+
     /// <summary>The limit of all compressed strings together, once they are expanded.</summary>
     public long ExpandedBytesLeft { get; set; } = long.MaxValue;
 
@@ -20,7 +22,47 @@ internal sealed class RdbInput(Stream stream)
     /// <summary>That of all bytes so far.</summary>
     public ulong Checksum { get; private set; }
 
+    /// <summary>Lets the checksum begin with a header, for the next of several joined files.</summary>
+    public void BeginFile(ReadOnlySpan<byte> header, long start) => (Position, Checksum) = (start + header.Length, Crc64.Of(header));
+
     public RdbException Damaged(string cause) => new($"it is damaged before byte {Position}: {cause}");
+
+    /// <summary>For a fault that leaves no doubt about where the next item begins.</summary>
+    public RdbException Invalid(string cause) => new(Damaged(cause).Message) { IsWithinValue = true };
+
+    /// <summary>Keeps such a fault for the end of its value. See <see cref="WholeValue"/>.</summary>
+    public void Defer(string cause) => _deferred ??= Invalid(cause);
+
+    /// <summary>The items of one packed string of a value. A fault among them ends them, and is deferred.</summary>
+    public IEnumerable<T> Deferring<T>(IEnumerable<T> packed)
+    {
+        using IEnumerator<T> items = packed.GetEnumerator();
+        while (TryMoveNext())
+            yield return items.Current;
+
+        bool TryMoveNext()
+        {
+            try
+            {
+                return items.MoveNext();
+            }
+            catch (RdbException fault) when (fault.IsWithinValue)
+            {
+                _deferred ??= fault;
+                return false;
+            }
+        }
+    }
+
+    /// <summary>The members of a value up to its first fault, which it throws once it has read the rest.</summary>
+    public IEnumerable<T> WholeValue<T>(IEnumerable<T> members)
+    {
+        foreach (T member in members.Where(_ => _deferred is null))
+            yield return member;
+        (RdbException? fault, _deferred) = (_deferred, null);
+        if (fault is not null)
+            throw fault;
+    }
 
     public byte Byte()
     {

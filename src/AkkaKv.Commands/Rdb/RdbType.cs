@@ -71,6 +71,9 @@ internal static class RdbVersion
     /// <summary>Adds the expiry of hash fields. Valkey does not read it.</summary>
     public const int Redis74 = 12;
 
+    /// <summary>Has the shorter one of <see cref="PackedStrings.HasTwoForms"/>.</summary>
+    public const int Redis88 = 14;
+
     /// <summary>Adds the expiry of hash fields in another form. Redis does not read it.</summary>
     public const int Valkey9 = 80;
 }

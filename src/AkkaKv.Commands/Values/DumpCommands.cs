@@ -36,7 +36,7 @@ internal static class DumpCommands
     {
         using var payload = new MemoryStream();
         var output = new RdbOutput(payload);
-        var writer = new RdbValueWriter(output, RdbVersion.Redis74);
+        var writer = new RdbValueWriter(output, RdbVersion.Redis88);
         writer.Write(value, key: null);
         output.Integer(writer.Version, sizeof(ushort));
         output.Integer((long)Crc64.Of(payload.GetBuffer().AsSpan(0, (int)payload.Length)));

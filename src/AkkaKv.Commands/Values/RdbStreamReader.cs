@@ -18,16 +18,18 @@ internal sealed class RdbStreamReader(RdbInput input, RdbType type)
     public IEnumerable<Member> Rows()
     {
         (ulong length, UInt128 newest) = (0, 0);
-        foreach ((UInt128 id, List<byte[]> fields) in input.Each(Block).SelectMany(static entries => entries))
+        foreach ((UInt128 id, List<byte[]> fields) in input.Each(Block).SelectMany(input.Deferring))
         {
-            (length, newest) = id > newest ? (length + 1, id) : throw input.Damaged("the ids of a stream do not ascend");
+            if (id <= newest)
+                input.Defer("the ids of a stream do not ascend");
+            (length, newest) = (length + 1, id);
             yield return new(Encoding.ASCII.GetBytes($"e/{StreamRows.NameOf(id)}"), new Item(Reply.Bulks(fields).Bytes.ToArray()));
         }
 
         (ulong statedLength, UInt128 last) = (input.Number(), Id());
         (_, UInt128 deleted, ulong added) = type >= RdbType.StreamWithCounts ? (Id(), Id(), input.Number()) : (0, 0, length);
         if (statedLength != length || last < newest || added > long.MaxValue)
-            throw input.Damaged("the counts of a stream do not fit its entries");
+            input.Defer("the counts of a stream do not fit its entries");
         yield return RowOf("v1", $"{last} {deleted} {added}");
         foreach (Member row in input.Each(Group).SelectMany(static rows => rows))
             yield return row;
@@ -44,7 +46,9 @@ internal sealed class RdbStreamReader(RdbInput input, RdbType type)
     // A block has two counts, its fields and a zero. An entry has flags, its distance from the block's id, its content and its size.
     private IEnumerable<(UInt128, List<byte[]>)> Block()
     {
-        UInt128 start = input.String() is { Length: IdBytes } name ? BinaryPrimitives.ReadUInt128BigEndian(name) : throw Malformed();
+        UInt128 start = input.String() is { Length: IdBytes } name
+            ? BinaryPrimitives.ReadUInt128BigEndian(name)
+            : throw input.Damaged("a block of a stream has no id");
         using IEnumerator<byte[]> packed = input.Listpack().GetEnumerator();
         (long entries, List<byte[]> shared, _) = (Number() + Number(), Take(Number()), Number());
         for (; entries > 0; entries--)
@@ -72,7 +76,7 @@ internal sealed class RdbStreamReader(RdbInput input, RdbType type)
             return taken;
         }
 
-        RdbException Malformed() => input.Damaged("a block of a stream is malformed");
+        RdbException Malformed() => input.Invalid("a block of a stream is malformed");
     }
 
     private IEnumerable<Member> Group()
@@ -98,15 +102,18 @@ internal sealed class RdbStreamReader(RdbInput input, RdbType type)
         foreach (Member row in type >= RdbType.StreamWithReleases ? PendingOf("") : [])
             yield return row;
         if (pending.Count > 0)
-            throw input.Damaged("a pending entry has no consumer");
+            input.Defer("a pending entry has no consumer");
 
-        IEnumerable<Member> PendingOf(string consumer) => input.Each(RawId).SelectMany(id => new[]
+        IEnumerable<Member> PendingOf(string consumer)
         {
-            pending.Remove(id, out var delivery)
-                ? RowOf($"p/{group}/{StreamRows.NameOf(id)}", $"{consumer} {delivery.At} {delivery.Count}")
-                : throw input.Damaged("a consumer has an entry that is not pending"),
-            RowOf($"o/{group}/{consumer}/{StreamRows.NameOf(id)}", ""),
-        });
+            foreach (UInt128 id in input.Each(RawId))
+            {
+                if (!pending.Remove(id, out var delivery))
+                    input.Defer("a consumer has an entry that is not pending");
+                yield return RowOf($"p/{group}/{StreamRows.NameOf(id)}", $"{consumer} {delivery.At} {delivery.Count}");
+                yield return RowOf($"o/{group}/{consumer}/{StreamRows.NameOf(id)}", "");
+            }
+        }
     }
 
     // Only the option IDMP of XADD uses them, which AkkaKv refuses.

@@ -6,13 +6,14 @@ using AkkaKv.Commands.Rdb;
 namespace AkkaKv.Commands.Values;
 
 /// <summary>The inverse of <see cref="RdbStreamReader"/>. It keeps the groups in memory, and one block of entries.</summary>
-internal sealed class RdbStreamWriter(RdbOutput output, int versionMax)
+/// <param name="isPadded">See <see cref="PackedStrings.HasTwoForms"/>.</param>
+internal sealed class RdbStreamWriter(RdbOutput output, int versionMax, bool isPadded)
 {
     private const int BlockEntriesMax = 100;
     private const int BlockBytes = 4 << 10;
 
-    /// <summary>The earliest version whose servers read what it has written.</summary>
-    public int Version { get; private set; } = Math.Min(versionMax, RdbVersion.Redis7);
+    /// <summary>It has written an element that some releases misread.</summary>
+    public bool HasTwoForms { get; private set; }
 
     /// <param name="rows">Enumerated twice. Their entries ascend.</param>
     /// <exception cref="RedisException">A row is malformed.</exception>
@@ -92,8 +93,8 @@ internal sealed class RdbStreamWriter(RdbOutput output, int versionMax)
         }
 
         output.String(BytesOf(start));
-        output.String(PackedStrings.ToListpack(packed, isForRedis7: versionMax <= RdbVersion.Redis7));
-        Version = packed.Exists(PackedStrings.HasTwoForms) ? versionMax : Version;
+        output.String(PackedStrings.ToListpack(packed, isPadded));
+        HasTwoForms |= packed.Exists(PackedStrings.HasTwoForms);
 
         static byte[][] Column(byte[][] pairs, int column) => [.. pairs.Where((_, at) => at % 2 == column)];
     }

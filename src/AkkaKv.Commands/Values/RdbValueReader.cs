@@ -15,13 +15,16 @@ internal sealed class RdbValueReader(RdbInput input, int version)
     public static long ExpiryOf(long millis) => Math.Clamp(millis, 1, ExpiryCommands.LatestMillis);
 
     /// <exception cref="RdbException">The value is malformed, or its encoding is unknown.</exception>
-    public RdbValue Read(RdbType type) => type switch
+    public RdbValue Read(RdbType type) =>
+        Begin(type) is var value && value is RdbValue.Items items ? items with { Members = input.WholeValue(items.Members) } : value;
+
+    private RdbValue Begin(RdbType type) => type switch
     {
         RdbType.String => new RdbValue.Text(input.String()),
         RdbType.List => ListOf(input.Each(input.String)),
         RdbType.ListZiplist => ListOf(input.Ziplist()),
-        RdbType.ListOfZiplists => ListOf(input.Each(input.Ziplist).SelectMany(static node => node)),
-        RdbType.ListOfListpacks => ListOf(input.Each(ListNode).SelectMany(static node => node)),
+        RdbType.ListOfZiplists => ListOf(input.Each(input.Ziplist).SelectMany(input.Deferring)),
+        RdbType.ListOfListpacks => ListOf(input.Each(ListNode).SelectMany(input.Deferring)),
         RdbType.Set => SetOf(input.Each(input.String)),
         RdbType.SetOfIntegers => SetOf(input.Intset()),
         RdbType.SetListpack => SetOf(input.Listpack()),
@@ -72,8 +75,12 @@ internal sealed class RdbValueReader(RdbInput input, int version)
 
     private RdbValue.Items SortedSetOf(IEnumerable<(byte[] Name, double Score)> members) => new(
         CollectionType.SortedSet,
-        members.Select(one =>
-            double.IsNaN(one.Score) ? throw input.Damaged("a score is no number") : new Member(one.Name, new([]) { Score = one.Score })));
+        input.Deferring(members).Select(one =>
+        {
+            if (double.IsNaN(one.Score))
+                input.Defer("a score is no number");
+            return new Member(one.Name, new([]) { Score = one.Score });
+        }));
 
     private double TextScore() => input.Byte() switch
     {
@@ -87,7 +94,7 @@ internal sealed class RdbValueReader(RdbInput input, int version)
         input.Number() switch { 1 => [input.String()], 2 => input.Listpack(), _ => throw input.Damaged("a list has an unknown part") };
 
     private IEnumerable<byte[][]> Rows(IEnumerable<byte[]> packed, int columns) =>
-        packed.Chunk(columns).Select(row => row.Length == columns ? row : throw input.Damaged("a member is incomplete"));
+        packed.Chunk(columns).Select(row => row.Length == columns ? row : throw input.Invalid("a member is incomplete"));
 
     /// <returns>Null for a type that is no hash.</returns>
     private IEnumerable<Member>? FieldsOf(RdbType type)

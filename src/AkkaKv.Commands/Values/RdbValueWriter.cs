@@ -13,6 +13,12 @@ internal sealed class RdbValueWriter(RdbOutput output, int versionMax)
     /// <summary>The earliest version that has all encodings so far.</summary>
     public int Version { get; private set; } = RdbVersion.Redis5;
 
+    /// <summary>It writes the earlier one of <see cref="PackedStrings.HasTwoForms"/>.</summary>
+    public bool IsPadded { get; init; } = versionMax < RdbVersion.Redis88;
+
+    /// <summary>The streams so far for which that matters.</summary>
+    public int StreamsWithTwoForms { get; private set; }
+
     /// <param name="value">Its members are enumerated twice.</param>
     /// <param name="key">Null in a dump.</param>
     /// <exception cref="RedisException">The version has no such value.</exception>
@@ -25,10 +31,13 @@ internal sealed class RdbValueWriter(RdbOutput output, int versionMax)
                 output.String(bytes.Span);
                 break;
             case RdbValue.Items(CollectionType.Stream, var rows):
-                var stream = new RdbStreamWriter(output, versionMax);
+                var stream = new RdbStreamWriter(output, versionMax, IsPadded);
                 Begin(versionMax >= RdbVersion.Redis7 ? RdbType.StreamWithCounts : RdbType.Stream, key);
                 stream.Write(rows);
-                Version = Math.Max(Version, stream.Version);
+                StreamsWithTwoForms += stream.HasTwoForms ? 1 : 0;
+
+                // An earlier Redis must refuse what it would misread.
+                Version = Math.Max(Version, stream.HasTwoForms && !IsPadded ? versionMax : Math.Min(versionMax, RdbVersion.Redis7));
                 break;
             case RdbValue.Items items:
                 WriteMembers(items, key);
@@ -51,7 +60,7 @@ internal sealed class RdbValueWriter(RdbOutput output, int versionMax)
         foreach ((_, Item item) in value.Members)
             (count, earliest) = (count + 1, item.ExpiresAt is { } end ? Math.Min(end, earliest ?? FieldExpiryMax) : earliest);
         RdbType type = TypeOf(value.Type, expires: earliest is not null);
-        Version = earliest is null ? Version : versionMax;
+        Version = earliest is null ? Version : Math.Max(Version, type == RdbType.ExpiringHash ? RdbVersion.Redis74 : versionMax);
         Begin(type, key);
         if (type == RdbType.ExpiringHash)
             output.Integer(earliest!.Value);
@@ -76,7 +85,7 @@ internal sealed class RdbValueWriter(RdbOutput output, int versionMax)
         (CollectionType.SortedSet, false) => RdbType.SortedSet,
         (CollectionType.Hash, false) => RdbType.Hash,
         (CollectionType.Hash, _) when versionMax == RdbVersion.Valkey9 => RdbType.ValkeyExpiringHash,
-        (CollectionType.Hash, _) when versionMax == RdbVersion.Redis74 => RdbType.ExpiringHash,
+        (CollectionType.Hash, _) when versionMax >= RdbVersion.Redis74 => RdbType.ExpiringHash,
         _ => throw RedisException.Refused($"some of its items expire, which RDB version {versionMax} cannot express"),
     };
 }

@@ -1,4 +1,5 @@
 using System.Text;
+using System.Text.RegularExpressions;
 using AkkaKv.Architecture.Tests;
 using AkkaKv.Backup.Entries;
 using AkkaKv.Cli.Migration;
@@ -96,6 +97,40 @@ public sealed class RdbFileTests
             return bytes.ToArray();
         }
     });
+
+    [Fact]
+    public void Cut_joined_and_padded_input_is_read_whole_or_its_rest_is_named()
+    {
+        byte[][] files = [FileOf("redis-5.0"), FileOf("redis-6.2"), FileOf("valkey-9.1")];
+        byte[][] paddings = [[], [], new byte[512], [.. "\r\n"u8], [.. Enumerable.Repeat((byte)'c', 40)]];
+        int[] counts = Array.ConvertAll(files, file => Read(file).Length), outcomes = new int[3];
+        for (int seed = 0; seed < Mutations; seed++)
+        {
+            (var random, List<byte> input, int keys, bool isIntact) = (new Random(seed), [], 0, true);
+            for (int parts = random.Next(1, 4); parts > 0; parts--)
+            {
+                // With all of its checksum cut off, a padded file is one that was saved without a checksum.
+                (int chosen, int fault) = (random.Next(files.Length), random.Next(10));
+                byte[] file = files[chosen], junk = [(byte)"xRa\xff"[random.Next(4)], .. file.Skip(random.Next(99, 999)).Take(random.Next(60))];
+                input.AddRange(fault switch { 0 => file[..random.Next(1, 12)], 1 => file[..^random.Next(1, 8)], 2 => file[..^random.Next(9, file.Length)], _ => file });
+                input.AddRange([.. paddings[random.Next(paddings.Length)], .. fault == 3 ? junk : []]);
+                (keys, isIntact) = (keys + counts[chosen], isIntact && fault > 3);
+            }
+
+            (List<string> warnings, int read) = ([], 0);
+            var all = new RdbFile(new MemoryStream([.. input]), warnings.Add);
+            RdbException? damage = Record.Exception(() => read = all.Keys().Count())?.ShouldBeOfType<RdbException>($"seed {seed}");
+
+            (damage is null && !all.HasLeftData).ShouldBe(isIntact, $"seed {seed}");
+            if (isIntact)
+                read.ShouldBe(keys, $"seed {seed}");
+            else if (damage is null)
+                Regex.Matches(warnings.Single(), @"\d+").Sum(number => int.Parse(number.Value)).ShouldBe(input.Count, $"seed {seed}");
+            outcomes[isIntact ? 0 : damage is null ? 1 : 2]++;
+        }
+
+        outcomes.ShouldAllBe(count => count > Mutations / 20);
+    }
 
     private static byte[] FileOf(string server) => File.ReadAllBytes(Path.Combine(SourceTree.Root, $"tests/AkkaKv.Cli.Tests/Rdb/Files/{server}.rdb"));
 
