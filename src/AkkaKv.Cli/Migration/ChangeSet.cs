@@ -15,7 +15,7 @@ internal sealed class ChangeSet(int? onlyDatabase)
 
     // In the form that Redis sends to its replicas, each depends only on its key, and changes no expiry.
     private static readonly FrozenSet<string> Repeatable = """
-        append setrange setbit bitfield hset hmset hsetnx hdel hincrby lpush rpush lpushx rpushx lpop rpop lset linsert lrem ltrim
+        append setrange setbit bitfield lpush rpush lpushx rpushx lpop rpop lset linsert lrem ltrim
         sadd srem zadd zincrby zrem zpopmin zpopmax zremrangebyrank zremrangebyscore zremrangebylex geoadd
         xadd xdel xtrim xsetid xgroup xack xclaim
         """.Split([' ', '\r', '\n'], StringSplitOptions.RemoveEmptyEntries).ToFrozenSet(StringComparer.Ordinal);
@@ -35,7 +35,8 @@ internal sealed class ChangeSet(int? onlyDatabase)
     {
         lock (_lock)
         {
-            if (command.Name is "flushall" or "swapdb" or "eval" or "evalsha" || (command.Name == "flushdb" && Covers(database)))
+            if (command.Name is "flushall" or "swapdb" or "eval" or "evalsha" or "sflush"
+                || (command.Name == "flushdb" && Covers(database)))
                 NoteGap($"Redis has run {command.Name.ToUpperInvariant()}");
             foreach (RedisKey key in KeysOf(database, command).Where(key => Covers(key.Database)).Distinct())
             {
@@ -94,6 +95,13 @@ internal sealed class ChangeSet(int? onlyDatabase)
             _ = (TakeCommands(key, long.MaxValue), _recorded.Remove(key));
     }
 
+    /// <summary>The commands that <see cref="TakeCommands"/> would hand out; none when some are missing.</summary>
+    public Request[] PeekCommands(RedisKey key, long lastOffset = long.MaxValue)
+    {
+        lock (_lock)
+            return [.. _recorded.GetValueOrDefault(key)?.TakeWhile(one => one.Offset <= lastOffset).Select(one => one.Command) ?? []];
+    }
+
     /// <summary>Hands out each command once.</summary>
     /// <returns>Null when some are missing.</returns>
     public Request[]? TakeCommands(RedisKey key, long lastOffset)
@@ -102,7 +110,7 @@ internal sealed class ChangeSet(int? onlyDatabase)
         {
             if (!_recorded.TryGetValue(key, out var commands))
                 return null;
-            Request[] taken = [.. commands.TakeWhile(one => one.Offset <= lastOffset).Select(static one => one.Command)];
+            Request[] taken = PeekCommands(key, lastOffset);
             commands.RemoveRange(0, taken.Length);
             _commandBytes -= taken.Sum(static one => one.Bytes);
             return taken;
@@ -116,6 +124,10 @@ internal sealed class ChangeSet(int? onlyDatabase)
     {
         "ping" or "replconf" or "publish" or "spublish" or "script" or "function" or "flushdb" or "flushall" or "swapdb" => [],
         "move" => [new(database, command[1]), new((int)command.Integer(2), command[1])],
+        "rename" or "renamenx" => [new(database, command[1]), new(database, command[2])],
+        "bitop" => [new(database, command[2])],
+        "hsetex" or "hgetex" or "hgetdel" => [new(database, command[1])],
+        "sort" => command.Parts.Where((_, at) => at > 2 && command.Keyword(at - 1) == "store").Select(name => new RedisKey(database, name)),
         "copy" => Enumerable.Range(3, command.Count).Where(at => command.Keyword(at) == "db").Select(at => (int)command.Integer(at + 1))
             .DefaultIfEmpty(database).Select(other => new RedisKey(other, command[2])),
         _ => (KeyCommand.ByName.GetValueOrDefault(command.Name) is { } known && known.Fits(command)
@@ -129,7 +141,8 @@ internal sealed class ChangeSet(int? onlyDatabase)
     {
         "rpoplpush" or "lmove" when command[1].SequenceEqual(command[2]) => command,
         "rpoplpush" or "lmove" when command[1].SequenceEqual(key.Name) => key.Command(command.Keyword(3) == "left" ? "lpop" : "rpop"),
+        "rpoplpush" or "lmove" => key.Command(command.Keyword(4) == "right" ? "rpush" : "lpush", ListEnds.Placeholder),
         "smove" => key.Command(command[2].SequenceEqual(key.Name) ? "sadd" : "srem", command[3]),
-        _ => Repeatable.Contains(command.Name) ? command : null,
+        _ => Repeatable.Contains(command.Name) || HashFieldCopy.FieldsOf(command) is not null ? command : null,
     };
 }

@@ -10,12 +10,12 @@ using AkkaKv.Commands.Rdb;
 namespace AkkaKv.Cli.Migration;
 
 /// <summary>Copies a large key as a restore does, and from then on repeats its commands. See ADR 116.</summary>
-/// <param name="feed">Null without replication.</param>
-internal sealed class LargeKeyCopy(MigrationSides sides, ChangeSet changes, ReplicationFeed? feed, CancellationToken stop)
+internal sealed class LargeKeyCopy(MigrationSides sides, ChangeSet changes, CancellationToken stop)
 {
     public const int BytesMin = 64 << 10;
 
     private const int UploadsMax = 3;
+    private const int ReadingsMax = 5;
 
     private readonly OwnerReads _reads = new(sides.Cluster, sides.Progress);
 
@@ -26,21 +26,23 @@ internal sealed class LargeKeyCopy(MigrationSides sides, ChangeSet changes, Repl
     public bool Knows(RedisKey key) => _known.ContainsKey(key);
 
     /// <returns>Whether it has changed the key.</returns>
-    public async Task<bool> CopyAsync(RedisKey key, CopyMode mode)
+    public async Task<bool> CopyAsync(Shard shard, RedisKey key, CopyMode mode)
     {
-        bool wasRecorded = feed is not null && changes.Record(key);
+        bool wasRecorded = shard.Feed is not null && changes.Record(key);
         ValueDigest? known = _known.TryRemove(key, out ValueDigest? earlier) && wasRecorded ? earlier : null;
         bool needsValue = known is null || mode != CopyMode.Update;
-        Reading reading = await ReadAsync(key, needsValue ? key.Command("dump") : LengthOf(key, known!), known);
-        long? length = known is null || reading.Commands is null ? null : await RepeatAsync(key, known, reading);
+        Reading reading = await ReadAsync(shard, key, known, needsValue);
+        (ValueDigest? updated, bool hasChanged) = known is null || reading.Commands is null ? default
+            : known.Type == CollectionType.Hash ? await CopyFieldsAsync(shard, key, known, reading)
+            : (await TryRepeatAsync(key, known, reading) ? known : null, reading.Commands is [_, ..]);
         if (needsValue)
-            return await ReplaceAsync(key, reading, mode) || reading.Commands is [_, ..];
+            return await ReplaceAsync(key, reading, mode) || hasChanged;
 
         // Only Redis decides that a key has expired. The cluster may have hidden it before a prolongation arrived.
-        if (length is null || length != reading.Value.Number || sides.MayHaveExpired(known))
-            return await CopyAsync(key, mode) || reading.Commands is [_, ..];
-        _known[key] = known! with { ExpiresAt = reading.ExpiresAt ?? long.MaxValue };
-        return reading.Commands is [_, ..] || !sides.AreEqual(known, _known[key]);
+        if (updated is null || sides.IsSoon(updated.ExpiresAt))
+            return await CopyAsync(shard, key, mode) || hasChanged;
+        _known[key] = updated with { ExpiresAt = reading.ExpiresAt ?? long.MaxValue };
+        return hasChanged || !sides.AreEqual(known, _known[key]);
     }
 
     private static Request LengthOf(RedisKey key, ValueDigest value) => key.Command(value.Type switch
@@ -54,34 +56,69 @@ internal sealed class LargeKeyCopy(MigrationSides sides, ChangeSet changes, Repl
     });
 
     // Redis does not tell its replicas how many entries a group has read.
-    private static Request PositionOf(RedisKey key, RespValue group)
+    private static Request PositionOf(RedisKey key, RespValue group) => RespConnection.RequestOf(
+        "xgroup", "setid", key.Name, group.Entry("name").Bytes!, group.Entry("last-delivered-id").Text,
+        "entriesread", group.Entry("entries-read").Number ?? -1);
+
+    // If the key has no command between the offsets before and after the reads, they include exactly the earlier ones.
+    // MULTI would ensure that, but a Redis above its maxmemory refuses it.
+    private async Task<Reading> ReadAsync(Shard shard, RedisKey key, ValueDigest? known, bool needsValue)
     {
-        var fields = group.Items.Chunk(2).ToDictionary(pair => pair[0].Text, pair => pair[1], StringComparer.Ordinal);
-        long read = fields.GetValueOrDefault("entries-read").Number ?? -1;
-        return RespConnection.RequestOf(
-            "xgroup", "setid", key.Name, fields["name"].Bytes!, fields["last-delivered-id"].Text, "entriesread", read);
+        Request nothing = Request.Of("ping"), offset = shard.Feed is null ? nothing : RespConnection.RequestOf("info", "replication");
+        for (int attempt = 1; ; attempt++)
+        {
+            ListEnds ends = known is null ? default : ListEnds.Of(changes.PeekCommands(key)).Widened;
+            RespValue[] replies = await shard.Server.AskAsync(key.Database,
+            [
+                offset, sides.AskForTime, sides.AskForExpiry(key), needsValue ? key.Command("dump") : nothing,
+                known is null ? nothing : LengthOf(key, known),
+                known?.Type == CollectionType.Stream ? RespConnection.RequestOf("xinfo", "groups", key.Name) : nothing,
+                .. ends.ReadsOf(key), offset,
+            ]);
+            var reading = new Reading(replies[3].Required(shard.Server, "dump"), sides.ExpiryOf(replies[2], replies[1]))
+            {
+                Length = replies[4].Number, Groups = replies[5].Items, Ends = replies[6..8],
+            };
+            if (shard.Feed is not { } feed)
+                return reading;
+            (long before, long after) = (await feed.CatchUpAsync(replies[0]), await feed.CatchUpAsync(replies[^1]));
+            Request[] included = changes.PeekCommands(key, before);
+            bool isExact = included.Length == changes.PeekCommands(key, after).Length;
+
+            // An error means that the key has another type by now, or that the user may only dump it.
+            if (attempt == ReadingsMax || Array.Exists(replies, static reply => reply.IsError))
+                changes.StopRecording(key);
+            else if (!isExact || (known is not null && !ends.Covers(ListEnds.Of(included))))
+                continue;
+            return reading with { Commands = changes.TakeCommands(key, before) };
+        }
     }
 
-    // One transaction also reads the offset, which says exactly which commands the value includes.
-    private async Task<Reading> ReadAsync(RedisKey key, Request value, ValueDigest? known)
+    private async Task<(ValueDigest?, bool)> CopyFieldsAsync(Shard shard, RedisKey key, ValueDigest known, Reading reading)
     {
-        Request groups = known?.Type == CollectionType.Stream ? RespConnection.RequestOf("xinfo", "groups", key.Name) : Request.Of("ping");
-        Request[] requests = [sides.AskForTime, sides.AskForExpiry(key), value, groups];
-        if (feed is not null)
-            requests = [Request.Of("multi"), .. requests, RespConnection.RequestOf("info", "replication"), Request.Of("exec")];
-        RespValue[] replies = await sides.Source.AskAsync(key.Database, requests);
-        Array.Find(replies, static reply => reply.IsError).Required(sides.Source, value.Name);
-        replies = feed is null ? replies : replies[^1].Items;
-        Request[]? commands = feed is null ? null : changes.TakeCommands(key, await feed.CatchUpAsync(replies[^1]));
-        return new Reading(replies[2], sides.ExpiryOf(replies[1], replies[0]), replies[3].Items, commands);
+        var fields = new HashFieldCopy(shard.Server, sides.Target, key, known.FirstFieldExpiry);
+        bool isDone = await fields.TryCopyAsync(reading.Commands!) && await SendAsync(key, known, [reading.ExpiryOf(key)]) is not null;
+        return (isDone ? known with { FirstFieldExpiry = fields.FirstExpiry } : null, fields.HasChanged);
+    }
+
+    /// <returns>False when a command has failed, or the lengths differ afterwards.</returns>
+    private async Task<bool> TryRepeatAsync(RedisKey key, ValueDigest known, Reading reading)
+    {
+        Request[] commands = [.. reading.Commands!, .. reading.Groups.Select(group => PositionOf(key, group)), reading.ExpiryOf(key)];
+        if (await SendAsync(key, known, commands) is not { } found || reading.Length is not { } wanted)
+            return false;
+        if (ListEnds.Of(reading.Commands!) is not { IsEmpty: false } ends)
+            return found == wanted;
+
+        // An LREM that has missed a placeholder may have removed an equal element elsewhere.
+        sides.Doubtful[key] = true;
+        return ends.ReplacementOf(key, reading.Ends, wanted, found - wanted) is { } writes && await SendAsync(key, known, writes) == wanted;
     }
 
     /// <returns>The key's length afterwards; null when a command has failed.</returns>
-    private async Task<long?> RepeatAsync(RedisKey key, ValueDigest known, Reading reading)
+    private async Task<long?> SendAsync(RedisKey key, ValueDigest known, Request[] commands)
     {
-        Request expiry = reading.ExpiresAt is { } end ? key.Command("pexpireat", end) : key.Command("persist");
-        RespValue[] replies = await sides.Target.AskAsync(
-            key.Database, [.. reading.Commands!, .. reading.Groups.Select(group => PositionOf(key, group)), expiry, LengthOf(key, known)]);
+        RespValue[] replies = await sides.Target.AskAsync(key.Database, [.. commands, LengthOf(key, known)]);
         return Array.Exists(replies, static reply => reply.IsError) ? null : replies[^1].Number;
     }
 
@@ -94,11 +131,14 @@ internal sealed class LargeKeyCopy(MigrationSides sides, ChangeSet changes, Repl
             if (!sides.AreEqual(wanted, found))
             {
                 await WriteAsync(key, wanted is null ? null : reading);
-                (found, hasChanged) = (mode == CopyMode.Write ? wanted : await FindAsync(key, now), true);
+                hasChanged = !sides.ExpiryExplains(wanted, found, mode);
+                found = mode == CopyMode.Write ? wanted : await FindAsync(key, now);
             }
 
             sides.Verify(key, wanted, found);
-            if (wanted is not null && sides.AreEqual(wanted, found))
+
+            // Fields may have expired during the upload, and a hash in which that never stops must be followed too.
+            if (wanted is not null && (sides.AreEqual(wanted, found) || (found is not null && sides.IsSoon(wanted.FirstFieldExpiry))))
                 _known[key] = wanted;
         }
         catch (Exception failure) when (failure is RdbException or RedisException or AkkaKvException { Error.Code: KvErrorCode.InvalidKey })
@@ -133,10 +173,21 @@ internal sealed class LargeKeyCopy(MigrationSides sides, ChangeSet changes, Repl
     }
 
     /// <summary>A key of Redis at one offset.</summary>
-    /// <param name="Value">Its dump or its length.</param>
-    /// <param name="Commands">Those since its previous reading; null when they are unknown.</param>
-    private sealed record Reading(RespValue Value, long? ExpiresAt, RespValue[] Groups, Request[]? Commands)
+    /// <param name="Value">Its dump, if that was requested.</param>
+    private sealed record Reading(RespValue Value, long? ExpiresAt)
     {
+        public required long? Length { get; init; }
+
+        public required RespValue[] Groups { get; init; }
+
+        /// <summary>The replies to <see cref="ListEnds.ReadsOf"/>.</summary>
+        public required RespValue[] Ends { get; init; }
+
+        /// <summary>Those since its previous reading; null when they are unknown.</summary>
+        public Request[]? Commands { get; init; }
+
         public TimedValue? Dumped => MigrationSides.ValueOf(Value, ExpiresAt);
+
+        public Request ExpiryOf(RedisKey key) => ExpiresAt is { } end ? key.Command("pexpireat", end) : key.Command("persist");
     }
 }

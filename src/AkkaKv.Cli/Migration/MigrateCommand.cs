@@ -1,4 +1,5 @@
 using System.CommandLine;
+using AkkaKv.Backup.Clusters;
 using AkkaKv.Cli.Export;
 using AkkaKv.Cli.Output;
 using AkkaKv.Cli.Shell;
@@ -11,10 +12,17 @@ namespace AkkaKv.Cli.Migration;
 internal sealed class MigrateCommand(Terminal terminal, ConnectionFlags connection)
 {
     private static readonly TimeSpan QuietAfterSignal = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan DefaultRetryTime = TimeSpan.FromMinutes(2);
 
     private readonly SourceFlags _source = new(terminal);
     private readonly Option<bool> _scan = new("--scan") { Description = "Do not connect as a replica. Writers must pause meanwhile." };
     private readonly Option<TimeSpan?> _idle = DurationOption.Of("--until-idle", "End by itself once no key has changed for so long.");
+    private readonly Option<TimeSpan?> _retry = DurationOption.Of("--retry-for", "Give up when a fault lasts so long. Default: 2m.");
+
+    private readonly Option<bool> _unproved = new("--skip-last-comparison")
+    {
+        Description = "Shorten the writers' pause. A key that something else has changed in the cluster then stays different.",
+    };
 
     private readonly Option<bool> _replace = new("--replace")
     {
@@ -27,11 +35,13 @@ internal sealed class MigrateCommand(Terminal terminal, ConnectionFlags connecti
         HelpName = "URL",
     };
 
+    private volatile MigrationRun? _run;
+
     public Command Build()
     {
         var command = new Command("migrate", "Copies a running Redis into the cluster, and follows it until you switch.")
         {
-            _replace, _idle, _scan, _port,
+            _replace, _idle, _scan, _retry, _unproved, _port,
         };
         _source.AddTo(command);
         command.SetAction(RunAsync);
@@ -41,53 +51,83 @@ internal sealed class MigrateCommand(Terminal terminal, ConnectionFlags connecti
     private async Task<int> RunAsync(ParseResult parse, CancellationToken signal)
     {
         (Uri url, ClientSecurityOptions security, int? database) = _source.Read(parse);
-        MigrationRun? run = null;
 
         // Once the run is ready, the first signal means that the writers have stopped.
         using var stop = new CancellationTokenSource();
-        await using var interruption = signal.Register(() => stop.CancelAfter(run is { IsReady: true } ? Timeout.Infinite : 0));
-        Func<Task<RespConnection>> connect = () => RespConnection.OpenAsync(url, security, terminal.Time, stop.Token);
+        await using var interruption = signal.Register(() => stop.CancelAfter(_run is { WasReady: true } ? Timeout.Infinite : 0));
+        (ClientSecurityOptions ofSentinels, RespValue info) = await _source.GreetAsync(url, security, stop.Token);
+        using SourceServers servers = new(security, terminal.Time, stop.Token), sentinels = new(ofSentinels, terminal.Time, stop.Token);
+        (var changes, ProgressLine progress) = (new ChangeSet(database), terminal.NewProgress());
+        IMasterLocator locator = SourceFlags.IsSentinel(info)
+            ? await SentinelLocator.OpenAsync(sentinels, url, parse.GetValue(_source.Master), terminal.Time)
+            : LocatorOf(parse, servers, url, info);
+        await using var source = new RedisSource(servers, locator, changes, progress, stop.Token)
+        {
+            ReadsReplica = locator is SingleLocator && info.Field("role") == "slave",
+        };
         using AkkaKvClient client = connection.Connect(parse);
-        using RespServer source = new("Redis", connect), target = new("the cluster", () => ConnectToNodeAsync(parse, client, stop.Token));
-        bool isRecent = await CheckSourceAsync(source, needsPrimary: !parse.GetValue(_scan));
+        using var target = new RespServer("the cluster", () => ConnectToNodeAsync(parse, client, stop.Token));
         if ((await target.RequireAsync(0, "command", "info", "restore")).Items is not [{ Items: [_, ..] }])
             throw new UsageException("the cluster runs a release without RESTORE. Upgrade it");
 
-        var sides = new MigrationSides(source, target, new HttpCluster(client), terminal.NewProgress(), isRecent);
-        var claims = new DatabaseClaims(sides, $"{url.Authority}/{database}", parse.GetValue(_replace), stop.Token);
-        var changes = new ChangeSet(database);
-        await claims.OpenAsync();
-        await MigrationRun.ClaimAllAsync(source, claims, changes);
-        var feed = new ReplicationFeed(connect, changes, sides.Progress, stop.Token);
+        var retries = new StepRetries(source, parse.GetValue(_retry) ?? DefaultRetryTime, progress, stop.Token);
         try
         {
-            sides.Progress.Announce($"connecting to {url.Authority}");
-            string? refusal = parse.GetValue(_scan) ? "--scan" : await feed.StartAsync();
-            sides.Progress.Announce(refusal is null
-                ? "following Redis as a replica. Programs may keep writing to it"
-                : $"warning: copying by SCAN without replication ({refusal}). All writers must pause until this command has ended");
-            run = new MigrationRun(sides, claims, changes, refusal is null ? feed : null, stop.Token);
-            long keys = await run.RunAsync(() => signal.IsCancellationRequested ? QuietAfterSignal : parse.GetValue(_idle));
-            return Report(parse, keys, sides.Failed.Count);
+            bool hasExpireTime = await retries.RunAsync(() => CheckMastersAsync(source, progress));
+            var sides = new MigrationSides(source, target, new HttpCluster(client), progress, hasExpireTime);
+            string name = locator is SentinelLocator known ? $"{url.Authority}/{database}/{known.Name}" : $"{url.Authority}/{database}";
+            var claims = new DatabaseClaims(sides, name, parse.GetValue(_replace), stop.Token);
+            var passes = new KeyPasses(sides, claims, changes, retries, stop.Token);
+            await claims.OpenAsync();
+            await passes.ClaimAllAsync();
+            await StartFeedsAsync(parse, sides, retries);
+            bool isProved = !source.HasFeeds || !parse.GetValue(_unproved);
+            _run = new MigrationRun(sides, passes, changes, retries, stop.Token) { SkipsLastComparison = !isProved };
+            await _run.RunAsync(() => signal.IsCancellationRequested ? QuietAfterSignal : parse.GetValue(_idle));
+            long keys = (await passes.ClaimAllAsync()).Sum(static one => one.Keys);
+            await retries.RunAsync(claims.ReleaseAsync);
+            return Report(parse, keys, sides.Failed.Count, isProved);
+        }
+        catch (MigrationException failure)
+        {
+            progress.Announce($"akkakv: {failure.Message}. Do not switch: the cluster may differ from Redis. Start this command again");
+            return ExitCode.Unavailable;
         }
         finally
         {
             await stop.CancelAsync();
-            await feed.Receiving.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 
-    /// <returns>Whether it has PEXPIRETIME.</returns>
-    private async Task<bool> CheckSourceAsync(RespServer source, bool needsPrimary)
+    private IMasterLocator LocatorOf(ParseResult parse, SourceServers servers, Uri url, RespValue info)
     {
-        RespValue info = await source.RequireAsync(0, "info");
-        if (info.Field("sentinel_masters") is not null || (needsPrimary && info.Field("role") == "slave"))
-            throw new UsageException("this server is a replica or a Sentinel. Give the address of the master");
-        if (info.Field("cluster_enabled") == "1")
-            await terminal.Error.WriteLineAsync("warning: this is one shard of a Redis Cluster. Run this command for each of its masters");
-        if (info.Field("number_of_libraries") is not (null or "0"))
-            await terminal.Error.WriteLineAsync("warning: the functions of this Redis are left out. AkkaKv has only scripts");
-        return Version.TryParse(info.Field("redis_version"), out Version? version) && version.Major >= 7;
+        if (parse.GetValue(_source.Master) is not null)
+            throw new UsageException($"--master needs the address of a Sentinel, and {url.Authority} is none");
+        bool isReplica = info.Field("role") == "slave";
+        return info.Field("cluster_enabled") == "1" ? new ClusterLocator(servers, url)
+            : isReplica && !parse.GetValue(_scan) ? throw new UsageException("this server is a replica. Give the address of the master")
+            : new SingleLocator(servers, url, isReplica);
+    }
+
+    /// <returns>Whether all have PEXPIRETIME.</returns>
+    private static async Task<bool> CheckMastersAsync(RedisSource source, ProgressLine progress)
+    {
+        await source.RefreshAsync();
+        RespValue[] infos = await Task.WhenAll(source.View.Shards.Select(static shard => shard.Server.RequireAsync(0, "info")));
+        if (infos.Any(static info => info.Field("number_of_libraries") is not (null or "0")))
+            progress.Announce("warning: the functions of this Redis are left out. AkkaKv has only scripts");
+        if (source.ReadsReplica)
+            progress.Announce("warning: this server is a replica, so writes that it has not received yet are not copied");
+        return infos.All(static info => Version.TryParse(info.Field("redis_version"), out Version? version) && version.Major >= 7);
+    }
+
+    private async Task StartFeedsAsync(ParseResult parse, MigrationSides sides, StepRetries retries)
+    {
+        sides.Progress.Announce($"connecting to {string.Join(", ", sides.Source.View.Layout.Masters.Select(static url => url.Authority))}");
+        string? refusal = parse.GetValue(_scan) ? "--scan" : await retries.RunAsync(sides.Source.StartFeedsAsync);
+        sides.Progress.Announce(refusal is null
+            ? "following Redis as a replica. Programs may keep writing to it"
+            : $"warning: copying by SCAN without replication ({refusal}). All writers must pause until this command has ended");
     }
 
     private async Task<RespConnection> ConnectToNodeAsync(ParseResult parse, AkkaKvClient client, CancellationToken stop)
@@ -114,10 +154,12 @@ internal sealed class MigrateCommand(Terminal terminal, ConnectionFlags connecti
         }
     }
 
-    private int Report(ParseResult parse, long keys, int failed)
+    private int Report(ParseResult parse, long keys, int failed, bool isProved)
     {
         if (connection.IsJson(parse))
             JsonText.Print(terminal, new { keys, failed });
+        else if (failed == 0 && !isProved)
+            terminal.OutText.WriteLine($"switch now: all writes of Redis are copied. Its {Shown.Count(keys)} keys were not compared again");
         else if (failed == 0)
             terminal.OutText.WriteLine($"switch now: the cluster is equal to Redis, which has {Shown.Count(keys)} keys");
         else

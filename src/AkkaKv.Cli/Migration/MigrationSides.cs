@@ -22,13 +22,16 @@ internal enum CopyMode
 /// <summary>Redis and the cluster, and what counts as equal between them.</summary>
 /// <param name="HasExpireTime">Before Redis 7.0, an expiry must be computed from two replies.</param>
 internal sealed record MigrationSides(
-    RespServer Source, RespServer Target, IBackupCluster Cluster, ProgressLine Progress, bool HasExpireTime)
+    RedisSource Source, RespServer Target, IBackupCluster Cluster, ProgressLine Progress, bool HasExpireTime)
 {
     // Covers the difference between the clocks of Redis, the cluster and this machine.
     private const int SoonMillis = 5000;
 
     /// <summary>The keys that the cluster lacks, or has in another state, with the reasons.</summary>
     public ConcurrentDictionary<RedisKey, string> Failed { get; } = new();
+
+    /// <summary>The keys whose whole values must be compared once more: a write may have arrived late, or was inferred.</summary>
+    public ConcurrentDictionary<RedisKey, bool> Doubtful { get; } = new();
 
     public long Now => Progress.Time.GetUtcNow().ToUnixTimeMilliseconds();
 
@@ -43,10 +46,10 @@ internal sealed record MigrationSides(
 
     public long? ExpiryOf(RespValue expiry, RespValue time)
     {
-        long since = time.Required(Source, "time").Items is [{ Number: { } seconds }, { Number: { } micros }]
+        long since = time.Required("Redis", "time").Items is [{ Number: { } seconds }, { Number: { } micros }]
             ? (1000 * seconds) + (micros / 1000)
             : 0;
-        return expiry.Required(Source, "pttl").Number is >= 0 and long millis
+        return expiry.Required("Redis", "pttl").Number is >= 0 and long millis
             ? RdbValueReader.ExpiryOf(long.CreateSaturating((Int128)since + millis))
             : null;
     }
@@ -54,7 +57,17 @@ internal sealed record MigrationSides(
     public bool AreEqual(ValueDigest? left, ValueDigest? right) => ValueDigest.AreEqual(left, right, HasExpireTime ? 0 : 500);
 
     /// <summary>True when the cluster may already hide the value, or a field of it.</summary>
-    public bool MayHaveExpired(ValueDigest? value) => value?.FirstExpiry < Now + SoonMillis;
+    public bool MayHaveExpired(ValueDigest? value) => IsSoon(value?.FirstExpiry);
+
+    public bool IsSoon(long? millis) => millis < Now + SoonMillis;
+
+    /// <summary>The two sides are read at different times. A difference that this explains is corrected, but shows no writer.</summary>
+    public bool ExpiryExplains(ValueDigest? wanted, ValueDigest? found, CopyMode mode) => mode switch
+    {
+        CopyMode.Compare => MayHaveExpired(wanted) || MayHaveExpired(found),
+        CopyMode.Update => wanted is null && MayHaveExpired(found),
+        _ => false,
+    };
 
     /// <summary>Compares a key that was just written.</summary>
     public void Verify(RedisKey key, ValueDigest? written, ValueDigest? found) => Note(

@@ -5,26 +5,35 @@ using AkkaKv.Commands.Protocol;
 
 namespace AkkaKv.Cli.Migration;
 
-/// <summary>Receives the writes of Redis as its replica, and puts them into a <see cref="ChangeSet"/>.</summary>
-internal sealed class ReplicationFeed(Func<Task<RespConnection>> connect, ChangeSet changes, ProgressLine progress, CancellationToken stop)
+/// <summary>Receives the writes of one master as its replica, and puts them into a <see cref="ChangeSet"/>.</summary>
+internal sealed class ReplicationFeed(SourceServers servers, Uri master, ChangeSet changes, ProgressLine progress, CancellationToken stop)
+    : IAsyncDisposable
 {
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
 
+    private readonly CancellationTokenSource _end = CancellationTokenSource.CreateLinkedTokenSource(stop);
+
     // Invariant: the set has all writes of this history up to this offset, or a gap.
     private volatile Position _received = new("?", -2);
+    private volatile TaskCompletionSource _confirmationDue = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private long _slotChangeOffset;
+    private volatile bool _isSynchronizing;
+    private volatile string? _failure;
+
+    // A master selects one again after each snapshot. Only a replica does not, and no replica is followed.
     private int _database;
 
-    /// <summary>Ends only by a cancellation or a lasting refusal.</summary>
-    public Task Receiving { get; private set; } = Task.CompletedTask;
+    // Ends only by a cancellation or a lasting refusal.
+    private Task _receiving = Task.CompletedTask;
 
     /// <summary>The offset that Redis gets as confirmed, so that its WAIT counts only writes that the cluster has.</summary>
     public long Applied { get; set; }
 
     /// <returns>Why Redis takes no replica; null once the feed has begun.</returns>
-    public async Task<string?> StartAsync()
+    public async Task<string?> TryStartAsync()
     {
-        RespConnection connection = await connect();
+        RespConnection connection = await servers.ConnectAsync(master, _end.Token);
         try
         {
             await SynchronizeAsync(connection);
@@ -35,26 +44,43 @@ internal sealed class ReplicationFeed(Func<Task<RespConnection>> connect, Change
             return refusal.Message;
         }
 
-        Receiving = Task.Run(() => FollowAsync(connection), CancellationToken.None);
+        Start(connection);
         return null;
     }
+
+    /// <param name="synchronized">Null to connect in the background.</param>
+    public void Start(RespConnection? synchronized = null) =>
+        _receiving = Task.Run(() => FollowAsync(synchronized), CancellationToken.None);
 
     /// <summary>Waits for all writes before a reply of INFO.</summary>
     /// <returns>Their offset.</returns>
     /// <exception cref="IOException">They have not arrived in time.</exception>
     public async Task<long> CatchUpAsync(RespValue info)
     {
-        (string? history, long began) = (info.Field("master_replid"), progress.Time.GetTimestamp());
+        (string? history, long began) = (info.Required(servers[master], "info").Field("master_replid"), progress.Time.GetTimestamp());
         if (!long.TryParse(info.Field("master_repl_offset"), CultureInfo.InvariantCulture, out long offset))
             throw new UsageException("Redis does not show its replication offset in INFO. Use --scan");
         while (_received is var received && (received.History != history || received.Offset < offset))
         {
-            if (progress.Time.GetElapsedTime(began) > Patience)
-                throw new IOException("the latest writes of Redis have not arrived");
-            await await Task.WhenAny(Receiving, Task.Delay(TimeSpan.FromMilliseconds(2), progress.Time, stop));
+            if (_receiving.IsFaulted)
+                await _receiving;
+
+            // A snapshot may take many minutes. It fails by itself when its master is silent.
+            if (_isSynchronizing)
+                progress.Update($"waiting for the snapshot of {master.Authority}");
+            else if (progress.Time.GetElapsedTime(began) > Patience)
+                throw new IOException($"the latest writes of {servers[master]} have not arrived: {_failure ?? "its replication lags"}");
+            await Task.Delay(TimeSpan.FromMilliseconds(2), progress.Time, stop);
         }
 
         return offset;
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await _end.CancelAsync();
+        await _receiving.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        _end.Dispose();
     }
 
     private async Task FollowAsync(RespConnection? connection)
@@ -63,22 +89,24 @@ internal sealed class ReplicationFeed(Func<Task<RespConnection>> connect, Change
         {
             try
             {
+                _isSynchronizing = connection is null;
                 if (connection is null)
-                    await SynchronizeAsync(connection = await connect());
+                    await SynchronizeAsync(connection = await servers.ConnectAsync(master, _end.Token));
+                (_isSynchronizing, _failure) = (false, null);
                 _ = ConfirmAsync(connection);
                 await ReceiveAsync(connection);
             }
             catch (IOException failure)
             {
-                progress.Update($"reconnecting as a replica: {failure.Message}");
+                progress.Update($"reconnecting as a replica: {_failure = failure.Message}");
             }
             finally
             {
                 connection?.Dispose();
-                connection = null;
+                (connection, _isSynchronizing) = (null, false);
             }
 
-            await Task.Delay(Pause, progress.Time, stop);
+            await Task.Delay(Pause, progress.Time, _end.Token);
         }
     }
 
@@ -97,7 +125,7 @@ internal sealed class ReplicationFeed(Func<Task<RespConnection>> connect, Change
             case ["FULLRESYNC", var history, var digits] when long.TryParse(digits, CultureInfo.InvariantCulture, out long offset):
                 await SkipSnapshotAsync(connection);
                 changes.NoteGap("Redis no longer has all writes since the break");
-                (_received, Applied) = (new Position(history, offset), 0);
+                (_received, Applied, _slotChangeOffset) = (new Position(history, offset), 0, 0);
                 break;
             default:
                 throw new UsageException($"Redis has replied to PSYNC with '{reply.Text}'");
@@ -121,12 +149,23 @@ internal sealed class ReplicationFeed(Func<Task<RespConnection>> connect, Change
         for (long start = _received.Offset - connection.Position; ;)
         {
             var command = new Request(Array.ConvertAll((await connection.ReadAsync()).Items, static part => part.Bytes ?? []));
+            if (command.Count == 0)
+                throw new IOException("Redis has sent its replica something that is no command");
             if (command.Name == "select")
                 _database = (int)command.Integer(1);
+            else if (command.Name == "cluster")
+                ConfirmSlotChange(start + connection.Position);
             else
                 changes.Add(_database, command, start + connection.Position);
             _received = _received with { Offset = start + connection.Position };
         }
+    }
+
+    // Valkey moves a slot only once all replicas have confirmed that, and nothing is applied while a slot moves.
+    private void ConfirmSlotChange(long offset)
+    {
+        Volatile.Write(ref _slotChangeOffset, offset);
+        _confirmationDue.TrySetResult();
     }
 
     // It ends with its connection, whose reader reports the failure.
@@ -134,8 +173,10 @@ internal sealed class ReplicationFeed(Func<Task<RespConnection>> connect, Change
     {
         while (true)
         {
-            await connection.SendAsync(RespConnection.RequestOf("replconf", "ack", Applied));
-            await Task.Delay(Pause, progress.Time, stop);
+            Task due = (_confirmationDue = new(TaskCreationOptions.RunContinuationsAsynchronously)).Task;
+            long offset = Math.Max(Applied, Volatile.Read(ref _slotChangeOffset));
+            await connection.SendAsync(RespConnection.RequestOf("replconf", "ack", offset));
+            await await Task.WhenAny(due, Task.Delay(Pause, progress.Time, stop));
         }
     }
 

@@ -18,11 +18,16 @@ internal readonly record struct RespValue(bool IsError, byte[]? Bytes, RespValue
 
     /// <summary>An error that may be over at the next attempt.</summary>
     public bool IsTransient =>
-        ErrorKind is "LOADING" or "TRYAGAIN" or "BUSY" or "INDETERMINATE" or "OOM" or "MASTERDOWN" or "CLUSTERDOWN" or "NOMASTERLINK";
+        ErrorKind is "LOADING" or "TRYAGAIN" or "BUSY" or "INDETERMINATE" or "OOM" or "MASTERDOWN" or "CLUSTERDOWN" or "NOMASTERLINK"
+            or "MOVED" or "ASK";
 
     /// <summary>A line of INFO; null when it is missing.</summary>
     public string? Field(string name) =>
         Array.Find(Text.Split("\r\n"), line => line.StartsWith($"{name}:", StringComparison.Ordinal))?[(name.Length + 1)..];
+
+    /// <summary>A value in an array of names and values; nil when it is missing.</summary>
+    public RespValue Entry(string name) =>
+        Items.Chunk(2).FirstOrDefault(pair => pair[0].Text == name) is [_, var value] ? value : new(IsError: false, Bytes: null, []);
 
     /// <exception cref="UsageException">It is an error.</exception>
     public RespValue Required(object server, string command) =>

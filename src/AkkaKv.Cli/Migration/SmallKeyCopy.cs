@@ -1,3 +1,4 @@
+using AkkaKv.Api;
 using AkkaKv.Commands.Protocol;
 using AkkaKv.Commands.Rdb;
 
@@ -10,13 +11,37 @@ internal sealed class SmallKeyCopy(MigrationSides sides, LargeKeyCopy large)
     /// <returns>The number of keys that it has changed.</returns>
     public async Task<int> CopyAsync(RedisKey[] keys, CopyMode mode)
     {
-        // The sizes come first, because Redis would have to buffer the dumps of many large keys.
-        int database = keys[0].Database;
-        RespValue[] sizes = await sides.Source.AskAsync(database, [.. keys.Select(key => Request.Of("memory", [.. "usage"u8], key.Name))]);
+        int changed = 0;
+        foreach (IGrouping<Shard, RedisKey> some in keys.GroupBy(sides.Source.View.ShardOf))
+        {
+            foreach (RedisKey key in some.Where(static key => !HasValidName(key)))
+                await RefuseNameAsync(some.Key, key);
+            changed += await CopyAsync(some.Key, keys[0].Database, [.. some.Where(HasValidName)], mode);
+        }
+
+        return changed;
+    }
+
+    private static bool HasValidName(RedisKey key) => key.Name.Length is > 0 and <= EntryKey.StoredNameBytesMax;
+
+    // The cluster is not asked, because a long name does not even fit a URL.
+    private async Task RefuseNameAsync(Shard shard, RedisKey key) => sides.Note(
+        key,
+        (await shard.Server.RequireAsync(key.Database, "exists", key.Name)).Number == 0
+            ? null
+            : $"A key must have 1 to {EntryKey.StoredNameBytesMax} bytes; found {key.Name.Length}.");
+
+    private async Task<int> CopyAsync(Shard shard, int database, RedisKey[] keys, CopyMode mode)
+    {
+        // The sizes come first, because Redis would have to buffer the dumps of many large keys. Without one, the dump shows it.
+        RespValue[] sizes = await shard.Server.AskAsync(database, [.. keys.Select(key => Request.Of("memory", [.. "usage"u8], key.Name))]);
         List<RedisKey> others = [.. keys.Where((key, at) => sizes[at].Number > LargeKeyCopy.BytesMin || large.Knows(key))];
-        List<Dump> dumps = await ReadAsync(database, [.. keys.Except(others)], others);
+        List<Dump> dumps = await ReadAsync(shard, database, [.. keys.Except(others)], others);
         if (mode != CopyMode.Write)
-            dumps = [.. (await DifferencesAsync(database, dumps, others)).Select(static one => one.Dump)];
+        {
+            dumps = (await DifferencesAsync(database, dumps, others))
+                .ConvertAll(one => one.Dump with { IsExpiring = sides.ExpiryExplains(one.Wanted, one.Found, mode) });
+        }
 
         RespValue[] replies = await sides.Target.AskAsync(database, dumps.ConvertAll(static dump => dump.Value.Bytes is { } payload
             ? dump.Key.Command("restore", dump.ExpiresAt ?? 0, payload, "replace", "absttl")
@@ -28,25 +53,22 @@ internal sealed class SmallKeyCopy(MigrationSides sides, LargeKeyCopy large)
         dumps = [.. dumps.Where((_, at) => !replies[at].IsError)];
         foreach (var (dump, written, found) in await DifferencesAsync(database, mode == CopyMode.Write ? [] : dumps, others))
             sides.Verify(dump.Key, written, found);
-        int changed = dumps.Count(dump => !sides.Failed.ContainsKey(dump.Key));
+        int changed = dumps.Count(dump => !dump.IsExpiring && !sides.Failed.ContainsKey(dump.Key));
         foreach (RedisKey key in others)
-            changed += await large.CopyAsync(key, mode) ? 1 : 0;
+            changed += await large.CopyAsync(shard, key, mode) ? 1 : 0;
         return changed;
     }
 
     // A write between the two reads of a key makes the key be copied again.
-    private async Task<List<Dump>> ReadAsync(int database, RedisKey[] keys, List<RedisKey> others)
+    private async Task<List<Dump>> ReadAsync(Shard shard, int database, RedisKey[] keys, List<RedisKey> others)
     {
-        RespValue[] replies = await sides.Source.AskAsync(
+        RespValue[] replies = await shard.Server.AskAsync(
             database, [sides.AskForTime, .. keys.Select(sides.AskForExpiry), .. keys.Select(static key => key.Command("dump"))]);
         var dumps = new List<Dump>(keys.Length);
         foreach ((int at, RedisKey key) in keys.Index())
         {
-            // The key belongs to another shard of a Redis Cluster.
             RespValue value = replies[1 + keys.Length + at];
-            if (value.ErrorKind == "MOVED")
-                continue;
-            if (value.Required(sides.Source, "dump").Bytes?.Length > LargeKeyCopy.BytesMin)
+            if (value.Required(shard.Server, "dump").Bytes?.Length > LargeKeyCopy.BytesMin)
                 others.Add(key);
             else
                 dumps.Add(new Dump(key, value, sides.ExpiryOf(replies[1 + at], replies[0])));
@@ -66,6 +88,8 @@ internal sealed class SmallKeyCopy(MigrationSides sides, LargeKeyCopy large)
         {
             try
             {
+                if (replies[(2 * at) + 1] is { IsError: true } refusal)
+                    throw new RedisException(refusal.Text);
                 long? end = replies[(2 * at) + 1].Number is > 0 and var millis ? millis : null;
                 var wanted = ValueDigest.Of(MigrationSides.ValueOf(dump.Value, dump.ExpiresAt), now);
                 var found = ValueDigest.Of(MigrationSides.ValueOf(replies[2 * at], end), now);
@@ -83,5 +107,5 @@ internal sealed class SmallKeyCopy(MigrationSides sides, LargeKeyCopy large)
         return different;
     }
 
-    private sealed record Dump(RedisKey Key, RespValue Value, long? ExpiresAt);
+    private sealed record Dump(RedisKey Key, RespValue Value, long? ExpiresAt, bool IsExpiring = false);
 }

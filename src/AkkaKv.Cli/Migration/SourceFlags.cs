@@ -9,6 +9,7 @@ namespace AkkaKv.Cli.Migration;
 internal sealed class SourceFlags(Terminal terminal)
 {
     private const string PasswordVariable = "REDISCLI_AUTH";
+    private const string SentinelVariable = "REDIS_SENTINEL_AUTH";
     private const int DefaultPort = 6379;
 
     private readonly Argument<string> _url = new("URL")
@@ -26,6 +27,12 @@ internal sealed class SourceFlags(Terminal terminal)
     {
         Description = "A certificate and its key in one PEM file, for a Redis that asks for one.",
         HelpName = "FILE",
+    };
+
+    public Option<string?> Master { get; } = new("--master")
+    {
+        Description = $"For the URL of a Sentinel: which of its masters to copy. A password of its own goes into {SentinelVariable}.",
+        HelpName = "NAME",
     };
 
     /// <returns>The URL with its port, and without anything that may be secret.</returns>
@@ -47,7 +54,7 @@ internal sealed class SourceFlags(Terminal terminal)
     public void AddTo(Command command)
     {
         command.Arguments.Add(_url);
-        Array.ForEach([_authority, _certificate], command.Options.Add);
+        Array.ForEach([Master, _authority, _certificate], command.Options.Add);
     }
 
     public (Uri Server, ClientSecurityOptions Security, int? Database) Read(ParseResult parse)
@@ -70,4 +77,28 @@ internal sealed class SourceFlags(Terminal terminal)
         };
         return (server, security, database);
     }
+
+    /// <summary>Logs in at the given server. Sentinels often have another password than their master, or none.</summary>
+    /// <returns>The login that works there, and its INFO.</returns>
+    public async Task<(ClientSecurityOptions Login, RespValue Info)> GreetAsync(Uri url, ClientSecurityOptions own, CancellationToken stop)
+    {
+        Credentials? other = terminal.Variable(SentinelVariable) is { Length: > 0 } password
+            ? UsageException.Guard(() => Credentials.FromPassword("default", password))
+            : null;
+        Task<(ClientSecurityOptions, RespValue Info)> first = AskAsync(own);
+        await Task.WhenAny(first);
+        if (first.Exception?.InnerException is not UsageException)
+            return await first;
+        Task<(ClientSecurityOptions, RespValue Info)> second = AskAsync(own with { Credentials = other });
+        await Task.WhenAny(second);
+        return await (second.IsCompletedSuccessfully && IsSentinel((await second).Info) ? second : first);
+
+        async Task<(ClientSecurityOptions, RespValue Info)> AskAsync(ClientSecurityOptions login)
+        {
+            using var servers = new SourceServers(login, terminal.Time, stop);
+            return (login, await servers[url].RequireAsync(0, "info"));
+        }
+    }
+
+    public static bool IsSentinel(RespValue info) => info.Field("sentinel_masters") is not null;
 }

@@ -58,7 +58,8 @@ public sealed class MigrateTests(ITestOutputHelper output, SharedCluster shared)
         await using var redis = new RealRedis();
         await redis.StartAsync();
         redis.AddAllTypes(database: 0, size: 2000);
-        await using ChildProcess migrate = await StartAsync(cluster, redis);
+        await using ChildProcess migrate = await cluster.FollowAsync(redis.Url);
+        migrate.Text.ShouldContain("brought 0 up to date", customMessage: migrate.Text);
         using var ours = new RawClient(cluster.Nodes[0].ClientPort());
         redis.Run("expire biglist 3", "expire list 3", "wait 1 0");
         migrate.Signal(Signals.Stop);
@@ -101,7 +102,7 @@ public sealed class MigrateTests(ITestOutputHelper output, SharedCluster shared)
         (string ca, string node, string admin, int port) = (Pem("ca.crt"), Pem("node.node-1.pem"), Pem("client.admin.pem"), FreePorts.Take(1)[0]);
         await using var redis = new RealRedis();
         await redis.StartAsync(settings: ["--tls-port", $"{port}", "--tls-cert-file", node, "--tls-key-file", node, "--tls-ca-cert-file", ca]);
-        redis.Run("set greeting hello", "acl setuser mover on >s3cr@t ~* +@read +@connection +@transaction +info +time +psync +replconf");
+        redis.Run("set greeting hello", "acl setuser mover on >s3cr@t ~* +@read +@connection +info +time +psync +replconf");
         string[] login = ["--ca", ca, "--cert", admin], command = ["migrate", "--until-idle=100ms", "--source-cert", admin, .. login];
 
         (await cluster.ExpectAsync(2, [.. command, $"rediss://mover:s3cr%40t@127.0.0.1:{port}"])).ShouldContain("TLS with");
@@ -112,26 +113,11 @@ public sealed class MigrateTests(ITestOutputHelper output, SharedCluster shared)
         string Pem(string name) => Path.Combine(cluster.CertificatePath, name);
     });
 
-    internal static async Task FinishAsync(ChildProcess migrate)
+    internal static async Task FinishAsync(ChildProcess migrate, TimeSpan? limit = null)
     {
         migrate.Signal(Signals.Terminate);
-        (await migrate.WaitForExitAsync()).ShouldBe(0, migrate.Text);
+        (await migrate.WaitForExitAsync(limit)).ShouldBe(0, migrate.Text);
         migrate.Text.ShouldContain("switch now");
-    }
-
-    private static async Task<ChildProcess> StartAsync(ProcessCluster cluster, RealRedis redis)
-    {
-        var migrate = ChildProcess.Start(cluster.Akkakv("migrate", redis.Url), cluster.Work.Path);
-        try
-        {
-            (await migrate.WaitForTextAsync("ready to switch")).ShouldContain("brought 0 up to date", customMessage: migrate.Text);
-            return migrate;
-        }
-        catch (Exception failure)
-        {
-            await migrate.DisposeAsync();
-            throw new ClusterTestException(migrate.Text, failure);
-        }
     }
 
     private static async Task FollowAsync(ProcessCluster cluster, string program, Random random)
@@ -140,7 +126,8 @@ public sealed class MigrateTests(ITestOutputHelper output, SharedCluster shared)
         await redis.StartAsync(program);
         redis.AddAllTypes(database: 0, size: 3500);
         redis.AddAllTypes(database: 16, size: 5);
-        await using ChildProcess migrate = await StartAsync(cluster, redis);
+        await using ChildProcess migrate = await cluster.FollowAsync(redis.Url);
+        migrate.Text.ShouldContain("brought 0 up to date", customMessage: migrate.Text);
         using var source = new RawClient(redis.Port);
 
         // Only the two small keys are dumped again.

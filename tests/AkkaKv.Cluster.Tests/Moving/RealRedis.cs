@@ -72,6 +72,34 @@ internal sealed class RealRedis : IAsyncDisposable
         _process.HasExited.ShouldBeFalse(_process.Text);
     }
 
+    /// <summary>Starts it as a Sentinel of the master "shop".</summary>
+    public async Task MonitorAsync(RealRedis master, string password)
+    {
+        string settings = _work.Of("sentinel.conf");
+        await System.IO.File.WriteAllLinesAsync(settings,
+        [
+            "bind 127.0.0.1", $"port {Port}", $"sentinel monitor shop 127.0.0.1 {master.Port} 2", $"sentinel auth-pass shop {password}",
+            "sentinel auth-user shop mover", "sentinel down-after-milliseconds shop 1500", "sentinel failover-timeout shop 4000",
+        ]);
+        _process = ChildProcess.Start(["redis-server", settings, "--sentinel"], _work.Path);
+        await _process.WaitForTextAsync("+monitor");
+    }
+
+    public async Task KillAsync()
+    {
+        await _process!.DisposeAsync();
+        _process = null;
+    }
+
+    public Task WaitForAsync(string command, string text) =>
+        Wait.UntilAsync($"{command} at {Port} shows {text}", () => Run(command).Contains(text, StringComparison.Ordinal));
+
+    public Task ReplicateAsync(RealRedis master)
+    {
+        Run($"replicaof 127.0.0.1 {master.Port}");
+        return WaitForAsync("info replication", "master_link_status:up");
+    }
+
     /// <summary>Runs commands that must succeed, and returns the last reply.</summary>
     public string Run(params string[] commands)
     {

@@ -39,7 +39,7 @@ public sealed class RunningQueueTests(ITestOutputHelper output)
         TimeSpan ready = clock.Elapsed;
         queue.Signal(Signals.Terminate);
         await queue.WaitForTextAsync("paused");
-        await MigrateTests.FinishAsync(migrate);
+        await MigrateTests.FinishAsync(migrate, Patience);
         output.WriteLine($"{migrate.Text}\nready after {ready}; writers paused for {clock.Elapsed - ready}");
 
         redis.ShouldEqual(port);

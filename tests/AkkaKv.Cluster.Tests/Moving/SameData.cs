@@ -17,8 +17,25 @@ internal static class SameData
         return text;
     }
 
+    /// <summary>Starts a migration, and waits until it is ready to switch.</summary>
+    public static async Task<ChildProcess> FollowAsync(this ProcessCluster cluster, params string[] arguments)
+    {
+        var migrate = ChildProcess.Start(cluster.Akkakv(["migrate", .. arguments]), cluster.Work.Path);
+        try
+        {
+            await migrate.WaitForTextAsync("ready to switch");
+            return migrate;
+        }
+        catch (Exception failure)
+        {
+            await migrate.DisposeAsync();
+            throw new ClusterTestException(migrate.Text, failure);
+        }
+    }
+
     /// <param name="toleranceMillis">For the expiries of keys.</param>
-    public static void ShouldEqual(this RealRedis redis, int port, int database = 0, int toleranceMillis = 0)
+    /// <param name="keysOfAll">For a shard, the number of keys in its Redis Cluster.</param>
+    public static void ShouldEqual(this RealRedis redis, int port, int database = 0, int toleranceMillis = 0, int? keysOfAll = null)
     {
         using RawClient left = new(redis.Port), right = new(port);
         Both([$"select {database}"]);
@@ -33,7 +50,7 @@ internal static class SameData
             differences.Take(5).Select(one => $"\n{one.Command}: {Rest(one.Right, one.Left)} instead of {Rest(one.Left, one.Right)}").ShouldBeEmpty();
         }
 
-        right.Ask("dbsize").ShouldBe($":{keys.Count}");
+        right.Ask("dbsize").ShouldBe($":{keysOfAll ?? keys.Count}");
 
         IEnumerable<(string Command, string Left, string Right)> Both(string[] commands) => commands.Zip(left.Pipeline(commands), right.Pipeline(commands));
 

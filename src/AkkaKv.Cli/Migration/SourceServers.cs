@@ -1,0 +1,46 @@
+using System.Collections.Concurrent;
+using AkkaKv.Cli.Shell;
+using AkkaKv.Client.Options;
+
+namespace AkkaKv.Cli.Migration;
+
+/// <summary>The servers of a deployment of Redis that share one login.</summary>
+internal sealed class SourceServers(ClientSecurityOptions security, TimeProvider time, CancellationToken stop) : IDisposable
+{
+    // A server that hangs must not hide its successor for long.
+    private static readonly TimeSpan StatusTimeout = TimeSpan.FromSeconds(10);
+
+    private readonly ConcurrentDictionary<Uri, RespServer> _servers = new();
+
+    public RespServer this[Uri url] => _servers.GetOrAdd(url, key => new($"Redis at {key.Authority}", () => ConnectAsync(key, stop)));
+
+    /// <summary>The URL of a server that another one has named. An empty host means that of the other one.</summary>
+    public static Uri UrlOf(Uri asked, string? host, string? port)
+    {
+        host = string.IsNullOrEmpty(host) ? asked.IdnHost : host;
+        return Uri.CheckHostName(host) != UriHostNameType.Unknown && ushort.TryParse(port, out ushort number)
+            ? new UriBuilder(asked.Scheme, host, number).Uri
+            : throw new UsageException($"Redis at {asked.Authority} names the server '{host}:{port}', which is no address");
+    }
+
+    public Task<RespConnection> ConnectAsync(Uri url, CancellationToken until) => RespConnection.OpenAsync(url, security, time, until);
+
+    /// <summary>Sends a short question, which must succeed.</summary>
+    public async Task<RespValue> AskAsync(Uri url, params object[] command)
+    {
+        try
+        {
+            return await this[url].RequireAsync(0, command).WaitAsync(StatusTimeout, time, stop);
+        }
+        catch (TimeoutException silent)
+        {
+            throw new IOException($"{this[url]} has not responded for {StatusTimeout.TotalSeconds} s", silent);
+        }
+    }
+
+    public void Dispose()
+    {
+        foreach (RespServer server in _servers.Values)
+            server.Dispose();
+    }
+}

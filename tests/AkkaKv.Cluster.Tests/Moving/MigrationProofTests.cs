@@ -1,0 +1,94 @@
+using AkkaKv.Cluster.Tests.Processes;
+using AkkaKv.Cluster.Tests.Redis;
+using Xunit.Abstractions;
+
+namespace AkkaKv.Cluster.Tests.Moving;
+
+/// <summary>A migration gets ready, comes to an end, and reports only what it has compared.</summary>
+[Collection(nameof(SharedCluster))]
+[Trait(Tier.Name, Tier.Full)]
+public sealed class MigrationProofTests(ITestOutputHelper output, SharedCluster shared)
+{
+    private const string Fill =
+        "for i = 1, 5000 do local v = redis.sha1hex(i) redis.call('rpush', 'q', 'q' .. v) redis.call('rpush', 'l', v) redis.call('hset', 'h', i, v) end";
+
+    private static readonly string[] Edits =
+    [
+        "rpoplpush q l", "lmove q l left right", "lmove l q left left", "rpoplpush l l", "lpop l", "rpop l", "lpush l a b", "ltrim l 0 4990",
+        "hincrbyfloat h a 0.5", "hincrbyfloat h b 0.25", "hexpire h 9999 fields 2 a 1", "hpersist h fields 1 a", "hdel h b", "hset h 1 x",
+        "hsetex h ex 8888 fields 2 2 x 3 y", "hgetex h persist fields 1 2", "hgetdel h fields 1 3",
+    ];
+
+    [ToolFact(RealRedis.IsInstalled)]
+    public Task A_planted_difference_is_found() => RunAsync("redis-server", async (cluster, redis) =>
+    {
+        redis.AddAllTypes(database: 0, size: 2000);
+        await using ChildProcess migrate = await cluster.FollowAsync(redis.Url);
+        using var ours = new RawClient(cluster.Nodes[0].ClientPort());
+        ours.Pipeline("set surplus 1", "del set", "lset biglist 1000 changed", "persist hash", "set text12 changed");
+
+        await MigrateTests.FinishAsync(migrate);
+
+        migrate.Text.ShouldMatch("(?s)for the last time.*brought 5 up to date.*brought 0 up to date");
+        redis.ShouldEqual(cluster.Nodes[0].ClientPort());
+        (await cluster.ExpectAsync(0, "migrate", redis.Url, "--replace", "--until-idle=1ms", "--skip-last-comparison")).ShouldNotContain("equal");
+    });
+
+    [ToolFact(RealRedis.IsInstalled)]
+    public Task A_full_source_is_copied_and_a_long_name_and_a_required_replica_are_reported() => RunAsync("redis-server", async (cluster, redis) =>
+    {
+        redis.Run("setrange large 200000 x", $"set {new string('k', 8200)} 1", "config set maxmemory 1", "config set min-replicas-to-write 1");
+
+        string text = await cluster.ExpectAsync(7, "migrate", redis.Url, "--until-idle=100ms");
+
+        text.ShouldMatch("(?s)warning: .*min-replicas-to-write.*kkk.* cannot be copied: .*found 8200.*1 of 2 keys failed");
+        using var ours = new RawClient(cluster.Nodes[0].ClientPort());
+        ours.Ask("strlen large").ShouldBe(":200001");
+    });
+
+    [ToolFact(RealRedis.IsInstalled)]
+    public Task A_scan_gives_up_when_the_writers_never_pause() => RunAsync("redis-server", async (cluster, redis) =>
+    {
+        redis.AddKeys(2000);
+        await using var writer = ChildProcess.Start(["redis-cli", "-p", $"{redis.Port}", "-r", "-1", "-i", "0.002", "incr", "n"], cluster.Work.Path);
+
+        (await cluster.ExpectAsync(5, "migrate", redis.Url, "--scan", "--retry-for=1ms")).ShouldContain("keys still change");
+    });
+
+    [ToolFact(RealRedis.IsInstalled)]
+    public async Task Moves_between_lists_and_edits_of_fields_copy_no_whole_key()
+    {
+        foreach ((int seed, string program) in RealRedis.Programs.Index())
+        {
+            output.WriteLine($"seed {seed}: {program}");
+            await RunAsync(program, (cluster, redis) => EditAsync(cluster, redis, new Random(seed)));
+        }
+    }
+
+    private static async Task EditAsync(ProcessCluster cluster, RealRedis redis, Random random)
+    {
+        redis.Run($"eval \"{Fill}\" 0");
+        await using ChildProcess migrate = await cluster.FollowAsync(redis.Url);
+        using var source = new RawClient(redis.Port);
+        source.Pipeline("config resetstat", "hpexpire h 1 fields 1 77");
+
+        // A reliable queue removes a job that the cluster has not seen yet.
+        source.Pipeline("multi", "rpush q a b c", "rpoplpush q l", "rpoplpush q l", "rpoplpush q l", "lrem l 1 b", "exec", "wait 1 0");
+        for (int round = 0; round < 4; round++)
+        {
+            source.Pipeline([.. random.GetItems(Edits, 40), "wait 1 0"]);
+            redis.ShouldEqual(cluster.Nodes[0].ClientPort());
+        }
+
+        redis.Run("info commandstats").ShouldNotContain("cmdstat_dump");
+        await MigrateTests.FinishAsync(migrate);
+        migrate.Text.ShouldNotMatch("brought [^0]");
+    }
+
+    private Task RunAsync(string program, Func<ProcessCluster, RealRedis, Task> test) => shared.RunAsync(output, async cluster =>
+    {
+        await using var redis = new RealRedis();
+        await redis.StartAsync(program);
+        await test(cluster, redis);
+    });
+}
