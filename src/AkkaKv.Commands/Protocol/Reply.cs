@@ -16,6 +16,8 @@ internal readonly struct Reply(ReadOnlyMemory<byte> bytes)
 
     public ReadOnlyMemory<byte> Bytes => bytes;
 
+    public bool IsWrongType => Bytes.Span.StartsWith("-WRONGTYPE"u8);
+
     public bool IsError => bytes.Span.StartsWith("-"u8);
 
     public bool IsNull => bytes.Span is [(byte)'_', ..] or [(byte)'$' or (byte)'*', (byte)'-', ..];

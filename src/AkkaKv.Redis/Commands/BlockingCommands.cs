@@ -127,7 +127,7 @@ internal static class BlockingCommands
             foreach (Request attempt in attempts)
             {
                 client.Closed.ThrowIfCancellationRequested();
-                if (await TakeAsync(client, attempt, woken) is { IsNull: false } reply)
+                if (await TryAsync(attempt) is { IsNull: false } reply && await EndsWaitAsync(client, attempt, reply))
                     return reply;
             }
         }
@@ -137,7 +137,25 @@ internal static class BlockingCommands
         }
 
         return null;
+
+        async ValueTask<Reply> TryAsync(Request attempt)
+        {
+            try
+            {
+                return await TakeAsync(client, attempt, woken);
+            }
+            catch (RedisException error) when (error.Reply.IsWrongType)
+            {
+                return error.Reply;
+            }
+        }
     }
+
+    // As in Redis, a value of another type ends only the wait of a group's consumer, and that of a move for which it is the target.
+    private static async ValueTask<bool> EndsWaitAsync(RedisClient client, Request attempt, Reply reply) =>
+        !reply.IsWrongType || attempt.Name == StreamRead.GroupReadName
+        || (KeysOf(client, attempt).Length > 1
+            && (await client.Node.Router.RunAsync(client.OperationOf(Request.Of("type", attempt[1])))).Text == "list");
 
     private static ValueTask<Reply> TakeAsync(RedisClient client, Request attempt, ICommandTransaction? woken)
     {

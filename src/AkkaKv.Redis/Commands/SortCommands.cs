@@ -8,6 +8,7 @@ using AkkaKv.Redis.Execution;
 namespace AkkaKv.Redis.Commands;
 
 /// <summary>SORT, as one transaction over its collection and the keys that its patterns name.</summary>
+/// <remarks>Outside of MULTI and scripts, keys that are too many for a transaction are read one by one, as in MGET.</remarks>
 internal static class SortCommands
 {
     private const int LookupsMax = 1_000_000;
@@ -23,7 +24,7 @@ internal static class SortCommands
 
     private static ValueTask<Reply> RunAsync(RedisClient client, Request request)
     {
-        var options = new SortOptions(request);
+        var options = new SortOptions(request) { IsAlone = client.Running is null };
         if (options.Gets.Append(options.By).Any(NamesKeys) && !client.Login.Allows(Permissions.Read, client.Bucket))
         {
             string reason = client.RefuseWithout(new Grant(Permissions.Read, client.Bucket), "SORT");
@@ -39,13 +40,19 @@ internal static class SortCommands
     {
         (byte[][] elements, bool isSet) = await ElementsAsync(client, options.Keys[0]);
         if (options.By is null || NamesKeys(options.By))
-            elements = Sorted(elements, options.By is null ? elements : await LookUpAsync(client, elements, [options.By]), options.IsAlpha);
+        {
+            byte[]?[] weights = options.By is null ? elements : await LookUpAsync(client, options, elements, [options.By]);
+            elements = Sorted(elements, weights, options.IsAlpha);
+        }
         else if (isSet)
+        {
             Array.Sort(elements, BytesComparer.Instance);
+        }
+
         if (options.IsDescending)
             Array.Reverse(elements);
         elements = [.. elements.Skip(options.Offset).Take(options.Count < 0 ? int.MaxValue : options.Count)];
-        byte[]?[] values = options.Gets is [] ? elements : await LookUpAsync(client, elements, options.Gets);
+        byte[]?[] values = options.Gets is [] ? elements : await LookUpAsync(client, options, elements, options.Gets);
         if (options.Keys is not [_, var name])
             return Reply.Array([.. values.Select(client.Resp.BulkOrNull)]);
         if (client.Running!.Large?.FillOf(client.KeyOf(name), CollectionType.List) is { } fill)
@@ -86,7 +93,7 @@ internal static class SortCommands
     }
 
     // For each element, the value of each pattern. A key that is absent or has another type gives null.
-    private static async ValueTask<byte[]?[]> LookUpAsync(RedisClient client, byte[][] elements, List<byte[]> patterns)
+    private static async ValueTask<byte[]?[]> LookUpAsync(RedisClient client, SortOptions options, byte[][] elements, List<byte[]> patterns)
     {
         long bytes = (elements.Sum(static one => one.LongLength) * patterns.Count)
             + (patterns.Sum(one => one.LongLength) * elements.Length);
@@ -94,11 +101,29 @@ internal static class SortCommands
             throw RedisException.TooMuchWork($"SORT looks up at most {LookupsMax} names of {client.Node.RequestBytesMax} bytes in all");
         (byte[] Element, byte[] Pattern)[] pairs = [.. elements.SelectMany(_ => patterns, static (element, pattern) => (element, pattern))];
         Request?[] reads = [.. pairs.Select(static pair => ReadOf(pair.Element, pair.Pattern))];
-        var replies = new Queue<Reply>(
-            await client.Running!.RunAsync([.. reads.OfType<Request>().Select(read => new KeyStep(client.KeyOf(read[1]), read))]));
+        KeyStep[] steps = [.. reads.OfType<Request>().Select(read => new KeyStep(client.KeyOf(read[1]), read))];
+        HashSet<EntryKey> held = [.. client.Running!.Keys, .. options.Keys.Select(client.KeyOf)];
+        bool isKeyByKey = options.IsAlone && held.Union(steps.Select(static step => step.Key)).Count() > TransactionErrors.KeysMax;
+        var replies = new Queue<Reply>(await (isKeyByKey ? ReadKeyByKeyAsync(client, steps, held) : client.Running.RunAsync(steps)));
         await Task.Yield();
         return [.. pairs.Zip(reads, (pair, read) =>
             read is not null ? ValueOf(replies.Dequeue()) : pair.Pattern is [(byte)'#'] ? pair.Element : null)];
+    }
+
+    // Outside of the transaction, the read of a key that it holds could wait for its end.
+    private static async ValueTask<Reply[]> ReadKeyByKeyAsync(RedisClient client, KeyStep[] steps, HashSet<EntryKey> held)
+    {
+        var inside = new Queue<Reply>(await client.Running!.RunAsync([.. steps.Where(step => held.Contains(step.Key))]));
+        using var outside = new ReplyList(client.Node.Gate);
+        var reads = steps.Where(step => !held.Contains(step.Key)).Select(step => client.OperationOf(step.Request));
+        await client.Node.Router.RunAllAsync(reads, reply =>
+        {
+            outside.Add(reply.IsWrongType ? client.Resp.Null : reply.UnlessError());
+            return default;
+        });
+        await Task.Yield();
+        int next = 0;
+        return Array.ConvertAll(steps, step => held.Contains(step.Key) ? inside.Dequeue() : outside.Items[next++]);
     }
 
     private static byte[]? ValueOf(Reply bulk) =>
@@ -141,6 +166,9 @@ internal static class SortCommands
 
         /// <summary>The source, and the destination if there is one.</summary>
         public byte[][] Keys { get; }
+
+        /// <summary>It is no part of a MULTI or a script.</summary>
+        public bool IsAlone { get; init; }
 
         public byte[]? By { get; }
 

@@ -23,7 +23,15 @@ internal static class StreamReadCommands
         async ValueTask<Reply> FirstAsync()
         {
             reads = [.. read.Ids is [not [(byte)'$']] ? read.Reads : read.ReadsFrom(await RunAsync(client, read.Starts))];
-            return StreamRead.Combine(await RunAsync(client, reads), client.Resp);
+            try
+            {
+                return StreamRead.Combine(await RunAsync(client, reads), client.Resp);
+            }
+            catch (RedisException error) when (error.Reply.IsWrongType && request.Name == "xread" && read.Ids is [[(byte)'$']])
+            {
+                // The wait has begun with the read of "$", so a value of another type that was written since then does not end it.
+                return client.Resp.NullArray;
+            }
         }
     }
 

@@ -148,6 +148,51 @@ public sealed class AcrossNodesTests(ITestOutputHelper output, SharedCluster sha
         second.Ask("mget old new").ShouldBe("*2 $-1 $1");
     });
 
+    [Fact]
+    [Trait(Tier.Name, Tier.Full)]
+    public Task A_waiting_XREAD_outlasts_a_value_of_another_type_with_and_without_a_primary() => ProcessCluster.RunAsync(
+        output, RedisCluster.Shape with { Settings = ["--Buckets:db0:N=2"] }, cluster =>
+    {
+        using RawClient waiter = new(cluster.Nodes[0].ClientPort()), writer = new(cluster.Nodes[0].ClientPort());
+        OutlastOtherType(waiter, writer);
+        Array.ForEach([waiter, writer], client => client.Ask("select 1"));
+        OutlastOtherType(waiter, writer);
+        return Task.CompletedTask;
+    });
+
+    [Fact]
+    public Task A_strong_hash_is_not_listed_once_its_last_field_has_expired() => shared.RunAsync(output, async cluster =>
+    {
+        using var client = new RawClient(cluster.Nodes[0].ClientPort());
+        client.Pipeline("select 16", "hset kept b 1");
+        Array.ForEach(["h", "{tag}h", "kept"], key => client.Pipeline($"hset {key} a 1", $"hpexpire {key} 200 fields 1 a"));
+
+        await Wait.UntilAsync("the last field has expired", () => client.Ask("hlen kept") == ":1");
+
+        client.Pipeline("keys *", "dbsize", "keys *").ShouldBe(["*1 $kept", ":1", "*1 $kept"]);
+    });
+
+    [Fact]
+    [Trait(Tier.Name, Tier.Full)]
+    public Task SORT_looks_up_more_keys_than_a_transaction_takes() => RunAsync((first, _, _) =>
+    {
+        first.Ask(RawClient.Resp(["rpush", "w_l", "l", .. Enumerable.Range(0, 10_000).Select(number => $"{number}")]));
+        first.Pipeline("set w_9000 -2", "set w_17 -1", "sadd w_5 other");
+
+        first.Pipeline("sort w_l by w_* limit 0 2", "sort w_l by w_* get w_* store out", "lrange out 0 1")
+            .ShouldBe(["*2 $9000 $17", ":10001", "*2 $-2 $-1"]);
+    });
+
+    // The reader has no new entry, so it ends by its timeout.
+    private static void OutlastOtherType(RawClient waiter, RawClient writer)
+    {
+        writer.Ask("xadd s 1 f v");
+        waiter.Send("xread block 2000 streams s $");
+        AtomicCommandTests.AwaitBlocked(writer, 1);
+        writer.Ask("set s text");
+        waiter.Read().ShouldBe("*-1");
+    }
+
     private Task RunAsync(Action<RawClient, RawClient, RawClient> test) => shared.RunAsync(output, cluster =>
     {
         using RawClient first = new(cluster.Nodes[0].ClientPort()), second = new(cluster.Nodes[1].ClientPort()), third = new(cluster.Nodes[2].ClientPort());
