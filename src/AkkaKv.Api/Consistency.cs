@@ -78,6 +78,9 @@ public sealed record RequestOptions(int? N = null, int? R = null, int? W = null,
     /// <summary>A command of Redis or memcached reads, so the bucket's <see cref="WithoutMajority"/> applies.</summary>
     internal bool IsCommand { get; init; }
 
+    /// <summary>The id of a Redis connection that must recognize the events of its own writes; 0 for none.</summary>
+    internal long Connection { get; init; }
+
     /// <summary>All defaults.</summary>
     public static RequestOptions Default { get; } = new();
 

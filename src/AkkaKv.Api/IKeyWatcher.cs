@@ -72,6 +72,12 @@ public sealed record KeyEvent(KeyEventKind Kind, EntryKey? Key = null, string? T
 
     /// <summary>For <see cref="KeyEventKind.Progress"/>: see <see cref="KeyEventPage.MissingNodes"/>.</summary>
     public IReadOnlyList<string> MissingNodes { get; init; } = [];
+
+    /// <summary>The write has changed nothing but the key's expiry.</summary>
+    internal ExpiryChange Expiry { get; init; }
+
+    /// <summary>The write's <see cref="RequestOptions.Connection"/>. It is 0 in the events of other nodes.</summary>
+    internal long Connection { get; init; }
 }
 
 /// <summary>The next events of a watch.</summary>

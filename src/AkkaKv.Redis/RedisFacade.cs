@@ -24,6 +24,9 @@ public sealed class RedisFacade(DnsEndPoint? clusterEndpoint = null)
     /// <summary>The longest run of a script.</summary>
     public TimeSpan ScriptTimeout { get; init; } = new ScriptOptions().Timeout;
 
+    /// <summary>The version of Redis in HELLO and INFO.</summary>
+    public string Version { get; init; } = RedisNode.DefaultVersion;
+
     /// <summary>Null for a node that Sentinels must not name.</summary>
     public SentinelOptions? Sentinel { get; init; }
 
@@ -36,6 +39,7 @@ public sealed class RedisFacade(DnsEndPoint? clusterEndpoint = null)
         {
             Stopping = services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping,
             Sentinel = Sentinel,
+            Version = Version,
         };
         _node.StartReviewingLogins();
         _node.Commands?.Serve(new ForwardedPrograms(_node).RunAsync);
@@ -43,6 +47,10 @@ public sealed class RedisFacade(DnsEndPoint? clusterEndpoint = null)
         if (peers is IFacadeHost host)
             host.Facade = _node.Peers;
     }
+
+    /// <summary>The first step of a stop: Sentinels name another master, and the clients that listen to them get time to move.</summary>
+    public Task MoveClientsAsync(CancellationToken cancellationToken) =>
+        _node?.Announcer.MoveClientsAsync(cancellationToken).WaitAsync(cancellationToken) ?? Task.CompletedTask;
 
     /// <summary>Lets the other nodes run the commands of this one's keys, so that none of their clients notices its stop.</summary>
     public Task HandOverAsync() => _node?.HandOverAsync() ?? Task.CompletedTask;

@@ -1,3 +1,4 @@
+using AkkaKv.Api;
 using AkkaKv.Commands.Protocol;
 
 namespace AkkaKv.Commands.Values;
@@ -18,6 +19,15 @@ internal static class ExpiryCommands
         KeyCommand.Write("pexpireat", -3, static (key, request) => Expire(key, request, "pxat")),
         KeyCommand.Write("persist", 2, static (key, _) => key.Value?.ExpiresAt is null ? 0 : SetExpiry(key, null)),
     ];
+
+    /// <summary>For the event of a command that has written its key without deleting it.</summary>
+    public static ExpiryChange ChangeOf(Request request) => request.Name switch
+    {
+        "expire" or "pexpire" or "expireat" or "pexpireat" => ExpiryChange.Set,
+        "persist" => ExpiryChange.Removed,
+        "getex" => request.Keyword(2) == "persist" ? ExpiryChange.Removed : ExpiryChange.Set,
+        _ => ExpiryChange.None,
+    };
 
     /// <summary>The expiry that an argument of SET means, in Unix milliseconds.</summary>
     /// <param name="unit">ex, px, exat or pxat.</param>

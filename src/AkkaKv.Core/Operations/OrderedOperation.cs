@@ -65,6 +65,9 @@ public sealed record CommandOperation : OrderedOperation
     /// <summary>True for a delete without a condition.</summary>
     public bool Deletes => Command is not null && Merging.Deletes(Request);
 
+    /// <inheritdoc cref="ExpiryCommands.ChangeOf"/>
+    internal ExpiryChange ExpiryChange => ExpiryCommands.ChangeOf(Request);
+
     /// <summary>Fixes its random choices, so that an intent can repeat them; 0 for any.</summary>
     internal ulong Seed { get; init; }
 

@@ -10,7 +10,7 @@ namespace AkkaKv.Core.Transactions;
 /// <param name="name">The first key of a client that it holds.</param>
 internal sealed class Participant(StoreKey key, EntryKey name)
 {
-    private readonly List<(int Part, EntryKey Key, KeyEventKind Kind)> _changes = new(capacity: 1);
+    private readonly List<(int Part, EntryKey Key, KeyEventKind Kind, ExpiryChange Expiry)> _changes = new(capacity: 1);
 
     public StoreKey Key => key;
 
@@ -85,8 +85,8 @@ internal sealed class Participant(StoreKey key, EntryKey name)
                 NoteChange(step, KeyEventKind.Put);
         }
 
-        foreach ((_, EntryKey changed, KeyEventKind kind) in _changes)
-            changes.Add(new KeyChange(changed, kind, Receipt, (long)Version));
+        foreach ((_, EntryKey changed, KeyEventKind kind, ExpiryChange expiry) in _changes)
+            changes.Add(new KeyChange(changed, kind, Receipt, (long)Version) { Expiry = expiry });
     }
 
     public void Release(IActorContext context, KeyCalls calls, TransactionId id)
@@ -129,8 +129,14 @@ internal sealed class Participant(StoreKey key, EntryKey name)
         int at = _changes.Count - 1;
         while (at >= 0 && _changes[at].Part == step.Part && key.IsStrong && _changes[at].Key != step.Key)
             at--;
+        ExpiryChange expiry = step.Command!.ExpiryChange;
         if (at >= 0 && _changes[at].Part == step.Part)
+        {
+            // A later change of the expiry must not hide that of the value.
+            expiry = _changes[at].Expiry == ExpiryChange.None ? ExpiryChange.None : expiry;
             _changes.RemoveAt(at);
-        _changes.Add((step.Part, step.Key, kind));
+        }
+
+        _changes.Add((step.Part, step.Key, kind, expiry));
     }
 }

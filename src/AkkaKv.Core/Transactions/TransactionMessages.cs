@@ -110,7 +110,11 @@ public sealed record TransactionAborted(ulong Number) : Message;
 /// <summary>A key that a commit has changed, or may have changed.</summary>
 /// <param name="Receipt">For an ordinary key, if its context is known.</param>
 /// <param name="Version">For a strong key.</param>
-public sealed record KeyChange(EntryKey Key, KeyEventKind Kind, WriteReceipt? Receipt, long Version);
+public sealed record KeyChange(EntryKey Key, KeyEventKind Kind, WriteReceipt? Receipt, long Version)
+{
+    /// <inheritdoc cref="KeyEvent.Expiry"/>
+    internal ExpiryChange Expiry { get; init; }
+}
 
 /// <param name="Error">Ends the attempt. After <see cref="KvErrorCode.PreconditionFailed"/> another one may succeed.</param>
 public sealed record TransactionResponse(KvError? Error) : Message

@@ -16,6 +16,8 @@ internal readonly struct PackedEvent(ReadOnlyMemory<byte> bytes)
         chunk.Block(one.Context is null ? default : one.Context.Token.Span);
         chunk.VarInt((ulong)one.Kind);
         chunk.VarInt(one.IsIndeterminate ? 1UL : 0);
+        chunk.VarInt((ulong)one.Expiry);
+        chunk.VarInt((ulong)one.Connection);
         return new PackedEvent(chunk.Written[start..]);
     }
 
@@ -36,6 +38,8 @@ internal readonly struct PackedEvent(ReadOnlyMemory<byte> bytes)
         return new KeyEvent((KeyEventKind)input.VarInt(), key, tag is "" ? null : tag, token is [] ? null : new CausalContext(token))
         {
             IsIndeterminate = input.VarInt() == 1,
+            Expiry = (ExpiryChange)input.VarInt(),
+            Connection = (long)input.VarInt(),
         };
     }
 }

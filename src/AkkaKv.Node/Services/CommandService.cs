@@ -81,7 +81,7 @@ internal sealed class CommandService(
     {
         var operation = new CommandOperation(command, isResp3);
         GatewayOperationResponse done = await AskAsync(key, operation, ForEvents(options));
-        Observe(key, operation, done.Result, done.Receipt);
+        Observe(key, operation, done.Result, done.Receipt, options.Connection);
         return done.Result.ValueOrDefault is { } result ? new CommandReply(result.Reply, result.SiblingsReplaced) : done.Result.Error!;
     }
 
@@ -128,7 +128,7 @@ internal sealed class CommandService(
             ref PipelinedCommand command = ref commands.AsSpan()[at];
             (command.Reply, command.SiblingsReplaced, command.Error) = (result?.Reply, result?.SiblingsReplaced ?? 0, error);
             if (events.IsActive || traffic.Keys is not null)
-                Observe(new EntryKey(bucket, command.Key), run[at].Operation, done.Results[at], done.Receipts?[at]);
+                Observe(new EntryKey(bucket, command.Key), run[at].Operation, done.Results[at], done.Receipts?[at], options.Connection);
         }
 
         span?.End(done.Results[0] == default ? OperationResult.Nothing : done.Results[0]);
@@ -144,27 +144,34 @@ internal sealed class CommandService(
     public ICommandTransaction Begin(AttemptOptions attempt) => attempt.Path == AttemptPath.Ordered
         ? BeginOrdered(attempt)
         : new UnorderedTransaction(
-            runtime, gateways, attempt with { Options = ForEvents(attempt.Options) }, _settings.Limits.ValueBytesMax, Observe);
+            runtime, gateways, attempt with { Options = ForEvents(attempt.Options) }, _settings.Limits.ValueBytesMax, ObserverOf(attempt));
 
     public IBlockedTransaction BeginOrdered(AttemptOptions attempt) => new NodeTransaction(
-        runtime, gateways, attempt with { Options = ForEvents(attempt.Options) }, _observe ??= Observe)
+        runtime, gateways, attempt with { Options = ForEvents(attempt.Options) }, ObserverOf(attempt))
     {
         HasPieces = ring()?.Formats >= FormatLevel.ParallelCommits,
     };
 
     public void Serve(ProgramRunner run) => Programs.RunOfFacade = run;
 
-    private void Observe(TransactionResponse commit)
+    // An attempt with options of its own shares no commit, so all changes are those of its connection.
+    private Action<TransactionResponse> ObserverOf(AttemptOptions attempt) =>
+        attempt.Options.Connection == 0 ? _observe ??= ObserverOf(connection: 0) : ObserverOf(attempt.Options.Connection);
+
+    private Action<TransactionResponse> ObserverOf(long connection) => commit => Observe(commit, connection);
+
+    private void Observe(TransactionResponse commit, long connection)
     {
-        foreach ((EntryKey key, KeyEventKind kind, WriteReceipt? receipt, long version) in commit.Changes)
+        foreach (KeyChange change in commit.Changes)
         {
+            (EntryKey key, KeyEventKind kind, WriteReceipt? receipt, long version) = change;
             traffic.Keys?.Add(key, kind == KeyEventKind.Delete ? 0 : null);
             if (!events.IsActive)
                 continue;
             WriteReceipt written = version > 0
                 ? StrongKeys.ReceiptOf(key, new StepResult(kind == KeyEventKind.Delete ? 0 : version))
                 : receipt ?? new WriteReceipt(Tag: null, Context: null, kind == KeyEventKind.Delete ? 0 : 1, Quorum: null);
-            events.Record(kind, key, commit.Error is { } error ? error : written);
+            events.Record(kind, key, commit.Error is { } error ? error : written, connection, change.Expiry);
         }
     }
 
@@ -183,14 +190,18 @@ internal sealed class CommandService(
     private GatewayRunResponse Stopped(RunCommand[] run) =>
         new([.. run.Select(one => gateways.Stopped(one.Operation.IsRead ? KvOutcome.NotAttempted : KvOutcome.Indeterminate))]);
 
-    private void Observe(EntryKey key, CommandOperation operation, KvResult<OperationResult> done, WriteReceipt? receipt)
+    private void Observe(EntryKey key, CommandOperation operation, KvResult<OperationResult> done, WriteReceipt? receipt, long connection)
     {
         if (done.Error is { } error)
             events.Record(operation.Deletes ? KeyEventKind.Delete : KeyEventKind.Put, key, error);
         if (done.ValueOrDefault is not { } result)
             return;
         if (result.Change is { } kind && events.IsActive)
-            events.Record(kind, key, receipt ?? new WriteReceipt(Tag: null, Context: null, result.Siblings, Quorum: null));
+        {
+            receipt ??= new WriteReceipt(Tag: null, Context: null, result.Siblings, Quorum: null);
+            events.Record(kind, key, receipt, connection, operation.ExpiryChange);
+        }
+
         traffic.Keys?.Add(key, result.Change == KeyEventKind.Delete ? 0
             : operation.Overwrites ? operation.Parts.Skip(2).Max(static part => part.Length) : null);
     }

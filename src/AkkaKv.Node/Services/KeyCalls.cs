@@ -111,7 +111,7 @@ internal sealed class KeyCalls(NodeService node, INodeRuntime runtime, GatewayCa
             UploadVerb? upload = ask is PutCall sent ? UploadStep.VerbOf(sent.Put.ContentType, sent.Put.Value) : null;
             if (upload is not (null or UploadVerb.Commit))
                 return result;
-            events.Record(upload is null ? kind : KeyEventKind.Put, key, result);
+            events.Record(upload is null ? kind : KeyEventKind.Put, key, result, ask is PutCall own ? own.Options.Connection : 0);
             if (node.Traffic.Keys is { } keys && result.IsSuccess)
                 keys.Add(key, kind == KeyEventKind.Update ? null : ask is PutCall call ? call.Put.Value.Length : 0);
             node.Readiness.Siblings.Observe(key, hashed?.Hash ?? 0, result);

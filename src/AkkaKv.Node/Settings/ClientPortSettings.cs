@@ -9,6 +9,8 @@ internal static class ClientPortSettings
             "Where a server listens for Redis clients; by default it does not. Set it on all nodes or on none."),
         new("Node:RedisCluster", "false", SettingRule.OneOf("true", "false"),
             "The nodes appear as a Redis Cluster, so that its clients find all of them. Set it on all nodes or on none."),
+        new("Node:RedisVersion", "7.0.0", SettingRule.OneOf("7.0.0", "7.4.0"),
+            "The version in HELLO and INFO. The client caches of redis-py and Jedis need 7.4.0. It changes no command."),
         new("Node:SentinelListen", null, SettingRule.AddressPort,
             "Where a server calls itself a Redis Sentinel, for clients that refuse one on a Redis port. Set it on all nodes or on none."),
         new("Node:SentinelNames", "mymaster", SettingRule.Text,

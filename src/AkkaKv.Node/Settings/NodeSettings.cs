@@ -151,6 +151,9 @@ public sealed record LocalNodeOptions
 
     /// <summary>The masters that it lists as a Sentinel, separated by commas.</summary>
     internal string SentinelNames { get; init; } = "";
+
+    /// <summary>The version that Redis clients are shown.</summary>
+    internal string RedisVersion { get; init; } = "7.0.0";
 }
 
 /// <summary>The kinds of stores.</summary>

@@ -146,6 +146,7 @@ internal sealed class OptionsBuilder
             CommandsNeedMajority = bool.Parse(values["Node:CommandsNeedMajority"].Text),
             RedisClusterEndpoint = isCluster ? announced : null,
             RedisEndpoint = announced,
+            RedisVersion = values["Node:RedisVersion"].Text,
             SentinelListen = sentinel,
             SentinelNames = values["Node:SentinelNames"].Text,
             MemcachedListen = ClientListen("Node:MemcachedListen", "--memcached-port"),

@@ -17,9 +17,13 @@ internal sealed class EventLog(INodeRuntime runtime, NodeId self, Action<Address
     public void Take(EventsWanted wanted) => _isActive = wanted.AreWanted;
 
     /// <summary>Records a write that has ended, unless it certainly had no effect. Call it before its client gets the result.</summary>
-    public void Record(KeyEventKind kind, EntryKey key, KvResult<WriteReceipt> result)
+    public void Record(KeyEventKind kind, EntryKey key, KvResult<WriteReceipt> result, long connection = 0, ExpiryChange expiry = default)
     {
-        if (!_isActive || KeyWritten.Of(kind, key, result) is not { } written || runtime.TryPost(_actor, written))
+        if (!_isActive || KeyWritten.Of(kind, key, result) is not { } written)
+            return;
+        if (connection != 0 || expiry != ExpiryChange.None)
+            written = new KeyWritten(written.Event with { Connection = connection, Expiry = expiry });
+        if (runtime.TryPost(_actor, written))
             return;
         _isActive = false;
         postAlways(_actor, new EventsDropped());

@@ -12,12 +12,20 @@ internal sealed class ClientTracking(RedisClient client, TrackingOptions options
 {
     public const string Channel = "__redis__:invalidate";
 
+    private const int KeysPerMessage = 1024;
+
     public RedisClient Client => client;
 
     public TrackingOptions Options { get; set; } = options;
 
     /// <summary>CLIENT CACHING has made an exception for the next command or transaction.</summary>
     public bool HasException { get; set; }
+
+    /// <summary>The running scripts whose reads it may cache. Only its own commands use this.</summary>
+    public HashSet<Request> Scripts { get; } = [];
+
+    /// <summary>The <see cref="RecentWrites.Now"/> before those scripts began.</summary>
+    public long ScriptsBeganAt { get; set; }
 
     /// <summary>It has read them since their last invalidation.</summary>
     public HashSet<byte[]> Keys { get; } = new(BytesComparer.Instance);
@@ -37,12 +45,14 @@ internal sealed class ClientTracking(RedisClient client, TrackingOptions options
 
     /// <param name="key">Null for all.</param>
     /// <returns>No reply for a connection that cannot tell messages from replies.</returns>
-    public static Reply MessageFor(RedisClient receiver, byte[]? key)
+    public static Reply MessageFor(RedisClient receiver, byte[]? key) =>
+        MessageWith(receiver, key is null ? receiver.Resp.Null : Reply.Bulks([key]));
+
+    /// <summary>Invalidates all its <see cref="Keys"/> by name. One push takes them, because many could overflow the queue.</summary>
+    public void SendNames()
     {
-        Reply keys = key is null ? receiver.Resp.Null : Reply.Bulks([key]);
-        return receiver.Resp.IsThree ? receiver.Resp.Push("invalidate", keys)
-            : receiver.IsOnlySubscriber ? Reply.Array("message", Channel, keys)
-            : Reply.None;
+        if (Keys.Count > 0 && Receiver is { } receiver)
+            receiver.Output.Push(Reply.Join([.. Keys.Chunk(KeysPerMessage).Select(some => MessageWith(receiver, Reply.Bulks(some)))]));
     }
 
     public void Send(byte[]? key)
@@ -52,4 +62,8 @@ internal sealed class ClientTracking(RedisClient client, TrackingOptions options
         else if (client.Resp.IsThree)
             client.Output.Push(client.Resp.Push("tracking-redir-broken", Options.Redirect));
     }
+
+    private static Reply MessageWith(RedisClient receiver, Reply keys) => receiver.Resp.IsThree ? receiver.Resp.Push("invalidate", keys)
+        : receiver.IsOnlySubscriber ? Reply.Array("message", Channel, keys)
+        : Reply.None;
 }

@@ -17,6 +17,7 @@ internal sealed class KeyTracker(RedisNode node)
     private readonly HashSet<ClientTracking> _clients = [];
     private readonly HashSet<ClientTracking> _broadcasts = [];
     private readonly Dictionary<byte[], HashSet<ClientTracking>> _readers = new(BytesComparer.Instance);
+    private readonly RecentWrites _recent = new();
     private long _bytes;
     private volatile bool _isWatching;
 
@@ -67,13 +68,33 @@ internal sealed class KeyTracker(RedisNode node)
         }
     }
 
+    /// <summary>Call it before a script begins whose reads the client may cache.</summary>
+    public void NoteScript(ClientTracking tracking, Request script)
+    {
+        tracking.Scripts.Add(script);
+        lock (_lock)
+            tracking.ScriptsBeganAt = _recent.Now;
+    }
+
+    /// <summary>A transaction may fetch a key before its script asks for it, so the event of a later write may have passed.</summary>
+    public void NoteReadOfScript(ClientTracking tracking, byte[] key)
+    {
+        lock (_lock)
+        {
+            if (!tracking.Keys.Contains(key) && !_broadcasts.Contains(tracking)
+                && _recent.MayHave(key, tracking.ScriptsBeganAt, exceptConnection: tracking.Client.Id))
+                tracking.Delayed.Add(key);
+            NoteRead(tracking, key);
+        }
+    }
+
     /// <summary>The event of its own write would come after the reply, when the client may already have asked its cache.</summary>
     /// <param name="key">Null for all.</param>
     public void NoteWrite(ClientTracking tracking, byte[]? key)
     {
         lock (_lock)
         {
-            if (key is null || Forget(tracking, key))
+            if (key is null || (!tracking.Options.NoLoop && Forget(tracking, key)))
                 tracking.Delayed.Add(key);
         }
     }
@@ -101,17 +122,19 @@ internal sealed class KeyTracker(RedisNode node)
         }
     }
 
-    public void Invalidate(EntryKey key)
+    /// <param name="connection">The writer, if it has NOLOOP. It keeps tracking the key, since it may cache what it wrote.</param>
+    public void Invalidate(EntryKey key, long connection = 0)
     {
         if (!_isWatching || !RedisDatabases.Contains(key.Bucket))
             return;
         byte[] name = key.Name.ToArray();
         lock (_lock)
         {
+            _recent.Add(name, connection);
             IEnumerable<ClientTracking> listening = _broadcasts.Where(one => one.Options.Prefixes.Any(prefix => name.StartsWith(prefix)));
             foreach (ClientTracking tracking in listening.Concat(_readers.GetValueOrDefault(name) ?? []).ToArray())
             {
-                if (!tracking.Client.Login.Allows(Permissions.Read, key.Bucket, name))
+                if (tracking.Client.Id == connection || !tracking.Client.Login.Allows(Permissions.Read, key.Bucket, name))
                     continue;
                 Forget(tracking, name);
                 if (!tracking.Unanswered.TryGetValue(name, out byte[]? read))
@@ -125,11 +148,17 @@ internal sealed class KeyTracker(RedisNode node)
     public void InvalidateAll()
     {
         lock (_lock)
+        {
+            _recent.AddAll();
             Array.ForEach([.. _clients], InvalidateAll);
+        }
     }
 
+    // Lettuce cannot handle the null that means all keys, so their names precede it.
     private void InvalidateAll(ClientTracking tracking)
     {
+        tracking.SendNames();
+        tracking.Delayed.AddRange(tracking.Unanswered.Where(tracking.Keys.Contains));
         ForgetAll(tracking);
         tracking.Send(key: null);
         if (tracking.Unanswered.Count > 0)
@@ -178,7 +207,7 @@ internal sealed class KeyTracker(RedisNode node)
             }
 
             foreach (KeyEvent written in page.Events)
-                Invalidate(written.Key!);
+                Invalidate(written.Key!, written.IsIndeterminate ? 0 : written.Connection);
         }
     }
 }

@@ -71,9 +71,18 @@ internal sealed class KeyspaceNotifier(IKeyWatcher watcher, ILegacyRelay relay, 
                 }
             }
 
-            // The store does not know the command of a write.
             foreach (KeyEvent one in page.Events)
-                Publish(one.Key!, one.Kind switch { KeyEventKind.Put => "set", KeyEventKind.Delete => "del", _ => "update" });
+                Publish(one.Key!, NameOf(one));
         }
     }
+
+    // An event does not have the command of its write.
+    private static string NameOf(KeyEvent written) => written switch
+    {
+        { Kind: KeyEventKind.Delete } => "del",
+        { Expiry: ExpiryChange.Set } => "expire",
+        { Expiry: ExpiryChange.Removed } => "persist",
+        { Kind: KeyEventKind.Put } => "set",
+        _ => "update",
+    };
 }

@@ -16,6 +16,8 @@ namespace AkkaKv.Redis.Clients;
 /// <summary>What all Redis clients of one node share. It also serves the calls of other nodes.</summary>
 internal sealed class RedisNode
 {
+    public const string DefaultVersion = "7.0.0";
+
     private static readonly TimeSpan LoginReviewPeriod = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan FormatsPatience = TimeSpan.FromSeconds(4);
 
@@ -41,6 +43,7 @@ internal sealed class RedisNode
         Scripts = new NodeScripts(Peers, scripts ?? new(), clock);
         (Expiries, Counts) = (new ExpiryNotifier(this), new CommandCounts(clock));
         (LiveNodes, Tracker) = (new LiveNodes(this), new KeyTracker(this));
+        Announcer = new MasterAnnouncer(this);
         Keyspace = new KeyspaceCounts(api as IBucketCounter, clock);
         Access = api.Access is { RequiresLogin: true } access ? access : null;
     }
@@ -64,7 +67,12 @@ internal sealed class RedisNode
     /// <summary>Null when the node has no address for Redis clients.</summary>
     public SentinelOptions? Sentinel { get; init; }
 
+    /// <summary>Clients choose their commands by this number.</summary>
+    public string Version { get; init; } = DefaultVersion;
+
     public LiveNodes LiveNodes { get; }
+
+    public MasterAnnouncer Announcer { get; }
 
     public KeyTracker Tracker { get; }
 

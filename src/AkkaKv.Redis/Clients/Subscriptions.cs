@@ -16,6 +16,8 @@ internal enum TopicKind
 /// <summary>A channel, or a pattern of channels.</summary>
 internal readonly record struct Topic(byte[] Name, TopicKind Kind)
 {
+    public static Topic SwitchMaster { get; } = new([.. "+switch-master"u8], TopicKind.Channel);
+
     public bool IsPattern => Kind == TopicKind.Pattern;
 
     /// <summary>Only these topics start keyspace notifications, so that the pattern * does not.</summary>
@@ -23,6 +25,9 @@ internal readonly record struct Topic(byte[] Name, TopicKind Kind)
 
     /// <summary>All its channels begin with these bytes.</summary>
     public ReadOnlySpan<byte> Prefix => IsPattern && Name.AsSpan().IndexOfAny(@"*?[\"u8) is >= 0 and var end ? Name.AsSpan(0, end) : Name;
+
+    /// <summary>Such a subscription gets only a Sentinel's messages, and any other only those of applications.</summary>
+    public bool IsOfSentinel(RedisClient subscriber) => subscriber.IsSentinel || Equals(SwitchMaster);
 
     public bool Equals(Topic other) => Kind == other.Kind && Name.SequenceEqual(other.Name);
 
@@ -145,16 +150,37 @@ internal sealed class Subscriptions
             return Push(new Topic(channel, TopicKind.Shard), new EntryKey(Bucket, channel), "smessage", name, body);
     }
 
+    /// <returns>The number of subscriptions that got the message.</returns>
+    public int AnnounceSwitch(byte[] message)
+    {
+        (Reply name, Reply body) = (Reply.Bulk(Topic.SwitchMaster.Name), Reply.Bulk(message));
+        lock (_lock)
+        {
+            return Push(Topic.SwitchMaster, subject: null, "message", name, body)
+                + SwitchPatterns().Sum(pattern => Push(pattern, subject: null, "pmessage", Reply.Bulk(pattern.Name), name, body));
+        }
+    }
+
+    /// <summary>The receivers of <see cref="AnnounceSwitch"/>.</summary>
+    public RedisClient[] SwitchListeners()
+    {
+        lock (_lock)
+        {
+            return [.. SwitchPatterns().Append(Topic.SwitchMaster)
+                .SelectMany(topic => _clients.GetValueOrDefault(topic)?.Where(topic.IsOfSentinel) ?? [])];
+        }
+    }
+
     public byte[][] NamesOf(TopicKind kind)
     {
         lock (_lock)
-            return [.. _clients.Keys.Where(topic => topic.Kind == kind).Select(static topic => topic.Name)];
+            return [.. _clients.Keys.Where(topic => topic.Kind == kind && CountOf(topic) > 0).Select(static topic => topic.Name)];
     }
 
     public int CountOf(Topic topic)
     {
         lock (_lock)
-            return _clients.GetValueOrDefault(topic)?.Count ?? 0;
+            return _clients.GetValueOrDefault(topic)?.Count(client => !topic.IsOfSentinel(client)) ?? 0;
     }
 
     /// <summary>The subscriptions to a channel, with those to its patterns.</summary>
@@ -175,15 +201,18 @@ internal sealed class Subscriptions
         Array.ForEach(clients, static client => client.Output.Abort());
     }
 
-    /// <param name="subject">Only users that may read it now get the message.</param>
-    private int Push(Topic topic, EntryKey subject, params Reply[] parts)
+    private Topic[] SwitchPatterns() => [.. _patterns.Where(static pattern => Glob.Matches(pattern.Name, Topic.SwitchMaster.Name))];
+
+    /// <param name="subject">Only users that may read it now get the message. Null for the message of a Sentinel.</param>
+    private int Push(Topic topic, EntryKey? subject, params Reply[] parts)
     {
         (Reply? ofTwo, Reply? ofThree) = (default, default);
         RedisClient[] clients = [.. _clients.GetValueOrDefault(topic) ?? []];
         int receivers = 0;
         foreach (RedisClient client in clients)
         {
-            if (!client.Login.Allows(Permissions.Read, subject.Bucket, subject.Name.Span))
+            if (topic.IsOfSentinel(client) != (subject is null)
+                || (subject is not null && !client.Login.Allows(Permissions.Read, subject.Bucket, subject.Name.Span)))
                 continue;
             receivers++;
             RespVersion resp = client.Resp;

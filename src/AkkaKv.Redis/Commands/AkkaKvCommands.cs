@@ -49,7 +49,7 @@ internal static class AkkaKvCommands
 
         // The node checks the numbers against the bucket's N, as it does for any key.
         RedisException.Unless(await client.Node.Api.PlacementAsync(client.KeyOf(request[0]), options, CancellationToken.None));
-        client.Options = options;
+        client.Options = options with { Connection = client.Options.Connection };
         return Reply.Ok;
     }
 

@@ -81,6 +81,7 @@ internal static class Authorization
             AccessScope.Keys => MissingOnKeys(client, user, rule, command, request),
             AccessScope.Channels when request.Name is "publish" or "spublish" =>
                 Unless(user.Has(needed, Subscriptions.Bucket, request[1]), Subscriptions.Bucket),
+            AccessScope.Channels when client.IsSentinel => null, // It gets no messages of applications.
             AccessScope.Channels => Unless(ChannelCommands.TopicsOf(request).All(topic => MaySubscribe(user, topic)), Subscriptions.Bucket),
             AccessScope.SomeKeys => Unless(HasOnSomeKeys(user, needed, client.Bucket), client.Bucket),
             AccessScope.Database => Unless(user.Has(needed, client.Bucket, key: default), client.Bucket),
@@ -117,7 +118,8 @@ internal static class Authorization
 
     // Clients subscribe to these by themselves: when they connect, at a Sentinel, and for their cache.
     private static bool IsConfigurationChannel(Topic topic) => Encoding.Latin1.GetString(topic.Name)
-        is "__Booksleeve_MasterChanged" or "+switch-master" or "+sentinel" or ClientTracking.Channel;
+        is "__Booksleeve_MasterChanged" or "+switch-master" or "+sentinel" or ClientTracking.Channel
+        or "+slave" or "+sdown" or "-sdown" or "+reboot" or "+slave-reconf-done" or "+replica-reconf-done";
 
     private static bool HasOnSomeKeys(Principal user, Permissions needed, string bucket) =>
         user.Grants.Any(grant => grant.Permissions.HasFlag(needed) && (grant.Bucket ?? bucket) == bucket);

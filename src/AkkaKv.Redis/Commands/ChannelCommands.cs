@@ -41,7 +41,11 @@ internal static class ChannelCommands
         List<Reply> confirmations = [];
         foreach (Topic topic in TopicsOf(request))
         {
-            if (topic.IsKeyspace)
+            if (topic.IsOfSentinel(client))
+            {
+                await client.Node.Announcer.SubscribeAsync(() => confirmations.Add(client.Node.Subscriptions.Add(client, topic)));
+            }
+            else if (topic.IsKeyspace)
             {
                 await client.Node.Notifier.SubscribeAsync(() => confirmations.Add(client.Node.Subscriptions.Add(client, topic)));
                 client.Node.Expiries.Start();

@@ -5,9 +5,6 @@ namespace AkkaKv.Redis.Commands;
 
 internal static class ConnectionCommands
 {
-    /// <summary>Clients choose their commands by this number.</summary>
-    public const string RedisVersion = "7.0.0";
-
     public static NodeCommand[] All =>
     [
         NodeCommand.Immediate("ping", -1, Ping),
@@ -66,7 +63,7 @@ internal static class ConnectionCommands
             throw Authorization.WithoutLogin(client, request);
         (client.Resp, client.Name) = (new RespVersion(version == 3), name);
         return client.Resp.Map(
-            "server", "redis", "version", RedisVersion, "proto", version, "id", client.Id, "mode", client.Mode, "role", "master",
+            "server", "redis", "version", client.Node.Version, "proto", version, "id", client.Id, "mode", client.Mode, "role", "master",
             "modules", Reply.Array());
     }
 

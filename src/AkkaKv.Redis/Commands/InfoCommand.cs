@@ -64,7 +64,7 @@ internal static class InfoCommand
         TimeSpan uptime = client.Node.Clock.GetElapsedTime(client.Node.StartedAt);
         return
         [
-            $"redis_version:{ConnectionCommands.RedisVersion}", $"redis_mode:{client.Mode}", "server_name:akkakv",
+            $"redis_version:{client.Node.Version}", $"redis_mode:{client.Mode}", "server_name:akkakv",
             $"akkakv_node:{client.Node.Members.Self}", $"os:{RuntimeInformation.RuntimeIdentifier}", $"arch_bits:{nint.Size * 8}",
             $"process_id:{Environment.ProcessId}", $"run_id:{RunId}",
             $"tcp_port:{(IPEndPoint.TryParse(client.LocalAddress, out IPEndPoint? local) ? local.Port : 0)}",

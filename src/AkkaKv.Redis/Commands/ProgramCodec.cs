@@ -37,7 +37,9 @@ internal static class ProgramCodec
     public static ReadOnlyMemory<byte> Encode(RedisClient client, ProgramKind kind, IReadOnlyList<Request> requests)
     {
         long bytes = requests.Sum(static request => request.Bytes);
-        if (bytes > AttemptOptions.ProgramBytesMax || client.Login.Principal is not { } user)
+
+        // Only this node can track the keys that a script reads.
+        if (bytes > AttemptOptions.ProgramBytesMax || client.Tracking?.Scripts.Count > 0 || client.Login.Principal is not { } user)
             return default;
         var output = new ArrayBufferWriter<byte>((int)bytes);
         output.Write([(byte)kind, (byte)client.Database, (byte)(client.Resp.IsThree ? 3 : 2), (byte)(client.Login.IsRequired ? 1 : 0)]);

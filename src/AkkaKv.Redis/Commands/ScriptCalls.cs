@@ -11,6 +11,9 @@ internal sealed class ScriptCalls(RedisClient client, LockAccess locks, bool isR
     /// <summary>For the <see cref="KeyForecast"/>: the keys of its commands, up to one more than that takes. Null keeps none.</summary>
     public HashSet<byte[]>? Used { get; init; }
 
+    /// <summary>Null unless the client may cache what the script reads.</summary>
+    public ClientTracking? Tracking { get; init; }
+
     /// <inheritdoc cref="ScriptRun.Call"/>
     public ValueTask<Reply> Run(Request request, RespVersion resp) => RunAsync(request, resp, needsReply: true);
 
@@ -25,6 +28,8 @@ internal sealed class ScriptCalls(RedisClient client, LockAccess locks, bool isR
         client.Resp = resp;
         if (OnEmptyName(request) is { } absent)
             return absent;
+        if (Tracking is { } tracking)
+            TrackingCommands.NoteCall(tracking, request);
         if (!needsReply && !isOnLock && Atomic.TryDefer(client, request))
             return 0;
         Reply reply =

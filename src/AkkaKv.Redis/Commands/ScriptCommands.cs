@@ -55,6 +55,7 @@ internal static class ScriptCommands
             var calls = new ScriptCalls(client, locks, isReadOnly || script.Writes is false)
             {
                 Used = script.Forecast.WantsLesson() ? new(BytesComparer.Instance) : null,
+                Tracking = client.Tracking?.Scripts.Contains(request) is true ? client.Tracking : null,
             };
             var run = new ScriptRun(script, keys, arguments, resp)
             {

@@ -26,6 +26,8 @@ internal static class SentinelCommands
             ("myid", 2) => _ => ClusterCommands.IdOf(client.Node.Members.Self),
             _ => throw RedisException.Subcommand(request),
         };
+        if (request.Count == 3)
+            client.Node.LiveNodes.Names.Add(request[2]);
         return await client.Node.LiveNodes.FindAsync() is [_, ..] live ? describe(live) : throw RedisException.NoPrimary;
     }
 

@@ -15,6 +15,7 @@ internal static class TrackingCommands
     public static int Note(ClientTracking tracking, IReadOnlyList<Request> requests, int next)
     {
         Transaction transaction = tracking.Client.Transaction;
+        tracking.Scripts.Clear();
         do
         {
             Request request = requests[next++];
@@ -28,17 +29,36 @@ internal static class TrackingCommands
         return next;
     }
 
+    /// <summary>Notes the keys of a command that one of the <see cref="ClientTracking.Scripts"/> is about to run.</summary>
+    public static void NoteCall(ClientTracking tracking, Request request)
+    {
+        (KeyTracker tracker, bool writes) = (tracking.Client.Node.Tracker, CommandTable.Find(request).Writes);
+        foreach (byte[] key in CommandTable.KeysIn(request))
+        {
+            if (writes)
+                tracker.NoteWrite(tracking, key);
+            else
+                tracker.NoteReadOfScript(tracking, key);
+        }
+    }
+
     private static bool IsScript(Request request) => request.Name.StartsWith("eval", StringComparison.Ordinal);
 
     private static bool MayShareRun(Request request) =>
         IsScript(request) || CommandTable.ByName.GetValueOrDefault(request.Name) is KeyCommand { TimeoutIndex: 0 };
 
-    // A script may run on another node, so it counts as a reader and a writer of the keys that it names.
+    // A script whose reads are not cached may run on another node, so it counts as a writer of the keys that it names.
     private static void Note(ClientTracking tracking, Request request)
     {
         KeyTracker tracker = tracking.Client.Node.Tracker;
         bool writes = request.Name is "eval" or "evalsha" || CommandTable.ByName.GetValueOrDefault(request.Name) is { Writes: true };
         bool caches = (!writes || IsScript(request)) && tracking.HasException == (tracking.Options.Mode == "optin");
+        if (caches && IsScript(request))
+        {
+            tracker.NoteScript(tracking, request);
+            return;
+        }
+
         if (request.Name is "flushdb" or "flushall")
             tracker.NoteWrite(tracking, key: null);
         foreach (byte[] key in CommandTable.KeysIn(request))
@@ -72,6 +92,7 @@ internal static class TrackingCommands
                 throw RedisException.Syntax;
         }
 
+        client.Options = client.Options with { Connection = client.Tracking is { Options.NoLoop: true } ? client.Id : 0 };
         return Reply.Ok;
     }
 

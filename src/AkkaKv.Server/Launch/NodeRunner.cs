@@ -29,6 +29,7 @@ internal sealed class NodeRunner(NodeSettings options, NodeHostFactory factory, 
     private readonly RedisFacade _redis = new(options.Node.RedisClusterEndpoint)
     {
         ScriptTimeout = TimeSpan.FromMilliseconds(options.Limits.ScriptTimeoutMillis),
+        Version = options.Node.RedisVersion,
         Sentinel = options.Node is { RedisEndpoint: { } own } node
             ? new(own.Host, own.Port, node.SentinelListen?.Port ?? 0, node.SentinelNames.Split(',', StringSplitOptions.TrimEntries))
             : null,
@@ -139,6 +140,7 @@ internal sealed class NodeRunner(NodeSettings options, NodeHostFactory factory, 
         using var atOnce = CancellationTokenSource.CreateLinkedTokenSource(signals.Second, app.Lifetime.ApplicationStopping);
         try
         {
+            await _redis.MoveClientsAsync(atOnce.Token);
             if (signals.First.IsCompleted && options.Node.LeaveOnStop && service.IsOpen)
                 await LeaveAsync(service, log, atOnce.Token);
             if (service.IsOpen && !stopping.Task.IsCompleted)

@@ -65,6 +65,7 @@ internal static class WatchMessages
         Tag = one.Tag ?? "",
         Context = Fields.Opaque(one.Context?.Token ?? default),
         IsIndeterminate = one.IsIndeterminate,
+        ExpiryChange = (uint)one.Expiry,
     };
 
     private static KeyEvent FromProto(V1.KeyEvent one)
@@ -74,6 +75,10 @@ internal static class WatchMessages
         Fields.Require(one.Context.Length <= CausalContext.TokenBytesMax, "a context has a valid length", one.Context.Length);
         string? tag = one.Tag.Length == 0 ? null : Fields.TextOf(one.Tag, TagCharsMax, "a tag has at most 256 characters");
         CausalContext? context = one.Context.IsEmpty ? null : new(one.Context.Memory);
-        return new(kind, new EntryKey(one.Bucket, one.Name.Memory), tag, context) { IsIndeterminate = one.IsIndeterminate };
+        return new(kind, new EntryKey(one.Bucket, one.Name.Memory), tag, context)
+        {
+            IsIndeterminate = one.IsIndeterminate,
+            Expiry = (ExpiryChange)Fields.IntOf(one.ExpiryChange, 0, (int)ExpiryChange.Removed, "an expiry is set or removed"),
+        };
     }
 }

@@ -16,6 +16,66 @@ public sealed class FailoverTests(ITestOutputHelper output)
         Settings = [.. RedisCluster.Shape.Settings, "--Cluster:WithoutMajority=refuse"],
     };
 
+    [Fact]
+    [Trait(Tier.Name, Tier.Full)]
+    public Task Clients_that_only_listen_lose_no_call_in_a_rolling_restart_and_leave_a_killed_node() => ProcessCluster.RunAsync(output, Shape, async cluster =>
+    {
+        int[] ports = [.. cluster.Nodes.Select(node => node.ClientPort())];
+        await using ListeningClient once = new("asks-once", ports, "subscribe +switch-master"),
+            jedis = new("like-jedis", ports, "subscribe +switch-master") { AsksAgain = true };
+        await using var lettuce = new ListeningClient(
+            "like-lettuce", [.. cluster.Nodes.Select(node => node.ClientPort(SentinelListen))], "psubscribe *", TimeSpan.FromSeconds(5));
+        ListeningClient[] clients = [once, jedis, lettuce];
+        foreach (NodeProcess node in cluster.Nodes)
+        {
+            await SettleAsync();
+            (await node.TerminateAsync()).ShouldBe(0);
+            clients.ShouldAllBe(client => client.Master != node.ClientPort());
+            await node.RestartAsync();
+            await cluster.WaitWholeAsync();
+        }
+
+        await SettleAsync();
+        clients.SelectMany(client => client.Errors).ShouldBeEmpty();
+        output.WriteLine($"{clients.Sum(client => client.Writes)} calls without an error");
+
+        (int killed, var clock) = (once.Master, Stopwatch.StartNew());
+        await cluster.Nodes.Single(node => node.ClientPort() == killed).KillAsync();
+        foreach (ListeningClient client in clients)
+        {
+            int before = client.Writes + 1;
+            await Wait.UntilAsync($"{client.Name} writes again", () => client.Master != killed && client.Writes > before);
+            output.WriteLine($"{client.Name} writes again after {clock.Elapsed}");
+        }
+
+        Task SettleAsync() => Task.WhenAll(
+            from client in clients
+            let before = client.Writes
+            select Wait.UntilAsync($"{client.Name} writes and listens", () => client.Subscriptions == 3 && client.Writes > before + 100));
+    });
+
+    [Fact]
+    [Trait(Tier.Name, Tier.Full)]
+    public Task A_Sentinel_has_only_its_own_messages_and_names_no_stopping_node() => ProcessCluster.RunAsync(
+        output, Shape with { Settings = [.. Shape.Settings, "--Node:RedisVersion=7.4.0"] }, async cluster =>
+    {
+        using var asked = new RawClient(cluster.Nodes[0].ClientPort());
+        string address = asked.Ask("sentinel get-master-addr-by-name mymaster");
+        NodeProcess master = cluster.Nodes.Single(node => address == $"*2 $127.0.0.1 ${node.ClientPort()}"), other = cluster.Nodes.First(node => node != master);
+        using RawClient sentinel = new(other.ClientPort(SentinelListen)), app = new(other.ClientPort()), cache = new(other.ClientPort()), old = new(master.ClientPort());
+        Array.ForEach([sentinel, app], client => client.Ask("psubscribe *"));
+        cache.Pipeline("hello 3", "client tracking on", "get k")[0].ShouldContain("$server $redis $version $7.4.0");
+        old.Ask("publish news 1").ShouldBe(":1");
+
+        Task stopping = master.TerminateAsync();
+
+        sentinel.Read().ShouldStartWith($"*4 $pmessage $* $+switch-master $mymaster 127.0.0.1 {master.ClientPort()} 127.0.0.1 ");
+        old.Pipeline("sentinel get-master-addr-by-name mymaster", "publish news 2", "quit")[0].ShouldMatch($@"^\*2 \S+ \$(?!{master.ClientPort()})");
+        (app.Read(), app.Read()).ShouldBe(("*4 $pmessage $* $news $1", "*4 $pmessage $* $news $2"));
+        await stopping;
+        (cache.Read(), cache.Read()).ShouldBe((">2 $invalidate *1 $k", ">2 $invalidate _"));
+    });
+
     [ToolFact("node -e \"require('ioredis'); require('redis')\" && /usr/bin/python3 -c 'import redis'")]
     public Task Caches_follow_all_writes_and_Sentinel_clients_survive_their_node() => ProcessCluster.RunAsync(output, Shape, async cluster =>
     {
