@@ -42,6 +42,7 @@ public sealed record PageFetchResponse(ulong Ticket, bool IsDone) : Message
 }
 
 /// <summary>Describes the next entries of a tree.</summary>
+/// <param name="Last">The name of the last one, or any other before that of the following entry.</param>
 internal readonly record struct RangeDigest(int Count, ulong Digest, EntryName Last)
 {
     public static ReadOnlyMemory<byte> Encode(params IEnumerable<(EntryTree Tree, RankRange Range)> ranges)
@@ -51,7 +52,7 @@ internal readonly record struct RangeDigest(int Count, ulong Digest, EntryName L
         {
             output.VarInt((ulong)range.Count);
             output.UInt64(tree.Measure(range).Digest);
-            (range.End == tree.Count ? tree.Root.Last : EntryName.Of(tree[range.End - 1])).Write(ref output);
+            BoundOf(tree, range.End).Write(ref output);
         }
 
         return output.Written;
@@ -64,6 +65,18 @@ internal readonly record struct RangeDigest(int Count, ulong Digest, EntryName L
         while (input is { Left: > 0, Failed: false })
             all.Add(new RangeDigest(input.Count(int.MaxValue), input.UInt64(), EntryName.Read(ref input)));
         return input.Failed ? [] : all;
+    }
+
+    // A source's first response must come quickly, which it does not with a name of many megabytes. No path begins with 0xFF.
+    private static EntryName BoundOf(EntryTree tree, int end)
+    {
+        if (end == tree.Count)
+            return tree.Root.IsLastLong ? new(new byte[] { 0xFF }, dot: default) : tree.Root.Last;
+        VersionedValue last = tree[end - 1];
+        return last.Path.Length > SiblingSetCodec.ShortPathBytesMax && tree[end].Path is var next
+            && last.Path.Span.CommonPrefixLength(next.Span) + 1 is var distinct && distinct < next.Length
+                ? new(next[..distinct], dot: default)
+                : EntryName.Of(last);
     }
 }
 

@@ -1,4 +1,3 @@
-using System.Buffers.Text;
 using System.Text;
 using AkkaKv.Api;
 using AkkaKv.Api.Structures;
@@ -76,7 +75,8 @@ internal static class PartReader
         PartItem Show(int rank, DotView slot)
         {
             string? shown = kind == PartKind.List ? null : Encoding.UTF8.GetString(EntryPath.EndOf(slot.Path.Span).Name);
-            bool isOmitted = slot.Summary.LiveBytes > PartQuery.PageBytes && ValueReader.ValuesOf(slot) is not [{ IsCollection: false }];
+            bool isOmitted = kind != PartKind.Set && slot.Summary.LiveBytes > PartQuery.PageBytes
+                && ValueReader.ValuesOf(slot) is not [{ IsCollection: false }];
             ReadOnlyMemory<byte> json = isOmitted || kind == PartKind.Set ? default : ValueReader.Read(slot);
             return new PartItem(rank, shown, json) { IsOmitted = isOmitted, ExpiresAt = ExpiryOf(slot) };
         }
@@ -101,7 +101,7 @@ internal static class PartReader
                 break;
         }
 
-        string? next = items.Count > 0 && items.Count < end - start ? Base64Url.EncodeToString([(byte)kind, .. last.Span]) : null;
+        string? next = items.Count > 0 && items.Count < end - start ? PartCursor.Of(kind, order, last.Span) : null;
         return new ValuePart(kind, order.Count) { Items = items, NextCursor = next };
     }
 
@@ -118,14 +118,9 @@ internal static class PartReader
             return query.Reverse ? (start, end - skipped) : (start + skipped, end);
         }
 
-        var cursor = new byte[query.Cursor.Length];
-        if (Base64Url.DecodeFromChars(query.Cursor, cursor, out _, out int length) != default || length == 0 || cursor[0] != (byte)kind)
+        if (PartCursor.RankOf(query.Cursor, kind, order, query.Reverse) is not { } rank)
             return null;
-
-        // The first key after another is that key and a zero.
-        return query.Reverse
-            ? (start, Math.Min(end, order.RankOf(cursor.AsSpan(1..length))))
-            : (Math.Max(start, order.RankOf([.. cursor.AsSpan(1..length), 0])), end);
+        return query.Reverse ? (start, Math.Min(end, rank)) : (Math.Max(start, rank), end);
     }
 
     private static IEnumerable<Element> Backward(IChildOrder order, int start, int end)

@@ -94,7 +94,7 @@ internal sealed class EntryNode
         }
     }
 
-    private bool IsLastLong => _isLastCut || _last.Path.Length > WholePathBytesMax;
+    public bool IsLastLong => _isLastCut || _last.Path.Length > WholePathBytesMax;
 
     public static int BytesOf(VersionedValue entry) => RangeSummary.EntryOverheadBytes + entry.Path.Length + entry.Content.Payload.Length;
 

@@ -69,7 +69,7 @@ public sealed class SizeTests(ITestOutputHelper output, DefaultSizeCluster nodes
     public Task Members_of_16_MiB_are_copied_exported_and_read_after_a_restart(int database, char letter) => ProcessCluster.RunAsync(
         output, RedisCluster.Shape with { Settings = ["--Limits:RequestTimeoutMillis=30000"] }, async cluster =>
     {
-        string[] jobs = [.. "ab".Select(last => new string(letter, (16 << 20) - 1) + last)];
+        string[] jobs = [.. "ab".Select(first => first + new string(letter, (16 << 20) - 1))];
         using var client = new RawClient(cluster.Nodes[1].ClientPort());
         await cluster.Nodes[2].KillAsync();
         client.Ask($"select {database}");

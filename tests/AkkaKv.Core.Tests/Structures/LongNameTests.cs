@@ -1,5 +1,8 @@
+using AkkaKv.Api;
 using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Pages;
 using AkkaKv.Core.Ring;
+using AkkaKv.Core.Structures;
 using AkkaKv.Core.Tests.Harness;
 using AkkaKv.Core.Tests.Ordering;
 using AkkaKv.Core.Versions;
@@ -69,6 +72,41 @@ public sealed class LongNameTests
 
         Convert.ToHexString(path[2..6]).ShouldBe("85808001");
         EntryPath.NameAt(path, 2).ShouldBe((6, path.Length));
+    }
+
+    [Fact]
+    public void The_digests_of_a_catch_up_divide_long_members_by_short_names()
+    {
+        var key = new PagedKey(CountedPages.Tiny);
+        Array.ForEach([.. "abc"], first => key.Send($"zadd k 1 {first}{new string('j', 20_000)}"));
+
+        foreach (EntryTree tree in new[] { key.Set.Entries, key.Set.Entries.Index })
+        {
+            int[] ends = [.. Enumerable.Range(1, tree.Count)];
+            ReadOnlyMemory<byte> digests = RangeDigest.Encode(ends.Select(end => (tree, new RankRange(end - 1, end))));
+
+            digests.Length.ShouldBeLessThan(1000);
+            RangeDigest.Decode(digests).Select(part => tree.RankAfter(part.Last)).ShouldBe(ends);
+        }
+    }
+
+    [Theory]
+    [InlineData("sadd k", "srem k", false)]
+    [InlineData("sadd k", "srem k", true)]
+    [InlineData("zadd k 1", "zrem k", false)]
+    [InlineData("zadd k 1", "zrem k", true)]
+    public void A_page_that_ends_with_a_long_member_has_a_cursor_that_skips_none(string add, string remove, bool reverse)
+    {
+        var key = new PagedKey(CountedPages.Tiny);
+        Array.ForEach([.. "abc"], last => key.Send($"{add} {new string('j', PartQuery.PageBytes)}{last}"));
+        ValuePart first = Read(cursor: null), second = Read(first.NextCursor);
+        (second.Items.Single().Name![^1], second.Items[0].IsOmitted).ShouldBe(('b', false));
+
+        key.Send($"{remove} {first.Items[0].Name}");
+
+        Read(first.NextCursor).Items.Single().Name![^1].ShouldBe('b');
+
+        ValuePart Read(string? cursor) => PartReader.Read(key.Set, new PartQuery { Cursor = cursor, Reverse = reverse }, nowMillis: 0).Value;
     }
 
     [Fact]
