@@ -8,6 +8,7 @@ namespace AkkaKv.Cluster.Tests.Moving;
 internal sealed class ListeningClient : IAsyncDisposable
 {
     private readonly ConcurrentDictionary<int, RawClient> _listeners = new();
+    private readonly ConcurrentQueue<(long DueMillis, int Port)> _announced = new();
     private readonly string _name;
     private readonly Task[] _loops;
     private volatile int _master;
@@ -59,11 +60,18 @@ internal sealed class ListeningClient : IAsyncDisposable
         }
     }
 
+    private int FollowAnnouncements()
+    {
+        while (_announced.TryPeek(out var next) && next.DueMillis <= Environment.TickCount64 && _announced.TryDequeue(out _))
+            _master = next.Port;
+        return _master;
+    }
+
     private void Write()
     {
-        int port = _master;
+        int port = FollowAnnouncements();
         using var connection = new RawClient(port);
-        while (port == _master && !_isStopped)
+        while (port == FollowAnnouncements() && !_isStopped)
         {
             if (connection.Ask($"incr {_name}") is not [':', ..] and var error)
                 throw new IOException(error);
@@ -83,7 +91,7 @@ internal sealed class ListeningClient : IAsyncDisposable
             for (_listeners[port] = listener; !_isStopped;)
             {
                 if (listener.Read().Split(' ') is [.., "$+switch-master", var name, _, _, "127.0.0.1", var next] && name == $"${_name}")
-                    _ = Task.Delay(delay).ContinueWith(_ => _master = int.Parse(next), TaskScheduler.Default);
+                    _announced.Enqueue((Environment.TickCount64 + (long)delay.TotalMilliseconds, int.Parse(next)));
             }
         }
         finally
