@@ -106,6 +106,7 @@ internal sealed class KeyWrites(RegisterRequest call, long version, int valueByt
     /// <summary>Writes the parts of a structured value that have not expired. Without any, it deletes the key.</summary>
     public RegisterContent StoreVisible(RegisterContent content, StrongStep step, DotView root, long writtenAtMillis) =>
         StructuredValue.VisibleOf(root, TrustedMillis) is { Exists: true } rest
+            && !(root.Summary.HasExpiryBy(TrustedMillis) && IsEmptyHash(rest))
             ? Store(content, step, rest, writtenAtMillis)
             : Store(content, step, value: null);
 
@@ -128,6 +129,9 @@ internal sealed class KeyWrites(RegisterRequest call, long version, int valueByt
         : payload.Length > 2 * KeyTree.ChunkBytes && call is { LongNameBytesMax: > 0, Operation: not null }
             && PayloadEdit.TryFind(old.Value.Payload, payload, int.MaxValue, out _);
 
+    // A hash without fields is no key of Redis, so no client would ever delete it.
+    private bool IsEmptyHash(DotView root) => RedisDatabases.Contains(call.Request.Bucket) && CommandView.IsEmpty(root);
+
     private RegisterContent ExpireUpload(RegisterContent content, ReadOnlyMemory<byte> name) =>
         content.Tree.UploadOf(name)?.EndMillis <= TrustedMillis
             ? content with { Tree = content.Tree.WithUpload(name, null, Dot) }
@@ -145,8 +149,7 @@ internal sealed class KeyWrites(RegisterRequest call, long version, int valueByt
         DotView left = new DotView(parsed.Set.Entries).Under(RootOf(content, key.Name).Path);
         return left.Exists && ValueReader.Read(left).Length == key.Value.Payload.Length ? content : Keep(left);
 
-        // In Redis, a hash ends with its last field.
-        RegisterContent Keep(DotView rest) => rest.Exists && !(RedisDatabases.Contains(call.Request.Bucket) && CommandView.IsEmpty(rest))
+        RegisterContent Keep(DotView rest) => rest.Exists && !IsEmptyHash(rest)
             ? Store(content, new StrongStep(StepKind.Put, key.Name), rest, key.Value.WrittenAtMillis)
             : Store(content, new StrongStep(StepKind.Delete, key.Name), value: null);
     }
