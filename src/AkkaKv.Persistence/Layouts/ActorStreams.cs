@@ -1,6 +1,4 @@
 using System.Collections.Concurrent;
-using System.Text;
-using AkkaKv.Api.Hashing;
 using AkkaKv.Persistence.Cells;
 using AkkaKv.Persistence.Logs;
 using AkkaKv.Persistence.Storage;
@@ -22,8 +20,7 @@ internal sealed class ActorStreams(CellStore cells, Checkpointer[] logs, LogAssi
     private readonly ConcurrentDictionary<string, End> _ends = new();
     private int _loadedEnds;
 
-    /// <summary>The trace of an erased entity. Its hash is short, so that it does not identify the entity.</summary>
-    public static string ErasedKey(string stream) => $"erased/{(uint)Xxh64.Of(Encoding.ASCII.GetBytes(stream)):x}";
+    public ErasedIds Erased { get; } = new(cells);
 
     public static IOException Erasing(string stream) =>
         new($"'{StreamNames.PersistenceIdOf(stream)}' is being erased. If that was interrupted, call EraseAsync again.");
@@ -108,7 +105,7 @@ internal sealed class ActorStreams(CellStore cells, Checkpointer[] logs, LogAssi
         }
 
         // A gap is valid, as after a snapshot of another store. But an incarnation from before an erasure must not continue.
-        bool isErased = change.Lowest > head.Highest + 1 && (await cells.GetAsync<LogPosition>(ErasedKey(change.Stream))).Exists;
+        bool isErased = change.Lowest > head.Highest + 1 && await Erased.ContainsAsync(change.Stream);
         return isErased ? CommitOutcome.Conflict : null;
     }
 

@@ -64,7 +64,7 @@ internal sealed class Erasure(MultiLogStore store, SnapshotStorage snapshots, Ca
         if (!stored.Exists)
             return;
         await store.Remover.DeleteAsync(stream, stored.Value.Id, stored.Value.Highest);
-        await store.Cells.SwapAsync(CellVersion.Absent(ActorStreams.ErasedKey(stream)), new LogPosition());
+        await store.Actors.Erased.AddAsync(stream);
         _marked[id] = stored.Value.Id;
     }
 
