@@ -16,7 +16,7 @@ internal sealed class AkkaMembers(Cluster cluster)
 {
     private static readonly TimeSpan AskTimeout = TimeSpan.FromSeconds(2);
 
-    private readonly ConcurrentDictionary<UniqueAddress, NodeId> _told = new();
+    private readonly MemberNames _told = new();
     private readonly ConcurrentDictionary<UniqueAddress, bool> _asked = new();
 
     /// <summary>The role of AkkaKv's members; null where the program has replaced the roles.</summary>
@@ -61,7 +61,7 @@ internal sealed class AkkaMembers(Cluster cluster)
     {
         if (NodeRoles.NameOf(member) is { } name)
             return new NodeId(name);
-        return _told.TryGetValue(member.UniqueAddress, out NodeId told) ? told : null;
+        return _told.Find(member.UniqueAddress);
     }
 
     /// <summary>Requests the unknown names from their members. A later call returns them.</summary>
@@ -82,7 +82,7 @@ internal sealed class AkkaMembers(Cluster cluster)
     private async Task AskAsync(ActorSystem system, Member member)
     {
         if (await DescribeAsync(system, member.Address) is { Member: { } described })
-            _told[member.UniqueAddress] = new NodeId(described.Name);
+            _told.Add(member.UniqueAddress, new NodeId(described.Name), cluster.State.Members.Select(static one => one.UniqueAddress));
         _asked.TryRemove(member.UniqueAddress, out _);
     }
 }
