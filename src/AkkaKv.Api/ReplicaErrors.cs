@@ -34,8 +34,12 @@ public static class ReplicaErrors
         KvErrorCode.InsufficientStorage,
         $"The disk or the memory is nearly full, at least on {string.Join(", ", full)}, and too few other nodes can take the write. "
             + "Nothing was stored. Reads and deletes still work. Free space or add nodes: the nodes then accept writes again by "
-            + "themselves. GET /ready on a node shows which space it lacks.",
+            + "themselves. GET /ready on a node shows which space it lacks, and what fills it.",
         Nodes: full);
+
+    /// <summary>Begins such a refusal with what fills one node.</summary>
+    internal static KvError WithShortage(KvError refusal, string node, string shortage) =>
+        refusal with { Detail = $"{node} is short of space: {shortage}. {refusal.Detail}" };
 
     /// <summary>The disk failed while the write was being made durable.</summary>
     public static KvError DiskFailed(string node) => new(

@@ -124,6 +124,9 @@ public sealed record StoreStatus(
     /// <summary>The part of <see cref="Keys"/> that is the cluster's own live records: terms, floors, users, leases, decisions.</summary>
     public long SystemKeys { get; init; }
 
+    /// <summary>The rest of <see cref="Keys"/>. The three counts are read one after the other, so under load it is approximate.</summary>
+    public long UserKeys => Math.Max(0, Keys - DeadKeys - SystemKeys);
+
     /// <summary>Null for a store without a disk.</summary>
     public BacklogStatus? Backlog { get; init; }
 

@@ -40,7 +40,7 @@ public sealed class LogStore : INodeStore
         _backlogs = [.. log.Indexes.SelectMany(static index => index.Backlogs)];
         _growth = new BacklogGrowth(options.Time, _backlogs.Sum(static one => one.DiskBytes));
         _space = new DiskSpace(log.Disk, log.Engine, options, _queue) { BacklogBytes = () => _backlogs.Sum(static one => one.File.Length) };
-        _memory = new MemorySpace(options with { Evicts = false });
+        _memory = new MemorySpace(options with { Evicts = false }, new StoreContents(log.Indexes, areValuesInMemory: false));
         _committer = new Committer(log.Engine, options, log.DotsInUse, _space, log.Encryption?.NewEncryptor());
         _ports = new StorePort?[log.Indexes.Length];
         _compactor = new Compactor(log, options, loopOfHash, _queue, _committer, _space);

@@ -8,7 +8,7 @@ namespace AkkaKv.Storage;
 /// A deleted key keeps its memory until it is reaped. Such <em>idle</em> bytes do not count while they fit in a reserve above the limit,
 /// so deletes make space at once. Writes under way are not counted: <see cref="StoreOptions.PendingBytesMax"/> bounds them.
 /// </remarks>
-internal sealed class MemorySpace(StoreOptions options)
+internal sealed class MemorySpace(StoreOptions options, StoreContents contents)
 {
     private readonly Lock _changing = new();
     private readonly long _limit = options.MemoryBytesMax == 0 ? long.MaxValue / 2 : options.MemoryBytesMax;
@@ -61,6 +61,11 @@ internal sealed class MemorySpace(StoreOptions options)
         return write.IsCopy && UsedBytes < FullMark + (_limit / (write.Key.IsStrong ? 8 : 16));
     }
 
+    /// <inheritdoc cref="IStoreReader.Shortage"/>
+    public string? DescribeShortage(bool isDiskFull) => isDiskFull && !IsFull ? $"its disk is nearly full, and holds {contents.OnDisk()}"
+        : _level == Level.Ample ? null
+        : $"its memory ({Share}) holds {contents.InMemory()}";
+
     /// <summary>Takes the changes of one loop's figures.</summary>
     public void Add(long bytes, long idleBytes)
     {
@@ -108,7 +113,7 @@ internal sealed class MemorySpace(StoreOptions options)
         _ => null,
     };
 
-    private string Advice => "Delete keys, add nodes, or give the node more memory (Store:MemoryBytesMax)."
+    private string Advice => $"It holds {contents.InMemory()}. Delete keys, add nodes, or give the node more memory (Store:MemoryBytesMax)."
         + (options.Evicts ? " It evicts no strong keys, and nothing while N is above 1 or the members change."
             : Volatile.Read(ref _idleBytes) > Reserve ? " Deleted keys free the rest of their memory when they are reaped, which takes "
                 + "minutes and needs all members: see 'akkakv tombstones'."

@@ -24,8 +24,8 @@ public sealed class MemoryStore : INodeStore
         _options = options;
         _loopOfHash = loopOfHash;
         _pending = new CommitQueue(options.PendingBytesMax);
-        _memory = new MemorySpace(options);
         _indexes = Enumerable.Range(0, loops).Select(_ => new LoopIndex(options.Partitions, isOrdered: true)).ToArray();
+        _memory = new MemorySpace(options, new StoreContents(_indexes, areValuesInMemory: true));
         _backends = new MemoryBackend?[loops];
         ulong actor = options.DrawId();
         actor = actor == 0 ? 1 : actor;

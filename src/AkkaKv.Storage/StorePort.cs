@@ -35,7 +35,11 @@ internal sealed class StorePort(
     /// <inheritdoc/>
     public bool HasStaged => _turn is not null;
 
-    private StoreReader Reads => field ??= new StoreReader(index, backend, RequireOwned, Post) { HasRoom = HasRoomFor };
+    private StoreReader Reads => field ??= new StoreReader(index, backend, RequireOwned, Post)
+    {
+        HasRoom = HasRoomFor,
+        DescribeShortage = () => memory.DescribeShortage(isDiskFull: !backend.HasSpace(freesSpace: false)),
+    };
 
     /// <inheritdoc/>
     public void Submit(Message storeMessage, Action<Address, Message> send)

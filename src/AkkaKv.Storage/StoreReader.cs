@@ -14,6 +14,10 @@ internal sealed class StoreReader(
 
     public required Func<int, bool> HasRoom { get; init; }
 
+    public required Func<string?> DescribeShortage { get; init; }
+
+    public string? Shortage => DescribeShortage();
+
     /// <summary>Keeps the compiler from removing the loads of a prefetch.</summary>
     public int Loaded { get; private set; }
 

@@ -52,7 +52,7 @@ public sealed class QuorumWrite(RequestPlan plan, WriteContent write, TimeSpan l
     {
         Invariant.Require(_plan.Owners.Contains(context.Self.Node), "a write is coordinated by an owner of its key", context.Self);
         (_startedAt, _firstTicket) = (context.Now, firstTicket);
-        if (_plan.WriteShortage() is { } shortage)
+        if (_plan.WriteShortage()?.WithShortageOf(context) is { } shortage)
         {
             context.Count(Counter.Shortages);
             Fail(context, shortage);
@@ -327,7 +327,7 @@ public sealed class QuorumWrite(RequestPlan plan, WriteContent write, TimeSpan l
     {
         if (done.Outcome is ReplicaOutcome.Busy or ReplicaOutcome.BusyUnsure)
             context.Count(Counter.ShedRequests);
-        Fail(context, WriteRefusals.Of(done, context.Self.Node));
+        Fail(context, WriteRefusals.Of(done, context.Self.Node).WithShortageOf(context));
     }
 
     private KvError NotReached(IActorContext context, QuorumObstacle obstacle)

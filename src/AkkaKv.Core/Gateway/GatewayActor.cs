@@ -256,7 +256,7 @@ public sealed class GatewayActor(GatewayOptions options) : Actor
     private void Forward(IActorContext context, RequestPlan plan, WriteContent write)
     {
         // Refuse here what the owner would refuse: a write that was not sent was certainly not attempted.
-        if (plan.WriteShortage() is { } shortage)
+        if (plan.WriteShortage()?.WithShortageOf(context) is { } shortage)
         {
             context.Count(Counter.Shortages);
             context.Send(plan.ReplyTo, new PutResponse(shortage));

@@ -82,7 +82,12 @@ internal sealed class LargeDraft
     public KvResult<TransactionReply> Run(IActorContext context, IReadOnlyList<CommandOperation> commands, long bytesMax)
     {
         if (_tree.Stage != DraftStage.Growing)
-            return _tree.LacksSpace ? ReplicaErrors.InsufficientStorage([context.Self.Node.Name]) : TransactionErrors.Conflict;
+        {
+            return _tree.LacksSpace
+                ? ReplicaErrors.InsufficientStorage([context.Self.Node.Name]).WithShortageOf(context)
+                : TransactionErrors.Conflict;
+        }
+
         var results = new List<CommandResult>(commands.Count);
         try
         {

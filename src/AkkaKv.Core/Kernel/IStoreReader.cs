@@ -6,6 +6,9 @@ public interface IStoreReader : IRecordReader
     /// <summary>True when the event loop has any record in <see cref="StoreSpace.Pages"/>.</summary>
     bool HasPages { get; }
 
+    /// <summary>For people: which space the node lacks, and what fills it. Null while it has enough.</summary>
+    string? Shortage => null;
+
     /// <summary>A write has failed, so the next opening may find records that the index lacks.</summary>
     bool IsReadOnly => false;
 

@@ -118,7 +118,7 @@ internal sealed class Election(PartitionView view, Action<IActorContext> confirm
         RegisterOutcome.Busy => ReplicaErrors.Busy(context.Self.Node.Name),
         RegisterOutcome.DiskFull => view.Loop.Full.MayOthersCommit(context, view, Term) && TryStepAside(context)
             ? null
-            : ReplicaErrors.DiskNearlyFull(context.Self.Node.Name),
+            : ReplicaErrors.DiskNearlyFull(context.Self.Node.Name).WithShortageOf(context),
         _ => TryStepAside(context) ? null : StrongErrors.CannotVote(context.Self.Node.Name),
     };
 

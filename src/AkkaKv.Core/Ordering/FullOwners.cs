@@ -35,7 +35,7 @@ internal sealed class FullOwners
     /// <summary>The error of a write that needs space; null unless too many owners have refused one.</summary>
     public KvError? RefusalOf(IActorContext context, PartitionView view, JointQuorum quorum, ulong term) =>
         _nodes.Count > 0 && Review(context, view, term).Refusing is var ranks && !quorum.CanBeReachedWithout(view.Unreachable | ranks)
-            ? ErrorOf(view.Owners, ranks)
+            ? ErrorOf(view.Owners, ranks).WithShortageOf(context)
             : null;
 
     /// <summary>False when a primary that is full has no better successor. A new term would only end the holds of transactions.</summary>

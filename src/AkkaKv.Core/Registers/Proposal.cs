@@ -285,7 +285,7 @@ internal sealed class Proposal(Proposer proposer, StoreKey key, RequestBatch bat
         {
             case RegisterOutcome.Outbid: BackOff(context); break;
             case RegisterOutcome.Busy: Refuse(context, ReplicaErrors.Busy(self)); break;
-            case RegisterOutcome.DiskFull: Refuse(context, ReplicaErrors.DiskNearlyFull(self)); break;
+            case RegisterOutcome.DiskFull: Refuse(context, ReplicaErrors.DiskNearlyFull(self).WithShortageOf(context)); break;
             default: Refuse(context, StrongErrors.CannotVote(self)); break;
         }
     }

@@ -32,7 +32,10 @@ public sealed class FullMemoryTests(ITestOutputHelper output)
             (strong.Status, strong.Outcome).ShouldBe((507, "not-attempted"), strong.Text);
             (await http.GetAsync("/kv/strong:s/old")).Texts.ShouldBe(["v"]);
             using var redis = new RawClient(cluster.Nodes[0].ClientPort());
-            redis.Ask("set new v").ShouldStartWith("-OOM");
+            const string Contents = @"node-\d is short of space: its memory \(.* MB\) holds [\d,]+ user keys";
+            redis.Ask("set new v").ShouldMatch($"^-OOM {Contents}");
+            strong.Text.ShouldMatch(Contents);
+            (await http.PutAsync(PathOf(0), value)).Text.ShouldMatch(Contents);
             redis.Ask($"del {NameOf(keys / 2)}").ShouldBe(":1");
             (await http.GetAsync("/cluster/overview")).Text.ShouldContain("memory is full");
             (await http.GetAsync("/metrics", accept: null)).Text.ShouldMatch(@"akkakv_store_memory_full\S* 1");
