@@ -17,6 +17,8 @@ tests:
       - {series: 'akkakv_store_memory_low', values: 0+0x70}
       - {series: 'akkakv_store_memory_full', values: 0+0x70}
       - {series: 'akkakv_store_free_bytes', values: 3e9+0x70}
+      - {series: 'akkakv_store_backlog_growth', values: 10000+0x70}
+      - {series: 'akkakv_store_backlog_failing', values: 0+0x70}
       - {series: 'akkakv_store_log_bytes', values: 1e10+0x70}
       - {series: 'akkakv_store_compaction_failing', values: 0+0x70}
       - {series: 'akkakv_damaged_records_found_total', values: 1+0x70}
@@ -51,6 +53,9 @@ tests:
       - {series: 'akkakv_store_memory_low', values: 1+0x70}
       - {series: 'akkakv_store_memory_full', values: 1+0x70}
       - {series: 'akkakv_store_free_bytes', values: 2e9+0x70}
+      - {series: 'akkakv_store_backlog_growth', values: 10000+0x70}
+      - {series: 'akkakv_store_backlog_bytes', values: 5e8+0x70}
+      - {series: 'akkakv_store_backlog_failing', values: 1+0x70}
       - {series: 'akkakv_store_log_bytes', values: 1e10+0x70}
       - {series: 'akkakv_store_compaction_failing', values: 1+0x70}
       - {series: 'akkakv_damaged_records_found_total', values: 0+0x30 1+0x39}
@@ -77,6 +82,8 @@ tests:
           - {labels: '{alertname="AkkaKvSlowRequests"}', value: 1}
           - {labels: '{alertname="AkkaKvDiskFull"}', value: 1}
           - {labels: '{alertname="AkkaKvDiskLow"}', value: 1}
+          - {labels: '{alertname="AkkaKvBacklogGrowing"}', value: 1}
+          - {labels: '{alertname="AkkaKvBacklogFailing"}', value: 1}
           - {labels: '{alertname="AkkaKvMemoryFull"}', value: 1}
           - {labels: '{alertname="AkkaKvMemoryLow"}', value: 1}
           - {labels: '{alertname="AkkaKvCompactionFailing"}', value: 1}

@@ -65,6 +65,23 @@ groups:
         annotations:
           summary: "The free space of {{ $labels.instance }} is below 1 GiB or a quarter of its log."
           runbook: docs/operating/alerts.md#akkakvdisklow
+      - alert: AkkaKvBacklogGrowing
+        expr: akkakv_store_free_bytes / (akkakv_store_backlog_growth > 0) < 3 * 86400
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: >-
+            The backlog of {{ $labels.instance }} has
+            {{ with printf "akkakv_store_backlog_bytes{instance=%q}" $labels.instance | query }}{{ first . | value | humanize }}B{{ end }},
+            and fills the disk in {{ humanizeDuration $value }}.
+          runbook: docs/operating/alerts.md#akkakvbackloggrowing
+      - alert: AkkaKvBacklogFailing
+        expr: akkakv_store_backlog_failing == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} cannot write its backlog."
+          runbook: docs/operating/alerts.md#akkakvbacklogfailing
       - alert: AkkaKvMemoryFull
         expr: akkakv_store_memory_full == 1
         for: 1m

@@ -29,7 +29,15 @@ internal sealed record MemberLoad(
     double RequestsPerSecond, double ErrorsPerSecond, double P99Millis, double CpuCores, double GossipPerSecond);
 
 /// <summary>A store in memory has no free bytes.</summary>
-internal sealed record MemberDisk(long Keys, long LiveBytes, long LogBytes, long? FreeBytes);
+internal sealed record MemberDisk(long Keys, long LiveBytes, long LogBytes, long? FreeBytes)
+{
+    /// <summary>With the next two, the parts of <see cref="Keys"/>. An older release reports none of them.</summary>
+    public long? UserKeys { get; init; }
+
+    public long? DeadKeys { get; init; }
+
+    public long? InternalKeys { get; init; }
+}
 
 /// <summary>The state names the work or the reason for waiting. Only work has a percentage.</summary>
 internal sealed record CompactionProgress(string State, int? Percent, long BytesFreed);

@@ -40,6 +40,7 @@ internal static class ProblemList
             // Only its warnings about itself: a skew or a late comparison does not endanger a restart.
             var own = StatusWarnings.Of(answer with { Member = answer.Member with { Health = null }, Report = null }, answerer, now);
             problems.AddRange(links.WarningsOf(answer.Member.Name).Concat(StatusWarnings.Of(answer, answerer, now, showsRestarts))
+                .Concat(StatusWarnings.OfBacklog(answer, answers, now))
                 .Select(text => new ListedProblem(ProblemSeverity.Warning, answer.Member.Name, text, own.Contains(text))));
         }
 

@@ -1,3 +1,5 @@
+using System.Globalization;
+
 namespace AkkaKv.Api.Reports;
 
 /// <summary>Warnings for the operator: each describes a problem and what to do.</summary>
@@ -15,6 +17,8 @@ internal static class StatusWarnings
 
     /// <summary>A comparison of one partition usually takes less than a second.</summary>
     private static readonly TimeSpan ExchangeMax = TimeSpan.FromMinutes(10);
+
+    private static readonly TimeSpan ForecastMax = TimeSpan.FromDays(365);
 
     /// <summary>The warnings about one member.</summary>
     /// <param name="answer">The member's report about itself, and its health as another node sees it.</param>
@@ -51,6 +55,26 @@ internal static class StatusWarnings
         }
 
         return warnings;
+    }
+
+    /// <summary>The warnings about a member's backlog. A healthy cluster has one too, but that levels off.</summary>
+    public static IEnumerable<string> OfBacklog(NodeAnswer answer, IEnumerable<NodeAnswer> all, DateTimeOffset now)
+    {
+        if (answer.Health?.Store is not { } store)
+            yield break;
+        if (store.GetValueOrDefault("backlogFault") is { } fault)
+            yield return $"it cannot write its backlog: {fault.TrimEnd('.')}. Dead keys and hints stay in memory: check the disk.";
+        if (NumberOf("backlogKeys") is not (> 0 and var keys)
+            || all.All(other => other.Member.Reachable || now - other.Member.Health?.Since < AbsenceMax))
+            yield break;
+        string forecast = NumberOf("backlogSecondsLeft") is { } seconds && seconds < ForecastMax.TotalSeconds
+            ? $"the disk is full in {Shown.Age(TimeSpan.FromSeconds(seconds))}"
+            : "the disk lasts for more than a year";
+        yield return $"its backlog has {Shown.Count(keys)} dead keys and hints in {Shown.Count(NumberOf("backlogBytes") ?? 0)} bytes. "
+            + $"At its present growth {forecast}. Bring back the members that are away, or remove them.";
+
+        long? NumberOf(string fact) =>
+            long.TryParse(store.GetValueOrDefault(fact), NumberStyles.None, CultureInfo.InvariantCulture, out long number) ? number : null;
     }
 
     private static void AddAbsence(List<string> warnings, MemberHealth health, string answerer, DateTimeOffset now, bool showsRestarts)

@@ -9,8 +9,8 @@ namespace AkkaKv.Cli.Commands;
 internal sealed class StatusCommand(Terminal terminal, ConnectionFlags connection)
 {
     private static readonly string[] OptionalColumns =
-        ["KEYS", "HINTS", "DATACENTER/ZONE", "ZONE", "HTTP", "LIVE BYTES", "PARTITIONS", "PHI", "SKEW", "COMPARED", "HEARTBEAT",
-            "DIFFERING", "WEIGHT", "DURABILITY"];
+        ["KEYS", "HINTS", "DATACENTER/ZONE", "ZONE", "HTTP", "DEAD", "INTERNAL", "LIVE BYTES", "PARTITIONS", "PHI", "SKEW", "COMPARED",
+            "HEARTBEAT", "DIFFERING", "WEIGHT", "DURABILITY"];
 
     public Command Build()
     {

@@ -19,7 +19,7 @@ internal static class StatusReport
     private static string[] ColumnsOf(IReadOnlyList<StatusRow> rows) =>
     [
         "NODE", "HTTP", Shown.PlaceHeading(rows.Select(static row => row.Answer.Member.Datacenter)), "WEIGHT", "STATE", "READY", "PHI",
-        "HEARTBEAT", "SKEW", "HINTS", "COMPARED", "DIFFERING", "PARTITIONS", "KEYS", "LIVE BYTES", "DURABILITY",
+        "HEARTBEAT", "SKEW", "HINTS", "COMPARED", "DIFFERING", "PARTITIONS", "KEYS", "DEAD", "INTERNAL", "LIVE BYTES", "DURABILITY",
     ];
 
     /// <param name="answers">One for each member.</param>
@@ -99,11 +99,16 @@ internal static class StatusReport
             health is null || member.Self ? "" : health.SinceExchange is { } since ? Shown.Age(since) : "never",
             health is null || member.Self ? "" : Shown.Count(health.DifferingKeys),
             Shown.Count(member.Partitions),
-            Fact(row.Answer, "keys"),
+            UserKeysOf(row.Answer),
+            Fact(row.Answer, "deadKeys"),
+            Fact(row.Answer, "internalKeys"),
             Fact(row.Answer, "liveBytes"),
             Fact(row.Answer, "durability"),
         ];
     }
+
+    // An older release reports only the sum of all kinds.
+    private static string UserKeysOf(NodeAnswer answer) => answer.Health?.Store.GetValueOrDefault("userKeys") ?? Fact(answer, "keys");
 
     // It grows without a limit, and large values mean nothing more.
     private static string PhiText(double phi) => phi >= 1000 ? "> 999" : phi.ToString("0.0", CultureInfo.InvariantCulture);

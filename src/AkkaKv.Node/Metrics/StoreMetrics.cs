@@ -6,10 +6,17 @@ internal static class StoreMetrics
     /// <summary>Current values of the store.</summary>
     public static IReadOnlyList<MetricText> Facts { get; } =
     [
-        new("keys", "store_keys", "Keys in the store, including tombstones."),
+        new("keys", "store_keys", "Keys in the store: those of users, dead ones and internal ones."),
+        new("userKeys", "store_user_keys", "Keys of users that have a value."),
+        new("deadKeys", "store_dead_keys", "Deleted and expired keys that are not reaped yet."),
+        new("internalKeys", "store_internal_keys", "Records of the cluster itself, such as terms, leases and decisions."),
         new("liveBytes", "store_live_bytes", "Bytes of the current records of all keys."),
         new("hintKeys", "store_hint_keys", "Hints in the store."),
         new("hintLiveBytes", "store_hint_live_bytes", "Bytes of the current records of all hints."),
+        new("backlogKeys", "store_backlog_keys", "Dead keys and hints that wait on the disk, without an entry in memory."),
+        new("backlogBytes", "store_backlog_bytes", "Disk space of the backlog."),
+        new("backlogBytesPerSecond", "store_backlog_growth", "Bytes a second by which the backlog has grown in the last minutes."),
+        new("isBacklogFailing", "store_backlog_failing", "1 while the backlog cannot be written, else 0."),
         new("indexBytes", "store_index_bytes", "Memory of the index."),
         new("memoryBytes", "store_memory_bytes", "Memory of the store that counts against its limit."),
         new("memoryBytesMax", "store_memory_limit_bytes", "The limit of the store's memory."),

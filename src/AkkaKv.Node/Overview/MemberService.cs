@@ -70,7 +70,12 @@ internal sealed class MemberService(NodeService node, NodePlan plan, INodeStore 
             Environment.ProcessorCount,
             (await checking).Value,
             traffic?.Load,
-            new MemberDisk(stored.Keys, stored.LiveBytes, stored.LogBytes, stored.Disk?.FreeBytes),
+            new MemberDisk(stored.Keys, stored.LiveBytes, stored.LogBytes, stored.Disk?.FreeBytes)
+            {
+                UserKeys = stored.UserKeys,
+                DeadKeys = stored.DeadKeys,
+                InternalKeys = stored.SystemKeys,
+            },
             stored.Compaction is { } compaction ? new(compaction.State, compaction.Percent, compaction.BytesFreed) : null,
             node.Backups,
             report,

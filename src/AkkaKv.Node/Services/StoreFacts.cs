@@ -1,6 +1,7 @@
 using System.Globalization;
 using AkkaKv.Api;
 using AkkaKv.Storage;
+using AkkaKv.Storage.Backlog;
 using AkkaKv.Storage.Encryption;
 
 namespace AkkaKv.Node.Services;
@@ -18,6 +19,9 @@ internal static class StoreFacts
             ["actor"] = identity.WriterId.ToString("x16", CultureInfo.InvariantCulture),
             ["durability"] = status.Durability?.ToString().ToLowerInvariant() ?? "memory",
             ["keys"] = Number(status.Keys),
+            ["userKeys"] = Number(status.UserKeys),
+            ["deadKeys"] = Number(status.DeadKeys),
+            ["internalKeys"] = Number(status.SystemKeys),
             ["liveBytes"] = Number(status.LiveBytes),
             ["hintKeys"] = Number(status.HintKeys),
             ["hintLiveBytes"] = Number(status.HintLiveBytes),
@@ -37,6 +41,8 @@ internal static class StoreFacts
                 facts[NodeHealth.InsufficientStorage] = shortage;
         }
 
+        if (status is { Backlog: { } backlog, Disk.FreeBytes: var freeBytes })
+            AddBacklog(facts, backlog, freeBytes);
         if (status.Memory is { } memory)
             AddMemory(facts, memory);
         if (status.Compaction is { } compaction)
@@ -64,6 +70,19 @@ internal static class StoreFacts
         if (identity.RenewedBecause is { } renewed)
             facts["actorRenewedBecause"] = renewed;
         return facts;
+    }
+
+    private static void AddBacklog(SortedDictionary<string, string> facts, BacklogStatus backlog, long freeBytes)
+    {
+        long growth = (long)backlog.BytesPerSecond;
+        facts["backlogKeys"] = Number(backlog.Keys);
+        facts["backlogBytes"] = Number(backlog.Bytes);
+        facts["backlogBytesPerSecond"] = Number(growth);
+        facts["isBacklogFailing"] = backlog.Fault is null ? "0" : "1";
+        if (growth > 0)
+            facts["backlogSecondsLeft"] = Number(Math.Max(0, freeBytes) / growth);
+        if (backlog.Fault is { } fault)
+            facts["backlogFault"] = fault;
     }
 
     private static void AddMemory(SortedDictionary<string, string> facts, MemorySpaceStatus memory)

@@ -67,6 +67,24 @@ public sealed class OperatorCommandTests : IDisposable
             "! node-1: its comparison of partition 12 with node-3 (moving objects, 40 keys differ, 7 moved) has taken 14m 0s.");
     }
 
+    [Theory]
+    [InlineData("disconnected", "backlogSecondsLeft", "7200", "1,200 dead keys and hints in 96,000 bytes.* the disk is full in 2h 0m")]
+    [InlineData("disconnected", "backlogSecondsLeft", "9000000000000000", "the disk lasts for more than a year")]
+    [InlineData("reachable", "backlogFault", "I/O error.", "it cannot write its backlog: I/O error. Dead")]
+    [InlineData("reachable", "backlogSecondsLeft", "7200", null)]
+    public async Task Status_shows_the_backlog_during_an_absence_or_a_fault(string state, string fact, string value, string? expected)
+    {
+        Reports($"{Self},{Other(state, """ "phi":1""")}", "");
+        var others = _store.Before!;
+        string store = $$"""{"backlogKeys":"1200","backlogBytes":"96000","{{fact}}":"{{value}}"}""";
+        _store.Before = request =>
+            request.Path == "/ready" ? FakeAnswer.Json(200, $$"""{"node":"node-1","store":{{store}},"ready":true}""") : others(request);
+
+        string status = (await CliRun.AgainstAsync(_store, "status")).Out;
+
+        status.ShouldMatch(expected is null ? "(?s)^NODE(?!.*backlog)" : $"! node-1: .*{expected}");
+    }
+
     [Fact]
     public async Task An_absence_of_seconds_needs_no_operator()
     {

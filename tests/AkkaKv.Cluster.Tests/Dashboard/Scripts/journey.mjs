@@ -23,7 +23,7 @@ await run({
     await see(/All is well.*no keys yet.*3 of 3/);
     await record('1. Open the dashboard');
     await tour('Empty', {
-      Overview: /Copies of keys 0/,
+      Overview: /Copies of keys 0 Dead keys 0 Internal records \d/,
       Keys: /Open any key/,
       Members: /(\d ready .* 0 keys.*){3}/,
       Ring: /Moving 0 Under-replicated 0/,
@@ -69,7 +69,7 @@ await run({
     await withReads(() => tour('Data', {
       Overview: /Requests a second [1-9].*Copies of keys 303/,
       Keys: /(node-\d current.*){3}/,
-      Members: /101 keys.*Suspicion.*node-2 \d.*Gossip.*node-3 \d/,
+      Members: /101 keys.*\d dead, \d+ internal.*Suspicion.*node-2 \d.*Gossip.*node-3 \d/,
       Ring: /(node-\d 2\d 4\d 100 % ){3}/,
       Changes: /akkakv-server --node node-4/,
       Maintenance: /Backups.*node-2 0 B of/,

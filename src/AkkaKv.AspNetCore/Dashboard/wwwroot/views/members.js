@@ -58,8 +58,10 @@ export function memberTable({ members, at }, moreCells) {
     Load: ({ details }) => pair(details?.load, load =>
       [`${number(load.requestsPerSecond)} requests/s`, load.requestsPerSecond > 0 && `p99 ${millis(load.p99Millis)}`]),
     Process: ({ details }) => pair(details, ({ load, memoryBytes }) => [bytes(memoryBytes), `${percent(load?.cpuCores)} of a core`]),
-    Disk: ({ details }) => pair(details?.disk, ({ keys, logBytes, freeBytes }) =>
-      [count(keys, 'key'), freeBytes === undefined ? 'in memory' : `${bytes(logBytes)}, ${bytes(freeBytes)} free`]),
+    Keys: ({ details }) => pair(details?.disk, ({ keys, userKeys, deadKeys, internalKeys }) =>
+      [count(userKeys ?? keys, 'key'), userKeys !== undefined && `${number(deadKeys)} dead, ${number(internalKeys)} internal`]),
+    Disk: ({ details }) => pair(details?.disk, ({ logBytes, freeBytes }) =>
+      freeBytes === undefined ? ['in memory'] : [bytes(logBytes), `${bytes(freeBytes)} free`]),
     Version: ({ details }) => pair(details, ({ version, startedAt }) => [version, `up ${between(startedAt, at)}`]),
     [place]: ({ member }) => pair(member, ({ datacenter, zone, weight }) =>
       [[datacenter, zone].filter(Boolean).join('/') || 'none', `weight ${weight}`]),

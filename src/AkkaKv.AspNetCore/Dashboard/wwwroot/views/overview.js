@@ -11,13 +11,17 @@ const severities = { error: 'Error', warning: 'Warning', info: 'Note' };
 export function overviewView(overview) {
   const { members, ring } = overview;
   const total = figure => sum(members.map(({ details }) => details?.disk?.[figure]));
+  // An older release reports only the sum of all kinds.
+  const userKeys = sum(members.map(({ details }) => details?.disk?.userKeys ?? details?.disk?.keys));
   return [
     problemList(overview),
-    total('keys') === 0 && banner('info', 'The cluster has no keys yet.', h('p', link('keys/demo/greeting', 'Put a first key'))),
+    userKeys === 0 && banner('info', 'The cluster has no keys yet.', h('p', link('keys/demo/greeting', 'Put a first key'))),
     tiles({
       'Members reachable': `${members.filter(({ member }) => member.reachable).length} of ${members.length}`,
       'Requests a second': number(state.samples.at(-1).requests),
-      'Copies of keys': number(total('keys')),
+      'Copies of keys': number(userKeys),
+      'Dead keys': number(total('deadKeys')),
+      'Internal records': number(total('internalKeys')),
       'Live data': bytes(total('liveBytes')),
       'Hints waiting': number(sum(members.map(({ hintsFor }) => hintsFor))),
     }),
