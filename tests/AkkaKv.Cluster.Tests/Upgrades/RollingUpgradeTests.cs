@@ -112,8 +112,11 @@ public sealed class RollingUpgradeTests(ITestOutputHelper output) : IDisposable
 
             async Task CopyAsync(string name)
             {
-                (await cluster.RunToolAsync(0, "backup", "create", "--to", name)).ShouldContain("it is not of one instant");
-                (await cluster.RunToolAsync(5, "backup", "create", "--to", name, "--instant")).ShouldContain("older release");
+                bool hasInstants = PreviousLevel >= (int)FormatLevel.ParallelCommits;
+                (await cluster.RunToolAsync(0, "backup", "create", "--to", name))
+                    .ShouldContain(hasInstants ? "it is of one instant" : "it is not of one instant");
+                if (!hasInstants)
+                    (await cluster.RunToolAsync(5, "backup", "create", "--to", name, "--instant")).ShouldContain("older release");
                 await cluster.RunToolAsync(0, "export", $"{name}.jsonl");
                 foreach (string[] load in (string[][])[["restore", name, "--key-file", $"{cluster.Nodes[1].DataDirectory}.keys"], ["import", $"{name}.jsonl"]])
                 {
