@@ -24,6 +24,8 @@ internal sealed class KeyWrites(RegisterRequest call, long version, int valueByt
 
     public Dot Dot => new(OrderBallot.Writer, (ulong)Math.Max(1, call.TransactionBallot ?? version));
 
+    private bool MayBeWatched => RedisDatabases.Contains(call.Request.Bucket);
+
     private long TrustedMillis => call.IsClockAhead ? 0 : call.NowMillis;
 
     public static int WrittenBytesMaxOf(int valueBytesMax) => 3 * RegisterChange.BytesMaxOf(valueBytesMax);
@@ -36,7 +38,7 @@ internal sealed class KeyWrites(RegisterRequest call, long version, int valueByt
         if (!content.Tree.Entries.Summary.HasExpiryBy(TrustedMillis))
             return content;
         if (content.Tree.EndMillis is > 0 and var end && end <= TrustedMillis)
-            return content with { Tree = KeyTree.Empty };
+            return (MayBeWatched ? RemovalMarks.WithAll(content, (ulong)end) : content) with { Tree = KeyTree.Empty };
         IEnumerable<ReadOnlyMemory<byte>> used = call.Request.Steps.Select(static step => step.Key);
         ReadOnlyMemory<byte>[] due = [.. content.Tree.NamesDueAt(TrustedMillis).Take(ExpiredKeysMax)];
         return Expire(due.Aggregate(content, ExpireUpload), used.Concat(due));
@@ -56,6 +58,8 @@ internal sealed class KeyWrites(RegisterRequest call, long version, int valueByt
             key = key with { IsChunked = true };
         if (old is null && key is null)
             return content;
+        if (key is null && MayBeWatched)
+            content = RemovalMarks.With(content, step.Key, old!.Version);
         bool wasListed = content.Keys.Contains(old!, ReferenceEqualityComparer.Instance);
         content = content with { Keys = content.Keys.Remove(old!, ReferenceEqualityComparer.Instance) };
         if (key is null && wasListed)

@@ -76,7 +76,9 @@ internal sealed class RegisterCommands(
         RegisterRequest call = calls[^1] with { Request = new StrongRequest(calls[0].Request.Bucket, [step]) };
         var change = new RegisterChange(Content, call, version, locks, valueBytesMax) { Changes = changes, Recent = Recent };
         KvResult<StrongResult> result = change.Run();
-        Content = change.Content;
+
+        // Commands that create a key and remove it again share a delete of an absent key.
+        Content = put is null && Content.KeyOf(Key) is null ? RemovalMarks.With(change.Content, Key, version) : change.Content;
         return result.Error;
     }
 }

@@ -107,7 +107,7 @@ internal sealed record RegisterValue(RegisterContent Content, RegisterRequest Or
     // The versions in a draft are those of a read. The client has got that of the prepare.
     public override HeldValue Adopt(SiblingSet draft, Intent intent)
     {
-        RegisterContent content = (RegisterState.Of(draft).Decode() ?? Content) with { Marks = Content.Marks };
+        RegisterContent content = RemovalMarks.InPlaceOf(RegisterState.Of(draft).Decode() ?? Content, Content);
         var writes = new KeyWrites(CallOf(Origin.Request), (long)new ByteReader(intent.Basis).UInt64(), ValueBytesMax);
         foreach (ReadOnlyMemory<byte> name in intent.Commands.Select(NameOf))
         {
@@ -146,7 +146,7 @@ internal sealed record RegisterValue(RegisterContent Content, RegisterRequest Or
                 return TransactionErrors.Unreadable();
             KvError? refusal = null;
             if (next.Request.Name == TransactionSteps.VersionName)
-                results.Add(new CommandResult(Reply.Status($"{content.KeyOf(NameOf(next))?.Version}").Bytes));
+                results.Add(new CommandResult(Reply.Status(RemovalMarks.VersionOf(content, NameOf(next))).Bytes));
             else if (next.Request.Name != RegisterSteps.CommandName)
                 (content, refusal) = RunCommands(context, content, commands, results, preparedVersion ?? Ballot);
             else if (RunSteps(ref content, ref requests, next, results, preparedVersion ?? RegisterSteps.PendingVersion) is { } error)
