@@ -96,6 +96,9 @@ internal static class UpdateErrors
         $"No reachable owner has received all writes that the context covers. {Unchanged} Try again, or read the key and use the new "
             + "context.") with { Retryable = true };
 
+    public static KvError Renewed() => Failed(
+        "The value's expiry has changed since it was read, so nothing was deleted. Read it again, or delete it without a context.");
+
     public static KvError ValueChanged() => Failed(
         $"The key has a structured value with changes that the context does not cover. {Unchanged} Send an update, write with the "
             + "context of a new read, or replace the value with last-write-wins.");

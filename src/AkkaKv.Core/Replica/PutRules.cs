@@ -1,4 +1,5 @@
 using AkkaKv.Api;
+using AkkaKv.Api.Structures;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Structures;
 using AkkaKv.Core.Versions;
@@ -42,6 +43,8 @@ internal static class PutRules
         RecentTimes recent = default, bool mayPage = true)
     {
         bool replacesAll = ReplacesAll(visible, put);
+        if (put.Content.IsTombstone && !replacesAll && MissesRenewal(visible, put.Context))
+            return new WriteEffect(staged, 0, Refusal: UpdateErrors.Renewed());
         WriteEffect effect = VisibleEffectOf(staged, visible, put, dot, nowMillis, options, recent, mayPage);
         if (effect.Refusal is not null)
             return effect;
@@ -50,6 +53,18 @@ internal static class PutRules
         VersionVector replaces = put.Content.ContentType == ContentTypes.Update ? VersionVector.Empty
             : replacesAll ? staged.Seen.Join(put.Context) : put.Context;
         return effect with { Set = Layers.AfterUnordered(staged, effect.Set, dot, replaces) };
+    }
+
+    // A delete that left it would report the end of a session which continues.
+    private static bool MissesRenewal(SiblingSet visible, VersionVector context)
+    {
+        foreach (VersionedValue value in visible.Plain)
+        {
+            if (value.Content.IsRenewed && !context.Covers(value.Dot))
+                return true;
+        }
+
+        return false;
     }
 
     private static bool IsPiece(ReplicaPutRequest put) =>
@@ -66,6 +81,7 @@ internal static class PutRules
             {
                 Changes = put.Changes,
                 PositionDot = put.PositionDot,
+                MarksRenewals = options.MarksRenewals,
                 KeepsRedisTypes = put.Changes is null && RedisDatabases.Contains(put.Key.Bucket),
                 DefaultExpiryMillis = put.DefaultExpiryMillis,
                 AllowsLarge = mayPage,

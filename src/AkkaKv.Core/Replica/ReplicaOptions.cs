@@ -53,6 +53,9 @@ public sealed record ReplicaOptions(int SiblingsMax = 100, int UnderWayMax = 16_
     /// <summary>Set by <see cref="At"/>.</summary>
     internal int LongNameBytesMax { get; private init; }
 
+    /// <summary>Set by <see cref="At"/>.</summary>
+    internal bool MarksRenewals { get; private init; }
+
     /// <summary>The write has committed.</summary>
     internal bool IsReplay { get; init; }
 
@@ -63,6 +66,7 @@ public sealed record ReplicaOptions(int SiblingsMax = 100, int UnderWayMax = 16_
     internal ReplicaOptions At(FormatLevel level) => level.LongNameBytesMax() <= LongNameBytesMax ? this : this with
     {
         LongNameBytesMax = level.LongNameBytesMax(),
+        MarksRenewals = level >= FormatLevel.PromptReaping,
         Work = WorkLimits.OfPrimary(ObjectBounds.ShareOf(StructureBytesMax)),
         ShareBytesMax = RaisedValueBytesMax is { } raised ? ObjectBounds.ShareOf(raised) : ShareBytesMax,
     };

@@ -55,6 +55,9 @@ public sealed record StructuredWrite(ValueContent Content, VersionVector Context
     /// <summary>Takes the place of the dot in the positions of lists, and is as unique; null for none.</summary>
     internal Dot? PositionDot { get; init; }
 
+    /// <summary>All members read <see cref="ValueContent.IsRenewed"/>.</summary>
+    internal bool MarksRenewals { get; init; }
+
     /// <summary>The key has no siblings, so an update cannot keep a plain value beside its own.</summary>
     internal bool HasOneValue { get; init; }
 
@@ -214,7 +217,7 @@ public sealed record StructuredWrite(ValueContent Content, VersionVector Context
             throw new RefusedException(UpdateErrors.ExpiryOfSiblings(plain.Count));
         return ReplacesAll
             ? throw new RefusedException(UpdateErrors.ExpiryWithoutRead())
-            : new VersionedValue(Dot, value.Content with { ExpiresAtMillis = atMillis });
+            : new VersionedValue(Dot, value.Content with { ExpiresAtMillis = atMillis, IsRenewed = MarksRenewals });
     }
 
     // A write that has only removed leaves a tombstone. So no merge is empty, and a key without a value can be reaped.

@@ -43,7 +43,10 @@ public static class SiblingSetCodec
     private const byte OmittedFlag = 8;
     private const byte PathFlag = 16;
     private const byte YieldsFlag = 32;
-    private const byte StoredFlags = TombstoneFlag | ExpiryFlag | ContentTypeFlag | PathFlag | YieldsFlag;
+
+    // From format level 4.
+    private const byte RenewedFlag = 64;
+    private const byte StoredFlags = TombstoneFlag | ExpiryFlag | ContentTypeFlag | PathFlag | YieldsFlag | RenewedFlag;
 
     private static readonly string[] FrequentTypes =
         ["application/octet-stream", "application/json", "text/plain", "text/plain; charset=utf-8", "application/json; charset=utf-8"];
@@ -205,6 +208,7 @@ public static class SiblingSetCodec
             | (content.ContentType is not null ? ContentTypeFlag : 0)
             | (content.OmittedBytes != 0 ? OmittedFlag : 0)
             | (content.Yields ? YieldsFlag : 0)
+            | (content.IsRenewed ? RenewedFlag : 0)
             | (value.Path.IsEmpty ? 0 : PathFlag)));
         if (!value.Path.IsEmpty)
             writer.Block(value.Path.Span);
@@ -257,6 +261,7 @@ public static class SiblingSetCodec
         {
             OmittedBytes = omittedBytes,
             Yields = (flags & YieldsFlag) != 0,
+            IsRenewed = (flags & RenewedFlag) != 0,
         };
         value = new VersionedValue(dot, content) { Path = path };
         return content.HasCalendarTimes;

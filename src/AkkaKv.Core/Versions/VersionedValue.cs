@@ -27,6 +27,9 @@ public sealed record ValueContent(
     /// <summary>A command has written it without a majority, so it ranks below a concurrent ordered write or delete.</summary>
     public bool Yields { get; init; }
 
+    /// <summary>It is an earlier value with another expiry, so a context that lacks its dot may still mean it.</summary>
+    public bool IsRenewed { get; init; }
+
     /// <summary>True when both times are in the years 1 to 9999. Other times can't be represented in replies.</summary>
     public bool HasCalendarTimes => IsCalendarTime(WrittenAtMillis) && IsCalendarTime(ExpiresAtMillis);
 
