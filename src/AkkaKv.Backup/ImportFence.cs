@@ -1,7 +1,9 @@
+using System.Text;
 using AkkaKv.Api;
 using AkkaKv.Api.Backups;
 using AkkaKv.Backup.Clusters;
 using AkkaKv.Backup.Entries;
+using AkkaKv.Core.Kernel;
 
 namespace AkkaKv.Backup;
 
@@ -9,6 +11,12 @@ namespace AkkaKv.Backup;
 internal sealed class ImportFence(IBackupCluster cluster, ProgressLine progress, CancellationToken cancellation)
 {
     private readonly JournalFence _journals = new(cluster.Store, progress);
+
+    // The hashes of the file's strong keys. A stream is read only once, so none of its keys is known in advance.
+    private readonly HashSet<ulong> _noted = [];
+
+    /// <summary>The number of journals that were left out.</summary>
+    public int LeftOut => _journals.LeftOut.Count;
 
     /// <summary>The user allows it to delete the keys of a journal.</summary>
     public bool Replaces { get; init; }
@@ -19,7 +27,15 @@ internal sealed class ImportFence(IBackupCluster cluster, ProgressLine progress,
     public bool IsDryRun { get; init; }
 
     /// <summary>The entries without the markers. After a pass over these, all journals are handled before the first write.</summary>
-    public IEnumerable<KeyValues> Note(IEnumerable<KeyValues> entries) => entries.Where(entry => _journals.Admits(entry.Key));
+    public IEnumerable<KeyValues> Note(IEnumerable<KeyValues> entries)
+    {
+        foreach (KeyValues entry in entries.Where(entry => _journals.Admits(entry.Key)))
+        {
+            if (!Replaces && StrongNames.IsStrong(entry.Key.Bucket))
+                _noted.Add(HashOf(entry.Key));
+            yield return entry;
+        }
+    }
 
     /// <summary>The same entries, for the sink that writes them.</summary>
     /// <exception cref="BackupException">The bucket of the next entry has a journal that must not be replaced.</exception>
@@ -32,7 +48,7 @@ internal sealed class ImportFence(IBackupCluster cluster, ProgressLine progress,
             // The sink reads its input synchronously.
             if (_journals.HasUnread)
                 PrepareAsync(sink).GetAwaiter().GetResult();
-            if (isData)
+            if (isData && !_journals.LeftOut.Contains(entry.Key.Bucket))
                 yield return entry;
         }
     }
@@ -40,16 +56,27 @@ internal sealed class ImportFence(IBackupCluster cluster, ProgressLine progress,
     /// <inheritdoc cref="JournalFence.OpenAsync"/>
     public Task OpenAsync(bool isWhole) => IsDryRun ? Task.CompletedTask : _journals.OpenAsync(isWhole, cancellation);
 
+    private static ulong HashOf(EntryKey key) => StableHash.Of(key.Name.Span, StableHash.Of(Encoding.UTF8.GetBytes(key.Bucket)));
+
     private async Task PrepareAsync(IEntrySink sink)
     {
         IReadOnlyList<FoundJournal> found = await _journals.FindAsync(cancellation);
-        if (found.FirstOrDefault(static journal => journal.IsInUse) is { } used && (!Replaces || Resumes))
+        if (!Replaces)
         {
-            throw new BackupException($"{used.Bucket} has a journal, whose keys would damage the imported one, so it was not changed. "
-                + $"To delete it, repeat the import with --replace-journals{(Resumes ? " and without --resume" : "")}");
+            Func<EntryKey, bool> has = key => _noted.Contains(HashOf(key));
+            await (IsDryRun
+                ? _journals.LeaveOutMixedAsync(found, has, "--replace-journals", cancellation)
+                : _journals.CloseUnmixedAsync(found, has, "--replace-journals", cancellation));
+            return;
         }
 
-        string[] replaced = [.. found.Where(journal => Replaces && !Resumes && journal.State is not null).Select(static one => one.Bucket)];
+        if (Resumes && found.FirstOrDefault(static journal => journal.IsInUse) is { } used)
+        {
+            throw new BackupException($"{used.Bucket} has a journal, whose keys would damage the imported one, so it was not changed. "
+                + "To delete it, repeat the import with --replace-journals and without --resume");
+        }
+
+        string[] replaced = [.. found.Where(journal => !Resumes && journal.State is not null).Select(static one => one.Bucket)];
         if (IsDryRun)
         {
             Array.ForEach(replaced, bucket => progress.Announce($"would delete the present journal in {bucket}"));

@@ -6,15 +6,17 @@ using AkkaKv.Backup.Clusters;
 namespace AkkaKv.Backup;
 
 /// <summary>A bucket that has a journal, or is to get one.</summary>
-/// <param name="State">That of its marker in the cluster; null without one.</param>
-internal sealed record FoundJournal(string Bucket, string? State)
+/// <param name="Marker">Its marker in the cluster; null without one.</param>
+internal sealed record FoundJournal(string Bucket, JournalMarker? Marker)
 {
+    public string? State => Marker?.State;
+
     /// <summary>Whether it may have keys that persistent actors have written.</summary>
     public bool IsInUse => State is not (null or JournalMarker.Filling);
 }
 
 /// <summary>Keeps persistent actors away from the journals that a restore or an import writes. See ADR 115.</summary>
-internal sealed class JournalFence(IStrongStore store, ProgressLine progress)
+internal sealed class JournalFence(IAkkaKvClient store, ProgressLine progress)
 {
     private const int AttemptsMax = 5;
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
@@ -30,6 +32,10 @@ internal sealed class JournalFence(IStrongStore store, ProgressLine progress)
     // Those that had no marker, neither among the keys nor in the cluster.
     private readonly HashSet<string> _ordinary = [];
     private readonly HashSet<string> _journals = [];
+    private readonly HashSet<string> _leftOut = [];
+
+    /// <summary>The journals that stay as they are, because they would be mixed with the copy.</summary>
+    public IReadOnlySet<string> LeftOut => _leftOut;
 
     /// <summary>Whether <see cref="FindAsync"/> may find a further journal.</summary>
     public bool HasUnread => _unread.Count > 0;
@@ -41,7 +47,7 @@ internal sealed class JournalFence(IStrongStore store, ProgressLine progress)
         if (StrongNames.IsStrong(key.Bucket) && (!_buckets.TryGetValue(key.Bucket, out bool hasMarker) || (isMarker && !hasMarker)))
         {
             _buckets[key.Bucket] = isMarker;
-            if (!_journals.Contains(key.Bucket))
+            if (!_journals.Contains(key.Bucket) && !_leftOut.Contains(key.Bucket))
                 _unread.Add(key.Bucket);
         }
 
@@ -68,7 +74,7 @@ internal sealed class JournalFence(IStrongStore store, ProgressLine progress)
             if (present.Version == 0 && !_buckets[bucket])
                 _ordinary.Add(bucket);
             else
-                found.Add(new(bucket, present.Version > 0 ? JournalMarker.Of(present).State : null));
+                found.Add(new(bucket, present.Version > 0 ? JournalMarker.Of(present) : null));
         }
 
         _unread.Clear();
@@ -84,6 +90,42 @@ internal sealed class JournalFence(IStrongStore store, ProgressLine progress)
             await MarkAsync(journal.Bucket, journal.IsInUse ? JournalMarker.Replacing : JournalMarker.Filling, cancellation);
         if (journals.Count > 0)
             await Task.Delay(JournalMarker.Lease + Pause, progress.Time, cancellation);
+    }
+
+    /// <summary>Leaves out each of these journals that has a key which the copy would not replace, and returns the others.</summary>
+    /// <param name="flag">The option that replaces such a journal.</param>
+    public async Task<IReadOnlyList<FoundJournal>> LeaveOutMixedAsync(
+        IReadOnlyList<FoundJournal> journals, Func<EntryKey, bool> isInCopy, string flag, CancellationToken cancellation)
+    {
+        foreach (string bucket in journals.Where(static one => one.IsInUse).Select(static one => one.Bucket))
+        {
+            if (!await store.AllKeysAsync(new KeyQuery(bucket), cancellation).AnyAsync(IsOther, cancellation))
+                continue;
+            _leftOut.Add(bucket);
+            _journals.Remove(bucket);
+            progress.Announce($"akkakv: the journal in {bucket} is left out, because its present keys would be mixed with those of the "
+                + $"copy. To replace it, repeat the command with {flag}");
+        }
+
+        return [.. journals.Where(one => !_leftOut.Contains(one.Bucket))];
+
+        bool IsOther(EntryKey key) => !JournalMarker.IsKey(key) && !isInCopy(key);
+    }
+
+    /// <summary>Closes the journals that <see cref="LeaveOutMixedAsync"/> does not leave out.</summary>
+    public async Task CloseUnmixedAsync(
+        IReadOnlyList<FoundJournal> journals, Func<EntryKey, bool> isInCopy, string flag, CancellationToken cancellation)
+    {
+        journals = await LeaveOutMixedAsync(journals, isInCopy, flag, cancellation);
+        await CloseAsync(journals, cancellation);
+
+        // A running process may have added keys until it noticed the new marker.
+        foreach (FoundJournal grown in journals.Except(await LeaveOutMixedAsync(journals, isInCopy, flag, cancellation)))
+        {
+            for (int copy = 0; copy < JournalMarker.Copies; copy++)
+                await RunAsync(grown.Bucket, grown.Marker!.PutOf(copy), cancellation);
+            progress.Announce($"restart the processes that have used the journal in {grown.Bucket}");
+        }
     }
 
     /// <summary>Records that a closed journal has lost its earlier keys, so that a later run may continue to fill it.</summary>

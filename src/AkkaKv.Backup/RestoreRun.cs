@@ -41,16 +41,16 @@ internal sealed class RestoreRun(IBackupCluster cluster, RestoreOptions options,
 
         // Without the floors, an old token would shut out the new holders of a lock.
         entries = entries.Select(entry => Sequences.Advance(numbers ? entry : entry with { FencingToken = 0 }, gap));
-        await (options.DryRun ? Task.CompletedTask : journals.CloseAsync(found, cancellation));
+        await CloseAsync(journals, found, key => !reader.EntryOf(key).IsAbsent, cancellation);
         IEntrySink sink = await SinkAsync(check, cancellation);
-        await sink.WriteAsync(entries, options.Resume, cancellation);
+        await sink.WriteAsync(entries.Where(entry => !journals.LeftOut.Contains(entry.Key.Bucket)), options.Resume, cancellation);
         long deleted = options.DeleteOthers ? await DeleteOthersAsync(sink, reader, journals, cancellation) : 0;
         await (options.DryRun ? Task.CompletedTask : journals.OpenAsync(isWhole: sink.Failed == 0, cancellation));
 
         // After the keys, so that last-write-wins drops none of their siblings.
         if (Restores(BackupParts.Settings))
             await state.RestoreSettingsAsync(options.Bucket, cancellation);
-        return new RestoreResult(sink.Written, sink.Failed, sink.Expired, deleted, users, numbers);
+        return new RestoreResult(sink.Written, sink.Failed + journals.LeftOut.Count, sink.Expired, deleted, users, numbers);
     }
 
     private bool Restores(BackupParts part) => !options.Skip.HasFlag(part);
@@ -80,12 +80,17 @@ internal sealed class RestoreRun(IBackupCluster cluster, RestoreOptions options,
             }
         }
 
-        IReadOnlyList<FoundJournal> found = await journals.FindAsync(cancellation);
-        return options.DeleteOthers || found.FirstOrDefault(static journal => journal.IsInUse) is not { } used
-            ? found
-            : throw new BackupException($"{used.Bucket} has a journal, whose newer keys would damage the restored one, so nothing was "
-                + "changed. Add --delete-others, or restore the other buckets with --bucket");
+        return await journals.FindAsync(cancellation);
     }
+
+    private Task CloseAsync(JournalFence journals, IReadOnlyList<FoundJournal> found, Func<EntryKey, bool> has, CancellationToken stop) =>
+        options switch
+        {
+            { DeleteOthers: true, DryRun: true } => Task.CompletedTask,
+            { DeleteOthers: true } => journals.CloseAsync(found, stop),
+            { DryRun: true } => journals.LeaveOutMixedAsync(found, has, "--delete-others", stop),
+            _ => journals.CloseUnmixedAsync(found, has, "--delete-others", stop),
+        };
 
     private async Task<(bool Users, bool Numbers, long Gap)> RestoreStateAsync(
         StateRestore state, BackupManifest manifest, CancellationToken cancellation)
@@ -94,9 +99,10 @@ internal sealed class RestoreRun(IBackupCluster cluster, RestoreOptions options,
         if (options.Bucket is not null && !isSame)
             progress.Announce("--bucket restores no users and no revocations. For those, restore with --skip keys");
         bool users = options.Bucket is null && Restores(BackupParts.Users) && await state.RestoreUsersAsync(cancellation);
-        return !isSame && Restores(BackupParts.Numbers)
-            ? (users, await state.RaiseFloorsAsync(manifest.StartedAt, options.TicketsFrom, cancellation), options.SequenceGap)
-            : (users, isSame, 0);
+        if (isSame || !Restores(BackupParts.Numbers))
+            return (users, isSame, 0);
+        await state.RaiseFloorsAsync(manifest.StartedAt, options.TicketsFrom, cancellation);
+        return (users, true, options.SequenceGap);
     }
 
     private async Task<IEntrySink> SinkAsync(EntryCheck check, CancellationToken cancellation) => options.DryRun

@@ -37,22 +37,22 @@ internal sealed class StateRestore(IBackupCluster cluster, ClusterCopy copy, Pro
         return restored.HasUsers;
     }
 
-    /// <returns>Whether the cluster continues above the numbers of the backup's cluster.</returns>
-    public async Task<bool> RaiseFloorsAsync(DateTimeOffset backupAt, long? ticketsFrom, CancellationToken cancellation)
+    /// <summary>Lets the cluster continue above the numbers of the backup's cluster.</summary>
+    /// <exception cref="AkkaKvException">It cannot.</exception>
+    public async Task RaiseFloorsAsync(DateTimeOffset backupAt, long? ticketsFrom, CancellationToken cancellation)
     {
         if (IsPreview("raise versions, fencing tokens and ids above those of the old cluster"))
-            return true;
+            return;
         (long round, long counter, long mark) = copy.HighestNumbers();
         long taken = backupAt.ToUnixTimeMilliseconds(), seen = Math.Clamp(mark, taken, taken + MarkAheadMillisMax);
         if (mark > seen)
             progress.Announce($"warning: a clock of the old cluster was {(mark - taken) / 1000} s ahead. Its Snowflake ids may repeat");
         var order = new FloorsOrder(round, counter, seen, progress.Time.GetUtcNow().ToUnixTimeMilliseconds(), ticketsFrom);
         if (!(await cluster.RaiseFloorsAsync(order, cancellation)).TryGetValue(out FloorsReceipt? floors, out KvError? error))
-            return WarnOrFail("versions, fencing tokens and ids may repeat those of the old cluster", "numbers", error);
+            throw Failure("numbers", error with { Detail = $"Versions, fencing tokens and ids could repeat. {error.Detail}" });
         progress.Announce($"Versions and fencing tokens continue above {floors.Version}, tickets and increments from {floors.Counter}.");
         if (floors.Unconfirmed.Count > 0)
             progress.Announce($"warning: {string.Join(", ", floors.Unconfirmed)} may issue lower ones. Start all members before clients");
-        return true;
     }
 
     /// <param name="only">Null for all buckets.</param>
@@ -75,15 +75,18 @@ internal sealed class StateRestore(IBackupCluster cluster, ClusterCopy copy, Pro
         return Preview is not null;
     }
 
-    // A user who may only write keys, and a cluster that cannot store floors yet, still get the keys.
+    // A user who may only write keys, and a cluster that cannot take the users yet, still get the keys.
     private bool WarnOrFail(string lack, string part, KvError error) => error.Code switch
     {
         KvErrorCode.Forbidden => Warn(lack, error.Detail),
         KvErrorCode.ChangeRefused when Says(error, FloorReasons.OlderFormats()) || Says(error, FormatReasons.MembersChange()) =>
             Warn(lack, error.Detail),
         KvErrorCode.InvalidMetadata => Warn(lack, $"The cluster may run an older release: {error.Detail}"),
-        _ => throw new AkkaKvException(error with { Detail = $"{error.Detail} No key was written. --skip {part} leaves this step out." }),
+        _ => throw Failure(part, error),
     };
+
+    private static AkkaKvException Failure(string part, KvError error) =>
+        new(error with { Detail = $"{error.Detail} No key was written. --skip {part} leaves this step out." });
 
     private static bool Says(KvError error, Reason reason) => error.Detail.Contains(reason.Text, StringComparison.Ordinal);
 

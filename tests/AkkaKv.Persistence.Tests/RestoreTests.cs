@@ -35,7 +35,7 @@ public sealed class RestoreTests
         await running.MigrateAsync(default);
         await FillAsync(running, "later", 10, "x", "t");
 
-        (await Should.ThrowAsync<IOException>(() => node.RestoreAsync(backup))).Message.ShouldContain("--delete-others");
+        (await node.RestoreAsync(backup)).ShouldBe(new RestoreResult(Written: 0, Failed: 1, Expired: 0, Deleted: 0, Users: false, Numbers: true));
         (await node.RestoreAsync(backup, new RestoreOptions { DeleteOthers = true })).Failed.ShouldBe(0);
 
         (await Record.ExceptionAsync(() => writing)).ShouldNotBeNull().Message.ShouldContain("Restart the process");

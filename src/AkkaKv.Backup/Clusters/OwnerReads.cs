@@ -19,6 +19,7 @@ internal sealed class OwnerReads(IBackupCluster cluster, ProgressLine progress)
     private static readonly TimeSpan AbsenceAssumed = TimeSpan.FromSeconds(30);
 
     private readonly ConcurrentDictionary<string, QuorumReport> _quorums = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, Lazy<Task<int?>>> _lowWs = new(StringComparer.Ordinal);
     private volatile int _unreachable;
     private volatile int _members = int.MaxValue;
     private volatile bool _isRingHidden;
@@ -51,7 +52,10 @@ internal sealed class OwnerReads(IBackupCluster cluster, ProgressLine progress)
         int owners = Math.Min(usual.N, _members);
         int forReads = _hasDatacenters ? owners : usual.Overlapping ? owners - usual.Needed + 1 : 0;
         int available = Math.Min(ownersMax, owners - AbsentOwnersOf(key, owners));
-        return Strict with { W = Math.Max((owners / 2) + 1, Math.Min(forReads, available)) };
+        int least = (owners / 2) + 1;
+        if (available < least && await _lowWs.GetOrAdd(key.Bucket, name => new(() => WOfAsync(name, least, cancellation))).Value is { } w)
+            least = Math.Max(w, available);
+        return Strict with { W = Math.Max(least, Math.Min(forReads, available)) };
     }
 
     /// <summary>Learns the size of a cluster whose ring is hidden.</summary>
@@ -87,6 +91,15 @@ internal sealed class OwnerReads(IBackupCluster cluster, ProgressLine progress)
         IReadOnlyList<MemberInfo> members = ring.Value.Members;
         (_members, _unreachable) = (members.Count, members.Count(static member => !member.Reachable));
         (_ring, _hasDatacenters) = (ring.Value, members.Any(member => member.Datacenter != members[0].Datacenter));
+    }
+
+    /// <returns>The bucket's W if its user has chosen one below a majority; else null.</returns>
+    private async Task<int?> WOfAsync(string bucket, int majority, CancellationToken cancellation)
+    {
+        if ((await cluster.Store.Buckets.GetAsync(bucket, cancellation)).ValueOrDefault is not { W: > 0 and var w } || w >= majority)
+            return null;
+        progress.Announce($"warning: keys of {bucket} lack a majority of their owners, and are written with its W of {w}");
+        return w;
     }
 
     private int AbsentOwnersOf(EntryKey key, int owners)

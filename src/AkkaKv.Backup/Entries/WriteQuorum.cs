@@ -3,7 +3,7 @@ using AkkaKv.Backup.Clusters;
 
 namespace AkkaKv.Backup.Entries;
 
-/// <summary>The W of one key. It falls by one with each missed quorum, down to a majority.</summary>
+/// <summary>The W of one key. It falls by one with each missed quorum, down to a majority or its bucket's lower W.</summary>
 internal sealed class WriteQuorum(OwnerReads reads, ProgressLine progress, EntryKey key)
 {
     private int _ownersMax = int.MaxValue;

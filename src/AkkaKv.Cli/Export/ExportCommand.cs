@@ -65,12 +65,16 @@ internal sealed class ExportCommand(Terminal terminal, ConnectionFlags connectio
             file!.Rdb = _rdb = new RdbExport(file.Output, parse.GetValue(_rdbVersion), terminal.Error.WriteLine);
         try
         {
-            if (instant)
-                (_keys, _failed) = await _instant.WriteAsync(parse, new HttpCluster(client), bucket, file, cancellation);
+            var cluster = new HttpCluster(client);
+            (long, long)? ofInstant = instant ? await _instant.WriteAsync(parse, cluster, bucket, file, cancellation)
+                : isRdb || parse.GetValue(_resume) ? null
+                : await _instant.TryWriteJournalAsync(parse, cluster, bucket, file, cancellation);
+            if (ofInstant is { } counts)
+                ((_keys, _failed), instant) = (counts, true);
             else
                 await ExportAsync(client, bucket, file, cancellation);
         }
-        catch when (instant || isRdb)
+        catch when (instant || isRdb || _instant.HasWritten)
         {
             file?.Discard();
             throw;

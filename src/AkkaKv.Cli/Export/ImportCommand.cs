@@ -72,11 +72,12 @@ internal sealed class ImportCommand(Terminal terminal, ConnectionFlags connectio
             : new EntryWriter(cluster, check, progress) { Present = present };
         await (rdb?.WriteAsync(sink, resume) ?? sink.WriteAsync(journals.Guard(Entries(), sink), resume, cancellation));
         await journals.OpenAsync(isWhole: sink.Failed == 0);
+        long failed = sink.Failed + journals.LeftOut;
         if (connection.IsJson(parse))
-            JsonText.Print(terminal, new { sink.Written, sink.Failed, sink.Expired });
+            JsonText.Print(terminal, new { sink.Written, failed, sink.Expired });
         else
-            await terminal.OutText.WriteLineAsync(_flags.SummaryOf(parse, "imported", sink.Written, sink.Failed, sink.Expired));
-        return sink.Failed == 0 && rdb is not { HasLeftData: true } ? ExitCode.Ok : ExitCode.LoadIncomplete;
+            await terminal.OutText.WriteLineAsync(_flags.SummaryOf(parse, "imported", sink.Written, failed, sink.Expired));
+        return failed == 0 && rdb is not { HasLeftData: true } ? ExitCode.Ok : ExitCode.LoadIncomplete;
 
         IEnumerable<KeyValues> Entries() => Read(new ByteSource(input) { Stop = cancellation, Encoding = encoding });
     }

@@ -21,6 +21,9 @@ internal sealed class InstantExport(Terminal terminal)
     private readonly WithoutOption _without = new();
     private readonly KeyFileOption _keyFile = new();
 
+    /// <summary>The output may have keys of the instant.</summary>
+    public bool HasWritten { get; private set; }
+
     public void AddTo(Command command) => Array.ForEach<Option>([_instant, _without, _keyFile], command.Options.Add);
 
     /// <exception cref="UsageException">One of its other options would have no effect.</exception>
@@ -29,6 +32,25 @@ internal sealed class InstantExport(Terminal terminal)
         if (!parse.GetValue(_instant) && (parse.GetValue(_without) is [_, ..] || parse.GetValue(_keyFile) is [_, ..]))
             throw new UsageException("--without and --key-file are options of --instant. Add that, or leave them out");
         return parse.GetValue(_instant);
+    }
+
+    /// <summary>Exports one instant if the keys include a journal, which may not recover from keys of different moments.</summary>
+    /// <returns>Null when nothing was written, and the keys must be read in turn.</returns>
+    public async Task<(long Keys, long Failed)?> TryWriteJournalAsync(
+        ParseResult parse, IBackupCluster cluster, string? bucket, ExportFile? file, CancellationToken cancellation)
+    {
+        if (await FindJournalAsync(cluster.Store, bucket, cancellation) is not { } journal)
+            return null;
+        try
+        {
+            return await WriteAsync(parse, cluster, bucket, file, cancellation);
+        }
+        catch (Exception obstacle) when (obstacle is AkkaKvException or IOException or UnauthorizedAccessException && !HasWritten)
+        {
+            await terminal.Error.WriteLineAsync($"warning: the journal in {journal} recovers from this export only if its actors are "
+                + $"stopped, because no export of one instant is possible: {obstacle.Message}");
+            return null;
+        }
     }
 
     /// <param name="file">Null for standard output.</param>
@@ -53,6 +75,21 @@ internal sealed class InstantExport(Terminal terminal)
         }
     }
 
+    private static async Task<string?> FindJournalAsync(IAkkaKvClient store, string? only, CancellationToken cancellation)
+    {
+        IEnumerable<string> buckets = only is null
+            ? ((await store.Buckets.ListAsync(cancellation)).ValueOrDefault ?? []).Select(static one => one.Name)
+            : [only];
+        foreach (string bucket in buckets.Where(static name => StrongNames.IsStrong(name)))
+        {
+            var marker = EntryKey.FromText(bucket, JournalMarker.KeyOf(0));
+            if ((await store.HeadAsync(marker, options: null, cancellation)).ValueOrDefault is { Found: true })
+                return bucket;
+        }
+
+        return null;
+    }
+
     // Values keep their expiries, even those that have just passed: only the clock of a cluster decides that.
     private async Task<(long Keys, long Failed)> WriteAsync(
         IEnumerable<KeyValues> entries, ExportFile? file, ProgressLine progress, CancellationToken cancellation)
@@ -61,6 +98,7 @@ internal sealed class InstantExport(Terminal terminal)
         foreach (KeyValues entry in entries)
         {
             cancellation.ThrowIfCancellationRequested();
+            HasWritten = true;
             if (entry.Damage is { } damage)
             {
                 progress.Announce($"akkakv: {entry.Key} is left out: {damage}");

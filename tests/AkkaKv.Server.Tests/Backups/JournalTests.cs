@@ -30,7 +30,7 @@ public sealed class JournalTests : IAsyncLifetime, IDisposable
         (await PersistAsync(running, "undone"), await PersistAsync(Start("later"), "undone")).ShouldBe(("exported undone", "undone"));
         string[] lines = await File.ReadAllLinesAsync(Export);
 
-        (await ImportAsync(lines, isPiped)).Error.ShouldContain("repeat the import with --replace-journals");
+        (await ImportAsync(lines, isPiped)).Error.ShouldContain("repeat the command with --replace-journals");
         (await ImportAsync(lines, isPiped, "--replace-journals", "--dry-run")).Error.ShouldContain("would delete the present journal");
         (await PersistAsync(running, "kept")).ShouldBe("exported undone kept");
         CliRun replaced = await ImportAsync(lines, isPiped, "--replace-journals");
@@ -91,6 +91,29 @@ public sealed class JournalTests : IAsyncLifetime, IDisposable
         (await PersistAsync(Start("a"), "new")).ShouldBe("new");
     }
 
+    [Theory]
+    [InlineData("import", "copy.jsonl")]
+    [InlineData("restore", "backups")]
+    [Trait(Tier.Name, Tier.Full)]
+    public async Task Without_flags_only_a_journal_that_would_be_mixed_is_left_out(string command, string source)
+    {
+        await PersistAsync(Start("a"), "saved");
+        await _systems[0].Terminate();
+        await _cluster.RunAsync("put", "k", "v");
+        await _cluster.RunAsync("export", _files.File("copy.jsonl"));
+        await _cluster.RunAsync("backup", "create", "--to", _files.File("backups"));
+
+        await _cluster.RunAsync(command, _files.File(source));
+        (await PersistAsync(Start("a"), "new"), await PersistAsync(Start("later"), "new")).ShouldBe(("saved new", "new"));
+
+        await _cluster.RunAsync("del", "k");
+        CliRun partly = await _cluster.TryAsync(command, _files.File(source));
+        partly.Code.ShouldBe(7, partly.Error);
+        partly.Error.ShouldContain("the journal in strong:journal.akkakv is left out");
+        await _cluster.RunAsync("get", "k");
+        (await PersistAsync(Start("a"), "kept")).ShouldBe("saved new kept");
+    }
+
     public async Task InitializeAsync() => _cluster = await LocalCluster.StartAsync();
 
     public async Task DisposeAsync()
@@ -107,7 +130,7 @@ public sealed class JournalTests : IAsyncLifetime, IDisposable
     {
         IActorRef running = Start("a");
         (await PersistAsync(running, "exported")).ShouldBe("exported");
-        await _cluster.RunAsync("export", Export, "--instant");
+        (await _cluster.RunAsync("export", Export)).ShouldContain("the export is of one instant");
         return running;
     }
 

@@ -82,13 +82,18 @@ public sealed class RestoreTests(ITestOutputHelper output) : IDisposable
     }
 
     [Fact]
-    public async Task A_cluster_that_may_roll_back_takes_the_keys_with_a_warning()
+    public async Task A_restore_that_cannot_raise_the_numbers_fails_unless_they_are_skipped()
     {
         await using LocalCluster old = await LocalCluster.StartAsync(), held = await LocalCluster.StartAsync(formats: FormatLevel.Baseline);
         await old.RunAsync("put", "k", "v");
         await old.RunAsync("backup", "create", "--to", Backups);
 
-        (await held.RunAsync("restore", Backups)).ShouldMatch("(?s)warning: versions.*may repeat.*older release.*restored 1 keys");
+        CliRun refused = await held.TryAsync("restore", Backups);
+
+        refused.Code.ShouldNotBe(0);
+        refused.Error.ShouldMatch("(?s)could repeat.*older release.*--skip numbers");
+        (await held.TryAsync("get", "k")).Code.ShouldNotBe(0);
+        (await held.RunAsync("restore", Backups, "--skip", "numbers")).ShouldContain("restored 1 keys");
     }
 
     [Fact]
