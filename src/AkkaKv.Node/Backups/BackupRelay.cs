@@ -65,7 +65,7 @@ internal sealed class BackupRelay(MemberCalls members, GatewayOptions gateway, F
         try
         {
             // The call to this node has no timeout of its own, and its disk may hang.
-            response = await members.CallAsync(member, new MemberRequest(Backup: order), CallTimeout).WaitAsync(CallTimeout);
+            response = await CallAsync(member, order).WaitAsync(CallTimeout);
         }
         catch (TimeoutException)
         {
@@ -76,5 +76,18 @@ internal sealed class BackupRelay(MemberCalls members, GatewayOptions gateway, F
         KvError error = response.Error ?? new KvError(
             KvErrorCode.NoCheckpoint, response.Failure ?? "It runs an older release. Upgrade it.", Retryable: response.Failure is not null);
         return response.Backup is { } receipt ? receipt : error with { Detail = $"{member}: {error.Detail}" };
+    }
+
+    // One cut link must not cost the backup its instant.
+    private async Task<MemberResponse> CallAsync(string member, BackupOrder order)
+    {
+        foreach (string third in members.Reaches(member) ? [] : members.ReachablePeers)
+        {
+            MemberResponse response = await members.CallAsync(third, new() { PassedOn = order with { Members = [member] } }, CallTimeout);
+            if (response is { Backup: not null } or { Error: not null })
+                return response;
+        }
+
+        return await members.CallAsync(member, new MemberRequest(Backup: order), CallTimeout);
     }
 }

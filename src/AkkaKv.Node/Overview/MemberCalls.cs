@@ -1,4 +1,5 @@
 using System.Text.Json;
+using AkkaKv.Core.Kernel;
 using AkkaKv.Node.Legacy;
 using AkkaKv.Node.PeerCalls;
 using AkkaKv.Serving.Overview;
@@ -10,9 +11,15 @@ internal sealed class MemberCalls(NodePeers peers, NodeRelay relay, MemberServic
 {
     private const int ServedMax = 64;
 
+    private static readonly TimeSpan PassedOnTimeout = TimeSpan.FromSeconds(4);
+
     private int _served;
 
     public static MemberResponse Unreachable { get; } = new(Failure: "It is unreachable. Check that it runs.");
+
+    public IReadOnlyList<string> ReachablePeers => peers.ReachablePeers;
+
+    public bool Reaches(string member) => member == peers.Self || peers.Reaches(new NodeId(member));
 
     public async Task<MemberResponse> CallAsync(string member, MemberRequest request, TimeSpan timeout)
     {
@@ -42,6 +49,8 @@ internal sealed class MemberCalls(NodePeers peers, NodeRelay relay, MemberServic
                 return default;
             await Task.Yield();
             MemberRequest? request = JsonSerializer.Deserialize(call.Span, MemberJson.Default.MemberRequest);
+            if (request?.PassedOn is { Members: [var member] } order)
+                return Encode(Reaches(member) ? await CallAsync(member, new(Backup: order), PassedOnTimeout) : Unreachable);
             return request is null ? default : Encode(await local.ServeAsync(request));
         }
 #pragma warning disable CA1031 // An exception would stop the node, which a report must never do. The operator sees the text.
