@@ -49,6 +49,9 @@ internal interface IFacadeHost : IFacadeCalls
     /// <summary>The cluster has reached format level 3.</summary>
     bool HasLevel3 { get; }
 
+    /// <summary>The cluster has reached format level 4.</summary>
+    bool HasLevel4 { get; }
+
     IFacadeHandler? Facade { get; set; }
 
     /// <summary>For each partition that one of these nodes owns: the first of them that would try to be its primary.</summary>

@@ -33,6 +33,8 @@ internal sealed class NodePeers(
 
     public bool HasLevel3 => newestRing()?.Formats >= FormatLevel.ParallelCommits;
 
+    public bool HasLevel4 => newestRing()?.Formats >= FormatLevel.PromptReaping;
+
     public bool MayUpgradeSoon => !IsUpgraded && options.TopologyOptions.FormatsMax >= FormatLevel.OrderedWrites && !HasOlderPeer();
 
     public Func<bool> HasOlderPeer { get; init; } = static () => false;

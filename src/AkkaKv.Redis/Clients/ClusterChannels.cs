@@ -16,12 +16,14 @@ internal sealed class ClusterChannels
     /// <param name="isCluster">Clients of Redis Cluster ask every node and add the counts, so each node reports only its own.</param>
     public ClusterChannels(PeerNodes peers, Subscriptions own, bool isCluster)
     {
-        (_peers, _isCluster) = (peers, isCluster);
+        (_peers, _isCluster, Committed) = (peers, isCluster, new CommittedMessages(peers, own));
         peers.Serve(ListCall, 2, call => own.NamesOf(KindOf(call)).Where(name => call.Count == 2 || Glob.Matches(call[2], name)));
         peers.Serve(CountCall, 2, call => call.Parts.Skip(2).Select(name => Request.Digits(own.CountOf(new Topic(name, KindOf(call))))));
         peers.Serve(ReceiversCall, 3, call => [Request.Digits(own.CountReceivers(new Topic(call[2], KindOf(call))))]);
         peers.Serve(ShardCall, 3, call => [Request.Digits(own.DeliverToShard(call[1], call[2]))]);
     }
+
+    public CommittedMessages Committed { get; }
 
     /// <param name="pattern">Null for all.</param>
     public async Task<IEnumerable<byte[]>> ListAsync(TopicKind kind, byte[]? pattern)

@@ -13,10 +13,14 @@ internal sealed class Transaction(RedisNode node) : IDisposable
     private const int CommandsMax = 100_000;
     private const int KeyOverheadBytes = 64;
 
+    // The shortest grace of tombstones.
+    private static readonly TimeSpan TombstoneAgeMin = TimeSpan.FromMinutes(5);
+
     private readonly RequestMemory _memory = new(node.Gate, node.LastingBytes);
     private OrderedDictionary<EntryKey, UsedKey> _keys = [];
     private List<QueuedCommand> _commands = [];
     private long _commandBytes;
+    private long? _watchedAt;
 
     public bool IsOpen { get; set; }
 
@@ -29,6 +33,12 @@ internal sealed class Transaction(RedisNode node) : IDisposable
     public IReadOnlyList<UsedKey> Keys => _keys.Values;
 
     public IReadOnlyList<QueuedCommand> Commands => _commands;
+
+    /// <summary>A watched key may have been created, deleted and reaped since, which leaves no trace.</summary>
+    public bool OutlastsTombstones => _watchedAt is { } since && node.Clock.GetElapsedTime(since) >= TombstoneAgeMin;
+
+    /// <summary>Precedes the read of the watched versions.</summary>
+    public void BeginWatch() => _watchedAt ??= node.Clock.GetTimestamp();
 
     public bool Has(EntryKey key) => _keys.ContainsKey(key);
 
@@ -58,6 +68,7 @@ internal sealed class Transaction(RedisNode node) : IDisposable
     public void Dispose()
     {
         _memory.Dispose();
+        _watchedAt = null;
         (_keys, _commands, _commandBytes, IsOpen, HasFailed, HasFailedWatch) = ([], [], 0, false, false, false);
     }
 }

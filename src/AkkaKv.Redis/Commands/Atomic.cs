@@ -32,7 +32,7 @@ internal static class Atomic
                 case KeyCommand command: return await new SplitCommands(transaction, client.Bucket, client.Resp).RunAsync(command, request);
                 case NodeCommand { Name: "publish" or "spublish" } publish:
                     Subscriptions.RequireChannel(request[1]);
-                    transaction.Effects.Add(() => publish.RunAsync(client, request));
+                    transaction.Effects.Add(MessageOf(client, request) ?? (() => publish.RunAsync(client, request)));
                     return 0;
                 case { Name: "keys" or "scan" or "dbsize" or "randomkey" or "flushdb" or "flushall" }
                     when transaction is PrimaryTransaction { MayList: false }:
@@ -44,6 +44,17 @@ internal static class Atomic
         {
             return error.EndsTransaction ? throw transaction.Fail(error) : error.Reply;
         }
+    }
+
+    /// <summary>Notes a message that the node of the client may have to send in the place of this one.</summary>
+    /// <returns>Its publication; null for other commands, and for a client of this node.</returns>
+    public static Func<ValueTask<Reply>>? MessageOf(RedisClient client, Request request)
+    {
+        if (request.Name is not ("publish" or "spublish") || client.Running!.Messages is not { } messages)
+            return null;
+        Request call = CommittedMessages.CallOf(request);
+        messages.Add(call);
+        return () => client.Node.Channels.Committed.PublishAsync(call);
     }
 
     /// <summary>Runs a command after a commit. Its error is only its own reply.</summary>

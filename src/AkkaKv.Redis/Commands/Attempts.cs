@@ -165,6 +165,7 @@ internal sealed class Attempts(RedisClient client, IEnumerable<EntryKey> keys)
         {
             Now = Node.Store.Now,
             Used = _used,
+            Messages = options.Origin is not null && Node.Store.Host is { HasLevel4: true } ? [] : null,
             IsRepeated = options.IsRepeated,
             UsesPieces = _plan.UsesPieces,
             ReplyBytesMax = options.ReplyBytesMax,
@@ -172,7 +173,7 @@ internal sealed class Attempts(RedisClient client, IEnumerable<EntryKey> keys)
         if (!_plan.MayShare && (!IsScript || _keys.Length == 0))
             return await CommitAsync(transaction);
         if (await transaction.BeginAsync() is { Bytes.IsEmpty: false } ofOtherNode)
-            return ofOtherNode;
+            return await Node.Channels.Committed.UnpackAsync(ofOtherNode);
 
         // The turn has come on an event loop, and only a program is known to be small.
         if (options is { Program.IsEmpty: true, Origin: null })
@@ -192,6 +193,9 @@ internal sealed class Attempts(RedisClient client, IEnumerable<EntryKey> keys)
     private async ValueTask<Reply> CommitAsync(KeyTransaction transaction)
     {
         await RunBodyAsync(transaction);
+        Reply reply = transaction.Result;
+        if (transaction.Messages is [_, ..] messages)
+            transaction.Result = CommittedMessages.Pack(reply, messages);
         if (_options.Origin is not null && transaction.Result.Bytes.Length > AttemptOptions.ProgramBytesMax)
             throw RedisException.Of(TransactionErrors.MustRunAlone);
         using EffectOrder.Place? place = transaction.Effects.Count == 0 ? null : Node.Effects.Take(_plan.MayShare ? [.. _used] : []);
@@ -200,7 +204,7 @@ internal sealed class Attempts(RedisClient client, IEnumerable<EntryKey> keys)
             await place.Turn.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
         foreach (Func<ValueTask<Reply>> effect in transaction.Effects)
             await Atomic.ReplyOfAsync(effect);
-        return transaction.Result;
+        return reply;
     }
 
     private async ValueTask RunBodyAsync(KeyTransaction transaction)

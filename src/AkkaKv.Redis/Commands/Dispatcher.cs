@@ -71,18 +71,8 @@ internal sealed class Dispatcher(RedisClient client)
         return client.Node.Router.RunAllAsync(run.Select(one => client.OperationOf(one)), ReplyToNextAsync);
     }
 
-    // A write that needs pieces runs again after its run, so the later commands of that run overtake it.
-    private bool MayJoinRun(int first, int at)
-    {
-        Request request = _requests[at];
-        while (--at >= first && WalkSteps.IsEdit(_requests[at]))
-        {
-            if (!LongCommands.MayOvertake(request, _requests[at]))
-                return false;
-        }
-
-        return !IsAbandonedRead(request);
-    }
+    // A write that needs pieces runs again after its run, so no later command may be in that run.
+    private bool MayJoinRun(int first, int at) => (at == first || !WalkSteps.IsEdit(_requests[at - 1])) && !IsAbandonedRead(_requests[at]);
 
     // Writes that have been parsed still run, because a client need not wait for their replies.
     private bool IsAbandonedRead(Request request) => client.Output.IsClosed && (client.Transaction.IsOpen

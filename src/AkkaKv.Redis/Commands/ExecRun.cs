@@ -9,8 +9,7 @@ namespace AkkaKv.Redis.Commands;
 
 /// <summary>Runs the queued commands of an EXEC as one transaction. Consecutive commands on single keys share one round.</summary>
 /// <remarks>
-/// A command that uses no key, such as PUBLISH, runs after the commit, because an attempt may be repeated or fail. A listing runs before
-/// the transaction if no write precedes it.
+/// A command that uses no key, such as PUBLISH, runs after the commit, because an attempt may be repeated or fail.
 /// </remarks>
 internal sealed class ExecRun(RedisClient client, IReadOnlyList<UsedKey> keys, IReadOnlyList<QueuedCommand> commands)
 {
@@ -57,17 +56,16 @@ internal sealed class ExecRun(RedisClient client, IReadOnlyList<UsedKey> keys, I
             return client.Resp.NullArray;
         _steps.Clear();
         _gathered.Clear();
-        (bool hasWritten, long replyBytes) = (false, 0);
+        long replyBytes = 0;
         foreach ((int index, QueuedCommand queued) in commands.Index())
         {
             (Command command, Request request, client.Database) = queued;
-            hasWritten |= command.Writes || IsScript(queued);
             if (command is KeyCommand each && SplitCommands.StepsOf(each, request, client.Bucket, client.Resp) is { } steps)
             {
                 _gathered.Add((index, _steps.Count..(_steps.Count + steps.Length)));
                 _steps.AddRange(steps);
             }
-            else if (RunsInPlace(command, hasWritten))
+            else if (RunsInPlace(command))
             {
                 replyBytes += await RunGatheredAsync(transaction, isLast: false);
                 _replies[index] = await Atomic.CallAsync(client, request);
@@ -77,7 +75,8 @@ internal sealed class ExecRun(RedisClient client, IReadOnlyList<UsedKey> keys, I
             else
             {
                 _replies[index] = 0;
-                transaction.Effects.Add(async () => _replies[index] = await Atomic.ReplyOfAsync(() => RunAfterCommitAsync(queued)));
+                Func<ValueTask<Reply>>? message = Atomic.MessageOf(client, request);
+                transaction.Effects.Add(async () => _replies[index] = await Atomic.ReplyOfAsync(() => RunLateAsync(queued, message)));
             }
         }
 
@@ -86,15 +85,17 @@ internal sealed class ExecRun(RedisClient client, IReadOnlyList<UsedKey> keys, I
         return Reply.Array(_replies);
     }
 
-    private static bool RunsInPlace(Command command, bool followsWrite) =>
+    private static bool RunsInPlace(Command command) =>
         command is KeyCommand or NodeCommand { JoinsTransaction: true } or { Name: "script" or "flushdb" or "flushall" }
-        || (!followsWrite && command.Name is "keys" or "scan" or "dbsize" or "randomkey");
+        or { Name: "keys" or "scan" or "dbsize" or "randomkey" };
 
-    private async ValueTask<Reply> RunAfterCommitAsync(QueuedCommand queued)
+    private async ValueTask<Reply> RunLateAsync(QueuedCommand queued, Func<ValueTask<Reply>>? message)
     {
         // The previous command may have ended on an event loop.
         await Task.Yield();
         (client.Database, _hasLateReplies) = (queued.Database, true);
+        if (message is not null)
+            return await message();
         return queued.Request.Name == "unwatch" ? Reply.Ok : await ((NodeCommand)queued.Command).RunAsync(client, queued.Request);
     }
 

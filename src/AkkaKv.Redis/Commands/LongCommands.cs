@@ -10,10 +10,6 @@ internal static class LongCommands
     /// <summary>True when an owner has left a command to this class.</summary>
     public static bool Replace(Request request, Reply reply) => RedisException.IsAboutPieces(reply) && WalkSteps.MayBeLong(request);
 
-    /// <summary>True for two removals whose order changes neither their replies nor their result. Pipelines have many in a row.</summary>
-    public static bool MayOvertake(Request later, Request earlier) => IsRemoval(later) && IsRemoval(earlier)
-        && (!later[1].SequenceEqual(earlier[1]) || (later.Name == "lrem" && earlier.Name == "lrem" && !later[3].SequenceEqual(earlier[3])));
-
     /// <returns>Its reply or its error.</returns>
     public static ValueTask<Reply> RunAsync(RedisClient client, Request request) => Atomic.ReplyOfAsync(async () =>
     {
@@ -28,7 +24,4 @@ internal static class LongCommands
             return await client.Node.Router.RunAsync(client.OperationOnAllOf(request) with { RunsWhole = true });
         }
     });
-
-    private static bool IsRemoval(Request request) =>
-        request.Count == 4 && (request.Name == "lrem" || SortedSetCommands.RemovedBy(request.Name) is not null);
 }

@@ -1,6 +1,7 @@
 using System.Globalization;
 using AkkaKv.Api;
 using AkkaKv.Api.Security;
+using AkkaKv.Api.Structures;
 using AkkaKv.Commands.Protocol;
 using AkkaKv.Redis.Clients;
 using AkkaKv.Redis.Execution;
@@ -18,6 +19,7 @@ internal static class ScanCommands
     // COUNT is a hint, and each page is a round trip to the owners.
     private const int CountMin = 250;
     private const int RandomKeys = 16;
+    private const int ReadsAtOnce = 64;
 
     // Reserved for a page until its size is known.
     private const int PageBytes = 2 << 20;
@@ -92,8 +94,12 @@ internal static class ScanCommands
     private static async ValueTask<Reply> CountAsync(RedisClient client, Request request)
     {
         (RedisNode node, KeyQuery query, long count) = (client.Node, QueryOf(client, pattern: null), 0);
+
+        // The indexes have the keys of the running transaction as they were before it.
+        if (await TypesOfUsedAsync(client, pattern: null) is { Count: > 0 } used)
+            count = (await OfTypeAsync(client, [.. used.Keys], "none")).Length - used.Values.Count(static type => type == "none");
         if (client.Login.Allows(Permissions.Read, query.Bucket, []))
-            return Unless(await node.AdmitAsync(() => node.Api.CountKeysAsync(query))).Counted;
+            return count + Unless(await node.AdmitAsync(() => node.Api.CountKeysAsync(query))).Counted;
         await foreach (KeyList page in PagesAsync(client, query))
             count += NamesOf(client, page.Keys).Length;
         return count;
@@ -102,9 +108,11 @@ internal static class ScanCommands
     private static async ValueTask<Reply> RandomKeyAsync(RedisClient client, Request request)
     {
         KeyQuery query = QueryOf(client, pattern: null, (ulong)Random.Shared.NextInt64() << 1, RandomKeys);
+        Dictionary<byte[], string> used = await TypesOfUsedAsync(client, pattern: null);
+        byte[][] own = [.. used.Keys.Where(name => used[name] != "none")];
         await foreach (KeyList page in PagesAsync(client, query).Concat(PagesAsync(client, query with { Cursor = 0 })))
         {
-            if (NamesOf(client, page.Keys) is { Length: > 0 } names)
+            if (NamesOf(client, page.Keys).Where(name => !used.ContainsKey(name)).Concat(own).ToArray() is { Length: > 0 } names)
                 return Reply.Bulk(names[Random.Shared.Next(names.Length)]);
         }
 
@@ -159,9 +167,29 @@ internal static class ScanCommands
     {
         if (type is null)
             return names;
+        if (client.Running is not null && !StrongNames.IsStrong(client.Bucket) && client.Node.Store.Host is { IsUpgraded: true })
+            return [.. names.Zip(await CommittedTypesAsync(client, names)).Where(one => one.Second == type).Select(one => one.First)];
         RequestOptions options = client.Options with { WithoutValues = true };
         IReadOnlyList<Reply> types = await client.Node.Router.CollectAsync(
             names.Select(name => client.OperationOf(Request.Of("type", name)) with { Options = options }));
         return [.. names.Where((_, index) => types[index].Text == type)];
+    }
+
+    // A command would wait for the holds of its own transaction. A plain read passes them, and waits only for intents.
+    private static async Task<List<string>> CommittedTypesAsync(RedisClient client, byte[][] names)
+    {
+        List<string> types = [];
+        foreach (byte[][] some in names.Chunk(ReadsAtOnce))
+            types.AddRange(await Task.WhenAll(some.Select(ReadAsync)).ConfigureAwait(ConfigureAwaitOptions.ForceYielding));
+        return types;
+
+        async Task<string> ReadAsync(byte[] name)
+        {
+            var type = new CommandQuery(Request.Of("type", name).Parts, false, client.Node.Api.Limits.ValueBytesMax, 0);
+            var options = new RequestOptions(Mode: QuorumMode.Strict) { WithoutContext = true, Part = new PartQuery { Command = type } };
+            return Unless(await client.Node.Api.GetAsync(client.KeyOf(name), options)).Part?.Effect is { } effect
+                ? new Reply(effect.Reply).UnlessError().Text
+                : throw RedisException.Of(OrderErrors.ReadUnconfirmed());
+        }
     }
 }

@@ -1,6 +1,7 @@
 using AkkaKv.Api;
 using AkkaKv.Commands.Protocol;
 using AkkaKv.Redis.Clients;
+using AkkaKv.Redis.Execution;
 using AkkaKv.Serving.Budget;
 
 namespace AkkaKv.Redis.Commands;
@@ -69,17 +70,12 @@ internal static class TransactionCommands
         if (watching.IsOpen)
             return Reply.Error("ERR WATCH inside MULTI is not allowed");
         EntryKey[] keys = [.. request.Parts.Skip(1).Select(client.KeyOf).Distinct().Where(key => !watching.Has(key))];
-        string[] versions = new string[keys.Length];
         try
         {
             if (keys.Length > TransactionErrors.KeysMax)
                 throw RedisException.Of(TransactionErrors.TooManyKeys());
-            await new Attempts(client, keys) { OnlyReads = true, KeyByKey = ReadEachAsync }.RunAsync(async transaction =>
-            {
-                versions = await transaction.VersionsAsync(keys, isLast: true);
-                return Reply.Ok;
-            });
-            foreach ((EntryKey key, string version) in keys.Zip(versions))
+            watching.BeginWatch();
+            foreach ((EntryKey key, string version) in keys.Zip(await VersionsAsync(client, keys)))
                 watching.Use(key, version);
             return Reply.Ok;
         }
@@ -88,6 +84,17 @@ internal static class TransactionCommands
             watching.HasFailedWatch = true;
             return error.Reply;
         }
+    }
+
+    private static async ValueTask<string[]> VersionsAsync(RedisClient client, EntryKey[] keys)
+    {
+        string[] versions = new string[keys.Length];
+        await new Attempts(client, keys) { OnlyReads = true, KeyByKey = ReadEachAsync }.RunAsync(async transaction =>
+        {
+            versions = await transaction.VersionsAsync(keys, isLast: true);
+            return Reply.Ok;
+        });
+        return versions;
 
         async ValueTask<Reply> ReadEachAsync()
         {
@@ -116,7 +123,10 @@ internal static class TransactionCommands
                 || transaction.Commands.Any(static one => one.Command is NodeCommand))
                 await Task.Yield();
             Authorization.RequireTransaction(client, request);
-            reply = await new ExecRun(client, transaction.Keys, transaction.Commands).RunAsync();
+            bool mayMissChange = transaction.OutlastsTombstones && await WatchesAbsentKeyAsync(client, transaction);
+            reply = !mayMissChange && await KeysToHoldAsync(client, transaction) is { } keys
+                ? await new ExecRun(client, keys, transaction.Commands).RunAsync()
+                : client.Resp.NullArray;
         }
         finally
         {
@@ -125,5 +135,28 @@ internal static class TransactionCommands
 
         client.Database = reply.IsNull ? client.Database : selected;
         return reply;
+    }
+
+    /// <summary>No attempt spans databases with and without an order, so watched keys of the other kind are compared before it.</summary>
+    /// <returns>Null when one of those has changed.</returns>
+    private static async ValueTask<IReadOnlyList<UsedKey>?> KeysToHoldAsync(RedisClient client, Transaction transaction)
+    {
+        if (client.Node.Commands is not { } store || transaction.Keys is not [{ Watched: not null }, ..])
+            return transaction.Keys;
+        bool[] kinds = [.. transaction.Commands.Where(static one => one.Request.Name != "select").Select(static one => one.Database)
+            .Distinct().Select(database => store.Orders(RedisClient.Buckets[database], client.Options)).DefaultIfEmpty(true)];
+        UsedKey[] apart =
+            [.. transaction.Keys.Where(used => used.Watched is not null && !kinds.Contains(store.Orders(used.Key.Bucket, client.Options)))];
+        if (apart is [])
+            return transaction.Keys;
+        string[] versions = await VersionsAsync(client, [.. apart.Select(static used => used.Key)]);
+        return versions.SequenceEqual(apart.Select(static used => used.Watched)) ? [.. transaction.Keys.Except(apart)] : null;
+    }
+
+    private static async ValueTask<bool> WatchesAbsentKeyAsync(RedisClient client, Transaction transaction)
+    {
+        IReadOnlyList<Reply> types = await client.Node.Router.CollectAsync(transaction.Keys.Where(static used => used.Watched is not null)
+            .Select(used => new KeyOperation([new(used.Key)], client.Options, client.Resp, [Request.Of("type", used.Key.Name.ToArray())])));
+        return types.Any(static type => type.Text == "none");
     }
 }

@@ -135,7 +135,7 @@ internal sealed class KeyStore(IKeyValueStore store, IStrongStore strong, ILegac
             // Without a context there is nothing to delete, and a delete would remove what others have written since the read.
             WriteReceipt? written = reading.State.Value is { } value ? await PutAsync(key, options, value, reading) : null;
             if (written is null && reading.Entry.Context is { } context)
-                RedisException.Unless(await store.DeleteAsync(key, context, options));
+                RedisException.Unless(await store.DeleteAsync(key, context, options with { IsCommand = true }));
         }
         catch (RedisException error) when (error.Refusal == KvErrorCode.UpdateFailed && !StrongNames.IsStrong(key.Bucket))
         {
@@ -226,7 +226,7 @@ internal sealed class KeyStore(IKeyValueStore store, IStrongStore strong, ILegac
     // Null when the value has expired meanwhile, or when it would be one sibling too many without a context.
     private async ValueTask<WriteReceipt?> PutAsync(EntryKey key, RequestOptions options, PutRequest put)
     {
-        KvResult<WriteReceipt> result = await store.PutAsync(key, put, options with { WithoutContext = true });
+        KvResult<WriteReceipt> result = await store.PutAsync(key, put, options with { WithoutContext = true, IsCommand = true });
         return result.Error?.Code switch
         {
             KvErrorCode.InvalidMetadata when put.ExpiresAt?.ToUnixTimeMilliseconds() <= Now => null,

@@ -20,6 +20,9 @@ internal abstract class KeyTransaction : IDisposable
     /// <summary>They run after the commit, in their order.</summary>
     public List<Func<ValueTask<Reply>>> Effects { get; } = [];
 
+    /// <summary>The messages among the effects, for the client's node; null when the client is this node's.</summary>
+    public List<Request>? Messages { get; init; }
+
     /// <summary>The reply of its body, once that has run.</summary>
     public Reply Result { get; set; }
 

@@ -60,6 +60,11 @@ internal sealed class TestNode : TimeProvider, IServiceProvider
     public void Notify(params EntryKey[] written) =>
         _events.Writer.TryWrite([.. written.Select(key => new KeyEvent(KeyEventKind.Put, key))]);
 
+    /// <summary>Is added to the monotonic clock.</summary>
+    public TimeSpan Skipped { get; set; }
+
+    public override long GetTimestamp() => base.GetTimestamp() + (long)(Skipped.TotalSeconds * TimestampFrequency);
+
     /// <summary>Fires the timer with the period of a second. All others are real.</summary>
     public void PassSecond() => _review.ShouldNotBeNull()(state: null);
 
