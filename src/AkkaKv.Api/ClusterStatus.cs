@@ -122,6 +122,14 @@ public sealed record ClusterStatus(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? SplitRisk { get; init; }
 
+    /// <summary>What commands do without a majority on the answering node: refuse, accept or default. Null from older releases.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? MajorityRule { get; init; }
+
+    /// <summary>Each setting that weakens a guarantee on the answering node, with its bucket and consequence; null for none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? WeakenedGuarantees { get; init; }
+
     /// <summary>The leased worker numbers, ordered by number.</summary>
     public IReadOnlyList<WorkerInfo> Workers { get; init; } = [];
 

@@ -75,7 +75,7 @@ public sealed record RequestOptions(int? N = null, int? R = null, int? W = null,
     /// <summary>A read leaves out the JSON of a structured value, and sets <see cref="Sibling.Entries"/>.</summary>
     internal bool ForCommands { get; init; }
 
-    /// <summary>A command of Redis or memcached reads, so the bucket's <see cref="WithoutMajority"/> applies.</summary>
+    /// <summary>It serves a command of Redis or memcached, so the bucket's <see cref="WithoutMajority"/> applies.</summary>
     internal bool IsCommand { get; init; }
 
     /// <summary>The id of a Redis connection that must recognize the events of its own writes; 0 for none.</summary>

@@ -8,4 +8,7 @@ internal static class RedisDatabases
         [.. Enumerable.Range(0, 32).Select(static database => $"{(database < 16 ? "" : StrongNames.Prefix)}db{database}")];
 
     public static bool Contains(string bucket) => Buckets.Contains(bucket);
+
+    /// <summary>True also for the bucket of memcached.</summary>
+    public static bool TakesCommands(string bucket) => bucket == "memcached" || Contains(bucket);
 }

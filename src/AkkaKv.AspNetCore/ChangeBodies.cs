@@ -32,6 +32,12 @@ internal sealed record AbortOrder
     public IReadOnlyList<string>? Dead { get; set; } = [];
 }
 
+/// <summary>The choice of what commands do without a majority.</summary>
+internal sealed record MajorityOrder
+{
+    public string? Rule { get; init; }
+}
+
 /// <summary>The body of a join request.</summary>
 internal sealed record JoinOrder
 {
@@ -71,6 +77,10 @@ internal sealed record ChangesBody(
 
     public string? SplitRisk { get; init; }
 
+    public string? MajorityRule { get; init; }
+
+    public IReadOnlyList<string>? WeakenedGuarantees { get; init; }
+
     public string? Datacenters { get; init; }
 
     public string? DatacenterRisk { get; init; }
@@ -94,6 +104,8 @@ internal sealed record ChangesBody(
     {
         NextN = info.NextN,
         SplitRisk = info.SplitRisk,
+        MajorityRule = info.MajorityRule,
+        WeakenedGuarantees = info.WeakenedGuarantees,
         Datacenters = info.Datacenters,
         DatacenterRisk = info.DatacenterRisk,
     };

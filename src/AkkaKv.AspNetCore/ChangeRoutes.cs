@@ -10,8 +10,6 @@ internal sealed class ChangeRoutes(Lazy<IAkkaKvNode> node)
     private static readonly string[] ChangesMethods = [HttpMethods.Get, HttpMethods.Head, HttpMethods.Post, HttpMethods.Delete];
     private static readonly string[] PostMethods = [HttpMethods.Post];
 
-    private readonly OlderClients _older = new();
-
     /// <summary>Adds the routes.</summary>
     public void Map(IEndpointRouteBuilder routes)
     {
@@ -19,6 +17,7 @@ internal sealed class ChangeRoutes(Lazy<IAkkaKvNode> node)
         routes.MapPlain("/cluster/plan", ReadMethods, RoutePermissions.Members, PlanAsync);
         routes.MapPlain("/cluster/commit", PostMethods, RoutePermissions.Members, CommitAsync);
         routes.MapPlain("/cluster/abort", PostMethods, RoutePermissions.Members, AbortAsync);
+        routes.MapPlain("/cluster/without-majority", PostMethods, RoutePermissions.Members, SetRuleAsync);
     }
 
     private static async Task AnswerAsync(HttpContext context, string audited, ValueTask<KvResult<ChangeReceipt>> change)
@@ -38,8 +37,7 @@ internal sealed class ChangeRoutes(Lazy<IAkkaKvNode> node)
     private async Task StatusAsync(HttpContext context)
     {
         KvResult<ClusterStatus> status = await node.Value.StatusAsync(context.RequestAborted);
-        await JsonReply.WriteAsync(
-            context, status, found => ChangesBody.Of(_older.StatusFor(context.Request, found)), PlainJson.Bodies.ChangesBody);
+        await JsonReply.WriteAsync(context, status, ChangesBody.Of, PlainJson.Bodies.ChangesBody);
     }
 
     private async Task StageAsync(HttpContext context)
@@ -55,7 +53,6 @@ internal sealed class ChangeRoutes(Lazy<IAkkaKvNode> node)
             return;
         }
 
-        _older.OnStaging(context.Request, kind);
         var change = new ClusterChange(kind, NodeOf(order!), order!.Member, order.Dead) { N = order.N, Datacenters = order.Datacenters };
         await AnswerAsync(context, ChangeAuditText.Stage(change), node.Value.StageAsync(change, context.RequestAborted));
     }
@@ -120,5 +117,16 @@ internal sealed class ChangeRoutes(Lazy<IAkkaKvNode> node)
             await ProblemWriter.WriteAsync(context, problem);
         else
             await AnswerAsync(context, ChangeAuditText.Abort(dead!), node.Value.AbortAsync(dead, context.RequestAborted));
+    }
+
+    private async Task SetRuleAsync(HttpContext context)
+    {
+        var (order, problem) = await OrderReader.ReadAsync(context, StrictJson.Bodies.MajorityOrder);
+        WithoutMajority? choice = EnumText.TryParse(order?.Rule, out WithoutMajority named) ? named : null;
+        if (problem is null && choice is null && order!.Rule != "default")
+            problem = Problems.OrderIncomplete("\"rule\", one of refuse, accept, default");
+        await (problem is not null
+            ? ProblemWriter.WriteAsync(context, problem)
+            : AnswerAsync(context, $"without majority: {order!.Rule}", node.Value.SetWithoutMajorityAsync(choice, context.RequestAborted)));
     }
 }

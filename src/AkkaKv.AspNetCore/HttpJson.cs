@@ -41,6 +41,7 @@ internal sealed record WelcomeBody(string Product, string Version, IReadOnlyList
 [JsonSerializable(typeof(ChangeOrder))]
 [JsonSerializable(typeof(CommitOrder))]
 [JsonSerializable(typeof(AbortOrder))]
+[JsonSerializable(typeof(MajorityOrder))]
 [JsonSerializable(typeof(JoinOrder))]
 [JsonSerializable(typeof(KeysBody))]
 [JsonSerializable(typeof(KeyListBody))]

@@ -28,21 +28,17 @@ public class ChangeRouteTests
     }
 
     [Theory]
-    [InlineData("Accept", "leave replicas", "")]
-    [InlineData("User-Agent", "leave replicas", "")]
-    [InlineData("X-Other", "leave", "A change is staged: N becomes 2.")]
-    public async Task An_older_client_gets_a_staged_change_of_N_as_text_unless_it_has_staged_it(string header, string kinds, string waiting)
+    [InlineData("Accept")]
+    [InlineData("User-Agent")]
+    [InlineData("X-Other")]
+    public async Task Every_client_sees_a_staged_change_of_N(string header)
     {
         await using var server = await TestServer.StartAsync();
         server.Node.Cluster = FakeAkkaKv.Founded with { Staged = [new(ChangeKind.Leave, "node-3"), ClusterChange.OfReplicas(2)] };
 
         var body = await JsonAsync(await server.GetAsync("/cluster/changes", (header, "application/json")));
 
-        string.Join(' ', body.GetProperty("staged").EnumerateArray().Select(change => change.GetProperty("kind"))).ShouldBe(kinds);
-        body.GetProperty("waiting").GetString().ShouldBe(waiting);
-
-        await SendAsync(server, "POST", "/cluster/changes", """{"kind":"replicas","n":2}""");
-        (await JsonAsync(await server.GetAsync("/cluster/changes"))).GetProperty("staged").GetArrayLength().ShouldBe(2);
+        string.Join(' ', body.GetProperty("staged").EnumerateArray().Select(change => change.GetProperty("kind"))).ShouldBe("leave replicas");
     }
 
     [Theory]
@@ -70,6 +66,7 @@ public class ChangeRouteTests
     [InlineData("/cluster/changes", """{"kind":"leave"}""", "\"node\"")]
     [InlineData("/cluster/changes", """{"kind":"join","member":{}}""", "\"member\"")]
     [InlineData("/cluster/commit", "{}", "\"epoch\"")]
+    [InlineData("/cluster/without-majority", """{"rule":"maybe"}""", "refuse, accept, default")]
     [InlineData("/cluster/abort", """{"dead":null}""", "\"dead\"")]
     [InlineData("/cluster/changes", """{"kind":"leave","node":"n1","daed":true}""", "'daed'")]
     [InlineData("/cluster/changes", """{"kind":"leave","node":"n1","node":"n2"}""", "'node'")]

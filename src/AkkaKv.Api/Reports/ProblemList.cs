@@ -34,6 +34,8 @@ internal static class ProblemList
 
         if (cluster?.SplitRisk is { Length: > 0 } risk)
             problems.Add(new(ProblemSeverity.Warning, null, risk, BlocksRestart: false));
+        foreach (string weakened in cluster?.WeakenedGuarantees ?? [])
+            problems.Add(new(ProblemSeverity.Info, null, weakened, BlocksRestart: false));
         var links = new BrokenLinks(answers.Select(static answer => (answer.Member.Name, answer.Report)));
         foreach (NodeAnswer answer in answers)
         {

@@ -47,6 +47,8 @@ internal static class OperatorOperations
         Change("DELETE /cluster/changes", "unstageChange", "Remove a staged change").Takes(Bodies.ChangeOrder, """{"node":"n4"}""");
         Change("POST /cluster/commit", "commit", "Start the changes of a plan").Takes(Bodies.CommitOrder, """{"epoch":7}""");
         Change("POST /cluster/abort", "abort", "Remove or revert the changes").Takes(Bodies.AbortOrder, "{}");
+        Change("POST /cluster/without-majority", "setWithoutMajority", "Choose what commands do without a majority")
+            .Takes(Bodies.MajorityOrder, """{"rule":"refuse"}""").Note("`rule` is one of refuse, accept, default.");
         api.Add("GET /cluster/refound", "planRefounding", "Plan to found the cluster again").Returns(OverviewJson.Default.RefoundState);
         api.Add("POST /cluster/refound", "refound", "Give such a plan to this survivor").Fails(409)
             .Takes(OverviewJson.Default.RefoundOrder, """{"configuration":"BA=="}""").Returns(OverviewJson.Default.RefoundState);

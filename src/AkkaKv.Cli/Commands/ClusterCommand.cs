@@ -61,6 +61,7 @@ internal sealed class ClusterCommand(Terminal terminal, ConnectionFlags connecti
         command.Subcommands.Add(Sub("commit", "Starts the staged changes.", CommitAsync, _wait, _epoch));
         command.Subcommands.Add(
             Sub("abort", "Removes the staged changes, or reverts a change before its last phase.", AbortAsync, _gone));
+        command.Subcommands.Add(MajorityRule());
         command.Subcommands.Add(new RefoundCommand(terminal, connection).Build());
         command.Subcommands.Add(new UpgradeCheckCommand(terminal, connection).Build());
         return command;
@@ -157,6 +158,22 @@ internal sealed class ClusterCommand(Terminal terminal, ConnectionFlags connecti
             _undo);
         command.Arguments.Add(_replicas);
         return command;
+    }
+
+    private Command MajorityRule()
+    {
+        var rule = new Argument<string>("RULE") { Description = "default, as in a new cluster, refuses unless W is 1 or a node accepts." };
+        rule.AcceptOnlyFromAmong("refuse", "accept", "default");
+        Command command = Sub("without-majority", "Chooses at once what commands of Redis and memcached do in a split.", SetAsync);
+        command.Arguments.Add(rule);
+        return command;
+
+        async Task<int> SetAsync(ParseResult parse, CancellationToken cancellation)
+        {
+            using var client = connection.Connect(parse);
+            WithoutMajority? choice = EnumText.TryParse(parse.GetRequiredValue(rule), out WithoutMajority named) ? named : null;
+            return Answer(parse, await client.Admin.SetWithoutMajorityAsync(choice, cancellation), "");
+        }
     }
 
     private static ClusterChange ReplicasOf(string text) =>

@@ -38,6 +38,8 @@ internal sealed class ClusterPrinter(Terminal terminal)
             ["PARTITIONS", "WAITS FOR", "BYTES/S", place, "HTTP", "WEIGHT", "EPOCH", "PEERS AT", "BYTES", "KEYS", "WORKER"]);
         if (info.Datacenters is { } layout)
             output.WriteLine($"datacenters: {layout}. {info.DatacenterRisk}".TrimEnd());
+        if (info.MajorityRule is { } rule and not "default")
+            output.WriteLine($"commands without a majority: {rule}");
         foreach (ClusterChange change in info.Staged)
             output.WriteLine("staged: " + Text(change));
         if (info.Waiting.Length > 0)

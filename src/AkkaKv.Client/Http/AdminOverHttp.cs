@@ -43,7 +43,11 @@ internal sealed class AdminOverHttp(RequestSender sender, TimeSpan attemptTimeou
         IReadOnlyList<string>? dead = null, CancellationToken cancellationToken = default) =>
         ChangeAsync(HttpMethod.Post, "/cluster/abort", new { dead = dead ?? [] }, cancellationToken);
 
-    // Without Accept, a node leaves out the kinds of change that older clients cannot read.
+    public ValueTask<KvResult<ChangeReceipt>> SetWithoutMajorityAsync(
+        WithoutMajority? choice, CancellationToken cancellationToken = default) => ChangeAsync(
+        HttpMethod.Post, "/cluster/without-majority", new { rule = choice is { } one ? EnumText.Of(one) : "default" }, cancellationToken);
+
+    // Without Accept, a node of the previous release leaves out the kinds of change that older clients cannot read.
     private Task<Attempt> ReadAsync(string path, CancellationToken cancellationToken) => sender.SendAsync(
         new CallShape(HttpMethod.Get, path, IsRead: true, Ok, attemptTimeout) { Accept = "application/json" }, cancellationToken);
 

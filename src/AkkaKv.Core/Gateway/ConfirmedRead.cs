@@ -90,7 +90,7 @@ internal sealed class ConfirmedRead(GatewayGetRequest get, RequestPlan plan, For
     {
         (_stage, _committed) = (Stage.Reading, committed);
         RequestOptions options = plan.Quorum.R > Majority ? get.Options : get.Options with { R = Majority, Mode = QuorumMode.Strict };
-        options = options with { WithoutContext = false };
+        options = options with { WithoutContext = false, IsCommand = true };
         context.Send(plan.Gateway, get with { Options = options, ReplyTo = context.Self, IsCommand = false });
     }
 

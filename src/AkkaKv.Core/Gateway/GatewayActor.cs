@@ -71,6 +71,7 @@ public sealed class GatewayActor(GatewayOptions options) : Actor
             case GatewayPlacementRequest placement: OnPlacement(context, placement); break;
             case RingChanged changed: _adoption.Adopt(context, changed.Ring); _options = _options.With(Ring.Buckets); break;
             case RingNewer newer: _adoption.OnNewer(context, newer); break;
+            case RemovalChanged removal: _adoption.IsRemoved = removal.IsRemoved; break;
             case CatchUpDue: _adoption.OnCatchUpDue(context); break;
             case ReachabilityChanged changed: _reachability = changed.Snapshot; break;
             case PeerClocksChanged changed: _clocks.Take(changed); break;
@@ -135,19 +136,8 @@ public sealed class GatewayActor(GatewayOptions options) : Actor
             return;
         }
 
-        var content = new ValueContent(
-            put.Put.Value,
-            put.Put.ContentType,
-            (put.Put.WrittenAt < context.ClusterNow ? put.Put.WrittenAt.Value : context.ClusterNow).ToUnixTimeMilliseconds(),
-            put.Put.ExpiresAt?.ToUnixTimeMilliseconds() ?? 0);
-        if (put.Options.Yields && _adoption.Ring?.Formats >= FormatLevel.OrderedWrites)
-            content = content with { Yields = true };
-
-        // An update may remove all that the owner holds, unless its client has read the key.
-        bool lastWriteWins = content.ContentType == ContentTypes.Update
-            ? !ContextSeal.IsOfRead(put.Put.Context)
-            : put.Put.LastWriteWins ?? _options.DefaultsOf(put.Key.Bucket).LastWriteWins;
-        Write(context, put, put.Put.Context, content, lastWriteWins);
+        ValueContent content = ClientWrites.ContentOf(put, _adoption.Ring, context.ClusterNow);
+        Write(context, put, put.Put.Context, content, ClientWrites.ReplacesAll(put, _options));
     }
 
     // A lifetime was turned into a time by this node's clock, and all replicas keep that time.
@@ -160,14 +150,8 @@ public sealed class GatewayActor(GatewayOptions options) : Actor
         return ahead > _options.ClockAheadMax;
     }
 
-    // A delete without a context would be concurrent with every value and remove none. So it is a last-write-wins write, which
-    // removes the values of the coordinating replica.
-    private void OnDelete(IActorContext context, GatewayDeleteRequest delete)
-    {
-        var tombstone = new ValueContent(default, null, context.ClusterNow.ToUnixTimeMilliseconds(), IsTombstone: true);
-        bool lastWriteWins = delete.Context is null || (!delete.KeepsUnseen && _options.DefaultsOf(delete.Key.Bucket).LastWriteWins);
-        Write(context, delete, delete.Context, tombstone, lastWriteWins);
-    }
+    private void OnDelete(IActorContext context, GatewayDeleteRequest delete) =>
+        Write(context, delete, delete.Context, ClientWrites.TombstoneAt(context.ClusterNow), ClientWrites.ReplacesAll(delete, _options));
 
     private void Write(IActorContext context, IKeyRequest request, CausalContext? token, ValueContent content, bool lastWriteWins)
     {
@@ -192,13 +176,19 @@ public sealed class GatewayActor(GatewayOptions options) : Actor
             return;
         }
 
-        Route(context, plan, new WriteContent(seen, content, lastWriteWins)
+        var write = new WriteContent(seen, content, lastWriteWins)
         {
             IsClockAhead = IsClockAhead(context, out _),
             WithoutContext = request.Options.WithoutContext,
             ReplacesOlder = request.Options.ReplacesOlder,
             CopiedAtMillis = request is GatewayPutRequest { Put.WrittenAt: not null } ? CopyDots.MillisOf(context) : 0,
-        });
+        };
+        if (_options.Votes && RemovalPolicy.PrefersPrimary(plan, request.Key.Bucket, content, ContextSeal.IsOfRead(token)))
+            Order(context, request, new WriteOperation(content, VersionVector.Empty, WriteRequirement.None), plan, write);
+        else if (CopyCheckCoordinator.Serves(plan, write))
+            Begin(context, new CopyCheckCoordinator(request.Key, plan, write));
+        else
+            Route(context, plan, write);
     }
 
     private void OnOperation(IActorContext context, GatewayOperationRequest request)
@@ -213,7 +203,7 @@ public sealed class GatewayActor(GatewayOptions options) : Actor
     // A command that runs alone gets the error that applies to it.
     private void OnRun(IActorContext context, GatewayRunRequest run)
     {
-        if (_runs?.Fits(run, Ring) is not true)
+        if (_runs?.Fits(run, Ring) is not true || _adoption.IsRemoved)
             _runs = TryResolve(run, out _, out var own, out _) ? new(run.Bucket, run.Options, Ring, own, OrderOf(run, own), _seal) : null;
         if (_adoption.UnderWay >= _options.RequestsMax || _runs is null or { Policy.Writes: OrderNeed.None } || !Ring.HasPrimaries)
         {
@@ -227,9 +217,9 @@ public sealed class GatewayActor(GatewayOptions options) : Actor
 
     private OrderPolicy OrderOf(IKeyRequest request, Quorum quorum) => _options.OrderOf(request, Ring, quorum);
 
-    private void Order(IActorContext context, IKeyRequest request, OrderedOperation operation, RequestPlan plan)
+    private void Order(IActorContext context, IKeyRequest request, OrderedOperation operation, RequestPlan plan, WriteContent? plain = null)
     {
-        var call = new OrderedCall(request, operation, plan, OrderOf(request, plan.Quorum).NeedOf(operation));
+        var call = new OrderedCall(request, operation, plan, OrderOf(request, plan.Quorum).NeedOf(operation)) { Plain = plain };
         _adoption.Begin();
         TimeSpan deadline = context.Now + call.Plan.Quorum.Timeout;
         if (call.Need != OrderNeed.None && Ring.HasPrimaries && operation is not UnorderedHold)
@@ -370,7 +360,7 @@ public sealed class GatewayActor(GatewayOptions options) : Actor
         if (error is not null)
             return false;
         key = request.Hashed ?? StoreKey.Holding(request.Key.Bucket, request.Key.Name.Span);
-        quorum = _options.QuorumOf(request.Key.Bucket, request.Options, Ring.ReplicaCount);
+        quorum = RefusingQuorums.Of(_options, Ring, request.Key.Bucket, request);
         quorum = step is null || OrderOf(request, quorum).Writes != OrderNeed.None ? quorum : OrderedCall.MajorityOf(Ring, quorum.Timeout);
         error = QuorumRules.Check(request.Options, quorum, Ring.MembersInOrder.Count);
         return error is null;

@@ -69,7 +69,7 @@ public sealed record GatewayOptions
     /// <summary>False lets the commands of Redis and memcached that do not merge run without a majority too. Default true.</summary>
     public bool CommandsNeedMajority { get; init; } = true;
 
-    /// <summary>For buckets without a choice of their own. Null, the default, accepts.</summary>
+    /// <summary>For buckets without a choice of their own. Null, the default, leaves it to the <see cref="MajorityRule"/>.</summary>
     public WithoutMajority? WithoutMajority { get; init; }
 
     /// <summary>The node has started in a cluster that has never served at format level 1, which so only precedes the order.</summary>
@@ -106,24 +106,30 @@ public sealed record GatewayOptions
     }
 
     /// <summary>Null when neither the bucket nor the cluster has a choice.</summary>
-    public WithoutMajority? WithoutMajorityOf(string bucket) => Buckets.GetValueOrDefault(bucket)?.WithoutMajority ?? WithoutMajority;
+    public WithoutMajority? WithoutMajorityOf(string bucket) =>
+        Buckets.GetValueOrDefault(bucket)?.WithoutMajority ?? Agreed.MajorityRule switch
+        {
+            MajorityRule.Refuse => Api.WithoutMajority.Refuse,
+            MajorityRule.Accept => WithoutMajority ?? Api.WithoutMajority.Accept,
+            _ => WithoutMajority,
+        };
 
     internal OrderPolicy OrderOf(IKeyRequest request, RingSnapshot ring, Quorum quorum) =>
         Votes ? OrderPolicy.Of(this, ring, request.Key.Bucket, quorum) : OrderPolicy.Unordered;
 
-    private IEnumerable<string> NamedBuckets => Buckets.Select(static one => one.Key).Concat(Agreed.Entries.Select(static one => one.Name));
+    internal IEnumerable<string> NamedBuckets =>
+        Buckets.Select(static one => one.Key).Concat(Agreed.Entries.Select(static one => one.Name));
 
     /// <summary>The quorums that a page of a scan must satisfy, in no order.</summary>
     /// <param name="bucket">Null for all buckets.</param>
-    internal Quorum[] QuorumsOf(string? bucket, int replicas) =>
-        [.. (bucket is null ? NamedBuckets.Select(DefaultsOf).Append(NoBucket) : [DefaultsOf(bucket)])
-            .Select(defaults => QuorumRules.Of(RequestOptions.Default, defaults, Quorum, Timeout, replicas))];
+    internal Quorum[] QuorumsOf(string? bucket, RingSnapshot ring) => [.. (bucket is null ? NamedBuckets.Append("") : [bucket])
+        .Select(name => RefusingQuorums.OfPlain(this, ring, name, RequestOptions.Default))];
 
     internal ScanPlan PlanOf(GatewayScanRequest scan, RingSnapshot ring, IReadOnlySet<NodeId> reachable, Address gateway) =>
-        new(scan.Bucket ?? "", scan.Cursor, QuorumsOf(scan.Bucket, ring.ReplicaCount), ring, reachable, scan.ReplyTo, gateway)
+        new(scan.Bucket ?? "", scan.Cursor, QuorumsOf(scan.Bucket, ring), ring, reachable, scan.ReplyTo, gateway)
         {
             Query = scan.Query,
-            OwnersOf = bucket => QuorumOf(bucket, RequestOptions.Default, ring.ReplicaCount).N,
+            OwnersOf = bucket => RefusingQuorums.OfPlain(this, ring, bucket, RequestOptions.Default).N,
         };
 
     // A command must see the ordered writes for as long as it can, and a local quorum may lack them.

@@ -34,14 +34,24 @@ public readonly record struct OrderPolicy(OrderNeed Writes, OrderNeed Reads)
         if (ring.Formats >= FormatLevel.OrderedWrites)
             return At(ring.Formats, settings, ring, bucket, quorum);
 
-        // A new cluster has no primaries until all founders have met. A command that will need one is refused until then.
-        OrderPolicy later = At(FormatLevels.Newest, settings, ring, bucket, quorum);
-        return settings.ExpectsOrder && later.Writes == OrderNeed.Required && !StrongNames.IsStrong(bucket) ? later : Unordered;
+        // A new cluster has no primaries until all founders have met. An explicit refusal holds until then too.
+        return settings.ExpectsOrder && settings.WithoutMajorityOf(bucket) == WithoutMajority.Refuse && !StrongNames.IsStrong(bucket)
+            ? At(FormatLevels.Newest, settings, ring, bucket, quorum with { N = ring.ReplicaCount })
+            : Unordered;
     }
 
     /// <summary>The ring may arrive between the parts of a command, so a bucket that refuses must not be split before it.</summary>
     internal static OrderPolicy WithoutRing(GatewayOptions settings, string bucket) =>
-        settings.WithoutMajorityOf(bucket) == WithoutMajority.Refuse ? new(OrderNeed.Required, OrderNeed.Required) : Unordered;
+        Refuses(settings, settings.Agreed.MajorityRule, bucket, writesAlone: false)
+            ? new(OrderNeed.Required, OrderNeed.Required)
+            : Unordered;
+
+    /// <summary>An explicit refusal wins over all other settings. That of a new cluster gives way to each of them.</summary>
+    /// <param name="writesAlone">The user has chosen a W of 1.</param>
+    internal static bool Refuses(GatewayOptions settings, MajorityRule rule, string bucket, bool writesAlone) =>
+        settings.WithoutMajorityOf(bucket) is { } chosen
+            ? chosen == WithoutMajority.Refuse
+            : rule == MajorityRule.Default && settings.CommandsNeedMajority && !writesAlone;
 
     private static OrderPolicy At(FormatLevel formats, GatewayOptions settings, RingSnapshot ring, string bucket, Quorum quorum)
     {
@@ -53,9 +63,9 @@ public readonly record struct OrderPolicy(OrderNeed Writes, OrderNeed Reads)
             return Unordered;
 
         bool hasOthers = quorum.N > 1;
-        OrderNeed writes = quorum.W == 1 && hasOthers ? OrderNeed.Optional
-            : settings.WithoutMajorityOf(bucket) == WithoutMajority.Refuse ? OrderNeed.Required
-            : settings.CommandsNeedMajority ? OrderNeed.UnlessMerging
+        bool writesAlone = quorum.W == 1 && hasOthers;
+        OrderNeed writes = Refuses(settings, ring.Buckets.MajorityRule, bucket, writesAlone) ? OrderNeed.Required
+            : settings.CommandsNeedMajority && !writesAlone ? OrderNeed.UnlessMerging
             : OrderNeed.Optional;
         if (quorum.R == 1 && hasOthers)
             return new(writes, quorum.Overlapping ? OrderNeed.Optional : OrderNeed.None);

@@ -24,6 +24,9 @@ public sealed record GatewayOperationResponse(KvResult<OperationResult> Result, 
 /// <summary>A checked request for an ordered write, from the gateway to the coordinator on its loop.</summary>
 public sealed record OrderedCall(IKeyRequest Request, OrderedOperation Operation, RequestPlan Plan, OrderNeed Need) : Message
 {
+    /// <summary>The write to make if no primary takes it, for a request of the <see cref="RemovalPolicy"/>; else null.</summary>
+    public WriteContent? Plain { get; init; }
+
     /// <summary>The smallest quorum with an order.</summary>
     internal static Quorum MajorityOf(RingSnapshot ring, TimeSpan timeout) =>
         new(ring.ReplicaCount, (ring.ReplicaCount / 2) + 1, (ring.ReplicaCount / 2) + 1, Strict: true, timeout);
@@ -42,6 +45,13 @@ public sealed record OrderedCall(IKeyRequest Request, OrderedOperation Operation
         && Plan.Targets.Majorities.IsReachedBy(Plan.ReachableRanks())
             ? DatacenterQuorum.ShortageOfVoters(Plan) ?? OrderErrors.NoMajority()
             : null;
+
+    /// <summary>Gives the <see cref="Plain"/> write to the gateway.</summary>
+    public void HandBack(IActorContext context, TimeSpan spent)
+    {
+        context.Send(Plan.Gateway, new WriteHandBack(Plan, Plain!, spent, IsElsewhere: false));
+        context.Send(Plan.Gateway, new RequestEnded(RequestKind.Forward, null, Plan.Epoch));
+    }
 
     internal Message ResponseOf(KvError error) =>
         Operation is WriteOperation ? new PutResponse(error) : new GatewayOperationResponse(error) { Ticket = Plan.ReplyTicket };

@@ -33,12 +33,15 @@ internal sealed class RingAdoption(int waitersMax)
     /// <summary>Whether this node is in the ring or in the other ring, which receives writes as well.</summary>
     public bool IsMember { get; private set; }
 
+    /// <inheritdoc cref="RemovalChanged"/>
+    public bool IsRemoved { get; set; }
+
     /// <summary>Why this node takes no request; null when it does.</summary>
     /// <remarks>
     /// The members connect to a node once its join is staged, and it then forwards like a member that owns nothing. No change waits for
     /// its requests before its commit, but the replicas refuse those of an older ring.
     /// </remarks>
-    public KvError? RefusalOf(IReadOnlySet<NodeId> reachable) => IsMember ? null
+    public KvError? RefusalOf(IReadOnlySet<NodeId> reachable) => IsMember && !IsRemoved ? null
         : WasMember ? NodeErrors.HasLeft()
         : ReachesMember(reachable) ? null : NodeErrors.NotMemberYet();
 
@@ -130,6 +133,9 @@ internal sealed class RingAdoption(int waitersMax)
 
     private readonly record struct Waiter(TimeSpan Since, long OlderEpoch, Address ReplyTo);
 }
+
+/// <summary>From the host: the peers say that this node was removed while it was away, so its ring and its data are outdated.</summary>
+internal sealed record RemovalChanged(bool IsRemoved) : Message;
 
 /// <summary>Timer: request a newer ring again if any request still waits for one.</summary>
 internal sealed record CatchUpDue : Message;

@@ -30,6 +30,12 @@ public sealed class BucketCatalog : IEquatable<BucketCatalog>
 
     public static BucketCatalog Empty { get; } = new(0, 0, []);
 
+    /// <summary>That of a cluster which is founded at format level 4. It reaches the ring together with that level.</summary>
+    public static BucketCatalog OfNewCluster { get; } = new(0, 0, []) { MajorityRule = MajorityRule.Default };
+
+    /// <summary>For all buckets without a choice of their own.</summary>
+    public MajorityRule MajorityRule { get; init; }
+
     /// <summary>The epoch of the last change; 0 for none.</summary>
     public long Epoch { get; }
 
@@ -71,7 +77,8 @@ public sealed class BucketCatalog : IEquatable<BucketCatalog>
         Find(key)?.Settings?.DefaultTtl is { } ttl ? nowMillis + (long)ttl.TotalMilliseconds : 0;
 
     public bool Equals(BucketCatalog? other) =>
-        other is not null && Epoch == other.Epoch && ChangeId == other.ChangeId && Entries.SequenceEqual(other.Entries);
+        other is not null && Epoch == other.Epoch && ChangeId == other.ChangeId && MajorityRule == other.MajorityRule
+        && Entries.SequenceEqual(other.Entries);
 
     public override bool Equals(object? obj) => Equals(obj as BucketCatalog);
 

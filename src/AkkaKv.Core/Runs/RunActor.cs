@@ -227,6 +227,8 @@ internal sealed class RunActor : Actor
             call.Fail(context, error);
         else if (WideWriteCoordinator.Serves(call))
             context.Spawn(ActorRole.Request, new WideWriteCoordinator(call, run.Deadline));
+        else if (call.Plain is not null)
+            call.HandBack(context, context.Now - run.StartedAt);
         else
             context.Spawn(ActorRole.Request, new UnorderedCoordinator(call, _options.Limits.ValueBytesMax, run.Deadline));
     }

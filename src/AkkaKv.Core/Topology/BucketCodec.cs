@@ -45,6 +45,9 @@ internal static class BucketCodec
         return new BucketCatalog(epoch, changeId, [.. entries]);
     }
 
+    public static BucketCatalog ReadRule(ref ByteReader reader, BucketCatalog read) =>
+        new(read.Epoch, read.ChangeId, read.Entries) { MajorityRule = (MajorityRule)reader.Byte() };
+
     // A lifetime past the limit is read as none, so the configuration is refused as not canonical.
     private static BucketSettings ReadSettings(ref ByteReader reader) => new()
     {

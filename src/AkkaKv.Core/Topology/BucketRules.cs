@@ -8,7 +8,11 @@ namespace AkkaKv.Core.Topology;
 /// <summary>A change of some buckets, made in one decision.</summary>
 /// <param name="Empties">True begins a new generation of each; false replaces their settings.</param>
 /// <param name="Settings">Null removes the settings.</param>
-public sealed record BucketEdit(IReadOnlyList<string> Buckets, bool Empties, BucketSettings? Settings = null);
+public sealed record BucketEdit(IReadOnlyList<string> Buckets, bool Empties, BucketSettings? Settings = null)
+{
+    /// <summary>The cluster's new rule; null keeps it.</summary>
+    public MajorityRule? MajorityRule { get; init; }
+}
 
 /// <summary>Lets the members decide on a change of buckets. Answered by <see cref="TopologyChangeResponse"/>.</summary>
 /// <param name="ChangeId">See <see cref="BucketCatalog.ChangeId"/>.</param>
@@ -27,6 +31,8 @@ internal static class BucketRules
         if (before.Formats.Active < FormatLevel.OrderedWrites)
             return ConfigurationStep.Refused(FloorReasons.OlderFormats());
 
+        if (edit.MajorityRule is not null && before.Formats.Active < FormatLevel.PromptReaping)
+            return ConfigurationStep.Refused(FloorReasons.OlderFormats());
         var entries = new SortedDictionary<string, BucketEntry>(StringComparer.Ordinal);
         foreach (BucketEntry entry in before.Buckets.Entries)
             entries[entry.Name] = enteredByAll >= before.Buckets.Epoch ? entry with { FormerQuorum = 0 } : entry;
@@ -39,7 +45,8 @@ internal static class BucketRules
         }
 
         IEnumerable<BucketEntry> needed = entries.Values.Where(static entry => entry != new BucketEntry(entry.Name));
-        return ConfigurationStep.To(With(before, new BucketCatalog(before.Epoch + 1, changeId, [.. needed])));
+        MajorityRule rule = edit.MajorityRule ?? before.Buckets.MajorityRule;
+        return ConfigurationStep.To(With(before, new BucketCatalog(before.Epoch + 1, changeId, [.. needed]) { MajorityRule = rule }));
     }
 
     /// <summary>The lowest agreed R or W that any member may use; null when there is none.</summary>
@@ -63,7 +70,9 @@ internal static class BucketRules
     public static Reason? ProblemOf(ClusterConfiguration configuration)
     {
         BucketCatalog catalog = configuration.Buckets;
-        if (catalog.Equals(BucketCatalog.Empty))
+        if (catalog.MajorityRule > (configuration.Formats.Required < FormatLevel.PromptReaping ? MajorityRule.None : MajorityRule.Accept))
+            return BucketReasons.Malformed();
+        if (catalog.Equals(BucketCatalog.Empty) || catalog.Equals(BucketCatalog.OfNewCluster))
             return null;
         if (configuration.Formats.Active < FormatLevel.OrderedWrites)
             return FloorReasons.OlderFormats();

@@ -21,6 +21,7 @@ namespace AkkaKv.Core.Topology;
 /// Version 5 appends the next N, or 0, and a staged change of N ends with its N (varints). It is used only while N is to change.
 /// Version 6 appends the number of lease epochs (varint) and the buckets (<see cref="BucketCodec"/>), once these have changed.
 /// Version 7 appends the datacenters (<see cref="DatacenterCodec"/>). It is used only by a configuration that names one.
+/// Version 8 appends the <see cref="MajorityRule"/> (one byte), if there is one.
 /// If the highest bit of the version byte is set, the three <see cref="NumberFloors"/> (varints) follow that byte.
 /// </remarks>
 public static class ConfigurationCodec
@@ -42,6 +43,7 @@ public static class ConfigurationCodec
     private const byte WithNextReplicas = 5;
     private const byte WithBuckets = 6;
     private const byte WithDatacenters = 7;
+    private const byte WithMajorityRule = 8;
 
     public static ReadOnlyMemory<byte> Encode(ClusterConfiguration configuration)
     {
@@ -87,6 +89,8 @@ public static class ConfigurationCodec
 
         if (version >= WithDatacenters)
             DatacenterCodec.Write(ref writer, configuration);
+        if (version >= WithMajorityRule)
+            writer.Byte((byte)configuration.Buckets.MajorityRule);
         return writer.Written;
     }
 
@@ -98,7 +102,7 @@ public static class ConfigurationCodec
             return false;
         var reader = new ByteReader(bytes);
         (byte version, NumberFloors floors) = ReadHead(ref reader);
-        if (version is < WithoutLeases or > WithDatacenters)
+        if (version is < WithoutLeases or > WithMajorityRule)
             return false;
         ClusterConfiguration read = Read(ref reader) with { Floors = floors };
         if (version == WithLeases || (version >= WithMoves && reader.Byte() != 0))
@@ -113,6 +117,8 @@ public static class ConfigurationCodec
             read = read with { LeaseEpochs = (long)reader.VarInt(), Buckets = BucketCodec.Read(ref reader) };
         if (version >= WithDatacenters)
             read = DatacenterCodec.Read(ref reader, read);
+        if (version >= WithMajorityRule)
+            read = read with { Buckets = BucketCodec.ReadRule(ref reader, read.Buckets) };
         if (!reader.IsComplete || ConfigurationRules.Problems(read).Count > 0)
             return false;
 
@@ -173,6 +179,8 @@ public static class ConfigurationCodec
 
     private static byte VersionOf(ClusterConfiguration configuration)
     {
+        if (configuration.Buckets.MajorityRule != MajorityRule.None)
+            return WithMajorityRule;
         if (DatacenterRules.AreNamedIn(configuration))
             return WithDatacenters;
         if (configuration.Buckets.Epoch != 0)

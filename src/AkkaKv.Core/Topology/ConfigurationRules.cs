@@ -98,7 +98,7 @@ public static class ConfigurationRules
             return ConfigurationReasons.OtherRing();
         if (!news.Floors.Covers(current.Floors))
             return FloorReasons.WrongStep();
-        if (!BucketRules.Continues(current.Buckets, news.Buckets))
+        if (current.ClusterId != 0 && !BucketRules.Continues(current.Buckets, news.Buckets))
             return BucketReasons.WrongStep();
         bool isLower = news.Formats.Required < current.Formats.Required || news.Formats.Active < current.Formats.Active;
         return isLower ? ConfigurationReasons.FormatStep() : null;
@@ -185,7 +185,7 @@ public static class ConfigurationRules
         }
 
         ClusterConfiguration founded = before.Following() with { ClusterId = after.ClusterId, Members = after.Members };
-        return AreEqual(FormatRules.Requiring(founded, after.Formats.Required), after);
+        return AreEqual(FormatRules.FoundedAt(founded, after.Formats.Required), after);
     }
 
     private static bool IsSameRing(ClusterConfiguration before, ClusterConfiguration after) => before.RingEpoch == after.RingEpoch;

@@ -33,7 +33,7 @@ internal static class DriverRules
             if (!CanFound(configuration, statuses))
                 return null;
             ClusterConfiguration founded = ConfigurationSteps.Found(configuration, Math.Max(1, random.NextUInt64()), storeIdOf);
-            return FormatRules.Requiring(founded, FormatRules.AllowedByAll(configuration, statuses));
+            return FormatRules.FoundedAt(founded, FormatRules.AllowedByAll(configuration, statuses));
         }
 
         if (configuration.Members.Any(member => IsOther(configuration, member, statuses))

@@ -99,7 +99,7 @@ internal sealed class KeyCalls(GatewayOptions gateway, LoopPartitions partitions
             if (one.Key.IsStrong || one.Name.Bucket == bucket)
                 continue;
             bucket = one.Name.Bucket;
-            Quorum asked = gateway.With(routes.Ring.Buckets).QuorumOf(bucket, options, routes.Ring.ReplicaCount);
+            Quorum asked = RefusingQuorums.OfCommand(gateway.With(routes.Ring.Buckets), routes.Ring, bucket, options);
             bool isEach = asked.Named.W == Quorums.Each;
             if (isEach ? !routes.Ring.HasFarLinks : asked.W <= (asked.N / 2) + 1)
                 continue;

@@ -97,7 +97,7 @@ internal sealed class StepSender(GatewayOptions gateway, LoopPartitions partitio
         ref var last = ref call.Step.IsOnRecord ? ref _lastOfRecord : ref _last;
         if (last.Ring == ring && last.Bucket == bucket && last.Options == options)
             return last.Quorum;
-        Quorum asked = gateway.With(ring.Buckets).QuorumOf(bucket, options, ring.ReplicaCount);
+        Quorum asked = RefusingQuorums.OfCommand(gateway.With(ring.Buckets), ring, bucket, options);
         bool isUsual = asked.N == ring.ReplicaCount && Math.Max(asked.R, asked.W) <= (asked.N / 2) + 1 && asked.Named.W != Quorums.Each
             && QuorumRules.Check(options, asked, ring.MembersInOrder.Count) is null && ring.HasInEitherHalf(context.Self.Node);
         return (last = (ring, bucket, options, isUsual ? asked : null)).Quorum;

@@ -19,6 +19,9 @@ public sealed record RuntimeHooks
     /// <summary>A connected peer has lost a connection.</summary>
     public Action<NodeId> PeerDisconnected { get; init; } = static _ => { };
 
+    /// <summary>The peers begin or cease to say that this node is no member.</summary>
+    internal Action<bool> RemovalChanged { get; init; } = static _ => { };
+
     /// <summary>The node has stopped itself. Called once.</summary>
     public Action<NodeFailure> Failed { get; init; } = static _ => { };
 

@@ -15,7 +15,7 @@ namespace AkkaKv.Node.Overview;
 
 /// <summary>Collects the samples of all members and merges them. One call runs at a time.</summary>
 internal sealed class OverviewBuilder(
-    IClusterAdmin admin, GatewayCalls gateways, MemberCalls calls, NodePlan node, string cluster, TimeProvider clock)
+    NodeService admin, GatewayCalls gateways, MemberCalls calls, NodePlan node, string cluster, TimeProvider clock)
 {
     private const int EventsMax = 100;
 
@@ -33,7 +33,7 @@ internal sealed class OverviewBuilder(
 
         // The view arrives on an event loop.
         await Task.Yield();
-        ClusterStatus status = node.Reported(TopologyText.Of(view)).Value;
+        ClusterStatus status = node.Reported(admin.Topology.StatusOf(view)).Value;
         string self = Options.Self.Name;
         string[] names = [.. status.Everyone().Select(static member => member.Name).Union([self])];
         MemberResponse[] responses = await Task.WhenAll(names.Select(name => calls.CallAsync(name, new(), SampleTimeout)));

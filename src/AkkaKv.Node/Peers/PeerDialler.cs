@@ -80,6 +80,7 @@ internal sealed class PeerDialler(
         await HandshakeExchange.SendAsync(connection, output => HandshakeCodec.Write(own, output), deadline);
         HelloAnswer answer = await HandshakeExchange.ReceiveAsync(connection, buffer, HandshakeCodec.ReadAnswer, deadline);
         peers.Met(answer.Hello.ClusterId);
+        peers.Answered(link.Node.Name, UnknownPeers.IsOfSameCluster(own, answer), hooks.RemovalChanged);
         ThrowIfShutOut();
         string? refusal = answer.Refusal ?? own.RefusalOf(answer.Hello);
         if (refusal is not null)

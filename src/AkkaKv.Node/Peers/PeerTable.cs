@@ -14,6 +14,11 @@ internal sealed class PeerTable
 {
     private readonly UnsentBytes[] _unsent = [.. Enumerable.Range(0, PeerLink.Classes).Select(static _ => new UnsentBytes())];
     private volatile FrozenDictionary<string, PeerLink> _byName = FrozenDictionary<string, PeerLink>.Empty;
+    private readonly Lock _answersLock = new();
+
+    // For each peer: whether its last answer was that this node is no member.
+    private readonly Dictionary<string, bool> _disowns = new(StringComparer.Ordinal);
+    private bool _isRemoved;
     private ulong _clusterId;
     private ulong _successorId;
 
@@ -48,6 +53,21 @@ internal sealed class PeerTable
         Volatile.Write(ref _successorId, clusterId);
         foreach (PeerLink link in Links)
             link.MoveTo(link.Endpoint.Host, link.Endpoint.Port);
+    }
+
+    /// <summary>Takes a peer's answer to this node's handshake. A single peer may only be behind, so most answers decide.</summary>
+    /// <param name="changed">Gets whether this node counts as removed, when that changes.</param>
+    public void Answered(string peer, bool disowns, Action<bool> changed)
+    {
+        lock (_answersLock)
+        {
+            _disowns[peer] = disowns;
+            foreach (string former in _disowns.Keys.Except(Names).ToArray())
+                _disowns.Remove(former);
+            bool isRemoved = IsShutOut || 2 * _disowns.Count(static one => one.Value) > _disowns.Count;
+            if (isRemoved != _isRemoved)
+                changed(_isRemoved = isRemoved);
+        }
     }
 
     public UnsentBytes UnsentOf(MessageClass group) => _unsent[(int)group];

@@ -1,6 +1,7 @@
 using System.Net;
 using AkkaKv.Api;
 using AkkaKv.Api.Backups;
+using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Membership;
 using AkkaKv.Core.Node;
@@ -58,10 +59,11 @@ public sealed class KvNode : NodeService, IObservedNode, ILocalNode, IBackupRela
         foreach (ActorPlan actor in actors)
             _runtime.Spawn(actor.Role, actor.Number, actor.Make);
         _votes = plan.Node.Actors.Votes;
+        BucketCatalog stored = (_votes ? plan.Node.Actors.Configuration?.Buckets : null) ?? BucketCatalog.Empty;
         var peers = new NodePeers(runtime, plan.Node.Actors, Gateways, () => Ring, runtime.Fail)
         {
             Commands = new CommandService(
-                runtime, Gateways, plan.Node.Actors.CompleteGateway(), () => _votes ? Ring : null, Events, Traffic)
+                runtime, Gateways, plan.Node.Actors.CompleteGateway().With(stored), () => _votes ? Ring : null, Events, Traffic)
             {
                 Programs = Programs,
             },
@@ -208,6 +210,7 @@ public sealed class KvNode : NodeService, IObservedNode, ILocalNode, IBackupRela
             MakeStore = port => new StoreService(store, port) { WritingFact = LogTopology },
             PeerConnected = peer => TellMembership(new PeerConnected(peer)),
             PeerDisconnected = peer => TellMembership(new PeerDisconnected(peer)),
+            RemovalChanged = TellGateways,
             Log = plan.Node.Log,
             Tls = plan.Node.Security?.Tls,
         };
@@ -215,6 +218,12 @@ public sealed class KvNode : NodeService, IObservedNode, ILocalNode, IBackupRela
 
         // Called only after the start of the node, so the runtime is known.
         void TellMembership(Message message) => runtime!.PostAlways(new Address(plan.Runtime.Self, ActorRole.Membership, 0), message);
+
+        void TellGateways(bool isRemoved)
+        {
+            for (int loop = 0; loop < plan.Node.Loops; loop++)
+                runtime!.PostAlways(new Address(plan.Runtime.Self, ActorRole.Gateway, (ulong)loop), new RemovalChanged(isRemoved));
+        }
 
         // The topology's actor stores each decided configuration. The ring alone would show neither an abort nor the end of a change.
         void LogTopology(FactWriteRequest fact)

@@ -4,6 +4,7 @@ using AkkaKv.Core.Buckets;
 using AkkaKv.Core.Coordination;
 using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Ring;
 using AkkaKv.Core.Topology;
 
 namespace AkkaKv.Node.Services;
@@ -60,6 +61,28 @@ internal sealed class BucketService(NodeService node, GatewayCalls calls, NodeId
     async ValueTask<KvError?> IBucketAdmin.EmptyAllAsync(
         IReadOnlyList<string> buckets, RequestOptions options, CancellationToken cancellation) =>
         (await EmptyAsync(buckets, options, cancellation)).Error;
+
+    /// <inheritdoc cref="IClusterAdmin.SetWithoutMajorityAsync"/>
+    public async ValueTask<KvResult<ChangeReceipt>> SetRuleAsync(WithoutMajority? choice, CancellationToken cancellation)
+    {
+        MajorityRule rule = choice switch
+        {
+            null => MajorityRule.Default,
+            WithoutMajority.Refuse => MajorityRule.Refuse,
+            WithoutMajority.Accept => MajorityRule.Accept,
+            _ => throw new ArgumentOutOfRangeException(nameof(choice)),
+        };
+        var edit = new BucketEdit([], Empties: false) { MajorityRule = rule };
+        if (!(await EditAsync(edit, RequestOptions.Default, cancellation)).TryGetValue(out BucketReceipt? done, out KvError? error))
+            return error;
+        if (!(await ConfigurationAsync(cancellation)).TryGetValue(out ClusterConfiguration? known, out error))
+            return error with { Outcome = KvOutcome.Indeterminate };
+        string overridden = own.With(known.Buckets).WithoutMajorityOf(bucket: "") is { } actual && actual != choice
+            ? $" On {self}, Cluster:WithoutMajority={EnumText.Of(actual)} overrides it."
+            : "";
+        string absent = done.Unconfirmed.Count > 0 ? $" It reaches {string.Join(", ", done.Unconfirmed)} later." : "";
+        return new ChangeReceipt($"The rule for commands without a majority is '{EnumText.Of(rule)}'.{overridden}{absent}", known.Epoch);
+    }
 
     private static KvError? RefusalOf(string bucket)
     {

@@ -53,10 +53,10 @@ internal sealed class CommandService(
 
     public int CopiesOf(string bucket, RequestOptions options) => ring() is not { } known ? 1
         : StrongNames.IsStrong(bucket) ? (known.ReplicaCount / 2) + 1
-        : SettingsOf(known).QuorumOf(bucket, options, known.ReplicaCount).CopiesIn(known);
+        : RefusingQuorums.OfCommand(SettingsOf(known), known, bucket, options).CopiesIn(known);
 
     private OrderPolicy PolicyOf(string bucket, RequestOptions options) => ring() is { } known && SettingsOf(known) is var now
-        ? OrderPolicy.Of(now, known, bucket, now.QuorumOf(bucket, options, known.ReplicaCount))
+        ? OrderPolicy.Of(now, known, bucket, RefusingQuorums.OfCommand(now, known, bucket, options))
         : OrderPolicy.WithoutRing(_settings, bucket);
 
     private AttemptPolicy PolicyOf(EntryKey[] keys, string bucket, RequestOptions options)

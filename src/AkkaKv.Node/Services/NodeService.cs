@@ -35,6 +35,7 @@ public abstract class NodeService : IAkkaKvNode, IKeepsWriteOrder, IBucketCounte
     private readonly CheckpointService _checkpoints;
     private readonly TimeProvider _clock;
     private readonly StrongService _strong;
+    private readonly BucketService _buckets;
 
     /// <param name="plan">The plan of the node after its store was opened.</param>
     /// <param name="actors">The actors of the node.</param>
@@ -51,7 +52,7 @@ public abstract class NodeService : IAkkaKvNode, IKeepsWriteOrder, IBucketCounte
             plan.Actors.Topology.Partitions == store.Partitions, "the store is cut by the ring's partitions", store.Partitions);
         _topology = new TopologyService(runtime, self, clock, isThere: actors.Any(actor => actor.Role == ActorRole.Topology))
         {
-            WarnsOfSplits = plan.LacksMajorityChoice,
+            Guarantees = () => RingOfTransactions is { } ring ? new GuaranteeReport(plan, ring) : null,
         };
         Events = events;
         _gateway = new GatewayCalls(runtime, self, store.Partitions, plan.Loops);
@@ -65,7 +66,7 @@ public abstract class NodeService : IAkkaKvNode, IKeepsWriteOrder, IBucketCounte
         };
         Programs = new ProgramService(runtime, _strong.RunForwardedAsync);
         Ids = new IdService(runtime, _strong, _gateway, self, plan.Actors.Ids, Limits, clock);
-        Buckets = new BucketService(this, _gateway, self, plan.Actors.Gateway);
+        _buckets = new BucketService(this, _gateway, self, plan.Actors.Gateway);
         _checkpoints = new CheckpointService(_store, clock);
         Readiness = new HealthService(runtime, plan, _store, _gateway, _topology, clock);
         OwnBackups = new MemberBackups(_checkpoints, Readiness.LastBackup, clock);
@@ -80,7 +81,7 @@ public abstract class NodeService : IAkkaKvNode, IKeepsWriteOrder, IBucketCounte
     public IIdService Ids { get; }
 
     /// <inheritdoc/>
-    public IBucketAdmin Buckets { get; }
+    public IBucketAdmin Buckets => _buckets;
 
     private protected virtual RingSnapshot? RingOfTransactions => null;
 
@@ -100,6 +101,8 @@ public abstract class NodeService : IAkkaKvNode, IKeepsWriteOrder, IBucketCounte
     public StoreIdentity StoreIdentity => _store.Identity;
 
     internal KeyCalls Keys { get; }
+
+    internal TopologyService Topology => _topology;
 
     internal TrafficMeter Traffic { get; }
 
@@ -224,6 +227,10 @@ public abstract class NodeService : IAkkaKvNode, IKeepsWriteOrder, IBucketCounte
     public ValueTask<KvResult<ChangeReceipt>> AbortAsync(
         IReadOnlyList<string>? dead = null, CancellationToken cancellationToken = default) =>
         _topology.AbortAsync(dead, cancellationToken);
+
+    /// <inheritdoc/>
+    public ValueTask<KvResult<ChangeReceipt>> SetWithoutMajorityAsync(
+        WithoutMajority? choice, CancellationToken cancellationToken = default) => _buckets.SetRuleAsync(choice, cancellationToken);
 
     /// <inheritdoc/>
     public async ValueTask<KvResult<NodeHealth>> HealthAsync(CancellationToken cancellationToken = default) =>

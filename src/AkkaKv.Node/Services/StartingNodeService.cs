@@ -135,6 +135,9 @@ internal sealed class StartingNodeService
     public ValueTask<KvResult<ChangeReceipt>> AbortAsync(IReadOnlyList<string>? dead, CancellationToken cancellationToken) =>
         inner?.AbortAsync(dead, cancellationToken) ?? new(NotReady());
 
+    public ValueTask<KvResult<ChangeReceipt>> SetWithoutMajorityAsync(WithoutMajority? choice, CancellationToken cancellationToken) =>
+        inner?.SetWithoutMajorityAsync(choice, cancellationToken) ?? new(NotReady());
+
     public ValueTask<KvResult<NodeHealth>> HealthAsync(CancellationToken cancellationToken) =>
         (isStopping ? null : inner)?.HealthAsync(cancellationToken)
         ?? new(new NodeHealth(node, Ready: false, [Reason], new Dictionary<string, string>(StringComparer.Ordinal)));

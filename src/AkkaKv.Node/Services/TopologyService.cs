@@ -17,16 +17,28 @@ internal sealed class TopologyService(INodeRuntime runtime, NodeId self, TimePro
     /// <summary>A decision takes some round trips, and more when there are two proposals at the same time.</summary>
     private static readonly TimeSpan DecisionTimeout = TimeSpan.FromSeconds(15);
 
-    public bool WarnsOfSplits { get; init; }
+    /// <summary>Gives null before the first ring.</summary>
+    public Func<GuaranteeReport?> Guarantees { get; init; } = static () => null;
+
+    private bool WarnsOfSplits => Guarantees() is { LacksChoice: true };
 
     public async ValueTask<KvResult<ClusterStatus>> StatusAsync(CancellationToken cancellationToken = default)
     {
         var response = await AskAsync<TopologyViewResponse>(
             replyTo => new TopologyViewRequest(replyTo), StatusTimeout, cancellationToken);
-        if (response is null)
-            return NodeErrors.StatusTimeout();
-        ClusterStatus status = TopologyText.Of(response);
-        return status with { SplitRisk = SplitRiskOf(status.Members.Count, status.N) };
+        return response is null ? NodeErrors.StatusTimeout() : StatusOf(response);
+    }
+
+    public ClusterStatus StatusOf(TopologyViewResponse view)
+    {
+        ClusterStatus status = TopologyText.Of(view);
+        GuaranteeReport? report = Guarantees();
+        return status with
+        {
+            SplitRisk = SplitRiskOf(status.Members.Count, status.N),
+            MajorityRule = report?.Rule,
+            WeakenedGuarantees = report?.Weakened().ToArray() is [_, ..] weakened ? weakened : null,
+        };
     }
 
     public ValueTask<KvResult<ChangeReceipt>> StageAsync(ClusterChange change, CancellationToken cancellationToken = default)

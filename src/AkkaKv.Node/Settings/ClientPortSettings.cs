@@ -21,7 +21,7 @@ internal static class ClientPortSettings
         new("Node:MemcachedListen", null, SettingRule.AddressPort,
             "Where a server listens for memcached clients; by default it does not. Set it on all nodes or on none."),
         new("Cluster:WithoutMajority", null, SettingRule.OneOf("refuse", "accept"),
-            "What commands of Redis and memcached on one key do without a majority of its owners. With refuse they are linearizable; "
-                + "with accept, or unset, a split can lose acknowledged writes."),
+            "What commands of Redis and memcached on one key do without a majority of its owners. Unset, the cluster's rule applies. "
+                + "Refuse wins over W and N; with accept, a split can lose acknowledged writes."),
     ];
 }

@@ -1,4 +1,3 @@
-using AkkaKv.Api;
 using AkkaKv.Core.Coordination;
 using AkkaKv.Core.Ring;
 
@@ -10,13 +9,13 @@ internal static class OrderWarnings
     private const string Consequence = "Concurrent commands and conditional writes can then undo each other, and a transaction can be "
         + "half done. See docs/concepts/guarantees.md.";
 
-    /// <summary>True when the default bucket of an open port has no <see cref="WithoutMajority"/>.</summary>
-    public static bool LacksChoice(NodeSettings settings)
+    /// <summary>The default buckets of the open ports.</summary>
+    public static IEnumerable<string> CommandBucketsOf(NodeSettings settings)
     {
-        return settings.Cluster.WithoutMajority is null && ((settings.Node.RedisListen is not null && Lacks("db0"))
-            || (settings.Node.MemcachedListen is not null && Lacks("memcached")));
-
-        bool Lacks(string bucket) => settings.Buckets.GetValueOrDefault(bucket)?.WithoutMajority is null;
+        if (settings.Node.RedisListen is not null)
+            yield return "db0";
+        if (settings.Node.MemcachedListen is not null)
+            yield return "memcached";
     }
 
     /// <summary>The warnings for the start of a node.</summary>
@@ -30,7 +29,7 @@ internal static class OrderWarnings
         foreach ((string name, BucketOptions bucket) in settings.Buckets.OrderBy(static one => one.Key, StringComparer.Ordinal))
         {
             if (bucket.N is { } own && own != cluster.N)
-                yield return $"Writes to the bucket {name} are not ordered, because Buckets:{name}:N is not the cluster's N. {Consequence}";
+                yield return $"Buckets:{name}:N is not the cluster's N. 'akkakv status' says which writes then have no order.";
             else if (OfQuorums(cluster, bucket, $"The bucket {name}") is { } warning)
                 yield return warning;
         }
@@ -39,10 +38,8 @@ internal static class OrderWarnings
     private static string? OfQuorums(ClusterOptions cluster, BucketOptions bucket, string subject)
     {
         (int r, int w) = (Quorum.CountOf(bucket.R ?? cluster.R, cluster.N), Quorum.CountOf(bucket.W ?? cluster.W, cluster.N));
-        if (cluster.FormatLevelMax == (int)FormatLevel.OrderedWrites && r + w <= cluster.N)
-            return $"{subject} has R + W <= N, so its writes are not ordered while Cluster:FormatLevelMax keeps level 2. {Consequence}";
-        return w == 1 && cluster.N > 1 && (bucket.WithoutMajority ?? cluster.WithoutMajority) == WithoutMajority.Refuse
-            ? $"{subject} has W = 1, so it takes writes without a majority although WithoutMajority is refuse. {Consequence}"
+        return cluster.FormatLevelMax == (int)FormatLevel.OrderedWrites && r + w <= cluster.N
+            ? $"{subject} has R + W <= N, so its writes are not ordered while Cluster:FormatLevelMax keeps level 2. {Consequence}"
             : null;
     }
 }

@@ -39,8 +39,8 @@ public sealed record NodePlan(
     /// <summary>The node has TLS, and its settings list its members with https only.</summary>
     internal bool ServesHttps { get; init; }
 
-    /// <summary>It serves Redis or memcached, and no setting says what their commands do without a majority.</summary>
-    internal bool LacksMajorityChoice { get; init; }
+    /// <summary>The default buckets of its ports for Redis and memcached.</summary>
+    internal IReadOnlyList<string> CommandBuckets { get; init; } = [];
 
     /// <summary>The plan for a node with this store. The configuration in the store takes precedence.</summary>
     internal NodePlan With(NodeStore store)

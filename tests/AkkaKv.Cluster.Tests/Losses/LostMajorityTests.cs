@@ -62,6 +62,7 @@ public sealed class LostMajorityTests(ITestOutputHelper output)
         await WaitShutOutAsync(cluster.Nodes[1]);
         await WaitShutOutAsync(cluster.Nodes[2]);
         (await cluster.Nodes[1].Http.PutAsync("/kv/b/kept", "of the old majority")).Status.ShouldBe(503);
+            (await cluster.Nodes[1].Http.GetAsync("/kv/b/kept?r=1")).Status.ShouldBe(503);
         await cluster.Nodes[1].KillAsync();
         await cluster.Nodes[2].KillAsync();
 

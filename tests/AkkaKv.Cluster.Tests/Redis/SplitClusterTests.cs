@@ -16,10 +16,10 @@ public sealed class SplitClusterTests(ITestOutputHelper output)
 
     private static readonly string[] Accounts = [.. Enumerable.Range(0, 8).Select(at => $"account{at}")];
 
-    // Database 0 refuses, and database 1 accepts.
+    // Database 0 has no setting, so it refuses, and database 1 accepts.
     [Fact]
     public Task Each_key_is_served_only_on_the_side_of_its_majority() => RunAsync(
-        nodes: 5, ["--Cluster:WithoutMajority=refuse", "--Buckets:db1:WithoutMajority=accept"], async (cluster, mesh) =>
+        nodes: 5, ["--Buckets:db1:WithoutMajority=accept"], async (cluster, mesh) =>
         {
             NodeProcess[] sides = [cluster.Nodes[0], cluster.Nodes[2]];
             await ForEachKeyAsync(key => Wait.UntilAsync("the cluster serves", () => Ask(sides[0], "select 1", $"set old{key} v") == "+OK"));
@@ -76,11 +76,11 @@ public sealed class SplitClusterTests(ITestOutputHelper output)
         });
 
     [Fact]
-    public Task A_cluster_without_a_choice_warns_once_it_has_more_members_than_N() => RunAsync(
-        nodes: 3, ["--Cluster:N=2"], async (cluster, _) =>
+    public Task An_older_cluster_without_a_choice_warns_once_it_has_more_members_than_N() => RunAsync(
+        nodes: 3, ["--Cluster:N=2", "--Cluster:FormatLevelMax=3"], async (cluster, _) =>
         {
             using AkkaKvClient client = Connect(cluster.Nodes[0]);
-            (await client.Admin.StatusAsync()).Value.SplitRisk.ShouldNotBeNull().ShouldContain("Cluster:WithoutMajority");
+            (await client.Admin.StatusAsync()).Value.SplitRisk.ShouldNotBeNull().ShouldContain("akkakv cluster without-majority");
 
             await client.Admin.StageAsync(new ClusterChange(ChangeKind.Weight, "node-3", new ClusterMember("node-3", Weight: 2)));
             (await client.Admin.PlanAsync()).Value.Warnings.ShouldHaveSingleItem().ShouldStartWith("With 3 members for 2 replicas");

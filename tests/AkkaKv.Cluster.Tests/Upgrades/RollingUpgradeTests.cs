@@ -89,8 +89,8 @@ public sealed class RollingUpgradeTests(ITestOutputHelper output) : IDisposable
             (int exitCode, string text) =
                 await ChildProcess.RunAsync([Programs.Dotnet, tool, "cluster", "status", "-e", $"{cluster.Nodes[0].Url}"], cluster.Work.Path);
 
-            exitCode.ShouldBe(0, text);
-            text.ShouldContain("N becomes 2");
+            // A release without format levels cannot read this kind of change, and a node cannot tell it from its successor.
+            (exitCode == 0 && text.Contains("N becomes 2", StringComparison.Ordinal)).ShouldBe(PreviousLevel >= 2, text);
             (await client.Admin.StatusAsync()).Value.Staged.ShouldBe([ClusterChange.OfReplicas(2)]);
         });
 

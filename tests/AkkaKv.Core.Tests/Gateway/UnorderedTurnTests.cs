@@ -13,7 +13,7 @@ public sealed class UnorderedTurnTests
 {
     private static readonly RequestOptions OwnN = new(N: 2);
 
-    private readonly TestWorld _world = Of(nodes: 5, WithoutMajority.Refuse, FormatLevels.Newest);
+    private readonly TestWorld _world = Of(nodes: 5, choice: null, FormatLevels.Newest);
 
     [Theory]
     [InlineData(1, 1, 1)]

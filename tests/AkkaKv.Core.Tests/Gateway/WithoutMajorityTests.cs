@@ -24,7 +24,8 @@ public sealed class WithoutMajorityTests
     [InlineData(3, 2, 2, WithoutMajority.Refuse, false, OrderNeed.Required, OrderNeed.Required)]
     [InlineData(3, 1, 2, WithoutMajority.Refuse, true, OrderNeed.Required, OrderNeed.None)]
     [InlineData(3, 1, 3, WithoutMajority.Refuse, true, OrderNeed.Required, OrderNeed.Optional)]
-    [InlineData(3, 2, 1, WithoutMajority.Refuse, true, OrderNeed.Optional, OrderNeed.Optional)]
+    [InlineData(3, 2, 1, WithoutMajority.Refuse, true, OrderNeed.Required, OrderNeed.Required)]
+    [InlineData(3, 2, 1, null, true, OrderNeed.Optional, OrderNeed.Optional)]
     [InlineData(2, 2, 2, WithoutMajority.Refuse, true, OrderNeed.None, OrderNeed.None)]
     public void Only_a_setting_weakens_the_order(int n, int r, int w, WithoutMajority? choice, bool needsMajority, OrderNeed writes, OrderNeed reads)
     {
@@ -99,7 +100,7 @@ public sealed class WithoutMajorityTests
     [InlineData(2)]
     public void With_a_W_of_1_a_lone_node_counts_each_command_once(int r)
     {
-        TestWorld world = Of(nodes: 3, WithoutMajority.Refuse, FormatLevels.Newest);
+        TestWorld world = Of(nodes: 3, choice: null, FormatLevels.Newest);
         world.Split(world.Nodes[0]);
         List<(Address To, Message Message)> held = Hold(world, message => message is GatewayPutRequest);
         ulong[] calls = [.. Enumerable.Range(0, 3).Select(_ => Start(world, world.Nodes[0], "incr k", new(R: r, W: 1)))];

@@ -35,6 +35,31 @@ public sealed class BucketDecisionTests
     }
 
     [Fact]
+    public void Only_a_cluster_that_is_founded_at_level_4_records_its_refusal()
+    {
+        var older = new TopologyWorld(1, formats: FormatLevel.ParallelCommits);
+        older.Advance(TimeSpan.FromSeconds(5));
+        ClusterConfiguration old = older.View(Named(1)).Configuration;
+        ClusterConfiguration upgraded = FormatRules.Activate(FormatRules.Requiring(old.Following(), FormatLevels.Newest));
+        var refuse = new BucketEdit([], Empties: false) { MajorityRule = MajorityRule.Refuse };
+
+        (Current.Buckets.MajorityRule, upgraded.Buckets.MajorityRule).ShouldBe((MajorityRule.Default, MajorityRule.None));
+        BucketRules.Change(old, refuse, changeId: 1, enteredByAll: 0).Configuration.ShouldBeNull();
+        After(After(upgraded, refuse), Emptying).Buckets.MajorityRule.ShouldBe(MajorityRule.Refuse);
+    }
+
+    [Fact]
+    public void A_configuration_of_version_8_keeps_its_bytes()
+    {
+        byte[] stored = Convert.FromHexString(
+            "080207000000000000000801010000" + "010161000000000000F03F00000001610900000000000000"
+            + "000000000000" + "04010000" + "00" + "00" + "00000000000000000000" + "000000" + "01");
+
+        ConfigurationCodec.TryDecode(stored, out ClusterConfiguration? read).ShouldBeTrue();
+        read.Buckets.ShouldBe(BucketCatalog.OfNewCluster);
+    }
+
+    [Fact]
     public void A_member_that_has_missed_an_emptying_does_not_take_it_for_its_own()
     {
         _world.Crash(Named(3));

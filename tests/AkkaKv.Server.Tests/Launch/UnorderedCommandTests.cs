@@ -7,7 +7,7 @@ using AkkaKv.Server.Tests.Backups;
 
 namespace AkkaKv.Server.Tests.Launch;
 
-/// <summary>Database 0 is ordered and refuses, database 1 has its own N, and database 2 has W = 1.</summary>
+/// <summary>Database 0 is ordered and refuses, database 1 has its own N and accepts, and database 2 has W = 1.</summary>
 [Trait(Tier.Name, Tier.Ci)]
 public sealed class UnorderedCommandTests
 {
@@ -40,6 +40,29 @@ public sealed class UnorderedCommandTests
             (await cluster.RedisAtAsync(node, ["select 1", "flushdb", .. Program])).ShouldBe($"+OK +OK {ordered}");
 
         (_relayed > 0).ShouldBe(isRelayed);
+    }
+
+    [Fact]
+    public async Task A_bucket_with_its_own_N_that_refuses_gives_the_same_replies()
+    {
+        await using LocalCluster cluster = await StartAsync(FormatLevels.Newest);
+        string ordered = await cluster.RedisAsync(Program);
+
+        foreach (int database in (int[])[3, 4])
+            (await cluster.RedisAtAsync(database % 3, [$"select {database}", .. Program])).ShouldBe($"+OK {ordered}");
+    }
+
+    [Fact]
+    public async Task A_WATCH_in_a_database_with_its_own_N_guards_a_MULTI_in_another()
+    {
+        await using LocalCluster cluster = await StartAsync(FormatLevels.Newest);
+
+        foreach ((int watched, int written) in new[] { (1, 0), (0, 1), (3, 0) })
+        {
+            string[] transaction = [$"select {written}", "multi", "set k v", "exec"];
+            (await cluster.RedisAsync([$"select {watched}", "watch w", .. transaction])).ShouldEndWith("*1 +OK +OK ");
+            (await cluster.RedisAsync([$"select {watched}", "watch w", "incr w", .. transaction])).ShouldEndWith("*-1 +OK ");
+        }
     }
 
     [Fact]
@@ -104,7 +127,9 @@ public sealed class UnorderedCommandTests
         LocalCluster cluster = await LocalCluster.StartAsync(level, new Dictionary<string, BucketDefaults>
         {
             ["db0"] = new() { WithoutMajority = WithoutMajority.Refuse },
-            ["db1"] = new(N: 2),
+            ["db1"] = new(N: 2) { WithoutMajority = WithoutMajority.Accept },
+            ["db3"] = new(N: 2),
+            ["db4"] = new(N: 1) { WithoutMajority = WithoutMajority.Refuse },
             ["db2"] = new(R: 1, W: 1),
         });
         foreach (var relay in cluster.Nodes.Select(node => node.Peers.Relay))

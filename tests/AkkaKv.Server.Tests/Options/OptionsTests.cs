@@ -62,8 +62,6 @@ public sealed partial class OptionsTests : IDisposable
     [InlineData("--Buckets:cache:N=2", "Buckets:cache:N")]
     [InlineData("--Cluster:FormatLevelMax=1", "level 1")]
     [InlineData("--Cluster:FormatLevelMax=2 --Buckets:cache:R=1", "The bucket cache has R + W")]
-    [InlineData("--Cluster:WithoutMajority=Refuse --Cluster:W=1", "The cluster has W = 1")]
-    [InlineData("--Buckets:db0:WithoutMajority=refuse --Buckets:db0:W=1", "The bucket db0 has W = 1")]
     public void A_setting_that_rules_out_the_order_is_named_at_the_start(string flags, string named) =>
         Read(flags.Split(' ')).Notes.ShouldHaveSingleItem().ShouldContain(named);
 

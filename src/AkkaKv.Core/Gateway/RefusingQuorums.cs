@@ -1,0 +1,53 @@
+using AkkaKv.Api;
+using AkkaKv.Core.Coordination;
+using AkkaKv.Core.Ring;
+
+namespace AkkaKv.Core.Gateway;
+
+/// <summary>Fits the quorums of a bucket that refuses commands without a majority to the owners that vote. See ADR 120.</summary>
+/// <remarks>Whether a bucket's own N gives way depends on the bucket alone, so all its commands take the same path.</remarks>
+internal static class RefusingQuorums
+{
+    /// <summary>The quorum of any request, unchecked.</summary>
+    public static Quorum Of(GatewayOptions settings, RingSnapshot ring, string bucket, IKeyRequest request) =>
+        request is GatewayRunRequest or GatewayOperationRequest or GatewayGetRequest { IsCommand: true } || request.Options.IsCommand
+            ? OfCommand(settings, ring, bucket, request.Options)
+            : OfPlain(settings, ring, bucket, request.Options);
+
+    /// <summary>A primary writes only to the ring's owners. Further copies would bring back the keys that commands have deleted.</summary>
+    public static Quorum OfPlain(GatewayOptions settings, RingSnapshot ring, string bucket, RequestOptions options)
+    {
+        Quorum own = settings.QuorumOf(bucket, options, ring.ReplicaCount);
+        bool givesWay = own.N > ring.ReplicaCount && MayGiveWay(ring, own, options) && Math.Max(own.R, own.W) <= own.N
+            && settings.WithoutMajorityOf(bucket) == WithoutMajority.Refuse && RedisDatabases.TakesCommands(bucket);
+        return givesWay ? AmongVoters(settings, ring, own, own.R, own.W) : own;
+    }
+
+    /// <summary>With a smaller N, commands use so many of the ring's owners that they meet the bucket's plain reads and writes.</summary>
+    public static Quorum OfCommand(GatewayOptions settings, RingSnapshot ring, string bucket, RequestOptions options)
+    {
+        Quorum own = OfPlain(settings, ring, bucket, options);
+
+        // Until the founders have met, no primary keeps one side of a split from writing to fallbacks.
+        if (!ring.HasPrimaries && settings.ExpectsOrder && OrderPolicy.Refuses(settings, MajorityRule.Default, bucket, own.W == 1))
+            return own with { Strict = true };
+        if (own.N >= ring.ReplicaCount || !MayGiveWay(ring, own, options))
+            return own;
+        Quorum usual = settings.QuorumOf(bucket, RequestOptions.Default, ring.ReplicaCount);
+        if (!OrderPolicy.Refuses(settings, ring.Buckets.MajorityRule, bucket, usual.W == 1))
+            return own;
+        int owners = ring.OwnersPerPartition;
+        int meeting = Math.Max((owners / 2) + 1, usual.Overlapping ? owners - Math.Min(usual.R, usual.W) + 1 : usual.W);
+        return AmongVoters(settings, ring, own, Math.Max(meeting, own.R), options.W ?? meeting);
+    }
+
+    // A member of an earlier release would take turns, and so bypass the primary.
+    private static bool MayGiveWay(RingSnapshot ring, Quorum own, RequestOptions options) =>
+        ring.Formats >= FormatLevel.PromptReaping && options.N is null && !own.Named.IsByDatacenter;
+
+    private static Quorum AmongVoters(GatewayOptions settings, RingSnapshot ring, Quorum own, int r, int w)
+    {
+        (r, w) = (Math.Min(r, ring.ReplicaCount), Math.Min(w, ring.ReplicaCount));
+        return own with { N = ring.ReplicaCount, R = r, W = w, Defaults = settings.Quorum, Named = new((sbyte)r, (sbyte)w) };
+    }
+}

@@ -1,0 +1,71 @@
+using System.Text.Json;
+using AkkaKv.Api;
+using AkkaKv.Core.Coordination;
+using AkkaKv.Core.Ring;
+using AkkaKv.Core.Versions;
+
+namespace AkkaKv.Core.Gateway;
+
+/// <summary>Decides which always-writable removals go to the key's primary while a majority is at hand. See ADR 121.</summary>
+/// <remarks>
+/// A removal without a context takes what its owner holds. That owner may lack an acknowledged command, may have a transaction only as
+/// an intent, or may pop the same element as another owner.
+/// </remarks>
+internal static class RemovalPolicy
+{
+    [Flags]
+    private enum Verbs
+    {
+        None = 0,
+        Pop = 1,
+        Removal = 2,
+        Other = 4,
+    }
+
+    /// <param name="hasRead">The write has the context of a read, which limits what it removes.</param>
+    public static bool PrefersPrimary(RequestPlan plan, string bucket, ValueContent content, bool hasRead)
+    {
+        if ((!content.IsTombstone && content.ContentType != ContentTypes.Update) || !HasMajorityAtHand(plan))
+            return false;
+        bool followsCommands = !hasRead && RedisDatabases.TakesCommands(bucket);
+        if (content.IsTombstone)
+            return followsCommands;
+        Verbs verbs = followsCommands || content.Payload.Span.IndexOf("\"pop\""u8) >= 0 ? VerbsOf(content.Payload.Span) : Verbs.None;
+        return verbs == Verbs.Pop || (verbs.HasFlag(Verbs.Pop) && !hasRead) || (verbs == Verbs.Removal && followsCommands);
+    }
+
+    // With a W below a majority the user has chosen not to wait for one, and a primary could miss that user's earlier writes.
+    private static bool HasMajorityAtHand(RequestPlan plan) =>
+        plan.Ring.Formats >= FormatLevel.ParallelCommits && plan.Quorum.N == plan.Ring.ReplicaCount
+        && plan.Quorum.W > plan.Quorum.N / 2 && !(plan.Ring.HasFarLinks && plan.Quorum.Named.W == Quorums.Local)
+        && plan.Targets.Majorities.IsReachedBy(plan.ReachableRanks());
+
+    private static Verbs VerbsOf(ReadOnlySpan<byte> update)
+    {
+        var json = new Utf8JsonReader(update);
+        Verbs verbs = Verbs.None;
+        try
+        {
+            int depth = json.Read() && json.TokenType == JsonTokenType.StartArray ? 2 : 3;
+            while (json.Read())
+            {
+                if (json.CurrentDepth != depth || json.TokenType != JsonTokenType.PropertyName || !json.ValueTextEquals("op"u8))
+                    continue;
+                json.Read();
+                verbs |= json.GetString() switch
+                {
+                    "pop" => Verbs.Pop,
+                    "unset" or "remove" or "exclude" => Verbs.Removal,
+                    _ => Verbs.Other,
+                };
+            }
+        }
+        catch (Exception malformed) when (malformed is JsonException or InvalidOperationException)
+        {
+            // The owner names the fault.
+            return Verbs.None;
+        }
+
+        return verbs;
+    }
+}

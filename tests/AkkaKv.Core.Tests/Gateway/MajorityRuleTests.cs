@@ -1,0 +1,112 @@
+using AkkaKv.Api;
+using AkkaKv.Core.Coordination;
+using AkkaKv.Core.Gateway;
+using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Ring;
+using AkkaKv.Core.Tests.Harness;
+using AkkaKv.Core.Tests.Transactions;
+using static AkkaKv.Core.Tests.Ordering.OrderWorld;
+
+namespace AkkaKv.Core.Tests.Gateway;
+
+public sealed class MajorityRuleTests
+{
+    private const string Refused = nameof(KvOutcome.NotAttempted);
+
+    private static readonly GatewayOptions Unset = new() { ContextSecret = "test"u8.ToArray(), Places = [] };
+
+    [Theory]
+    [InlineData(MajorityRule.Default, null, true, 2, Refused)]
+    [InlineData(MajorityRule.Default, null, true, 1, "OK")]
+    [InlineData(MajorityRule.Default, null, false, 2, "OK")]
+    [InlineData(MajorityRule.Default, WithoutMajority.Accept, true, 2, "OK")]
+    [InlineData(MajorityRule.None, null, true, 2, "OK")]
+    [InlineData(MajorityRule.None, WithoutMajority.Refuse, false, 1, Refused)]
+    [InlineData(MajorityRule.Refuse, WithoutMajority.Accept, false, 1, Refused)]
+    [InlineData(MajorityRule.Accept, WithoutMajority.Refuse, true, 2, Refused)]
+    [InlineData(MajorityRule.Accept, null, true, 2, "OK")]
+    public void The_smaller_side_follows_the_rule(MajorityRule rule, WithoutMajority? setting, bool needsMajority, int w, string reply)
+    {
+        TestWorld world = Found(Unset with { WithoutMajority = setting, CommandsNeedMajority = needsMajority }, rule, new(W: w));
+        NodeId[] owners = world.OwnersOf(Key);
+        world.Split(owners[0], world.Nodes.Except(owners).First());
+
+        (world.Run(owners[1], "set k a"), world.Run(owners[0], "set k b")).ShouldBe(("OK", reply));
+        world.Wait<PutResponse>(world.StartPut(owners[0], Key, "plain")).Result.Error.ShouldBeNull();
+    }
+
+    [Theory]
+    [InlineData(MajorityRule.Refuse)]
+    [InlineData(MajorityRule.Default)]
+    public void With_its_own_N_and_a_cut_link_no_increment_repeats(MajorityRule rule)
+    {
+        TestWorld world = Found(Unset, rule, new(N: 2));
+        NodeId[] ends = world.OwnersOf(Key)[..2];
+        world.Loses = (from, to, _) => from.Node != to.Node && ends.Contains(from.Node) && ends.Contains(to.Node);
+        world.Disconnect(ends[0], ends[1]);
+
+        world.Nodes.Select(node => world.Run(node, "incr k")).ToArray().ShouldBe(["1", "2", "3", "4", "5"]);
+        world.Counted.ShouldNotContainKey(Counter.UnorderedWrites);
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    [InlineData(5)]
+    public void With_its_own_N_commands_transactions_and_plain_requests_see_each_other(int n)
+    {
+        TestWorld world = Found(Unset, MajorityRule.Refuse, new(N: n));
+        world.Put(world.Nodes[0], Key, "5").Error.ShouldBeNull();
+
+        world.Run(world.Nodes[1], "append k 0").ShouldBe("2");
+        new TestPrograms(world).Run(world.Nodes[2], "append k 1;incr b").ShouldBe("3,1");
+
+        foreach ((NodeId node, bool isCommand) in world.Nodes.SelectMany(node => new[] { (node, true), (node, false) }))
+        {
+            ulong read = world.Ask(node, to => new GatewayGetRequest(Key, RequestOptions.Default, to) { IsCommand = isCommand });
+            world.Wait<GetResponse>(read).Result.Value.Siblings.ShouldHaveSingleItem().Value.ToArray().ShouldBe([.. "501"u8]);
+        }
+
+        world.Counted.ShouldNotContainKey(Counter.UnorderedWrites);
+    }
+
+    [Fact]
+    public void Before_the_founding_only_the_side_with_most_owners_writes_for_commands()
+    {
+        TestWorld world = Of(nodes: 5, formats: FormatLevel.Baseline);
+        NodeId[] owners = world.OwnersOf(Key);
+        world.Split(owners[0], world.Nodes.Except(owners).First());
+
+        world.Put(owners[1], Key, "a", options: new() { IsCommand = true }).Error.ShouldBeNull();
+        world.Put(owners[0], Key, "b", options: new() { IsCommand = true }).Error!.Outcome.ShouldBe(KvOutcome.NotAttempted);
+        world.Put(owners[0], Key, "plain").Error.ShouldBeNull();
+    }
+
+    [Fact]
+    public void The_rule_of_a_new_cluster_costs_no_message_and_no_write()
+    {
+        CostsOf(MajorityRule.Default).ShouldBe(CostsOf(MajorityRule.None));
+
+        static (int, int)[] CostsOf(MajorityRule rule)
+        {
+            TestWorld world = Found(Unset, rule, new());
+            NodeId node = world.CandidatesOf(Key)[1];
+            world.RunAll(node, "set k first");
+            Action[] requests = [() => world.RunAll(node, "set k v"), () => world.RunAll(node, "get k"), () => world.Put(node, Key, "v")];
+            return Array.ConvertAll(requests, request =>
+            {
+                world.Trace.Clear();
+                request();
+                return (world.Trace.Count(one => one.From.Node != one.To.Node), world.Trace.Count(one => one.Message is StoreWriteRequest));
+            });
+        }
+    }
+
+    private static TestWorld Found(GatewayOptions settings, MajorityRule rule, BucketDefaults bucket)
+    {
+        var world = new TestWorld(5, gateway: settings with { Buckets = new Dictionary<string, BucketDefaults> { [Key.Bucket] = bucket } }, votes: true);
+        world.Adopt(world.Topology with { Epoch = 2, Formats = FormatLevels.Newest, Buckets = new(2, 1, []) { MajorityRule = rule } });
+        world.Advance(TimeSpan.FromSeconds(1));
+        return world;
+    }
+}

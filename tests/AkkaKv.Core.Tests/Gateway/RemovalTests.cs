@@ -1,0 +1,141 @@
+using System.Text;
+using AkkaKv.Api;
+using AkkaKv.Api.Structures;
+using AkkaKv.Core.Coordination;
+using AkkaKv.Core.Gateway;
+using AkkaKv.Core.Holds;
+using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Ring;
+using AkkaKv.Core.Tests.Harness;
+using AkkaKv.Core.Tests.Transactions;
+using AkkaKv.Core.Versions;
+using static AkkaKv.Core.Tests.Ordering.OrderWorld;
+
+namespace AkkaKv.Core.Tests.Gateway;
+
+/// <summary>A write that removes something removes the right thing, or fails.</summary>
+public sealed class RemovalTests
+{
+    private static readonly EntryKey Plain = EntryKey.FromText("b", "k");
+
+    private readonly TestWorld _world = Of(nodes: 5, formats: FormatLevels.Newest);
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_plain_delete_removes_the_value_of_a_delayed_transaction(bool isPrimaryCutOff)
+    {
+        NodeId[] owners = _world.CandidatesOf(Key);
+        var programs = new TestPrograms(_world) { Delays = (_, _, sent) => TestTransaction.VerbSentBy(sent) == TransactionVerb.DecideCommit };
+        programs.Run(owners[0], "set k 1;set j 2").ShouldBe("OK,OK");
+        if (isPrimaryCutOff)
+            _world.Split(owners[0]);
+
+        ulong delete = Delete(owners[2], Key, context: null);
+        _world.Advance(TimeSpan.FromMilliseconds(400));
+        programs.Delays = (_, _, _) => false;
+        programs.Release();
+
+        _world.Wait<PutResponse>(delete).Result.Error.ShouldBeNull();
+        _world.Heal().ShouldBeEmpty();
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    [InlineData(2)]
+    public void Two_pops_get_different_elements_while_an_owner_pauses(int paused)
+    {
+        NodeId[] owners = _world.OwnersOf(Plain);
+        ResultsOf(Send(owners[0], """[{"op":"push","path":"","values":[1,2,3]}]"""));
+        var network = new TestPrograms(_world) { Delays = (from, to, _) => from.Node != to.Node && (from.Node == owners[paused] || to.Node == owners[paused]) };
+
+        ulong[] pops = [Pop(owners[paused]), Pop(owners[(paused + 1) % 3])];
+        _world.Advance(TimeSpan.FromMilliseconds(300));
+        network.Delays = (_, _, _) => false;
+        network.Release();
+
+        pops.Select(ResultsOf).ToArray().ShouldBe(["[[3]]", "[[2]]"], ignoreOrder: true);
+    }
+
+    [Fact]
+    public void Without_a_majority_a_pop_and_a_delete_still_run()
+    {
+        NodeId owner = _world.OwnersOf(Plain).Intersect(_world.OwnersOf(Key)).First();
+        ResultsOf(Send(owner, """[{"op":"push","path":"","values":[1,2]}]"""));
+
+        _world.Split(owner, _world.Nodes.Except(_world.OwnersOf(Plain)).First());
+        ResultsOf(Pop(owner)).ShouldBe("[[2]]");
+        _world.Heal();
+        _world.Split(owner, _world.Nodes.Except(_world.OwnersOf(Key)).First());
+        _world.Wait<PutResponse>(Delete(owner, Key, context: null)).Result.Error.ShouldBeNull();
+    }
+
+    [Theory]
+    [InlineData(10)]
+    [InlineData(10_000)]
+    public void A_delete_that_would_leave_a_prolonged_value_is_refused(int bytes)
+    {
+        NodeId node = _world.OwnersOf(Plain)[1];
+        _world.Put(node, Plain, new string('v', bytes));
+        CausalContext? read = _world.Get(node, Plain).Value.Context;
+        ResultsOf(Send(node, """[{"op":"expire","path":"","ttl":"30m"}]""", read));
+
+        _world.Wait<PutResponse>(Delete(node, Plain, read)).Result.Error.ShouldBe(UpdateErrors.Renewed());
+        _world.Wait<PutResponse>(Delete(node, Plain, _world.Get(node, Plain).Value.Context)).Result.Error.ShouldBeNull();
+        _world.Get(node, Plain).Value.Found.ShouldBeFalse();
+    }
+
+    [Fact]
+    public void A_prolonged_value_keeps_its_bytes()
+    {
+        byte[] stored = Convert.FromHexString("0101070000000000000002010002420100000000000000E8030000000000000176");
+
+        SiblingSetCodec.TryDecode(stored, out SiblingSet set).ShouldBeTrue();
+        (set.Plain[0].Content.IsRenewed, set.Plain[0].Content.ExpiresAtMillis).ShouldBe((true, 1000));
+        SiblingSetCodec.Encode(set).ToArray().ShouldBe(stored);
+    }
+
+    [Fact]
+    public void A_late_copy_does_not_replace_one_that_its_node_has_missed()
+    {
+        NodeId[] owners = _world.OwnersOf(Plain);
+        _world.Loses = (from, to, _) => from.Node != to.Node && to.Node == owners[0];
+        _world.Wait<PutResponse>(Copy(owners[1], "[2]")).Result.Error.ShouldBeNull();
+        (_world.Loses, _world.WallNow) = ((_, _, _) => false, _world.WallNow.AddSeconds(5));
+
+        _world.Wait<PutResponse>(Copy(owners[0], "[1]")).Result.Error.ShouldBe(UpdateErrors.ValueChanged());
+        _world.Get(owners[0], Plain, new(R: 3)).Value.Siblings.ShouldHaveSingleItem().Value.ToArray().ShouldBe([.. "[2]"u8]);
+
+        ulong Copy(NodeId node, string json) => _world.Ask(node, to => new GatewayPutRequest(
+            Plain, new PutRequest(Encoding.ASCII.GetBytes(json), ContentTypes.Structured) { WrittenAt = _world.WallNow }, new(Mode: QuorumMode.Strict), to));
+    }
+
+    [Theory]
+    [InlineData(true, "set {t}k 1", "del {t}k")]
+    [InlineData(true, "set {t}k 1;del {t}k")]
+    [InlineData(true, "rpush {t}k 1", "lpop {t}k")]
+    [InlineData(false, "set {t}other 1", "del {t}other", "del {t}k")]
+    public void The_version_of_an_absent_strong_key_changes_when_it_comes_and_goes(bool changes, params string[] transactions)
+    {
+        ulong number = 0;
+        for (int round = 0; round < 2; round++)
+        {
+            string watched = Execute("kv.version {t}k");
+            Array.ForEach(transactions, one => Execute(one));
+            (Execute("kv.version {t}k") != watched).ShouldBe(changes);
+        }
+
+        string Execute(string lines) => new TestTransaction(_world, _world.Nodes[0], "strong:db16", ++number).Execute(lines.Split(';'));
+    }
+
+    private ulong Delete(NodeId node, EntryKey key, CausalContext? context) =>
+        _world.Ask(node, to => new GatewayDeleteRequest(key, context, RequestOptions.Default, to));
+
+    private ulong Pop(NodeId node) => Send(node, """{"operations":[{"op":"pop","path":""}]}""");
+
+    private ulong Send(NodeId node, string update, CausalContext? context = null) => _world.Ask(
+        node, to => new GatewayPutRequest(Plain, new(Encoding.ASCII.GetBytes(update), ContentTypes.Update, context), RequestOptions.Default, to));
+
+    private string ResultsOf(ulong call) => Encoding.ASCII.GetString(_world.Wait<PutResponse>(call).Result.Value.Results.Span);
+}
