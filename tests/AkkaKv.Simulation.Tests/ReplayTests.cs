@@ -17,9 +17,9 @@ public sealed class ReplayTests
     // These hashes must be equal on every machine. A change of the protocol, the wire format, the store's pace or the simulator may
     // change them: replay the seeds and record the new hashes here. Any other change must not.
     [Theory]
-    [InlineData(1, "2e0973a9563874af")]
-    [InlineData(2, "56b64fca761ae002")]
-    [InlineData(3, "afcc52e45094c305")]
+    [InlineData(1, "919c310bc4ba0a54")]
+    [InlineData(2, "96456755018e5755")]
+    [InlineData(3, "c0c5faececa860a8")]
     public void A_seed_has_the_recorded_trace(ulong seed, string hash) =>
         SimulationRun.Of(new SimulationOptions(seed)).TraceHash.ToString("x16").ShouldBe(hash);
 

@@ -19,7 +19,8 @@ internal sealed class InstantChecker(SimWorld world, SettledCopy backup, long be
     public void Check(IReadOnlyList<ChainLink> links, Bank? bank)
     {
         bool checksBank = bank is not null && world.Excuses.Checks(
-            "backups with transactions", bank.Excuse ?? bank.Accounts.Select(one => ExcuseOf(one.Stored, since: 0)).Max());
+            "backups with transactions",
+            bank.HasUnordered ? Excuses.Unordered : bank.Excuse ?? bank.Accounts.Select(one => ExcuseOf(one.Stored, since: 0)).Max());
         (Account[] accounts, List<Booking> history) = checksBank ? (bank!.Accounts, bank.History) : ([], []);
         int[][] statements = Array.ConvertAll(accounts, account => StatementOf(account.Stored));
         Booking[] booked = [.. statements.SelectMany(static numbers => numbers).Distinct().Select(number => history[number - 1])];

@@ -285,7 +285,7 @@ internal sealed class HealedCluster(
                 continue;
             WorkloadKey? key = plan.Keys.FirstOrDefault(candidate => candidate.Store.Equals(held));
             if ((held.Bucket is StructureSession.Bucket or OrderedCalls.Bucket || held.IsStrong
-                || held.IsDecision || held.Bucket is Bank.Bucket or ChainSession.Bucket)
+                || held.IsDecision || held.Bucket is Bank.Bucket or Bank.Database or ChainSession.Bucket)
                 && world.Ring.Owns(node.Id, world.Ring.PartitionOf(held)))
                 continue;
 

@@ -101,7 +101,8 @@ public sealed class SimulationRun
             Lists = options.Listings,
             Batches = options.Batches,
             FreesExpired = options.Expiry,
-            RepeatsUpdates = options.Structures,
+            RefusesByDefault = options is { Refuse: true, Founded: true, Formats: FormatScenario.Newest } && streams.Of("rule").Chance(0.5),
+            HasOwnN = options is { OwnN: true, Refuse: true, Formats: FormatScenario.Newest, Resize: false, Datacenters: false },
             Ids = IdShape.Draw(streams.Of("ids"), shape, options.Ids),
             Strong = options.Strong || options.Transfers || options.Ordered,
             Formats = (options.Ordered || options.Transfers || options.Pages || options.Expiry) && options.Formats == FormatScenario.Held

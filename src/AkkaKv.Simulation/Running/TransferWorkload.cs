@@ -68,6 +68,7 @@ internal sealed class TransferWorkload(SimWorld world, SimNetwork network, long 
         {
             AwaitRecoveries();
             new BlockedClientsDrill(world, _bank).Run();
+            new DeleteDrill(world, network, _bank).Run();
             KillCoordinator();
         }
 
@@ -135,7 +136,7 @@ internal sealed class TransferWorkload(SimWorld world, SimNetwork network, long 
         {
             foreach (Booking seen in (second is null ? [] : first ?? []).Select(number => _bank.History[number - 1]))
             {
-                if (MustBeIn(pair[1], seen) && !second!.Contains(seen.Number))
+                if (_bank.IsOrdered(pair[0]) && _bank.IsOrdered(pair[1]) && MustBeIn(pair[1], seen) && !second!.Contains(seen.Number))
                     world.Fail(Whole, $"{pair[0]} had {seen}, and afterwards {pair[1]} did not");
             }
 

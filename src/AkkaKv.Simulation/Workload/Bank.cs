@@ -14,13 +14,17 @@ namespace AkkaKv.Simulation.Workload;
 /// <summary>Runs transactions and single commands on a few accounts, and records them for as long as the promises hold.</summary>
 internal sealed class Bank : IWorldObserver
 {
-    public const string Bucket = "bank";
+    public const string Bucket = WorldShape.TransactionBucket;
+
+    /// <summary>A database of Redis, for drills beside the accounts.</summary>
+    public const string Database = "db0";
 
     private const long PatienceTicks = 4 * TimeSpan.TicksPerSecond;
 
     private readonly SimWorld _world;
     private readonly RandomSource _random;
     private readonly VoterCopies[] _copies;
+    private readonly HashSet<StoreKey> _unordered = [];
     private string? _excuse;
 
     public Bank(SimWorld world)
@@ -46,6 +50,9 @@ internal sealed class Bank : IWorldObserver
     /// <summary>Why later replies are not checked; null while they are.</summary>
     public string? Excuse => _excuse ??= Array.TrueForAll(_copies, static copies => copies.AreIntact) ? null : Excuses.LostMajority;
 
+    /// <summary>A key has had a write without an order. Later replies about it are not checked, but those about the others are.</summary>
+    public bool HasUnordered => _unordered.Count > 0;
+
     public KvError? LastError { get; private set; }
 
     /// <summary>Is called when a node is about to store an account or a decision.</summary>
@@ -69,9 +76,11 @@ internal sealed class Bank : IWorldObserver
 
     public void MessageSent(NodeLifecycle process, Address from, Address to, Message message, int operation)
     {
-        if (!Refuses && message is ReplicaPutRequest { Key.Bucket: Bucket })
-            _excuse ??= Excuses.Unordered;
+        if (!Refuses && message is ReplicaPutRequest { Key.Bucket: Bucket } put)
+            _unordered.Add(put.Key);
     }
+
+    public bool IsOrdered(Account account) => !_unordered.Contains(account.Stored);
 
     public void WriteStaged(SimNode node, NodeStore store, StoreWriteRequest write)
     {
@@ -227,6 +236,12 @@ internal sealed class Bank : IWorldObserver
     private Booking End(Booking booking, OperationOutcome outcome, KvError? error)
     {
         LastError = error;
+        foreach (BookingStep step in booking.Steps)
+        {
+            if (!_world.Excuses.Checks("steps of transactions and commands", IsOrdered(step.Account) ? null : Excuses.Unordered))
+                step.ForgetReply();
+        }
+
         string? failure = outcome == OperationOutcome.Ok ? null : outcome == OperationOutcome.NotAttempted ? "refused" : "unknown outcome";
         _world.Excuses.Checks($"replies to {booking.Way}", Excuse ?? failure);
         if (Excuse is not null)

@@ -50,6 +50,8 @@ internal sealed class BookingStep(Account account, StepVerb verb, int number)
             FoundCount = (int.Parse(length, CultureInfo.InvariantCulture) / account.EntryLength) - 1;
     }
 
+    public void ForgetReply() => (Found, FoundCount, FoundAny, Error) = (null, null, null, null);
+
     public override string ToString() =>
         $"{verb} {account} {(Found is null ? "" : $"[{string.Join(' ', Found)}]")}{FoundCount}{FoundAny}{Error}".TrimEnd();
 }

@@ -4,7 +4,6 @@ using AkkaKv.Core.Coordination;
 using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Hints;
 using AkkaKv.Core.Kernel;
-using AkkaKv.Core.Membership;
 using AkkaKv.Core.Node;
 using AkkaKv.Core.Pages;
 using AkkaKv.Core.Reaping;
@@ -38,7 +37,8 @@ internal static class NodeTuning
                 Places = [],
                 Quorum = new QuorumDefaults(shape.Replicas, quorum, quorum),
                 Gateways = loops,
-                WithoutMajority = shape.Refuses ? WithoutMajority.Refuse : null,
+                WithoutMajority = shape.RefusesByDefault ? null : shape.Refuses ? WithoutMajority.Refuse : WithoutMajority.Accept,
+                Buckets = BucketsOf(shape),
                 DigestAboveBytes = world.Streams.Of("digests").Of(0, 0, 0, 0, 1, 80),
             },
             new ReplicaOptions(shape.SiblingsMax, shape.UnderWayMax)
@@ -55,7 +55,6 @@ internal static class NodeTuning
             Ids = shape.Ids?.OptionsOf(world, node),
             Votes = shape.Strong,
             Watches = shape.Watches ? WatchesOf(world.Streams.Of("watches")) : null,
-            Membership = new MembershipOptions { SetsClusterClock = shape.FreesExpired || shape.RepeatsUpdates },
             ExpiryInterval = shape.FreesExpired ? TimeSpan.FromMilliseconds(500) : null,
             Transfer = Moving,
             AntiEntropy = Comparisons(shape),
@@ -81,6 +80,10 @@ internal static class NodeTuning
     private static HintOptions Churning(HintOptions usual, RandomSource random) =>
         (random.Chance(0.25) ? usual with { Lifetime = null, SpreadMax = TimeSpan.FromSeconds(25) } : usual)
             with { ListedKeysMax = 1, BatchKeysMax = random.Of(1, 3) };
+
+    private static Dictionary<string, BucketDefaults> BucketsOf(WorldShape shape) => shape is { HasOwnN: true, Replicas: >= 3 and var n }
+        ? new() { [WorldShape.TransactionBucket] = new(N: n - 1, R: (n / 2) + 1, W: (n / 2) + 1) }
+        : [];
 
     private static PageOptions TinyPages(RandomSource random) => new()
     {

@@ -117,8 +117,13 @@ internal sealed record WorldShape
     /// <summary>Values expire by the cluster's time, and markers replace them.</summary>
     public bool FreesExpired { get; init; }
 
-    /// <summary>Clients repeat updates. Owners need the cluster's clock for the age of their ids, also where nothing expires.</summary>
-    public bool RepeatsUpdates { get; init; }
+    /// <summary>No node has a setting for commands without a majority. Only the founding has recorded that they are refused.</summary>
+    public bool RefusesByDefault { get; init; }
+
+    internal const string TransactionBucket = "bank";
+
+    /// <summary>The bucket of the transactions has a smaller N, where the cluster's own stays at three or more.</summary>
+    public bool HasOwnN { get; init; }
 
     /// <summary>Many keys die, and stores soon move them and their hints to tiny backlogs.</summary>
     public bool Churns { get; init; }

@@ -9,6 +9,7 @@ using AkkaKv.Core.Node;
 using AkkaKv.Core.Operations;
 using AkkaKv.Core.Ordering;
 using AkkaKv.Core.Registers;
+using AkkaKv.Core.Ring;
 using AkkaKv.Core.Transactions;
 using AkkaKv.Simulation.Checkers;
 using AkkaKv.Simulation.Running;
@@ -49,6 +50,8 @@ internal static class TransactionMutants
         Of("never settles", TransferWorkload.Unblocked, Dropping<IntentAbandoned>, ActorRole.Transactions),
         Of("never sweeps", TransferWorkload.Swept, Dropping<IntentDue>, ActorRole.Transactions),
         Of("reads past an intent", TransferWorkload.Whole, () => new ReadsPastIntents(), ActorRole.Transactions),
+        Of("deletes past the primary", DeleteDrill.Gone, () => new ChangesInput(DeleteUnordered), ActorRole.Runs),
+        WithOwnN(Of("takes turns for its own N although it refuses", TransactionChecker.Serial, () => new ChangesInput(StayAtLevel3))),
     ];
 
     private static Mutant Of(string name, string promise, Func<Mutation> make, ActorRole role = ActorRole.Gateway) =>
@@ -57,6 +60,22 @@ internal static class TransactionMutants
             Changes = Occurrence.Never,
             Scenario = options => options with { Transfers = true, Roomy = true, Founded = true, NoRestore = true, Expiry = promise == TransferWorkload.Swept, Operations = 20, Ids = Occurrence.Never },
         };
+
+    private static Mutant WithOwnN(Mutant mutant) =>
+        mutant with { Scenario = options => mutant.Scenario(options) with { Refuse = true, OwnN = true, Formats = FormatScenario.Newest } };
+
+    private static Message StayAtLevel3(IActorContext context, Message message) =>
+        message is RingChanged { Ring: { Formats: > FormatLevel.ParallelCommits } ring }
+            ? new RingChanged(RingSnapshot.Of(ring.Topology with { Formats = FormatLevel.ParallelCommits }, ring))
+            : message;
+
+    private static Message? DeleteUnordered(IActorContext context, Message message)
+    {
+        if (message is not OrderedCall { Plain: not null } call)
+            return message;
+        call.HandBack(context, spent: default);
+        return null;
+    }
 
     private static Mutant WithTrustingSuccessors(Mutant mutant) => mutant with
     {

@@ -1,0 +1,66 @@
+using AkkaKv.Api;
+using AkkaKv.Core.Coordination;
+using AkkaKv.Core.Gateway;
+using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Ring;
+using AkkaKv.Simulation.Network;
+using AkkaKv.Simulation.Seeds;
+using AkkaKv.Simulation.Workload;
+using AkkaKv.Simulation.World;
+
+namespace AkkaKv.Simulation.Running;
+
+/// <summary>Sends a plain delete just after a transaction, to an owner that a slow link keeps behind the primary.</summary>
+internal sealed class DeleteDrill(SimWorld world, SimNetwork network, Bank bank)
+{
+    public const string Gone = "while a majority is at hand, a plain delete removes what a transaction has written before it";
+
+    private const long PatienceTicks = 4 * TimeSpan.TicksPerSecond;
+
+    private readonly RandomSource _random = world.Streams.Of("delete-drill");
+    private readonly Account _deleted = new(0, EntryKey.FromText(Bank.Database, "deleted"), AccountKind.Text);
+    private readonly Account _kept = new(1, EntryKey.FromText(Bank.Database, "kept"), AccountKind.Text);
+
+    public void Run()
+    {
+        SimNode[] owners = [.. PrimaryOrder.Of(world.Ring, world.Ring.PartitionOf(_deleted.Stored))
+            .Select(owner => world.Nodes[SimNode.IndexOf(owner)])];
+        if (world.Ring.Formats < FormatLevel.ParallelCommits || owners is not [var primary, _, .., var behind]
+            || !owners.All(Recoveries.IsRefilled))
+            return;
+
+        // The first transaction elects the primaries.
+        Transact(primary, StepVerb.Read);
+        long slowUntil = world.Now + _random.Micros(20_000, 400_000);
+        network.Block(network.Link(primary.Index, behind.Index), slowUntil - world.Now);
+        bool isDeleted = Transact(primary, StepVerb.Set) is not null && Delete(behind);
+        world.RunUntil(static () => false, Math.Max(world.Now, slowUntil) + (PatienceTicks / 8));
+
+        BookingStep[]? read = isDeleted ? Transact(primary, StepVerb.Read) : null;
+        if (world.Excuses.Checks("deletes after a transaction", read is null ? "a request failed" : null) && read![0].Found is not [])
+            world.Fail(Gone, $"{behind.Id} acknowledged the delete, and a later transaction found: {read[0]}");
+    }
+
+    /// <returns>Null unless it has committed.</returns>
+    private BookingStep[]? Transact(SimNode node, StepVerb verb)
+    {
+        BookingStep[] steps = [new(_deleted, verb, number: 1), new(_kept, verb, number: 1)];
+        OperationOutcome? outcome = null;
+        bank.Transactions.Run(node, steps, new AttemptPlan(AttemptPath.Ordered), bank.Options, (ended, _) => outcome = ended);
+        world.RunUntil(() => outcome is not null, long.MaxValue);
+        return outcome == OperationOutcome.Ok ? steps : null;
+    }
+
+    private bool Delete(SimNode node)
+    {
+        bool? isDone = null;
+        world.Calls.Ask(
+            node,
+            node.Life?.GatewayOf(_deleted.Stored) ?? default,
+            to => new GatewayDeleteRequest(_deleted.Key, Context: null, bank.Options, to),
+            PatienceTicks,
+            reply => isDone = reply is PutResponse { Result.IsSuccess: true });
+        world.RunUntil(() => isDone is not null, long.MaxValue);
+        return isDone is true;
+    }
+}
