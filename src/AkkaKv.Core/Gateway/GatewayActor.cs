@@ -352,7 +352,7 @@ public sealed class GatewayActor(GatewayOptions options) : Actor
         (key, quorum) = (null, default);
         var step = (request as GatewayOperationRequest)?.Operation as TransactionOperation;
         bool stores = request is GatewayPutRequest or GatewayRunRequest
-            or GatewayOperationRequest { Operation: CommandOperation { Deletes: false } };
+            or GatewayOperationRequest { Operation: CommandOperation { Deletes: false, IsRead: false } };
 
         // Check the key first: an invalid key is invalid on every node, and a retry would not help.
         error = (step is { IsOnRecord: true } ? null : RequestChecks.CheckKey(request.Key, _options.Limits, stores))
