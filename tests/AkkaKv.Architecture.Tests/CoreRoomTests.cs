@@ -25,7 +25,7 @@ public sealed class CoreRoomTests
         ["Recovery"] = ["AntiEntropy", "Registers", "Replica", "Membership", "Ring"],
         ["Replica"] = ["Holds", "Pages", "Registers", "Trees", "Structures", "Versions", "Ring"],
         ["Hints"] = ["Replica", "Versions", "Membership", "Ring"],
-        ["Reaping"] = ["Pages", "Registers", "Replica", "Structures", "Versions", "Membership", "Ring"],
+        ["Reaping"] = ["Trees", "Pages", "Registers", "Replica", "Structures", "Versions", "Membership", "Ring"],
         ["AntiEntropy"] = ["Replica", "Trees", "Versions", "Membership", "Ring"],
         ["Transfer"] = ["Topology", "AntiEntropy", "Reaping", "Hints", "Replica", "Versions", "Membership", "Ring"],
         ["Holds"] = ["Pages", "Operations", "Versions"],

@@ -13,6 +13,8 @@ internal sealed class HintBatch(HintQueue queue, ulong number)
     /// <summary>All deliveries, those that have ended included.</summary>
     public List<HintDelivery> Deliveries { get; } = [];
 
+    public required TimeSpan BegunAt { get; init; }
+
     public TimerId Timer { get; set; }
 
     /// <summary>Deliveries that have not ended.</summary>

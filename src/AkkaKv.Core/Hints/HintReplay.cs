@@ -162,7 +162,7 @@ internal sealed class HintReplay(HintOptions options, HintLedger ledger, HintTab
             return;
         }
 
-        var batch = new HintBatch(queue, _nextBatch++);
+        var batch = new HintBatch(queue, _nextBatch++) { BegunAt = context.Now };
         while (HasRoom() && queue.TryTake(out HintMark mark))
         {
             var delivery = new HintDelivery(batch, mark);
@@ -281,9 +281,14 @@ internal sealed class HintReplay(HintOptions options, HintLedger ledger, HintTab
             queue.Failures = batch.IsPushedBack ? 1 : 0;
         else
             queue.Failures++;
-        Rest(context, queue, queue.Failures == 0 ? Jittered(context, options.Pause) : Backoff(context, queue.Failures));
+        Rest(context, queue, queue.Failures == 0 ? Jittered(context, PauseAfter(context, batch)) : Backoff(context, queue.Failures));
         ledger.Prune(queue);
     }
+
+    // A slow batch shows that a node is busy. All partitions deliver at once, so their batches would crowd out its clients.
+    private TimeSpan PauseAfter(IActorContext context, HintBatch batch) => !_ring!.AreNear(context.Self.Node, batch.Queue.Target)
+        ? options.Pause
+        : new(Math.Clamp((context.Now - batch.BegunAt).Ticks * _ring.Partitions / 2, options.Pause.Ticks, 10 * options.Pause.Ticks));
 
     private void Rest(IActorContext context, HintQueue queue, TimeSpan pause)
     {

@@ -18,6 +18,6 @@ internal sealed class ReapPace(double backlogKeysPerSecond)
     public TimeSpan TimeFor(int keys, int partitions) =>
         TimeSpan.FromSeconds(keys / ((2 * _deathsPerSecond) + (backlogKeysPerSecond / partitions)));
 
-    /// <summary>The keys that a batch needs to keep that pace, when the members take so long to answer.</summary>
-    public int KeysFor(TimeSpan roundTrip) => int.CreateSaturating(2 * _deathsPerSecond * roundTrip.TotalSeconds);
+    /// <summary>The keys that a batch needs to keep that pace, when its turn and the answers take so long.</summary>
+    public int KeysFor(TimeSpan batchTime) => int.CreateSaturating(2 * _deathsPerSecond * batchTime.TotalSeconds);
 }

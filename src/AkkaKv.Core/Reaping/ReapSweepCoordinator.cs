@@ -40,6 +40,9 @@ internal sealed class ReapSweepCoordinator(ReapSweepPlan plan, ReapOptions optio
 
     private enum Stage
     {
+        /// <summary>Waits for its pace and its turn. In all other stages it has the turn.</summary>
+        Waiting,
+
         /// <summary>Takes keys from the index, a part for each timer.</summary>
         Listing,
 
@@ -50,18 +53,26 @@ internal sealed class ReapSweepCoordinator(ReapSweepPlan plan, ReapOptions optio
         Asking,
     }
 
-    public override void Start(IActorContext context) => List(context);
+    public override void Start(IActorContext context) => AwaitTurn(context);
 
     public override void Receive(IActorContext context, Message message)
     {
         switch (message)
         {
+            case BatchDue: AwaitTurn(context); break;
+            case ReapTurnBegun: _stage = Stage.Listing; List(context); break;
             case ListingDue: List(context); break;
             case StoreReadResponse done: OnRead(context, _listed[(int)done.Ticket], done); break;
             case ReapCheckResponse done when _stage == Stage.Asking && done.Round == _round!.Number: OnVerdicts(context, done); break;
             case RoundTimeout: GiveUp(context); break;
             default: break; // A late or repeated response; ignore.
         }
+    }
+
+    private void AwaitTurn(IActorContext context)
+    {
+        _batchBegan = context.Now;
+        ReapTurns.Of(context).Await(context);
     }
 
     private void List(IActorContext context)
@@ -81,7 +92,7 @@ internal sealed class ReapSweepCoordinator(ReapSweepPlan plan, ReapOptions optio
             return;
         }
 
-        (_stage, _reads, _batchBegan) = (Stage.Reading, Math.Min(_listed.Count, ReapCheckRequest.KeysMax), context.Now);
+        (_stage, _reads) = (Stage.Reading, Math.Min(_listed.Count, ReapCheckRequest.KeysMax));
         var store = new Address(context.Self.Node, ActorRole.Store, 0);
         for (int at = 0; at < _reads; at++)
             context.Send(store, new StoreReadRequest(_listed[at].Key, (ulong)at, context.Self));
@@ -146,11 +157,12 @@ internal sealed class ReapSweepCoordinator(ReapSweepPlan plan, ReapOptions optio
     private void NextBatch(IActorContext context)
     {
         TimeSpan spent = context.Now - _batchBegan, due = pace.TimeFor(_listed.Count, plan.Ring.Partitions);
-        _keysMax = Math.Max(options.BatchKeysMax, Math.Min(pace.KeysFor(spent), ReapCheckRequest.KeysMax / 2));
-        (_stage, _floor) = (Stage.Listing, 0);
+        _keysMax = Math.Max(options.BatchKeysMax, Math.Min(pace.KeysFor(spent), ReapCheckRequest.KeysMax / 4));
+        (_stage, _floor) = (Stage.Waiting, 0);
+        ReapTurns.Of(context).End(context);
         _listed.Clear();
         _batch.Clear();
-        context.StartTimer(due > spent ? due - spent : TimeSpan.Zero, new ListingDue());
+        context.StartTimer(due > spent ? due - spent : TimeSpan.Zero, new BatchDue());
     }
 
     // The member would give the same answer for all other keys.
@@ -162,6 +174,7 @@ internal sealed class ReapSweepCoordinator(ReapSweepPlan plan, ReapOptions optio
 
     private void End(IActorContext context)
     {
+        ReapTurns.Of(context).End(context);
         context.Send(plan.Reaper, new ReapSweepEnded(_refused.ToList()));
         context.Stop();
     }
@@ -171,6 +184,8 @@ internal sealed class ReapSweepCoordinator(ReapSweepPlan plan, ReapOptions optio
         foreach (NodeId member in _members)
             context.Send(plan.Reaper with { Node = member }, message);
     }
+
+    private sealed record BatchDue : Message;
 
     private sealed record ListingDue : Message;
 

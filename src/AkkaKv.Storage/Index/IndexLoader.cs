@@ -38,7 +38,8 @@ internal sealed class IndexLoader(LoopIndex[] indexes, long batchBytesMax = long
         if (_count == ChangesMax || _keyBytes + key.Length > KeyBytesMax || _keyBytes + ((long)_count * ChangeBytes) > batchBytesMax)
             Apply();
         key.CopyTo(_keys.Span[_keyBytes..]);
-        _changes.Span[_count++] = new Change(hash, at, bytes, _keyBytes, (ushort)key.Length, (ushort)loop, space, known.IsDead, known.State);
+        _changes.Span[_count++] =
+            new Change(hash, at, bytes, _keyBytes, (ushort)key.Length, (ushort)loop, space, known.IsDead, known.State);
         _keyBytes += key.Length;
     }
 

@@ -30,5 +30,7 @@ internal sealed class WaitingTimes
 
     /// <summary>The next entry of this one's group that has waited since that time or longer; −1 for none.</summary>
     public int NextInGroup(int first, uint latest) =>
-        _groups[first / GroupEntries].Times?.AsSpan(first % GroupEntries).IndexOfAnyInRange(1u, latest) is >= 0 and int at ? first + at : -1;
+        _groups[first / GroupEntries].Times?.AsSpan(first % GroupEntries).IndexOfAnyInRange(1u, latest) is >= 0 and int at
+            ? first + at
+            : -1;
 }

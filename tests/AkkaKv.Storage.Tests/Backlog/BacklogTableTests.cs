@@ -88,7 +88,7 @@ public sealed class BacklogTableTests : IDisposable
 
     private static BacklogTable Filled(BacklogFile file, int keys)
     {
-        var table = new BacklogTable(file, Tiny);
+        var table = new BacklogTable(file, Tiny with { Fanout = new BacklogOptions().Fanout });
         for (int key = 0; key < keys; key++)
             table.Change(BytesOf(key), HashOf(key), before: null, RecordOf(key + 1));
         return table;
