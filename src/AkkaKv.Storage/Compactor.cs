@@ -44,17 +44,18 @@ internal sealed class Compactor
         (_log, _options, _queue, _committer, _space, _manifest) = (log, options, queue, committer, space, log.Manifest);
         Damaged = new DamagedFiles(log.Identity.Directory, log.Engine.Segments, options.FoundDamage);
         _planner = new RunPlanner(log, options, space, Damaged);
+        _pace = new CompactionPace(options.Time, options.SegmentBytes / 64);
         _scope = new CompactionScope(
             log.Disk, log.Identity.StoreId, log.Engine.Segments, log.Facts, loopOfHash, options.SegmentBytes, options.CompactionPieceBytes)
         {
             Floor = () => log.Engine.Floor,
+            LookupsMax = () => Array.Exists(log.Indexes, static index => index.HasBacklogFile) ? _pace.SlowLookupsMax : int.MaxValue,
             IsUrgent = () => _planner.IsUrgent,
             BytesWritten = () => log.Engine.BytesWritten,
             FreedSliceBytes = options.FreedSliceBytes,
             WorkBytesMax = options.WorkBytesMax,
             Time = options.Time,
         };
-        _pace = new CompactionPace(options.Time, options.SegmentBytes / 64);
         _report = new CompactionReport(options);
         Scrubber = new Scrubber(_scope, options, log.Indexes.Length, Damaged, _report);
         Rotation = log.Encryption is { } encryption ? new KeyRotation(encryption, _scope, options, space, Damaged) : null;

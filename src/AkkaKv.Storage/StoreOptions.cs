@@ -148,6 +148,7 @@ public sealed record StoreOptions
         Require(SpaceInterval > TimeSpan.Zero, "SpaceInterval must be positive", SpaceInterval);
         bool hasSpace = BytesMax == 0 || BytesMax >= SegmentsMin * SegmentBytes;
         Require(hasSpace, $"BytesMax must be 0 or at least {SegmentsMin} times SegmentBytes", BytesMax);
+        Require(Backlog.ChunkBlocks is > 0 and <= BacklogChunk.BlocksMax, "Backlog.ChunkBlocks must be 1 to 16", Backlog.ChunkBlocks);
         Require(MarkDelay > TimeSpan.Zero, "MarkDelay must be positive", MarkDelay);
     }
 

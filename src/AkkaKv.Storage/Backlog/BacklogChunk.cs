@@ -5,10 +5,15 @@ namespace AkkaKv.Storage.Backlog;
 /// <param name="Filter">A Bloom filter of its hashes; null when the memory for filters was used up.</param>
 internal readonly record struct BacklogChunk(ulong FirstHash, ulong LastHash, int Slot, int Blocks, ulong[]? Filter)
 {
-    public const int Bytes = 32;
+    public const int Bytes = 48;
+    public const int BlocksMax = 16;
 
     // About 3 % of the absent keys pass.
     private const int KeysPerWord = 8;
+
+    /// <summary>A byte for each block: the <see cref="ShareOf"/> its first hash.</summary>
+    /// <remarks>The hashes are not evenly spread, because an event loop has only some of the partitions.</remarks>
+    public UInt128 Starts { get; init; }
 
     public int FilterBytes => sizeof(ulong) * (Filter?.Length ?? 0);
 
@@ -22,8 +27,17 @@ internal readonly record struct BacklogChunk(ulong FirstHash, ulong LastHash, in
 
     public bool MayHave(ulong hash) => Filter is null || (Filter[WordOf(hash, Filter)] & BitsOf(hash)) == BitsOf(hash);
 
-    /// <summary>The block that has a hash if the hashes are evenly spread.</summary>
-    public int LikelyBlockOf(ulong hash) => (int)Math.Min(Blocks - 1, Blocks * ((hash - FirstHash) / (LastHash - FirstHash + 1.0)));
+    /// <summary>Where a hash lies within the chunk's range, in 256ths.</summary>
+    public byte ShareOf(ulong hash) => (byte)Math.Min(byte.MaxValue, 256 * ((hash - FirstHash) / (LastHash - FirstHash + 1.0)));
+
+    /// <summary>The first and the last block that may have a hash; mostly the same.</summary>
+    public (int First, int Last) BlocksOf(ulong hash)
+    {
+        (byte share, int first, int last) = (ShareOf(hash), 0, 0);
+        for (UInt128 rest = Starts >> 8; last + 1 < Blocks && (byte)rest <= share; rest >>= 8)
+            (first, last) = ((byte)rest < share ? last + 1 : first, last + 1);
+        return (first, last);
+    }
 
     // The hashes of a chunk share their upper bits.
     private static int WordOf(ulong hash, ulong[] filter) => ((ushort)(hash >> 24) * filter.Length) >> 16;

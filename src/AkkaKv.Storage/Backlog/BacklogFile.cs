@@ -180,6 +180,12 @@ internal sealed class BacklogFile(IStoreDisk disk, string name, BacklogOptions o
             _isUsed.Add(false);
         bool hasFilter = _filterBytes < (isLowest ? filterBytesMax / 2 : filterBytesMax);
         var chunk = new BacklogChunk(_hashes[0], _hashes[^1], slot, blocks, hasFilter ? BacklogChunk.FilterOf(_hashes) : null);
+        for (int block = 0; block < blocks; block++)
+        {
+            UInt128 start = chunk.ShareOf(new BacklogEntry(buffer, (block * options.BlockBytes) + BlockHeaderBytes).Hash);
+            chunk = chunk with { Starts = chunk.Starts | (start << (8 * block)) };
+        }
+
         (_isUsed[slot], _firstFree) = (true, slot + 1);
         (_chunks, _filterBytes) = (_chunks + 1, _filterBytes + chunk.FilterBytes);
         _hashes.Clear();

@@ -61,10 +61,9 @@ internal sealed class BacklogLevel(BacklogFile file, BacklogOptions options)
 
     private BacklogEntry? FindIn(in BacklogChunk chunk, ReadOnlySpan<byte> key, ulong hash)
     {
-        int block = chunk.LikelyBlockOf(hash);
-        block = _cached is { } cached && cached.Slot == chunk.Slot && Math.Abs(cached.Block - block) == 1 ? cached.Block : block;
-        for (int low = 0, high = chunk.Blocks - 1; low <= high; block = Math.Max(low, Math.Min(high, block)))
+        for ((int low, int high) = chunk.BlocksOf(hash); low <= high;)
         {
+            int block = (low + high) / 2;
             (int at, int end) = (BacklogFile.BlockHeaderBytes, Load(chunk, block));
             while (at < end && new BacklogEntry(_block, at) is var entry)
             {

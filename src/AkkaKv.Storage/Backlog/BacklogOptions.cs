@@ -9,8 +9,8 @@ public sealed record BacklogOptions
     /// <summary>What a lookup reads. A key that does not fit stays in memory; every key fits the default.</summary>
     public int BlockBytes { get; init; } = 4096;
 
-    /// <summary>What is written at once. Each chunk takes 32 bytes of memory.</summary>
-    public int ChunkBlocks { get; init; } = 16;
+    /// <summary>What is written at once; 1 to 16. Each chunk takes 48 bytes of memory.</summary>
+    public int ChunkBlocks { get; init; } = BacklogChunk.BlocksMax;
 
     /// <summary>The changes that are collected in memory for one write.</summary>
     public int BufferKeys { get; init; } = 2048;

@@ -13,6 +13,8 @@ internal sealed class CompactionPace(TimeProvider time, long idleBytesPerSecond)
     // and deleting the file counts as one.
     private const double BytesPerByteWritten = 8;
     private const double ShareMin = 1.0 / 16;
+    private const int SlowLookupsMin = 128;
+    private const int BytesPerSecondForLookup = 4096;
     private static readonly TimeSpan Window = TimeSpan.FromMilliseconds(100);
 
     // Longer than a window, because a window without a commit may be one slow commit.
@@ -30,6 +32,10 @@ internal sealed class CompactionPace(TimeProvider time, long idleBytesPerSecond)
 
     /// <summary>Whether commits are slow, so that compaction is slow too.</summary>
     public bool IsSlowed => _share < 1;
+
+    /// <summary>The records of one step while each may take a read of the backlog. Requests wait for a step.</summary>
+    /// <remarks>Fast clients need larger steps, or their writes would outrun the compaction.</remarks>
+    public int SlowLookupsMax => Math.Max(SlowLookupsMin, int.CreateSaturating(_bytesPerSecond / BytesPerSecondForLookup));
 
     /// <summary>Takes the figures of the log's writer.</summary>
     public void Observe(in WriterFigures now, bool isCompacting)

@@ -38,6 +38,9 @@ internal sealed record CompactionScope(
     /// <inheritdoc cref="StoreOptions.WorkBytesMax"/>
     public long WorkBytesMax { get; init; } = long.MaxValue;
 
+    /// <summary>Returns how many records the loops may look up in one step.</summary>
+    public Func<int>? LookupsMax { get; init; }
+
     /// <summary>Returns the position before which the log is durable.</summary>
     public required Func<Log.LogPosition> Floor { get; init; }
 

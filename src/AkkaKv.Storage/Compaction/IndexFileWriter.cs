@@ -1,4 +1,5 @@
 using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Replica;
 using AkkaKv.Storage.Disk;
 using AkkaKv.Storage.Index;
 using AkkaKv.Storage.Log;
@@ -26,6 +27,7 @@ internal sealed class IndexFileWriter : IDisposable
     private long _end = SegmentHeader.Bytes;
     private bool _isSealed;
     private bool _isComplete;
+    private volatile bool _hasBacklog;
 
     /// <exception cref="IOException">The file cannot be created.</exception>
     public IndexFileWriter(CompactionScope scope, LogFile data)
@@ -51,7 +53,7 @@ internal sealed class IndexFileWriter : IDisposable
     {
         bytes = 0;
         foreach (ref readonly FoundRecord record in _records.Records)
-            Append(record);
+            Append(_hasBacklog && record is { Type: RecordType.Put, State.IsKnown: false } ? Decoded(record) : record);
         if (!_records.Next())
             return false;
         bytes = _records.Bytes;
@@ -65,14 +67,12 @@ internal sealed class IndexFileWriter : IDisposable
     public void Describe(LoopIndex index)
     {
         KeyIndex objects = index.Of(StoreSpace.Objects);
+        if (objects.Backlog is { Count: > 0 })
+            _hasBacklog = true;
         foreach (ref FoundRecord record in _records.Records)
         {
-            if (record.Type != RecordType.Put)
-                continue;
-            int number = objects.NumberOf(_records.KeyOf(record), record.Hash);
-            if (number < 0 && objects.Backlog?.Find(_records.KeyOf(record), record.Hash) is { } dead)
-                record.State = dead.At == record.At && dead.Presence <= Presence.Hidden ? new(dead.Presence, dead.Version) : default;
-            else if (number >= 0 && objects.RecordOf(number).At == record.At && !index.Patches.Has(number)
+            if (record.Type == RecordType.Put && objects.NumberOf(_records.KeyOf(record), record.Hash) is >= 0 and var number
+                && objects.RecordOf(number).At == record.At && !index.Patches.Has(number)
                 && objects.StateOf(number) is { IsKnown: true, PageBytes: 0 } state)
                 record.State = state;
         }
@@ -105,6 +105,10 @@ internal sealed class IndexFileWriter : IDisposable
         if (!_isComplete)
             _disk.Delete(UnfinishedName);
     }
+
+    // That is faster than a lookup in the backlog, and takes no time of a loop.
+    private FoundRecord Decoded(in FoundRecord record) =>
+        record with { State = IndexStates.OfSmall(_records.KeyOf(record), _records.ObjectOf(record)) };
 
     private void Append(in FoundRecord record)
     {

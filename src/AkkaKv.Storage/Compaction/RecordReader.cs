@@ -30,6 +30,7 @@ internal sealed class RecordReader(ulong storeId, byte[] pieceBuffer, LogFile fi
     private byte[] _buffer = pieceBuffer;
     private uint _offset = SegmentHeader.Bytes;
     private bool _isAtEnd;
+    private bool _wasCut;
 
     public RecordReader(CompactionScope scope, LogFile file)
         : this(scope.StoreId, scope.ReadBuffer, file)
@@ -38,6 +39,9 @@ internal sealed class RecordReader(ulong storeId, byte[] pieceBuffer, LogFile fi
 
     /// <summary>The offset at which the records end, unless a seal comes first.</summary>
     public long End { get; init; } = file.Bytes;
+
+    /// <summary>Returns the most records of the next piece; null for as many as fit.</summary>
+    public Func<int>? RecordsMax { get; init; }
 
     /// <summary>The records of the piece, in the order of the log.</summary>
     public Span<FoundRecord> Records => CollectionsMarshal.AsSpan(_records);
@@ -124,14 +128,16 @@ internal sealed class RecordReader(ulong storeId, byte[] pieceBuffer, LogFile fi
 
     private void ReadPiece()
     {
-        int read = Read(_offset, _buffer);
-        int start = 0;
-        while (!_isAtEnd && TryRead(start, read, out int bytes))
+        // After a piece with many small records, the next one probably needs no more of the buffer.
+        bool isPartial = _wasCut && 2 * Bytes < _buffer.Length;
+        int read = Read(_offset, isPartial ? _buffer.AsSpan(0, 2 * (int)Bytes) : _buffer);
+        (int start, int recordsMax) = (0, RecordsMax?.Invoke() ?? int.MaxValue);
+        while (!_isAtEnd && _records.Count < recordsMax && TryRead(start, read, out int bytes))
             start += bytes;
-        Bytes = start;
+        (Bytes, _wasCut) = (start, _records.Count == recordsMax);
         _offset += (uint)start;
         _isAtEnd |= _offset == End;
-        if (start == 0 && !_isAtEnd && !TryEnlarge(read))
+        if (start == 0 && !_isAtEnd && !isPartial && !TryEnlarge(read))
             DamagedAt = _offset;
     }
 

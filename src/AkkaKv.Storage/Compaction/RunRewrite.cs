@@ -146,7 +146,7 @@ internal sealed class RunRewrite(
     private IEnumerable<CompactionStep> Copy(
         LogFile file, CompactedFile target, Action<RecordReader, int, LoopIndex> mark, Action<RecordReader> copy)
     {
-        var piece = new RecordReader(scope, file);
+        var piece = new RecordReader(scope, file) { RecordsMax = scope.LookupsMax };
         while (Damage is null && Next(piece, file))
         {
             yield return new CompactionStep(OnLoops: (loop, index) => mark(piece, loop, index));
@@ -180,7 +180,7 @@ internal sealed class RunRewrite(
     private IEnumerable<CompactionStep> MoveIndexes(LogFile complete)
     {
         HashSet<uint> from = [.. Replaced.Select(file => file.Name.Id)];
-        var piece = new RecordReader(scope, complete);
+        var piece = new RecordReader(scope, complete) { RecordsMax = scope.LookupsMax };
         while (piece.Next())
         {
             MoveFacts(piece, from);

@@ -41,6 +41,9 @@ internal sealed class LoopIndex
 
     public KeyCounts Counts { get; }
 
+    /// <summary>Safe to read from any thread.</summary>
+    public bool HasBacklogFile => Backlogs.Any(static backlog => backlog.File.Length > 0);
+
     public IEnumerable<BacklogTable> Backlogs => _spillers.Select(static spiller => spiller.Backlog);
 
     public long Bytes => _objects.Bytes + _hints.Bytes + _pages.Bytes;
