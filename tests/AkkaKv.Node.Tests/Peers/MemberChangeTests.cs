@@ -170,7 +170,7 @@ public sealed class MemberChangeTests
         var (socket, answer) = await RawPeer.DialAsync(node.Runtime.BoundTo!, old);
 
         answer.Refusal.ShouldBeNull();
-        (answer.Hello with { Class = default, Process = 0 }).ShouldBe(new Hello(1, 8, "test", "a", "b", 64, default));
+        (answer.Hello with { Class = default, Process = 0 }).ShouldBe(new Hello(1, 9, "test", "a", "b", 64, default));
         socket.Dispose();
     }
 
