@@ -90,9 +90,10 @@ internal static class DriverRules
     }
 
     // A member at a later epoch prevents founding: this node may have lost its disk and must fetch that epoch instead.
+    // So does one whose level is in doubt: a cluster that is founded at level 1 would never get the defaults of a new one.
     private static bool CanFound(ClusterConfiguration configuration, MemberStatuses statuses) =>
         configuration.Members.All(
-            member => statuses.Of(member.Node) is { } status && status.Epoch == configuration.Epoch && status.StoreId != 0);
+            member => statuses.CurrentOf(member.Node) is { } status && status.Epoch == configuration.Epoch && status.StoreId != 0);
 
     private static bool IsOther(ClusterConfiguration configuration, RingMember member, MemberStatuses statuses) =>
         !configuration.Gone.Contains(member.Node) && statuses.StoreIdOf(member.Node, configuration.Epoch) is var storeId and not 0

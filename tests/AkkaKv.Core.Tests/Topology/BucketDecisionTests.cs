@@ -49,6 +49,26 @@ public sealed class BucketDecisionTests
     }
 
     [Fact]
+    public void The_founding_waits_for_a_founder_whose_level_is_in_doubt()
+    {
+        (ClusterConfiguration first, var statuses) = (TopologyActor.FirstOf(_world.Settings), new MemberStatuses());
+        ReportAll();
+        statuses.Take(new Core.Membership.ReachabilitySnapshot(1, new HashSet<NodeId> { Named(1), Named(2) }), first.Members, default);
+
+        Next().ShouldBeNull();
+        ReportAll();
+        Next().ShouldNotBeNull().Buckets.ShouldBe(BucketCatalog.OfNewCluster);
+
+        ClusterConfiguration? Next() => DriverRules.NextOf(first, first.Members, statuses, new TopologyOptions().TermsAt(default), _world.Random);
+
+        void ReportAll()
+        {
+            foreach (TopologyPollResponse status in _world.View(Named(1)).Members)
+                statuses.Take(status with { Epoch = first.Epoch }, default);
+        }
+    }
+
+    [Fact]
     public void A_configuration_of_version_8_keeps_its_bytes()
     {
         byte[] stored = Convert.FromHexString(
