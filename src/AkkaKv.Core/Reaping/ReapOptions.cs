@@ -20,6 +20,7 @@ public sealed record ReapOptions(TimeSpan Grace, TimeSpan SweepInterval, int Bat
     public static ReapOptions Default { get; } = new(TimeSpan.FromMinutes(5), TimeSpan.FromMinutes(1))
     {
         BelowLevel4 = new(TimeSpan.FromDays(1), TimeSpan.FromHours(1)),
+        IdLifetimeMax = TimeSpan.FromDays(1),
     };
 
     /// <summary>The options of a cluster at a lower format level; null for the same.</summary>
