@@ -66,7 +66,7 @@ internal sealed class StoreReader(
 
     public DeadCount CountDead(ulong hash) => index.Counts.DeadIn(hash);
 
-    public ulong? ListDead(ulong firstHash, ulong lastHash, TimeSpan age, int keysMax, List<DeadRecord> found) =>
+    public ulong? ListDead(ulong firstHash, ulong lastHash, TimeSpan age, int keysMax, ICollection<DeadRecord> found) =>
         index.Of(StoreSpace.Objects).Scan(firstHash, lastHash, index.Clock.Before(age), keysMax, (key, one) => found.Add(DeadOf(key, one)));
 
     public ulong? ReplaceableVersionOf(StoreKey key) =>

@@ -75,7 +75,7 @@ internal sealed class LargeKeyCopy(MigrationSides sides, ChangeSet changes, Canc
                 known?.Type == CollectionType.Stream ? RespConnection.RequestOf("xinfo", "groups", key.Name) : nothing,
                 .. ends.ReadsOf(key), offset,
             ]);
-            var reading = new Reading(replies[3].Required(shard.Server, "dump"), sides.ExpiryOf(replies[2], replies[1]))
+            var reading = new Reading(replies[3].Required(shard.Server, "dump"), MigrationSides.ExpiryOf(replies[2], replies[1]))
             {
                 Length = replies[4].Number, Groups = replies[5].Items, Ends = replies[6..8],
             };

@@ -44,7 +44,7 @@ internal sealed record MigrationSides(
 
     public Request AskForExpiry(RedisKey key) => key.Command(HasExpireTime ? "pexpiretime" : "pttl");
 
-    public long? ExpiryOf(RespValue expiry, RespValue time)
+    public static long? ExpiryOf(RespValue expiry, RespValue time)
     {
         long since = time.Required("Redis", "time").Items is [{ Number: { } seconds }, { Number: { } micros }]
             ? (1000 * seconds) + (micros / 1000)

@@ -71,7 +71,7 @@ internal sealed class SmallKeyCopy(MigrationSides sides, LargeKeyCopy large)
             if (value.Required(shard.Server, "dump").Bytes?.Length > LargeKeyCopy.BytesMin)
                 others.Add(key);
             else
-                dumps.Add(new Dump(key, value, sides.ExpiryOf(replies[1 + at], replies[0])));
+                dumps.Add(new Dump(key, value, MigrationSides.ExpiryOf(replies[1 + at], replies[0])));
         }
 
         return dumps;

@@ -37,7 +37,7 @@ public interface IStoreReader : IRecordReader
     /// <summary>Adds the dead objects of the next part of a range that have this age, or precede the start.</summary>
     /// <param name="keysMax">The memory and the disk each add about so many.</param>
     /// <returns>The first hash after the part; null at the end of the range.</returns>
-    ulong? ListDead(ulong firstHash, ulong lastHash, TimeSpan age, int keysMax, List<DeadRecord> found) => null;
+    ulong? ListDead(ulong firstHash, ulong lastHash, TimeSpan age, int keysMax, ICollection<DeadRecord> found) => null;
 
     /// <summary>Lets the processor load the index entries of these hashes at once, which lookups would load one by one.</summary>
     void Prefetch(ReadOnlySpan<ulong> hashes, bool withObjects)

@@ -1,6 +1,7 @@
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Reaping;
 using AkkaKv.Core.Registers;
+using Google.Protobuf.Collections;
 using BodyCase = AkkaKv.Wire.V1.Envelope.BodyOneofCase;
 
 namespace AkkaKv.Wire.Codec;
@@ -119,7 +120,7 @@ internal static class ReapMessages
         return new(request.Round, FromProto(request.Keys), new TimeSpan(request.GraceTicks), request.Floor, request.Epoch, replyTo);
     }
 
-    private static DeadKey[] FromProto(IReadOnlyList<V1.DeadKey> keys)
+    private static DeadKey[] FromProto(RepeatedField<V1.DeadKey> keys)
     {
         Fields.Require(keys.Count <= ReapCheckRequest.KeysMax, "a check asks about at most 1024 keys", keys.Count);
         return [.. keys.Select(FromProto)];

@@ -97,10 +97,14 @@ internal sealed class TestStore(TestWorld world, NodeId node, ulong actorId) : I
     public DeadCount CountDead(ulong hash) =>
         new(Objects.Count(one => DeadOf(one.Key) is not null && world.Ring.PartitionOf(one.Key) == new Token(hash).PartitionIn(world.Ring.Partitions)), 0);
 
-    public ulong? ListDead(ulong firstHash, ulong lastHash, TimeSpan age, int keysMax, List<DeadRecord> found)
+    public ulong? ListDead(ulong firstHash, ulong lastHash, TimeSpan age, int keysMax, ICollection<DeadRecord> found)
     {
-        found.AddRange(KeysIn(StoreSpace.Objects).Where(key => key.Hash >= firstHash && key.Hash <= lastHash)
-            .Select(DeadOf).OfType<DeadRecord>().Where(dead => dead.Age >= age || dead.PrecedesStart));
+        foreach (StoreKey key in KeysIn(StoreSpace.Objects).Where(key => key.Hash >= firstHash && key.Hash <= lastHash))
+        {
+            if (DeadOf(key) is { } dead && (dead.Age >= age || dead.PrecedesStart))
+                found.Add(dead);
+        }
+
         return null;
     }
 
