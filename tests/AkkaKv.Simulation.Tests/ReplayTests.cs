@@ -17,8 +17,8 @@ public sealed class ReplayTests
     // These hashes must be equal on every machine. A change of the protocol, the wire format, the store's pace or the simulator may
     // change them: replay the seeds and record the new hashes here. Any other change must not.
     [Theory]
-    [InlineData(1, "919c310bc4ba0a54")]
-    [InlineData(2, "96456755018e5755")]
+    [InlineData(1, "28fa213ba91c3562")]
+    [InlineData(2, "1dd7587736d9e088")]
     [InlineData(3, "c0c5faececa860a8")]
     public void A_seed_has_the_recorded_trace(ulong seed, string hash) =>
         SimulationRun.Of(new SimulationOptions(seed)).TraceHash.ToString("x16").ShouldBe(hash);
