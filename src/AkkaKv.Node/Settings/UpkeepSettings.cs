@@ -6,7 +6,7 @@ internal static class UpkeepSettings
     public static IReadOnlyList<SettingDefinition> All { get; } =
     [
         new("Gossip:IntervalMillis", "1000", SettingRule.Whole(100, 10_000),
-            "The time between two heartbeats; with one second a dead member is detected in about five. The same on every member."),
+            "The time between two heartbeats; a shorter one detects a silent member sooner. The same on every member."),
         new("Gossip:PhiThreshold", "8", SettingRule.Number(1, 100),
             "The suspicion level at which a silent member is unreachable: 8 means a probability of 10⁻⁸ that it is alive. Lower "
                 + "values detect deaths sooner and err more often."),

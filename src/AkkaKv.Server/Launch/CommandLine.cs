@@ -76,6 +76,9 @@ public sealed class CommandLine
     /// <summary>Whether the process ends when its standard input ends. The launcher stops its nodes in this way.</summary>
     public bool ExitWithParent => Value(_command.ExitWithParent, false);
 
+    /// <summary>Whether <c>config show</c> leaves out the settings that have their defaults.</summary>
+    internal bool ShowsChanged => Value(_command.Changed, false);
+
     /// <summary>Parses the arguments. Never throws; see <see cref="Errors"/>.</summary>
     public static CommandLine Parse(IReadOnlyList<string> arguments) => new(arguments);
 

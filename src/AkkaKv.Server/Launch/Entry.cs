@@ -24,7 +24,7 @@ internal static class Entry
         var directory = Directory.GetCurrentDirectory();
         var configured = Configuration.Read(line, Environment.GetEnvironmentVariables(), directory);
         if (line.Kind == CommandKind.ConfigShow
-            && await PrintAsync(SettingsTable.Format(configured), output, errors) is not ExitCodes.Ok and var failed)
+            && await PrintAsync(SettingsTable.Format(configured, line.ShowsChanged), output, errors) is not ExitCodes.Ok and var failed)
             return failed;
         if (!line.ExitWithParent)
             await WriteAsync(errors, configured.Notes);

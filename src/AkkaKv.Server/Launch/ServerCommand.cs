@@ -70,6 +70,8 @@ internal sealed class ServerCommand
 
     public Option<bool> ExitWithParent { get; } = CheckedOption.Flag("--exit-with-parent", "End when standard input ends.");
 
+    public Option<bool> Changed { get; } = CheckedOption.Flag("--changed", "Print only the settings that differ from their defaults.");
+
     /// <summary>Removed; its error says what to do.</summary>
     public Option<string?> Host { get; } = CheckedOption.Text(ObsoleteSettings.HostOption, "HOST", "Obsolete.");
 
@@ -91,6 +93,7 @@ internal sealed class ServerCommand
         Host.Hidden = true;
         ExitWithParent.Hidden = true;
         var config = new Command("config", "Show the configuration.");
+        show.Options.Add(Changed);
         config.Subcommands.Add(show);
         root.Subcommands.Add(config);
         root.SetAction(_ => 0);

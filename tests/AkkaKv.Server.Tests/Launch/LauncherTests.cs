@@ -197,6 +197,16 @@ public sealed class LauncherTests : IDisposable
         output.ToString().ShouldContain("Exit codes: 0 ok");
     }
 
+    [Theory]
+    [InlineData("--Cluster:W=3", "Cluster:W  3  flag --Cluster:W\n")]
+    [InlineData("--Cluster:W=2", "All settings have their defaults.\n")]
+    public async Task Config_show_can_leave_out_the_defaults(string setting, string expected)
+    {
+        using var output = new StringWriter();
+        (await Entry.RunAsync(["config", "show", "--changed", setting], Unused, output, TextWriter.Null)).ShouldBe(ExitCodes.Ok);
+        output.ToString().ShouldBe(expected);
+    }
+
     [Fact]
     public async Task A_node_answers_while_it_starts_serves_when_it_has_and_stops_cleanly_with_its_parent()
     {
