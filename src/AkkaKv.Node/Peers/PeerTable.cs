@@ -55,7 +55,7 @@ internal sealed class PeerTable
             link.MoveTo(link.Endpoint.Host, link.Endpoint.Port);
     }
 
-    /// <summary>Takes a peer's answer to this node's handshake. A single peer may only be behind, so most answers decide.</summary>
+    /// <summary>Takes a peer's answer to this node's handshake. A single peer may only be behind, so most peers must agree.</summary>
     /// <param name="changed">Gets whether this node counts as removed, when that changes.</param>
     public void Answered(string peer, bool disowns, Action<bool> changed)
     {
@@ -64,7 +64,7 @@ internal sealed class PeerTable
             _disowns[peer] = disowns;
             foreach (string former in _disowns.Keys.Except(Names).ToArray())
                 _disowns.Remove(former);
-            bool isRemoved = IsShutOut || 2 * _disowns.Count(static one => one.Value) > _disowns.Count;
+            bool isRemoved = IsShutOut || 2 * _disowns.Count(static one => one.Value) > Names.Length;
             if (isRemoved != _isRemoved)
                 changed(_isRemoved = isRemoved);
         }

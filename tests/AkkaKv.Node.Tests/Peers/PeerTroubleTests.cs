@@ -51,6 +51,20 @@ public sealed class PeerTroubleTests
     }
 
     [Fact]
+    public void One_outdated_peer_does_not_mark_a_member_as_removed()
+    {
+        var peers = new PeerTable();
+        peers.Replace("bcd".Select((name, at) => new PeerLink(new(new NodeId($"{name}"), "127.0.0.1", 1), at, new(), new TestCodec(), TimeProvider.System)));
+        List<bool> changes = [];
+
+        peers.Answered("b", disowns: true, changes.Add);
+        changes.ShouldBeEmpty();
+        peers.Answered("c", disowns: true, changes.Add);
+        peers.Answered("b", disowns: false, changes.Add);
+        changes.ShouldBe([true, false]);
+    }
+
+    [Fact]
     public async Task A_connection_that_was_closed_while_it_broke_is_still_told_by_its_address()
     {
         // 1. Malformed bytes arrive. 2. The watch closes the silent connection. 3. Code that then asked the socket for its
