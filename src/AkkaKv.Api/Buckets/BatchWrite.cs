@@ -1,3 +1,5 @@
+using AkkaKv.Api.Structures;
+
 namespace AkkaKv.Api.Buckets;
 
 /// <summary>Puts or deletes for many keys of one bucket: each batch may read the contexts, and writes with them.</summary>
@@ -7,6 +9,8 @@ internal sealed class BatchWrite<TWrite>(
     Func<EntryKey, CausalContext?, TWrite> writeOf,
     Func<IReadOnlyList<TWrite>, RequestOptions?, CancellationToken, ValueTask<IReadOnlyList<KvResult<WriteReceipt>>>> send)
 {
+    private const int AttemptsMax = 8;
+
     private readonly Dictionary<string, KvError> _errors = new(StringComparer.Ordinal);
 
     public required bool ReadsContexts { get; init; }
@@ -19,14 +23,14 @@ internal sealed class BatchWrite<TWrite>(
             if (_errors.Count > 0)
                 Array.ForEach(batch, key => Record(key, BucketErrors.NotSent));
             else
-                await WriteAsync(batch, cancellation).ConfigureAwait(false);
+                await WriteAsync(batch, attempt: 1, cancellation).ConfigureAwait(false);
         }
 
         if (_errors.Count > 0)
             throw BucketErrors.Partial(_errors, keys.Count);
     }
 
-    private async ValueTask WriteAsync(EntryKey[] batch, CancellationToken cancellation)
+    private async ValueTask WriteAsync(EntryKey[] batch, int attempt, CancellationToken cancellation)
     {
         RequestOptions withoutValues = (options ?? RequestOptions.Default) with { WithoutValues = true };
         IReadOnlyList<KvResult<EntrySnapshot>>? reads = ReadsContexts
@@ -37,8 +41,18 @@ internal sealed class BatchWrite<TWrite>(
 
         int[] ready = [.. Enumerable.Range(0, batch.Length).Where(at => reads?[at].Error is null)];
         TWrite[] writes = [.. ready.Select(at => writeOf(batch[at], reads?[at].Value.Context))];
+        var renewed = new List<EntryKey>();
         foreach ((int at, KvResult<WriteReceipt> result) in ready.Zip(await send(writes, options, cancellation).ConfigureAwait(false)))
-            Record(batch[at], result.Error);
+        {
+            if (ReadsContexts && attempt < AttemptsMax && UpdateErrors.NeedsNewRead(result.Error))
+                renewed.Add(batch[at]);
+            else
+                Record(batch[at], result.Error);
+        }
+
+        // These values got another expiry between the read and the delete.
+        if (renewed.Count > 0)
+            await WriteAsync([.. renewed], attempt + 1, cancellation).ConfigureAwait(false);
     }
 
     private void Record(EntryKey key, KvError? error)

@@ -42,7 +42,9 @@ public interface IBucket<T>
     ValueTask DeleteAsync(string key, CancellationToken cancellationToken = default);
 
     /// <summary>Deletes the values of an entry that was read. Later writes are kept.</summary>
-    /// <exception cref="AkkaKvConflictException">The bucket is strong, and the key has changed since the read.</exception>
+    /// <exception cref="AkkaKvConflictException">
+    /// The bucket is strong, and the key has changed since the read. Or the value has got both another expiry and a sibling.
+    /// </exception>
     ValueTask DeleteAsync(Entry<T> entry, CancellationToken cancellationToken = default);
 
     /// <summary>Reads any number of keys in batches: one entry for each, in the same order. They are not a snapshot.</summary>

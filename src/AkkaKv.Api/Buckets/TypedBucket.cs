@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using AkkaKv.Api.Spelling;
+using AkkaKv.Api.Structures;
 
 namespace AkkaKv.Api.Buckets;
 
@@ -62,8 +63,12 @@ internal sealed class TypedBucket<T>(IAkkaKvClient client, string name, BucketOp
     public async ValueTask DeleteAsync(string key, CancellationToken cancellationToken = default)
     {
         EntryKey stored = KeyOf(key);
-        CausalContext? context = await ContextOfAsync(stored, cancellationToken).ConfigureAwait(false);
-        await DeleteAsync(stored, context, _replacing, cancellationToken).ConfigureAwait(false);
+        for (int attempt = 1; ; attempt++)
+        {
+            CausalContext? context = await ContextOfAsync(stored, cancellationToken).ConfigureAwait(false);
+            if (await TryDeleteAsync(stored, context, _replacing, attempt, cancellationToken).ConfigureAwait(false))
+                return;
+        }
     }
 
     public ValueTask DeleteAsync(Entry<T> entry, CancellationToken cancellationToken = default)
@@ -71,7 +76,7 @@ internal sealed class TypedBucket<T>(IAkkaKvClient client, string name, BucketOp
         EntryKey key = KeyOf(entry);
 
         // Without a context, a delete would remove values that were written after the read.
-        return entry.Snapshot.Context is { } context ? DeleteAsync(key, context, _concurrent, cancellationToken) : default;
+        return entry.Snapshot.Context is null ? default : DeleteReadAsync(key, entry.Snapshot, cancellationToken);
     }
 
     public IAsyncEnumerable<Entry<T>> GetManyAsync(IEnumerable<string> keys, CancellationToken cancellationToken = default) =>
@@ -180,8 +185,32 @@ internal sealed class TypedBucket<T>(IAkkaKvClient client, string name, BucketOp
         return false;
     }
 
-    private async ValueTask DeleteAsync(EntryKey key, CausalContext? context, RequestOptions write, CancellationToken cancellation) =>
-        _ = (await client.DeleteAsync(key, context, write, cancellation).ConfigureAwait(false)).Value;
+    // A value whose expiry has changed keeps its bytes and the time of its write.
+    private async ValueTask DeleteReadAsync(EntryKey key, EntrySnapshot read, CancellationToken cancellation)
+    {
+        CausalContext? context = read.Context;
+        for (int attempt = 1; !await TryDeleteAsync(key, context, _concurrent, attempt, cancellation).ConfigureAwait(false); attempt++)
+        {
+            EntrySnapshot present = (await client.GetAsync(key, options.Requests, cancellation).ConfigureAwait(false)).Value;
+            if (!present.Siblings.Any(value => WasRead(value) || value.ContentType == ContentTypes.Structured))
+                return;
+            context = present.Siblings.All(WasRead) ? present.Context : throw AkkaKvException.From(OrderErrors.Changed());
+        }
+
+        bool WasRead(Sibling value) =>
+            read.Siblings.Any(earlier => earlier.WrittenAt == value.WrittenAt && earlier.Value.Span.SequenceEqual(value.Value.Span));
+    }
+
+    /// <returns>False when the value's expiry has changed since the read: the caller must read again.</returns>
+    private async ValueTask<bool> TryDeleteAsync(
+        EntryKey key, CausalContext? context, RequestOptions write, int attempt, CancellationToken cancellation)
+    {
+        if ((await client.DeleteAsync(key, context, write, cancellation).ConfigureAwait(false)).Error is not { } error)
+            return true;
+        if (!UpdateErrors.NeedsNewRead(error))
+            throw AkkaKvException.From(error);
+        return attempt < options.AttemptsMax ? false : throw BucketErrors.Contended(key, attempt, error);
+    }
 
     private async ValueTask<CausalContext?> ContextOfAsync(EntryKey key, CancellationToken cancellation)
     {

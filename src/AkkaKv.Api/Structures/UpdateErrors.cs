@@ -99,6 +99,15 @@ internal static class UpdateErrors
     public static KvError Renewed() => Failed(
         "The value's expiry has changed since it was read, so nothing was deleted. Read it again, or delete it without a context.");
 
+    /// <summary>The owner that ran the delete had missed the change, and has removed any other values that the context covers.</summary>
+    public static KvError RenewedElsewhere() => new(
+        KvErrorCode.UpdateFailed,
+        "The value's expiry has changed since it was read, so that value stays. Read it again, and delete it with the new context.",
+        KvOutcome.Indeterminate);
+
+    /// <summary>For a write with the context of a read: an expiry or a counter has changed since.</summary>
+    public static bool NeedsNewRead(KvError? error) => error is { Code: KvErrorCode.UpdateFailed, Retryable: false };
+
     public static KvError ValueChanged() => Failed(
         $"The key has a structured value with changes that the context does not cover. {Unchanged} Send an update, write with the "
             + "context of a new read, or replace the value with last-write-wins.");

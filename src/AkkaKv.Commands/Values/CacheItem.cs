@@ -24,5 +24,13 @@ internal sealed record CacheItem(ReadOnlyMemory<byte> Bytes, uint Flags, ulong C
         value.ContentType?.Split(';', '=') is [ContentType, "f", var flagsText, "c", var casText, "x", var stale, "z", var claimed]
         && uint.TryParse(flagsText, out uint flags) && ulong.TryParse(casText, out ulong cas)
             ? new(value.Bytes, flags, cas, value.ExpiresAt) { IsStale = stale == "1", IsClaimed = claimed == "1" }
-            : new(value.Bytes, 0, BinaryPrimitives.ReadUInt64LittleEndian(SHA256.HashData(value.Bytes.Span)) >> 8, value.ExpiresAt);
+            : new(value.Bytes, 0, HashOf(value.Bytes), value.ExpiresAt);
+
+    /// <summary>The content type of an item, with the hash of a new value as its version; null for any other content type.</summary>
+    public static string? Reversioned(string? contentType, ReadOnlyMemory<byte> bytes) =>
+        contentType?.StartsWith(ContentType + ";f=", StringComparison.Ordinal) is true
+            ? (Of(new StoredValue(bytes, contentType, null)) with { Cas = HashOf(bytes) }).Stored.ContentType
+            : null;
+
+    private static ulong HashOf(ReadOnlyMemory<byte> bytes) => BinaryPrimitives.ReadUInt64LittleEndian(SHA256.HashData(bytes.Span)) >> 8;
 }

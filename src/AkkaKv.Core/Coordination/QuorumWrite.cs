@@ -1,5 +1,6 @@
 using System.Numerics;
 using AkkaKv.Api;
+using AkkaKv.Api.Structures;
 using AkkaKv.Core.Hints;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Pages;
@@ -171,6 +172,8 @@ public sealed class QuorumWrite(RequestPlan plan, WriteContent write, TimeSpan l
             context.Send(_plan.Gateway, new DiskWasFull(sender));
         if (done is { Outcome: ReplicaOutcome.Done, HeldNothingElse: true } && slot < _plan.Owners.Count)
             _replaced |= 1u << slot;
+        if (done.KeepsRenewal && write is { Value.IsTombstone: true, LastWriteWins: false })
+            Fail(context, UpdateErrors.RenewedElsewhere());
         if (done.Outcome == ReplicaOutcome.Done)
             _tally.Acknowledge(slot);
         else if (_tally.Fail(slot))

@@ -150,6 +150,8 @@ public sealed class RequestPlan
 
     internal RequestPlan Within(TimeSpan timeout) => With(Quorum with { Timeout = timeout }, _ring, _before);
 
+    internal RequestPlan With(Quorum quorum) => With(quorum, _ring, _before);
+
     private RequestPlan With(Quorum quorum, RingSnapshot ring, RingSnapshot? before)
     {
         RequestPlan plan = Copy(quorum, ring, before);

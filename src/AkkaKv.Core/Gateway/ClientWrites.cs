@@ -1,4 +1,6 @@
 using AkkaKv.Api;
+using AkkaKv.Commands.Values;
+using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Ring;
 using AkkaKv.Core.Versions;
 
@@ -15,6 +17,14 @@ internal static class ClientWrites
     {
         Yields = put.Options.Yields && ring?.Formats >= FormatLevel.OrderedWrites,
     };
+
+    /// <summary>A client that sends back the content type of an item of memcached must not keep its version for a later cas.</summary>
+    /// <remarks>The puts of commands, of their coordinators and of restores have the right version.</remarks>
+    public static GatewayPutRequest WithNewItemVersion(GatewayPutRequest put) =>
+        put is { Options.IsCommand: false, Put.WrittenAt: null, ReplyTo.Role: ActorRole.Caller }
+        && CacheItem.Reversioned(put.Put.ContentType, put.Put.Value) is { } type
+            ? put with { Put = put.Put with { ContentType = type } }
+            : put;
 
     public static ValueContent TombstoneAt(DateTimeOffset now) => new(default, null, now.ToUnixTimeMilliseconds(), IsTombstone: true);
 

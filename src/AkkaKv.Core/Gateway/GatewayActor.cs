@@ -101,16 +101,17 @@ public sealed class GatewayActor(GatewayOptions options) : Actor
             ?? CheckClock(context, request.Steps.Max(static step => step.ExpiresAt));
         if (error is not null)
         {
-            context.Send(strong.ReplyTo, new RegisterResponse(error));
+            context.Send(strong.ReplyTo, new RegisterResponse(error, strong.Ticket));
             return;
         }
 
         var all = new Quorum(Ring.ReplicaCount, Ring.ReplicaCount, Ring.ReplicaCount, Strict: true, request.Timeout ?? _options.Timeout);
         StoreKey key = strong.Hashed ?? StoreKey.Holding(request.Bucket, request.Steps[0].Key.Span);
-        RequestPlan plan = PlanOf(context, key, all, strong.ReplyTo);
+        RequestPlan plan = PlanOf(context, key, all, strong.ReplyTo, strong.Ticket);
         Begin(context, new StrongCoordinator(plan, request, IsClockAhead(context, out _), _options.Lateness.Initial)
         {
             UsesPrimary = _options.Votes && Ring.Formats >= FormatLevel.OrderedWrites, Operation = strong.Operation,
+            IsPassedOn = strong.IsPassedOn,
         });
     }
 
@@ -128,7 +129,7 @@ public sealed class GatewayActor(GatewayOptions options) : Actor
 
     private void OnPut(IActorContext context, GatewayPutRequest put)
     {
-        put = DefaultExpiry.AddTo(put, _options.Agreed, context);
+        put = DefaultExpiry.AddTo(ClientWrites.WithNewItemVersion(put), _options.Agreed, context);
         if ((RequestChecks.CheckPut(put.Put, _options.LimitsAt(_adoption.Ring), context.ClusterNow)
             ?? CheckClock(context, put.Put.ExpiresAt)) is { } fault)
         {
@@ -183,8 +184,8 @@ public sealed class GatewayActor(GatewayOptions options) : Actor
             ReplacesOlder = request.Options.ReplacesOlder,
             CopiedAtMillis = request is GatewayPutRequest { Put.WrittenAt: not null } ? CopyDots.MillisOf(context) : 0,
         };
-        if (_options.Votes && RemovalPolicy.PrefersPrimary(plan, request.Key.Bucket, content, ContextSeal.IsOfRead(token)))
-            Order(context, request, new WriteOperation(content, VersionVector.Empty, WriteRequirement.None), plan, write);
+        if (RemovalPolicy.OrderedPlanOf(_options, request, plan, write, ContextSeal.IsOfRead(token)) is { } atPrimary)
+            Order(context, request, new WriteOperation(content, seen, WriteRequirement.None), atPrimary, new PlainWrite(plan, write));
         else if (CopyCheckCoordinator.Serves(plan, write))
             Begin(context, new CopyCheckCoordinator(request.Key, plan, write));
         else
@@ -217,7 +218,7 @@ public sealed class GatewayActor(GatewayOptions options) : Actor
 
     private OrderPolicy OrderOf(IKeyRequest request, Quorum quorum) => _options.OrderOf(request, Ring, quorum);
 
-    private void Order(IActorContext context, IKeyRequest request, OrderedOperation operation, RequestPlan plan, WriteContent? plain = null)
+    private void Order(IActorContext context, IKeyRequest request, OrderedOperation operation, RequestPlan plan, PlainWrite? plain = null)
     {
         var call = new OrderedCall(request, operation, plan, OrderOf(request, plan.Quorum).NeedOf(operation)) { Plain = plain };
         _adoption.Begin();

@@ -123,13 +123,13 @@ public sealed record GatewayOptions
     /// <summary>The quorums that a page of a scan must satisfy, in no order.</summary>
     /// <param name="bucket">Null for all buckets.</param>
     internal Quorum[] QuorumsOf(string? bucket, RingSnapshot ring) => [.. (bucket is null ? NamedBuckets.Append("") : [bucket])
-        .Select(name => RefusingQuorums.OfPlain(this, ring, name, RequestOptions.Default))];
+        .Select(name => QuorumOf(name, RequestOptions.Default, ring.ReplicaCount))];
 
     internal ScanPlan PlanOf(GatewayScanRequest scan, RingSnapshot ring, IReadOnlySet<NodeId> reachable, Address gateway) =>
         new(scan.Bucket ?? "", scan.Cursor, QuorumsOf(scan.Bucket, ring), ring, reachable, scan.ReplyTo, gateway)
         {
             Query = scan.Query,
-            OwnersOf = bucket => RefusingQuorums.OfPlain(this, ring, bucket, RequestOptions.Default).N,
+            OwnersOf = bucket => QuorumOf(bucket, RequestOptions.Default, ring.ReplicaCount).N,
         };
 
     // A command must see the ordered writes for as long as it can, and a local quorum may lack them.

@@ -21,11 +21,14 @@ public sealed record GatewayOperationResponse(KvResult<OperationResult> Result, 
     public ulong Ticket { get; init; }
 }
 
+/// <summary>A write that needs no primary, with the bucket's own quorum.</summary>
+public sealed record PlainWrite(RequestPlan Plan, WriteContent Write);
+
 /// <summary>A checked request for an ordered write, from the gateway to the coordinator on its loop.</summary>
 public sealed record OrderedCall(IKeyRequest Request, OrderedOperation Operation, RequestPlan Plan, OrderNeed Need) : Message
 {
     /// <summary>The write to make if no primary takes it, for a request of the <see cref="RemovalPolicy"/>; else null.</summary>
-    public WriteContent? Plain { get; init; }
+    public PlainWrite? Plain { get; init; }
 
     /// <summary>The smallest quorum with an order.</summary>
     internal static Quorum MajorityOf(RingSnapshot ring, TimeSpan timeout) =>
@@ -46,10 +49,13 @@ public sealed record OrderedCall(IKeyRequest Request, OrderedOperation Operation
             ? DatacenterQuorum.ShortageOfVoters(Plan) ?? OrderErrors.NoMajority()
             : null;
 
+    /// <summary>The context of a removal covers a write that no majority has. Only the plain write finds the owner with it.</summary>
+    internal bool IsAheadOfPrimary(KvError? error) => Plain is not null && error?.Code == KvErrorCode.PreconditionFailed;
+
     /// <summary>Gives the <see cref="Plain"/> write to the gateway.</summary>
     public void HandBack(IActorContext context, TimeSpan spent)
     {
-        context.Send(Plan.Gateway, new WriteHandBack(Plan, Plain!, spent, IsElsewhere: false));
+        context.Send(Plan.Gateway, new WriteHandBack(Plain!.Plan, Plain.Write, spent, IsElsewhere: false));
         context.Send(Plan.Gateway, new RequestEnded(RequestKind.Forward, null, Plan.Epoch));
     }
 

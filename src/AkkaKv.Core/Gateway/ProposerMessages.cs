@@ -6,7 +6,11 @@ namespace AkkaKv.Core.Gateway;
 internal sealed record ProposerRequest(Address ReplyTo) : Message;
 
 /// <param name="Primary">Null when this node knows none that it can use.</param>
-internal sealed record ProposerResponse(NodeId? Primary, IReadOnlySet<NodeId> Reachable) : Message;
+internal sealed record ProposerResponse(NodeId? Primary, IReadOnlySet<NodeId> Reachable) : Message
+{
+    /// <summary>The link to the primary is cut, and <see cref="Primary"/> is an owner that passes requests on to it.</summary>
+    public bool IsDetour { get; init; }
+}
 
 /// <summary>The primary was late for a request to a strong bucket.</summary>
 /// <param name="Waited">The time after which the request failed; zero when another owner runs it.</param>

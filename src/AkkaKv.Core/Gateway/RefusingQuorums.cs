@@ -12,32 +12,28 @@ internal static class RefusingQuorums
     public static Quorum Of(GatewayOptions settings, RingSnapshot ring, string bucket, IKeyRequest request) =>
         request is GatewayRunRequest or GatewayOperationRequest or GatewayGetRequest { IsCommand: true } || request.Options.IsCommand
             ? OfCommand(settings, ring, bucket, request.Options)
-            : OfPlain(settings, ring, bucket, request.Options);
+            : settings.QuorumOf(bucket, request.Options, ring.ReplicaCount);
 
-    /// <summary>A primary writes only to the ring's owners. Further copies would bring back the keys that commands have deleted.</summary>
-    public static Quorum OfPlain(GatewayOptions settings, RingSnapshot ring, string bucket, RequestOptions options)
-    {
-        Quorum own = settings.QuorumOf(bucket, options, ring.ReplicaCount);
-        bool givesWay = own.N > ring.ReplicaCount && MayGiveWay(ring, own, options) && Math.Max(own.R, own.W) <= own.N
-            && settings.WithoutMajorityOf(bucket) == WithoutMajority.Refuse && RedisDatabases.TakesCommands(bucket);
-        return givesWay ? AmongVoters(settings, ring, own, own.R, own.W) : own;
-    }
-
-    /// <summary>With a smaller N, commands use so many of the ring's owners that they meet the bucket's plain reads and writes.</summary>
+    /// <summary>With an own N, commands use so many of the ring's owners that they meet the bucket's plain reads and writes.</summary>
     public static Quorum OfCommand(GatewayOptions settings, RingSnapshot ring, string bucket, RequestOptions options)
     {
-        Quorum own = OfPlain(settings, ring, bucket, options);
+        Quorum own = settings.QuorumOf(bucket, options, ring.ReplicaCount);
 
         // Until the founders have met, no primary keeps one side of a split from writing to fallbacks.
         if (!ring.HasPrimaries && settings.ExpectsOrder && OrderPolicy.Refuses(settings, MajorityRule.Default, bucket, own.W == 1))
             return own with { Strict = true };
-        if (own.N >= ring.ReplicaCount || !MayGiveWay(ring, own, options))
+        if (own.N == ring.ReplicaCount || !MayGiveWay(ring, own, options))
             return own;
         Quorum usual = settings.QuorumOf(bucket, RequestOptions.Default, ring.ReplicaCount);
-        if (!OrderPolicy.Refuses(settings, ring.Buckets.MajorityRule, bucket, usual.W == 1))
+
+        // A larger N asks for more availability than the voters have, so only an explicit refusal overrides it.
+        bool refuses = own.N > ring.ReplicaCount
+            ? settings.WithoutMajorityOf(bucket) == WithoutMajority.Refuse && Math.Max(own.R, own.W) <= own.N
+            : OrderPolicy.Refuses(settings, ring.Buckets.MajorityRule, bucket, usual.W == 1);
+        if (!refuses)
             return own;
-        int owners = ring.OwnersPerPartition;
-        int meeting = Math.Max((owners / 2) + 1, usual.Overlapping ? owners - Math.Min(usual.R, usual.W) + 1 : usual.W);
+        (int voters, int copies) = (ring.OwnersPerPartition, Math.Max(own.N, ring.OwnersPerPartition));
+        int meeting = Math.Max((voters / 2) + 1, usual.Overlapping ? copies - Math.Min(usual.R, usual.W) + 1 : usual.W);
         return AmongVoters(settings, ring, own, Math.Max(meeting, own.R), options.W ?? meeting);
     }
 

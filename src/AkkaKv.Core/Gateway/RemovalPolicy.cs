@@ -23,9 +23,23 @@ internal static class RemovalPolicy
     }
 
     /// <param name="hasRead">The write has the context of a read, which limits what it removes.</param>
-    public static bool PrefersPrimary(RequestPlan plan, string bucket, ValueContent content, bool hasRead)
+    /// <returns>Null for a write that runs at any owner.</returns>
+    public static RequestPlan? OrderedPlanOf(
+        GatewayOptions settings, IKeyRequest request, RequestPlan plain, WriteContent write, bool hasRead)
     {
-        if ((!content.IsTombstone && content.ContentType != ContentTypes.Update) || !HasMajorityAtHand(plan))
+        // A primary of an earlier release ignores the context.
+        FormatLevel needed = write.Context.IsEmpty ? FormatLevel.ParallelCommits : FormatLevel.PromptReaping;
+        if (!settings.Votes || plain.Ring.Formats < needed || !PrefersPrimary(request.Key.Bucket, write.Value, hasRead))
+            return null;
+        RequestPlan plan = plain.Quorum.N == plain.Ring.ReplicaCount
+            ? plain
+            : plain.With(RefusingQuorums.OfCommand(settings, plain.Ring, request.Key.Bucket, request.Options));
+        return plan.Quorum.W >= plain.Quorum.W && HasMajorityAtHand(plan) ? plan : null;
+    }
+
+    private static bool PrefersPrimary(string bucket, ValueContent content, bool hasRead)
+    {
+        if (!content.IsTombstone && content.ContentType != ContentTypes.Update)
             return false;
         bool followsCommands = !hasRead && RedisDatabases.TakesCommands(bucket);
         if (content.IsTombstone)
@@ -36,7 +50,7 @@ internal static class RemovalPolicy
 
     // With a W below a majority the user has chosen not to wait for one, and a primary could miss that user's earlier writes.
     private static bool HasMajorityAtHand(RequestPlan plan) =>
-        plan.Ring.Formats >= FormatLevel.ParallelCommits && plan.Quorum.N == plan.Ring.ReplicaCount
+        plan.Quorum.N == plan.Ring.ReplicaCount
         && plan.Quorum.W > plan.Quorum.N / 2 && !(plan.Ring.HasFarLinks && plan.Quorum.Named.W == Quorums.Local)
         && plan.Targets.Majorities.IsReachedBy(plan.ReachableRanks());
 

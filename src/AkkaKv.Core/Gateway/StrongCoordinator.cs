@@ -39,6 +39,7 @@ public sealed class StrongCoordinator(RequestPlan plan, StrongRequest request, b
     private ulong _ticket;
     private uint _refused;
     private int _offers;
+    private bool _isDetour;
 
     private enum Stage
     {
@@ -53,6 +54,12 @@ public sealed class StrongCoordinator(RequestPlan plan, StrongRequest request, b
 
     /// <inheritdoc cref="RegisterRequest.Operation"/>
     internal OrderedOperation? Operation { get; init; }
+
+    /// <inheritdoc cref="GatewayStrongRequest.IsPassedOn"/>
+    internal bool IsPassedOn { get; init; }
+
+    // A plain read disturbs no transaction.
+    private bool MayDetour => !IsPassedOn && (Operation is not null || !request.IsRead);
 
     private TimeSpan Patience => Min(PatienceMax + plan.FarPatience, plan.Quorum.Timeout / 4);
 
@@ -82,7 +89,7 @@ public sealed class StrongCoordinator(RequestPlan plan, StrongRequest request, b
     {
         switch (message)
         {
-            case ProposerResponse found when _stage == Stage.Locating: OnLocated(context, found.Primary); break;
+            case ProposerResponse found when _stage == Stage.Locating: OnLocated(context, found); break;
             case ProposerResponse found when _stage == Stage.AtPrimary: OnWatched(context, found.Reachable); break;
             case GatewayOfferResponse offer when offer.Ticket < (ulong)plan.Owners.Count:
                 Send(context, (int)offer.Ticket, offer.Now);
@@ -118,8 +125,9 @@ public sealed class StrongCoordinator(RequestPlan plan, StrongRequest request, b
         TellOrder(context, new ProposerRequest(context.Self));
     }
 
-    private void OnLocated(IActorContext context, NodeId? primary)
+    private void OnLocated(IActorContext context, ProposerResponse found)
     {
+        NodeId? primary = found.IsDetour && !MayDetour ? null : found.Primary;
         _primary = primary is { } node ? plan.Owners.RankOf(node) : -1;
         if (!IsCandidate(_primary) || primary == context.Self.Node)
         {
@@ -127,7 +135,7 @@ public sealed class StrongCoordinator(RequestPlan plan, StrongRequest request, b
             return;
         }
 
-        (_stage, _offers) = (Stage.AtPrimary, _primary + 1);
+        (_stage, _offers, _isDetour) = (Stage.AtPrimary, _primary + 1, found.IsDetour);
         OfferTo(context, _primary);
 
         // A command waits longer, because at another owner it would pass the clients that are blocked at the primary.
@@ -209,7 +217,8 @@ public sealed class StrongCoordinator(RequestPlan plan, StrongRequest request, b
         // A command makes its times of expiry by the cluster's clock.
         bool isAhead = isClockAhead && Operation is null;
         long now = context.ClusterNow.ToUnixTimeMilliseconds();
-        context.Send(plan.ReplicaOf(rank), new RegisterRequest(plan.Key, timed, now, isAhead, ++_ticket, context.Self)
+        Address to = _stage == Stage.AtPrimary && _isDetour ? plan.ReplicaOf(rank) with { Role = ActorRole.Order } : plan.ReplicaOf(rank);
+        context.Send(to, new RegisterRequest(plan.Key, timed, now, isAhead, ++_ticket, context.Self)
         {
             Operation = Operation,
             StartBy = ownerNow == default ? default : ownerNow + (_deadline - context.Now),
@@ -258,7 +267,7 @@ public sealed class StrongCoordinator(RequestPlan plan, StrongRequest request, b
             TellOrder(context, new ProposerFailed(plan.Owners[_primary], context.Now - _waitEnd));
         if (_abandoned is { } rank && !request.IsRead && result.Error is { Outcome: KvOutcome.NotAttempted })
             result = StrongErrors.NoMajority(mayAppear: true, [plan.Owners[rank].Name]);
-        context.Send(plan.ReplyTo, new RegisterResponse(result));
+        context.Send(plan.ReplyTo, new RegisterResponse(result, plan.ReplyTicket));
         context.Send(plan.Gateway, new RequestEnded(RequestKind.Forward, null, plan.Epoch));
         context.Stop();
     }

@@ -41,6 +41,7 @@ internal sealed class WideWriteCoordinator(OrderedCall call, TimeSpan deadline) 
     public static bool Serves(OrderedCall call) =>
         call is { Operation: CommandOperation { IsRead: false } or WriteOperation, Plan: var plan }
         && plan.ReachableOwners < plan.Quorum.W && plan.Targets.Majorities.IsReachedBy(plan.ReachableRanks())
+        && (call.Plain is null || call.Plain.Plan.Quorum.N == plan.Quorum.N)
         && !plan.Quorum.Strict && plan.WriteShortage() is null;
 
     public override void Start(IActorContext context)

@@ -21,6 +21,7 @@ public abstract record OrderedOperation
 /// <summary>What a <see cref="WriteOperation"/> requires of the key. The numbers travel between nodes.</summary>
 public enum WriteRequirement : byte
 {
+    /// <summary>From format level 4, the key must still include what the context covers.</summary>
     None = 0,
 
     /// <summary>No write has followed the read of the context.</summary>

@@ -116,7 +116,7 @@ internal sealed class OperationBatch
 
     private bool IsMet(WriteOperation write) => write.Requires switch
     {
-        WriteRequirement.None => true,
+        WriteRequirement.None => Set.Seen.Covers(write.Context),
         WriteRequirement.Unchanged when write.Context.IsEmpty => !StructuredValue.HasAnyValue(Set, _nowMillis),
         _ => Set.Seen.Covers(write.Context) && write.Context.Covers(Set.Seen),
     };

@@ -3,6 +3,7 @@ using AkkaKv.Core.Holds;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Membership;
 using AkkaKv.Core.Pages;
+using AkkaKv.Core.Registers;
 using AkkaKv.Core.Replica;
 using AkkaKv.Core.Ring;
 
@@ -73,6 +74,7 @@ internal sealed class OrderActor : Actor
             case PrimaryResponse response when response.Route.Origin == self: OnPrimary(context, response); break;
             case PrimaryResponse response: context.Send(response.Route.Back(context.Self), response); break;
             case ProposerRequest request: _locator.OnRequest(context, request); break;
+            case RegisterRequest call: _locator.PassOn(context, call); break;
             case ProposerFailed failed: _locator.OnFailed(context, failed); break;
             case PreVoteRequest poll: OnPreVote(context, poll); break;
             case PreVoteResponse poll: _election.OnPreVote(context, poll); break;

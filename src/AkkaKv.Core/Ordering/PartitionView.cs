@@ -51,6 +51,9 @@ internal sealed class PartitionView(GatewayOptions gateway, ReplicaOptions repli
 
     public uint All { get; private set; }
 
+    /// <summary>Some bucket has a larger N than the ring.</summary>
+    public bool HasLargerBuckets { get; private set; }
+
     public bool MayLead => OwnRank >= 0 && OwnRank < Owners.First.Count;
 
     public bool ReachesMajority => Owners.Majorities.CanBeReachedWithout(Unreachable);
@@ -68,6 +71,7 @@ internal sealed class PartitionView(GatewayOptions gateway, ReplicaOptions repli
             return;
         HolderLinks.Of(context).Reachable = reachability.Reachable;
         Replica = Replica.At(ring.Formats);
+        HasLargerBuckets = gateway.Buckets.Any(bucket => bucket.Value.N > ring.ReplicaCount);
         Owners = JointOwners.Of(ring, (int)context.Self.Number);
         All = (uint)((1UL << Owners.Count) - 1);
         Candidates = PrimaryOrder.Of(ring, (int)context.Self.Number);

@@ -1,6 +1,9 @@
+using AkkaKv.Api;
 using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Registers;
 using AkkaKv.Core.Replica;
+using AkkaKv.Core.Ring;
 using AkkaKv.Core.Versions;
 
 namespace AkkaKv.Core.Ordering;
@@ -23,19 +26,44 @@ internal sealed class ProposerLocator(PartitionView view)
     // False while the primary is a guess. All nodes must guess alike, or their blocked clients and writes would not meet.
     private bool _isFound;
 
+    // The third node of the last route that was found; null for a direct one.
+    private NodeId? _via;
+
     public bool IsBusy => _search.IsRunning;
 
     public void OnRequest(IActorContext context, ProposerRequest request)
     {
         bool isAvoided = _avoided is var (node, until) && node == _primary && context.Now < until;
-        context.Send(request.ReplyTo, new ProposerResponse(isAvoided ? null : _primary, view.Reachability.Reachable));
+        context.Send(request.ReplyTo, new ProposerResponse(isAvoided ? null : _primary, view.Reachability.Reachable)
+        {
+            IsDetour = _isFound && _via is not null,
+        });
         SearchIfDue(context);
+    }
+
+    /// <summary>Takes the request of a node whose link to the primary is cut. See ADR 128.</summary>
+    public void PassOn(IActorContext context, RegisterRequest call)
+    {
+        TimeSpan left = call.StartBy - context.Now - call.Request.WaitTime;
+        if (left <= TimeSpan.Zero)
+        {
+            context.Send(call.ReplyTo, new RegisterResponse(OrderErrors.NotBegun(), call.Ticket));
+            return;
+        }
+
+        var gateway = new Address(context.Self.Node, ActorRole.Gateway, context.Self.Number % (ulong)view.Gateway.Gateways);
+        context.Send(gateway, new GatewayStrongRequest(call.Request with { Timeout = left }, call.ReplyTo, call.Key)
+        {
+            Operation = call.Operation,
+            Ticket = call.Ticket,
+            IsPassedOn = true,
+        });
     }
 
     public void OnPrimary(IActorContext context, PrimaryResponse response)
     {
         if (_search.OnResponse(context, response))
-            (_primary, _isFound) = (response.Route.Via is null ? response.Primary : null, true);
+            (_primary, _via, _isFound) = (FirstNodeOf(response), response.Route.Via, true);
         else if (response.Answer == PrimaryAnswer.CutOff && response.Route is { Via: null } route && route.Owner == _primary)
             _primary = null;
     }
@@ -70,6 +98,10 @@ internal sealed class ProposerLocator(PartitionView view)
             _search.Stop();
         _search.OnTick(context);
     }
+
+    // A member of an earlier release passes nothing on.
+    private NodeId? FirstNodeOf(PrimaryResponse found) =>
+        found.Route.Via is null ? found.Primary : view.Ring.Formats >= FormatLevel.PromptReaping ? found.Route.Via : null;
 
     private void SearchIfDue(IActorContext context)
     {

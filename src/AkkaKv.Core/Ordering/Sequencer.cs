@@ -197,6 +197,8 @@ internal sealed class Sequencer(PartitionView view, Election election)
         }
 
         view.Loop.Missed.Add(context, view, round, bytes);
+        if (view.HasLargerBuckets && written.Set.Intent.IsEmpty)
+            FurtherCopy.SendAll(context, view, round.Key, bytes);
     }
 
     public void End(IActorContext context, KeyQueue queue)

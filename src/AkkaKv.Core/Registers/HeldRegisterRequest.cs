@@ -13,6 +13,10 @@ internal sealed class HeldRegisterRequest(Proposer proposer, RegisterRequest cal
 
     public override TransactionOperation? Step => call.Operation as TransactionOperation;
 
+    // The coordinator of another node has passed the step on.
+    public override NodeId? Via =>
+        call.ReplyTo.Role == ActorRole.Request && call.ReplyTo.Node != Step?.Id.Coordinator.Node ? call.ReplyTo.Node : null;
+
     // A request that uses all its time makes its node avoid this proposer.
     public override TimeSpan Deadline => since + (call.Request.Timeout!.Value * 0.8);
 

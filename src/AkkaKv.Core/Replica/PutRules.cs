@@ -43,7 +43,7 @@ internal static class PutRules
         RecentTimes recent = default, bool mayPage = true)
     {
         bool replacesAll = ReplacesAll(visible, put);
-        if (put.Content.IsTombstone && !replacesAll && MissesRenewal(visible, put.Context))
+        if (put.Content.IsTombstone && !replacesAll && MissesRenewal(visible, put.Context, put.IsClockAhead ? 0 : nowMillis))
             return new WriteEffect(staged, 0, Refusal: UpdateErrors.Renewed());
         WriteEffect effect = VisibleEffectOf(staged, visible, put, dot, nowMillis, options, recent, mayPage);
         if (effect.Refusal is not null)
@@ -55,12 +55,12 @@ internal static class PutRules
         return effect with { Set = Layers.AfterUnordered(staged, effect.Set, dot, replaces) };
     }
 
-    // A delete that left it would report the end of a session which continues.
-    private static bool MissesRenewal(SiblingSet visible, VersionVector context)
+    /// <summary>A delete that left a prolonged value would report the end of a session which continues.</summary>
+    public static bool MissesRenewal(SiblingSet held, VersionVector context, long nowMillis)
     {
-        foreach (VersionedValue value in visible.Plain)
+        foreach (VersionedValue value in held.Plain)
         {
-            if (value.Content.IsRenewed && !context.Covers(value.Dot))
+            if (value.Content.IsRenewed && value.Content.IsVisibleAt(nowMillis) && !context.Covers(value.Dot))
                 return true;
         }
 

@@ -48,8 +48,11 @@ internal abstract record ReplicaChange
         /// <summary>See <see cref="ReplicaMergeResponse.HeldNothingElse"/>.</summary>
         public bool HeldNothingElse { get; set; }
 
+        /// <summary>See <see cref="ReplicaMergeResponse.KeepsRenewal"/>.</summary>
+        public bool KeepsRenewal { get; set; }
+
         public ReplicaMergeResponse ResponseOf(ReplicaOutcome outcome) =>
-            new(Request.Ticket, outcome) { HeldNothingElse = HeldNothingElse };
+            new(Request.Ticket, outcome) { HeldNothingElse = HeldNothingElse, KeepsRenewal = KeepsRenewal };
     }
 
     /// <summary>The removal of a key that is dead or that the node owns no longer.</summary>

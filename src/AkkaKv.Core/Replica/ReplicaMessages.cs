@@ -201,6 +201,9 @@ public sealed record ReplicaMergeResponse(ulong Ticket, ReplicaOutcome Outcome) 
 {
     /// <summary>The merged object includes all that the replica held. Fallbacks and replicas of earlier releases never say so.</summary>
     public bool HeldNothingElse { get; init; }
+
+    /// <summary>The replica has a prolonged value that the sender lacks. Only format level 4 has such values.</summary>
+    public bool KeepsRenewal { get; init; }
 }
 
 /// <summary>

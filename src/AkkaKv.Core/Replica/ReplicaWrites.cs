@@ -336,6 +336,7 @@ internal sealed class ReplicaWrites : IRecordRules<SiblingSet, ReplicaChange>
             return;
         bool replacesAll = incoming.Includes(staged);
         change.HeldNothingElse = replacesAll && isExact && Completeness != Completeness.Refilling;
+        change.KeepsRenewal = !replacesAll && PutRules.MissesRenewal(staged, incoming.Seen, context.ClusterNow.ToUnixTimeMilliseconds());
         if (staged.Includes(incoming))
         {
             _clearing.Note(work.Key, merge);

@@ -223,6 +223,8 @@ internal sealed class RunActor : Actor
     {
         if (run.Results[0].ValueOrDefault is { } done)
             call.Succeed(context, done, run.Steps[0].Route!.Way.Owner, context.Now - run.StartedAt);
+        else if (call.IsAheadOfPrimary(run.Results[0].Error))
+            call.HandBack(context, context.Now - run.StartedAt);
         else if ((run.Results[0].Error ?? call.DatacenterRefusal()) is { } error)
             call.Fail(context, error);
         else if (WideWriteCoordinator.Serves(call))

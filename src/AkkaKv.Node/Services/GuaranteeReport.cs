@@ -53,6 +53,12 @@ internal sealed class GuaranteeReport(NodePlan plan, RingSnapshot ring)
             yield break;
         Quorum quorum = RefusingQuorums.OfCommand(_settings, ring, bucket, RequestOptions.Default);
         OrderPolicy policy = OrderPolicy.Of(_settings, ring, bucket, quorum);
+        if (_settings.DefaultsOf(bucket).N > quorum.N)
+        {
+            yield return $"only {quorum.N} of the owners vote on commands, because of 'refuse'. A command needs {quorum.W} of them, and "
+                + "the further owners get its result after the reply.";
+        }
+
         if (policy.Writes == OrderNeed.None)
         {
             string cause = AwaitsFounders ? "until all founders have met"
@@ -77,12 +83,13 @@ internal sealed class GuaranteeReport(NodePlan plan, RingSnapshot ring)
 
     private IEnumerable<string> OfPlainRequests(string bucket)
     {
-        Quorum quorum = RefusingQuorums.OfPlain(_settings, ring, bucket, RequestOptions.Default);
+        Quorum quorum = _settings.QuorumOf(bucket, RequestOptions.Default, ring.ReplicaCount);
         BucketDefaults own = _settings.DefaultsOf(bucket);
         if (quorum.N != ring.ReplicaCount)
             yield return $"N is {quorum.N}, unlike the cluster's. Two conditional writes by HTTP can both succeed, and make siblings.";
-        else if (own.N > quorum.N)
-            yield return $"'refuse' overrides the N of {own.N}. Each key has only {quorum.N} copies.";
+        Quorum ordered = RefusingQuorums.OfCommand(_settings, ring, bucket, RequestOptions.Default);
+        if (ordered.N != ring.ReplicaCount || ordered.W <= ordered.N / 2 || ordered.W < quorum.W)
+            yield return "N or W keeps a pop from the primary. Two clients can pop the same element while an owner is slow.";
         if (quorum.W == 1 && ring.ReplicaCount > 1)
             yield return "W is 1. The loss of one disk can lose an acknowledged put.";
         if (!quorum.Overlapping)

@@ -24,7 +24,7 @@ internal sealed record RunFlag(
         new("--refuse", 0.7, NeedsOrder: true, run => run.Refuse, (run, on) => run with { Refuse = on },
             "Commands are refused without a majority, so no split excuses a reply."),
         new("--own-n", 0.25, NeedsOrder: true, run => run.OwnN, (run, on) => run with { OwnN = on },
-            "With --refuse, the bucket of the transactions has a smaller N than the cluster."),
+            "With --refuse, the bucket of the transactions has another N than the cluster."),
         new("--expiry", 0.6, NeedsOrder: true, run => run.Expiry, (run, on) => run with { Expiry = on },
             "Expired values become markers."),
         new("--ordered", 0.35, NeedsOrder: true, run => run.Ordered, (run, on) => run with { Ordered = on },

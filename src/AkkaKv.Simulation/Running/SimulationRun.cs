@@ -103,6 +103,7 @@ public sealed class SimulationRun
             FreesExpired = options.Expiry,
             RefusesByDefault = options is { Refuse: true, Founded: true, Formats: FormatScenario.Newest } && streams.Of("rule").Chance(0.5),
             HasOwnN = options is { OwnN: true, Refuse: true, Formats: FormatScenario.Newest, Resize: false, Datacenters: false },
+            HasLargerN = options.Changes == Occurrence.Never && streams.Of("larger").Chance(0.5),
             Ids = IdShape.Draw(streams.Of("ids"), shape, options.Ids),
             Strong = options.Strong || options.Transfers || options.Ordered,
             Formats = (options.Ordered || options.Transfers || options.Pages || options.Expiry) && options.Formats == FormatScenario.Held

@@ -125,6 +125,9 @@ internal sealed record WorldShape
     /// <summary>The bucket of the transactions has a smaller N, where the cluster's own stays at three or more.</summary>
     public bool HasOwnN { get; init; }
 
+    /// <summary>That N is a larger one instead, where the nodes suffice and the refusal is explicit.</summary>
+    public bool HasLargerN { get; init; }
+
     /// <summary>Many keys die, and stores soon move them and their hints to tiny backlogs.</summary>
     public bool Churns { get; init; }
 

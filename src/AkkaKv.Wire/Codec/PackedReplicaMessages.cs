@@ -74,9 +74,15 @@ internal static class PackedReplicaMessages
     {
         writer.Number(done.Ticket);
         writer.Count((int)done.Outcome);
-        writer.Flag(done.HeldNothingElse);
+
+        // Protocol 8 reads this as one flag. The second is set only at a format level that needs protocol 9.
+        writer.Count((done.HeldNothingElse ? 1 : 0) | (done.KeepsRenewal ? 2 : 0));
     }
 
-    public static ReplicaMergeResponse MergeResponse(ref PackedReader reader) =>
-        new(reader.Number(), ReplicaMessages.OutcomeOf(reader.Number32())) { HeldNothingElse = reader.Flag() };
+    public static ReplicaMergeResponse MergeResponse(ref PackedReader reader)
+    {
+        (ulong ticket, ReplicaOutcome outcome) = (reader.Number(), ReplicaMessages.OutcomeOf(reader.Number32()));
+        int flags = reader.Count(0, 3, "a merge's response has two flags");
+        return new(ticket, outcome) { HeldNothingElse = (flags & 1) != 0, KeepsRenewal = (flags & 2) != 0 };
+    }
 }

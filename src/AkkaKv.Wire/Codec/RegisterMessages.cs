@@ -19,7 +19,7 @@ internal static class RegisterMessages
         {
             Case = BodyCase.RegisterRequest,
             Version = WireCodec.VersionOfRegisters,
-            TakenBy = [ActorRole.Replica],
+            TakenBy = [ActorRole.Replica, ActorRole.Order],
             Class = call => ClassRules.BySize(
                 int.CreateSaturating(call.Request.Steps.Sum(static step => step.Value.Length) + (call.Operation?.Bytes ?? 0))),
             Response = new(typeof(RegisterResponse), call => call.ReplyTo),

@@ -144,10 +144,11 @@ internal static class ReplicaMessages
         Ticket = done.Ticket,
         Outcome = (uint)done.Outcome,
         HeldNothingElse = done.HeldNothingElse,
+        KeepsRenewal = done.KeepsRenewal,
     };
 
     public static ReplicaMergeResponse FromProto(V1.ReplicaMergeResponse done) =>
-        new(done.Ticket, OutcomeOf(done.Outcome)) { HeldNothingElse = done.HeldNothingElse };
+        new(done.Ticket, OutcomeOf(done.Outcome)) { HeldNothingElse = done.HeldNothingElse, KeepsRenewal = done.KeepsRenewal };
 
     // One of a newer release must not cost the connection: whatever it says, it is not done, and may be there.
     public static ReplicaOutcome OutcomeOf(uint outcome) =>

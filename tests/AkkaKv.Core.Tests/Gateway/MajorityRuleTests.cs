@@ -1,10 +1,13 @@
+using System.Text;
 using AkkaKv.Api;
 using AkkaKv.Core.Coordination;
 using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Replica;
 using AkkaKv.Core.Ring;
 using AkkaKv.Core.Tests.Harness;
 using AkkaKv.Core.Tests.Transactions;
+using AkkaKv.Core.Versions;
 using static AkkaKv.Core.Tests.Ordering.OrderWorld;
 
 namespace AkkaKv.Core.Tests.Gateway;
@@ -71,6 +74,35 @@ public sealed class MajorityRuleTests
     }
 
     [Fact]
+    public void A_refusal_keeps_all_copies_of_a_larger_N()
+    {
+        TestWorld world = Found(Unset, MajorityRule.Refuse, new(N: 5, R: 3, W: 3));
+        NodeId owner = world.OwnersOf(Key)[0], further = world.Nodes.Except(world.OwnersOf(Key)).First();
+
+        world.Put(owner, Key, "a").Error.ShouldBeNull();
+        Copies().ShouldBe("a a a a a");
+        world.Run(owner, "set k b").ShouldBe("OK");
+        Copies().ShouldBe("b b b b b");
+        new TestPrograms(world).Run(owner, "set k c;set j d").ShouldBe("OK,OK");
+        Copies().ShouldBe("c c c c c");
+
+        world.Split(further);
+        world.Run(owner, "del k").ShouldBe("1");
+        world.Loses = (_, _, _) => false;
+        Array.ForEach([.. world.Nodes.Where(node => node != further)], node => world.Connect(node, further));
+        world.Advance(TimeSpan.FromSeconds(30));
+        Copies().ShouldBe("");
+
+        string Copies() => string.Join(' ', world.Nodes.SelectMany(node =>
+        {
+            var key = StoreKey.Of(Key.Bucket, Key.Name.Span);
+            ulong read = world.Ask(new Address(node, ActorRole.Replica, (ulong)world.Ring.PartitionOf(key)), to => new ReplicaReadRequest(key, 0, to, 2));
+            SiblingSetCodec.TryDecode(world.Wait<ReplicaReadResponse>(read).Object, out SiblingSet held).ShouldBeTrue();
+            return held.WithoutHidden(0).Values.ToArray().Select(value => Encoding.UTF8.GetString(value.Content.Payload.Span));
+        }));
+    }
+
+    [Fact]
     public void Before_the_founding_only_the_side_with_most_owners_writes_for_commands()
     {
         TestWorld world = Of(nodes: 5, formats: FormatLevel.Baseline);
@@ -85,7 +117,11 @@ public sealed class MajorityRuleTests
     [Fact]
     public void The_rule_of_a_new_cluster_costs_no_message_and_no_write()
     {
-        CostsOf(MajorityRule.Default).ShouldBe(CostsOf(MajorityRule.None));
+        // The messages between nodes and the stored writes of SET, GET and a put in the release of format level 3.
+        (int, int)[] released = [(6, 3), (2, 0), (4, 3)];
+
+        CostsOf(MajorityRule.None).ShouldBe(released);
+        CostsOf(MajorityRule.Default).ShouldBe(released);
 
         static (int, int)[] CostsOf(MajorityRule rule)
         {
@@ -102,9 +138,11 @@ public sealed class MajorityRuleTests
         }
     }
 
-    private static TestWorld Found(GatewayOptions settings, MajorityRule rule, BucketDefaults bucket)
+    internal static TestWorld Found(MajorityRule rule, string name, BucketDefaults bucket) => Found(Unset, rule, bucket, name);
+
+    private static TestWorld Found(GatewayOptions settings, MajorityRule rule, BucketDefaults bucket, string name = "db0")
     {
-        var world = new TestWorld(5, gateway: settings with { Buckets = new Dictionary<string, BucketDefaults> { [Key.Bucket] = bucket } }, votes: true);
+        var world = new TestWorld(5, gateway: settings with { Buckets = new Dictionary<string, BucketDefaults> { [name] = bucket } }, votes: true);
         world.Adopt(world.Topology with { Epoch = 2, Formats = FormatLevels.Newest, Buckets = new(2, 1, []) { MajorityRule = rule } });
         world.Advance(TimeSpan.FromSeconds(1));
         return world;

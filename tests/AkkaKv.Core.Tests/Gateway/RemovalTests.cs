@@ -18,7 +18,7 @@ public sealed class RemovalTests
 {
     private static readonly EntryKey Plain = EntryKey.FromText("b", "k");
 
-    private readonly TestWorld _world = Of(nodes: 5, formats: FormatLevels.Newest);
+    private TestWorld _world = Of(nodes: 5, formats: FormatLevels.Newest);
 
     [Theory]
     [InlineData(false)]
@@ -41,16 +41,21 @@ public sealed class RemovalTests
     }
 
     [Theory]
-    [InlineData(0)]
-    [InlineData(1)]
-    [InlineData(2)]
-    public void Two_pops_get_different_elements_while_an_owner_pauses(int paused)
+    [InlineData(0, 3, false)]
+    [InlineData(1, 3, false)]
+    [InlineData(2, 3, false)]
+    [InlineData(0, 3, true)]
+    [InlineData(0, 2, false)]
+    [InlineData(0, 5, false)]
+    public void Two_pops_get_different_elements_while_an_owner_pauses(int paused, int n, bool haveContext)
     {
+        _world = MajorityRuleTests.Found(n > 3 ? MajorityRule.Refuse : MajorityRule.Default, Plain.Bucket, new(N: n));
         NodeId[] owners = _world.OwnersOf(Plain);
         ResultsOf(Send(owners[0], """[{"op":"push","path":"","values":[1,2,3]}]"""));
+        CausalContext? read = haveContext ? _world.Get(owners[0], Plain).Value.Context : null;
         var network = new TestPrograms(_world) { Delays = (from, to, _) => from.Node != to.Node && (from.Node == owners[paused] || to.Node == owners[paused]) };
 
-        ulong[] pops = [Pop(owners[paused]), Pop(owners[(paused + 1) % 3])];
+        ulong[] pops = [Pop(owners[paused], read), Pop(owners[(paused + 1) % 3], read)];
         _world.Advance(TimeSpan.FromMilliseconds(300));
         network.Delays = (_, _, _) => false;
         network.Release();
@@ -84,6 +89,49 @@ public sealed class RemovalTests
         _world.Wait<PutResponse>(Delete(node, Plain, read)).Result.Error.ShouldBe(UpdateErrors.Renewed());
         _world.Wait<PutResponse>(Delete(node, Plain, _world.Get(node, Plain).Value.Context)).Result.Error.ShouldBeNull();
         _world.Get(node, Plain).Value.Found.ShouldBeFalse();
+    }
+
+    [Theory]
+    [InlineData(10)]
+    [InlineData(10_000)]
+    public void A_delete_at_an_owner_that_has_missed_the_prolongation_is_refused(int bytes)
+    {
+        NodeId[] owners = _world.OwnersOf(Plain);
+        _world.Put(owners[0], Plain, new string('v', bytes));
+        CausalContext? read = _world.Get(owners[0], Plain).Value.Context;
+        _world.Loses = (_, to, _) => to.Node == owners[2];
+        ResultsOf(Send(owners[0], """[{"op":"expire","path":"","ttl":"30m"}]""", read));
+        _world.Loses = (_, _, _) => false;
+
+        _world.Wait<PutResponse>(Delete(owners[2], Plain, read)).Result.Error.ShouldBe(UpdateErrors.RenewedElsewhere());
+        _world.Wait<PutResponse>(Delete(owners[2], Plain, _world.Get(owners[2], Plain).Value.Context)).Result.Error.ShouldBeNull();
+        _world.Get(owners[0], Plain, new(R: 3)).Value.Found.ShouldBeFalse();
+    }
+
+    [Theory]
+    [InlineData(FormatLevel.ParallelCommits, false)]
+    [InlineData(FormatLevel.ParallelCommits, true)]
+    [InlineData(FormatLevel.PromptReaping, false)]
+    [InlineData(FormatLevel.PromptReaping, true)]
+    public void A_pop_never_ignores_a_push_that_its_context_covers(FormatLevel formats, bool isOwnerBack)
+    {
+        _world = Of(nodes: 5, formats: formats);
+        (NodeId primary, NodeId lone) = (_world.CandidatesOf(Plain)[0], _world.CandidatesOf(Plain)[2]);
+        ResultsOf(Send(primary, """[{"op":"push","path":"","values":[1]}]"""));
+        _world.Split(lone, _world.Nodes.Except(_world.OwnersOf(Plain)).First());
+        CausalContext? pushed = _world.Wait<PutResponse>(Send(lone, """[{"op":"push","path":"","values":[2]}]""")).Result.Value.Context;
+        if (isOwnerBack)
+        {
+            _world.Loses = (from, to, _) => from.Role == ActorRole.Hints || (from.Role == ActorRole.Order && to.Node == lone);
+            Array.ForEach(_world.CandidatesOf(Plain)[..2], other => _world.Connect(lone, other));
+        }
+
+        ulong pop = Send(primary, """[{"op":"pop","path":""}]""", pushed);
+
+        if (isOwnerBack)
+            ResultsOf(pop).ShouldBe("[[2]]");
+        else
+            _world.Wait<PutResponse>(pop).Result.Error.ShouldBe(UpdateErrors.Behind());
     }
 
     [Fact]
@@ -132,7 +180,7 @@ public sealed class RemovalTests
     private ulong Delete(NodeId node, EntryKey key, CausalContext? context) =>
         _world.Ask(node, to => new GatewayDeleteRequest(key, context, RequestOptions.Default, to));
 
-    private ulong Pop(NodeId node) => Send(node, """{"operations":[{"op":"pop","path":""}]}""");
+    private ulong Pop(NodeId node, CausalContext? context = null) => Send(node, """{"operations":[{"op":"pop","path":""}]}""", context);
 
     private ulong Send(NodeId node, string update, CausalContext? context = null) => _world.Ask(
         node, to => new GatewayPutRequest(Plain, new(Encoding.ASCII.GetBytes(update), ContentTypes.Update, context), RequestOptions.Default, to));

@@ -40,6 +40,25 @@ public abstract class BucketContract(IAkkaKvClient client)
         (await pets.GetEntryAsync("a/b ü")).Found.ShouldBeFalse();
     }
 
+    [Theory]
+    [InlineData(null)]
+    [InlineData("later")]
+    public async Task The_delete_of_an_entry_removes_its_prolonged_value_but_no_later_one(string? later)
+    {
+        IBucket<string> sessions = client.Bucket<string>(_name);
+        await sessions.PutAsync("key", "first", TimeSpan.FromHours(1));
+        Entry<string> read = await sessions.GetEntryAsync("key");
+        if (later is not null)
+            await sessions.PutAsync("key", later);
+        CausalContext? present = (await sessions.GetEntryAsync("key")).Snapshot.Context;
+        var renewal = new PutRequest("""[{"op":"expire","path":"","ttl":"2h"}]"""u8.ToArray(), ContentTypes.Update, present);
+        (await client.PutAsync(EntryKey.FromText(_name, "key"), renewal, null, default)).Error.ShouldBeNull();
+
+        await sessions.DeleteAsync(read);
+
+        (await sessions.GetAsync("key")).ShouldBe(later);
+    }
+
     [Fact]
     public async Task Strings_and_bytes_are_stored_as_they_are_and_tuples_keep_their_fields()
     {

@@ -57,7 +57,7 @@ internal sealed class MessageGenerator(ulong seed)
             Siblings = [new(g.Text(20), g.Bytes(300), "text/plain", DateTimeOffset.UnixEpoch, g.Instant()) { OmittedBytes = g.Random.Next(9) }],
             Part = g.Maybe(() => new ValuePart(PartKind.Map, g.Epoch())), Error = g.Maybe(g.Error),
         },
-        g => new ReplicaMergeResponse(g.Random.NextUInt64(), g.Outcome()) { HeldNothingElse = g.Flip() },
+        g => new ReplicaMergeResponse(g.Random.NextUInt64(), g.Outcome()) { HeldNothingElse = g.Flip(), KeepsRenewal = g.Flip() },
         g => new GatewayForwardedPutRequest(
             g.Key(), g.Vector(), g.Content(), g.Flip(), 1 + g.Random.Next(15), g.Random.Next(16), 1 + g.Random.Next(15),
             g.Flip(), g.Random.Next(60_001), g.Random.NextUInt64(), g.Reply(), g.Epoch())
