@@ -105,7 +105,9 @@ internal sealed class ProposerLocator(PartitionView view)
 
     private void SearchIfDue(IActorContext context)
     {
-        if (context.Now - _searchedAt < ReviewPeriod)
+        // Strong writes do not confirm a term, but a search does. Behind a cut link, an unconfirmed primary would get a rival.
+        bool keepsTerm = view.Unreachable != 0 && _isFound && !_search.IsRunning && view.Ring.Formats >= FormatLevel.PromptReaping;
+        if (context.Now - _searchedAt < (keepsTerm ? OrderAcceptor.FollowTime / 4 : ReviewPeriod))
             return;
         _searchedAt = context.Now;
         _search.Start(context);
