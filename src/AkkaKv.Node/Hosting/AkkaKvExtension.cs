@@ -123,13 +123,15 @@ public sealed class AkkaKvExtension : IExtension
         Gateway = NodeActors.StartGateway(_system, _api, options.Settings);
         var target = new CommandTarget(_api, _security.Tls, () => _system, TimeProvider.System) { Backups = () => Node?.Backups ?? [] };
         CommandHost.Start(options.Settings.Akka.CommandPort ?? 0, target, log)?.StopWith(_system);
+        var admission = new ProgramAdmission(_system, options.Settings, log, reason => _api.StartsWith(() => reason));
+        admission.StartAnswering();
         _opening = NodeOpening.OpenAsync(
             options.Settings,
             _security,
             options.Persistence,
             NodeOpening.WithProgress(log, progress => _api.StartsWith(() => progress)),
             isInProgram: true,
-            store => AdmitAsync(options, store, log));
+            store => AdmitAsync(options, store, admission));
         string phase = DrainSetup.IsIn(_system) ? CoordinatedShutdown.PhaseClusterShutdown : CoordinatedShutdown.PhaseServiceStop;
         CoordinatedShutdown.Get(_system).AddTask(phase, "akkakv", StopAsync);
         _ = RunAsync(options, log, _opening);
@@ -197,15 +199,16 @@ public sealed class AkkaKvExtension : IExtension
     }
 
     private async Task<(ClusterConfiguration? Configuration, bool IsJoining)> AdmitAsync(
-        AkkaKvOptions options, NodeStore store, Action<NodeEvent> log)
+        AkkaKvOptions options, NodeStore store, ProgramAdmission admission)
     {
         _api.StartsWith(static () => "");
         NodeSettings settings = options.Settings;
         if (settings.IsSingle && store.Configuration is { } grown && grown.Everyone.Skip(1).Any())
             throw new AkkaKvConfigurationException([$"{settings.Node.DataDirectory} belongs to a cluster of several nodes, which a single "
                 + "node cannot reach. Start it with WithAkkaKv and its Endpoint."]);
-        if (store.Configuration is null && settings.Akka.Join)
-            return (await JoinAdmission.AskAsync(_system, settings.Cluster.Name, log, _stopping.Token), true);
+        if (store.Configuration is null && admission.IsNeeded
+            && await admission.FindAsync(NodeOpening.FormerPeersOf(settings, _security!), _stopping.Token) is { } existing)
+            return (existing, true);
         if (store.Configuration is null && !settings.Node.Bootstrap && settings.Cluster.Members.Count < settings.Cluster.N)
             throw new AkkaKvConfigurationException(
                 [OptionsChecks.TooFewMembers(settings.Cluster) + " For one node, call WithAkkaKvSingleNode."]);

@@ -59,7 +59,8 @@ public sealed class AkkaKvNodeOptions
     /// <summary>The node asks the members of the Akka cluster to be admitted, when its directory is empty.</summary>
     public bool Join { get; set; }
 
-    /// <summary>The node founds a cluster of its own, when its directory is empty.</summary>
+    /// <summary>With an empty directory, the node founds the store, unless it finds one in the Akka cluster.</summary>
+    /// <remarks>With <see cref="Join"/> too, all processes can have it: a seed founds only when every seed says that it has none.</remarks>
     public bool Bootstrap { get; set; }
 
     /// <summary>Effect of the Akka cluster's member events on the topology; null is <see cref="MemberEventMode.Stage"/>.</summary>

@@ -1,7 +1,9 @@
+using System.Net;
 using AkkaKv.Api;
 using AkkaKv.Core.Topology;
 using AkkaKv.Node.Events;
 using AkkaKv.Node.Options;
+using AkkaKv.Node.Peers;
 using AkkaKv.Node.Runtime;
 using AkkaKv.Node.Security;
 using AkkaKv.Node.Settings;
@@ -151,7 +153,10 @@ public static class NodeOpening
             // The members in the settings may be older than the configuration that went with the damaged log.
             bool mustAsk = store is { Configuration: null, HoldsData: false } && DamagedLog.FolderIn(store.Identity.Directory) is not null;
             NodeSettings start = mustAsk ? settings with { Node = settings.Node with { Join = repair.Contacts } } : settings;
-            return new StandaloneAdmission(start, store, cluster, TimeProvider.System, Say, waits).DecideAsync(cancellation);
+            return new StandaloneAdmission(start, store, cluster, TimeProvider.System, Say, waits)
+            {
+                FormerPeers = FoundsAlone(settings) ? FormerPeersOf(settings, security) : null,
+            }.DecideAsync(cancellation);
         }
 
         void Warn(string text) => log(new NodeEvent(NodeEventId.LogDamaged, NodeEventLevel.Warning, text));
@@ -210,6 +215,13 @@ public static class NodeOpening
         if (refused.Count > 0)
             throw new AkkaKvConfigurationException(refused);
     }
+
+    /// <summary>The settings let an empty node found a cluster without any other. A trial on loopback starts without that check.</summary>
+    internal static bool FoundsAlone(NodeSettings settings) => settings.Node.Bootstrap
+        || (settings.Cluster is { Members.Count: 1, N: 1 } && !IPAddress.IsLoopback(settings.Node.PeerListen!.Address));
+
+    internal static FormerPeers FormerPeersOf(NodeSettings settings, NodeSecurity security) =>
+        new(settings.Cluster.Name, settings.Node.Name!, settings.Node.PeerListen!, security.Tls);
 
     private static string TextOf(Enum value) => value.ToString().ToLowerInvariant();
 

@@ -1,5 +1,6 @@
 using AkkaKv.Api;
 using AkkaKv.Core.Topology;
+using AkkaKv.Node.Peers;
 using AkkaKv.Node.Settings;
 using AkkaKv.Node.Stores;
 
@@ -16,6 +17,9 @@ internal sealed class StandaloneAdmission(
 {
     private static readonly TimeSpan AskPause = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan SayPause = TimeSpan.FromSeconds(10);
+
+    /// <summary>Null for a node that does not found a cluster alone.</summary>
+    public FormerPeers? FormerPeers { get; init; }
 
     private LocalNodeOptions Node => options.Node;
 
@@ -44,6 +48,15 @@ internal sealed class StandaloneAdmission(
         if (!Node.Bootstrap && configured.Members.Count < configured.N)
             throw new NodeRefusedException(
                 NodeRefusal.Configuration, OptionsChecks.TooFewMembers(configured) + " Or found a cluster that grows with --bootstrap.");
+        if (FormerPeers is not null && await FormerPeers.ListenAsync(cancellation) is { } member)
+        {
+            throw new NodeRefusedException(
+                NodeRefusal.Cluster,
+                $"{store.Identity.Directory} is empty, but {member.Node} expects {Node.Name} as a member of cluster "
+                    + $"{member.ClusterId:x16}. The node founds no second cluster. Start it without --bootstrap, and with --join and "
+                    + $"the URL of {member.Node}.");
+        }
+
         return (null, false);
     }
 

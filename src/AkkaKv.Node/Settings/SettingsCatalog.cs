@@ -58,7 +58,8 @@ internal static class SettingsCatalog
             "Where the peer protocol listens; by default the address of the member's own Endpoint."),
         .. ClientPortSettings.All,
         new("Node:Bootstrap", "false", SettingRule.OneOf("true", "false"),
-            "Founds a new cluster of this one node; refused when the data directory is not empty."),
+            "Founds a new cluster of this one node, unless it finds its own. With a used data directory, a server refuses it "
+                + "and a program ignores it."),
         new("Node:Join", null, SettingRule.HttpUrls,
             "Nodes of a running cluster from which this one requests to join, in turn; without effect once its data directory has "
                 + "that cluster's configuration."),

@@ -96,12 +96,13 @@ internal static class SettingsPlan
             Say($"Cluster:Partitions is {cluster.Partitions} in the settings and {known.Partitions} in the cluster, for its whole "
                 + "life: that counts.");
         (int r, int w) = actors.Gateway.Quorum.For(known.ReplicaCount);
+        bool hasRisen = known.ReplicaCount > cluster.N, hasRisenAsAsked = hasRisen && known.ReplicaCount <= settings.Akka.RaiseNTo;
         if (cluster.Datacenters is { } layout && layout != known.Datacenters)
             Say($"Cluster:Datacenters is {layout} in the settings and {known.Datacenters?.ToString() ?? "none"} in the cluster: that "
                 + $"counts. To change it, run 'akkakv cluster replicas {layout}' and commit.");
-        else if (known.ReplicaCount != cluster.N && known.Datacenters is null)
+        else if (known.ReplicaCount != cluster.N && known.Datacenters is null && !hasRisenAsAsked)
             Say($"Cluster:N is {cluster.N} in the settings and {known.ReplicaCount} in the cluster: that counts, with R = {r} and "
-                + $"W = {w}. To change it, run 'akkakv cluster replicas {cluster.N}' and commit.");
+                + $"W = {w}." + (hasRisen ? "" : $" To change it, run 'akkakv cluster replicas {cluster.N}' and commit."));
         if (cluster.FormatLevelMax < (int)known.Formats.Required)
             Say($"Cluster:FormatLevelMax is {cluster.FormatLevelMax}, but the cluster requires level {(int)known.Formats.Required} "
                 + "already. A level never falls: remove the setting.");

@@ -19,6 +19,8 @@ internal sealed record ExistingCluster(int Founders, IReadOnlyList<string> Joine
     {
         string file = Path.Combine(shared.Node.DataDirectory, FoundersFile);
         PlannedNode? first = plan.FirstOrDefault(HasFiles);
+        if (first is null && shared.Store.Kind != StoreKind.Memory)
+            RequireNoFurtherNode(shared.Node.DataDirectory);
         if (first is null && File.Exists(file))
             File.Delete(file);
         int? founders = File.Exists(file) ? Read(file) : null;
@@ -40,6 +42,21 @@ internal sealed record ExistingCluster(int Founders, IReadOnlyList<string> Joine
         }
 
         return founders is { } count ? new ExistingCluster(count, joiners) : null;
+    }
+
+    private static void RequireNoFurtherNode(string directory)
+    {
+        string[] nodes = Directory.Exists(directory) ? Directory.GetDirectories(directory, "node-*") : [];
+        int last = nodes.Where(static node => Directory.EnumerateFiles(node).Any())
+            .Select(static node => int.TryParse(Path.GetFileName(node)["node-".Length..], CultureInfo.InvariantCulture, out int n) ? n : 0)
+            .DefaultIfEmpty().Max();
+        if (last > 0)
+        {
+            throw new NodeRefusedException(
+                NodeRefusal.Cluster,
+                $"The nodes to start are empty, but node-{last} in {directory} has data. They would found a second cluster beside it. "
+                    + $"Start with --nodes {last}, or choose another directory with --data.");
+        }
     }
 
     private static bool HasFiles(PlannedNode node) =>
