@@ -7,6 +7,7 @@ using Akka.Remote.Hosting;
 using AkkaKv.Api;
 using AkkaKv.Node.Hosting;
 using AkkaKv.Persistence;
+using Growing;
 
 var builder = WebApplication.CreateBuilder(args);
 string name = builder.Configuration["Name"] ?? "node-1";
@@ -43,14 +44,17 @@ app.MapGet("/members", async (IAkkaKvNode node) => (await node.StatusAsync()).Va
     : "starting");
 await app.RunAsync();
 
-internal sealed class VisitsActor : ReceivePersistentActor
+namespace Growing
 {
-    public VisitsActor(string page)
+    internal sealed class VisitsActor : ReceivePersistentActor
     {
-        PersistenceId = $"visits-{page}";
-        RecoverAny(_ => { });
-        Command<string>(_ => Persist("visited", _ => Sender.Tell(LastSequenceNr)));
-    }
+        public VisitsActor(string page)
+        {
+            PersistenceId = $"visits-{page}";
+            RecoverAny(_ => { });
+            Command<string>(_ => Persist("visited", _ => Sender.Tell(LastSequenceNr)));
+        }
 
-    public override string PersistenceId { get; }
+        public override string PersistenceId { get; }
+    }
 }
