@@ -110,6 +110,7 @@ public sealed class ReapActor(ReapOptions options, bool isSettled) : Actor
 
     private void OnAgreed(IActorContext context, DeadKeysAgreed agreed)
     {
+        _pace.OnAgreed(_isSweeping ? agreed.Keys.Count : 0);
         Address replica = context.Self with { Role = ActorRole.Replica };
         foreach ((StoreKey key, ulong version) in _view.IsSettled && AreHere(context, agreed.Keys) ? agreed.Keys : [])
         {

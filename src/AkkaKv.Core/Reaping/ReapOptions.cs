@@ -26,7 +26,7 @@ public sealed record ReapOptions(TimeSpan Grace, TimeSpan SweepInterval, int Bat
     /// <summary>The options of a cluster at a lower format level; null for the same.</summary>
     public ReapOptions? BelowLevel4 { get; init; }
 
-    /// <summary>What a node's sweeps remove beyond twice the rate at which keys die, for all partitions together.</summary>
+    /// <summary>How fast the sweeps of all partitions remove a backlog on idle nodes. Busy ones keep an eighth of it.</summary>
     public double BacklogKeysPerSecond { get; init; } = 4000;
 
     /// <summary>A dead key waits no longer than this for its request ids. It is the grace, if an operator has set that.</summary>

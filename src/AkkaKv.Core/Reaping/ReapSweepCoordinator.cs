@@ -33,6 +33,7 @@ internal sealed class ReapSweepCoordinator(ReapSweepPlan plan, ReapOptions optio
     private ReapRound? _round;
     private TimerId _timeout;
     private TimeSpan _batchBegan;
+    private TimeSpan _turnBegan;
     private TimeSpan _askedAt;
     private int _keysMax = options.BatchKeysMax;
     private int _reads;
@@ -60,7 +61,7 @@ internal sealed class ReapSweepCoordinator(ReapSweepPlan plan, ReapOptions optio
         switch (message)
         {
             case BatchDue: AwaitTurn(context); break;
-            case ReapTurnBegun: _stage = Stage.Listing; List(context); break;
+            case ReapTurnBegun: (_stage, _turnBegan) = (Stage.Listing, context.Now); List(context); break;
             case ListingDue: List(context); break;
             case StoreReadResponse done: OnRead(context, _listed[(int)done.Ticket], done); break;
             case ReapCheckResponse done when _stage == Stage.Asking && done.Round == _round!.Number: OnVerdicts(context, done); break;
@@ -156,7 +157,8 @@ internal sealed class ReapSweepCoordinator(ReapSweepPlan plan, ReapOptions optio
 
     private void NextBatch(IActorContext context)
     {
-        TimeSpan spent = context.Now - _batchBegan, due = pace.TimeFor(_listed.Count, plan.Ring.Partitions);
+        TimeSpan spent = context.Now - _batchBegan;
+        TimeSpan due = pace.TakeTimeFor(_listed.Count, context.Now - _turnBegan, plan.Ring.Partitions, plan.Ring.ReplicaCount);
         _keysMax = Math.Max(options.BatchKeysMax, Math.Min(pace.KeysFor(spent), ReapCheckRequest.KeysMax / 4));
         (_stage, _floor) = (Stage.Waiting, 0);
         ReapTurns.Of(context).End(context);
