@@ -26,7 +26,12 @@ public static class AkkaKvPersistenceHosting
             .WithJournal(new HostedJournal(options, config), options.Journal)
             // A missing client fails the start, not the first recovery.
             .WithActors(static (system, registry) => { _ = PluginContext.StoreOf(system); })
-            .AddStartup(static (system, _) => PluginContext.CheckStartAsync(system));
+            .AddStartup((system, registry) =>
+            {
+                // It names a missing permission before an actor needs that.
+                _ = PluginContext.Of(system, system.Settings.Config.GetConfig($"akka.persistence.journal.{options.Identifier}"));
+                return PluginContext.CheckStartAsync(system);
+            });
     }
 
     private sealed class HostedJournal(AkkaKvPersistenceOptions options, Config config) : JournalOptions(options.IsDefaultPlugin)

@@ -28,6 +28,7 @@ public sealed class AkkaKvReadJournal :
 
     private readonly PluginContext _plugin;
     private readonly PluginContext _snapshots;
+    private readonly PayloadCodec _codec;
     private readonly EventAdapters _adapters;
     private readonly TimeSpan _refresh;
 
@@ -35,10 +36,8 @@ public sealed class AkkaKvReadJournal :
     {
         string journal = config.GetString("write-plugin");
         _plugin = PluginContext.Of(system, system.Settings.Config.GetConfig(journal));
-        string snapshots = journal.Replace(".journal.", ".snapshot-store.", StringComparison.Ordinal);
-        _snapshots = system.Settings.Config.HasPath($"{snapshots}.bucket")
-            ? PluginContext.Of(system, system.Settings.Config.GetConfig(snapshots))
-            : _plugin;
+        _snapshots = _plugin.OfPlugin(journal.Replace(".journal.", ".snapshot-store.", StringComparison.Ordinal));
+        _codec = new PayloadCodec(system, journal);
         _adapters = Akka.Persistence.Persistence.Instance.Apply(system).AdaptersFor(journal);
         _refresh = config.GetTimeSpan("refresh-interval");
     }
@@ -81,8 +80,9 @@ public sealed class AkkaKvReadJournal :
         ArgumentNullException.ThrowIfNull(persistenceIds);
         string[] ids = [.. persistenceIds.Distinct()];
 
-        // A snapshot store with its own bucket has its own list of ids.
-        foreach (PluginContext plugin in new[] { _snapshots, _plugin }.Distinct())
+        // A snapshot store with its own bucket has its own list of ids. It accepts snapshots until the events are erased.
+        PluginContext[] plugins = _snapshots == _plugin ? [_plugin] : [_snapshots, _plugin, _snapshots];
+        foreach (PluginContext plugin in plugins)
         {
             string[] streams = [.. ids.Select(plugin.StreamOf)];
             MultiLogStore store = await plugin.Events.RequireMigratedAsync(cancellationToken);
@@ -139,8 +139,7 @@ public sealed class AkkaKvReadJournal :
     // If an adapter splits an event, only the last part has its offset. So a reader that resumes between the parts skips none.
     private IEnumerable<EventEnvelope> Envelopes(StoredEvent stored)
     {
-        object payload = _plugin.Deserialize(stored.Payload);
-        object[] parts = [.. _adapters.Get(payload.GetType()).FromJournal(payload, stored.AdapterManifest).Events];
+        object[] parts = PartsOf(stored);
         return parts.Select((part, index) => new EventEnvelope(
             Offset.Sequence(index == parts.Length - 1 ? stored.Offset : stored.Offset - 1),
             stored.PersistenceId,
@@ -148,6 +147,19 @@ public sealed class AkkaKvReadJournal :
             part,
             stored.Ticks,
             [.. stored.Tags]));
+    }
+
+    private object[] PartsOf(StoredEvent stored)
+    {
+        try
+        {
+            object payload = _codec.Deserialize(stored.Payload);
+            return [.. _adapters.Get(payload.GetType()).FromJournal(payload, stored.AdapterManifest).Events];
+        }
+        catch (Exception cause) when (cause is not OutOfMemoryException)
+        {
+            throw PayloadCodec.Unreadable($"Event {stored.SequenceNr} of '{stored.PersistenceId}' at offset {stored.Offset}", cause);
+        }
     }
 }
 

@@ -40,7 +40,8 @@ internal sealed class Copier(PluginClient source, PluginClient target)
 
     private static InvalidDataException Difference(string id, string what) => new(
         $"The {what} of '{id}' differ between the two plugins. If the source's actors still run, stop them and repeat the copy. "
-            + "Otherwise the target has its own entity with this id, or the source's query of all events is incomplete.");
+            + "Otherwise the target has its own entity with this id, its serializer omits a part of them, "
+            + "or the source's query of all events is incomplete.");
 
     private static async Task<Dictionary<string, long>> TagSumsAsync(PluginClient side) => await side.Events(tag: null)
         .AggregateBy(
@@ -64,7 +65,9 @@ internal sealed class Copier(PluginClient source, PluginClient target)
         {
             if (!missing.TryRemove((envelope.PersistenceId, envelope.SequenceNr), out IPersistentRepresentation? one))
                 continue;
-            int size = source.BytesOf(one.Payload);
+
+            // This also makes the target write with the source's serializer.
+            int size = source.EventCodec.Serialize(one.Payload).Data.Length;
             if (write is [.., var last] && (last.PersistenceId != one.PersistenceId || bytes + size > WriteBytesMax))
                 await FlushAsync();
             object payload = envelope.Tags is { Length: > 0 } tags ? new Tagged(one.Payload, tags) : one.Payload;
@@ -131,7 +134,7 @@ internal sealed class Copier(PluginClient source, PluginClient target)
     {
         bool areEqual = expected.Length == found.Length && expected.Zip(found).All(pair => pair is var (one, copy)
             && one.SequenceNr == copy.SequenceNr && (one.Timestamp == 0 || one.Timestamp == copy.Timestamp)
-            && source.AreEqual(one.Payload, copy.Payload));
+            && source.EventCodec.AreEqual(one.Payload, copy.Payload));
         if (!areEqual)
             throw Difference(id, "events");
     }
@@ -143,6 +146,8 @@ internal sealed class Copier(PluginClient source, PluginClient target)
         {
             if (!await HasAsync(snapshot))
             {
+                // Makes the target write with the source's serializer.
+                _ = source.SnapshotCodec.SerializerOf(snapshot.Snapshot);
                 await target.SaveAsync(snapshot);
                 if (!await HasAsync(snapshot))
                     throw Difference(id, "snapshots");
@@ -156,6 +161,6 @@ internal sealed class Copier(PluginClient source, PluginClient target)
     // Some databases round the time of a snapshot.
     private async Task<bool> HasAsync(SelectedSnapshot snapshot) =>
         await target.LoadAsync(snapshot.Metadata.PersistenceId, snapshot.Metadata.SequenceNr) is { } copy
-        && copy.Metadata.SequenceNr == snapshot.Metadata.SequenceNr && source.AreEqual(snapshot.Snapshot, copy.Snapshot)
+        && copy.Metadata.SequenceNr == snapshot.Metadata.SequenceNr && source.SnapshotCodec.AreEqual(snapshot.Snapshot, copy.Snapshot)
         && (copy.Metadata.Timestamp - snapshot.Metadata.Timestamp).Duration() < TimeSpan.FromSeconds(1);
 }

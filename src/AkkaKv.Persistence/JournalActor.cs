@@ -13,6 +13,9 @@ namespace AkkaKv.Persistence;
 internal sealed class JournalActor(Config config) : AsyncWriteJournal
 {
     private readonly PluginContext _plugin = PluginContext.Of(Context.System, config);
+
+    // Akka names a plugin's actor by the plugin's id.
+    private readonly PayloadCodec _codec = new(Context.System, Context.Self.Path.Name);
     private readonly WriteQueues _writes = new();
 
     public override Task<PersistenceHealthCheckResult> CheckHealthAsync(CancellationToken cancellationToken = default) =>
@@ -95,7 +98,7 @@ internal sealed class JournalActor(Config config) : AsyncWriteJournal
             Writer = message.WriterGuid ?? "",
             AdapterManifest = message.Manifest ?? "",
             Ticks = message.Timestamp > 0 ? message.Timestamp : _plugin.Bucket.Clock.GetUtcNow().UtcTicks,
-            Payload = _plugin.Serialize(tagged?.Payload ?? message.Payload),
+            Payload = _codec.Serialize(tagged?.Payload ?? message.Payload),
         };
         foreach (string tag in tagged?.Tags ?? Enumerable.Empty<string>())
         {
@@ -108,12 +111,24 @@ internal sealed class JournalActor(Config config) : AsyncWriteJournal
     }
 
     private Persistent Decode(StoredEvent stored) => new(
-        _plugin.Deserialize(stored.Payload),
+        PayloadOf(stored),
         stored.SequenceNr,
         stored.PersistenceId,
         stored.AdapterManifest,
         writerGuid: stored.Writer,
         timestamp: stored.Ticks);
+
+    private object PayloadOf(StoredEvent stored)
+    {
+        try
+        {
+            return _codec.Deserialize(stored.Payload);
+        }
+        catch (Exception cause) when (cause is not OutOfMemoryException)
+        {
+            throw PayloadCodec.Unreadable($"Event {stored.SequenceNr} of '{stored.PersistenceId}'", cause);
+        }
+    }
 
     private sealed class EncodedWrite(AtomicWrite source, StoredEvent[] events)
     {

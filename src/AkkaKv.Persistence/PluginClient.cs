@@ -28,6 +28,7 @@ internal sealed class PluginClient
         if (config.GetConfig($"{plugins.Journal}.event-adapter-bindings") is { IsEmpty: false })
             throw new ArgumentException($"The event adapters of {plugins.Journal} would change the events. Copy in a system without them.");
         (_journal, _snapshots) = (persistence.JournalFor(plugins.Journal), persistence.SnapshotStoreFor(plugins.SnapshotStore));
+        (EventCodec, SnapshotCodec) = (new PayloadCodec(system, plugins.Journal), new PayloadCodec(system, plugins.SnapshotStore));
         _queries = system.ReadJournalFor<IReadJournal>(plugins.ReadJournal);
         if (_queries is not (ICurrentAllEventsQuery and ICurrentEventsByTagQuery and ICurrentPersistenceIdsQuery))
             throw new ArgumentException($"{plugins.ReadJournal} must have CurrentAllEvents, CurrentEventsByTag and CurrentPersistenceIds.");
@@ -35,15 +36,16 @@ internal sealed class PluginClient
 
     public CancellationToken Cancellation => _cancellation;
 
+    public PayloadCodec EventCodec { get; }
+
+    public PayloadCodec SnapshotCodec { get; }
+
     public IAsyncEnumerable<string> Ids() => ((ICurrentPersistenceIdsQuery)_queries).CurrentPersistenceIds().RunAsAsyncEnumerable(_system);
 
     /// <param name="tag">Null for all events.</param>
     public IAsyncEnumerable<EventEnvelope> Events(string? tag) => (tag is null
         ? ((ICurrentAllEventsQuery)_queries).CurrentAllEvents(Offset.NoOffset())
         : ((ICurrentEventsByTagQuery)_queries).CurrentEventsByTag(tag, Offset.NoOffset())).RunAsAsyncEnumerable(_system);
-
-    public bool AreEqual(object one, object other) => one.GetType() == other.GetType()
-        && _system.Serialization.Serialize(one).AsSpan().SequenceEqual(_system.Serialization.Serialize(other));
 
     public async Task<(IPersistentRepresentation[] Events, long Highest)> ReplayAsync(string id, long from, long to, int max)
     {
@@ -58,8 +60,6 @@ internal sealed class PluginClient
     /// <summary>One atomic write, so that a rejected event leaves no gap before later ones.</summary>
     public Task WriteAsync(IImmutableList<IPersistentRepresentation> events) => AskAsync(
         _journal, self => new WriteMessages([new AtomicWrite(events)], self, actorInstanceId: 1), all => all.Count > events.Count);
-
-    public int BytesOf(object payload) => _system.Serialization.Serialize(payload).Length;
 
     public Task DeleteAsync(string id, long to) => AskAsync(_journal, self => new DeleteMessagesTo(id, to, self));
 

@@ -3,7 +3,6 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.DependencyInjection;
 using Akka.Event;
-using Akka.Serialization;
 using AkkaKv.Api;
 using AkkaKv.Persistence.Cells;
 using AkkaKv.Persistence.Layouts;
@@ -22,6 +21,7 @@ internal sealed class PluginContext
 
     private readonly ActorSystem _system;
     private readonly string _name;
+    private readonly Lazy<Task> _accessReport;
     private Task? _check;
 
     private PluginContext(ActorSystem system, string bucket)
@@ -32,6 +32,7 @@ internal sealed class PluginContext
         Bucket = new JournalBucket(StoreOf(system), bucket, TimeProvider.System, text => system.Log.Warning("{0}", text));
         Events = new JournalStore(Bucket, JournalLayout.Default, new LayoutOptions(), Stopping);
         Snapshots = new SnapshotStorage(Bucket);
+        _accessReport = new Lazy<Task>(ReportAccessAsync);
         Health = new PluginHealth(Bucket, async () =>
         {
             await CheckAsync();
@@ -56,7 +57,16 @@ internal sealed class PluginContext
 
     public PluginHealth Health { get; }
 
-    public static PluginContext Of(ActorSystem system, Config plugin) => Of(system, plugin.GetString("bucket"));
+    public static PluginContext Of(ActorSystem system, Config plugin)
+    {
+        PluginContext context = Of(system, plugin.GetString("bucket"));
+        _ = context._accessReport.Value;
+        return context;
+    }
+
+    /// <summary>That of another plugin, or this one if the program has no such plugin of AkkaKv.</summary>
+    public PluginContext OfPlugin(string id) =>
+        _system.Settings.Config.HasPath($"{id}.bucket") ? Of(_system, _system.Settings.Config.GetConfig(id)) : this;
 
     /// <exception cref="ConfigurationException">The program's settings would hide events from its actors.</exception>
     public static Task CheckStartAsync(ActorSystem system) => system.WithExtension<Registry, Provider>().Start.Value;
@@ -64,20 +74,6 @@ internal sealed class PluginContext
     public static IStrongStore StoreOf(ActorSystem system) => system.WithExtension<Registry, Provider>().Store.Value;
 
     public string StreamOf(string persistenceId) => Bucket.KeyOf(StreamNames.Events, persistenceId);
-
-    public Payload Serialize(object value)
-    {
-        Serializer serializer = _system.Serialization.FindSerializerFor(value);
-        return new Payload
-        {
-            Serializer = serializer.Identifier,
-            Manifest = Serialization.ManifestFor(serializer, value) ?? "",
-            Data = Google.Protobuf.ByteString.CopyFrom(_system.Serialization.Serialize(value)),
-        };
-    }
-
-    public object Deserialize(Payload payload) =>
-        _system.Serialization.Deserialize(payload.Data.ToByteArray(), payload.Serializer, payload.Manifest);
 
     /// <summary>Runs a read of a recovery. It gives up when the store has been failing for too long, but not when it is slow.</summary>
     public async Task<T> RecoverAsync<T>(Func<CancellationToken, Task<T>> read)
@@ -115,6 +111,13 @@ internal sealed class PluginContext
     {
         await CheckAsync().WaitAsync(cancellation);
         return await read(cancellation);
+    }
+
+    // Only a warning, because a program may do without a permission, and may get it while it runs.
+    private async Task ReportAccessAsync()
+    {
+        if (await Bucket.Access.FindMissingAsync(Stopping) is { } missing)
+            _system.Log.Warning("{0}", missing);
     }
 
     // Two checks at once are harmless.

@@ -1,15 +1,27 @@
 using Akka.Configuration;
 using Akka.Persistence;
 using Akka.Persistence.Snapshot;
+using AkkaKv.Persistence.Layouts;
 using AkkaKv.Persistence.Storage;
 
 namespace AkkaKv.Persistence;
 
 /// <summary>The snapshot store plugin.</summary>
-internal sealed class SnapshotActor(Config config) : SnapshotStore
+internal sealed class SnapshotActor : SnapshotStore
 {
-    private readonly PluginContext _plugin = PluginContext.Of(Context.System, config);
+    private readonly PluginContext _plugin;
+    private readonly PayloadCodec _codec;
+    private readonly EntitySnapshots _entities;
     private readonly WriteQueues _writes = new();
+
+    public SnapshotActor(Config config)
+    {
+        // Akka names a plugin's actor by the plugin's id.
+        string id = Self.Path.Name;
+        (_plugin, _codec) = (PluginContext.Of(Context.System, config), new PayloadCodec(Context.System, id));
+        PluginContext journal = _plugin.OfPlugin(id.Replace(".snapshot-store.", ".journal.", StringComparison.Ordinal));
+        _entities = new EntitySnapshots(_plugin.Snapshots, _plugin.Events, journal.Events);
+    }
 
     public override Task<PersistenceHealthCheckResult> CheckHealthAsync(CancellationToken cancellationToken = default) =>
         _plugin.Health.CheckAsync(cancellationToken);
@@ -19,21 +31,24 @@ internal sealed class SnapshotActor(Config config) : SnapshotStore
         _plugin.RecoverAsync<SelectedSnapshot?>(async cancellation =>
         {
             await _writes.WhenIdle(persistenceId).WaitAsync(cancellation);
-            if (await _plugin.Snapshots.LoadAsync(persistenceId, info => Matches(criteria, info), cancellation) is not { } found)
+            if (await _entities.LoadAsync(persistenceId, info => Matches(criteria, info), cancellation) is not { } found)
                 return null;
             var metadata = new SnapshotMetadata(persistenceId, found.Info.SequenceNr, new DateTime(found.Info.Ticks, DateTimeKind.Utc));
-            return new SelectedSnapshot(metadata, _plugin.Deserialize(found.Payload));
+            try
+            {
+                return new SelectedSnapshot(metadata, _codec.Deserialize(found.Payload));
+            }
+            catch (Exception cause) when (cause is not OutOfMemoryException)
+            {
+                throw PayloadCodec.Unreadable($"Snapshot {metadata.SequenceNr} of '{persistenceId}'", cause);
+            }
         });
 
     protected override async Task SaveAsync(SnapshotMetadata metadata, object snapshot, CancellationToken cancellationToken)
     {
-        Payload payload = _plugin.Serialize(snapshot);
+        Payload payload = _codec.Serialize(snapshot);
         string id = metadata.PersistenceId;
-        await _writes.RunAsync(id, async () =>
-        {
-            await _plugin.Events.RegisterAsync(_plugin.StreamOf(id), _plugin.Stopping);
-            await _plugin.Snapshots.SaveAsync(id, metadata.SequenceNr, metadata.Timestamp.Ticks, payload, _plugin.Stopping);
-        });
+        await _writes.RunAsync(id, () => _entities.SaveAsync(id, metadata.SequenceNr, metadata.Timestamp.Ticks, payload, _plugin.Stopping));
     }
 
     protected override Task DeleteAsync(SnapshotMetadata metadata, CancellationToken cancellationToken)

@@ -40,7 +40,9 @@ public sealed class NoteSerializer(ExtendedActorSystem system) : SerializerWithS
     public override byte[] ToBinary(object obj) =>
         obj is Note { Text: not "unserializable" and var text } ? Encoding.UTF8.GetBytes(text) : throw new NotSupportedException();
 
-    public override object FromBinary(byte[] bytes, string manifest) => new Note($"{Encoding.UTF8.GetString(bytes)} {manifest}");
+    public override object FromBinary(byte[] bytes, string manifest) => bytes.AsSpan().SequenceEqual("unreadable"u8)
+        ? throw new NotSupportedException("The type is gone.")
+        : new Note($"{Encoding.UTF8.GetString(bytes)} {manifest}");
 }
 
 /// <summary>Tags a note, and reads it as two events.</summary>

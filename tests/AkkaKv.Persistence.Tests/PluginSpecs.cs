@@ -206,14 +206,48 @@ public abstract class PluginSpecs(IStrongStore store) : TestKit(SetupOf(store))
 
         await Queries.EraseAsync([Id, "unknown"]);
 
+        (await RefusalOfSnapshotAsync(2)).ShouldContain("was erased");
         (await ReplayAsync(), await LoadAsync(new(Max))).ShouldBe(("highest 0", null));
         (await AllAsync(Queries.CurrentPersistenceIds())).ShouldBe(["second"]);
         (await TextAsync(Queries.CurrentEventsByTag("red", Offset.NoOffset()))).ShouldBe("c");
         (await TextAsync(Queries.CurrentEventsByTag("blue", Offset.NoOffset()))).ShouldBe("");
+        (await RefusalOfSnapshotAsync(2)).ShouldContain("was erased");
         old.Tell(new object[] { "late" }, TestActor);
         await ExpectMsgAsync<JournalConflictException>();
         await PersistAsync(Start(Id), "again");
         (await TextAsync(Queries.CurrentAllEvents(Offset.NoOffset()))).ShouldBe("c again");
+        await SaveAsync(1, "new");
+        (await LoadAsync(new(Max))).ShouldBe("new");
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(7)]
+    public async Task An_erased_entity_without_events_here_saves_snapshots_only_after_a_recovery(int number)
+    {
+        await SaveAsync(number, "state");
+
+        await Queries.EraseAsync([Id]);
+
+        (await RefusalOfSnapshotAsync(number)).ShouldContain("was erased");
+        (await LoadAsync(new(Max))).ShouldBeNull();
+        await SaveAsync(number, "new");
+    }
+
+    [Fact]
+    public async Task An_event_or_a_snapshot_that_cannot_be_read_is_named_and_a_query_can_resume_after_it()
+    {
+        await PersistAsync(Start(Id), "a", new Note("unreadable"), "c");
+        await SaveAsync(3, new Note("unreadable"));
+        long offset = ((Sequence)(await AllAsync(Queries.CurrentAllEvents(Offset.FromEnd(1))))[0].Offset).Value - 2;
+
+        Exception? failure = await Record.ExceptionAsync(() => AllAsync(Queries.EventsByTag("notes", Offset.NoOffset())));
+
+        failure.ShouldNotBeNull().Message.ShouldStartWith($"Event 2 of '{Id}' at offset {offset} cannot be read.");
+        (await TextAsync(Queries.CurrentAllEvents(Offset.Sequence(offset)))).ShouldBe("c");
+        Journal.Tell(new ReplayMessages(2, Max, Max, Id, TestActor), TestActor);
+        (await ExpectMsgAsync<ReplayMessagesFailure>()).Cause.Message.ShouldContain($"Event 2 of '{Id}'");
+        (await Snapshots.Ask<LoadSnapshotFailed>(new LoadSnapshot(Id, new(Max), Max), RemainingOrDefault)).Cause.Message.ShouldContain($"Snapshot 3 of '{Id}'");
     }
 
     [Fact]
@@ -309,6 +343,9 @@ public abstract class PluginSpecs(IStrongStore store) : TestKit(SetupOf(store))
 
     private Task<SaveSnapshotSuccess> SaveAsync(int number, object state, string id = Id) =>
         Snapshots.Ask<SaveSnapshotSuccess>(new SaveSnapshot(new SnapshotMetadata(id, number, Day(number)), state), RemainingOrDefault);
+
+    private async Task<string> RefusalOfSnapshotAsync(int number) =>
+        (await Snapshots.Ask<SaveSnapshotFailure>(new SaveSnapshot(new(Id, number, Day(number)), "late"), RemainingOrDefault)).Cause.Message;
 
     private async Task<object?> LoadAsync(SnapshotSelectionCriteria criteria)
     {

@@ -64,7 +64,10 @@ internal sealed class Erasure(MultiLogStore store, SnapshotStorage snapshots, Ca
         if (!stored.Exists)
             return;
         await store.Remover.DeleteAsync(stream, stored.Value.Id, stored.Value.Highest);
-        await store.Actors.Erased.AddAsync(stream);
+
+        // Its events may be in another plugin's journal. All its later snapshots would then be ahead of this head, and be refused.
+        if (stored.Value.Highest > 0)
+            await store.Actors.Erased.AddAsync(stream);
         _marked[id] = stored.Value.Id;
     }
 

@@ -62,6 +62,10 @@ internal sealed class JournalStore(JournalBucket bucket, JournalLayout first, La
         return head!;
     }
 
+    /// <summary>Whether an entity with this id was ever erased. A read of its head must precede it, to find the layout.</summary>
+    public async Task<bool> WasErasedAsync(string stream) =>
+        _layouts.Migrated is { } store && await store.Actors.Erased.ContainsAsync(stream);
+
     public Task ReplayAsync(string stream, long from, long to, long max, Action<StoredEvent> replay)
     {
         bool hasBegun = false;
@@ -136,10 +140,12 @@ internal sealed class JournalStore(JournalBucket bucket, JournalLayout first, La
     private async IAsyncEnumerable<StoredEvent> ReadAsync(
         string stream, long from, long to, TimeSpan? refresh, [EnumeratorCancellation] CancellationToken cancellation)
     {
+        long start = from;
         for (IEventStore store = await _layouts.ForReadAsync(cancellation); ; store = await _layouts.FollowAsync(cancellation))
         {
             IAsyncEnumerable<StoredEvent> query = stream == StreamNames.All
                 ? new AllEventsIndex(await RequireMigratedAsync(cancellation)).QueryAsync(from, to, refresh, cancellation)
+                : store is MultiLogStore logs ? logs.ResumeAsync(stream, start, from, to, refresh, cancellation)
                 : store.QueryAsync(stream, from, to, refresh, cancellation);
             await using var events = query.GetAsyncEnumerator(cancellation);
             bool? hasNext;

@@ -11,6 +11,7 @@ namespace AkkaKv.Persistence.Layouts;
 internal sealed class MultiLogStore : IEventStore
 {
     private const int IndexPausesMax = 10;
+    private const ulong MigratedHistory = ulong.MaxValue;
 
     private readonly LayoutOptions _options;
     private readonly PageReader _reader;
@@ -109,13 +110,27 @@ internal sealed class MultiLogStore : IEventStore
         }
     }
 
-    public async IAsyncEnumerable<StoredEvent> QueryAsync(
-        string stream, long from, long to, TimeSpan? refresh, [EnumeratorCancellation] CancellationToken cancellation)
+    public IAsyncEnumerable<StoredEvent> QueryAsync(string stream, long from, long to, TimeSpan? refresh, CancellationToken cancellation) =>
+        ResumeAsync(stream, from, from, to, refresh, cancellation);
+
+    /// <summary>Continues a query that began at the first position, and has read the events before the second one in layout 1.</summary>
+    public async IAsyncEnumerable<StoredEvent> ResumeAsync(
+        string stream, long first, long from, long to, TimeSpan? refresh, [EnumeratorCancellation] CancellationToken cancellation)
     {
         (StreamHead? outdated, Task polling) = (null, Task.CompletedTask);
+        ulong history = from > first ? MigratedHistory : 0;
         for (from = Math.Max(from, 1); from <= to;)
         {
             StreamHead head = await NewerHeadAsync(stream, outdated, cancellation);
+            if (history != 0 && history != HistoryOf(head) && StreamNames.IsOfActor(stream))
+            {
+                // The entity was erased, so its sequence numbers begin again.
+                if (refresh is null)
+                    yield break;
+                from = Math.Max(first, 1);
+            }
+
+            history = HistoryOf(head);
             to = refresh is null ? Math.Min(to, head.Highest) : to;
             await using var events = _reader.ReadAsync(stream, head, from, to, cancellation).GetAsyncEnumerator(cancellation);
             bool? hasNext;
@@ -149,6 +164,10 @@ internal sealed class MultiLogStore : IEventStore
         await others.CancelAsync();
         await Task.WhenAll(first);
     }
+
+    // Differs before and after an erasure; 0 without events. A head of layout 1 gets its id only at its first change in layout 2.
+    private static ulong HistoryOf(StreamHead head) =>
+        head.Highest == 0 ? 0 : head.Id == 0 || head.OldHighest > 0 ? MigratedHistory : head.Id;
 
     // An actor's stream does not wait for the index, so its offsets only count its own events.
     private StoredEvent WithOffset(StoredEvent stored) =>

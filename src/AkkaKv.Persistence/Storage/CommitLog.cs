@@ -98,6 +98,13 @@ internal sealed class CommitLog(JournalBucket bucket, StreamStore streams, int s
         try
         {
             await CatchUpAsync();
+            if (!onlyIfEmpty && View.Last > 0)
+            {
+                // After the seal, every actor needs a checkpoint and new keys. If the store refuses those, the log must stay open.
+                Adopt(await CheckpointAsync(View));
+                await turns.AskAsync();
+            }
+
             while (!onlyIfEmpty || View.Last == 0)
             {
                 await PrepareAsync([]);

@@ -32,6 +32,8 @@ internal sealed class JournalBucket(IStrongStore store, string bucket, TimeProvi
 
     public RestoreGuard Guard => LazyInitializer.EnsureInitialized(ref field, () => new RestoreGuard(this));
 
+    public BucketAccess Access { get; } = new(store, bucket, clock);
+
     /// <summary>The partitions that fail while others respond.</summary>
     public PartitionOutages Outages { get; } = new(store, bucket, clock);
 
@@ -159,7 +161,6 @@ internal sealed class JournalBucket(IStrongStore store, string bucket, TimeProvi
     /// <remarks>The guard is checked before each attempt. Its own requests pass none.</remarks>
     public async Task<StrongResult> SendAsync(StrongStep step, RestoreGuard? guard, CancellationToken cancellation)
     {
-        var request = new StrongRequest(bucket, [step]);
         long began = clock.GetTimestamp();
         bool mayAppear = false;
         for (long attempt = 0; ; attempt++)
@@ -167,7 +168,7 @@ internal sealed class JournalBucket(IStrongStore store, string bucket, TimeProvi
             cancellation.ThrowIfCancellationRequested();
             if (guard is not null)
                 await guard.CheckAsync(cancellation);
-            KvResult<StrongResult> result = await store.ExecuteAsync(request, cancellation);
+            KvResult<StrongResult> result = await Access.ExecuteAsync(step, cancellation);
             LastError = result.Error;
             Outages.Observe(step, result.Error, began);
             if (result.Error is not { } error)

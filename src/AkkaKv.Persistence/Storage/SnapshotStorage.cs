@@ -11,7 +11,14 @@ internal sealed class SnapshotStorage(JournalBucket bucket)
     private const int BytesMax = 256 << 20;
     private const string Prefix = "snapshots/";
 
-    public async Task SaveAsync(string persistenceId, long sequenceNr, long ticks, Payload payload, CancellationToken cancellation)
+    public string StreamOf(string persistenceId) => bucket.KeyOf(StreamNames.Events, persistenceId);
+
+    public Task SaveAsync(string persistenceId, long sequenceNr, long ticks, Payload payload, CancellationToken cancellation) =>
+        SaveAsync(persistenceId, sequenceNr, ticks, payload, static () => Task.CompletedTask, cancellation);
+
+    /// <remarks>The check runs when the index names the upload, and before any part is written. It refuses by an IOException.</remarks>
+    public async Task SaveAsync(
+        string persistenceId, long sequenceNr, long ticks, Payload payload, Func<Task> check, CancellationToken cancellation)
     {
         if (payload.Data.Length > BytesMax)
             throw new ArgumentException($"A snapshot must have at most {BytesMax} bytes; found {payload.Data.Length}.");
@@ -19,13 +26,30 @@ internal sealed class SnapshotStorage(JournalBucket bucket)
         int partBytes = bucket.WriteBytesMax / 2, parts = (payload.Data.Length / partBytes) + 1;
         int range = Placement.RangeOf(bucket.Name, key);
         SnapshotInfo upload = (await bucket.UpdateAsync<SnapshotIndex>(key, Begin, cancellation)).Upload;
+        try
+        {
+            await check();
+        }
+        catch (IOException)
+        {
+            // The name of an erased entity must not return with its index.
+            (SnapshotIndex index, long version) = await bucket.GetAsync<SnapshotIndex>(key, cancellation);
+            if (index.Saved.Count == 0 && upload.Equals(index.Upload))
+            {
+                await RemoveAsync(key, index.Garbage, cancellation);
+                await bucket.DeleteAsync(key, version, cancellation);
+            }
+
+            throw;
+        }
+
         await JournalBucket.ForEachAsync(
             Enumerable.Range(0, parts), part => bucket.PutAsync(KeyOf(key, upload, part), PartOf(payload, part, partBytes), cancellation));
         SnapshotIndex after = await bucket.UpdateAsync<SnapshotIndex>(key, index => Publish(index, upload), cancellation);
         if (!after.Saved.Contains(upload))
         {
             await RemoveAsync(key, [upload], cancellation);
-            throw new IOException($"A newer snapshot of '{persistenceId}' has displaced this one. Another incarnation may be running.");
+            throw new IOException($"An erasure of '{persistenceId}', or a snapshot of another incarnation, has displaced this one.");
         }
 
         await CollectAsync(key, after, cancellation);

@@ -15,7 +15,10 @@ internal sealed class WriterTurns(JournalBucket bucket, string key, Cancellation
     public int Losses { get; private set; }
 
     /// <summary>Asks the others to pause after many losses.</summary>
-    public Task LostAsync() => ++Losses % LossesPerRequest == 0 ? bucket.PutAsync(key, new LogPosition(), stopping) : Task.CompletedTask;
+    public Task LostAsync() => ++Losses % LossesPerRequest == 0 ? AskAsync() : Task.CompletedTask;
+
+    /// <summary>Asks the others to pause. A full store refuses it.</summary>
+    public Task AskAsync() => bucket.PutAsync(key, new LogPosition(), stopping);
 
     /// <summary>Pauses once for each request, and for a limited time, because its process may be dead.</summary>
     public async Task WonAsync()

@@ -90,6 +90,49 @@ public sealed class ErasureTests
         }
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_live_query_of_an_erased_entity_gets_all_its_new_events(bool beginsInLayout1)
+    {
+        using var rig = new JournalRig();
+        JournalStore journal = rig.Open();
+        await FillAsync(beginsInLayout1 ? rig.Store.Open(SmallFirst) : journal, "a", 3, "old");
+        List<string> seen = [];
+
+        await foreach (StoredEvent stored in rig.Open().QueryAsync("events/a", 0, 5, Small.IndexPause, default))
+        {
+            seen.Add(TextOf(stored));
+            if (seen.Count != 3)
+                continue;
+            await EraseAsync(journal, "a");
+            await FillAsync(journal, "a", 5, "new");
+        }
+
+        seen.ShouldBe(["a 1 old", "a 2 old", "a 3 old", "a 1 new", "a 2 new", "a 3 new", "a 4 new", "a 5 new"]);
+    }
+
+    [Fact]
+    public async Task A_snapshot_that_paused_at_any_step_does_not_undo_an_erasure()
+    {
+        for ((int requests, bool hasPaused) = (0, true); hasPaused; requests++)
+        {
+            using var rig = new JournalRig();
+            var pause = new Pause(rig.Store, requests);
+            JournalStore journal = rig.Open(options: Untimed), paused = rig.Open(pause.SendAsync, Untimed);
+            await FillAsync(journal, "secret", 2);
+            var snapshots = new EntitySnapshots(new SnapshotStorage(rig.Store.Connect(pause.SendAsync)), paused, paused);
+            Task saving = snapshots.SaveAsync("secret", 2, 0, PayloadOf("secret"), default);
+            hasPaused = await Task.WhenAny(pause.Begun, saving).WaitAsync(Wait.Long) != saving;
+            await EraseAsync(journal, "secret");
+
+            pause.End();
+
+            (await Record.ExceptionAsync(() => saving))?.ShouldBeOfType<IOException>();
+            rig.KeysWith("secret").ShouldBeEmpty($"after {requests} requests");
+        }
+    }
+
     private static string[] Kept(int count) => [.. Enumerable.Range(1, count).Select(number => $"kept {number} x")];
 
     private static Task FillBothAsync(IEventStore journal, string tag) =>

@@ -121,6 +121,25 @@ public sealed class LayoutTests : IDisposable
         (await upgraded.AppendAsync(Append("b", 11, 1, "x"))).ShouldBeTrue();
     }
 
+    [Theory]
+    [InlineData(1)]
+    [InlineData(10)]
+    public async Task A_migration_that_a_full_store_refuses_leaves_layout_1_open(int events)
+    {
+        EventStore old = _rig.Store.Open(SmallFirst);
+        await FillAsync(old, "a", events, new string('x', 200));
+        await _rig.Store.Connect().Guard.MarkAsync(default);
+        JournalStore journal = _rig.Open(step => Task.FromResult(
+            step.Kind == StepKind.Put && step.Value.Length > (_rig.Store.Keys.GetValueOrDefault(KeyOf(step))?.Value.Length ?? 0)
+                ? ReplicaErrors.InsufficientStorage(["n1"])
+                : _rig.Store.Run(step)));
+
+        await Should.ThrowAsync<AkkaKvUnavailableException>(() => journal.MigrateAsync(default));
+
+        (await ReadAsync(journal, "events/a")).Length.ShouldBe(events);
+        await FillAsync(old, "a", 1);
+    }
+
     [Fact]
     public async Task A_journal_whose_markers_are_not_imported_yet_is_not_opened()
     {
