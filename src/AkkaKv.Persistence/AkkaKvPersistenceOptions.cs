@@ -16,7 +16,7 @@ public sealed class AkkaKvPersistenceOptions
     /// <summary>Whether actors that name no plugin use these. Set it to false for all journals but one.</summary>
     public bool IsDefaultPlugin { get; set; } = true;
 
-    /// <summary>How often a live query looks for new events: 1 ms to 1 h.</summary>
+    /// <summary>How often a live query looks for new events while its client cannot watch the bucket: 1 ms to 1 h.</summary>
     public TimeSpan RefreshInterval { get; set; } = TimeSpan.FromMilliseconds(100);
 
     /// <summary>Adds event adapters and a health check. Only Akka.Hosting uses it.</summary>

@@ -33,7 +33,7 @@ internal sealed record LayoutOptions
     /// <summary>The pause before a single writer indexes its entries. It grows with the writers, because they take turns.</summary>
     public TimeSpan IndexPause { get; init; } = TimeSpan.FromMilliseconds(50);
 
-    /// <summary>How often a process looks for other writers, and a live query for the entries of dead ones.</summary>
+    /// <summary>How often a process looks for other writers, and how long a live query leaves an entry to its writer.</summary>
     public TimeSpan PollInterval { get; init; } = TimeSpan.FromSeconds(1);
 
     /// <summary>After this time, work continues without a partition that has not responded.</summary>

@@ -35,6 +35,7 @@ internal sealed class AllEventsIndex(MultiLogStore store)
     public async IAsyncEnumerable<StoredEvent> QueryAsync(
         long from, long to, TimeSpan? refresh, [EnumeratorCancellation] CancellationToken cancellation)
     {
+        using StreamFollower? follower = refresh is { } interval ? new StreamFollower(store, StreamNames.All, interval) : null;
         while (true)
         {
             long end = Math.Max(store.Indexer.FirstOffset, (await store.HeadAsync(StreamNames.All, cancellation)).Highest);
@@ -51,8 +52,9 @@ internal sealed class AllEventsIndex(MultiLogStore store)
             }
 
             from = Math.Max(from, end + 1);
-            if (refresh is null || !await store.QueryAsync(StreamNames.All, from, to, refresh, cancellation).AnyAsync(cancellation))
+            if (follower is null || from > to)
                 yield break;
+            await follower.WaitForOffsetAsync(cancellation);
         }
     }
 

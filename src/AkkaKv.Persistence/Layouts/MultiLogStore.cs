@@ -15,7 +15,6 @@ internal sealed class MultiLogStore : IEventStore
 
     private readonly LayoutOptions _options;
     private readonly PageReader _reader;
-    private readonly SharedJob _polling;
     private long _ticks;
 
     public MultiLogStore(JournalBucket bucket, LogEntry seal, LayoutOptions options, CancellationToken stopping)
@@ -29,7 +28,7 @@ internal sealed class MultiLogStore : IEventStore
         Logs = [.. logs.Select(log => new Checkpointer(Cells, log, Writer, Indexer, options))];
         var assignment = new LogAssignment(Cells, options);
         Actors = new ActorStreams(Cells, Logs, assignment, options);
-        _polling = new SharedJob(() => AfterAsync(options.PollInterval, Indexer.All));
+        DelayedIndexing = new SharedJob(() => AfterAsync(options.PollInterval, Indexer.All));
         var indexing = new SharedJob(() => AfterAsync(options.IndexPause * Math.Min(assignment.Writers, IndexPausesMax), Indexer.Own));
 
         // A reader may lack the permission to index what a killed writer has left.
@@ -58,6 +57,9 @@ internal sealed class MultiLogStore : IEventStore
     public PageRemover Remover { get; }
 
     public Indexer Indexer { get; }
+
+    /// <summary>Indexes all logs after a pause, in which living writers index their own entries.</summary>
+    public SharedJob DelayedIndexing { get; }
 
     public Checkpointer[] Logs { get; }
 
@@ -104,7 +106,7 @@ internal sealed class MultiLogStore : IEventStore
             }
             catch (HeadOutdatedException)
             {
-                StreamHead now = await NewerHeadAsync(stream, head, Cells.Stopping);
+                StreamHead now = (await NewerAsync(stream, head, Cells.Stopping)).Head;
                 head = now.DeletedTo < from && now.Id == head.Id && now.Highest > 0 ? now : throw new EventsDeletedException(stream);
             }
         }
@@ -117,12 +119,14 @@ internal sealed class MultiLogStore : IEventStore
     public async IAsyncEnumerable<StoredEvent> ResumeAsync(
         string stream, long first, long from, long to, TimeSpan? refresh, [EnumeratorCancellation] CancellationToken cancellation)
     {
-        (StreamHead? outdated, Task polling) = (null, Task.CompletedTask);
+        using StreamFollower? follower = refresh is { } interval ? new StreamFollower(this, stream, interval) : null;
+        (StreamHead? outdated, bool isOfActor) = (null, StreamNames.IsOfActor(stream));
         ulong history = from > first ? MigratedHistory : 0;
         for (from = Math.Max(from, 1); from <= to;)
         {
-            StreamHead head = await NewerHeadAsync(stream, outdated, cancellation);
-            if (history != 0 && history != HistoryOf(head) && StreamNames.IsOfActor(stream))
+            ActorState state = await NewerAsync(stream, outdated, cancellation);
+            StreamHead head = state.Head;
+            if (history != 0 && history != HistoryOf(head) && isOfActor)
             {
                 // The entity was erased, so its sequence numbers begin again.
                 if (refresh is null)
@@ -142,16 +146,10 @@ internal sealed class MultiLogStore : IEventStore
 
             if ((outdated = hasNext is null ? head : null) is not null)
                 continue;
-            if (refresh is not { } interval || head.Highest >= to)
+            if (follower is null || head.Highest >= to)
                 yield break;
             from = Math.Max(from, head.Highest + 1);
-            if (!StreamNames.IsOfActor(stream) && polling.IsCompleted)
-            {
-                await ObserveAsync(polling);
-                polling = _polling.JoinAsync();
-            }
-
-            await Task.Delay(interval, Cells.Bucket.Clock, cancellation);
+            await (isOfActor ? follower.WaitForEntryAsync(state, cancellation) : follower.WaitForOffsetAsync(cancellation));
         }
     }
 
@@ -173,23 +171,10 @@ internal sealed class MultiLogStore : IEventStore
     private StoredEvent WithOffset(StoredEvent stored) =>
         stored.Offset > 0 ? stored : new StoredEvent(stored) { Offset = Indexer.FirstOffset + (stored.SequenceNr * Indexer.Step) };
 
-    private async Task<StreamHead> NewerHeadAsync(string stream, StreamHead? outdated, CancellationToken cancellation) =>
-        (await Actors.ReadAsync(stream, outages: null, cancellation)).Head is var head && !head.Equals(outdated)
-            ? head
+    private async Task<ActorState> NewerAsync(string stream, StreamHead? outdated, CancellationToken cancellation) =>
+        await Actors.ReadAsync(stream, outages: null, cancellation) is var state && !state.Head.Equals(outdated)
+            ? state
             : throw Cells.Bucket.Inconsistent(stream);
-
-    // A live query outlasts a full store, because its reader may be the one that deletes events.
-    private async Task ObserveAsync(Task indexing)
-    {
-        try
-        {
-            await indexing;
-        }
-        catch (Exception full) when (JournalBucket.IsFull(full))
-        {
-            Cells.Bucket.Warn($"Live queries lack the last events of {Cells.Bucket.Name} until it has space. {full.Message}");
-        }
-    }
 
     private async Task AfterAsync(TimeSpan pause, SharedJob job)
     {

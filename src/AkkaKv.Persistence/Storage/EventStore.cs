@@ -59,6 +59,7 @@ internal sealed class EventStore : IEventStore
     public async IAsyncEnumerable<StoredEvent> QueryAsync(
         string stream, long from, long to, TimeSpan? refresh, [EnumeratorCancellation] CancellationToken cancellation)
     {
+        using ChangeSignal? entries = refresh is { } interval ? _bucket.Changes.Subscribe(ChangeFeed.FirstLog, interval) : null;
         for (from = Math.Max(from, 1); from <= to;)
         {
             LogView view = await _commits.ViewAsync().WaitAsync(cancellation);
@@ -74,9 +75,9 @@ internal sealed class EventStore : IEventStore
 
             if (hasNext is null)
                 continue;
-            if (refresh is not { } interval || head.Highest >= to)
+            if (entries is null || head.Highest >= to)
                 yield break;
-            await WaitForChangeAsync(stream, view, interval, cancellation);
+            await WaitForChangeAsync(stream, view, entries, cancellation);
         }
     }
 
@@ -89,13 +90,13 @@ internal sealed class EventStore : IEventStore
         return head;
     }
 
-    private async Task WaitForChangeAsync(string stream, LogView view, TimeSpan interval, CancellationToken cancellation)
+    private async Task WaitForChangeAsync(string stream, LogView view, ChangeSignal entries, CancellationToken cancellation)
     {
         long seen;
         do
         {
             seen = view.Last;
-            await Task.Delay(interval, _bucket.Clock, cancellation);
+            await entries.WaitAsync().WaitAsync(cancellation);
             view = await _commits.ViewAsync().WaitAsync(cancellation);
         }
         while (view.Checkpoint <= seen && !view.ChangesOf(stream, seen).Any());

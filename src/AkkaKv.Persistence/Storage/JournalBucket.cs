@@ -32,6 +32,8 @@ internal sealed class JournalBucket(IStrongStore store, string bucket, TimeProvi
 
     public RestoreGuard Guard => LazyInitializer.EnsureInitialized(ref field, () => new RestoreGuard(this));
 
+    public ChangeFeed Changes => LazyInitializer.EnsureInitialized(ref field, () => new ChangeFeed(this, store as IKeyWatcher));
+
     public BucketAccess Access { get; } = new(store, bucket, clock);
 
     /// <summary>The partitions that fail while others respond.</summary>
