@@ -33,7 +33,7 @@ internal sealed class PluginContext
         Events = new JournalStore(Bucket, JournalLayout.Default, new LayoutOptions(), Stopping);
         Snapshots = new SnapshotStorage(Bucket);
         _accessReport = new Lazy<Task>(ReportAccessAsync);
-        Health = new PluginHealth(Bucket, async () =>
+        Health = new PluginHealth(Bucket, () => Events.OrderWarning, async () =>
         {
             await CheckAsync();
             await Events.ProbeAsync(Stopping);

@@ -133,6 +133,30 @@ public sealed class HostingTests
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.Full)]
+    public async Task Appends_continue_without_the_sequencer_and_the_log_and_the_health_check_say_so()
+    {
+        (var store, var warnings, bool isDown) = (new FakeStore(), new Warnings(), true);
+        var link = new FakeStore.Link(step => Task.FromResult(isDown && FakeStore.KeyOf(step) == "order" ? FakeStore.Unknown : store.Run(step)));
+        using IHost host = Build(akka => warnings.Listen(akka).AddSetup(new AkkaKvPersistenceSetup(_ => link))
+            .WithAkkaKvPersistence(options => options.Journal = journal => journal.WithHealthCheck()));
+        await host.StartAsync();
+        HealthCheckService health = host.Services.GetRequiredService<HealthCheckService>();
+        IActorRef actor = host.Services.GetRequiredService<ActorSystem>().ActorOf(Props.Create(() => new Diary("a")));
+
+        for (int number = 1; number <= 100; number++)
+            (await actor.Ask<long>(new object[] { "event" }, Wait.Long)).ShouldBe(number);
+
+        HealthReportEntry outage = (await health.CheckHealthAsync()).Entries.Values.Single();
+        outage.Status.ShouldBe(HealthStatus.Degraded);
+        outage.Description.ShouldNotBeNull().ShouldContain("is open");
+        await Wait.UntilAsync("one warning is logged", () => warnings.With("is open").Length == 1);
+        isDown = false;
+        await Wait.UntilAsync("it is healthy", async () => (await health.CheckHealthAsync()).Status == HealthStatus.Healthy);
+        await host.StopAsync();
+    }
+
+    [Fact]
     public async Task A_program_without_a_client_does_not_start()
     {
         using IHost host = Build(akka => akka.WithAkkaKvPersistence());

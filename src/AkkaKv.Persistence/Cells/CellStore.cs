@@ -61,7 +61,7 @@ internal sealed class CellStore(JournalBucket bucket, string placedFor, Cancella
         where T : IMessage, new()
     {
         (string key, ulong expected, ByteString content) = (old.Key, old.Revision, value.ToByteString());
-        var cell = new Cell { Revision = JournalBucket.NewId() };
+        var cell = new Cell { Revision = bucket.NewId() };
         Versioned<Cell> found = new(new Cell(), 0);
         if (old.Version == 0 && mode != SwapMode.Direct)
             old = CellVersion.Of(key, found = (await bucket.SwapAsync(key, 0, found.Value, stopping)).Current);

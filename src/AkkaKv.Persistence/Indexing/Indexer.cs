@@ -32,7 +32,7 @@ internal sealed class Indexer
         (Own, All) = (new SharedJob(() => IndexAsync(readsAll: false)), new SharedJob(() => IndexAsync(readsAll: true)));
     }
 
-    /// <summary>Indexes what this process has committed.</summary>
+    /// <summary>Indexes what this process has committed, and the earlier entries of others.</summary>
     public SharedJob Own { get; }
 
     /// <summary>Indexes what any process has committed.</summary>
@@ -75,7 +75,7 @@ internal sealed class Indexer
         {
             try
             {
-                await IndexToAsync(targets, readsAll);
+                await IndexToAsync(targets);
                 return;
             }
             catch (AkkaKvAccessException)
@@ -98,7 +98,7 @@ internal sealed class Indexer
     }
 
     // Lowers each target to the end of its log.
-    private async Task IndexToAsync(long[] targets, bool readsAll)
+    private async Task IndexToAsync(long[] targets)
     {
         Stored<IndexState> stored = await _cells.GetAsync<IndexState>(Key);
         while (!Reaches(Note(stored.Value), targets))
@@ -115,21 +115,12 @@ internal sealed class Indexer
                 targets[log] = Math.Min(targets[log], entries.Last);
             if (Reaches(stored.Value, targets))
                 return;
-
-            // The logs were read at different moments. A second pass finds all that was committed before an entry of the first.
-            await Task.WhenAll(next.Select((entries, log) => entries.ReadAsync(readsAll ? long.MaxValue : _logs[log].Written)));
-            if (!readsAll && AwaitsOthers(next))
-                await Task.WhenAll(next.Select(static entries => entries.ReadAsync(long.MaxValue)));
             stored = await TryPlanAsync(stored, next, targets);
         }
     }
 
     private static bool Reaches(IndexState state, long[] targets) =>
         targets.Index().All(target => state.Cursors.ElementAtOrDefault(target.Index) >= target.Item);
-
-    // Another process's entry may follow its entries in any log, and an actor's first change follows the release in its old one.
-    private static bool AwaitsOthers(UnindexedEntries[] next) => Array.Exists(next, log => log.HasForeign || log.Entries.Exists(
-        entry => entry.Changes.Any(change => change.After is { } after && after.Number > next[after.Log].Last)));
 
     private IndexState Note(IndexState state)
     {
@@ -150,7 +141,7 @@ internal sealed class Indexer
         var planned = new IndexState(stored.Value)
         {
             Offset = Math.Max(stored.Value.Offset, Math.Max(FirstOffset, micros / Step * Step)),
-            Plan = { UnindexedEntries.PlanOf(next, targets) },
+            Plan = { await Planner.PlanAsync(next, targets) },
         };
         if (planned.Plan.Count == 0)
             return await ChangedAsync(stored);

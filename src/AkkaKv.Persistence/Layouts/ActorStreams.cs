@@ -128,8 +128,8 @@ internal sealed class ActorStreams(CellStore cells, Checkpointer[] logs, LogAssi
         (StreamHead head, CellVersion cell) = await ReleaseAsync(stream, actor.Stored);
         if (head.Claim != 0 || head.IsErasing || head.Highest != actor.Head.Highest)
             return null;
-        PageWriter.Identify(head);
-        (head.Log, head.Claim) = (log, JournalBucket.NewId());
+        PageWriter.Identify(head, cells);
+        (head.Log, head.Claim) = (log, cells.Bucket.NewId());
         return (await cells.SwapAsync(cell, head, SwapMode.Direct)).Succeeded ? End.Of(head, known) : null;
     }
 

@@ -28,7 +28,7 @@ internal sealed class ErasedIds(CellStore cells)
 
         // Created empty first, so that a request from before a restore cannot fill it. Only another erasure can win the second swap.
         (_, Versioned<Cell> found) = await cells.Bucket.SwapAsync(OwnKeyOf(hash), 0, new Cell(), cells.Stopping);
-        var trace = new Cell { Revision = JournalBucket.NewId() };
+        var trace = new Cell { Revision = cells.Bucket.NewId() };
         await cells.Bucket.SwapExpiringAsync(OwnKeyOf(hash), found.Version, trace, OwnKeyLifetime, cells.Stopping);
     }
 

@@ -54,7 +54,7 @@ internal sealed class Erasure(MultiLogStore store, SnapshotStorage snapshots, Ca
         {
             if (head.Claim != 0)
                 continue;
-            PageWriter.Identify(head);
+            PageWriter.Identify(head, store.Cells);
             head.IsErasing = true;
             (_, stored) = await store.Cells.SwapAsync(stored.Cell, head);
         }

@@ -14,6 +14,9 @@ internal sealed class JournalStore(JournalBucket bucket, JournalLayout first, La
 
     private readonly LayoutSwitch _layouts = new(bucket, first, options, stopping);
 
+    /// <summary>Null unless the appends of this process continue without an order.</summary>
+    public string? OrderWarning => _layouts.Migrated?.Sequencer.Warning;
+
     public Task<MultiLogStore> MigrateAsync(CancellationToken cancellation) => _layouts.MigrateAsync(cancellation);
 
     /// <summary>Whether the journal has layout 2. An empty one gets it now.</summary>

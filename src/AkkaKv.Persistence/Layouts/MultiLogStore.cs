@@ -15,7 +15,6 @@ internal sealed class MultiLogStore : IEventStore
 
     private readonly LayoutOptions _options;
     private readonly PageReader _reader;
-    private long _ticks;
 
     public MultiLogStore(JournalBucket bucket, LogEntry seal, LayoutOptions options, CancellationToken stopping)
     {
@@ -23,7 +22,8 @@ internal sealed class MultiLogStore : IEventStore
         _reader = new PageReader(Cells);
         Writer = new PageWriter(Cells, _reader, options);
         Remover = new PageRemover(Cells, _reader, Writer);
-        AppendLog[] logs = [.. Enumerable.Range(0, options.Logs).Select(log => new AppendLog(Cells, log, options.Slots, NextTicks))];
+        Sequencer = new Sequencer(bucket, options.Patience, stopping);
+        AppendLog[] logs = [.. Enumerable.Range(0, options.Logs).Select(log => new AppendLog(Cells, log, options.Slots, Sequencer))];
         Indexer = new Indexer(Cells, Writer, logs, seal, options);
         Logs = [.. logs.Select(log => new Checkpointer(Cells, log, Writer, Indexer, options))];
         var assignment = new LogAssignment(Cells, options);
@@ -56,6 +56,8 @@ internal sealed class MultiLogStore : IEventStore
 
     public PageRemover Remover { get; }
 
+    public Sequencer Sequencer { get; }
+
     public Indexer Indexer { get; }
 
     /// <summary>Indexes all logs after a pause, in which living writers index their own entries.</summary>
@@ -67,7 +69,7 @@ internal sealed class MultiLogStore : IEventStore
 
     public async Task<bool> AppendAsync(Change append)
     {
-        append.Identify();
+        append.Identify(Cells.Bucket);
         CommitOutcome outcome = await Actors.CommitAsync(append);
         return outcome == CommitOutcome.Overtaken ? await this.HasStoredAsync(append, Cells.Stopping) : outcome == CommitOutcome.Committed;
     }
@@ -180,12 +182,5 @@ internal sealed class MultiLogStore : IEventStore
     {
         await Task.Delay(pause, Cells.Bucket.Clock, Cells.Stopping);
         await job.NextAsync();
-    }
-
-    private long NextTicks()
-    {
-        long last = Volatile.Read(ref _ticks);
-        Interlocked.CompareExchange(ref _ticks, Math.Max(last, Cells.Bucket.Clock.GetUtcNow().UtcTicks), last);
-        return Interlocked.Increment(ref _ticks);
     }
 }

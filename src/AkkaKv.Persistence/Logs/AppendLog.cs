@@ -14,7 +14,6 @@ internal sealed class AppendLog
 
     private readonly Lock _gate = new();
     private readonly CellStore _cells;
-    private readonly Func<long> _nextTicks;
     private readonly int _slots;
     private readonly WriterTurns _turns;
     private readonly SharedJob _reading;
@@ -29,9 +28,12 @@ internal sealed class AppendLog
     private long _completeAt = -1;
     private volatile Backlog _backlog = new(0, [], 0);
 
-    public AppendLog(CellStore cells, int number, int slots, Func<long> nextTicks)
+    // The last entry of this process whose order the sequencer has confirmed.
+    private long _confirmed;
+
+    public AppendLog(CellStore cells, int number, int slots, Sequencer sequencer)
     {
-        (_cells, Number, _slots, _nextTicks) = (cells, number, slots, nextTicks);
+        (_cells, Number, _slots, Sequencer) = (cells, number, slots, sequencer);
         Keys = new LogKeys(cells, number, slots);
         _turns = new WriterTurns(cells.Bucket, cells.Near(Keys.StateKey, $"{Keys.StateKey}/turn"), cells.Stopping);
         (_reading, _writing) = (new SharedJob(CatchUpAsync), new SharedJob(WriteAsync));
@@ -41,14 +43,13 @@ internal sealed class AppendLog
 
     public LogKeys Keys { get; }
 
+    public Sequencer Sequencer { get; }
+
     /// <summary>The entries that this process has in memory.</summary>
     public Backlog Known => _backlog;
 
     /// <summary>The last entry that this process has committed.</summary>
     public long Written { get; private set; }
-
-    /// <summary>This process has committed all entries after this one, up to <see cref="Written"/>.</summary>
-    public long OwnAfter { get; private set; }
 
     /// <summary>Called after each entry that this process has committed.</summary>
     public Action? Committed { get; set; }
@@ -149,7 +150,7 @@ internal sealed class AppendLog
 
     private async Task TryCommitAsync(List<Pending> batch)
     {
-        var entry = new LogEntry { Ticks = _nextTicks() };
+        var entry = new LogEntry();
         List<Pending> admitted;
         lock (_gate)
         {
@@ -161,11 +162,17 @@ internal sealed class AppendLog
         if (admitted.Count == 0)
             return;
         entry.Changes.AddRange(admitted.Select(static pending => pending.Change));
-        if (await Keys.TryAppendAsync(entry))
+        bool followsOwn = entry.Number == _confirmed + 1 && entry.Changes.All(static change => change.After is null);
+        Task? ending = await Sequencer.StampAsync(entry, Keys, followsOwn);
+        bool isStored = await Keys.TryAppendAsync(entry);
+
+        // Also after false, because the actors may then find their changes in the log, and be acknowledged.
+        bool isConfirmed = await Sequencer.ConfirmAsync(ending, Keys);
+        if (isStored)
         {
             Learn(new BacklogEntry(entry));
-            OwnAfter = entry.Number == Written + 1 ? OwnAfter : entry.Number - 1;
-            Written = entry.Number;
+            Invariant.Require(entry.Number > Written, "a process commits each number once", (Number, entry.Number, Written));
+            (Written, _confirmed) = (entry.Number, isConfirmed ? entry.Number : _confirmed);
             admitted.ForEach(pending => pending.SetResult(entry.Number));
             Committed?.Invoke();
             await _turns.WonAsync();

@@ -12,7 +12,7 @@ internal sealed class LogAssignment
     private const string Key = "writers";
     private static readonly TimeSpan Lifetime = TimeSpan.FromMinutes(1);
 
-    private readonly ulong _self = JournalBucket.NewId();
+    private readonly ulong _self;
     private readonly CellStore _cells;
     private readonly LayoutOptions _options;
     private readonly SharedJob _refreshing;
@@ -26,6 +26,7 @@ internal sealed class LogAssignment
     public LogAssignment(CellStore cells, LayoutOptions options)
     {
         (_cells, _options, _refreshing) = (cells, options, new SharedJob(RefreshAsync));
+        _self = cells.Bucket.NewId();
         _joining = new Lazy<Task>(() => _refreshing.JoinAsync().EndsWithinAsync(options.Patience, Clock));
     }
 
@@ -66,7 +67,11 @@ internal sealed class LogAssignment
     {
         WriterList list = (await _cells.UpdateAsync<WriterList>(Key, Renew)).Value;
         Writers = list.Writers.Count;
-        int[] own = [.. list.Writers.Single(writer => writer.Id == _self).Logs.DefaultIfEmpty((int)(_self % (ulong)_options.Logs)).Order()];
+
+        // Beside other writers, an entry also costs a step of the sequencer and a read by the indexer. Fewer logs have fewer entries.
+        int[] share = [.. list.Writers.Single(writer => writer.Id == _self).Logs];
+        int used = Math.Max(1, share.Length / Math.Max(1, Writers - 1));
+        int[] own = [.. share.Take(used).DefaultIfEmpty((int)(_self % (ulong)_options.Logs)).Order()];
         if (!own.SequenceEqual(_own))
             _own = own;
     }

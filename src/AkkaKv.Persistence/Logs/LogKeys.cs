@@ -25,6 +25,8 @@ internal sealed class LogKeys(CellStore cells, int number, int slots)
     private readonly KnownSlot?[] _known = new KnownSlot?[slots];
     private long _reusable;
 
+    public int Number => number;
+
     public string StateKey { get; } = $"logs/{number}";
 
     public async Task<LogState> StateAsync() => Note((await cells.GetAsync<LogState>(StateKey)).Value);

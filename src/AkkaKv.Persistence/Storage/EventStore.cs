@@ -23,7 +23,7 @@ internal sealed class EventStore : IEventStore
 
     public async Task<bool> AppendAsync(Change append)
     {
-        append.Identify();
+        append.Identify(_bucket);
         CommitOutcome outcome = await _commits.CommitAsync(append);
         return outcome == CommitOutcome.Overtaken ? await this.HasStoredAsync(append, _stopping) : outcome == CommitOutcome.Committed;
     }

@@ -32,10 +32,10 @@ internal sealed class LogSealedException(LogEntry? seal) : IOException("The jour
 internal static class EventStoreExtensions
 {
     /// <summary>Gives an append its id, which it keeps when it continues in another layout.</summary>
-    public static void Identify(this Change append)
+    public static void Identify(this Change append, JournalBucket bucket)
     {
         if (append.AppendId == 0)
-            append.AppendId = JournalBucket.NewId();
+            append.AppendId = bucket.NewId();
         if (append.Events is [.., var last])
             last.AppendId = append.AppendId;
     }

@@ -30,6 +30,9 @@ internal sealed class JournalBucket(IStrongStore store, string bucket, TimeProvi
 
     public string Name => bucket;
 
+    /// <summary>The source of ids. A simulation has a seeded one.</summary>
+    public Random Random { get; init; } = Random.Shared;
+
     public RestoreGuard Guard => LazyInitializer.EnsureInitialized(ref field, () => new RestoreGuard(this));
 
     public ChangeFeed Changes => LazyInitializer.EnsureInitialized(ref field, () => new ChangeFeed(this, store as IKeyWatcher));
@@ -58,13 +61,15 @@ internal sealed class JournalBucket(IStrongStore store, string bucket, TimeProvi
             $"A journal needs values of at least {ValueBytesMin} bytes; found {limits.ValueBytesMax}. Raise Limits:ValueBytesMax, "
                 + "or akka.remote.dot-netty.tcp.maximum-frame-size where Akka.Remote carries the requests.");
 
-    public static ulong NewId() => (ulong)Random.Shared.NextInt64(1, long.MaxValue);
+    public ulong NewId() => (ulong)Random.NextInt64(1, long.MaxValue);
 
     public static Task ForEachAsync<T>(IEnumerable<T> items, Func<T, Task> action) => Parallel.ForEachAsync(
         items, new ParallelOptions { MaxDegreeOfParallelism = Parallelism }, (item, _) => new ValueTask(action(item)));
 
     public static bool IsFull(Exception failure) =>
         failure.GetBaseException() is AkkaKvException { Error.Code: KvErrorCode.InsufficientStorage };
+
+    public void WarnNow(string text) => warn(text);
 
     /// <summary>Logs a warning, unless one was logged recently.</summary>
     public void Warn(string text)

@@ -59,7 +59,7 @@ internal sealed class SnapshotStorage(JournalBucket bucket)
         {
             if (index.Upload is { } abandoned)
                 index.Garbage.Add(abandoned);
-            index.Upload = new SnapshotInfo { SequenceNr = sequenceNr, Ticks = ticks, Parts = parts, UploadId = JournalBucket.NewId() };
+            index.Upload = new SnapshotInfo { SequenceNr = sequenceNr, Ticks = ticks, Parts = parts, UploadId = bucket.NewId() };
 
             // Most snapshots have one part, and then need only one partition.
             while (Placement.RangeOf(bucket.Name, KeyOf(key, index.Upload, 0)) != range)

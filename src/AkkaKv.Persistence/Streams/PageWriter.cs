@@ -11,10 +11,10 @@ namespace AkkaKv.Persistence.Streams;
 internal sealed class PageWriter(CellStore cells, PageReader reader, LayoutOptions options)
 {
     /// <summary>Prepares a new head, or one of layout 1, for pages.</summary>
-    public static void Identify(StreamHead head)
+    public static void Identify(StreamHead head, CellStore cells)
     {
         if (head.Id == 0)
-            (head.Id, head.OldPages, head.OldHighest) = (JournalBucket.NewId(), head.Pages, head.Highest);
+            (head.Id, head.OldPages, head.OldHighest) = (cells.Bucket.NewId(), head.Pages, head.Highest);
     }
 
     /// <summary>Appends to a stream that is ordered by offsets. It skips the events that the stream has had.</summary>
@@ -47,7 +47,7 @@ internal sealed class PageWriter(CellStore cells, PageReader reader, LayoutOptio
             }
         }
 
-        Identify(head);
+        Identify(head, cells);
         bool isComplete = !Reaches(open, tailBytes);
         head.Tail.Clear();
         head.Tail.AddRange(open.TakeWhile(one => isComplete || one.PositionIn(stream) <= head.Highest));

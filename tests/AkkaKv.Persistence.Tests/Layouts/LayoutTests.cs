@@ -60,6 +60,7 @@ public sealed class LayoutTests : IDisposable
     [InlineData("index")]
     [InlineData("tags/t")]
     [InlineData("writers")]
+    [InlineData("order")]
     [InlineData("events/stuck")]
     public async Task Appends_continue_for_many_laps_of_a_log_without_this_key(string key)
     {
@@ -163,6 +164,17 @@ public sealed class LayoutTests : IDisposable
         (new LayoutOptions().Logs, new LayoutOptions().Slots).ShouldBe((64, 256));
         foreach (string stream in (string[])["events/a", "tags/t", "all"])
             (await ReadAsync(_rig.Open(), stream)).ShouldBe([.. Enumerable.Range(1, 40).Select(number => $"a {number} x")]);
+    }
+
+    [Fact]
+    public async Task A_stored_round_is_continued_in_the_fields_of_an_entry_that_an_older_package_ignores()
+    {
+        _rig.Store.Keys["order"] = new StepResult(long.MaxValue) { Value = Convert.FromHexString("01" + "0805" + "110700000000000000" + "1802") };
+
+        await FillAsync(_rig.Open(options: Untimed with { ActiveLogs = 1 }), "a", 1);
+
+        Cell entry = (await _rig.Store.Connect().GetAsync<Cell>(_rig.KeysWith("logs/0/1.").Single(), default)).Value;
+        Convert.ToHexString(entry.Content.Span).ShouldEndWith("380B" + "4003");
     }
 
     public void Dispose() => _rig.Dispose();
