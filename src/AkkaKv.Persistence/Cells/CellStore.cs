@@ -60,6 +60,7 @@ internal sealed class CellStore(JournalBucket bucket, string placedFor, Cancella
     public async Task<(bool Succeeded, Stored<T> Current)> SwapAsync<T>(CellVersion old, T value, SwapMode mode = SwapMode.Normal)
         where T : IMessage, new()
     {
+        Stages.RequireValid(old.Key, value);
         (string key, ulong expected, ByteString content) = (old.Key, old.Revision, value.ToByteString());
         var cell = new Cell { Revision = bucket.NewId() };
         Versioned<Cell> found = new(new Cell(), 0);

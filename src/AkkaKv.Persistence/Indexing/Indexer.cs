@@ -103,7 +103,7 @@ internal sealed class Indexer
         Stored<IndexState> stored = await _cells.GetAsync<IndexState>(Key);
         while (!Reaches(Note(stored.Value), targets))
         {
-            if (stored.Value.Plan.Count > 0)
+            if (stored.Value.Stage() == IndexStage.Planned)
             {
                 stored = await AwaitPlanAsync(stored);
                 continue;
@@ -136,6 +136,8 @@ internal sealed class Indexer
 
     private async Task<Stored<IndexState>> TryPlanAsync(Stored<IndexState> stored, UnindexedEntries[] next, long[] targets)
     {
+        Invariant.Require(stored.Value.Stage() == IndexStage.Idle, "a plan follows a finished one", stored.Value);
+
         // The floor keeps the offsets after a restore above those that it has taken back, also after a second migration.
         long micros = (_cells.Bucket.Clock.GetUtcNow() - DateTimeOffset.UnixEpoch).Ticks / TimeSpan.TicksPerMicrosecond;
         var planned = new IndexState(stored.Value)
@@ -174,6 +176,8 @@ internal sealed class Indexer
     private async Task<Stored<IndexState>> FinishAsync(Stored<IndexState> stored, UnindexedEntries[] next)
     {
         (IndexState state, int[] taken) = (stored.Value, new int[_logs.Length]);
+        Invariant.Require(state.Stage() == IndexStage.Planned, "offsets follow from a stored plan", state);
+        Invariant.Require(state.Offset >= FirstOffset, "offsets are above those of layout 1", (state.Offset, FirstOffset));
         var streams = new Dictionary<string, List<StoredEvent>>();
         long offset = state.Offset;
         foreach (Change change in state.Plan.SelectMany(log => next[log].Entries[taken[log]++].Changes))

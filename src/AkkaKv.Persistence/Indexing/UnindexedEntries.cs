@@ -41,6 +41,7 @@ internal sealed class UnindexedEntries(AppendLog log, long cursor)
 
         bool Take(BacklogEntry entry)
         {
+            Invariant.Require(entry.Value.Number == Last + 1, "the indexer skips no entry", (log.Number, Last, entry.Value.Number));
             Entries.Add(entry.Value);
             log.Sequencer.Observe(entry.Value);
             _bytes += entry.Bytes;

@@ -69,6 +69,7 @@ internal sealed class ActorStreams(CellStore cells, Checkpointer[] logs, LogAssi
                 end = await TryClaimAsync(stream, actor);
             }
 
+            Invariant.Require(change.Highest == 0 || change.Lowest > end.Highest, "an append has new numbers", (stream, change.Lowest));
             await logs[end.Log].AdmitAsync(stream);
             (change.Claim, change.After, change.IsFirst) = (end.Claim, end.After, end.IsNew);
             if (await logs[end.Log].Log.CommitAsync(change, end.Known) is > 0 and var entry)
@@ -93,7 +94,7 @@ internal sealed class ActorStreams(CellStore cells, Checkpointer[] logs, LogAssi
     // Null if the change may follow this head.
     private async Task<CommitOutcome?> OutcomeOfAsync(Change change, StreamHead head)
     {
-        if (head.IsErasing)
+        if (head.Stage() == ActorStage.Erasing)
             throw Erasing(change.Stream);
         if (change.Highest == 0)
             return head.Applied > 0 ? CommitOutcome.Committed : null;
@@ -115,7 +116,7 @@ internal sealed class ActorStreams(CellStore cells, Checkpointer[] logs, LogAssi
         if (Interlocked.Increment(ref _loadedEnds) % CachedEndsMax == 0)
             _ends.Clear();
         int log = assignment.LogOf(stream);
-        if (actor.Head.Claim != 0 && actor.Head.Log == log)
+        if (actor.Head.Stage() == ActorStage.Claimed && actor.Head.Log == log)
             return End.Of(actor.Head, actor.Known);
         Task<Backlog> probe = logs[log].Log.ReadAsync();
         if (!await probe.EndsWithinAsync(options.Patience, cells.Bucket.Clock))
@@ -126,7 +127,7 @@ internal sealed class ActorStreams(CellStore cells, Checkpointer[] logs, LogAssi
 
         long known = (await probe).Last;
         (StreamHead head, CellVersion cell) = await ReleaseAsync(stream, actor.Stored);
-        if (head.Claim != 0 || head.IsErasing || head.Highest != actor.Head.Highest)
+        if (head.Stage() != ActorStage.Unclaimed || head.Highest != actor.Head.Highest)
             return null;
         PageWriter.Identify(head, cells);
         (head.Log, head.Claim) = (log, cells.Bucket.NewId());

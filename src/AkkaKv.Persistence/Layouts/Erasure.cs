@@ -18,13 +18,16 @@ internal sealed class Erasure(MultiLogStore store, SnapshotStorage snapshots, Ca
 
     public async Task RunAsync(IEnumerable<string> streams)
     {
+        // 1. Mark: the entities can add nothing, and lose their own events and snapshots.
         await JournalBucket.ForEachAsync(streams, MarkAsync);
         if (_marked.IsEmpty)
             return;
+
+        // 2. Drain: their events leave the logs, and have offsets up to the last one.
         await JournalBucket.ForEachAsync(store.Logs, static log => log.DrainAsync());
         long to = await store.Indexer.LastOffsetAsync();
 
-        // An id has a lower offset than its events, and is removed after them.
+        // 3. Rewrite the streams of the queries. An id has a lower offset than its events, and is removed after them.
         var ids = store.QueryAsync(StreamNames.Ids, 0, to, refresh: null, cancellation);
         if (await ids.FirstOrDefaultAsync(Matches, cancellation) is { Offset: var from })
         {
@@ -36,6 +39,7 @@ internal sealed class Erasure(MultiLogStore store, SnapshotStorage snapshots, Ca
             await store.Remover.EraseAsync(StreamNames.Ids, from, Matches);
         }
 
+        // 4. Drop: the ids may be used again.
         await JournalBucket.ForEachAsync(_marked, entity => DropAsync(StreamNames.Of(StreamNames.Events, entity.Key), entity.Value));
 
         bool Matches(StoredEvent stored) => stored.Offset <= to && _marked.ContainsKey(stored.PersistenceId);
@@ -52,7 +56,7 @@ internal sealed class Erasure(MultiLogStore store, SnapshotStorage snapshots, Ca
         Stored<StreamHead> stored = await store.Cells.ReadAsync<StreamHead>(stream, cancellation);
         while ((stored = await store.Actors.ReleaseAsync(stream, stored)) is { Exists: true, Value: { IsErasing: false } head })
         {
-            if (head.Claim != 0)
+            if (head.Stage() == ActorStage.Claimed)
                 continue;
             PageWriter.Identify(head, store.Cells);
             head.IsErasing = true;

@@ -5,11 +5,30 @@ using AkkaKv.Persistence.Storage;
 
 namespace AkkaKv.Persistence.Layouts;
 
+/// <summary>What one process knows of its journal's layout. It only advances, and may skip stages.</summary>
+internal enum MigrationStage
+{
+    Unread,
+
+    /// <summary>No copy of a seal was found. The journal has layout 1, or is empty.</summary>
+    Unsealed,
+
+    /// <summary>Layout 1 has entries, so writes use it until they meet a seal.</summary>
+    WritingFirstLayout,
+
+    /// <summary>The streams have all entries of layout 1, and all calls use layout 2.</summary>
+    Sealed,
+
+    /// <summary>The old log has no events any more, and the query of all events lists them.</summary>
+    Finished,
+}
+
 /// <summary>Finds a journal's layout, and migrates it. Any process may finish what another has begun. See ADR 115.</summary>
 internal sealed class LayoutSwitch
 {
     private const string DoneKey = "layout/done";
 
+    private readonly Lock _gate = new();
     private readonly JournalBucket _bucket;
     private readonly JournalLayout _first;
     private readonly LayoutOptions _options;
@@ -20,8 +39,7 @@ internal sealed class LayoutSwitch
     private readonly SharedJob _finishing;
     private EventStore? _old;
     private MultiLogStore? _new;
-    private bool _writesOld;
-    private bool _isDone;
+    private volatile MigrationStage _stage;
 
     public LayoutSwitch(JournalBucket bucket, JournalLayout first, LayoutOptions options, CancellationToken stopping)
     {
@@ -36,7 +54,7 @@ internal sealed class LayoutSwitch
     /// <summary>Layout 1 may have been sealed since, which its calls report.</summary>
     public async ValueTask<IEventStore> ForReadAsync(CancellationToken cancellation)
     {
-        if (_new is null && _old is null)
+        if (_stage == MigrationStage.Unread)
             await _opening.JoinAsync().WaitAsync(cancellation);
         return (IEventStore?)_new ?? _old!;
     }
@@ -44,7 +62,7 @@ internal sealed class LayoutSwitch
     /// <summary>Gives an empty journal layout 2.</summary>
     public async ValueTask<IEventStore> ForWriteAsync(CancellationToken cancellation)
     {
-        if (await ForReadAsync(cancellation) is EventStore && !_writesOld)
+        if (await ForReadAsync(cancellation) is EventStore && _stage == MigrationStage.Unsealed)
             await _preparing.JoinAsync().WaitAsync(cancellation);
         return await ForReadAsync(cancellation);
     }
@@ -52,7 +70,7 @@ internal sealed class LayoutSwitch
     /// <summary>Seals layout 1, or follows its seal.</summary>
     public async Task<MultiLogStore> SwitchAsync(CancellationToken cancellation)
     {
-        if (_new is null)
+        if (_stage < MigrationStage.Sealed)
             await _sealing.JoinAsync().WaitAsync(cancellation);
         return _new!;
     }
@@ -81,7 +99,7 @@ internal sealed class LayoutSwitch
     public async Task<MultiLogStore> MigrateAsync(CancellationToken cancellation)
     {
         MultiLogStore store = await SwitchAsync(cancellation);
-        if (!_isDone)
+        if (_stage < MigrationStage.Finished)
             await _finishing.JoinAsync().WaitAsync(cancellation);
         return store;
     }
@@ -90,7 +108,19 @@ internal sealed class LayoutSwitch
 
     private CommitLog OldLog() => new(_bucket, new StreamStore(_bucket, _first.PageBytes), _first.Slots, _stopping);
 
-    private void Use(LogEntry seal) => Interlocked.CompareExchange(ref _new, new MultiLogStore(_bucket, seal, _options, _stopping), null);
+    private void Use(LogEntry seal)
+    {
+        Interlocked.CompareExchange(ref _new, new MultiLogStore(_bucket, seal, _options, _stopping), null);
+        Invariant.Require(_new.Seal.Number == seal.Number, "a journal has one seal", (_new.Seal.Number, seal.Number));
+        Become(MigrationStage.Sealed);
+    }
+
+    private void Become(MigrationStage stage)
+    {
+        Invariant.Require(stage >= MigrationStage.Sealed ? _new is not null : _old is not null, "a stage has its layout", stage);
+        lock (_gate)
+            _stage = stage > _stage ? stage : _stage;
+    }
 
     private async Task OpenAsync()
     {
@@ -99,6 +129,7 @@ internal sealed class LayoutSwitch
         if (seal.Version == 0)
         {
             _old ??= new EventStore(_bucket, _first, _stopping);
+            Become(MigrationStage.Unsealed);
             return;
         }
 
@@ -121,9 +152,12 @@ internal sealed class LayoutSwitch
             seal = await OldLog().SealAsync(onlyIfEmpty);
         }
 
-        _writesOld = seal is null;
         if (seal is null)
+        {
+            Become(MigrationStage.WritingFirstLayout);
             return;
+        }
+
         await JournalBucket.ForEachAsync(
             Enumerable.Range(0, JournalMarker.Copies), copy => _bucket.SwapAsync(KeyOf(copy), 0, seal, _stopping));
         Use(seal);
@@ -139,6 +173,6 @@ internal sealed class LayoutSwitch
             await store.Cells.SwapAsync(done.Cell, done.Value);
         }
 
-        _isDone = true;
+        Become(MigrationStage.Finished);
     }
 }

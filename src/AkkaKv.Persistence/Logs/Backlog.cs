@@ -8,7 +8,11 @@ internal sealed record Backlog(long Checkpoint, ImmutableArray<BacklogEntry> Ent
 {
     public long Last => Checkpoint + Entries.Length;
 
-    public Backlog With(BacklogEntry entry) => new(Checkpoint, Entries.Add(entry), Bytes + entry.Bytes);
+    public Backlog With(BacklogEntry entry)
+    {
+        Invariant.Require(entry.Value.Number == Last + 1, "a backlog has no gap", (Last, entry.Value.Number));
+        return new(Checkpoint, Entries.Add(entry), Bytes + entry.Bytes);
+    }
 
     public Backlog After(long checkpoint)
     {

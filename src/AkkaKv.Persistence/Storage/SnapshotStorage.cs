@@ -105,7 +105,14 @@ internal sealed class SnapshotStorage(JournalBucket bucket)
         string key = bucket.KeyOf(Prefix, persistenceId);
         while (await bucket.GetAsync<SnapshotIndex>(key, cancellation) is ({ } index, > 0 and var version))
         {
-            await RemoveAsync(key, index.Saved.Concat(index.Garbage).Append(index.Upload).OfType<SnapshotInfo>(), cancellation);
+            // First, because a recovery takes a saved snapshot without its parts for damage.
+            if (Discard(index, [.. index.Saved]))
+            {
+                await bucket.SwapAsync(key, version, index, cancellation);
+                continue;
+            }
+
+            await RemoveAsync(key, index.Garbage.Append(index.Upload).OfType<SnapshotInfo>(), cancellation);
             await bucket.DeleteAsync(key, version, cancellation);
         }
     }

@@ -47,6 +47,8 @@ internal sealed class PageRemover(CellStore cells, PageReader reader, PageWriter
     public async Task DropAsync(Stored<StreamHead> stored)
     {
         (string stream, StreamHead head) = (stored.Cell.Key, stored.Value);
+        Invariant.Require(head.Stage() == ActorStage.Erasing, "only a marked head is dropped", stream);
+        Invariant.Require(head.DeletedTo >= head.Highest, "a head is dropped after its events", (stream, head.DeletedTo, head.Highest));
         IEnumerable<string> chunks = Enumerable.Range(0, head.ChunkKeys + 1).Select(number => reader.ChunkKey(stream, head, number));
         await JournalBucket.ForEachAsync(chunks.Append(reader.PageKey(stream, head, head.Pages)), cells.DeleteAsync);
         await cells.Bucket.DeleteAsync(stream, stored.Cell.Version, cells.Stopping);

@@ -78,6 +78,7 @@ internal sealed class PageWriter(CellStore cells, PageReader reader, LayoutOptio
             open.InsertRange(0, merged.SelectMany(static chunk => chunk.Events));
         }
 
+        Stages.RequireAscending(stream, after: 0, open);
         int count = open.FindIndex(stored => (room -= stored.CalculateSize()) <= 0) is >= 0 and var last ? last + 1 : open.Count;
         string key = isChunk ? reader.ChunkKey(stream, head, head.Chunks) : reader.PageKey(stream, head, head.Pages);
         if (head.Chunks == 0)

@@ -30,6 +30,7 @@ public sealed class ErasureTests
 
             crash = await Record.ExceptionAsync(() => EraseAsync(rig.OpenCrashing(writes), "secret"));
             crash?.GetBaseException().ShouldBeOfType<EndOfStreamException>();
+            (await new SnapshotStorage(rig.Store.Connect()).LoadAsync("secret", _ => true, default))?.Payload.ShouldBe(PayloadOf("secret"));
             await EraseAsync(journal, "secret");
 
             rig.KeysWith("secret").ShouldBeEmpty($"after {writes} writes");
