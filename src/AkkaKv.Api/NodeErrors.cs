@@ -63,6 +63,9 @@ public static class NodeErrors
     public static KvError HasLeft() => new(
         KvErrorCode.NotReady, "The node is leaving the cluster, or has left it. Nothing was sent. Ask a member.", Retryable: true);
 
+    internal static KvError OutdatedDirectory() => new(
+        KvErrorCode.NotReady, "The node's data directory is an old copy. Nothing was sent. Ask another member.", Retryable: true);
+
     /// <summary>The node has not been in the ring since its start.</summary>
     public static KvError NotMemberYet() => new(
         KvErrorCode.NotReady,

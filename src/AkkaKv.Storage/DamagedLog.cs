@@ -51,6 +51,6 @@ public static class DamagedLog
         }
     }
 
-    private static bool IsOfStore(string name) => name is Manifest.FileName or SyncedMark.FileName
+    internal static bool IsOfStore(string name) => name is Manifest.FileName or SyncedMark.FileName
         || LogFileName.TryParse(name, out _) || name.EndsWith(IndexHeader.Extension, StringComparison.Ordinal);
 }

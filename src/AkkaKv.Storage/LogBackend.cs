@@ -19,6 +19,8 @@ internal sealed class LogBackend(
 
     public bool IsReadOnly => committer.Fault is not null;
 
+    public long RecordsWritten => committer.Records;
+
     public bool TakesPatches => true;
 
     public bool HasSpace(bool freesSpace) => space.Accepts(freesSpace);

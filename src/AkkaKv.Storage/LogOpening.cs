@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.Text;
 using AkkaKv.Core.AntiEntropy;
+using AkkaKv.Core.Directories;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Recovery;
 using AkkaKv.Core.Replica;
@@ -111,7 +112,8 @@ internal sealed class LogOpening : IDisposable
         _loader.Finish(_options.Partitions);
         if (keys is not null)
             manifest = BeginEncrypting(manifest, keys, segments);
-        string? renewedBecause = ReasonToRenew();
+        DirectoryRecord? kept = KeptRecord();
+        string? renewedBecause = kept is null ? ReasonToRenew() : "the data directory has gone back in time, and lacks newer writes";
         if (renewedBecause is not null)
         {
             manifest = manifest with { WriterId = DrawId() };
@@ -119,18 +121,20 @@ internal sealed class LogOpening : IDisposable
         }
 
         bool hasVoted = _facts.TryRead(RecoveryActor.FactName, out ReadOnlyMemory<byte> caughtUp);
-        bool mayLackVotes = hasVoted && OriginFile.IsCopied(_disk);
+        bool mayLackVotes = kept is not null || (hasVoted && OriginFile.IsCopied(_disk));
         var engine = new LogEngine(_disk, _options.SegmentBytes, segments, tail);
         var session = new SessionRecord(manifest.WriterId, _options.Time.GetUtcNow().ToUnixTimeMilliseconds(), _options.Durability);
         engine.Append(RecordType.Opened, default, session.ToBytes());
         if (_options.RenewWriter)
             RenewVoter(engine);
-        if (hasVoted && renewedBecause is not null)
+        if (mayLackVotes || (hasVoted && renewedBecause is not null))
             NoteLoss(engine, mayLackVotes ? Completeness.Refilling : Completeness.Doubtful);
         if (mayLackVotes)
             AppendFact(engine, RecoveryActor.FactName, []);
         else if (hasVoted && renewedBecause is not null)
             AppendFact(engine, RecoveryActor.FactName, RecoveryActor.AfterUnsyncedWrites(caughtUp.Span));
+        if (kept is not null)
+            AppendFact(engine, DirectoryRecord.FactName, DirectoryCodec.Encode(kept with { Stage = DirectoryStage.CatchingUp }).ToArray());
         ulong sinceCrash = CountCrash(engine);
         engine.Sync();
         OriginFile.Renew(_disk);
@@ -148,6 +152,9 @@ internal sealed class LogOpening : IDisposable
             Encryption = keys is null ? null : new StoreEncryption(_disk, manifest, keys, _options.Encryption!),
         };
     }
+
+    private DirectoryRecord? KeptRecord() => _facts.TryRead(DirectoryRecord.FactName, out ReadOnlyMemory<byte> stored)
+        && DirectoryCodec.DecodeRecord(stored) is { Stage: DirectoryStage.ToKeep } record ? record : null;
 
     // Before the log is read, so that a missing key is never taken for damage and the refusal changes nothing.
     private void RequireKeys(Manifest manifest, KeyRing? keys)

@@ -12,6 +12,6 @@ public static class StoreFiles
     public static IReadOnlyList<string> Names { get; } =
     [
         LocalDisk.LockName, Manifest.FileName, OriginFile.FileName, SyncedMark.FileName, DamagedLog.FolderName,
-        "segment-*", "compacted-*", BacklogFile.NamePrefix + "*", "*" + WholeFile.UnfinishedExtension,
+        OutdatedLog.FolderPrefix + "*", "segment-*", "compacted-*", BacklogFile.NamePrefix + "*", "*" + WholeFile.UnfinishedExtension,
     ];
 }

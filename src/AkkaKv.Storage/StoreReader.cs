@@ -25,6 +25,8 @@ internal sealed class StoreReader(
 
     public bool IsReadOnly => backend.IsReadOnly;
 
+    public long RecordsWritten => backend.RecordsWritten;
+
     public bool HasPages => index.Of(StoreSpace.Pages).Count > 0;
 
     public StoreOutcome Read(StoreKey key, StoreSpace space, out ReadOnlyMemory<byte> stored)

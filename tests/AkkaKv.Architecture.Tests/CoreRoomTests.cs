@@ -34,6 +34,7 @@ public sealed class CoreRoomTests
         ["Legacy"] = [],
         ["Watching"] = ["Legacy", "Topology", "Membership", "Ring"],
         ["Ids"] = [],
+        ["Directories"] = ["Recovery", "AntiEntropy", "Replica", "Topology", "Ids", "Membership", "Ring"],
         ["Buckets"] = ["Gateway", "Coordination", "Replica", "Topology", "Membership", "Ring"],
         ["Expiry"] = ["Gateway", "Coordination", "Reaping", "Replica", "Registers", "Ring"],
         ["Coordination"] = ["Operations", "Pages", "Replica", "Ring", "Structures", "Trees", "Versions", "Hints"],
@@ -42,7 +43,7 @@ public sealed class CoreRoomTests
         ["Ordering"] =
             ["Holds", "Pages", "Gateway", "Operations", "Coordination", "Hints", "Replica", "Registers", "Trees", "Structures", "Versions", "Membership", "Ring"],
         ["Gateway"] = ["Replica", "Holds", "Operations", "Registers", "Coordination", "Ring", "Membership", "Versions", "Hints", "AntiEntropy", "Reaping", "Topology"],
-        ["Node"] = ["Transactions", "Pages", "Buckets", "Expiry", "Registers", "Watching", "Runs", "Ordering", "Recovery", "Versions", "Agreement", "Ring", "Membership", "Topology", "Transfer", "Trees", "Replica", "Hints", "AntiEntropy", "Reaping", "Ids", "Coordination", "Gateway"],
+        ["Node"] = ["Directories", "Transactions", "Pages", "Buckets", "Expiry", "Registers", "Watching", "Runs", "Ordering", "Recovery", "Versions", "Agreement", "Ring", "Membership", "Topology", "Transfer", "Trees", "Replica", "Hints", "AntiEntropy", "Reaping", "Ids", "Coordination", "Gateway"],
     };
 
     private static readonly string[] BannedTypes =

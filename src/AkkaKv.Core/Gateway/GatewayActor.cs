@@ -71,6 +71,7 @@ public sealed class GatewayActor(GatewayOptions options) : Actor
             case GatewayPlacementRequest placement: OnPlacement(context, placement); break;
             case RingChanged changed: _adoption.Adopt(context, changed.Ring); _options = _options.With(Ring.Buckets); break;
             case RingNewer newer: _adoption.OnNewer(context, newer); break;
+            case DirectoryOutdated: _adoption.IsOutdated = true; break;
             case RemovalChanged removal: _adoption.IsRemoved = removal.IsRemoved; break;
             case CatchUpDue: _adoption.OnCatchUpDue(context); break;
             case ReachabilityChanged changed: _reachability = changed.Snapshot; break;
@@ -204,7 +205,7 @@ public sealed class GatewayActor(GatewayOptions options) : Actor
     // A command that runs alone gets the error that applies to it.
     private void OnRun(IActorContext context, GatewayRunRequest run)
     {
-        if (_runs?.Fits(run, Ring) is not true || _adoption.IsRemoved)
+        if (_runs?.Fits(run, Ring) is not true || _adoption.IsRemoved || _adoption.IsOutdated)
             _runs = TryResolve(run, out _, out var own, out _) ? new(run.Bucket, run.Options, Ring, own, OrderOf(run, own), _seal) : null;
         if (_adoption.UnderWay >= _options.RequestsMax || _runs is null or { Policy.Writes: OrderNeed.None } || !Ring.HasPrimaries)
         {

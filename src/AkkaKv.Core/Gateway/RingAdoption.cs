@@ -36,12 +36,16 @@ internal sealed class RingAdoption(int waitersMax)
     /// <inheritdoc cref="RemovalChanged"/>
     public bool IsRemoved { get; set; }
 
+    /// <inheritdoc cref="DirectoryOutdated"/>
+    public bool IsOutdated { get; set; }
+
     /// <summary>Why this node takes no request; null when it does.</summary>
     /// <remarks>
     /// The members connect to a node once its join is staged, and it then forwards like a member that owns nothing. No change waits for
     /// its requests before its commit, but the replicas refuse those of an older ring.
     /// </remarks>
-    public KvError? RefusalOf(IReadOnlySet<NodeId> reachable) => IsMember && !IsRemoved ? null
+    public KvError? RefusalOf(IReadOnlySet<NodeId> reachable) => IsOutdated ? NodeErrors.OutdatedDirectory()
+        : IsMember && !IsRemoved ? null
         : WasMember ? NodeErrors.HasLeft()
         : ReachesMember(reachable) ? null : NodeErrors.NotMemberYet();
 

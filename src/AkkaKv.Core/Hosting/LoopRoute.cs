@@ -26,5 +26,6 @@ public static class LoopRoute
     /// once, on a change. They are rare, and nothing would send them again if a full inbox dropped them.
     /// </summary>
     public static bool IsControl(ActorRole role) =>
-        role is ActorRole.Membership or ActorRole.RingManager or ActorRole.Topology or ActorRole.Agreement or ActorRole.Recovery;
+        role is ActorRole.Membership or ActorRole.RingManager or ActorRole.Topology or ActorRole.Agreement or ActorRole.Recovery
+            or ActorRole.Directories;
 }

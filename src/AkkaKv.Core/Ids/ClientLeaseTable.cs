@@ -37,6 +37,19 @@ public sealed class ClientLeaseTable
             FloorMillis = Math.Max(FloorMillis, AfterLoss(floors.Millis, leaseMillis).FloorMillis);
     }
 
+    /// <summary>Makes the table safe although it may be an older copy, whose newer ones were lost before this time.</summary>
+    public void FollowLoss(long lossMillis, long leaseMillis)
+    {
+        long floor = AfterLoss(lossMillis, leaseMillis).FloorMillis;
+        if (floor <= FloorMillis)
+            return;
+        FloorMillis = floor;
+
+        // A lease that seems to have ended by then may have gone to another holder, so it cannot be extended.
+        foreach (Slot doubtful in _slots.Values.Where(slot => slot.UntilMillis <= lossMillis + SkewMillisMax).ToArray())
+            _slots[doubtful.Worker] = doubtful with { Holder = Guid.Empty };
+    }
+
     /// <summary>The most numbers whose table fits into a value.</summary>
     public static int CountMaxIn(int valueBytes) => (valueBytes / SlotBytesMax) - 1;
 

@@ -1,7 +1,15 @@
+using AkkaKv.Api.Reasons;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Ids;
 
 namespace AkkaKv.Core.Ids;
+
+/// <summary>The schemes that count. The numbers are stored, and travel between nodes.</summary>
+public enum CounterKind : byte
+{
+    Tickets = 0,
+    Increment = 1,
+}
 
 /// <summary>The settings of one counter.</summary>
 /// <param name="FactName">The name of its durable fact.</param>
@@ -24,15 +32,29 @@ public sealed record CounterOptions(string FactName, long Step, long Index, long
     /// <summary>One of n that increment.</summary>
     public static CounterOptions Increment(IdOptions ids) =>
         new(IncrementFact, ids.IncrementNodes, ids.IncrementIndex, ids.IncrementFrom, "Ids:IncrementFrom");
+
+    internal CounterKind Kind => FactName == TicketsFact ? CounterKind.Tickets : CounterKind.Increment;
+
+    internal static string FactOf(CounterKind kind) => kind == CounterKind.Tickets ? TicketsFact : IncrementFact;
+
+    /// <returns>Null when the node has no counter of this kind.</returns>
+    internal static CounterOptions? Of(IdOptions ids, NodeId node, CounterKind kind) => kind switch
+    {
+        CounterKind.Tickets when ids.TicketNodes.ToList().IndexOf(node) is >= 0 and var index => Tickets(ids, index),
+        CounterKind.Increment when ids.IncrementNodes > 0 => Increment(ids),
+        _ => null,
+    };
 }
 
-/// <summary>Issues the numbers of a counter in blocks; every number lies below a durable bound.</summary>
+/// <summary>Issues the numbers of a counter in blocks; every number lies below a durable bound, and below its ceiling.</summary>
 public sealed class CounterActor : Actor, IIdRules
 {
     private readonly CounterOptions _counter;
     private readonly IdOptions _options;
     private readonly StepCounter _numbers;
     private readonly IdQueue _queue;
+    private CeilingChanged _allowed;
+    private long _announced;
 
     public CounterActor(CounterOptions counter, IdOptions options)
     {
@@ -41,6 +63,7 @@ public sealed class CounterActor : Actor, IIdRules
         _options = options;
         _numbers = new StepCounter(counter.Step, counter.Index, Math.Max(counter.From, options.Floors.Counter));
         _queue = new IdQueue(this, options, counter.FactName);
+        _allowed = new CeilingChanged(From: 0, options.HasCeilings ? 0 : long.MaxValue, Obstacle: null);
     }
 
     string IIdRules.FactText => IdErrors.Counter;
@@ -53,10 +76,16 @@ public sealed class CounterActor : Actor, IIdRules
 
     public override void Receive(IActorContext context, Message message)
     {
-        if (message is FloorsRaised raised)
-            _numbers.SkipTo(raised.Floors.Counter);
-        else if (!_queue.TryReceive(context, message))
-            throw new InvariantException($"A counter has no use for {message.GetType().Name}");
+        switch (message)
+        {
+            case FloorsRaised raised: _numbers.SkipTo(raised.Floors.Counter); break;
+            case CeilingChanged changed: OnCeiling(context, changed); break;
+            case var _ when _queue.TryReceive(context, message): break;
+            default: throw new InvariantException($"A counter has no use for {message.GetType().Name}");
+        }
+
+        if (message is FloorsRaised or FactReadResponse or FactWriteResponse)
+            Announce(context);
     }
 
     IdRefusal? IIdRules.StartBeyond(ReadOnlyMemory<byte> fact)
@@ -74,10 +103,20 @@ public sealed class CounterActor : Actor, IIdRules
 
     void IIdRules.Raise(long bound) => _numbers.Raise(bound);
 
-    IdRefusal IIdRules.WhyLate() => IdErrors.Slow(((IIdRules)this).FactText);
+    IdRefusal IIdRules.WhyLate() => _queue.IsWaitingForStore
+        ? IdErrors.Slow(IdErrors.Counter)
+        : new(IdRefusalKind.Grant, CounterReasons.NotStored, IsRetryable: true);
 
     bool IIdRules.TryServe(IActorContext context, PendingRequest oldest)
     {
+        if (_numbers.BoundFor(oldest.Left) > _allowed.Ceiling)
+        {
+            Announce(context);
+            if (_allowed.Obstacle is { } obstacle)
+                _queue.RefuseAll(context, obstacle);
+            return false;
+        }
+
         if (!_numbers.TryTake(oldest.Left, out IdRange range))
         {
             Reserve(context, oldest.Left);
@@ -88,6 +127,19 @@ public sealed class CounterActor : Actor, IIdRules
         if (_numbers.Reserved < _options.CounterBlock / 2)
             Reserve(context, 0);
         return true;
+    }
+
+    private void OnCeiling(IActorContext context, CeilingChanged changed)
+    {
+        _allowed = changed;
+        _numbers.SkipTo(changed.From);
+        _queue.Serve(context);
+    }
+
+    private void Announce(IActorContext context)
+    {
+        if (_options.HasCeilings && _numbers.BoundFor(0) is { } next && next > _announced)
+            context.Send(new Address(context.Self.Node, ActorRole.Directories, 0), new CounterAdvanced(_counter.Kind, _announced = next));
     }
 
     private IdRefusal Moved(CounterMark mark) => IdErrors.CounterMoved(

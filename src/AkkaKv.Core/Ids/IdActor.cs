@@ -73,7 +73,7 @@ public sealed class IdActor : Actor, IIdRules
             case WorkerGrantResponse response: OnGrant(context, response); break;
             case GrantDue: OnGrantDue(context); break;
             case BatchDue: OnBatchDue(context); break;
-            case FloorsRaised raised: _floorMillis = raised.Floors.Millis; break;
+            case FloorsRaised raised: _floorMillis = Math.Max(_floorMillis, raised.Floors.Millis); break;
             case PeerClocksChanged changed: _clocks.Take(changed); break;
             case var _ when _queue.TryReceive(context, message): break;
             default: throw new InvariantException($"An id actor does not handle {message.GetType().Name}");

@@ -20,6 +20,8 @@ public static class IdAddresses
     /// <summary>The node's counter of the multi-master increment.</summary>
     public static Address Increment(NodeId node) => new(node, ActorRole.Ids, IncrementNumber);
 
+    internal static Address CounterOf(NodeId node, CounterKind kind) => kind == CounterKind.Tickets ? Tickets(node) : Increment(node);
+
     /// <summary>Takes the ticket requests of a node's own clients and forwards them to a ticket node.</summary>
     public static Address TicketGateway(NodeId node) => new(node, ActorRole.Ids, TicketGatewayNumber);
 

@@ -87,6 +87,15 @@ public sealed record IdOptions
     /// <summary>Numbers of a counter made durable at a time. Default 10,000: so many are skipped at most when a node restarts.</summary>
     public int CounterBlock { get; init; } = 10_000;
 
+    /// <summary>
+    /// How many numbers the ceiling that the members remember lies ahead of a counter. Default a billion: a node that is cut off has at
+    /// least half of them left, and one that has lost its disk skips them.
+    /// </summary>
+    public long CeilingAhead { get; init; } = 1_000_000_000;
+
+    /// <summary>The counters issue only the numbers of a <see cref="CeilingChanged"/>.</summary>
+    internal bool HasCeilings { get; init; }
+
     /// <summary>The floors of the configuration with which the node starts.</summary>
     internal NumberFloors Floors { get; init; } = NumberFloors.None;
 
@@ -106,6 +115,7 @@ public sealed record IdOptions
             "a node is one of those that increment",
             IncrementIndex);
         Invariant.Require(CounterBlock > 0, "a counter's block holds a number", CounterBlock);
+        Invariant.Require(CeilingAhead >= 4L * CounterBlock, "a ceiling is raised before a block reaches it", CeilingAhead);
         Invariant.Require(TicketsFrom > 0 && IncrementFrom > 0, "counters start above 0");
     }
 }

@@ -92,6 +92,9 @@ public enum ActorRole : byte
 
     /// <summary>Removes the keys of emptied buckets. Its number is the event loop.</summary>
     Purge = 38,
+
+    /// <summary>Remembers the marks of the members' data directories. Its number is always 0.</summary>
+    Directories = 43,
 }
 
 /// <summary>The destination of a message: a node and a path within it. Written <c>node-2/replica/17</c>.</summary>
@@ -109,6 +112,7 @@ public readonly record struct Address(NodeId Node, ActorRole Role, ulong Number)
         ActorRole.PeerCalls => "peer-calls",
         ActorRole.Pages => "pages",
         ActorRole.Recovery => "recovery",
+        ActorRole.Directories => "directories",
         ActorRole.Order => "order",
         ActorRole.Runs => "runs",
         ActorRole.Batches => "batches",

@@ -12,6 +12,9 @@ public interface IStoreReader : IRecordReader
     /// <summary>A write has failed, so the next opening may find records that the index lacks.</summary>
     bool IsReadOnly => false;
 
+    /// <summary>The records that this process has appended to the log, for all event loops; 0 without a log.</summary>
+    long RecordsWritten => 0;
+
     /// <summary>Reads a small object of a replica if that needs no wait.</summary>
     /// <param name="isUse">As <see cref="StoreReadRequest.IsUse"/>.</param>
     /// <param name="stored">Empty when there is none.</param>

@@ -47,5 +47,5 @@ public sealed record NumberFloors(ulong Round, long Counter, long Millis)
     }
 }
 
-/// <summary>The members have raised the floors. Sent to the node's actors that issue ids.</summary>
+/// <summary>Floors have risen. Sent to the node's actors that issue ids, versions or terms.</summary>
 public sealed record FloorsRaised(NumberFloors Floors) : Message;

@@ -15,15 +15,12 @@ internal static class IdPlans
             At(IdAddresses.Snowflake(self), () => new IdActor(ids with { GrantSource = IdAddresses.Grants(self) })),
             At(IdAddresses.TicketGateway(self), () => new TicketGatewayActor(ids)),
         };
-        for (int index = 0; index < ids.TicketNodes.Count; index++)
+        foreach (CounterKind kind in Enum.GetValues<CounterKind>())
         {
-            int own = index;
-            if (ids.TicketNodes[index] == self)
-                plans.Add(At(IdAddresses.Tickets(self), () => new CounterActor(CounterOptions.Tickets(ids, own), ids)));
+            if (CounterOptions.Of(ids, self, kind) is { } counter)
+                plans.Add(At(IdAddresses.CounterOf(self, kind), () => new CounterActor(counter, ids)));
         }
 
-        if (ids.IncrementNodes > 0)
-            plans.Add(At(IdAddresses.Increment(self), () => new CounterActor(CounterOptions.Increment(ids), ids)));
         return plans;
     }
 

@@ -3,6 +3,7 @@ using AkkaKv.Core.Agreement;
 using AkkaKv.Core.AntiEntropy;
 using AkkaKv.Core.Buckets;
 using AkkaKv.Core.Coordination;
+using AkkaKv.Core.Directories;
 using AkkaKv.Core.Expiry;
 using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Hints;
@@ -66,6 +67,12 @@ public sealed record NodeOptions(NodeId Self, RingTopology Topology, GatewayOpti
 
     /// <summary>Whether the node catches up after a loss of data, and votes on strong keys and ordered writes.</summary>
     public bool Votes { get; init; }
+
+    /// <summary>
+    /// Null leaves out the check of data directories, which needs <see cref="Votes"/>. With it the host must follow
+    /// <see cref="PeersAdmitted"/>, and report its connections to <see cref="ActorRole.Directories"/> instead of membership.
+    /// </summary>
+    public DirectoryOptions? Directories { get; init; }
 
     /// <summary><see cref="Gateway"/>, with what follows from the other options.</summary>
     public GatewayOptions CompleteGateway() => Gateway with
@@ -138,17 +145,31 @@ public static class NodeBuilder
 
         for (int partition = 0; partition < options.Topology.Partitions && options.ExpiryInterval is { } interval; partition++)
             plans.Add(new ActorPlan(ActorRole.Expiry, (ulong)partition, () => new ExpiryActor(interval, options.Gateway)));
-        if (options.Ids is { } ids)
-            plans.AddRange(IdPlans.Of(options.Self, ids with { StoreId = options.StoreId, Floors = first.Floors }));
-        if (options.Votes)
-            plans.Add(new ActorPlan(ActorRole.Recovery, 0, () => new RecoveryActor(options.StoreId, options.Topology.Partitions)));
+        plans.AddRange(BoundToDirectory(options, first));
         plans.AddRange(options.Votes ? OrderingOf(options, byLoop) : []);
+        return plans;
+    }
+
+    private static List<ActorPlan> BoundToDirectory(NodeOptions options, ClusterConfiguration first)
+    {
+        (ulong id, bool isChecked) = (options.StoreId, options.Directories is not null);
+        Invariant.Require(options.Votes || !isChecked, "a node that checks its directory can catch up");
+        List<ActorPlan> plans = options.Ids is { } ids
+            ? [.. IdPlans.Of(options.Self, ids with { StoreId = id, Floors = first.Floors, HasCeilings = isChecked })]
+            : [];
+        if (options.Votes)
+            plans.Add(new(ActorRole.Recovery, 0, () => new RecoveryActor(id, first.Partitions) { ReportsEnd = isChecked }));
+        if (options.Directories is not { } checks)
+            return plans;
+        checks = checks with { BucketReplicaCounts = [.. options.TopologyOptions.Buckets.Select(static bucket => bucket.N)] };
+        plans.Add(new(ActorRole.Directories, 0, () => new DirectoryActor(checks, first, id, options.Ids, options.Gateway.Gateways)));
         return plans;
     }
 
     private static TopologyOptions TopologyOf(NodeOptions options) => options.TopologyOptions with
     {
         ChecksDirectory = options.Votes,
+        Subscriber = options.Directories is null ? null : new Address(options.Self, ActorRole.Directories, 0),
         Buckets = [.. options.Gateway.Buckets.Where(static one => one.Value.N is not null)
             .OrderBy(static one => one.Key, StringComparer.Ordinal).Select(static one => (one.Key, one.Value.N!.Value))],
     };

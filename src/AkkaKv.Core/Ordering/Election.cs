@@ -38,6 +38,7 @@ internal sealed class Election(PartitionView view, Action<IActorContext> confirm
     private ulong _round;
     private ulong _highest;
     private ulong _bid;
+    private ulong _lossFloor;
     private ulong _lastBallot;
     private VoteTally _votes;
     private int _timeouts;
@@ -97,6 +98,8 @@ internal sealed class Election(PartitionView view, Action<IActorContext> confirm
             Poll(context);
         return false;
     }
+
+    private ulong Floor => Math.Max(_lossFloor, view.Ring.Topology.Floors.Term);
 
     /// <summary>A majority has voted for requests that were sent at this time.</summary>
     public void Confirm(TimeSpan askedAt) => _confirmedAt = askedAt > _confirmedAt ? askedAt : _confirmedAt;
@@ -184,6 +187,14 @@ internal sealed class Election(PartitionView view, Action<IActorContext> confirm
     public void Answer(IActorContext context, PrimaryRequest request, PrimaryAnswer answer, NodeId? primary = null) => context.Send(
         request.Route.Back(context.Self),
         new PrimaryResponse(request.Route, request.Ticket, answer, primary ?? context.Self.Node, Term, context.Now, view.Gateway.Gateways));
+
+    /// <summary>Lost copies may have had the terms up to this one.</summary>
+    public void RaiseFloor(IActorContext context, ulong term)
+    {
+        _lossFloor = term;
+        if (view.IsKnown)
+            HandOverBelowFloor(context);
+    }
 
     public void OnView(IActorContext context)
     {
@@ -274,7 +285,7 @@ internal sealed class Election(PartitionView view, Action<IActorContext> confirm
             return;
         }
 
-        _bid = Math.Max(_highest, view.Ring.Topology.Floors.Term) + 1;
+        _bid = Math.Max(_highest, Floor) + 1;
         Enter(context, Stage.Preparing, PreparePatience);
         Prepare(context, 1u << view.OwnRank);
     }
@@ -330,7 +341,7 @@ internal sealed class Election(PartitionView view, Action<IActorContext> confirm
     // A context of an earlier cluster would cover the writes of such a term.
     private void HandOverBelowFloor(IActorContext context)
     {
-        if (Term <= view.Ring.Topology.Floors.Term)
+        if (Term <= Floor)
             HandOver(context);
     }
 

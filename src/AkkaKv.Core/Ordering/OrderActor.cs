@@ -57,6 +57,7 @@ internal sealed class OrderActor : Actor
             case AcceptsRequest accepts: _partitions.Stage(context, accepts); return;
             case RingChanged changed: OnView(context, changed.Ring, _view.Reachability); break;
             case ReachabilityChanged changed: OnView(context, _view.Ring, changed.Snapshot); break;
+            case FloorsRaised raised: _election.RaiseFloor(context, raised.Floors.Term); break;
             case GatewayDrainRequest drain: OnDrain(context, drain); break;
             case var _ when !_view.IsKnown: Postpone(context, message); break;
             case OrderAdmitted admitted: _sequencer.Add(context, admitted); break;

@@ -29,11 +29,15 @@ public sealed class RecoveryActor(ulong storeId, int partitions) : Actor
     private readonly HashSet<int> _refilling = [];
     private RingSnapshot? _ring;
     private ReachabilitySnapshot? _reachability;
+    private IReadOnlyList<NodeId> _withoutFloor = [];
     private TimeSpan _retry = RetryMin;
     private int _allowed;
     private int _running;
     private bool _hasTimer;
     private bool _isRecorded;
+
+    /// <summary>It sends <see cref="RecoveryRecorded"/>.</summary>
+    internal bool ReportsEnd { get; init; }
 
     // Between datacenters a partition mostly waits for responses.
     private int PartitionsAtOnce => _ring!.HasFarLinks ? 64 : 8;
@@ -52,6 +56,7 @@ public sealed class RecoveryActor(ulong storeId, int partitions) : Actor
             case ReachabilityChanged changed: _reachability = changed.Snapshot; Requeue(); break;
             case RecoveryEnded ended: _running--; OnEnded(context, ended.Partition, ended.IsComplete, ended.HasTerm); break;
             case RefillResponse done: OnEnded(context, done.Partition, done.IsComplete, lacksOrderedKeys: false); break;
+            case FloorAwaited awaited: _withoutFloor = awaited.Members; Requeue(); break;
             case RecoveryDue: _hasTimer = false; Requeue(); break;
             case FactWriteResponse done: OnWritten(context, done); break;
             case RecoveryStatusRequest status: context.Send(status.ReplyTo, new RecoveryStatusResponse(partitions - _allowed)); break;
@@ -116,7 +121,7 @@ public sealed class RecoveryActor(ulong storeId, int partitions) : Actor
 
     private void OnEnded(IActorContext context, int partition, bool isComplete, bool lacksOrderedKeys)
     {
-        if (isComplete)
+        if (isComplete && !_withoutFloor.Any(member => _ring!.OwnsInEitherHalf(member, partition)))
         {
             Allow(context, partition, lacksOrderedKeys);
             return;
@@ -131,6 +136,8 @@ public sealed class RecoveryActor(ulong storeId, int partitions) : Actor
         _isRecorded = _fact.OnWritten(done);
         if (!_isRecorded)
             RetryLater(context);
+        else if (ReportsEnd)
+            context.Send(context.Self with { Role = ActorRole.Directories }, new RecoveryRecorded());
     }
 
     private void Allow(IActorContext context, int partition, bool lacksOrderedKeys)
@@ -173,3 +180,9 @@ public sealed record RecoveryStatusRequest(Address ReplyTo) : Message;
 public sealed record RecoveryStatusResponse(int PartitionsLeft) : Message;
 
 internal sealed record RecoveryEnded(int Partition, bool IsComplete, bool HasTerm) : Message;
+
+/// <summary>These members may still propose below the floor of a loss, so this node must not complete a majority for them.</summary>
+internal sealed record FloorAwaited(IReadOnlyList<NodeId> Members) : Message;
+
+/// <summary>The directory has caught up in all partitions, and has stored that.</summary>
+internal sealed record RecoveryRecorded : Message;

@@ -211,7 +211,7 @@ internal sealed class Proposal(Proposer proposer, StoreKey key, RequestBatch bat
     // A proposal that has lost bids higher, so that it wins the next tie.
     private void Prepare(IActorContext context)
     {
-        _highestRound = Math.Max(_highestRound, proposer.Ring!.Topology.Floors.Round);
+        _highestRound = Math.Max(_highestRound, Math.Max(proposer.Ring!.Topology.Floors.Round, proposer.LossFloor));
         if (_highestRound > RegisterState.RoundMax - (ulong)_attempts)
         {
             Refuse(context, StrongErrors.Unreadable(context.Self.Node.Name));

@@ -32,10 +32,13 @@ internal sealed class Proposer(int requestsMax, Func<FormatLevel, int> valueByte
 
     public RingSnapshot? Ring { get; private set; }
 
+    /// <summary>The highest round that lost copies may have had.</summary>
+    public ulong LossFloor { get; private set; }
+
     /// <summary>The hash of this node's name.</summary>
     public ulong Node { get; private set; }
 
-    /// <summary>New with each process, each ring and each lost record. The votes and rounds of an earlier one do not count.</summary>
+    /// <summary>New with each process, ring, floor and lost record. The votes and rounds of an earlier one do not count.</summary>
     public ulong Incarnation { get; private set; }
 
     private HoldTable Holds => field ??= new(requestsMax, valueBytesMaxAt(FormatLevels.Newest));
@@ -50,6 +53,7 @@ internal sealed class Proposer(int requestsMax, Func<FormatLevel, int> valueByte
         {
             case VotingAllowed when MayVote: break;
             case VotingAllowed: OnAllowed(context); break;
+            case FloorsRaised raised: (LossFloor, Incarnation) = (raised.Floors.Round, Incarnation + 1); break;
             case RegisterRequest call: OnRequest(context, call); break;
             case RegisterVoteResponse vote: _byPhase.GetValueOrDefault(vote.Ticket / JointQuorum.RanksMax)?.OnVote(context, vote); break;
             case ProposalDue due: _proposals[due.Key].Begin(context); break;

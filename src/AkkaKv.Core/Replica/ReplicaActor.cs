@@ -82,6 +82,7 @@ public sealed class ReplicaActor : Actor
             case StoreWriteResponse done: _writes.OnWritten(context, done); break;
             case RegisterVoteRequest vote: _writes.Vote(context, vote); break;
             case OrderVoteRequest or PreVoteRequest or TermEnded or OutboxDue: _acceptor.Receive(context, message); break;
+            case FloorsRaised: _proposer.Receive(context, message); break;
             case VotingAllowed: _proposer.Receive(context, message); _acceptor.Receive(context, message); break;
             case RegisterRequest or RegisterVoteResponse: _proposer.Receive(context, message); break;
             case ProposalDue or RegisterDeadline or LockWaitDue or HoldsDue: _proposer.Receive(context, message); break;

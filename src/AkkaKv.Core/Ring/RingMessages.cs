@@ -31,3 +31,6 @@ public sealed record RingAdoptedByAll(long Epoch) : Message;
 /// <param name="IsReplaced">The node is a member under another directory, so it has lost its data.</param>
 /// <param name="RingEpoch">Older rings may name other owners.</param>
 public sealed record DirectoryChecked(bool IsReplaced, long RingEpoch) : Message;
+
+/// <summary>The node's data directory has gone back in time, so its gateways take no further request.</summary>
+internal sealed record DirectoryOutdated : Message;

@@ -47,6 +47,8 @@ internal sealed class EpochEntry(TopologyOptions options, ulong storeId, Configu
     /// <summary>The configuration has changed.</summary>
     public void Follow(IActorContext context, ClusterConfiguration before)
     {
+        if (options.Subscriber is { } follower)
+            context.Send(follower, new ConfigurationResponse(Current));
         foreach (Address subscriber in Current.Floors == before.Floors ? [] : options.FloorSubscribers)
             context.Send(subscriber, new FloorsRaised(Current.Floors));
         bool isReplaced = Current.KnowsOther(context.Self.Node, storeId);

@@ -21,6 +21,9 @@ public sealed record TopologyOptions
     /// <summary>The node's actors that get <see cref="FloorsRaised"/>.</summary>
     internal IReadOnlyList<Address> FloorSubscribers { get; init; } = [];
 
+    /// <summary>Gets a <see cref="ConfigurationResponse"/> for each configuration that the node has stored.</summary>
+    internal Address? Subscriber { get; init; }
+
     /// <summary>Time limit of one proposal. Default 2 s: several round trips and synced writes.</summary>
     public TimeSpan ProposalTimeout { get; init; } = TimeSpan.FromSeconds(2);
 

@@ -73,6 +73,12 @@ public enum NodeEventId
     /// <summary>The node runs on an operating system on which it was not tested.</summary>
     UntestedSystem = 1022,
 
+    /// <summary>The data directory has gone back in time.</summary>
+    DirectoryOutdated = 1023,
+
+    /// <summary>Partitions have lost most of their copies.</summary>
+    CopiesLost = 1024,
+
     /// <summary>An operator has drained the node, or has ended the drain.</summary>
     Drained = 1030,
 

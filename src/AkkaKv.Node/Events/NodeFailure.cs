@@ -8,7 +8,10 @@ namespace AkkaKv.Node.Events;
 /// <param name="Message">The message that it was handling; null at its start or at the end of a turn.</param>
 public sealed record NodeFailure(Exception Cause, Address? Actor, Message? Message)
 {
-    public override string ToString() =>
+    /// <summary>It is no fault of the program: the data directory is outdated, and its next opening corrects that.</summary>
+    internal bool NeedsReopening { get; init; }
+
+    public override string ToString() => NeedsReopening ? Cause.Message :
         $"{Actor?.ToString() ?? "the host or its store"} failed while handling {Message?.GetType().Name ?? "no message"}: {Cause.Message}";
 }
 

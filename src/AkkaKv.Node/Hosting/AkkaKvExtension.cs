@@ -125,16 +125,17 @@ public sealed class AkkaKvExtension : IExtension
         CommandHost.Start(options.Settings.Akka.CommandPort ?? 0, target, log)?.StopWith(_system);
         var admission = new ProgramAdmission(_system, options.Settings, log, reason => _api.StartsWith(() => reason));
         admission.StartAnswering();
-        _opening = NodeOpening.OpenAsync(
+        Task<KvNode> OpenAsync() => NodeOpening.OpenAsync(
             options.Settings,
             _security,
             options.Persistence,
             NodeOpening.WithProgress(log, progress => _api.StartsWith(() => progress)),
             isInProgram: true,
             store => AdmitAsync(options, store, admission));
+        _opening = OpenAsync();
         string phase = DrainSetup.IsIn(_system) ? CoordinatedShutdown.PhaseClusterShutdown : CoordinatedShutdown.PhaseServiceStop;
         CoordinatedShutdown.Get(_system).AddTask(phase, "akkakv", StopAsync);
-        _ = RunAsync(options, log, _opening);
+        _ = RunAsync(options, log, OpenAsync);
     }
 
     private NodeSecurity OpenSecurity(NodeSettings settings)
@@ -164,19 +165,11 @@ public sealed class AkkaKvExtension : IExtension
         return options with { Persistence = persistence };
     }
 
-    private async Task RunAsync(AkkaKvOptions options, Action<NodeEvent> log, Task<KvNode> opening)
+    private async Task RunAsync(AkkaKvOptions options, Action<NodeEvent> log, Func<Task<KvNode>> open)
     {
         try
         {
-            KvNode node = await opening;
-            node.Member.Attach(RequestGate.Of(_api));
-            lock (_startOrStop)
-            {
-                _stopping.Token.ThrowIfCancellationRequested();
-                Node = node;
-                node.Start();
-            }
-
+            KvNode node = Node = await StartNodeAsync(open);
             NodeActors actors = await NodeActors.StartAsync(
                 _system, node, _api, options.Settings, MemberRules.OfProgram(options.Settings.Akka), log, Gateway);
             Region = actors.Region ?? ActorRefs.Nobody;
@@ -195,6 +188,35 @@ public sealed class AkkaKvExtension : IExtension
             _api.FailStart(cause.Message);
             log(new NodeEvent(NodeEventId.Failed, NodeEventLevel.Error, $"AkkaKv cannot start: {cause.Message}"));
             _started.TrySetException(cause);
+        }
+    }
+
+    // The actors are bound to their node, so an outdated directory is corrected before they start.
+    private async Task<KvNode> StartNodeAsync(Func<Task<KvNode>> open)
+    {
+        while (true)
+        {
+            KvNode node = await _opening!;
+            node.Member.Attach(RequestGate.Of(_api));
+            UnlessStopping(node.Start);
+            if (!await node.NeedsReopeningAsync(reason => _api.StartsWith(() => reason), _stopping.Token))
+                return node;
+            UnlessStopping(() => _opening = ReopenAsync(node));
+        }
+
+        async Task<KvNode> ReopenAsync(KvNode outdated)
+        {
+            await outdated.DisposeAsync();
+            return await open();
+        }
+    }
+
+    private void UnlessStopping(Action step)
+    {
+        lock (_startOrStop)
+        {
+            _stopping.Token.ThrowIfCancellationRequested();
+            step();
         }
     }
 

@@ -1,5 +1,6 @@
 using System.Net;
 using AkkaKv.Api;
+using AkkaKv.Core.Directories;
 using AkkaKv.Core.Topology;
 using AkkaKv.Node.Events;
 using AkkaKv.Node.Options;
@@ -69,15 +70,16 @@ public static class NodeOpening
         {
             KeepsHintsElsewhere = persistence is not null, Security = security, RecentEvents = recent,
         };
+        plan = plan with { Actors = plan.Actors with { Directories = new DirectoryOptions() } };
 
         // Opening takes seconds when there are many keys, so it runs on a thread of its own.
-        NodeStore store = await Task.Run(() => NodeStore.Open(plan));
+        (NodeStore store, ClusterConfiguration? inherited) = await Task.Run(() => OpenOrReplace(plan));
         INodeStoreLayer? layer = null;
         try
         {
             if (plan.DataDirectory is { } directory)
                 DataPermissions.Restrict(directory, settings.Store.EncryptionKeyFile, log);
-            var (configuration, isJoining) = await admit(store);
+            var (configuration, isJoining) = inherited is null ? await admit(store) : (inherited, false);
             if (configuration is not null)
                 plan = With(settings, plan, configuration, log) with { IsJoining = isJoining };
             if (configuration is not null && store.Configuration is null)
@@ -222,6 +224,19 @@ public static class NodeOpening
 
     internal static FormerPeers FormerPeersOf(NodeSettings settings, NodeSecurity security) =>
         new(settings.Cluster.Name, settings.Node.Name!, settings.Node.PeerListen!, security.Tls);
+
+    // The empty store gets the configuration of the outdated one, because the members in the settings may be older.
+    private static (NodeStore Store, ClusterConfiguration? Inherited) OpenOrReplace(NodePlan plan)
+    {
+        if (plan.DataDirectory is { } directory && OutdatedLog.IsUnfinished(directory))
+            plan.Log(DirectoryEvents.SetAside(OutdatedLog.SetAside(directory)));
+        var store = NodeStore.Open(plan);
+        if (!OutdatedLog.IsToReplace(store.Store))
+            return (store, null);
+        store.Dispose();
+        plan.Log(DirectoryEvents.SetAside(OutdatedLog.SetAside(plan.DataDirectory!)));
+        return (NodeStore.Open(plan), store.Configuration);
+    }
 
     private static string TextOf(Enum value) => value.ToString().ToLowerInvariant();
 

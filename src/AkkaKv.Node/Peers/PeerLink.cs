@@ -1,3 +1,4 @@
+using AkkaKv.Core.Directories;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Node.Events;
 using AkkaKv.Node.Options;
@@ -38,6 +39,9 @@ internal sealed class PeerLink(PeerEndpoint endpoint, int index, RuntimeHooks ho
 
     /// <summary>The protocol version of the last connection; null before the first.</summary>
     public int? Version => _version == 0 ? null : _version;
+
+    /// <inheritdoc cref="PeersAdmitted"/>
+    public bool IsAdmitted { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); } = true;
 
     public PeerEndpoint Endpoint => _endpoint;
 
@@ -93,7 +97,7 @@ internal sealed class PeerLink(PeerEndpoint endpoint, int index, RuntimeHooks ho
     {
         MessageClass group = codec.ClassOf(message);
         PeerSender? sender = Volatile.Read(ref _senders[(int)group]);
-        if (sender is null)
+        if (sender is null || (!IsAdmitted && !PeersAdmitted.IsExempt(message)))
             Interlocked.Increment(ref Counters.DroppedNotConnected);
         else if (sender.Version < Hello.ProtocolVersion && codec.VersionOf(message) > sender.Version)
             Interlocked.Increment(ref Counters.DroppedOlderPeer);

@@ -1,3 +1,4 @@
+using AkkaKv.Core.Directories;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Ring;
 using AkkaKv.Core.Topology;
@@ -25,6 +26,7 @@ internal sealed class PeerNetwork : IAsyncDisposable
     private readonly SortedDictionary<string, PeerLink> _links = new(StringComparer.Ordinal);
     private readonly List<Task> _running = [];
     private readonly CancellationTokenSource _stop = new();
+    private HashSet<NodeId> _admitted = [];
     private int _linksMade;
     private bool _isStarted;
 
@@ -64,11 +66,20 @@ internal sealed class PeerNetwork : IAsyncDisposable
     /// <returns>False for a message of another kind.</returns>
     public bool TryTake(Message message)
     {
-        if (message is not PeersWanted wanted)
-            return false;
-        RequireProtocol(Hello.ProtocolMinOf(wanted.Formats));
-        Follow(wanted);
-        return true;
+        switch (message)
+        {
+            case PeersWanted wanted:
+                RequireProtocol(Hello.ProtocolMinOf(wanted.Formats));
+                Follow(wanted);
+                return true;
+            case PeersAdmitted admitted:
+                _admitted = [.. admitted.Peers];
+                foreach (PeerLink link in _table.Links)
+                    link.IsAdmitted = _admitted.Contains(link.Node);
+                return true;
+            default:
+                return false;
+        }
     }
 
     /// <summary>Closes all connections that this node dialled.</summary>
@@ -153,7 +164,8 @@ internal sealed class PeerNetwork : IAsyncDisposable
         return made;
     }
 
-    private PeerLink MakeLink(PeerEndpoint peer) => new(peer, _linksMade++, _hooks, _codec, _clock);
+    private PeerLink MakeLink(PeerEndpoint peer) =>
+        new(peer, _linksMade++, _hooks, _codec, _clock) { IsAdmitted = !_options.AwaitsAdmission || _admitted.Contains(peer.Node) };
 
     private void DialLocked(PeerLink link)
     {

@@ -1,6 +1,7 @@
 using System.Net;
 using AkkaKv.Api;
 using AkkaKv.Api.Backups;
+using AkkaKv.Core.Directories;
 using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Membership;
@@ -36,6 +37,8 @@ namespace AkkaKv.Node.Runtime;
 public sealed class KvNode : NodeService, IObservedNode, ILocalNode, IBackupRelay, IAsyncDisposable
 {
     private const int ResponseShareOfEvents = 8;
+
+    private static readonly TimeSpan FirstReportWait = TimeSpan.FromSeconds(2);
 
     private readonly INodeStore _store;
     private readonly bool _evicts;
@@ -176,6 +179,28 @@ public sealed class KvNode : NodeService, IObservedNode, ILocalNode, IBackupRela
             _ = Programs.ServeAsync(new Address(Self, ActorRole.Transactions, (ulong)loop));
     }
 
+    /// <summary>Waits until the peers have checked the data directory, or until none has answered in time.</summary>
+    /// <param name="waits">Receives what an outdated node waits for.</param>
+    /// <returns>True when the node has stopped, and must be opened again.</returns>
+    internal async Task<bool> NeedsReopeningAsync(Action<string> waits, CancellationToken cancellation)
+    {
+        using var unanswered = new CancellationTokenSource(FirstReportWait);
+        using var ticks = new PeriodicTimer(TimeSpan.FromMilliseconds(10));
+        while (await Gateways.DirectoryAsync() is { IsAdmitting: false } status)
+        {
+            if (status.Stage >= DirectoryStage.Outdated)
+                waits(DirectoryEvents.WaitText(status.Awaited));
+            else if (unanswered.IsCancellationRequested)
+                break;
+            await ticks.WaitForNextTickAsync(cancellation);
+        }
+
+        // The last response has arrived on an event loop, which must not run the rest of the start.
+        await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+        cancellation.ThrowIfCancellationRequested();
+        return Stopped.IsCompleted && await Stopped is { NeedsReopening: true };
+    }
+
     /// <summary>Stops the node. When it returns, no actor runs, and the store is closed.</summary>
     public async ValueTask DisposeAsync()
     {
@@ -205,11 +230,13 @@ public sealed class KvNode : NodeService, IObservedNode, ILocalNode, IBackupRela
     {
         NodeRuntime? runtime = null;
         var topology = new TopologyEvents(plan.Node.Actors.Configuration, plan.Node.Log);
+        bool isChecked = plan.Node.Actors.Directories is not null;
+        var connections = new Address(plan.Runtime.Self, isChecked ? ActorRole.Directories : ActorRole.Membership, 0);
         var hooks = new RuntimeHooks
         {
             MakeStore = port => new StoreService(store, port) { WritingFact = LogTopology },
-            PeerConnected = peer => TellMembership(new PeerConnected(peer)),
-            PeerDisconnected = peer => TellMembership(new PeerDisconnected(peer)),
+            PeerConnected = peer => TellConnection(isChecked && IsOlder(peer) ? new OlderPeerConnected(peer) : new PeerConnected(peer)),
+            PeerDisconnected = peer => TellConnection(new PeerDisconnected(peer)),
             RemovalChanged = TellGateways,
             Log = plan.Node.Log,
             Tls = plan.Node.Security?.Tls,
@@ -217,7 +244,9 @@ public sealed class KvNode : NodeService, IObservedNode, ILocalNode, IBackupRela
         return runtime = new NodeRuntime(plan.Runtime, hooks, WireCodec.Instance, clock, NodeRuntime.DrawSeed());
 
         // Called only after the start of the node, so the runtime is known.
-        void TellMembership(Message message) => runtime!.PostAlways(new Address(plan.Runtime.Self, ActorRole.Membership, 0), message);
+        void TellConnection(Message message) => runtime!.PostAlways(connections, message);
+
+        bool IsOlder(NodeId peer) => runtime!.VersionOf(peer) < WireCodec.VersionOfPromptReaping;
 
         void TellGateways(bool isRemoved)
         {

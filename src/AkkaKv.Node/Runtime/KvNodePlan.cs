@@ -16,7 +16,8 @@ public sealed record KvNodePlan(NodePlan Node, RuntimeOptions Runtime)
     /// <summary>The plan for a node with this store. The configuration in the store takes precedence over the settings.</summary>
     internal KvNodePlan With(NodeStore store)
     {
-        KvNodePlan plan = this with { Node = Node.With(store), Runtime = Runtime with { NamedPeers = Runtime.Peers } };
+        RuntimeOptions runtime = Runtime with { NamedPeers = Runtime.Peers, AwaitsAdmission = Node.Actors.Directories is not null };
+        KvNodePlan plan = this with { Node = Node.With(store), Runtime = runtime };
         return plan.Node.Actors.Configuration is not { } known
             ? plan
             : plan with

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Security.Cryptography;
 using AkkaKv.Core.AntiEntropy;
+using AkkaKv.Core.Directories;
 using AkkaKv.Core.Hosting;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Ring;
@@ -192,6 +193,9 @@ public sealed class NodeRuntime : INodeRuntime, IAsyncDisposable
     /// <inheritdoc/>
     public string? PeerWithoutRegisters => _peers.OlderThan(WireCodec.VersionOfRegisters);
 
+    /// <summary>The protocol version of the last connection to a peer; null before the first.</summary>
+    internal int? VersionOf(NodeId peer) => _peers.Find(peer)?.Version;
+
     /// <summary>The status of the connections to each peer.</summary>
     public IReadOnlyList<PeerStatus> PeerStatuses() => [.. _peers.Links.Select(link => link.Status())];
 
@@ -263,6 +267,12 @@ public sealed class NodeRuntime : INodeRuntime, IAsyncDisposable
             case WatchResponse page:
                 Watches?.Feed.Take(page);
                 return true;
+            case DirectoryJudged judged:
+                OnOutdated(judged.Stage);
+                return true;
+            case CopiesLost lost:
+                _hooks.Log(DirectoryEvents.Of(lost.Loss));
+                return true;
             case ExchangeDelayed delayed:
                 _hooks.Log(new NodeEvent(
                     NodeEventId.LongExchange,
@@ -272,6 +282,14 @@ public sealed class NodeRuntime : INodeRuntime, IAsyncDisposable
             default:
                 return _network.TryTake(message);
         }
+    }
+
+    private void OnOutdated(DirectoryStage stage)
+    {
+        _hooks.Log(DirectoryEvents.Of(stage));
+        var cause = new InvalidDataException("its data directory is outdated, which the next start corrects.");
+        if (stage != DirectoryStage.Outdated)
+            OnFailed(new NodeFailure(cause, null, null) { NeedsReopening = true });
     }
 
     private Inbox InboxOf(Address to)

@@ -1,7 +1,9 @@
 using AkkaKv.Api;
 using AkkaKv.Api.Reasons;
+using AkkaKv.Core.Directories;
 using AkkaKv.Core.Ids;
 using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Ring;
 using AkkaKv.Core.Topology;
 
 namespace AkkaKv.Node.Services;
@@ -49,6 +51,12 @@ internal sealed class ClientLeaseStore(StrongService strong, GatewayCalls calls,
                 return error;
             if (TableOf(read.Steps[0], reserved) is not { } table)
                 return ClientLeaseErrors.Unreadable();
+
+            // After the read, because a loss is known before an older copy is served.
+            if (await LossAsync() is not { } loss)
+                return calls.Busy();
+            if (loss.Partitions.Contains(new Token(StrongService.LeasesRegister.Hash).PartitionIn(configuration.Partitions)))
+                table.FollowLoss(loss.Millis, options.ClientLeaseMillis);
             table.Follow(configuration.Floors, options.ClientLeaseMillis);
             changes.ForEach(change => change(table));
             var put = new StrongStep(StepKind.Put, default) { Value = table.Encode(), IfVersion = read.Steps[0].Version };
@@ -72,6 +80,13 @@ internal sealed class ClientLeaseStore(StrongService strong, GatewayCalls calls,
             return ClientLeaseErrors.Refused(WorkerReasons.NoLayout());
         string own = options.Layout.ToString();
         return workers.Layout == own ? response.Configuration : ClientLeaseErrors.Refused(WorkerReasons.OwnLayout(workers.Layout, own));
+    }
+
+    private async Task<CopyLoss?> LossAsync()
+    {
+        DirectoryStatusResponse? status = await calls.DirectoryAsync();
+        await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+        return status?.Loss;
     }
 
     // The table is written before the first number is reserved, and it is read after the reservations.

@@ -1,5 +1,6 @@
 using AkkaKv.Api;
 using AkkaKv.Core.Coordination;
+using AkkaKv.Core.Directories;
 using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Hosting;
 using AkkaKv.Core.Kernel;
@@ -18,6 +19,9 @@ internal sealed class GatewayCalls(INodeRuntime runtime, NodeId self, int partit
     public long ShedRequests => Interlocked.Read(ref _shedRequests);
 
     public ReadLoops ReadLoops { get; } = new(loops);
+
+    /// <summary>The node has an actor at <see cref="ActorRole.Directories"/>.</summary>
+    public bool ChecksDirectory { get; init; }
 
     /// <summary>Null for an invalid key, which any gateway refuses.</summary>
     public static StoreKey? HashOf(EntryKey key) =>
@@ -47,6 +51,12 @@ internal sealed class GatewayCalls(INodeRuntime runtime, NodeId self, int partit
     /// <remarks>Each gateway learns the ring by itself. Until then its view is empty, and it refuses its share of the keys.</remarks>
     public Task<GatewayMembersResponse?[]> ViewsAsync() => Task.WhenAll(Enumerable.Range(0, loops).Select(loop =>
         AskAsync<GatewayMembersResponse>(static replyTo => new GatewayMembersRequest(replyTo), default, loop).AsTask()));
+
+    /// <summary>What the node knows of its directory and of lost copies; null when it is busy or has stopped.</summary>
+    public async ValueTask<DirectoryStatusResponse?> DirectoryAsync() => ChecksDirectory
+        ? await AskAsync<DirectoryStatusResponse>(
+            new Address(self, ActorRole.Directories, 0), static to => new DirectoryStatusRequest(to), CancellationToken.None)
+        : new(DirectoryStage.Current, IsAdmitting: true, [], CopyLoss.None);
 
     /// <inheritdoc cref="Listings.AskIndex"/>
     public async Task<KvResult<Listing>> ListAsync(string? bucket, ulong hash, IndexQuery query, CancellationToken cancellation)

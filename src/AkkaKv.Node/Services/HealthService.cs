@@ -1,10 +1,12 @@
 using AkkaKv.Api;
 using AkkaKv.Core.AntiEntropy;
 using AkkaKv.Core.Coordination;
+using AkkaKv.Core.Directories;
 using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Recovery;
 using AkkaKv.Node.Callers;
+using AkkaKv.Node.Events;
 using AkkaKv.Node.Stores;
 using AkkaKv.Storage;
 
@@ -19,6 +21,7 @@ internal sealed class HealthService(
         "The node is not in the current ring: it is joining or leaving. Keep it running, and see 'akkakv cluster status'.";
 
     private readonly NodeId _self = plan.Actors.Self;
+    private readonly IReadOnlyList<string> _outdatedLogs = plan.DataDirectory is { } data ? OutdatedLog.FoldersIn(data) : [];
     private volatile bool _hasBelonged =
         !plan.IsJoining && plan.Actors.Configuration?.Everyone.Any(member => member.Node == plan.Actors.Self) != false;
 
@@ -41,6 +44,9 @@ internal sealed class HealthService(
         StoreStatus stored = store.Status;
         var reasons = new List<string>();
         ClusterStatus? status = (await cluster).ValueOrDefault;
+        DirectoryStatusResponse? directory = await gateway.DirectoryAsync();
+        if (directory is { Stage: >= DirectoryStage.Outdated })
+            reasons.Add(DirectoryEvents.WaitText(directory.Awaited));
         if (status is not null && WhyNoMember(status) is { } outside)
             reasons.Add(outside);
         else if (views.Any(static view => view.Members.Count > 0 && !view.Members.Any(static member => member.Self)))
@@ -62,7 +68,7 @@ internal sealed class HealthService(
         var facts = StoreFacts.Of(stored, store.Identity, Siblings.CountRefusedKeys(), LastBackup.AgeSeconds);
         return new NodeHealth(_self.Name, reasons.Count == 0, reasons, facts)
         {
-            Warnings = await WarningsAsync(views.FirstOrDefault(), recovering),
+            Warnings = [.. await WarningsAsync(views.FirstOrDefault(), recovering), .. WarningsOf(directory)],
         };
     }
 
@@ -115,6 +121,14 @@ internal sealed class HealthService(
         }
 
         return warnings;
+    }
+
+    private IEnumerable<string> WarningsOf(DirectoryStatusResponse? directory)
+    {
+        if (directory is not null && directory.Loss.IsRecentAt(clock.GetUtcNow().ToUnixTimeMilliseconds()))
+            yield return DirectoryEvents.TextOf(directory.Loss);
+        foreach (string folder in _outdatedLogs.Where(Directory.Exists))
+            yield return DirectoryEvents.FolderText(folder);
     }
 
     private static string ClockAhead(TimeSpan ahead) => FormattableString.Invariant(

@@ -55,7 +55,10 @@ public abstract class NodeService : IAkkaKvNode, IKeepsWriteOrder, IBucketCounte
             Guarantees = () => RingOfTransactions is { } ring ? new GuaranteeReport(plan, ring) : null,
         };
         Events = events;
-        _gateway = new GatewayCalls(runtime, self, store.Partitions, plan.Loops);
+        _gateway = new GatewayCalls(runtime, self, store.Partitions, plan.Loops)
+        {
+            ChecksDirectory = plan.Actors.Directories is not null,
+        };
         _reports = new ReportService(runtime, plan, _store, _gateway, clock);
         Traffic = new TrafficMeter(clock);
         _strong = new StrongService(runtime, _gateway, Events, Traffic, clock)

@@ -22,6 +22,9 @@ internal sealed class StrongService(INodeRuntime runtime, GatewayCalls gateways,
 
     private static readonly byte[] LeasesKey = [.. "worker-leases"u8];
 
+    /// <summary>The register of the clients' worker numbers.</summary>
+    public static readonly StoreKey LeasesRegister = StoreKey.Holding(Principal.ReservedBucket, LeasesKey);
+
     public required KvLimits Limits { get; init; }
 
     /// <summary>The newest ring; null before the first, and on a host without transactions.</summary>

@@ -33,13 +33,24 @@ internal static class Entry
         if (line.Kind == CommandKind.ConfigShow)
             return ExitCodes.Ok;
         if (options.Node.Name is not null)
-            return await new NodeRunner(options, factory, errors).RunAsync(line.ExitWithParent ? ParentGoneAsync() : serviceStop ?? Never);
+            return await RunNodeAsync(options, factory, errors, line.ExitWithParent ? ParentGoneAsync() : serviceStop ?? Never);
         if (serviceStop is not null)
             return await RefuseAsync(errors, ["A service runs one node, not a local cluster. Add --node NAME."]);
         return await LaunchAsync(line, configured, Configuration.FileOf(line, directory), output, errors);
     }
 
     private static Task Never { get; } = new TaskCompletionSource().Task;
+
+    private static async Task<int> RunNodeAsync(NodeSettings options, NodeHostFactory factory, TextWriter errors, Task stop)
+    {
+        while (true)
+        {
+            var runner = new NodeRunner(options, factory, errors);
+            int exitCode = await runner.RunAsync(stop);
+            if (!runner.MustRunAgain)
+                return exitCode;
+        }
+    }
 
     private static async Task<int> LaunchAsync(
         CommandLine line, OptionsResult configured, string? configFile, TextWriter output, TextWriter errors)

@@ -40,6 +40,9 @@ internal sealed class NodeRunner(NodeSettings options, NodeHostFactory factory, 
     private volatile INodePeers? _peers;
     private volatile ISocketPoller? _poller;
 
+    /// <summary>The run has ended because the data directory is outdated. Another run corrects that.</summary>
+    public bool MustRunAgain { get; private set; }
+
     /// <summary>Runs until a signal, or until <paramref name="parentGone"/> completes.</summary>
     /// <returns>The exit code.</returns>
     public async Task<int> RunAsync(Task parentGone)
@@ -125,6 +128,7 @@ internal sealed class NodeRunner(NodeSettings options, NodeHostFactory factory, 
         {
             await app.StopAsync(CancellationToken.None);
             await ending;
+            MustRunAgain = host is StandaloneNodeHost { NeedsReopening: true } && !signals.First.IsCompleted && !parentGone.IsCompleted;
             await host.DisposeAsync();
         }
     }

@@ -28,6 +28,9 @@ internal sealed class StandaloneNodeHost(NodeSettings settings, IAkkaKvNode faca
 
     public Task<string> Failed => _failed.Task;
 
+    /// <inheritdoc cref="NodeFailure.NeedsReopening"/>
+    public bool NeedsReopening => _node?.Stopped is { IsCompleted: true, Result.NeedsReopening: true };
+
     public async Task StartAsync(CancellationToken cancellation)
     {
         KvNode node = _node = await OpenAsync(cancellation);

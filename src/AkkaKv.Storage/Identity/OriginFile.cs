@@ -9,7 +9,7 @@ namespace AkkaKv.Storage.Identity;
 /// </summary>
 /// <remarks>
 /// Each opening creates the file again, so an older copy is also noticed when it is written over the present files. A snapshot of the disk
-/// keeps the ids and is not noticed. A false alarm costs only a new writer id.
+/// keeps the ids, so only the peers notice it (ADR 126). A false alarm costs only a new writer id.
 /// </remarks>
 internal static class OriginFile
 {

@@ -43,6 +43,7 @@ internal static class MessageRegistry
             .. StepMessages.All,
             .. ElectionMessages.All,
             .. DetourMessages.All,
+            .. DirectoryMessages.All,
         ];
         ByType = All.ToDictionary(registration => registration.Type.TypeHandle.Value).ToFrozenDictionary();
         ByCase = new MessageRegistration?[1 + All.Max(registration => (int)registration.Case)];

@@ -104,7 +104,8 @@ public sealed class LostMajorityTests(ITestOutputHelper output)
     {
         using var client = AkkaKvClient.Connect([node.Url]);
         await Wait.UntilAsync("ids are issued", async () => (await node.Http.GetAsync("/ids/snowflake")).Status == 200);
-        await Wait.UntilAsync("it votes", async () => (await client.Diagnostics.HealthAsync()).Value is { Ready: true, Warnings.Count: 0 });
+        await Wait.UntilAsync("it votes", async () => (await client.Diagnostics.HealthAsync()).Value is { Ready: true, Warnings: [var loss] }
+            && loss.StartsWith("Partitions 0-15 may have lost writes", StringComparison.Ordinal));
         StrongResult written = (await client.StrongBucket("strong:b").PutAsync("k", "after"u8.ToArray(), version)).Value;
         written.Succeeded.ShouldBeTrue();
         written.Steps[0].Version.ShouldBeGreaterThan(version);

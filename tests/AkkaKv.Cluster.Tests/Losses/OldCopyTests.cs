@@ -5,8 +5,8 @@ using Xunit.Abstractions;
 namespace AkkaKv.Cluster.Tests.Losses;
 
 /// <summary>
-/// An old copy of a data directory lacks the dots that the node has issued since, and would issue them again. docs/operating/repair.md says to
-/// start such a node with an empty directory and --join. A node that is started in the copy all the same takes a new writer id.
+/// An old copy of a data directory lacks the dots that the node has issued since, and would issue them again. The node gets a
+/// new writer id, whether its operator or the node itself sets the copy aside.
 /// </summary>
 [Trait(Tier.Name, Tier.Full)]
 public sealed class OldCopyTests(ITestOutputHelper output)
@@ -47,7 +47,7 @@ public sealed class OldCopyTests(ITestOutputHelper output)
         await PutAllAsync(node, Values[2]);
         await RepairAsync(node);
         if (!startsEmpty)
-            await node.Life.WaitForTextAsync("the data directory is a copy");
+            await node.Life.WaitForTextAsync("An outdated log of this node");
 
         foreach (NodeProcess reader in cluster.Nodes)
         {

@@ -2,6 +2,7 @@ using AkkaKv.Api;
 using AkkaKv.Api.Reasons;
 using AkkaKv.Core.Agreement;
 using AkkaKv.Core.Coordination;
+using AkkaKv.Core.Directories;
 using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Hints;
 using AkkaKv.Core.Holds;
@@ -114,6 +115,10 @@ internal sealed class MessageGenerator(ulong seed)
         g => new ReplicaScanResponse(g.Random.NextUInt64(), g.Outcome(), [.. g.Versions().Select(key => key.Key)], g.Random.NextUInt64()) { Completeness = (Completeness)g.Random.Next(3) },
         g => new TransferPullRequest(g.Random.Next(65_536), (long)(g.Random.NextUInt64() >> 1), 1 + g.Random.Next(TransferPullRequest.BytesMaxMost), g.Random.NextUInt64(), g.Reply()),
         g => new TransferBatch(g.Random.NextUInt64(), (TransferOutcome)g.Random.Next(3), g.Flip() ? -1 : (long)(g.Random.NextUInt64() >> 1), g.Moved(), [.. g.Versions().Select(key => key.Key)], g.Random.Next(5)),
+        g => new DirectoryReport(Sender, g.Random.NextUInt64(), g.Random.Next(99), (DirectoryTraits)g.Random.Next(32), g.Key().Bytes)
+        {
+            Admits = g.Random.Next(2) == 0, WantsReply = g.Random.Next(2) == 0,
+        },
         g => new GossipDigest(Sender, (long)(g.Random.NextUInt64() >> 1), g.Entries()),
         g => new GossipDelta(Sender, (long)(g.Random.NextUInt64() >> 1), (long)g.Random.NextUInt64(), g.Entries()),
         g => new AgreementPrepare(g.Decision(), g.Random.NextUInt64(), g.Ballot(Sender), g.Reply()),

@@ -2,6 +2,7 @@ using AkkaKv.Core.Agreement;
 using AkkaKv.Core.AntiEntropy;
 using AkkaKv.Core.Buckets;
 using AkkaKv.Core.Coordination;
+using AkkaKv.Core.Directories;
 using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Hints;
 using AkkaKv.Core.Holds;
@@ -31,6 +32,7 @@ internal static class NodeLocal
     public static readonly HashSet<Type> Messages =
     [
         typeof(StoreReadRequest), typeof(StoreReadResponse), typeof(StoreWriteRequest), typeof(StoreWriteResponse), typeof(StoreReserveDotsRequest), typeof(StoreReserveDotsResponse),
+        typeof(PeersAdmitted), typeof(CeilingChanged),
         typeof(NextProgramsRequest), typeof(NextProgramsResponse), typeof(ProgramEnded),
         typeof(TransactionRequest), typeof(TransactionResponse), typeof(TransactionAborted), typeof(DraftCall), typeof(IntentAbandoned), typeof(IntentDue), typeof(SettleRequest), typeof(SettleResponse),
         typeof(StoreRemoveRequest), typeof(StoreScanRequest), typeof(StoreScanResponse),
