@@ -46,7 +46,7 @@ internal sealed class IdChecker(SimWorld world, LeaseTimeline leases) : IWorldOb
     /// <summary>A store was opened: its mark must be at or beyond every id that was ever issued with it.</summary>
     public void StoreOpened(SimNode node, NodeStore store)
     {
-        if (world.Shape.Ids is null || node.IsRotten)
+        if (world.Shape.Ids is null || node.IsRotten || node.IsReset)
             return;
         if (_last.TryGetValue((node.StoreId, IdAddresses.Snowflake(node.Id).Number), out long last) && MillisOf(last) > MarkOf(store)
             && !IsGivenUp(node.StoreId, last))

@@ -22,6 +22,8 @@ internal sealed class LiveCheckers
             world.Observers.Add(new DatacenterChecker(world));
         if (world.Shape.Lists)
             world.Observers.Add(new ListingChecker(world));
+        if (world.Shape.ChecksDirectories)
+            world.Observers.Add(new DirectoryChecker(world));
         world.Observers.Add(Reachability);
         world.Observers.Add(configurations);
         world.Observers.Add(new FormatChecker(world));

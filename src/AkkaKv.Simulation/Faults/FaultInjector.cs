@@ -91,6 +91,7 @@ internal sealed class FaultInjector(SimWorld world, SimNetwork network, Func<Sim
             FaultKind.LongAbsence => Stop(node, losesPower: (fault.Number & 1) != 0 && MayLose(node), fault.Duration),
             FaultKind.Wipe or FaultKind.LongWipe => Wipe(node, fault.Duration),
             FaultKind.Restore => Restore(node, fault.Duration),
+            FaultKind.Snapshot => TakeSnapshot(node, fault),
             FaultKind.BitRot => RotIndex(node, fault.Number) | Rot(node, fault),
             FaultKind.ForgedMessage => ForgedMessages.Send(world, network, sees, fault, _liars[fault.Node]),
             _ => Weaken(node, fault),
@@ -261,6 +262,33 @@ internal sealed class FaultInjector(SimWorld world, SimNetwork network, Func<Sim
         return true;
     }
 
+    // The fault counts only once the disk is reset.
+    private bool TakeSnapshot(SimNode node, PlannedFault fault)
+    {
+        if (node is { IsUp: true, IsRotten: false, IsReset: false })
+        {
+            var snapshot = new DiskSnapshot(world, node);
+            world.After(fault.Duration, () => ResetWhenSafe(node, snapshot));
+        }
+
+        return false;
+    }
+
+    private void ResetWhenSafe(SimNode node, DiskSnapshot snapshot)
+    {
+        if (_healed || world.Disks.Losses.Count >= world.Shape.LostDisksMax)
+            return;
+        if (!snapshot.IsReplaceable || !MayForget(node))
+        {
+            world.After(TimeSpan.TicksPerSecond / 10, () => ResetWhenSafe(node, snapshot));
+            return;
+        }
+
+        _injected[(int)FaultKind.Snapshot]++;
+        snapshot.Reset();
+        world.Boot(node);
+    }
+
     // A node finds its cluster through the members that its directory lists. When all of them have left since the backup, operators start
     // with an empty directory instead.
     private bool KnowsMember(SimNode node) =>
@@ -271,7 +299,9 @@ internal sealed class FaultInjector(SimWorld world, SimNetwork network, Func<Sim
         world.Shape.Durability == Durability.Always || (node.IsUp && world.Disks.Losses.Count < world.Shape.LostDisksMax);
 
     // Where members change, a majority must remember their promises; otherwise nothing can ever be decided again.
-    private bool MayForget(SimNode node) => !world.Shape.Changes || world.Deployment.MayForget(node);
+    // A further loss beside a reset disk could make the cluster keep that disk's data, for which fewer promises hold.
+    private bool MayForget(SimNode node) =>
+        !world.Deployed.Any(static other => other.IsReset) && (!world.Shape.Changes || world.Deployment.MayForget(node));
 
     // An index holds nothing that the log does not, so it may be damaged at any time.
     private static bool RotIndex(SimNode node, ulong place)

@@ -98,4 +98,7 @@ public enum FaultKind
 
     /// <summary>All nodes of a datacenter lose power.</summary>
     DatacenterOutage,
+
+    /// <summary>A node returns with an earlier state of its disk, under the same identity.</summary>
+    Snapshot,
 }

@@ -18,6 +18,7 @@ internal static class FaultSchedule
     private const int LongMax = 2;
     private const int ForgedIndex = 100;
     private const int DatacenterIndex = 200;
+    private const int ResetIndex = 300;
 
     public static IReadOnlyList<PlannedFault> Draw(RandomSource random, WorldShape shape, long length, IReadOnlyCollection<FaultKind> kinds)
     {
@@ -55,6 +56,8 @@ internal static class FaultSchedule
         AddForged(random, shape, length, kinds, faults);
         if (shape.Datacenters is not null)
             faults.AddRange(OfDatacenters(random, shape, length).Where(fault => kinds.Contains(fault.Kind)));
+        if (shape.ChecksDirectories)
+            faults.AddRange(OfDirectories(random, shape, length).Where(fault => kinds.Contains(fault.Kind)));
         return faults;
     }
 
@@ -106,6 +109,17 @@ internal static class FaultSchedule
                 faults.Add(fault);
         }
     }
+
+    // The first two nodes are the ticket servers.
+    private static IEnumerable<PlannedFault> OfDirectories(RandomSource random, WorldShape shape, long length) =>
+        Enumerable.Range(ResetIndex, 2).Select(index => new PlannedFault(
+            index,
+            random.Of(FaultKind.Snapshot, FaultKind.Snapshot, FaultKind.Snapshot, FaultKind.Wipe),
+            (long)(length * 0.3 * random.NextDouble()),
+            random.Next(random.Chance(0.5) ? 2 : shape.Machines),
+            Peer: 0,
+            (long)(length * 0.6 * random.NextDouble()),
+            Number: 0));
 
     private static IEnumerable<PlannedFault> OfDatacenters(RandomSource random, WorldShape shape, long length) =>
         Enumerable.Range(DatacenterIndex, random.Between(1, 3)).Select(index => new PlannedFault(

@@ -328,6 +328,7 @@ internal sealed class SimNetwork : INodeNetwork
     private void Tell(SimLink link, Message message)
     {
         SimNode node = _world.Nodes[link.From];
-        node.Life?.Post(new Address(node.Id, ActorRole.Membership, 0), message, 0);
+        ActorRole role = _world.Shape.ChecksDirectories ? ActorRole.Directories : ActorRole.Membership;
+        node.Life?.Post(new Address(node.Id, role, 0), message, 0);
     }
 }

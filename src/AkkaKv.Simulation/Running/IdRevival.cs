@@ -64,6 +64,7 @@ internal sealed class IdRevival(SimWorld world)
             world.Shape.Ids!.Layout.EpochUnixMillis, world.Nodes.Max(static node => node.Clock.GetUtcNow().ToUnixTimeMilliseconds()));
         foreach (SimNode node in world.Members)
             latest = Math.Max(latest, node.Life is { } life ? IdChecker.MarkOf(life.Store) : 0);
+        latest = world.Members.Aggregate(latest, static (max, node) => Math.Max(max, Recoveries.DirectoryOf(node)?.IdFloorMillis ?? 0));
         bool allEnd = _random.Chance(0.3);
         foreach (WorkerLease lease in world.Line.Newest.Workers?.Leases ?? [])
         {

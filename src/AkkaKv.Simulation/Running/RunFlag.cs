@@ -47,6 +47,8 @@ internal sealed record RunFlag(
             "Nodes reach the limit of their memory."),
         new("--churn", 0.15, NeedsOrder: false, run => run.Churn, (run, on) => run with { Churn = on },
             "Many keys die while a member is away for long. They move to the disk, and are reaped under load."),
+        new("--resets", 0.1, NeedsOrder: false, run => run.Resets, (run, on) => run with { Resets = on },
+            "Nodes check their directories. Disks are reset to snapshots, and ticket servers lose theirs."),
         new("--founded", 0.85, NeedsOrder: false, run => run.Founded, (run, on) => run with { Founded = on },
             "The faults wait until the new cluster has reached its format level."),
         new("--roomy", 0.6, NeedsOrder: false, run => run.Roomy, (run, on) => run with { Roomy = on },

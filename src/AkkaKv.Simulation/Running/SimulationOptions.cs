@@ -68,6 +68,9 @@ public sealed record SimulationOptions(ulong Seed, int Nodes = 5, int Operations
     /// <summary>Keys come and go while a member is away for long, and are reaped while the clients still work.</summary>
     public bool Churn { get; init; }
 
+    /// <summary>The nodes check their directories. Disks are reset to snapshots, and counters lose theirs.</summary>
+    public bool Resets { get; init; }
+
     /// <summary>Nodes reach the limit of their memory.</summary>
     public bool Memory { get; init; }
 

@@ -46,6 +46,7 @@ public sealed class SimulationRun
         WorldShape drawn = ShapeOf(options, streams);
         drawn = options.Datacenters ? drawn.WithDatacenters(streams.Of("datacenters")) : drawn;
         drawn = options.Churn ? drawn.WithChurn() : drawn;
+        drawn = options.Resets ? drawn.WithResets() : drawn;
         WorldShape shape = seams.Shape(options.Resize ? drawn.WithResizing() : drawn);
 
         // From this level on, the reaper relies on the expiry to find dead keys.
@@ -104,7 +105,7 @@ public sealed class SimulationRun
             RefusesByDefault = options is { Refuse: true, Founded: true, Formats: FormatScenario.Newest } && streams.Of("rule").Chance(0.5),
             HasOwnN = options is { OwnN: true, Refuse: true, Formats: FormatScenario.Newest, Resize: false, Datacenters: false },
             HasLargerN = options.Changes == Occurrence.Never && streams.Of("larger").Chance(0.5),
-            Ids = IdShape.Draw(streams.Of("ids"), shape, options.Ids),
+            Ids = IdShape.Draw(streams.Of("ids"), shape, options.Resets ? Occurrence.Always : options.Ids),
             Strong = options.Strong || options.Transfers || options.Ordered,
             Formats = (options.Ordered || options.Transfers || options.Pages || options.Expiry) && options.Formats == FormatScenario.Held
                 ? FormatScenario.Newest : options.Formats,
@@ -167,10 +168,19 @@ public sealed class SimulationRun
         new IdRevival(_world).Run();
         new SilenceDrill(_world, _network, _checkers.Reachability).Run();
         new DeclaredDeadDrill(_world).Run();
+        if (_options.Resets && _world.Violation is null)
+            RunDirectoryDrill();
         if (_options.NoRestore)
             return;
         new BackupCrashDrill(_world, _backups.Checkpoints).Run();
         new RestoreDrill(_world).Run();
+    }
+
+    private void RunDirectoryDrill()
+    {
+        DirectoryFault fault = _world.Streams.Of("directory-drill").Of<DirectoryFault>(Enum.GetValues<DirectoryFault>());
+        if (new DirectoryDrill(_options.Seed, _world.Seams).Run(fault) is { } broken)
+            _world.Fail(broken.Promise, $"in the drill {fault}: {broken.Story}");
     }
 
     private bool BeginQuietly()
@@ -179,6 +189,10 @@ public sealed class SimulationRun
             _world.Boot(node);
         bool areConnected = _world.RunUntil(() => _network.IsWhole, 10 * Second);
         Require(areConnected, "nodes that are up connect", "the nodes did not find each other in 10 s");
+
+        // The first reports on the directories take a sync and two round trips.
+        if (_world.Shape.ChecksDirectories)
+            _world.RunUntil(() => _checkers.Reachability.AllBelieve(_world.Members), _world.Now + (10 * Second));
 
         // The gateways learn of the connections a moment later.
         _world.RunUntil(static () => false, _world.Now + (Second / 100));

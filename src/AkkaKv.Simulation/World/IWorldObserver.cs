@@ -53,6 +53,11 @@ internal interface IWorldObserver
     {
     }
 
+    /// <summary>The actors of a process have started.</summary>
+    void ProcessStarted(NodeLifecycle life)
+    {
+    }
+
     /// <summary>A process has died.</summary>
     void ProcessDied(SimNode node)
     {

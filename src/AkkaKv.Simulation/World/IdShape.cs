@@ -35,7 +35,7 @@ internal sealed record IdShape
     public required int ThinkMillis { get; init; }
 
     /// <summary>
-    /// Tickets and the multi-master increment, too. Not where a disk may be lost, because their counter is on it.
+    /// Tickets and the multi-master increment, too. Not where all disks that know a counter may be lost.
     /// </summary>
     public required bool Counts { get; init; }
 
@@ -91,5 +91,6 @@ internal sealed record IdShape
         IncrementNodes = Counts ? world.Nodes.Length : 0,
         IncrementIndex = Counts ? node.Index : 0,
         CounterBlock = 20,
+        CeilingAhead = 400,
     };
 }

@@ -1,3 +1,4 @@
+using AkkaKv.Core.Directories;
 using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Hosting;
 using AkkaKv.Core.Kernel;
@@ -26,6 +27,7 @@ internal sealed class NodeLifecycle : IActorHost
     // Arrival time of the newest message between two loops, by sender and receiver; the last sender is the store's
     // writer.
     private readonly long[,] _lastHops;
+    private IReadOnlyList<NodeId> _admitted = [];
     private int _loop;
 
     public NodeLifecycle(SimWorld world, SimNode node)
@@ -165,14 +167,14 @@ internal sealed class NodeLifecycle : IActorHost
         if (Node.SendsUntilDeath > 0 && --Node.SendsUntilDeath == 0)
             throw new ProcessDiedException();
         if (to.Node != Node.Id)
-            World.Network.Send(this, to, message, operation);
+            SendToPeer(to, message, operation);
         else if (to.Role == ActorRole.Store)
             Store.Submit(_loop, message);
         else if (to.Role == ActorRole.Caller)
             World.Reply(unchecked((int)to.Number), message);
-        else if (to.Role == ActorRole.Network && message is PeersWanted wanted)
-            World.Network.Want(Node, wanted);
-        else if (to.Role != ActorRole.Network)
+        else if (to.Role == ActorRole.Network)
+            SendToHost(message);
+        else
             Enqueue(new Delivery(to, message, operation, 0));
     }
 
@@ -206,6 +208,23 @@ internal sealed class NodeLifecycle : IActorHost
             Run();
         else
             World.At(NextHop(Loops, loop), () => When(Run));
+    }
+
+    private void SendToPeer(Address to, Message message, int operation)
+    {
+        if (!World.Shape.ChecksDirectories || _admitted.Contains(to.Node) || PeersAdmitted.IsExempt(message))
+            World.Network.Send(this, to, message, operation);
+    }
+
+    private void SendToHost(Message message)
+    {
+        switch (message)
+        {
+            case PeersWanted wanted: World.Network.Want(Node, wanted); break;
+            case PeersAdmitted admitted: _admitted = admitted.Peers; break;
+            case DirectoryJudged { Stage: not DirectoryStage.Outdated }: World.After(1, () => When(() => World.Restart(Node))); break;
+            default: break;
+        }
     }
 
     private int LoopOf(ActorRole role, ulong number) => LoopRoute.Of(role, number, Loops);

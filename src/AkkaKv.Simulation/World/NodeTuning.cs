@@ -54,6 +54,7 @@ internal static class NodeTuning
             TopologyOptions = Speaking(shape) with { FormatsMax = node.FormatsMax },
             Ids = shape.Ids?.OptionsOf(world, node),
             Votes = shape.Strong,
+            Directories = shape.ChecksDirectories ? new() { Interval = TimeSpan.FromMilliseconds(250) } : null,
             Watches = shape.Watches ? WatchesOf(world.Streams.Of("watches")) : null,
             ExpiryInterval = shape.FreesExpired ? TimeSpan.FromMilliseconds(500) : null,
             Transfer = Moving,

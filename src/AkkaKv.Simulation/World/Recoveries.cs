@@ -1,4 +1,5 @@
 using AkkaKv.Core.AntiEntropy;
+using AkkaKv.Core.Directories;
 using AkkaKv.Core.Recovery;
 using AkkaKv.Core.Replica;
 
@@ -15,6 +16,12 @@ internal static class Recoveries
 
     public static bool HasCaughtUp(SimNode node) => node.IsUp
         && node.Life!.Store.Log.TryReadFact(RecoveryActor.FactName, out ReadOnlyMemory<byte> voter) && voter.Length == sizeof(ulong);
+
+    /// <summary>Null while the node is down, or has stored none.</summary>
+    public static DirectoryRecord? DirectoryOf(SimNode node) =>
+        node.IsUp && node.Life!.Store.Log.TryReadFact(DirectoryRecord.FactName, out ReadOnlyMemory<byte> stored)
+            ? DirectoryCodec.DecodeRecord(stored)
+            : null;
 
     public static bool IsRefilled(SimNode node) => HasCaughtUp(node)
         && (!node.Life!.Store.Log.TryReadFact(RefillRecord.FactName, out ReadOnlyMemory<byte> record)

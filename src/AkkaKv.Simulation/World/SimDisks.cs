@@ -1,4 +1,5 @@
 using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Topology;
 using AkkaKv.Simulation.Disk;
 using AkkaKv.Simulation.Virtual;
 using AkkaKv.Storage;
@@ -31,6 +32,7 @@ internal sealed class SimDisks(SimWorld world)
         node.Disks++;
         node.IsRotten = false;
         node.IsRestored = false;
+        node.IsReset = false;
         node.Disk = Make(node.Index, node.Disks);
         world.Trace.Note(world.Now, node.Index, $"gets an empty disk, number {node.Disks}");
         world.Deployment.LostDisk(node);
@@ -53,6 +55,24 @@ internal sealed class SimDisks(SimWorld world)
         world.KeyFiles?.Restore(node);
         world.Trace.Note(world.Now, node.Index, "gets its disk back as it was");
         LoseData(node);
+    }
+
+    /// <summary>Resets the disk of a node, which must be down, to a snapshot. Nothing on the disk shows that.</summary>
+    public void Reset(SimNode node, SimDisk snapshot)
+    {
+        node.Disks++;
+        node.IsReset = true;
+        node.Disk = snapshot;
+        world.KeyFiles?.Restore(node);
+        world.Trace.Note(world.Now, node.Index, "is reset to a snapshot");
+        LoseData(node);
+    }
+
+    /// <summary>What the host does with a directory that its node has given up.</summary>
+    public void SetAside(SimNode node, ClusterConfiguration? inherited)
+    {
+        GiveFresh(node);
+        (node.MustAsk, node.StartsWith) = (false, inherited);
     }
 
     /// <summary>A random duration of one operation.</summary>

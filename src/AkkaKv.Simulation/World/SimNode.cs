@@ -81,6 +81,9 @@ internal sealed class SimNode(int index, NodeClock clock)
     /// <summary>Its disk is an older one: when the node has left, it holds what it had cleared.</summary>
     public bool IsRestored { get; set; }
 
+    /// <summary>Its disk was reset to a snapshot, and has not been set aside yet.</summary>
+    public bool IsReset { get; set; }
+
     /// <summary>An earlier copy of the disk.</summary>
     public SimDisk? Backup { get; set; }
 

@@ -214,6 +214,13 @@ internal sealed class SimWorld
             return;
         }
 
+        if (OutdatedLog.IsToReplace(life.Store.Log))
+        {
+            Disks.SetAside(node, StoredConfiguration.Of(life.Store));
+            Boot(node);
+            return;
+        }
+
         node.RenewsActor = false;
         node.StoreId = life.Store.Log.Identity.VoterId;
         node.Life = life;
@@ -223,6 +230,7 @@ internal sealed class SimWorld
         ClusterConfiguration? configuration = Deployment.ConfigurationOf(node);
         Network.NodeStarts(node, configuration);
         Guard(node, () => life.Start(NodeTuning.Of(this, node, life.Loops, configuration)));
+        Observers.ProcessStarted(life);
         Network.NodeUp(node);
     }
 

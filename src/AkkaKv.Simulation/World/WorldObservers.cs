@@ -69,6 +69,12 @@ internal sealed class WorldObservers : IWorldObserver
             observer.DataLost(node);
     }
 
+    public void ProcessStarted(NodeLifecycle life)
+    {
+        foreach (IWorldObserver observer in _observers)
+            observer.ProcessStarted(life);
+    }
+
     public void ProcessDied(SimNode node)
     {
         foreach (IWorldObserver observer in _observers)

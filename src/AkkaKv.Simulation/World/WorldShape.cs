@@ -131,6 +131,9 @@ internal sealed record WorldShape
     /// <summary>Many keys die, and stores soon move them and their hints to tiny backlogs.</summary>
     public bool Churns { get; init; }
 
+    /// <summary>The nodes remember the marks and ceilings of each other, as real ones always do.</summary>
+    public bool ChecksDirectories { get; init; }
+
     /// <summary>Structured values have tiny pages.</summary>
     public bool HasTinyPages { get; init; }
 
@@ -201,6 +204,16 @@ internal sealed record WorldShape
 
     /// <summary>The same with an absence that outlasts the grace, and time to reap after it.</summary>
     public WorldShape WithChurn() => this with { Churns = true, IsLong = true, Grace = 8 * TimeSpan.TicksPerSecond };
+
+    /// <summary>The same with disks that are reset, and with counters where a majority of the disks always remains.</summary>
+    public WorldShape WithResets() => this with
+    {
+        ChecksDirectories = true,
+        Strong = true,
+        RepairsItself = true,
+        LostDisksMax = Math.Max(1, LostDisksMax),
+        Ids = Ids is null ? null : Ids with { Counts = !Changes && Math.Max(1, LostDisksMax) <= Nodes / 2 },
+    };
 
     /// <summary>The same with operators who also change N. The members must change already.</summary>
     public WorldShape WithResizing() => this with

@@ -45,6 +45,7 @@ internal static class ScenarioMutants
             Scenario = static run => run with { Memory = true, Faults = [], NoRestore = true, Ids = Occurrence.Never },
             Changes = Occurrence.Never,
         },
+        .. DirectoryMutants.All,
     ];
 
     private static PlannedFault Wipe(int node, long at) => new(node, FaultKind.Wipe, at, node, Peer: 0, Second / 10, Number: 0);
