@@ -42,7 +42,7 @@ public sealed class OlderReleaseTests(ITestOutputHelper output)
                 : name.Split('_')[0] is "event" or "peer" or "order" or "detour" or "primary" or "pre" or "term" ? 7
                 : name.Split('_') is ["accepts" or "commands" or "batch" or "copies" or "hold" or "page", ..] or ["replica", "view", _] ? 7
                 : name.Split('_')[0] is "draft" or "program" or "consent" or "steps" or "turn" ? 8
-                : name.Split('_')[0] is "dead" ? 9
+                : name.Split('_')[0] is "dead" or "directory" ? 9
                 : KindsOfVersion4.Contains(name) ? 4 : KindsOfVersion3.Contains(name) ? 3 : 2;
             WireCodec.Instance.VersionOf(message).ShouldBe(version, message.GetType().Name);
             if (isOld)
