@@ -131,8 +131,14 @@ internal sealed class DirectoryDrill
         SimNode[] owners = [.. OwnersOf(register).OrderBy(_ => _random.NextUInt64())];
         Wait(3 * Second);
         World.Crash(owners[0], losesPower: false);
-        for (int writes = 0; writes < 8; writes++)
+
+        // Each restart begins a round. The survivor would pass a few of them without any floor.
+        for (int rounds = 0; rounds < 8; rounds++)
+        {
+            Array.ForEach(owners[1..], World.Restart);
             Repeat("a strong write without one owner", TryWriteStrong);
+        }
+
         Array.ForEach(owners[1..], Wipe);
         _cluster.StartAll();
         Repeat("a strong write after the loss", TryWriteStrong);

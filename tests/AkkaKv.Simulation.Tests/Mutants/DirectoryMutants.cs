@@ -15,7 +15,9 @@ internal static class DirectoryMutants
         ActorRole.Ids, message => message is CeilingChanged changed ? changed with { From = 0 } : message);
 
     public static WorldSeams OverlooksOtherSteps => Changing(
-        ActorRole.Ids, message => message is CeilingChanged { Obstacle: not null, From: >= 5_000 } changed ? changed with { Ceiling = long.MaxValue } : message);
+        ActorRole.Ids, message => message is CeilingChanged { Obstacle.Detail: { } why } changed && why.Contains("overlap", StringComparison.Ordinal)
+            ? changed with { Ceiling = long.MaxValue }
+            : message);
 
     public static WorldSeams IgnoresLosses => Changing(ActorRole.Replica, message => message is FloorsRaised ? null : message);
 
