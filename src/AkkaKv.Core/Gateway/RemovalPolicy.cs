@@ -34,8 +34,12 @@ internal static class RemovalPolicy
         RequestPlan plan = plain.Quorum.N == plain.Ring.ReplicaCount
             ? plain
             : plain.With(RefusingQuorums.OfCommand(settings, plain.Ring, request.Key.Bucket, request.Options));
-        return plan.Quorum.W >= plain.Quorum.W && HasMajorityAtHand(plan) ? plan : null;
+        return AllowsPrimary(plain.Quorum, plan.Quorum, plan.Ring) && HasMajorityAtHand(plan) ? plan : null;
     }
+
+    // With a W below a majority the user has chosen not to wait for one, and a primary could miss that user's earlier writes.
+    public static bool AllowsPrimary(Quorum plain, Quorum ordered, RingSnapshot ring) =>
+        ordered.N == ring.ReplicaCount && ordered.W > ordered.N / 2 && ordered.W >= plain.W;
 
     private static bool PrefersPrimary(string bucket, ValueContent content, bool hasRead)
     {
@@ -48,10 +52,8 @@ internal static class RemovalPolicy
         return verbs == Verbs.Pop || (verbs.HasFlag(Verbs.Pop) && !hasRead) || (verbs == Verbs.Removal && followsCommands);
     }
 
-    // With a W below a majority the user has chosen not to wait for one, and a primary could miss that user's earlier writes.
     private static bool HasMajorityAtHand(RequestPlan plan) =>
-        plan.Quorum.N == plan.Ring.ReplicaCount
-        && plan.Quorum.W > plan.Quorum.N / 2 && !(plan.Ring.HasFarLinks && plan.Quorum.Named.W == Quorums.Local)
+        !(plan.Ring.HasFarLinks && plan.Quorum.Named.W == Quorums.Local)
         && plan.Targets.Majorities.IsReachedBy(plan.ReachableRanks());
 
     private static Verbs VerbsOf(ReadOnlySpan<byte> update)

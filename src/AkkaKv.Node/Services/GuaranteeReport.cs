@@ -88,7 +88,7 @@ internal sealed class GuaranteeReport(NodePlan plan, RingSnapshot ring)
         if (quorum.N != ring.ReplicaCount)
             yield return $"N is {quorum.N}, unlike the cluster's. Two conditional writes by HTTP can both succeed, and make siblings.";
         Quorum ordered = RefusingQuorums.OfCommand(_settings, ring, bucket, RequestOptions.Default);
-        if (ordered.N != ring.ReplicaCount || ordered.W <= ordered.N / 2 || ordered.W < quorum.W)
+        if (!RemovalPolicy.AllowsPrimary(quorum, ordered, ring))
             yield return "N or W keeps a pop from the primary. Two clients can pop the same element while an owner is slow.";
         if (quorum.W == 1 && ring.ReplicaCount > 1)
             yield return "W is 1. The loss of one disk can lose an acknowledged put.";
