@@ -81,13 +81,11 @@ internal sealed class ProgramAdmission(ActorSystem system, NodeSettings settings
 
     private async Task<ClusterConfiguration?> ConfigurationOfAsync(Address[] others)
     {
-        List<Task<KvConfigurationResponse?>> open = [.. others.Select(
-            other => AkkaKvGateway.AskAsync<KvConfigurationResponse>(system, other, new KvConfigurationRequest(), AskTimeout))];
-        while (open.Count > 0)
+        IEnumerable<Task<KvConfigurationResponse?>> asked = others.Select(
+            other => AkkaKvGateway.AskAsync<KvConfigurationResponse>(system, other, new KvConfigurationRequest(), AskTimeout));
+        await foreach (Task<KvConfigurationResponse?> answer in Task.WhenEach(asked))
         {
-            Task<KvConfigurationResponse?> first = await Task.WhenAny(open);
-            open.Remove(first);
-            if (await first is { } response && response.Cluster == settings.Cluster.Name
+            if (await answer is { } response && response.Cluster == settings.Cluster.Name
                 && ConfigurationCodec.TryDecode(response.Configuration, out ClusterConfiguration? configuration))
                 return configuration;
         }

@@ -78,7 +78,7 @@ internal sealed class MultiLogStore : IEventStore
     {
         StreamHead head = (await Actors.ReadAsync(stream, outages: null, Cells.Stopping)).Head;
         await Remover.DeleteAsync(stream, head.Id, Math.Min(to, head.Highest));
-        if (head.Claim != 0)
+        if (head.Stage() == ActorStage.Claimed)
             Logs[head.Log].Watch();
     }
 

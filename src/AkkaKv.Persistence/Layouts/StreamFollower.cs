@@ -16,7 +16,7 @@ internal sealed class StreamFollower(MultiLogStore store, string stream, TimeSpa
     public async Task WaitForEntryAsync(ActorState read, CancellationToken cancellation)
     {
         Task head = _head.WaitAsync();
-        if (read.Head.Claim != 0 && Bucket.Changes.IsWatching)
+        if (read.Head.Stage() == ActorStage.Claimed && Bucket.Changes.IsWatching)
         {
             AppendLog log = store.Logs[read.Head.Log].Log;
             using ChangeSignal entries = Bucket.Changes.Subscribe(log.Keys.StateKey, refresh);

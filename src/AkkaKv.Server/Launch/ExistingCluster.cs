@@ -47,7 +47,7 @@ internal sealed record ExistingCluster(int Founders, IReadOnlyList<string> Joine
     private static void RequireNoFurtherNode(string directory)
     {
         string[] nodes = Directory.Exists(directory) ? Directory.GetDirectories(directory, "node-*") : [];
-        int last = nodes.Where(static node => Directory.EnumerateFiles(node).Any())
+        int last = nodes.Where(HasFiles)
             .Select(static node => int.TryParse(Path.GetFileName(node)["node-".Length..], CultureInfo.InvariantCulture, out int n) ? n : 0)
             .DefaultIfEmpty().Max();
         if (last > 0)
@@ -59,8 +59,9 @@ internal sealed record ExistingCluster(int Founders, IReadOnlyList<string> Joine
         }
     }
 
-    private static bool HasFiles(PlannedNode node) =>
-        Directory.Exists(node.DataDirectory) && Directory.EnumerateFiles(node.DataDirectory).Any();
+    private static bool HasFiles(PlannedNode node) => HasFiles(node.DataDirectory);
+
+    private static bool HasFiles(string directory) => Directory.Exists(directory) && Directory.EnumerateFiles(directory).Any();
 
     private static NodeSettings? SettingsOf(PlannedNode node) => Configuration.Read(
         CommandLine.Parse([.. node.Arguments]), Environment.GetEnvironmentVariables(), Directory.GetCurrentDirectory()).Options;
