@@ -2,7 +2,6 @@ using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Operations;
 using AkkaKv.Core.Ordering;
 using AkkaKv.Core.Replica;
-using BodyCase = AkkaKv.Wire.V1.Envelope.BodyOneofCase;
 
 namespace AkkaKv.Wire.Codec;
 
@@ -12,44 +11,7 @@ internal static class AcceptMessages
     // An outbox ends a message earlier.
     public const int ItemsMax = 2048;
 
-    public static readonly MessageRegistration[] All =
-    [
-        new PackedRegistration<AcceptsRequest>
-        {
-            Case = BodyCase.AcceptsRequest,
-            Version = WireCodec.VersionOfOrderedWrites,
-            TakenBy = [ActorRole.Order],
-            Class = ClassRules.Data,
-            Response = new(typeof(AcceptsResponse), request => request.ReplyTo),
-            PartitionKey = null,
-            Packer = Pack,
-            Unpacker = UnpackAcceptsRequest,
-        },
-        new PackedRegistration<AcceptsResponse>
-        {
-            Case = BodyCase.AcceptsResponse,
-            Version = WireCodec.VersionOfOrderedWrites,
-            TakenBy = [ActorRole.Batches],
-            Class = ClassRules.Data,
-            Response = null,
-            PartitionKey = null,
-            Packer = Pack,
-            Unpacker = UnpackAcceptsResponse,
-        },
-        new PackedRegistration<CommandsDone>
-        {
-            Case = BodyCase.CommandsDone,
-            Version = WireCodec.VersionOfOrderedWrites,
-            TakenBy = [ActorRole.Runs],
-            Class = ClassRules.Data,
-            Response = null,
-            PartitionKey = null,
-            Packer = Pack,
-            Unpacker = UnpackCommandsDone,
-        },
-    ];
-
-    private static void Pack(ref PackedWriter writer, AcceptsRequest request)
+    public static void Pack(ref PackedWriter writer, AcceptsRequest request)
     {
         writer.Count(request.Accepts.Length);
         foreach (ref readonly Accept accept in request.Accepts.AsSpan())
@@ -65,7 +27,7 @@ internal static class AcceptMessages
         writer.Address(request.ReplyTo);
     }
 
-    private static AcceptsRequest UnpackAcceptsRequest(ref PackedReader reader)
+    public static AcceptsRequest UnpackAcceptsRequest(ref PackedReader reader)
     {
         var accepts = new Accept[reader.Length(1, ItemsMax)];
         foreach (ref Accept accept in accepts.AsSpan())
@@ -78,14 +40,14 @@ internal static class AcceptMessages
         return new(accepts, reader.Epoch(), reader.Address());
     }
 
-    private static void Pack(ref PackedWriter writer, AcceptsResponse response)
+    public static void Pack(ref PackedWriter writer, AcceptsResponse response)
     {
         writer.Count(response.Tickets.Length);
         foreach (ulong ticket in response.Tickets)
             writer.Fixed(ticket);
     }
 
-    private static AcceptsResponse UnpackAcceptsResponse(ref PackedReader reader)
+    public static AcceptsResponse UnpackAcceptsResponse(ref PackedReader reader)
     {
         var tickets = new ulong[reader.Length(1, ItemsMax)];
         foreach (ref ulong ticket in tickets.AsSpan())
@@ -93,7 +55,7 @@ internal static class AcceptMessages
         return new(tickets);
     }
 
-    private static void Pack(ref PackedWriter writer, CommandsDone done)
+    public static void Pack(ref PackedWriter writer, CommandsDone done)
     {
         writer.Count(done.Results.Length);
         foreach ((ulong ticket, OperationResult result) in done.Results)
@@ -108,11 +70,11 @@ internal static class AcceptMessages
         writer.Fixed((ulong)done.Now.Ticks);
     }
 
-    private static CommandsDone UnpackCommandsDone(ref PackedReader reader)
+    public static CommandsDone UnpackCommandsDone(ref PackedReader reader)
     {
         var results = new CommandDone[reader.Length(1, ItemsMax)];
         foreach (ref CommandDone done in results.AsSpan())
             done = new(reader.Fixed(), reader.Flag() ? OperationResult.Stored : OrderMessages.UnpackResult(ref reader));
-        return new(results, ElectionMessages.TimeOf((long)reader.Fixed()));
+        return new(results, Fields.TimeOf((long)reader.Fixed()));
     }
 }

@@ -14,8 +14,19 @@ internal static class Fields
     private const int NodeCharsMax = 255;
 
     /// <summary>Wraps without a copy: messages are immutable, and the body is written before the call returns.</summary>
+    [Converts]
     public static ByteString Opaque(ReadOnlyMemory<byte> bytes) => UnsafeByteOperations.UnsafeWrap(bytes);
 
+    [Converts]
+    public static ReadOnlyMemory<byte> MemoryOf(ByteString bytes) => bytes.Memory;
+
+    [Converts]
+    public static string ToProto(NodeId node) => node.Name;
+
+    [Converts]
+    public static NodeId NodeOf(string name) => new(NodeNameOf(name));
+
+    [Converts]
     public static V1.Address ToProto(Address address, NodeId sender) => new()
     {
         Node = address.Node == sender ? "" : address.Node.Name,
@@ -23,10 +34,11 @@ internal static class Fields
         Number = address.Number,
     };
 
+    [Converts]
     public static Address FromProto(V1.Address? address, NodeId sender)
     {
         Require(address is not null, "a request carries the address for its reply", "none");
-        NodeId node = address.Node.Length == 0 ? sender : new NodeId(NodeNameOf(address.Node));
+        NodeId node = address.Node.Length == 0 ? sender : NodeOf(address.Node);
         return new Address(node, RoleOf(address.Role), address.Number);
     }
 
@@ -43,6 +55,10 @@ internal static class Fields
         return (ActorRole)role;
     }
 
+    [Converts]
+    public static ByteString ToProto(StoreKey key) => Opaque(key.Bytes);
+
+    [Converts]
     public static StoreKey KeyOf(ByteString bytes) => KeyOf(bytes.Memory);
 
     public static StoreKey KeyOf(ReadOnlyMemory<byte> bytes)
@@ -78,12 +94,27 @@ internal static class Fields
         return VersionVector.Of(newest);
     }
 
+    [Converts]
+    public static long ToProto(TimeSpan time) => time.Ticks;
+
+    [Converts]
+    public static TimeSpan DurationOf(long ticks) => new(ticks);
+
+    /// <summary>A monotonic clock, far from an overflow.</summary>
+    public static TimeSpan TimeOf(long ticks)
+    {
+        Fields.Require(ticks is >= 0 and < 1L << 60, "a monotonic clock is 0 to 2^60 ticks", ticks);
+        return new TimeSpan(ticks);
+    }
+
+    [Checks("Epoch")]
     public static long EpochOf(long epoch)
     {
         Require(epoch is >= 0 and <= ConfigurationRules.EpochMax, "the epoch of a ring is 0 to 2^48", epoch);
         return epoch;
     }
 
+    [Checks("Bytes", "ObjectBytes", "ObjectBytesMax")]
     public static long BytesOf(long bytes)
     {
         Require(bytes >= 0, "a number of bytes is 0 or more", bytes);
@@ -95,6 +126,9 @@ internal static class Fields
         Require(number >= (uint)min && number <= (uint)max, what, number);
         return (int)number;
     }
+
+    /// <summary>For a limit or a position, which means the same above 31 bits.</summary>
+    public static uint Saturated(uint number) => Math.Min(number, int.MaxValue);
 
     public static string TextOf(string text, int charsMax, string what)
     {

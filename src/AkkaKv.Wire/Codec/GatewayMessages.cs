@@ -4,66 +4,18 @@ using AkkaKv.Core.Coordination;
 using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Versions;
-using BodyCase = AkkaKv.Wire.V1.Envelope.BodyOneofCase;
 
 namespace AkkaKv.Wire.Codec;
 
 /// <summary>The gateway's messages that cross nodes: a write that was sent on, and its answer.</summary>
 internal static class GatewayMessages
 {
-    public static readonly MessageRegistration[] All =
-    [
-        new MessageRegistration<GatewayForwardedPutRequest>
-        {
-            Case = BodyCase.GatewayForwardedPutRequest,
-            Version = 1,
-            TakenBy = [ActorRole.Gateway],
-            Class = put => ClassRules.BySize(put.Content.Payload.Length),
-            Response = new(typeof(PutResponse), put => put.ReplyTo),
-            PartitionKey = null,
-            ToProto = (envelope, put, sender) => envelope.GatewayForwardedPutRequest = ToProto(put, sender),
-            FromProto = (envelope, sender) => FromProto(envelope.GatewayForwardedPutRequest, sender),
-        },
-        new MessageRegistration<PutResponse>
-        {
-            Case = BodyCase.PutResponse,
-            Version = 1,
-            TakenBy = [ActorRole.Request],
-            Class = done => ClassRules.BySize(done.Result.ValueOrDefault?.Results.Length ?? 0),
-            Response = null,
-            PartitionKey = null,
-            ToProto = (envelope, put, _) => envelope.PutResponse = ToProto(put),
-            FromProto = (envelope, _) => FromProto(envelope.PutResponse),
-        },
-        new MessageRegistration<GatewayOfferRequest>
-        {
-            Case = BodyCase.GatewayOfferRequest,
-            Version = 1,
-            TakenBy = [ActorRole.Gateway],
-            Class = ClassRules.Data,
-            Response = new(typeof(GatewayOfferResponse), offer => offer.ReplyTo),
-            PartitionKey = null,
-            ToProto = (envelope, offer, sender) => envelope.GatewayOfferRequest = ToProto(offer, sender),
-            FromProto = (envelope, sender) => FromProto(envelope.GatewayOfferRequest, sender),
-        },
-        new MessageRegistration<GatewayOfferResponse>
-        {
-            Case = BodyCase.GatewayOfferResponse,
-            Version = 1,
-            TakenBy = [ActorRole.Request],
-            Class = ClassRules.Data,
-            Response = null,
-            PartitionKey = null,
-            ToProto = (envelope, offer, _) => envelope.GatewayOfferResponse = ToProto(offer),
-            FromProto = (envelope, _) => FromProto(envelope.GatewayOfferResponse),
-        },
-    ];
-
     private const int ReplicasMax = 15;
     private const int TimeLeftMillisMax = 60_000;
     private const int TagCharsMax = 255;
     private const int TextCharsMax = 64 * 1024;
 
+    [Converts]
     public static V1.GatewayForwardedPutRequest ToProto(GatewayForwardedPutRequest put, NodeId sender)
     {
         var proto = new V1.GatewayForwardedPutRequest
@@ -89,6 +41,7 @@ internal static class GatewayMessages
         return proto;
     }
 
+    [Converts]
     public static GatewayForwardedPutRequest FromProto(V1.GatewayForwardedPutRequest put, NodeId sender)
     {
         Fields.Require(put.Content is not null, "a write brings content", "none");
@@ -112,18 +65,10 @@ internal static class GatewayMessages
         };
     }
 
-    public static V1.GatewayOfferRequest ToProto(GatewayOfferRequest offer, NodeId sender) =>
-        new() { Ticket = offer.Ticket, ReplyTo = Fields.ToProto(offer.ReplyTo, sender) };
+    [Checks]
+    public static void Check(V1.GatewayOfferResponse accepted) => Fields.TimeOf(accepted.NowTicks);
 
-    public static GatewayOfferRequest FromProto(V1.GatewayOfferRequest offer, NodeId sender) =>
-        new(offer.Ticket, Fields.FromProto(offer.ReplyTo, sender));
-
-    public static V1.GatewayOfferResponse ToProto(GatewayOfferResponse accepted) =>
-        new() { Ticket = accepted.Ticket, NowTicks = accepted.Now.Ticks };
-
-    public static GatewayOfferResponse FromProto(V1.GatewayOfferResponse accepted) =>
-        new(accepted.Ticket, ElectionMessages.TimeOf(accepted.NowTicks));
-
+    [Converts]
     public static V1.PutResponse ToProto(PutResponse done)
     {
         var proto = new V1.PutResponse { Ticket = done.Ticket, NewerEpoch = done.NewerEpoch };
@@ -145,6 +90,7 @@ internal static class GatewayMessages
         return proto;
     }
 
+    [Converts]
     public static PutResponse FromProto(V1.PutResponse done)
     {
         Fields.Require(
@@ -162,6 +108,7 @@ internal static class GatewayMessages
         return new PutResponse(result, done.Ticket, Fields.EpochOf(done.NewerEpoch));
     }
 
+    [Converts]
     public static V1.Content ToProto(ValueContent content)
     {
         var proto = new V1.Content
@@ -177,6 +124,7 @@ internal static class GatewayMessages
         return proto;
     }
 
+    [Converts]
     public static ValueContent FromProto(V1.Content content)
     {
         Fields.Require(

@@ -8,7 +8,6 @@ using AkkaKv.Core.Registers;
 using AkkaKv.Core.Replica;
 using AkkaKv.Core.Versions;
 using Google.Protobuf;
-using BodyCase = AkkaKv.Wire.V1.Envelope.BodyOneofCase;
 
 namespace AkkaKv.Wire.Codec;
 
@@ -17,54 +16,6 @@ internal static class OrderMessages
 {
     // In the place of a vote's kind, from format level 3.
     private const int AcceptIntoReserve = 3;
-
-    public static readonly MessageRegistration[] All =
-    [
-        new PackedRegistration<OrderRequest>
-        {
-            Case = BodyCase.OrderRequest,
-            Version = WireCodec.VersionOfOrderedWrites,
-            TakenBy = [ActorRole.Order],
-            Class = request => ClassRules.BySize(int.CreateSaturating(request.Operation.Bytes)),
-            Response = null,
-            PartitionKey = request => request.Key,
-            Packer = Pack,
-            Unpacker = UnpackOrderRequest,
-        },
-        new PackedRegistration<OrderResponse>
-        {
-            Case = BodyCase.OrderResponse,
-            Version = WireCodec.VersionOfOrderedWrites,
-            TakenBy = [ActorRole.Order, ActorRole.Runs],
-            Class = response => ClassRules.BySize(response.Result?.ValueOrDefault?.Reply.Length ?? 0),
-            Response = null,
-            PartitionKey = null,
-            Packer = Pack,
-            Unpacker = UnpackOrderResponse,
-        },
-        new PackedRegistration<OrderVoteRequest>
-        {
-            Case = BodyCase.OrderVoteRequest,
-            Version = WireCodec.VersionOfOrderedWrites,
-            TakenBy = [ActorRole.Replica],
-            Class = vote => ClassRules.BySize(vote.Object.Length),
-            Response = new(typeof(OrderVoteResponse), request => request.ReplyTo),
-            PartitionKey = request => request.Key,
-            Packer = Pack,
-            Unpacker = UnpackOrderVoteRequest,
-        },
-        new PackedRegistration<OrderVoteResponse>
-        {
-            Case = BodyCase.OrderVoteResponse,
-            Version = WireCodec.VersionOfOrderedWrites,
-            TakenBy = [ActorRole.Order],
-            Class = vote => ClassRules.BySize(vote.Object.Length),
-            Response = null,
-            PartitionKey = null,
-            Packer = Pack,
-            Unpacker = UnpackOrderVoteResponse,
-        },
-    ];
 
     private enum ResultKind
     {
@@ -129,13 +80,13 @@ internal static class OrderMessages
         return new CommandOperation(parts, reader.Flag());
     }
 
-    private static void Pack(ref PackedWriter writer, OrderRequest request)
+    public static void Pack(ref PackedWriter writer, OrderRequest request)
     {
         writer.Route(request.Route);
         PackAfterRoute(ref writer, request);
     }
 
-    private static OrderRequest UnpackOrderRequest(ref PackedReader reader) => UnpackAfterRoute(ref reader, reader.Route());
+    public static OrderRequest UnpackOrderRequest(ref PackedReader reader) => UnpackAfterRoute(ref reader, reader.Route());
 
     private static V1.OrderedOperation OperationOf(OrderRequest request)
     {
@@ -156,7 +107,7 @@ internal static class OrderMessages
         return new WriteOperation(GatewayMessages.FromProto(request.Write.Content!), Fields.VectorOf(request.Write.Context), requires);
     }
 
-    private static void Pack(ref PackedWriter writer, OrderResponse response)
+    public static void Pack(ref PackedWriter writer, OrderResponse response)
     {
         writer.Route(response.Route);
         writer.Fixed(response.Ticket);
@@ -189,9 +140,9 @@ internal static class OrderMessages
         writer.Flag(result.IsStructured);
     }
 
-    private static OrderResponse UnpackOrderResponse(ref PackedReader reader)
+    public static OrderResponse UnpackOrderResponse(ref PackedReader reader)
     {
-        (OrderRoute route, ulong ticket, TimeSpan now) = (reader.Route(), reader.Fixed(), ElectionMessages.TimeOf((long)reader.Fixed()));
+        (OrderRoute route, ulong ticket, TimeSpan now) = (reader.Route(), reader.Fixed(), Fields.TimeOf((long)reader.Fixed()));
         return new(route, ticket, UnpackOutcome(ref reader), now);
     }
 
@@ -223,7 +174,7 @@ internal static class OrderMessages
         };
     }
 
-    private static void Pack(ref PackedWriter writer, OrderVoteRequest vote)
+    public static void Pack(ref PackedWriter writer, OrderVoteRequest vote)
     {
         writer.Block(vote.Key.Span);
         writer.Count(vote.UsesReserve ? AcceptIntoReserve : (int)vote.Kind);
@@ -235,7 +186,7 @@ internal static class OrderMessages
         writer.Number(vote.KnownVersion);
     }
 
-    private static OrderVoteRequest UnpackOrderVoteRequest(ref PackedReader reader)
+    public static OrderVoteRequest UnpackOrderVoteRequest(ref PackedReader reader)
     {
         StoreKey key = reader.Key();
         int code = reader.Count(0, AcceptIntoReserve, "a vote is a read, a prepare or an accept");
@@ -251,7 +202,7 @@ internal static class OrderMessages
         };
     }
 
-    private static void Pack(ref PackedWriter writer, OrderVoteResponse vote)
+    public static void Pack(ref PackedWriter writer, OrderVoteResponse vote)
     {
         writer.Fixed(vote.Ticket);
         writer.Count((int)vote.Outcome);
@@ -261,7 +212,7 @@ internal static class OrderMessages
         writer.Flag(vote.IsRefilling);
     }
 
-    private static OrderVoteResponse UnpackOrderVoteResponse(ref PackedReader reader) =>
+    public static OrderVoteResponse UnpackOrderVoteResponse(ref PackedReader reader) =>
         new(reader.Fixed(), RegisterMessages.OutcomeOf(reader.Number32()), reader.Number32())
         {
             Object = reader.Bytes(),

@@ -1,156 +1,103 @@
-using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Replica;
-using BodyCase = AkkaKv.Wire.V1.Envelope.BodyOneofCase;
 
 namespace AkkaKv.Wire.Codec;
 
-/// <summary>The replica's messages, between the protocol's records and the wire's.</summary>
+/// <summary>The messages to and from a replica. They have the same fields in a shared frame and in an envelope.</summary>
 internal static class ReplicaMessages
 {
-    public static readonly MessageRegistration[] All =
-    [
-        new MessageRegistration<ReplicaReadRequest>
-        {
-            Case = BodyCase.ReplicaReadRequest,
-            Version = 1,
-            TakenBy = [ActorRole.Replica],
-            Class = ClassRules.Data,
-            Response = new(typeof(ReplicaReadResponse), read => read.ReplyTo),
-            PartitionKey = read => read.Key,
-            ToProto = (envelope, read, sender) => envelope.ReplicaReadRequest = ToProto(read, sender),
-            FromProto = (envelope, sender) => FromProto(envelope.ReplicaReadRequest, sender),
-            Packer = PackedReplicaMessages.Pack,
-            Unpacker = PackedReplicaMessages.ReadRequest,
-        },
-        new MessageRegistration<ReplicaReadResponse>
-        {
-            Case = BodyCase.ReplicaReadResponse,
-            Version = 1,
-            TakenBy = [ActorRole.Request, ActorRole.AntiEntropy],
-            Class = read => ClassRules.BySize(read.Object.Length),
-            Response = null,
-            PartitionKey = null,
-            ToProto = (envelope, read, _) => envelope.ReplicaReadResponse = ToProto(read),
-            FromProto = (envelope, _) => FromProto(envelope.ReplicaReadResponse),
-            Packer = PackedReplicaMessages.Pack,
-            Unpacker = PackedReplicaMessages.ReadResponse,
-        },
-        new MessageRegistration<ReplicaMergeRequest>
-        {
-            Case = BodyCase.ReplicaMergeRequest,
-            Version = 1,
-            TakenBy = [ActorRole.Replica],
-            Class = merge => ClassRules.BySize(merge.Object.Length),
-            Response = new(typeof(ReplicaMergeResponse), merge => merge.ReplyTo),
-            PartitionKey = merge => merge.Key,
-            ToProto = (envelope, merge, sender) => envelope.ReplicaMergeRequest = ToProto(merge, sender),
-            FromProto = (envelope, sender) => FromProto(envelope.ReplicaMergeRequest, sender),
-            Packer = PackedReplicaMessages.Pack,
-            Unpacker = PackedReplicaMessages.MergeRequest,
-        },
-        new MessageRegistration<ReplicaMergeResponse>
-        {
-            Case = BodyCase.ReplicaMergeResponse,
-            Version = 1,
-            TakenBy = [ActorRole.Request, ActorRole.Hints, ActorRole.AntiEntropy],
-            Class = ClassRules.Data,
-            Response = null,
-            PartitionKey = null,
-            ToProto = (envelope, merge, _) => envelope.ReplicaMergeResponse = ToProto(merge),
-            FromProto = (envelope, _) => FromProto(envelope.ReplicaMergeResponse),
-            Packer = PackedReplicaMessages.Pack,
-            Unpacker = PackedReplicaMessages.MergeResponse,
-        },
-    ];
-
-    private const ReplicaOutcome OutcomeMax = ReplicaOutcome.PagesMissing;
-
-    public static V1.ReplicaReadRequest ToProto(ReplicaReadRequest read, NodeId sender) => new()
+    public static void Pack(ref PackedWriter writer, ReplicaReadRequest read)
     {
-        Key = Fields.Opaque(read.Key.Bytes),
-        Ticket = read.Ticket,
-        ReplyTo = Fields.ToProto(read.ReplyTo, sender),
-        Epoch = read.Epoch,
-        ObjectBytesMax = read.ObjectBytesMax,
-        WithoutValues = read.WithoutValues,
-        DigestAboveBytes = (uint)read.DigestAboveBytes,
-        TakesVersion = read.TakesVersion,
-    };
-
-    public static ReplicaReadRequest FromProto(V1.ReplicaReadRequest read, NodeId sender) =>
-        new(Fields.KeyOf(read.Key), read.Ticket, Fields.FromProto(read.ReplyTo, sender), Fields.EpochOf(read.Epoch))
-        {
-            ObjectBytesMax = Fields.BytesOf(read.ObjectBytesMax),
-            WithoutValues = read.WithoutValues,
-            DigestAboveBytes = int.CreateSaturating(read.DigestAboveBytes),
-            TakesVersion = read.TakesVersion,
-        };
-
-    public static V1.ReplicaReadResponse ToProto(ReplicaReadResponse done)
-    {
-        var response = new V1.ReplicaReadResponse
-        {
-            Ticket = done.Ticket,
-            Outcome = (uint)done.Outcome,
-            Object = Fields.Opaque(done.Object),
-            ObjectBytes = done.ObjectBytes,
-            Completeness = (uint)done.Completeness,
-            IsFromIndex = done.IsFromIndex,
-        };
-        if (done.Digest is { } digest)
-            response.Digest = digest;
-        return response;
+        writer.Block(read.Key.Bytes.Span);
+        writer.Number(read.Ticket);
+        writer.Address(read.ReplyTo);
+        writer.Number((ulong)read.Epoch);
+        writer.Number((ulong)read.ObjectBytesMax);
+        writer.Flag(read.WithoutValues);
+        writer.Count(read.DigestAboveBytes);
+        writer.Flag(read.TakesVersion);
     }
 
-    public static ReplicaReadResponse FromProto(V1.ReplicaReadResponse done) =>
-        new(done.Ticket, OutcomeOf(done.Outcome), done.Object.Memory)
+    public static ReplicaReadRequest UnpackReadRequest(ref PackedReader reader) =>
+        new(reader.Key(), reader.Number(), reader.Address(), reader.Epoch())
         {
-            ObjectBytes = Fields.BytesOf(done.ObjectBytes),
-            Digest = done.HasDigest ? done.Digest : null,
-            Completeness = CompletenessOf(done.Completeness),
-            IsFromIndex = done.IsFromIndex,
+            ObjectBytesMax = Fields.BytesOf((long)reader.Number()),
+            WithoutValues = reader.Flag(),
+            DigestAboveBytes = int.CreateSaturating(reader.Number()),
+            TakesVersion = reader.Flag(),
         };
 
-    public static Completeness CompletenessOf(uint number) =>
-        (Completeness)Fields.IntOf(number, 0, (int)Completeness.Refilling, "a replica's completeness is 0 to 2");
-
-    public static V1.ReplicaMergeRequest ToProto(ReplicaMergeRequest merge, NodeId sender) => new()
+    public static void Pack(ref PackedWriter writer, ReplicaReadResponse done)
     {
-        Key = Fields.Opaque(merge.Key.Bytes),
-        Object = Fields.Opaque(merge.Object),
-        Ticket = merge.Ticket,
-        ReplyTo = Fields.ToProto(merge.ReplyTo, sender),
-        Epoch = merge.Epoch,
-        IfHeld = merge.IfHeld,
-        Includes = merge.Includes,
-        Source = merge.Source?.Name ?? "",
-    };
+        writer.Number(done.Ticket);
+        writer.Count((int)done.Outcome);
+        writer.Block(done.Object.Span);
+        writer.Number((ulong)done.ObjectBytes);
+        writer.Count((int)done.Completeness);
+        writer.Flag(done.IsFromIndex);
+        writer.Flag(done.Digest is not null);
+        if (done.Digest is { } digest)
+            writer.Fixed(digest);
+    }
 
-    public static ReplicaMergeRequest FromProto(V1.ReplicaMergeRequest merge, NodeId sender) =>
-        new(
-            Fields.KeyOf(merge.Key),
-            merge.Object.Memory,
-            merge.Ticket,
-            Fields.FromProto(merge.ReplyTo, sender),
-            Fields.EpochOf(merge.Epoch))
+    public static ReplicaReadResponse UnpackReadResponse(ref PackedReader reader) =>
+        new(reader.Number(), OutcomeOf(reader.Number32()), reader.Bytes())
         {
-            IfHeld = merge.IfHeld,
-            Includes = merge.Includes,
-            Source = merge.Source.Length == 0 ? null : new NodeId(Fields.NodeNameOf(merge.Source)),
+            ObjectBytes = Fields.BytesOf((long)reader.Number()),
+            Completeness = CompletenessOf(reader.Number32()),
+            IsFromIndex = reader.Flag(),
+            Digest = reader.Flag() ? reader.Fixed() : null,
         };
 
-    public static V1.ReplicaMergeResponse ToProto(ReplicaMergeResponse done) => new()
+    public static void Pack(ref PackedWriter writer, ReplicaMergeRequest merge)
     {
-        Ticket = done.Ticket,
-        Outcome = (uint)done.Outcome,
-        HeldNothingElse = done.HeldNothingElse,
-        KeepsRenewal = done.KeepsRenewal,
-    };
+        writer.Block(merge.Key.Bytes.Span);
+        writer.Block(merge.Object.Span);
+        writer.Number(merge.Ticket);
+        writer.Address(merge.ReplyTo);
+        writer.Number((ulong)merge.Epoch);
+        writer.Flag(merge.IfHeld);
+        writer.Fixed(merge.Includes);
+        writer.Flag(merge.Source is not null);
+        if (merge.Source is { } source)
+            writer.Node(source);
+    }
 
-    public static ReplicaMergeResponse FromProto(V1.ReplicaMergeResponse done) =>
-        new(done.Ticket, OutcomeOf(done.Outcome)) { HeldNothingElse = done.HeldNothingElse, KeepsRenewal = done.KeepsRenewal };
+    public static ReplicaMergeRequest UnpackMergeRequest(ref PackedReader reader) =>
+        new(reader.Key(), reader.Bytes(), reader.Number(), reader.Address(), reader.Epoch())
+        {
+            IfHeld = reader.Flag(),
+            Includes = reader.Fixed(),
+            Source = reader.Flag() ? reader.Node() : null,
+        };
+
+    public static void Pack(ref PackedWriter writer, ReplicaMergeResponse done)
+    {
+        writer.Number(done.Ticket);
+        writer.Count((int)done.Outcome);
+
+        // Protocol 8 reads this as one flag. The second is set only at a format level that needs protocol 9.
+        writer.Count((done.HeldNothingElse ? 1 : 0) | (done.KeepsRenewal ? 2 : 0));
+    }
+
+    public static ReplicaMergeResponse UnpackMergeResponse(ref PackedReader reader)
+    {
+        (ulong ticket, ReplicaOutcome outcome) = (reader.Number(), OutcomeOf(reader.Number32()));
+        int flags = reader.Count(0, 3, "a merge's response has two flags");
+        return new(ticket, outcome) { HeldNothingElse = (flags & 1) != 0, KeepsRenewal = (flags & 2) != 0 };
+    }
+
+    [Checks]
+    public static void Check(V1.ReplicaReadRequest read) => read.DigestAboveBytes = Fields.Saturated(read.DigestAboveBytes);
+
+    [Checks]
+    public static void Check(V1.HintStoreRequest store) => Fields.Require(store.Target.Length > 0, "a hint names its target", "none");
 
     // One of a newer release must not cost the connection: whatever it says, it is not done, and may be there.
+    [Converts]
     public static ReplicaOutcome OutcomeOf(uint outcome) =>
-        outcome <= (uint)OutcomeMax ? (ReplicaOutcome)outcome : ReplicaOutcome.StoreFailed;
+        outcome <= (uint)ReplicaOutcome.PagesMissing ? (ReplicaOutcome)outcome : ReplicaOutcome.StoreFailed;
+
+    [Converts]
+    public static Completeness CompletenessOf(uint number) =>
+        (Completeness)Fields.IntOf(number, 0, (int)Completeness.Refilling, "a replica's completeness is 0 to 2");
 }

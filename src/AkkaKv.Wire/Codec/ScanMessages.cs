@@ -1,73 +1,24 @@
 using AkkaKv.Api;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Replica;
-using BodyCase = AkkaKv.Wire.V1.Envelope.BodyOneofCase;
 
 namespace AkkaKv.Wire.Codec;
 
-/// <summary>The messages of a scan, between the protocol's records and the wire's.</summary>
+/// <summary>The bounds of a scan, and of the queries of an index.</summary>
 internal static class ScanMessages
 {
-    public static readonly MessageRegistration[] All =
-    [
-        new MessageRegistration<ReplicaScanRequest>
-        {
-            Case = BodyCase.ReplicaScanRequest,
-            Version = 3,
-            TakenBy = [ActorRole.Replica],
-            Class = ClassRules.Bulk,
-            Response = new(typeof(ReplicaScanResponse), scan => scan.ReplyTo),
-            PartitionKey = null,
-            ToProto = (envelope, scan, sender) => envelope.ReplicaScanRequest = ToProto(scan, sender),
-            FromProto = (envelope, sender) => FromProto(envelope.ReplicaScanRequest, sender),
-        },
-        new MessageRegistration<ReplicaScanResponse>
-        {
-            Case = BodyCase.ReplicaScanResponse,
-            Version = 3,
-            TakenBy = [ActorRole.Request],
-            Class = ClassRules.Bulk,
-            Response = null,
-            PartitionKey = null,
-            ToProto = (envelope, done, _) => envelope.ReplicaScanResponse = ToProto(done),
-            FromProto = (envelope, _) => FromProto(envelope.ReplicaScanResponse),
-        },
-    ];
+    [Checks]
+    public static void Check(ReplicaScanRequest scan) =>
+        Fields.TextOf(scan.Bucket, StoreKey.BytesMax - 1 - EntryKey.StoredNameBytesMax, "a bucket and its generation fit a key");
 
-    private static V1.ReplicaScanRequest ToProto(ReplicaScanRequest scan, NodeId sender) => new()
+    [Checks]
+    public static void Check(IndexQuery query)
     {
-        Bucket = scan.Bucket,
-        FirstHash = scan.FirstHash,
-        Ticket = scan.Ticket,
-        ReplyTo = Fields.ToProto(scan.ReplyTo, sender),
-        Epoch = scan.Epoch,
-        Query = scan.Query is { } query ? IndexFields.ToProto(query) : null,
-    };
+        int longest = Math.Max(query.From.Length, query.Before.Length);
+        Fields.Require(longest <= IndexQuery.BoundBytesMax, "a bound is at most one byte longer than a name", longest);
+        Fields.Require(query.Limit is >= 1 and <= KeyQuery.LimitMax, "a query asks for 1 to 1000 keys", query.Limit);
+    }
 
-    private static ReplicaScanRequest FromProto(V1.ReplicaScanRequest scan, NodeId sender) => new(
-        Fields.TextOf(scan.Bucket, StoreKey.BytesMax - 1 - EntryKey.StoredNameBytesMax, "a bucket and its generation fit a key"),
-        scan.FirstHash,
-        scan.Ticket,
-        Fields.FromProto(scan.ReplyTo, sender),
-        Fields.EpochOf(scan.Epoch))
-    {
-        Query = scan.Query is { } query ? IndexFields.FromProto(query) : null,
-    };
-
-    private static V1.ReplicaScanResponse ToProto(ReplicaScanResponse done) => new()
-    {
-        Ticket = done.Ticket,
-        Outcome = (uint)done.Outcome,
-        Keys = { done.Keys.Select(static key => Fields.Opaque(key.Bytes)) },
-        LastHash = done.LastHash,
-        Completeness = (uint)done.Completeness,
-        Part = done.Part is { } part ? IndexFields.ToProto(part) : null,
-    };
-
-    private static ReplicaScanResponse FromProto(V1.ReplicaScanResponse done) =>
-        new(done.Ticket, ReplicaMessages.OutcomeOf(done.Outcome), [.. done.Keys.Select(Fields.KeyOf)], done.LastHash)
-        {
-            Completeness = ReplicaMessages.CompletenessOf(done.Completeness),
-            Part = done.Part is { } part ? IndexFields.FromProto(part) : null,
-        };
+    [Checks]
+    public static void Check(BucketSum sum) => Fields.TextOf(sum.Bucket, byte.MaxValue, "the length of a bucket fits a byte");
 }

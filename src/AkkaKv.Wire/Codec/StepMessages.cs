@@ -4,42 +4,13 @@ using AkkaKv.Core.Holds;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Operations;
 using AkkaKv.Core.Ordering;
-using BodyCase = AkkaKv.Wire.V1.Envelope.BodyOneofCase;
 
 namespace AkkaKv.Wire.Codec;
 
 /// <summary>The steps of transactions that travel together, between the protocol's records and their bytes.</summary>
 internal static class StepMessages
 {
-    public static readonly MessageRegistration[] All =
-    [
-        new PackedRegistration<StepsRequest>
-        {
-            Case = BodyCase.StepsRequest,
-            Version = WireCodec.VersionOfParallelCommits,
-            TakenBy = [ActorRole.Batches],
-            Class = ClassRules.Data,
-            Response = new(typeof(StepsResponse), request => request.ReplyTo),
-            PartitionKey = null,
-            Packer = Pack,
-            Unpacker = UnpackStepsRequest,
-        },
-        new PackedRegistration<StepsResponse>
-        {
-            Case = BodyCase.StepsResponse,
-            Version = WireCodec.VersionOfParallelCommits,
-            TakenBy = [ActorRole.Transactions],
-
-            // A large reply travels alone.
-            Class = response => ClassRules.BySize(response.Results[0].Result?.ValueOrDefault?.Reply.Length ?? 0),
-            Response = null,
-            PartitionKey = null,
-            Packer = Pack,
-            Unpacker = UnpackStepsResponse,
-        },
-    ];
-
-    private static void Pack(ref PackedWriter writer, StepsRequest batch)
+    public static void Pack(ref PackedWriter writer, StepsRequest batch)
     {
         writer.Route(batch.Steps[0].Route);
         writer.Count(batch.Steps.Length);
@@ -61,7 +32,7 @@ internal static class StepMessages
         writer.Address(batch.ReplyTo);
     }
 
-    private static StepsRequest UnpackStepsRequest(ref PackedReader reader)
+    public static StepsRequest UnpackStepsRequest(ref PackedReader reader)
     {
         (OrderRoute route, var requests) = (reader.Route(), new OrderRequest[reader.Length(1, AcceptMessages.ItemsMax)]);
         TransactionOperation? step = null;
@@ -110,7 +81,7 @@ internal static class StepMessages
         for (int at = 0; at < keys.Length; at++)
             keys[at] = reader.Key();
         var verb = (TransactionVerb)reader.Count(0, (int)TransactionVerb.Fence, "a step of a transaction is known");
-        return new(verb, TransactionMessages.IdOf(reader.Address(), reader.Fixed(), (long)reader.Fixed()))
+        return new(verb, TransactionMessages.Checked(new(reader.Address(), reader.Fixed(), (long)reader.Fixed())))
         {
             Commands = commands,
             Keys = keys,
@@ -121,13 +92,13 @@ internal static class StepMessages
             IsWide = reader.Flag(),
             Version = reader.Number(),
             Decision = new DecisionId(reader.Fixed(), reader.Number()),
-            Waited = ElectionMessages.TimeOf((long)reader.Number()),
+            Waited = Fields.TimeOf((long)reader.Number()),
         };
     }
 
     private static T[] ArrayOf<T>(int length) => length == 0 ? [] : new T[length];
 
-    private static void Pack(ref PackedWriter writer, StepsResponse response)
+    public static void Pack(ref PackedWriter writer, StepsResponse response)
     {
         writer.Count(response.Results.Length);
         foreach (ref readonly StepDone done in response.Results.AsSpan())
@@ -139,11 +110,11 @@ internal static class StepMessages
         writer.Fixed((ulong)response.Now.Ticks);
     }
 
-    private static StepsResponse UnpackStepsResponse(ref PackedReader reader)
+    public static StepsResponse UnpackStepsResponse(ref PackedReader reader)
     {
         var results = new StepDone[reader.Length(1, AcceptMessages.ItemsMax)];
         foreach (ref StepDone done in results.AsSpan())
             done = new(reader.Fixed(), OrderMessages.UnpackOutcome(ref reader));
-        return new(results, ElectionMessages.TimeOf((long)reader.Fixed()));
+        return new(results, Fields.TimeOf((long)reader.Fixed()));
     }
 }

@@ -1,39 +1,12 @@
 using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Kernel;
-using BodyCase = AkkaKv.Wire.V1.Envelope.BodyOneofCase;
 
 namespace AkkaKv.Wire.Codec;
 
 /// <summary>The messages by which unordered commands take turns, and their bytes.</summary>
 internal static class TurnMessages
 {
-    public static readonly MessageRegistration[] All =
-    [
-        new PackedRegistration<TurnRequest>
-        {
-            Case = BodyCase.TurnRequest,
-            Version = WireCodec.VersionOfParallelCommits,
-            TakenBy = [ActorRole.Gateway],
-            Class = ClassRules.Data,
-            Response = new(typeof(TurnResponse), request => request.ReplyTo),
-            PartitionKey = null,
-            Packer = Pack,
-            Unpacker = UnpackRequest,
-        },
-        new PackedRegistration<TurnResponse>
-        {
-            Case = BodyCase.TurnResponse,
-            Version = WireCodec.VersionOfParallelCommits,
-            TakenBy = [ActorRole.Request],
-            Class = ClassRules.Data,
-            Response = null,
-            PartitionKey = null,
-            Packer = Pack,
-            Unpacker = UnpackResponse,
-        },
-    ];
-
-    private static void Pack(ref PackedWriter writer, TurnRequest request)
+    public static void Pack(ref PackedWriter writer, TurnRequest request)
     {
         writer.Block(request.Key.Span);
         writer.Number((uint)request.Verb);
@@ -42,7 +15,7 @@ internal static class TurnMessages
         writer.Flag(request.HasOtherOwner);
     }
 
-    private static TurnRequest UnpackRequest(ref PackedReader reader) => new(
+    public static TurnRequest UnpackRequest(ref PackedReader reader) => new(
         reader.Key(),
         (TurnVerb)Fields.IntOf(reader.Number32(), 0, (int)TurnVerb.Release, "the verb of a turn"),
         new TimeSpan((long)reader.Fixed()),
@@ -51,7 +24,7 @@ internal static class TurnMessages
         HasOtherOwner = reader.Flag(),
     };
 
-    private static void Pack(ref PackedWriter writer, TurnResponse response)
+    public static void Pack(ref PackedWriter writer, TurnResponse response)
     {
         writer.Node(response.Owner);
         writer.Flag(response.IsGranted);
@@ -59,6 +32,6 @@ internal static class TurnMessages
         writer.Flag(response.IsStopping);
     }
 
-    private static TurnResponse UnpackResponse(ref PackedReader reader) =>
+    public static TurnResponse UnpackResponse(ref PackedReader reader) =>
         new(reader.Node(), reader.Flag(), new TimeSpan((long)reader.Fixed())) { IsStopping = reader.Flag() };
 }

@@ -1,57 +1,26 @@
 using AkkaKv.Api;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Watching;
-using BodyCase = AkkaKv.Wire.V1.Envelope.BodyOneofCase;
 
 namespace AkkaKv.Wire.Codec;
 
-/// <summary>The pulls of event logs. A feed has one in flight for each log, so their order does not matter.</summary>
+/// <summary>The events of a log, between the protocol's records and the wire's.</summary>
 internal static class WatchMessages
 {
     private const int TagCharsMax = 256;
 
-    public static readonly MessageRegistration[] All =
-    [
-        new MessageRegistration<EventPullRequest>
-        {
-            Case = BodyCase.EventPullRequest,
-            Version = WireCodec.VersionOfOrderedWrites,
-            TakenBy = [ActorRole.EventLog],
-            Class = ClassRules.Data,
-            Response = new(typeof(EventPullResponse), pull => pull.ReplyTo),
-            PartitionKey = null,
-            ToProto = (envelope, pull, sender) => envelope.EventPullRequest = ToProto(pull, sender),
-            FromProto = (envelope, sender) => FromProto(envelope.EventPullRequest, sender),
-        },
-        new MessageRegistration<EventPullResponse>
-        {
-            Case = BodyCase.EventPullResponse,
-            Version = WireCodec.VersionOfOrderedWrites,
-            TakenBy = [ActorRole.EventFeed],
-            Class = done => ClassRules.BySize(done.Batch.Events.Sum(static one => one.Key!.Name.Length + (one.Context?.Token.Length ?? 0))),
-            Response = null,
-            PartitionKey = null,
-            ToProto = (envelope, done, _) => envelope.EventPullResponse = ToProto(done.Ticket, done.Batch),
-            FromProto = (envelope, _) => FromProto(envelope.EventPullResponse),
-        },
-    ];
-
-    private static V1.EventPullRequest ToProto(EventPullRequest pull, NodeId sender) =>
-        new() { Log = pull.Position.Log, Next = pull.Position.Next, Ticket = pull.Ticket, ReplyTo = Fields.ToProto(pull.ReplyTo, sender) };
-
-    private static EventPullRequest FromProto(V1.EventPullRequest pull, NodeId sender) =>
-        new(new LogPosition(pull.Log, pull.Next), pull.Ticket, Fields.FromProto(pull.ReplyTo, sender));
-
-    private static V1.EventPullResponse ToProto(ulong ticket, EventBatch batch) => new()
+    [Converts]
+    public static V1.EventPullResponse ToProto(EventPullResponse done) => new()
     {
-        Ticket = ticket,
-        Log = batch.Start.Log,
-        First = batch.Start.Next,
-        Head = batch.Head,
-        Events = { batch.Events.Select(ToProto) },
+        Ticket = done.Ticket,
+        Log = done.Batch.Start.Log,
+        First = done.Batch.Start.Next,
+        Head = done.Batch.Head,
+        Events = { done.Batch.Events.Select(ToProto) },
     };
 
-    private static EventPullResponse FromProto(V1.EventPullResponse done)
+    [Converts]
+    public static EventPullResponse FromProto(V1.EventPullResponse done)
     {
         Fields.Require(done.First <= done.Head && (ulong)done.Events.Count <= done.Head - done.First, "events are in their log", done.Head);
         return new(done.Ticket, new EventBatch(new LogPosition(done.Log, done.First), done.Head, [.. done.Events.Select(FromProto)]));

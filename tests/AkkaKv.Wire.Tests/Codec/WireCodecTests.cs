@@ -222,10 +222,10 @@ public sealed class WireCodecTests(ITestOutputHelper output)
         Add("at most 2048 nodes", new V1.Envelope { Role = 9, TreeNodesResponse = new V1.TreeNodesResponse { Hashes = { new ulong[2049] } } });
         Add("a tree's state", new V1.Envelope { Role = 9, TreeNodesResponse = new V1.TreeNodesResponse { State = 5 } });
         Add("at most 1024 leaves", new V1.Envelope { Role = 2, TreeKeysRequest = new V1.TreeKeysRequest { Leaves = 32, Of = { new uint[1025] }, ReplyTo = reply } });
-        Add("a cursor is not negative", new V1.Envelope { Role = 2, TreeKeysRequest = new V1.TreeKeysRequest { Leaves = 32, Of = { 0 }, Cursor = ulong.MaxValue, ReplyTo = reply } });
+        Add("TreeKeysRequest.Cursor is 0 to", new V1.Envelope { Role = 2, TreeKeysRequest = new V1.TreeKeysRequest { Leaves = 32, Of = { 0 }, Cursor = ulong.MaxValue, ReplyTo = reply } });
         Add("every key has a version", new V1.Envelope { Role = 9, TreeKeysResponse = new V1.TreeKeysResponse { Keys = { key } } });
         Add("a request carries the address", new V1.Envelope { Role = 2, TreeKeysEnd = new V1.TreeKeysEnd() });
-        Add("a cursor is not negative", new V1.Envelope { Role = 14, TransferPullRequest = new V1.TransferPullRequest { Cursor = ulong.MaxValue, BytesMax = 1, ReplyTo = reply } });
+        Add("TransferPullRequest.Cursor is 0 to", new V1.Envelope { Role = 14, TransferPullRequest = new V1.TransferPullRequest { Cursor = ulong.MaxValue, BytesMax = 1, ReplyTo = reply } });
         Add("a partition is less than 65536", new V1.Envelope { Role = 14, TransferPullRequest = new V1.TransferPullRequest { Partition = 65_536, BytesMax = 1, ReplyTo = reply } });
         Add("a batch has 1 byte to 8 MiB", new V1.Envelope { Role = 14, TransferPullRequest = new V1.TransferPullRequest { ReplyTo = reply } });
         Add("a batch has 1 byte to 8 MiB", new V1.Envelope { Role = 14, TransferPullRequest = new V1.TransferPullRequest { BytesMax = (8 << 20) + 1, ReplyTo = reply } });
