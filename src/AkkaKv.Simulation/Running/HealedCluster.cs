@@ -288,6 +288,9 @@ internal sealed class HealedCluster(
                 || held.IsDecision || held.Bucket is Bank.Bucket or Bank.Database or ChainSession.Bucket)
                 && world.Ring.Owns(node.Id, world.Ring.PartitionOf(held)))
                 continue;
+            if (held.Bucket is Bank.Bucket && world.Shape.OwnQuorum()?.N is { } ownN
+                && world.Ring.OwnersOf(world.Ring.PartitionOf(held), ownN).Contains(node.Id))
+                continue;
 
             // Anti-entropy copies a key to all its default owners, also one that was written with a smaller N.
             if (key is null && !world.Shape.StoresAreItsOwn)

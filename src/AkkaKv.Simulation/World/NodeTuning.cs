@@ -82,14 +82,8 @@ internal static class NodeTuning
         (random.Chance(0.25) ? usual with { Lifetime = null, SpreadMax = TimeSpan.FromSeconds(25) } : usual)
             with { ListedKeysMax = 1, BatchKeysMax = random.Of(1, 3) };
 
-    private static Dictionary<string, BucketDefaults> BucketsOf(WorldShape shape) => shape switch
-    {
-        { HasOwnN: true, HasLargerN: true, RefusesByDefault: false, Replicas: >= 3 and var n } when shape.Nodes > n =>
-            new() { [WorldShape.TransactionBucket] = new(N: n + 1, R: n, W: n) },
-        { HasOwnN: true, Replicas: >= 3 and var n } =>
-            new() { [WorldShape.TransactionBucket] = new(N: n - 1, R: (n / 2) + 1, W: (n / 2) + 1) },
-        _ => [],
-    };
+    private static Dictionary<string, BucketDefaults> BucketsOf(WorldShape shape) =>
+        shape.OwnQuorum() is { } own ? new() { [WorldShape.TransactionBucket] = own } : [];
 
     private static PageOptions TinyPages(RandomSource random) => new()
     {

@@ -1,4 +1,5 @@
 using AkkaKv.Api;
+using AkkaKv.Core.Coordination;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Ring;
 using AkkaKv.Storage;
@@ -127,6 +128,14 @@ internal sealed record WorldShape
 
     /// <summary>That N is a larger one instead, where the nodes suffice and the refusal is explicit.</summary>
     public bool HasLargerN { get; init; }
+
+    /// <summary>The quorum of the transactions' bucket, if it has one of its own.</summary>
+    internal BucketDefaults? OwnQuorum() => this switch
+    {
+        { HasOwnN: true, HasLargerN: true, RefusesByDefault: false, Replicas: >= 3 and var n } when Nodes > n => new(N: n + 1, R: n, W: n),
+        { HasOwnN: true, Replicas: >= 3 and var n } => new(N: n - 1, R: (n / 2) + 1, W: (n / 2) + 1),
+        _ => null,
+    };
 
     /// <summary>Many keys die, and stores soon move them and their hints to tiny backlogs.</summary>
     public bool Churns { get; init; }
