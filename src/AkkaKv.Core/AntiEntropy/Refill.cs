@@ -27,6 +27,9 @@ internal sealed class Refill(int partitions, IReadOnlyList<ulong> buckets, Direc
     private byte[]? _stored;
     private ulong _runs;
 
+    /// <summary>Goes to the node's actor of directories when the record has changed on the disk; null for none.</summary>
+    public Message? Notice { get; init; }
+
     /// <summary>Null while nothing is to be compared.</summary>
     public CompareRun? Run { get; private set; }
 
@@ -143,6 +146,8 @@ internal sealed class Refill(int partitions, IReadOnlyList<ulong> buckets, Direc
     {
         if (_fact.OnWritten(done))
         {
+            if (Notice is not null)
+                context.Send(new Address(context.Self.Node, ActorRole.Directories, 0), Notice);
             Store(context);
             return;
         }

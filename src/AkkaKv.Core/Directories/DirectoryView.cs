@@ -30,19 +30,24 @@ internal sealed class DirectoryView(NodeId self, ClusterConfiguration configurat
         configuration.Members.Concat(configuration.Next ?? []).Any(member => member.Node == node && member.StoreId == directory);
 
     /// <summary>The next stage of this node's outdated directory.</summary>
-    /// <remarks>It is given up only if the others can accept a new one without its vote, and have all its keys.</remarks>
+    /// <remarks>
+    /// It is given up only if the others can accept a new one without its vote, and have all its keys. That takes every other owner of
+    /// each partition, because a write may be on only one of them.
+    /// </remarks>
     public DirectoryStage Verdict(IReadOnlyList<int> bucketReplicaCounts)
     {
         if (!IsMember(self) || Awaited.Any())
             return DirectoryStage.Outdated;
         bool canDecide = HasMajority(configuration.Members) && HasMajority(configuration.Next ?? configuration.Members);
         int[] counts = [Ring.OwnersPerPartition, .. bucketReplicaCounts.Where(count => count < Ring.OwnersPerPartition).Distinct()];
-        bool canRefill = Ring.PartitionsOf(self).All(partition => counts.All(count => HasOtherCopy(Ring.OwnersOf(partition, count))));
+        bool canRefill = Ring.PartitionsOf(self).All(partition => counts.All(count => OthersHaveAll(Ring.OwnersOf(partition, count))));
         return canDecide && canRefill ? DirectoryStage.ToReplace : DirectoryStage.ToKeep;
     }
 
-    private bool HasOtherCopy(PreferenceList owners) =>
-        !owners.Contains(self) || owners.Any(owner => IsCurrent(owner) && !peers[owner].Has(DirectoryTraits.Refilling));
+    private bool OthersHaveAll(PreferenceList owners) =>
+        !owners.Contains(self) || (owners.Count > 1 && owners.All(owner => owner == self || IsFilled(owner)));
+
+    private bool IsFilled(NodeId node) => IsCurrent(node) && !peers[node].Has(DirectoryTraits.Refilling);
 
     private bool IsKnown(DirectoryPeer peer) => peer.IsConnected
         && (peer.IsOlder || (peer.IsFresh && peer.Has(DirectoryTraits.Checked) && peer.Report!.Epoch <= configuration.Epoch));

@@ -205,7 +205,10 @@ public static class NodeBuilder
         DirectoryChecked? directory = first.ClusterId == 0 && options.StoreId != 0
             ? null
             : new(first.KnowsOther(options.Self, options.StoreId), first.RingEpoch);
-        return options.Votes ? new Refill(first.Partitions, buckets, directory) : null;
+
+        // A peer that still took this node for unfilled would keep an outdated directory, and so bring deleted keys back.
+        RecoveryRecorded? notice = options.Directories is null ? null : new();
+        return options.Votes ? new Refill(first.Partitions, buckets, directory) { Notice = notice } : null;
     }
 
     private static List<Address> ConfirmersOf(NodeOptions options)

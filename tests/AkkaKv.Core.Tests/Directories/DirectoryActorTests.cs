@@ -41,7 +41,7 @@ public sealed class DirectoryActorTests
 
     [Theory]
     [InlineData(DirectoryTraits.Checked, DirectoryStage.ToReplace)]
-    [InlineData(DirectoryTraits.Checked | DirectoryTraits.Refilling, DirectoryStage.ToReplace)]
+    [InlineData(DirectoryTraits.Checked | DirectoryTraits.Refilling, DirectoryStage.ToKeep)]
     [InlineData(DirectoryTraits.Checked | DirectoryTraits.Outdated, DirectoryStage.ToKeep)]
     [InlineData(DirectoryTraits.Checked | DirectoryTraits.LacksVotes, DirectoryStage.ToKeep)]
     [InlineData(DirectoryTraits.None, DirectoryStage.Outdated)]
@@ -54,11 +54,17 @@ public sealed class DirectoryActorTests
     }
 
     [Fact]
-    public void Data_is_kept_when_no_other_owner_is_filled()
+    public void Two_outdated_owners_keep_their_data_beside_a_current_majority()
     {
-        Hear(B, LaterMark, DirectoryTraits.Checked | DirectoryTraits.Refilling);
-        Hear(C, LaterMark, DirectoryTraits.Checked | DirectoryTraits.Refilling);
-        _actor.SentOf<DirectoryJudged>().Last().Stage.ShouldBe(DirectoryStage.ToKeep);
+        RingMember[] five = [.. "abcde".Select(name => new RingMember(new($"{name}"), 1, "") { StoreId = Directory })];
+        var view = new DirectoryView(A, new ClusterConfiguration(2, 1, 64, 3, five), new DirectoryPeers());
+        foreach (DirectoryPeer peer in view.Others)
+        {
+            DirectoryTraits traits = DirectoryTraits.Checked | (peer.Node == B ? DirectoryTraits.Outdated : DirectoryTraits.None);
+            (peer.IsConnected, peer.IsFresh, peer.Report) = (true, true, new(peer.Node, Directory, 2, traits, default));
+        }
+
+        view.Verdict([]).ShouldBe(DirectoryStage.ToKeep, "a write may be on both of them, and not on the third owner");
     }
 
     [Theory]
