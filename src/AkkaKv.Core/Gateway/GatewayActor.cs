@@ -185,8 +185,8 @@ public sealed class GatewayActor(GatewayOptions options) : Actor
             ReplacesOlder = request.Options.ReplacesOlder,
             CopiedAtMillis = request is GatewayPutRequest { Put.WrittenAt: not null } ? CopyDots.MillisOf(context) : 0,
         };
-        if (RemovalPolicy.OrderedPlanOf(_options, request, plan, write, ContextSeal.IsOfRead(token)) is { } atPrimary)
-            Order(context, request, new WriteOperation(content, seen, WriteRequirement.None), atPrimary, new PlainWrite(plan, write));
+        if (RemovalPolicy.OrderOf(_options, request, plan, write, ContextSeal.IsOfRead(token)) is var (removal, atPrimary))
+            Order(context, request, removal, atPrimary, new PlainWrite(plan, write));
         else if (CopyCheckCoordinator.Serves(plan, write))
             Begin(context, new CopyCheckCoordinator(request.Key, plan, write));
         else

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using AkkaKv.Api;
 using AkkaKv.Core.Coordination;
+using AkkaKv.Core.Operations;
 using AkkaKv.Core.Ring;
 using AkkaKv.Core.Versions;
 
@@ -19,22 +20,22 @@ internal static class RemovalPolicy
         None = 0,
         Pop = 1,
         Removal = 2,
-        Other = 4,
     }
 
     /// <param name="hasRead">The write has the context of a read, which limits what it removes.</param>
     /// <returns>Null for a write that runs at any owner.</returns>
-    public static RequestPlan? OrderedPlanOf(
+    public static (WriteOperation Operation, RequestPlan Plan)? OrderOf(
         GatewayOptions settings, IKeyRequest request, RequestPlan plain, WriteContent write, bool hasRead)
     {
         // A primary of an earlier release ignores the context.
-        FormatLevel needed = write.Context.IsEmpty ? FormatLevel.ParallelCommits : FormatLevel.PromptReaping;
+        FormatLevel needed = write.Context.IsEmpty && !hasRead ? FormatLevel.ParallelCommits : FormatLevel.PromptReaping;
         if (!settings.Votes || plain.Ring.Formats < needed || !PrefersPrimary(request.Key.Bucket, write.Value, hasRead))
             return null;
         RequestPlan plan = plain.Quorum.N == plain.Ring.ReplicaCount
             ? plain
             : plain.With(RefusingQuorums.OfCommand(settings, plain.Ring, request.Key.Bucket, request.Options));
-        return AllowsPrimary(plain.Quorum, plan.Quorum, plan.Ring) && HasMajorityAtHand(plan) ? plan : null;
+        var operation = new WriteOperation(write.Value, write.Context, hasRead ? WriteRequirement.Read : WriteRequirement.None);
+        return AllowsPrimary(plain.Quorum, plan.Quorum, plan.Ring) && HasMajorityAtHand(plan) ? (operation, plan) : null;
     }
 
     // With a W below a majority the user has chosen not to wait for one, and a primary could miss that user's earlier writes.
@@ -49,7 +50,7 @@ internal static class RemovalPolicy
         if (content.IsTombstone)
             return followsCommands;
         Verbs verbs = followsCommands || content.Payload.Span.IndexOf("\"pop\""u8) >= 0 ? VerbsOf(content.Payload.Span) : Verbs.None;
-        return verbs == Verbs.Pop || (verbs.HasFlag(Verbs.Pop) && !hasRead) || (verbs == Verbs.Removal && followsCommands);
+        return verbs.HasFlag(Verbs.Pop) || (verbs.HasFlag(Verbs.Removal) && followsCommands);
     }
 
     private static bool HasMajorityAtHand(RequestPlan plan) =>
@@ -72,7 +73,7 @@ internal static class RemovalPolicy
                 {
                     "pop" => Verbs.Pop,
                     "unset" or "remove" or "exclude" => Verbs.Removal,
-                    _ => Verbs.Other,
+                    _ => Verbs.None,
                 };
             }
         }

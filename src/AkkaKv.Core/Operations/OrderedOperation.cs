@@ -26,6 +26,9 @@ public enum WriteRequirement : byte
 
     /// <summary>No write has followed the read of the context.</summary>
     Unchanged = 1,
+
+    /// <summary>As <see cref="None"/>, and the write removes only what the context covers. From format level 4.</summary>
+    Read = 2,
 }
 
 /// <summary>A put, an update or a delete.</summary>

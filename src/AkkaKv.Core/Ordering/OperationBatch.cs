@@ -95,7 +95,7 @@ internal sealed class OperationBatch
             case KeyAccess access: Results.Add(Access(context, next, access)); break;
             case var _ when !Set.Intent.IsEmpty: Results.Add(TransactionErrors.Unsettled); break;
             case CommandOperation: RunCommands(context, requests, commandsMax: requests.Count - Results.Count); break;
-            case WriteOperation write when IsMet(write): Results.Add(Write(context, next.Key, write.Content, Set.Seen)); break;
+            case WriteOperation write when IsMet(write): Results.Add(Write(context, next.Key, write.Content, ReplacedBy(write))); break;
             default: Results.Add(OrderErrors.Changed()); break;
         }
     }
@@ -114,9 +114,11 @@ internal sealed class OperationBatch
             ? read with { Seen = Set.Seen }
             : Results[index];
 
+    private VersionVector ReplacedBy(WriteOperation write) => write.Requires == WriteRequirement.Read ? write.Context : Set.Seen;
+
     private bool IsMet(WriteOperation write) => write.Requires switch
     {
-        WriteRequirement.None => Set.Seen.Covers(write.Context),
+        WriteRequirement.None or WriteRequirement.Read => Set.Seen.Covers(write.Context),
         WriteRequirement.Unchanged when write.Context.IsEmpty => !StructuredValue.HasAnyValue(Set, _nowMillis),
         _ => Set.Seen.Covers(write.Context) && write.Context.Covers(Set.Seen),
     };

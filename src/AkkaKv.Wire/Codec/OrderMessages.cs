@@ -103,7 +103,7 @@ internal static class OrderMessages
             return TransactionMessages.FromProto(step, key, origin);
         Fields.Require(request.Write?.Content is not null, "an operation is complete", request.OperationCase);
         var requires =
-            (WriteRequirement)Fields.IntOf(request.Write!.Requires, 0, (int)WriteRequirement.Unchanged, "a requirement is known");
+            (WriteRequirement)Fields.IntOf(request.Write!.Requires, 0, (int)WriteRequirement.Read, "a requirement is known");
         return new WriteOperation(GatewayMessages.FromProto(request.Write.Content!), Fields.VectorOf(request.Write.Context), requires);
     }
 

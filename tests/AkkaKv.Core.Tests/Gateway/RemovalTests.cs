@@ -64,6 +64,26 @@ public sealed class RemovalTests
     }
 
     [Fact]
+    public void Pops_beside_other_operations_get_different_elements_and_remove_only_what_was_read()
+    {
+        NodeId[] owners = _world.OwnersOf(Plain);
+        ResultsOf(Send(owners[0], """[{"op":"push","path":"/jobs","values":[1,2,3]},{"op":"set","path":"/cart/milk","value":1}]"""));
+        CausalContext? read = _world.Get(owners[0], Plain).Value.Context;
+        ResultsOf(Send(owners[0], """[{"op":"set","path":"/cart/tea","value":1}]"""));
+        var network = new TestPrograms(_world) { Delays = (from, to, _) => from.Node != to.Node && (from.Node == owners[0] || to.Node == owners[0]) };
+
+        ulong[] pops = [.. owners.Take(2).Select(owner => Send(owner, """[{"op":"pop","path":"/jobs"},{"op":"unset","path":"/cart"}]""", read))];
+        _world.Advance(TimeSpan.FromMilliseconds(300));
+        network.Delays = (_, _, _) => false;
+        network.Release();
+
+        pops.Select(pop => ResultsOf(pop)[..4]).ToArray().ShouldBe(["[[3]", "[[2]"], ignoreOrder: true);
+        string value = Encoding.ASCII.GetString(_world.Get(owners[2], Plain, new(R: 3)).Value.Siblings.ShouldHaveSingleItem().Value.Span);
+        value.ShouldContain("tea");
+        value.ShouldNotContain("milk");
+    }
+
+    [Fact]
     public void Without_a_majority_a_pop_and_a_delete_still_run()
     {
         NodeId owner = _world.OwnersOf(Plain).Intersect(_world.OwnersOf(Key)).First();
