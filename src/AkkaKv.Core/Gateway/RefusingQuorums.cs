@@ -12,7 +12,7 @@ internal static class RefusingQuorums
     public static Quorum Of(GatewayOptions settings, RingSnapshot ring, string bucket, IKeyRequest request) =>
         request is GatewayRunRequest or GatewayOperationRequest or GatewayGetRequest { IsCommand: true } || request.Options.IsCommand
             ? OfCommand(settings, ring, bucket, request.Options)
-            : settings.QuorumOf(bucket, request.Options, ring.ReplicaCount);
+            : OfPlain(settings, ring, bucket, request.Options);
 
     /// <summary>With an own N, commands use so many of the ring's owners that they meet the bucket's plain reads and writes.</summary>
     public static Quorum OfCommand(GatewayOptions settings, RingSnapshot ring, string bucket, RequestOptions options)
@@ -35,6 +35,16 @@ internal static class RefusingQuorums
         (int voters, int copies) = (ring.OwnersPerPartition, Math.Max(own.N, ring.OwnersPerPartition));
         int meeting = Math.Max((voters / 2) + 1, usual.Overlapping ? copies - Math.Min(usual.R, usual.W) + 1 : usual.W);
         return AmongVoters(settings, ring, own, Math.Max(meeting, own.R), options.W ?? meeting);
+    }
+
+    // Commands wait only for the ring's owners. So a plain quorum of a larger N must include one of these, or it would not meet them.
+    private static Quorum OfPlain(GatewayOptions settings, RingSnapshot ring, string bucket, RequestOptions options)
+    {
+        Quorum own = settings.QuorumOf(bucket, options, ring.ReplicaCount);
+        int least = own.N - ring.ReplicaCount + 1;
+        if (Math.Min(own.R, own.W) >= least || !own.Overlapping || OfCommand(settings, ring, bucket, options).N == own.N)
+            return own;
+        return own with { R = options.R is null ? Math.Max(own.R, least) : own.R, W = options.W is null ? Math.Max(own.W, least) : own.W };
     }
 
     // A member of an earlier release would take turns, and so bypass the primary.

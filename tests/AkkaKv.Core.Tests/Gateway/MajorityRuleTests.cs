@@ -73,6 +73,25 @@ public sealed class MajorityRuleTests
         world.Counted.ShouldNotContainKey(Counter.UnorderedWrites);
     }
 
+    [Theory]
+    [InlineData(2, 4)]
+    [InlineData(1, 5)]
+    public void A_plain_read_of_a_larger_N_meets_a_command_before_its_further_copies_arrive(int r, int w)
+    {
+        TestWorld world = Found(Unset, MajorityRule.Refuse, new(N: 5, R: r, W: w));
+        NodeId[] owners = world.OwnersOf(Key), further = [.. world.Nodes.Except(owners)];
+        world.Put(owners[0], Key, "old").Error.ShouldBeNull();
+        var network = new TestPrograms(world) { Delays = (from, to, _) => owners.Contains(from.Node) && further.Contains(to.Node) };
+        world.Run(owners[0], "set k new").ShouldBe("OK");
+
+        ulong read = world.Ask(further[0], to => new GatewayGetRequest(Key, RequestOptions.Default, to));
+        world.Advance(TimeSpan.FromMilliseconds(300));
+        network.Delays = (_, _, _) => false;
+        network.Release();
+
+        world.Wait<GetResponse>(read).Result.Value.Siblings.ShouldHaveSingleItem().Value.ToArray().ShouldBe([.. "new"u8]);
+    }
+
     [Fact]
     public void A_refusal_keeps_all_copies_of_a_larger_N()
     {
