@@ -60,25 +60,44 @@ internal sealed class KeyCounting(ListingSource source, KeyQuery? query, Cancell
         for (int attempt = 1; ; attempt++)
         {
             KvResult<Listing> sums = await _calls.AskAsync(query?.Bucket, hash, IndexView.Sums, UnsureKeysMax);
-            if (sums.ValueOrDefault is not { Disputed.Count: > 0 } || attempt == Attempts || _calls.IsLate)
+            if (sums.ValueOrDefault is not { Disputed.Count: > 0 } disputed)
                 return sums;
+            if (attempt == Attempts || _calls.IsLate)
+                return await WithKeysAsync(disputed, hash);
         }
     }
 
+    // While a member catches up, the sums of all its partitions differ. Listing those in turn would take minutes on busy nodes.
+    private async Task<Listing> WithKeysAsync(Listing sums, ulong hash) =>
+        sums.Disputed is [var bucket]
+        && (await _calls.AskAsync(bucket, hash, IndexView.ByHash, KeyQuery.LimitMax)).ValueOrDefault is { } page
+        && page.NextHash == sums.NextHash && page.Keys.Count(static key => !key.HasValue) <= UnsureKeysMax
+            ? sums with { Keys = [.. sums.Keys, .. page.Keys], Disputed = [] }
+            : sums;
+
     private async Task AddAsync(KvResult<Listing>[] partitions, bool isTimed)
     {
+        // The partitions share the rounds of reads.
+        IndexedKey[] keys = [.. partitions.TakeWhile(static answer => answer.IsSuccess).SelectMany(static answer => answer.Value.Keys)];
+        await using var resolved = new KeyResolver(_calls, static _ => "").ResolveAsync(keys).GetAsyncEnumerator(cancellation);
+        long began = source.Clock.GetTimestamp();
         foreach (Listing sums in partitions.Select(static answer => answer.Value))
         {
-            ulong first = _cursor!.Value;
-            var resolved = await new KeyResolver(_calls, static _ => "").ResolveAsync(sums.Keys).ToListAsync(cancellation);
-            resolved.ForEach(one => Array.ForEach(one.Live, Add));
+            (ulong first, List<LiveKey> live, bool areReadsLate) = (_cursor!.Value, [], false);
+            for (int left = sums.Keys.Count; left > 0 && await resolved.MoveNextAsync(); left--)
+            {
+                live.AddRange(resolved.Current.Live);
+                areReadsLate |= resolved.Current.IsLate;
+            }
+
+            live.ForEach(Add);
             foreach ((string bucket, KeySum sum) in sums.Buckets)
                 Add(bucket, sum.Keys, sum.Bytes, sum.Expiring);
             _cursor = sums.NextHash;
             IReadOnlyList<string?> listed = sums.IsUnavailable ? [query?.Bucket] : [.. sums.Disputed];
             foreach (string? bucket in listed)
                 await WalkAsync(bucket, first, isTimed);
-            if (_cursor != sums.NextHash || (isTimed && listed.Count + resolved.Count > 0 && _calls.IsLate))
+            if (_cursor != sums.NextHash || (isTimed && (areReadsLate || (listed.Count > 0 && _calls.IsLateSince(began)))))
                 return;
         }
     }
