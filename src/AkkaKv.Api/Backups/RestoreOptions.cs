@@ -1,3 +1,5 @@
+using AkkaKv.Api.Strong;
+
 namespace AkkaKv.Api.Backups;
 
 /// <summary>The parts of a backup.</summary>
@@ -48,7 +50,7 @@ public sealed record RestoreOptions
     public long? TicketsFrom { get; init; }
 
     /// <summary>The numbers that each HiLo sequence skips in a new cluster.</summary>
-    public long SequenceGap { get; init; } = 10_000_000;
+    public long SequenceGap { get; init; } = HiLoSequences.Gap;
 }
 
 /// <summary>What a restore has done, or what a dry run would do.</summary>

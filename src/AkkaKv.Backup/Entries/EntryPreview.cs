@@ -67,7 +67,7 @@ internal sealed class EntryPreview(IBackupCluster cluster, EntryCheck check, Pro
         IReadOnlyList<Sibling> present =
             entry.Pieces is null ? (await _reads.GetAsync(entry.Key, cancellation)).ValueOrDefault?.Siblings ?? [] : [];
         bool isAhead = Sequences.Has(entry.Key) && present is [var only]
-            && Sequences.NumberOf(only.Value) > Sequences.NumberOf(entry.Values[0].Value);
+            && Sequences.IsAhead(only.Value, entry.Values[0].Value);
         bool isEqual = present.Count == entry.Values.Count && entry.Values.All(value => present.Any(one => AreEqual(value, one)))
             && present.All(one => entry.Values.Any(value => AreEqual(value, one)));
         return isAhead || isEqual ? null : "replace";

@@ -81,8 +81,7 @@ internal sealed class KeyWriter(IAkkaKvClient store, OwnerReads reads, ProgressL
         {
             // If the sequence advances after this read, the context fails.
             KvResult<EntrySnapshot> read = await reads.GetAsync(Key, stop);
-            _isLive = read.ValueOrDefault?.Siblings is [var only]
-                && Sequences.NumberOf(only.Value) > Sequences.NumberOf(_entry.Values[0].Value);
+            _isLive = read.ValueOrDefault?.Siblings is [var only] && Sequences.IsAhead(only.Value, _entry.Values[0].Value);
             if (_isLive || !read.IsSuccess)
                 return read.Error;
         }

@@ -1,26 +1,19 @@
-using System.Globalization;
-using System.Text;
 using AkkaKv.Api;
+using AkkaKv.Api.Strong;
 
 namespace AkkaKv.Backup.Entries;
 
-/// <summary>The keys from which HiLo generators reserve their numbers. Setting one back would repeat ids.</summary>
+/// <summary>The entries of <see cref="HiLoSequences"/>, which a restore never sets back.</summary>
 internal static class Sequences
 {
-    public const string Bucket = "strong:sequences";
+    public static bool Has(EntryKey key) => key.Bucket == HiLoSequences.Bucket;
 
-    public static bool Has(EntryKey key) => key.Bucket == Bucket;
-
-    /// <summary>The last reserved number; null for any other value.</summary>
-    public static long? NumberOf(ReadOnlyMemory<byte> value) =>
-        long.TryParse(value.Span, CultureInfo.InvariantCulture, out long last) ? last : null;
+    public static bool IsAhead(ReadOnlyMemory<byte> present, ReadOnlyMemory<byte> saved) =>
+        HiLoSequences.NumberOf(present) > HiLoSequences.NumberOf(saved);
 
     /// <summary>Skips numbers of a sequence. Any other entry stays as it is.</summary>
-    public static KeyValues Advance(KeyValues entry, long gap)
-    {
-        if (gap == 0 || !Has(entry.Key) || entry.Values is not [var only] || NumberOf(only.Value) is not { } last)
-            return entry;
-        string next = long.CreateSaturating((Int128)last + gap).ToString(CultureInfo.InvariantCulture);
-        return entry with { Values = [only with { Value = Encoding.UTF8.GetBytes(next) }] };
-    }
+    public static KeyValues Advance(KeyValues entry, long gap) =>
+        gap != 0 && Has(entry.Key) && entry.Values is [var only] && HiLoSequences.Advanced(only.Value, gap) is { } next
+            ? entry with { Values = [only with { Value = next }] }
+            : entry;
 }

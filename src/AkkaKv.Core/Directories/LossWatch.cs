@@ -36,10 +36,12 @@ internal sealed class LossWatch
     /// <returns>True when the loss has changed since the last call.</returns>
     public bool Publish(IActorContext context, DirectoryView view, CopyLoss loss)
     {
-        for (ulong partition = 0; loss.Round > _published.Round && partition < (ulong)view.Configuration.Partitions; partition++)
+        bool hasGrown = loss.Round > _published.Round || loss.Partitions.Except(_published.Partitions).Any();
+        for (int partition = 0; hasGrown && partition < view.Configuration.Partitions; partition++)
         {
-            context.Send(new Address(view.Self, ActorRole.Replica, partition), new FloorsRaised(loss.Floors));
-            context.Send(new Address(view.Self, ActorRole.Order, partition), new FloorsRaised(loss.Floors));
+            var raised = new FloorsRaised(loss.Floors) { IsOwnLoss = loss.Partitions.Contains(partition) };
+            context.Send(new Address(view.Self, ActorRole.Replica, (ulong)partition), raised);
+            context.Send(new Address(view.Self, ActorRole.Order, (ulong)partition), raised);
         }
 
         NodeId[] uninformed =

@@ -35,6 +35,9 @@ internal sealed class Proposer(int requestsMax, Func<FormatLevel, int> valueByte
     /// <summary>The highest round that lost copies may have had.</summary>
     public ulong LossFloor { get; private set; }
 
+    /// <summary>A key with a lower version may have had later writes on copies that are lost; 0 if this partition has lost none.</summary>
+    public long FirstVersionAfterLoss { get; private set; }
+
     /// <summary>The hash of this node's name.</summary>
     public ulong Node { get; private set; }
 
@@ -53,7 +56,7 @@ internal sealed class Proposer(int requestsMax, Func<FormatLevel, int> valueByte
         {
             case VotingAllowed when MayVote: break;
             case VotingAllowed: OnAllowed(context); break;
-            case FloorsRaised raised: (LossFloor, Incarnation) = (raised.Floors.Round, Incarnation + 1); break;
+            case FloorsRaised raised: OnFloors(raised); break;
             case RegisterRequest call: OnRequest(context, call); break;
             case RegisterVoteResponse vote: _byPhase.GetValueOrDefault(vote.Ticket / JointQuorum.RanksMax)?.OnVote(context, vote); break;
             case ProposalDue due: _proposals[due.Key].Begin(context); break;
@@ -62,6 +65,13 @@ internal sealed class Proposer(int requestsMax, Func<FormatLevel, int> valueByte
             case HoldsDue due: Holds.OnDue(context, due); break;
             default: throw new InvariantException($"a proposer does not handle {message.GetType().Name}");
         }
+    }
+
+    private void OnFloors(FloorsRaised raised)
+    {
+        (LossFloor, Incarnation) = (raised.Floors.Round, Incarnation + 1);
+        if (raised.IsOwnLoss)
+            FirstVersionAfterLoss = (long)RegisterState.StartOf(LossFloor);
     }
 
     public void Adopt(RingSnapshot ring)

@@ -2,6 +2,7 @@ using System.Buffers.Text;
 using System.Collections.Immutable;
 using System.Text;
 using AkkaKv.Api;
+using AkkaKv.Api.Strong;
 using AkkaKv.Api.Structures;
 using AkkaKv.Commands.Collections;
 using AkkaKv.Core.Kernel;
@@ -35,6 +36,9 @@ internal sealed class RegisterChange(RegisterContent content, RegisterRequest ca
 
     /// <summary>In a transaction: its first version. A draft and its replay number differently, so no condition may match these.</summary>
     public long FirstUnseenVersion { get; init; } = long.MaxValue;
+
+    /// <inheritdoc cref="Proposer.FirstVersionAfterLoss"/>
+    public long FirstVersionAfterLoss { get; init; }
 
     private IReadOnlyList<StrongStep> Steps => call.Request.Steps;
 
@@ -117,7 +121,12 @@ internal sealed class RegisterChange(RegisterContent content, RegisterRequest ca
     private KvResult<StrongResult> RunWithinLimits()
     {
         RegisterContent before = Content;
-        KvResult<StrongResult> result = Steps is [{ Kind: StepKind.Acquire } acquire] ? Acquire(acquire) : RunSteps();
+        KvResult<StrongResult> result = Steps switch
+        {
+            [{ Kind: StepKind.Acquire } acquire] => Acquire(acquire),
+            [{ Kind: StepKind.Put } put] when SkippedAfterLoss(put) is { } skipped => Skip(skipped),
+            _ => RunSteps(),
+        };
         if (!ReferenceEquals(Content, before) && ExcessOf(Content = _keys.Gather(Content), before) is { } excess)
             result = excess;
         if (!result.IsSuccess)
@@ -134,6 +143,21 @@ internal sealed class RegisterChange(RegisterContent content, RegisterRequest ca
     {
         StepResult after = ChangeLock(step, entry => locks.Acquire(entry, step, version));
         return new StrongResult(after.Holder == step.Owner, [after]);
+    }
+
+    // A generator reserves by compare-and-set. The lost copies may have granted the same numbers, also of a key that is absent here.
+    private StrongStep? SkippedAfterLoss(StrongStep put) =>
+        put.IfVersion < FirstVersionAfterLoss && call.Request.Bucket == HiLoSequences.Bucket && Holds(put)
+        && HiLoSequences.Advanced(put.Value, HiLoSequences.Gap) is { } number
+            ? put with { Value = number }
+            : null;
+
+    // The generator must not use its block, so its condition fails, and it reads again. A restore's copy reserves nothing.
+    private KvResult<StrongResult> Skip(StrongStep skipped)
+    {
+        if (!Put(skipped).TryGetValue(out StepResult? written, out KvError? error))
+            return error;
+        return skipped.WrittenAt is null ? Failure() : new StrongResult(Succeeded: true, [written]);
     }
 
     private KvResult<StrongResult> RunSteps()

@@ -93,6 +93,7 @@ internal sealed class RequestBatch(Proposer proposer, RequestBound bound, int va
             var change = new RegisterChange(content, pending.Call, (long)ballot + Count + 1, locks, valueBytesMax)
             {
                 Recent = RecentTimes.Of(context),
+                FirstVersionAfterLoss = proposer.FirstVersionAfterLoss,
             };
             (pending.Result, content) = (change.Run(), change.Content);
         }

@@ -1,3 +1,5 @@
+using System.Globalization;
+using System.Text;
 using AkkaKv.Api;
 using AkkaKv.Api.Strong;
 using AkkaKv.Client;
@@ -154,13 +156,14 @@ public sealed class ForgottenStateTests(ITestOutputHelper output)
         await cluster.Nodes[0].KillAsync();
         for (int writes = 0; writes < 20; writes++)
             version = await PutStrongAsync(client);
-        long token = await LockAsync(client);
+        long token = await LockAsync(client), reserved = await ReserveAsync(client);
         await Wait.UntilAsync("another number is leased", async () => (await LeaseAsync(client)).IsSuccess);
 
         await Task.WhenAll(cluster.Nodes.Skip(1).Select(WipeAsync));
         await Task.WhenAll(cluster.Nodes.Select(node => node.RestartAsync()));
         (await PutStrongAsync(client)).ShouldBeGreaterThan(version);
         (await LockAsync(client)).ShouldBeGreaterThan(token);
+        (await ReserveAsync(client)).ShouldBeGreaterThan(reserved);
         await Wait.UntilAsync("leases wait for the lost ones", async () =>
             (await LeaseAsync(client)).Error.ShouldNotBeNull().Detail.Contains("lost", StringComparison.Ordinal));
         (await cluster.RunToolAsync(0, "status")).ShouldContain("Partitions 0-7 may have lost writes");
@@ -179,6 +182,21 @@ public sealed class ForgottenStateTests(ITestOutputHelper output)
         await using HeldLock held = await Wait.ForAsync("the lock is taken", async () =>
             (await client.StrongBucket("strong:locks").LockAsync("lock")).ValueOrDefault);
         return held.FencingToken;
+    }
+
+    // As a HiLo generator does it. Returns the last number of the block.
+    private static async Task<long> ReserveAsync(AkkaKvClient client)
+    {
+        (IStrongBucket sequences, long last) = (client.StrongBucket("strong:sequences"), 0);
+        await Wait.UntilAsync("a block is reserved", async () =>
+        {
+            if ((await sequences.GetAsync("orders")).ValueOrDefault is not { } read)
+                return false;
+            last = (read.Version == 0 ? 0 : long.Parse(read.Value.Span, CultureInfo.InvariantCulture)) + 100;
+            byte[] value = Encoding.ASCII.GetBytes(last.ToString(CultureInfo.InvariantCulture));
+            return (await sequences.PutAsync("orders", value, read.Version)).ValueOrDefault is { Succeeded: true };
+        });
+        return last;
     }
 
     private static async Task<long> PutStrongAsync(AkkaKvClient client) => (await Wait.ForAsync("a strong put succeeds", async () =>
