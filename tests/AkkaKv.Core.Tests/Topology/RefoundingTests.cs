@@ -31,6 +31,19 @@ public sealed class RefoundingTests
         Give(plan, 1).ShouldContain("does not list node-1");
     }
 
+    [Theory]
+    [InlineData(MajorityRule.None)]
+    [InlineData(MajorityRule.Default)]
+    [InlineData(MajorityRule.Refuse)]
+    public void A_plan_keeps_the_rule_for_commands_without_a_majority(MajorityRule rule)
+    {
+        Crash(1, 2, 3);
+        TopologyViewResponse view = _world.View(Named(4));
+        view = view with { Configuration = view.Configuration with { Buckets = new(2, 1, []) { MajorityRule = rule } } };
+
+        Refounding.Plan(view, _world.WallOf(Named(4)).ToUnixTimeMilliseconds()).Configuration!.Buckets.MajorityRule.ShouldBe(rule);
+    }
+
     [Fact]
     public void A_survivor_takes_only_one_of_two_plans()
     {
