@@ -33,6 +33,7 @@ public sealed class MutantTests(ITestOutputHelper output)
         ["keeps the writer id of a restored directory"] = 74,
         ["acknowledges before it is durable"] = 53,
         ["ordered: a new primary skips its read"] = 48,
+        ["ordered: a new primary takes a missed key for new"] = 29,
         ["pipelines: keeps its early writer id after a crash"] = 47,
         ["waits for no replica but its own"] = 46,
         ["uses a worker number before its lease"] = 43,

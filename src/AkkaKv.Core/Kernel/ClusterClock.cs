@@ -10,6 +10,9 @@ public sealed class ClusterClock
     /// <summary>The largest error of a reading. A node whose clock is this near to the median uses its own.</summary>
     public const long ToleranceMillis = 500;
 
+    /// <summary>A running node sets its clock about once a second. A gap of this length counts as a pause of the process.</summary>
+    internal static readonly TimeSpan PauseMin = TimeSpan.FromMilliseconds(1500);
+
     private readonly long[] _reachable;
     private readonly long[] _voting;
     private readonly int _members;
@@ -36,6 +39,9 @@ public sealed class ClusterClock
 
     internal ClockHistory History { get; } = ClockHistory.Empty;
 
+    // The monotonic times between which the process has run without a pause.
+    private (TimeSpan Since, TimeSpan Until) Awake { get; init; }
+
     /// <summary>The median. Of two in the middle it is the earlier one, by which no value expires too soon.</summary>
     /// <param name="wall">This node's wall clock.</param>
     /// <param name="now">Its monotonic clock.</param>
@@ -58,9 +64,15 @@ public sealed class ClusterClock
         return rank < 0 ? 0 : elapsed + Ranked(_reachable, wall.ToUnixTimeMilliseconds() - elapsed, rank) - ToleranceMillis;
     }
 
+    /// <summary>False when the process may have been paused between these monotonic times, and so may have unread news.</summary>
+    internal bool WasAwake(TimeSpan since, TimeSpan now) => Awake.Since <= since && now - Awake.Until < PauseMin;
+
     /// <summary>This clock as the successor of another one, whose history it continues.</summary>
     internal ClusterClock After(ClusterClock previous, DateTimeOffset wall, TimeSpan now) =>
-        new(this, previous.History.With([.. _reachable, ReadingOf(wall, now), ReadingOf(At(wall, now), now)], now));
+        new(this, previous.History.With([.. _reachable, ReadingOf(wall, now), ReadingOf(At(wall, now), now)], now))
+        {
+            Awake = (now - previous.Awake.Until < PauseMin ? previous.Awake.Since : now, now),
+        };
 
     private static long ReadingOf(DateTimeOffset time, TimeSpan now) => time.ToUnixTimeMilliseconds() - (long)now.TotalMilliseconds;
 

@@ -26,8 +26,9 @@ public readonly record struct DeadRecord(StoreKey Key, ulong Version, TimeSpan A
 
 /// <param name="Keys">The dead objects now.</param>
 /// <param name="Deaths">All that this process has found or made.</param>
+/// <param name="Digest">The sum of the upper 32 bits of the hashes of the dead objects now.</param>
 [StructLayout(LayoutKind.Auto)]
-public readonly record struct DeadCount(long Keys, long Deaths);
+public readonly record struct DeadCount(long Keys, long Deaths, ulong Digest);
 
 /// <summary>
 /// Takes some due keys of a partition. They are not due again until a write or a <see cref="StoreRecordExamined"/> says so. Answered by

@@ -89,6 +89,14 @@ internal sealed class Election(PartitionView view, Action<IActorContext> confirm
     /// <summary>True for a ballot that this primary would not exceed.</summary>
     public bool IsBehind(ulong ballot) => ballot > _lastBallot;
 
+    /// <summary>Hands over if it <see cref="IsBehind"/>, so that the next term exceeds this ballot.</summary>
+    public bool YieldsTo(IActorContext context, ulong ballot)
+    {
+        if (IsBehind(ballot))
+            OnOutbid(context, OrderBallot.TermOf(ballot));
+        return IsBehind(ballot);
+    }
+
     /// <summary>False while the term must be confirmed first.</summary>
     public bool TryUse(IActorContext context)
     {
@@ -141,11 +149,14 @@ internal sealed class Election(PartitionView view, Action<IActorContext> confirm
     }
 
     /// <summary>A preferred owner that has returned gets its partitions back, so that the load stays even.</summary>
+    /// <remarks>The owners keep any other candidate waiting for a moment, in which an idle primary confirms its term.</remarks>
     public void OnCandidate(IActorContext context, NodeId candidate)
     {
         (int rank, int own) = (Array.IndexOf(view.Candidates, candidate), Array.IndexOf(view.Candidates, context.Self.Node));
         if (Term > 0 && rank >= 0 && rank < own && context.Now - _wonAt > TenureMin)
             TryStepAside(context, context.Now + HandOverTime + view.Ring.FarPatience);
+        else if (Term > 0 && !IsHandingOver && IsUncontested(context))
+            Poll(context);
     }
 
     public void Resign(IActorContext context)
@@ -258,9 +269,12 @@ internal sealed class Election(PartitionView view, Action<IActorContext> confirm
         End(context, PrimaryAnswer.Leads);
     }
 
-    // Between datacenters, confirming an idle term would double the time of a write. While all links stay, a rival's bid arrives here.
-    private bool IsUncontested(IActorContext context) => view.Ring.HasFarLinks && view.Unreachable == 0 && _confirmedAt > _viewChangedAt
-        && view.Acceptor.Promised == Term && view.Candidates[0] == context.Self.Node;
+    // Confirming an idle term would double the time of a write. While all links stay, a rival's pre-vote arrives here, and from format
+    // level 4 the owners delay its bid for as long as a pause of this process could go unnoticed. See ADR 132.
+    private bool IsUncontested(IActorContext context) =>
+        !IsBusy && view.Unreachable == 0 && _confirmedAt > _viewChangedAt && view.Acceptor.Promised == Term
+        && view.Candidates[0] == context.Self.Node
+        && (view.Ring.Formats >= FormatLevel.PromptReaping ? context.Clock.WasAwake(_confirmedAt, context.Now) : view.Ring.HasFarLinks);
 
     private void Poll(IActorContext context)
     {

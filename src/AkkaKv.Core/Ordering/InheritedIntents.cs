@@ -5,35 +5,47 @@ using AkkaKv.Core.Ring;
 
 namespace AkkaKv.Core.Ordering;
 
-/// <summary>Knows which keys have no intent of an earlier term. A primary overwrites only those without a read. See ADR 102.</summary>
+/// <summary>What the other owners have of earlier terms, as far as that saves the primary a read. See ADR 102 and ADR 132.</summary>
 /// <remarks>
-/// The race that it prevents:
+/// A SET needs no read if its key has no intent. The race that this prevents:
 /// 1. a transaction reads A, and stores its intent for A on a majority, while that for B is delayed;
 /// 2. the owner without the intent becomes the primary of A, and its SET replaces the intent, so it follows the transaction;
 /// 3. the client of the SET reads the old B, so it precedes the transaction, which then commits.
-/// Invariant: a bit is set only if a majority has reported it after promising the term. No earlier term gets their votes any more.
+/// No command needs a read if the primary has no record of its key, and lacks no key that a majority has.
+/// Invariant: it knows only what a majority has reported after promising the term. No earlier term gets their votes any more.
 /// </remarks>
-internal sealed class InheritedIntents(PartitionView view)
+internal sealed class InheritedKeys(PartitionView view)
 {
     // Some keys stay unsure in the index without an intent, so the questions get rarer.
     private static readonly TimeSpan PauseMin = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan PauseMax = TimeSpan.FromSeconds(16);
 
-    // The filters of the owners in one round, by their ranks.
-    private ulong[] _reported = [];
+    // The answers of the owners in one round, by their ranks.
+    private (ulong Filter, ulong Keys)[] _reported = [];
     private (ulong Ticket, long Epoch) _round;
-    private (ulong Term, ulong Filter) _proven;
+    private (ulong Term, ulong Filter, bool HasAllKeys) _proven;
     private TimeSpan _pause;
     private TimeSpan _asksAt;
 
     /// <summary>If it cannot, it asks the owners again for later writes: intents are settled soon.</summary>
-    public bool RulesOut(IActorContext context, StoreKey key, ulong term)
+    public bool RulesOutIntent(IActorContext context, StoreKey key, ulong term)
     {
         if (_proven.Term == term && (_proven.Filter & IntentFilter.BitOf(key)) != 0)
             return true;
         // An earlier release takes no read of a promise.
-        if (context.Now >= _asksAt && view.Ring.Formats >= FormatLevel.ParallelCommits)
-            Ask(context, term);
+        if (view.Ring.Formats >= FormatLevel.ParallelCommits)
+            AskIfDue(context, term);
+        return false;
+    }
+
+    /// <summary>True when the own replica has a record of each key that a committed write has left with a value.</summary>
+    /// <remarks>Otherwise it asks the owners again for later writes: repair brings the missing keys soon.</remarks>
+    public bool HasAllKeys(IActorContext context, ulong term)
+    {
+        if (_proven.Term == term && _proven.HasAllKeys)
+            return true;
+        if (view.Ring.Formats >= FormatLevel.PromptReaping)
+            AskIfDue(context, term);
         return false;
     }
 
@@ -47,27 +59,39 @@ internal sealed class InheritedIntents(PartitionView view)
         if (round != _round || vote.Outcome != RegisterOutcome.Granted || rank >= _reported.Length)
             return;
         if (_proven.Term != vote.Promised)
-            (_proven, _pause, _asksAt) = ((vote.Promised, 0), PauseMin, TimeSpan.Zero);
-        _reported[rank] = vote.Version;
+            (_proven, _pause, _asksAt) = ((vote.Promised, 0, false), PauseMin, TimeSpan.Zero);
+        _reported[rank] = (vote.Version, vote.Keys);
         for (ulong bit = 1; bit != 0; bit <<= 1)
             _proven.Filter |= view.Owners.Majorities.IsReachedBy(RanksWith(bit)) ? bit : 0;
+        if (view.OwnRank >= 0 && _reported[view.OwnRank].Keys is not KeyDigest.Unknown and var own)
+            _proven.HasAllKeys |= view.Owners.Majorities.IsReachedBy(RanksWithKeys(own));
     }
 
     private uint RanksWith(ulong bit)
     {
         uint ranks = 0;
         for (int rank = 0; rank < _reported.Length; rank++)
-            ranks |= (_reported[rank] & bit) != 0 ? 1u << rank : 0;
+            ranks |= (_reported[rank].Filter & bit) != 0 ? 1u << rank : 0;
         return ranks;
     }
 
-    private void Ask(IActorContext context, ulong term)
+    private uint RanksWithKeys(ulong digest)
     {
+        uint ranks = 0;
+        for (int rank = 0; rank < _reported.Length; rank++)
+            ranks |= _reported[rank].Keys == digest ? 1u << rank : 0;
+        return ranks;
+    }
+
+    private void AskIfDue(IActorContext context, ulong term)
+    {
+        if (context.Now < _asksAt)
+            return;
         (_asksAt, _pause) = (context.Now + _pause, _pause < PauseMax ? 2 * _pause : PauseMax);
         Open(view.NextRound(context));
         StoreKey promise = RegisterState.TermKeyOf((int)context.Self.Number, view.Ring.Partitions);
         view.Ask(context, view.All, new OrderVoteRequest(promise, VoteKind.Read, term, default, _round.Ticket, context.Self, _round.Epoch));
     }
 
-    private void Open(ulong ticket) => (_round, _reported) = ((ticket, view.Ring.Epoch), new ulong[view.Owners.Count]);
+    private void Open(ulong ticket) => (_round, _reported) = ((ticket, view.Ring.Epoch), new (ulong, ulong)[view.Owners.Count]);
 }

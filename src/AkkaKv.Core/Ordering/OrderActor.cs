@@ -138,7 +138,7 @@ internal sealed class OrderActor : Actor
     private void OnVote(IActorContext context, OrderVoteResponse vote)
     {
         bool isPromise = _election.Asked(vote.Ticket);
-        _view.Intents.OnVote(vote, isPromise);
+        _view.Inherited.OnVote(vote, isPromise);
         if (isPromise)
             _election.OnVote(context, vote);
         else
@@ -208,7 +208,9 @@ internal sealed class OrderActor : Actor
     {
         if (poll is { Term: 0, Via: null })
             _election.OnCandidate(context, poll.ReplyTo.Node);
-        context.Send(context.Self with { Role = ActorRole.Replica }, poll with { Reachable = _view.Reachability.Reachable });
+        NodeId? preferred = _view.Ring.Formats >= FormatLevel.PromptReaping ? _view.Candidates[0] : null;
+        context.Send(
+            context.Self with { Role = ActorRole.Replica }, poll with { Reachable = _view.Reachability.Reachable, Preferred = preferred });
     }
 
     private void OnTermEnded(IActorContext context, TermEnded ended)

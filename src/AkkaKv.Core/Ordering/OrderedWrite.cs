@@ -27,6 +27,7 @@ internal sealed class OrderedWrite
     private SiblingSet _start = SiblingSet.Empty;
     private OperationBatch? _batch;
     private long _nowMillis;
+    private bool _isNewKey;
     private WriteStage _stage;
     private SentAccepts _accepts;
 
@@ -37,6 +38,9 @@ internal sealed class OrderedWrite
     private JointQuorum Quorum => _view.QuorumOf(_requests.First);
 
     private bool IsReading => _stage == WriteStage.Reading;
+
+    // The start follows all committed writes.
+    private bool IsCurrent => _isNewKey || OrderBallot.TermOf(_start.Ballot) == _election.Term;
 
     private bool MayAppear => _accepts.MayAppear && !IsRetired;
 
@@ -67,7 +71,7 @@ internal sealed class OrderedWrite
 
     public void Begin(IActorContext context)
     {
-        (_start, _batch) = (SiblingSet.Empty, null);
+        (_start, _batch, _isNewKey) = (SiblingSet.Empty, null, false);
         if (_requests.First.Operation is { Overwrites: true } and not KeyAccess
             && _view.Acceptor.PeekReplaceable(context, _queue.Key, _election.Term, _view.Ring.Epoch) is { } replaced
             && TryWriteUnread(context, replaced))
@@ -79,6 +83,7 @@ internal sealed class OrderedWrite
         }
 
         _start = own;
+        _isNewKey = own.Seen.IsEmpty && _requests.MayCreateKey && _view.Inherited.HasAllKeys(context, _election.Term);
         if (TryWriteUnread(context))
             return;
         var vote = new OrderVoteResponse(Ticket: 0, RegisterOutcome.Granted, _election.Term) { Version = VersionHash.Of(own) };
@@ -174,16 +179,15 @@ internal sealed class OrderedWrite
             return true;
         }
 
-        bool isCurrent = OrderBallot.TermOf(_start.Ballot) == _election.Term;
-        if (!_requests.MayRunTwice || !(isCurrent || _requests.First.Operation.Overwrites))
+        if (!_requests.MayRunTwice || !(IsCurrent || _requests.First.Operation.Overwrites))
             return false;
-        if (!isCurrent && !_view.Intents.RulesOut(context, _queue.Key, _election.Term))
+        if (!IsCurrent && !_view.Inherited.RulesOutIntent(context, _queue.Key, _election.Term))
             return false;
-        if (!TryRun(context, isCurrent))
+        if (!TryRun(context, IsCurrent))
             return true;
         if (_batch!.IsChanged)
             Accept(context, WriteStage.AcceptingUnread, replaced);
-        else if (!isCurrent)
+        else if (!IsCurrent)
             _batch = null;
         return _batch is { IsChanged: true };
     }
@@ -245,10 +249,9 @@ internal sealed class OrderedWrite
             return;
         }
 
-        bool isCurrent = OrderBallot.TermOf(_start.Ballot) == _election.Term;
-        if (!TryRun(context, isCurrent))
+        if (!TryRun(context, IsCurrent))
             return;
-        if (_batch!.Results.Count == _requests.All.Count && (isCurrent || _batch.IsChanged))
+        if (_batch!.Results.Count == _requests.All.Count && (IsCurrent || _batch.IsChanged))
             Accept(context, WriteStage.Accepting);
         else
             Fail(context, error: null);
@@ -258,10 +261,8 @@ internal sealed class OrderedWrite
     /// <returns>False when the write has ended.</returns>
     private bool TryRun(IActorContext context, bool isCurrent)
     {
-        ulong latest = OrderBallot.LatestOf(_start.Seen);
-        if (_election.IsBehind(latest))
+        if (_election.YieldsTo(context, OrderBallot.LatestOf(_start.Seen)))
         {
-            _election.OnOutbid(context, OrderBallot.TermOf(latest));
             Fail(context, error: null);
             return false;
         }

@@ -58,7 +58,7 @@ internal sealed class PartitionView(GatewayOptions gateway, ReplicaOptions repli
 
     public bool ReachesMajority => Owners.Majorities.CanBeReachedWithout(Unreachable);
 
-    public InheritedIntents Intents => field ??= new(this);
+    public InheritedKeys Inherited => field ??= new(this);
 
     public static ulong RoundOf(ulong ticket) => ticket - (ticket % JointQuorum.RanksMax);
 

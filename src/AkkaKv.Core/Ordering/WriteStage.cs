@@ -11,7 +11,7 @@ internal enum WriteStage
     Reading,
 
     /// <summary>The owners store a result made from the own copy alone. Their votes bring unordered writes that it lacks.</summary>
-    /// <remarks>That copy has a ballot of this term, and so follows all committed writes, or the first operation overwrites it.</remarks>
+    /// <remarks>That copy has a ballot of this term, or the key is known to be new, or the first operation overwrites it.</remarks>
     AcceptingUnread,
 
     /// <summary>A vote has brought such a write. Once a quorum has voted, the operations run again, under a later ballot.</summary>

@@ -1,6 +1,7 @@
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Pages;
 using AkkaKv.Core.Registers;
+using AkkaKv.Core.Ring;
 using AkkaKv.Core.Trees;
 using AkkaKv.Core.Versions;
 
@@ -27,6 +28,9 @@ internal sealed class OrderAcceptor(
     private NodeId? _primary;
     private NodeId? _via;
     private TimeSpan _heardAt;
+
+    // A candidate has asked since the primary's last request.
+    private bool _isChallenged;
 
     // 0 until the record of the term has been read.
     private ulong _promised;
@@ -184,10 +188,12 @@ internal sealed class OrderAcceptor(
             return;
         }
 
+        bool isOfPromise = RegisterState.IsTermKey(request.Key);
         Answer(context, request, new OrderVoteResponse(request.Ticket, verdict, _promised)
         {
             Object = vote.Reported,
-            Version = RegisterState.IsTermKey(request.Key) ? IntentFilterOf(context, request.Key) : vote.Version,
+            Version = isOfPromise ? IntentFilterOf(context, request.Key) : vote.Version,
+            Keys = isOfPromise ? KeyDigestOf(context, request.Key) : KeyDigest.Unknown,
             WasMissed = vote.Lookups != Lookups,
             IsRefilling = !_hasOrderedKeys
                 || (Completeness == Completeness.Refilling && vote.Version == VersionHash.Of(SiblingSet.Empty)),
@@ -203,6 +209,12 @@ internal sealed class OrderAcceptor(
     // An owner that has lost data may have lost an intent.
     private ulong IntentFilterOf(IActorContext context, StoreKey promise) =>
         _hasOrderedKeys && Completeness != Completeness.Refilling ? IntentFilter.Of(context.Store, promise.Hash) : 0;
+
+    // An earlier release cannot read it.
+    private ulong KeyDigestOf(IActorContext context, StoreKey promise) =>
+        _hasOrderedKeys && Completeness == Completeness.Complete && fence.Formats >= FormatLevel.PromptReaping
+            ? KeyDigest.Of(context.Store, promise.Hash)
+            : KeyDigest.Unknown;
 
     // If the ring has changed during the write, a new owner may have copied the record without this vote.
     private RegisterOutcome VerdictOf(ReplicaOutcome outcome, ulong term, long epoch) =>
@@ -269,6 +281,8 @@ internal sealed class OrderAcceptor(
     private void OnPreVote(IActorContext context, PreVoteRequest poll)
     {
         ulong latest = Math.Max(_promised, _bid);
+        if (poll.Term == 0 && poll.Preferred is { } preferred && preferred == _primary && preferred != poll.ReplyTo.Node)
+            OnChallenge(context);
         if (poll.Term > 0 && poll.Term >= latest)
             Follow(context, poll.ReplyTo.Node, poll.Via);
         else if (!FollowsOtherThan(context, poll.ReplyTo.Node) || poll.Reachable?.Contains(_via ?? _primary!.Value) is false)
@@ -277,10 +291,20 @@ internal sealed class OrderAcceptor(
         Detour.Send(context, poll.Via, poll.ReplyTo, response);
     }
 
+    // An idle primary may only be slow, and have a write in its socket. That write would have an unknown outcome if a rival won now.
+    private void OnChallenge(IActorContext context)
+    {
+        TimeSpan asIfHeardAt = context.Now + ClusterClock.PauseMin - FollowTime;
+        if (!_isChallenged && asIfHeardAt > _heardAt)
+            _heardAt = asIfHeardAt;
+        _isChallenged = true;
+    }
+
     private bool FollowsOtherThan(IActorContext context, NodeId node) =>
         _primary is { } primary && primary != node && context.Now - _heardAt < FollowTime;
 
-    private void Follow(IActorContext context, NodeId primary, NodeId? via) => (_primary, _via, _heardAt) = (primary, via, context.Now);
+    private void Follow(IActorContext context, NodeId primary, NodeId? via) =>
+        (_primary, _via, _heardAt, _isChallenged) = (primary, via, context.Now, false);
 
     private void Merge(
         IActorContext context,

@@ -36,6 +36,9 @@ public sealed record OrderVoteResponse(ulong Ticket, RegisterOutcome Outcome, ul
     /// <summary>After a read: the version hash of the owner's object. For the key of a promise: its <see cref="IntentFilter"/>.</summary>
     public ulong Version { get; init; }
 
+    /// <summary>For the key of a promise, from format level 4: the owner's <see cref="KeyDigest"/>. Else 0.</summary>
+    public ulong Keys { get; init; }
+
     /// <summary>The owner has lost its disk, and may lack writes that it had accepted.</summary>
     public bool IsRefilling { get; init; }
 
@@ -52,6 +55,9 @@ public sealed record PreVoteRequest(ulong Term, ulong Ticket, Address ReplyTo) :
 {
     /// <summary>Set within the receiving node: a primary outside this set is not followed.</summary>
     public IReadOnlySet<NodeId>? Reachable { get; init; }
+
+    /// <summary>Set within the receiving node: as the primary, this owner uses an idle term without confirming it.</summary>
+    internal NodeId? Preferred { get; init; }
 
     /// <inheritdoc cref="OrderVoteRequest.Via"/>
     public NodeId? Via { get; init; }

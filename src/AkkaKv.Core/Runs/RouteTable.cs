@@ -19,13 +19,21 @@ internal sealed class Peer(NodeId node)
     /// <summary>When a read was sent that has no response yet, and is late; null for none.</summary>
     public TimeSpan? SilentSince { get; set; }
 
+    /// <summary>When it last left an operation of any partition without a response.</summary>
+    public TimeSpan DoubtedAt { get; set; } = TimeSpan.MinValue;
+
     public TimeSpan SilenceAt(TimeSpan now) => SilentSince is { } since && now - since < SilenceKept ? now - since : TimeSpan.Zero;
 }
 
 /// <summary>The way to the primary of a partition, in one term.</summary>
 internal sealed class PrimaryRoute(int partition, PrimaryResponse found, Peer peer, TimeSpan now)
 {
+    // Two monotonic clocks drift apart by less than one part in so many. NTP corrects each by at most half of that.
+    private const int DriftParts = 1000;
+
     private static readonly TimeSpan DriftMax = TimeSpan.FromMilliseconds(5);
+
+    private TimeSpan _clockOffset = found.Now - now;
 
     public int Partition => partition;
 
@@ -40,20 +48,27 @@ internal sealed class PrimaryRoute(int partition, PrimaryResponse found, Peer pe
 
     public TimeSpan HeardAt { get; private set; } = now;
 
-    /// <summary>The primary's monotonic clock minus this node's. A slow response makes it too small, and so a deadline too early.</summary>
-    public TimeSpan ClockOffset { get; private set; } = found.Now - now;
+    /// <summary>At most the primary's monotonic clock minus this node's, so that a deadline is too early rather than too late.</summary>
+    public TimeSpan ClockOffsetAt(TimeSpan own) => _clockOffset - new TimeSpan((own - HeardAt).Ticks / DriftParts);
 
     public bool SharesLoopWith(PrimaryRoute other) => Peer == other.Peer && Loop == other.Loop;
 
-    public void OnHeard(TimeSpan own, TimeSpan primary) =>
-        (HeardAt, ClockOffset) = (own, primary - own > ClockOffset - DriftMax ? primary - own : ClockOffset - DriftMax);
+    // A slow response shows too small an offset.
+    public void OnHeard(TimeSpan own, TimeSpan primary)
+    {
+        TimeSpan least = ClockOffsetAt(own) - DriftMax;
+        (HeardAt, _clockOffset) = (own, primary - own > least ? primary - own : least);
+    }
 }
 
 /// <summary>The routes of one event loop to the primaries of all partitions.</summary>
 internal sealed class RouteTable
 {
-    // After this time a route in use is compared with better ones, and an unused one carries no write.
+    // After this time a route in use is compared with better ones, and an unused one is quiet.
     private static readonly TimeSpan ReviewPeriod = TimeSpan.FromSeconds(5);
+
+    // The drift of the clocks would take too much of a write's time after that.
+    private static readonly TimeSpan QuietTimeMax = TimeSpan.FromMinutes(10);
 
     // A search lasts this much longer than its request needs, so that the next requests need not prolong it.
     private static readonly TimeSpan SearchMargin = TimeSpan.FromMilliseconds(50);
@@ -96,7 +111,7 @@ internal sealed class RouteTable
     {
         (int partition, TimeSpan now) = (Ring.PartitionOf(key), context.Now);
         ref Entry entry = ref EntryOf(partition);
-        PrimaryRoute? route = isRead || now - entry.Route?.HeardAt <= ReviewPeriod ? entry.Route : null;
+        PrimaryRoute? route = entry.Route is { } known && (isRead || CarriesWrites(known, now)) ? known : null;
         if (route is null ? deadline <= entry.SearchesUntil : now < entry.ReviewAt)
             return route;
         entry.SearchesSince = now < entry.SearchesUntil ? entry.SearchesSince : now;
@@ -136,7 +151,11 @@ internal sealed class RouteTable
         TimeSpan silenceMax = NearSilenceMax + (2 * Ring.FarPatience);
         (bool isLate, bool isLost) = (now - sentAt > silenceMax, IsCut(route) || now >= deadline + Grace);
         if (isLost || (isLate && now - route.HeardAt > silenceMax))
+        {
+            route.Peer.DoubtedAt = now;
             Forget(route);
+        }
+
         return (isLate, isLost);
     }
 
@@ -151,6 +170,10 @@ internal sealed class RouteTable
     public Peer[] OwnersOf(IActorContext context, int partition) => _entries[partition].Owners ??= FindOwners(context.Self.Node, partition);
 
     public Peer PeerOf(NodeId node) => _peers.TryGetValue(node, out Peer? peer) ? peer : _peers[node] = new Peer(node);
+
+    // A write to a lost primary has an unknown outcome, while a search only takes time. The failure detector watches no detour.
+    private static bool CarriesWrites(PrimaryRoute route, TimeSpan now) => now - route.HeardAt <= ReviewPeriod
+        || (route.Way.Via is null && route.HeardAt > route.Peer.DoubtedAt && now - route.HeardAt <= QuietTimeMax);
 
     private Peer[] FindOwners(NodeId self, int partition) =>
         [.. PrimaryOrder.Of(Ring, partition).Where(Reachability.IsReachable)

@@ -190,7 +190,8 @@ internal sealed class RunSender(RouteTable routes)
                 continue;
             steps[at].Batch = first;
             int votes = VotesOf(context, run.Quorum, operation, route);
-            _batch.Add(new(route.Way, key, operation, votes, route.Term, run.Deadline + route.ClockOffset, TicketOf(context, run, at))
+            TimeSpan deadline = run.Deadline + route.ClockOffsetAt(context.Now);
+            _batch.Add(new(route.Way, key, operation, votes, route.Term, deadline, TicketOf(context, run, at))
             {
                 WithoutContext = run.Request is OrderedRun { Request.Options.WithoutContext: true },
                 NeedsEachDatacenter = run.Quorum.Named.W == Quorums.Each && routes.Ring.HasFarLinks && !CountsAsRead(run.Quorum, operation),

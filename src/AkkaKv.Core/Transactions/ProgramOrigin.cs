@@ -33,7 +33,7 @@ internal sealed class ProgramOrigin(KeyCalls calls, Settlements settlements, Act
         }
 
         _sent.Add(attempt.Number, new Sent(request, route) { HeardAt = context.Now });
-        TimeSpan until = program.HasOneKey ? context.Now + route.ClockOffset + UnrecordedTime : TimeSpan.Zero;
+        TimeSpan until = program.HasOneKey ? context.Now + route.ClockOffsetAt(context.Now) + UnrecordedTime : TimeSpan.Zero;
         var executor = new Address(route.Way.Owner, ActorRole.Transactions, (ulong)route.Loop);
         context.Send(executor, new ProgramRequest(key, route.Term, program.Body, attempt.Number, context.Self)
         {

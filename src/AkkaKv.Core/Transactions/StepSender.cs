@@ -45,7 +45,7 @@ internal sealed class StepSender(GatewayOptions gateway, LoopPartitions partitio
             || routes.Find(context, call.Key, deadline, isRead: false) is not { Way.Via: null } route)
             return null;
         StoreKey key = routes.Ring.Buckets.Current(call.Key);
-        var request = new OrderRequest(route.Way, key, call.Step, quorum.W, route.Term, deadline + route.ClockOffset, ticket);
+        var request = new OrderRequest(route.Way, key, call.Step, quorum.W, route.Term, deadline + route.ClockOffsetAt(now), ticket);
         _steps.Add(new Address(route.Way.Owner, ActorRole.Batches, (ulong)route.Loop), request, (int)bytes);
         return new SentStep(route, now, deadline);
     }

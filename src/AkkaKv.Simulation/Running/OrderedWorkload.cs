@@ -29,6 +29,10 @@ internal sealed class OrderedWorkload(SimWorld world, SimNetwork network, long d
     private readonly OrderedCalls _queue = new(world, "queue", merges: true);
     private readonly OrderedCalls _counter = new(world, "counter", merges: true);
     private readonly OrderedCalls _hash = new(world, "hash", merges: true);
+
+    // Each burst begins a key, so an owner that is cut off meanwhile has no record of it.
+    private readonly OrderedCalls[] _young =
+        [.. Enumerable.Range(0, Bursts).Select(at => new OrderedCalls(world, $"young-{at}", merges: false))];
     private readonly PipelineWorkload _pipelines = new(world);
     private readonly TurnWorkload _turns = new(world);
     private long _end;
@@ -61,6 +65,7 @@ internal sealed class OrderedWorkload(SimWorld world, SimNetwork network, long d
         Begin(1, _counter, next => _counter.Run("incr", next));
         Begin(2, _hash, next => _hash.Run(_random.Of("hincrbyfloat sum 1", "hsetnx # value"), next));
         Begin(1, _hash, UpdateUnordered);
+        Begin(isolates ? 2 : 0, _log, AppendToYoung);
         for (int turn = 1; isolates && turn < Bursts - 1; turn++)
             world.After((turn * durationTicks / Bursts) + _random.Micros(10, 20_000), IsolateOne);
 
@@ -79,6 +84,12 @@ internal sealed class OrderedWorkload(SimWorld world, SimNetwork network, long d
         End(_hash, "hincrbyfloat sum 1").CheckSum("hincrbyfloat", isAlwaysOrdered: true);
         End(_hash, "hkeys").CheckFields();
         End(_log, "append #,");
+        foreach (OrderedCalls young in _young.Where(static calls => calls.History.Count > 0))
+        {
+            End(young, "append #,");
+            End(young, "getex").CheckLog();
+        }
+
         _pipelines.Check();
         _turns.Check();
         CutOneLink();
@@ -101,6 +112,12 @@ internal sealed class OrderedWorkload(SimWorld world, SimNetwork network, long d
             else
                 world.After((_random.Chance(0.5) ? 0 : period - (world.Now % period)) + _random.Micros(10, 20_000), () => step(Continue));
         }
+    }
+
+    private void AppendToYoung(Action next)
+    {
+        long burst = Bursts - 1 - ((_end - world.Now) * Bursts / durationTicks);
+        _young[Math.Clamp(burst - _random.Next(2), 0, Bursts - 1)].Run("append #,", next);
     }
 
     private void IsolateOne()

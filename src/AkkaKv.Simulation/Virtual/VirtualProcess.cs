@@ -3,18 +3,24 @@ using AkkaKv.Core.Kernel;
 
 namespace AkkaKv.Simulation.Virtual;
 
-/// <summary>One process of a node in a <see cref="VirtualRuntime"/>: a single event loop with its actors.</summary>
+/// <summary>One process of a node in a <see cref="VirtualRuntime"/>: its event loops with their actors.</summary>
 internal sealed class VirtualProcess : IActorHost
 {
     private readonly VirtualRuntime _runtime;
-    private readonly ActorTable _actors;
+    private readonly TimerHeap _timers = new(capacity: 4);
+    private readonly ActorTable[] _loops;
+
+    // The loop that runs, or that ran last.
+    private ActorTable _actors;
     private bool _holdsTimers;
 
-    public VirtualProcess(VirtualRuntime runtime, NodeId node)
+    public VirtualProcess(VirtualRuntime runtime, NodeId node, int loops = 1)
     {
         _runtime = runtime;
         Node = node;
-        _actors = new ActorTable(node, loop: 0, runtime.Numbers, new TimerHeap(capacity: 4), this);
+        ActorNumbers numbers = loops == 1 ? runtime.Numbers : new ActorNumbers(runtime.Numbers.Draw() << 32, loops);
+        _loops = [.. Enumerable.Range(0, loops).Select(loop => new ActorTable(node, loop, numbers, _timers, this))];
+        _actors = _loops[0];
     }
 
     public NodeId Node { get; }
@@ -32,7 +38,7 @@ internal sealed class VirtualProcess : IActorHost
     RandomSource IActorHost.Random => _runtime.World.RandomOf(_actors.Current!.Self);
 
     /// <summary>The number of actors with a role.</summary>
-    public int CountOf(ActorRole role) => _actors.CountOf(role);
+    public int CountOf(ActorRole role) => _loops.Sum(loop => loop.CountOf(role));
 
     /// <summary>The number of timers that the actors of a role have started.</summary>
     public int TimersOf(ActorRole role) => _actors.Timers.CountOf(owner => ((ActorCell)owner).Self.Role == role);
@@ -41,6 +47,7 @@ internal sealed class VirtualProcess : IActorHost
     public Address Start(ActorRole role, ulong number, Actor actor)
     {
         var address = new Address(Node, role, number);
+        _actors = LoopOf(address);
         _actors.NowTicks = _runtime.NowTicks;
         _actors.Start(_actors.Add(address, actor));
         return address;
@@ -54,13 +61,13 @@ internal sealed class VirtualProcess : IActorHost
     }
 
     /// <summary>Removes an actor between two messages, as if it had stopped.</summary>
-    public void Stop(Address address) => _actors.Remove(_actors.Find(address.Role, address.Number)!);
+    public void Stop(Address address) => LoopOf(address).Remove(LoopOf(address).Find(address.Role, address.Number)!);
 
     /// <summary>Has an actor handle a message now.</summary>
     /// <returns>False when there is no such actor, or the process is over.</returns>
     public bool TryDeliver(Address to, Message message)
     {
-        if (IsOver || _actors.Find(to.Role, to.Number) is not { } cell)
+        if (IsOver || LoopOf(to).Find(to.Role, to.Number) is not { } cell)
             return false;
         Handle(cell, message);
         return true;
@@ -97,6 +104,9 @@ internal sealed class VirtualProcess : IActorHost
 
     void IActorHost.Count(Counter counter, long amount) => _runtime.World.Count(counter, amount);
 
+    // The first loop finds no actor for an address that belongs to none.
+    private ActorTable LoopOf(Address address) => _loops[Math.Max(0, LoopRoute.Of(address.Role, address.Number, _loops.Length))];
+
     private void Fire(TimerId timer)
     {
         if (!IsOver && _actors.Timers.TryTake(timer, out TimerOwner owner, out Message message))
@@ -106,6 +116,7 @@ internal sealed class VirtualProcess : IActorHost
     private void Handle(ActorCell cell, Message message)
     {
         Invariant.Require(_actors.Current is null, "a message is handled after the one before, not within it", message);
+        _actors = LoopOf(cell.Self);
         _actors.NowTicks = _runtime.NowTicks;
         _actors.Handle(cell, message);
     }

@@ -24,7 +24,8 @@ internal sealed class KeyCounts(int partitions)
         if (isDead)
         {
             ref DeadCount count = ref _byPartition[new Token((ulong)hashTop << 32).PartitionIn(partitions)];
-            count = new DeadCount(count.Keys + times, count.Deaths + Math.Max(0, times));
+            ulong digest = unchecked(count.Digest + ((ulong)times * hashTop));
+            count = new DeadCount(count.Keys + times, count.Deaths + Math.Max(0, times), digest);
             Volatile.Write(ref _dead, _dead + times);
         }
         else if (StoreKey.IsOfSystem(key))

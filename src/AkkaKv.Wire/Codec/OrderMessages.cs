@@ -17,6 +17,10 @@ internal static class OrderMessages
     // In the place of a vote's kind, from format level 3.
     private const int AcceptIntoReserve = 3;
 
+    // The flags of a vote. The second one is set only from format level 4.
+    private const int VoteIsRefilling = 1;
+    private const int VoteHasKeys = 2;
+
     private enum ResultKind
     {
         None,
@@ -209,14 +213,22 @@ internal static class OrderMessages
         writer.Number((uint)vote.Promised);
         writer.Block(vote.Object.Span);
         writer.Number(vote.Version);
-        writer.Flag(vote.IsRefilling);
+        writer.Count((vote.IsRefilling ? VoteIsRefilling : 0) | (vote.Keys != 0 ? VoteHasKeys : 0));
+        if (vote.Keys != 0)
+            writer.Fixed(vote.Keys);
     }
 
-    public static OrderVoteResponse UnpackOrderVoteResponse(ref PackedReader reader) =>
-        new(reader.Fixed(), RegisterMessages.OutcomeOf(reader.Number32()), reader.Number32())
+    public static OrderVoteResponse UnpackOrderVoteResponse(ref PackedReader reader)
+    {
+        (ulong ticket, RegisterOutcome outcome) = (reader.Fixed(), RegisterMessages.OutcomeOf(reader.Number32()));
+        (uint promised, byte[] held, ulong version) = (reader.Number32(), reader.Bytes(), reader.Number());
+        int flags = reader.Count(0, VoteIsRefilling | VoteHasKeys, "a vote has two flags");
+        return new(ticket, outcome, promised)
         {
-            Object = reader.Bytes(),
-            Version = reader.Number(),
-            IsRefilling = reader.Flag(),
+            Object = held,
+            Version = version,
+            IsRefilling = (flags & VoteIsRefilling) != 0,
+            Keys = (flags & VoteHasKeys) != 0 ? reader.Fixed() : 0,
         };
+    }
 }

@@ -94,8 +94,9 @@ internal sealed class TestStore(TestWorld world, NodeId node, ulong actorId) : I
         ? new(key, state.Version, world.Now - _writtenAt.GetValueOrDefault(key, _openedAt)) { PrecedesStart = !_writtenAt.ContainsKey(key) }
         : null;
 
-    public DeadCount CountDead(ulong hash) =>
-        new(Objects.Count(one => DeadOf(one.Key) is not null && world.Ring.PartitionOf(one.Key) == new Token(hash).PartitionIn(world.Ring.Partitions)), 0);
+    public DeadCount CountDead(ulong hash) => Objects
+        .Where(one => DeadOf(one.Key) is not null && world.Ring.PartitionOf(one.Key) == new Token(hash).PartitionIn(world.Ring.Partitions))
+        .Aggregate(default(DeadCount), (all, one) => new(all.Keys + 1, Deaths: 0, all.Digest + (one.Key.Hash >> 32)));
 
     public ulong? ListDead(ulong firstHash, ulong lastHash, TimeSpan age, int keysMax, ICollection<DeadRecord> found)
     {

@@ -204,7 +204,7 @@ internal sealed class TestWorld : IVirtualWorld
         // Tests set the members directly; the topology actors are tested in TopologyWorld.
         if (_processes.TryGetValue(node, out VirtualProcess? before))
             before.End();
-        var process = _processes[node] = new VirtualProcess(_runtime, node) { Store = Stores[node] };
+        var process = _processes[node] = new VirtualProcess(_runtime, node, _options(node).Gateway.Gateways) { Store = Stores[node] };
         foreach (ActorPlan plan in NodeBuilder.Of(_options(node)).Where(plan => plan.Role != ActorRole.Topology))
             process.Start(plan.Role, plan.Number, plan.Role == ActorRole.Agreement ? new AcceptorActor(0, AnyDecision.Rules) : plan.Make());
     }

@@ -18,6 +18,8 @@ internal static class OrderMutants
         Of("a new primary skips its read", OrderChecker.Once, ActorRole.Order, () => new TrustsOwnCopy("")),
         Of("a new primary pops from its own copy", OrderChecker.Popped, ActorRole.Order, () => new TrustsOwnCopy("queue")),
         Of("a new primary sets on its own copy", OrderChecker.Serial, ActorRole.Order, () => new TrustsOwnCopy("register")),
+        Of("a new primary takes a missed key for new", OrderChecker.Once, ActorRole.Order, () => new ChangesInput(static (_, message) =>
+            message is OrderVoteResponse { Keys: not 0 } promise ? promise with { Keys = 1 } : message)),
         Of("the wall clock decides", OrderChecker.Once, ActorRole.Order, () => new KeepsLaterTime()),
         Of("runs a forwarded command twice", OrderChecker.Once, ActorRole.Runs, () => new ForwardsTwice()),
         Of("runs a command after its deadline", OrderChecker.Fenced, ActorRole.Order, () => new RunsLateSets()),

@@ -139,7 +139,7 @@ internal sealed class MessageGenerator(ulong seed)
         g => new OrderResponse(g.Route(), g.Random.NextUInt64(), g.Flip() ? default(KvResult<OperationResult>?) : g.Result(), new TimeSpan(g.Epoch())),
         g => new OrderVoteRequest(g.Key(), VoteKind.Accept, g.Term(), g.Bytes(3000), g.Random.NextUInt64(), g.Reply(), g.Epoch()) { UsesReserve = true },
         g => new OrderVoteRequest(g.Key(), (VoteKind)g.Random.Next(3), g.Term(), g.Bytes(3000), g.Random.NextUInt64(), g.Reply(), g.Epoch()) { KnownVersion = g.Random.NextUInt64() },
-        g => new OrderVoteResponse(g.Random.NextUInt64(), (RegisterOutcome)g.Random.Next(6), g.Term()) { Object = g.Bytes(3000), Version = g.Random.NextUInt64(), IsRefilling = g.Flip() },
+        g => new OrderVoteResponse(g.Random.NextUInt64(), (RegisterOutcome)g.Random.Next(6), g.Term()) { Object = g.Bytes(3000), Version = g.Random.NextUInt64(), IsRefilling = g.Flip(), Keys = g.Flip() ? g.Random.NextUInt64() : 0 },
         g => new BatchRequest([.. Enumerable.Range(0, 1 + g.Random.Next(3)).Select(_ => new OrderRequest(new(Sender, new("b")), g.Key(), g.Operation(), 2, g.Term(), new TimeSpan(g.Epoch()), g.Random.NextUInt64()))], g.Flip()),
         g => new BatchResponse(g.Random.NextUInt64(), g.Random.Next(257)),
         g => new ProgramRequest(g.Key(), (uint)g.Term(), g.Bytes(300), g.Random.NextUInt64(), g.Reply()) { BeganTicks = g.Random.Next(999), IsRepeated = g.Flip(), UnrecordedUntil = new TimeSpan(g.Random.Next(999)) },
