@@ -10,6 +10,9 @@ internal sealed class ClusterChannels
     private const string ReceiversCall = "topics.receivers";
     private const string ShardCall = "shard.publish";
 
+    // Each message has three parts: the kind of its channel, that channel, and its body.
+    private const string BatchCall = "publish.all";
+
     private readonly PeerNodes _peers;
     private readonly bool _isCluster;
 
@@ -21,6 +24,7 @@ internal sealed class ClusterChannels
         peers.Serve(CountCall, 2, call => call.Parts.Skip(2).Select(name => Request.Digits(own.CountOf(new Topic(name, KindOf(call))))));
         peers.Serve(ReceiversCall, 3, call => [Request.Digits(own.CountReceivers(new Topic(call[2], KindOf(call))))]);
         peers.Serve(ShardCall, 3, call => [Request.Digits(own.DeliverToShard(call[1], call[2]))]);
+        peers.Serve(BatchCall, 4, call => DeliverAll(own, call));
     }
 
     public CommittedMessages Committed { get; }
@@ -44,9 +48,26 @@ internal sealed class ClusterChannels
     public async Task<long> PublishToShardAsync(byte[] channel, byte[] message) =>
         SumAt(0, await _peers.AskAllAsync(Request.Of(ShardCall, channel, message)));
 
+    /// <summary>Publishes messages in their order, with one call to each node. From format level 4.</summary>
+    /// <returns>The number of receivers of each.</returns>
+    public async Task<long[]> PublishAllAsync((Topic Channel, byte[] Body)[] messages)
+    {
+        var parts = new List<byte[]>(3 * messages.Length);
+        foreach ((Topic channel, byte[] body) in messages)
+            parts.AddRange(Request.Digits((int)channel.Kind), channel.Name, body);
+        byte[][][] counts = await _peers.AskAllAsync(Request.Of(BatchCall, [.. parts]));
+        return [.. messages.Select((_, index) => SumAt(index, counts))];
+    }
+
     /// <inheritdoc cref="Subscriptions.CountReceivers"/>
     public async Task<long> CountReceiversAsync(Topic channel) =>
         SumAt(0, await _peers.AskAllAsync(Request.Of(ReceiversCall, Request.Digits((int)channel.Kind), channel.Name)));
+
+    private static IEnumerable<byte[]> DeliverAll(Subscriptions own, Request call)
+    {
+        for (int at = 1; at + 2 < call.Count; at += 3)
+            yield return Request.Digits(own.Deliver((TopicKind)call.Integer(at), call[at + 1], call[at + 2]));
+    }
 
     private static TopicKind KindOf(Request call) => (TopicKind)call.Integer(1);
 

@@ -81,6 +81,6 @@ internal sealed class CommittedMessages
                 (_older, _recent) = (_recent, []);
         }
 
-        return (TopicKind)call.Integer(2) == TopicKind.Shard ? _own.DeliverToShard(call[3], call[4]) : _own.Deliver(call[3], call[4]);
+        return _own.Deliver((TopicKind)call.Integer(2), call[3], call[4]);
     }
 }

@@ -40,12 +40,13 @@ internal sealed class Subscriptions
     /// <summary>Grants name channels as the keys of this bucket.</summary>
     public const string Bucket = "channels";
 
+    public const int ChannelBytesMax = 2 << 10;
+
     private const int TopicOverheadBytes = 256;
     private const int HeldBytesMax = 256 << 10;
 
-    // Each message is compared with all patterns under the lock, in a time of up to the product of these two.
+    // Each message is compared with all patterns under the lock, in a time of up to the product of this and its channel's length.
     private const int PatternBytesMax = 32 << 10;
-    private const int ChannelBytesMax = 2 << 10;
 
     private readonly Lock _lock = new();
     private readonly Dictionary<Topic, HashSet<RedisClient>> _clients = [];
@@ -133,6 +134,11 @@ internal sealed class Subscriptions
                 .Sum(pattern => Push(pattern, subject, "pmessage", Reply.Bulk(pattern.Name), name, body));
         }
     }
+
+    /// <summary>Delivers the message of a PUBLISH or of an SPUBLISH.</summary>
+    /// <exception cref="RedisException">The channel is too long.</exception>
+    public int Deliver(TopicKind kind, byte[] channel, byte[] message) =>
+        kind == TopicKind.Shard ? DeliverToShard(channel, message) : Deliver(channel, message);
 
     /// <exception cref="RedisException">The channel is too long.</exception>
     public static void RequireChannel(byte[] channel)

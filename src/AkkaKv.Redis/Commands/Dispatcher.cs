@@ -60,6 +60,8 @@ internal sealed class Dispatcher(RedisClient client)
             return Pipeline.FinishAsync();
         if (ScriptPipeline.BeginsAt(client, _requests, _next))
             return ReplyToScriptsAsync();
+        if (PublishPipeline.CountAt(client, _requests, _next) is > 1 and var messages)
+            return ReplyToMessagesAsync(messages);
         if (OnOneKey(_requests[_next]) is null)
             return ReplyAloneAsync(_requests[_next++], client.UsedAt);
         return RunByRouterAsync(_next);
@@ -122,6 +124,12 @@ internal sealed class Dispatcher(RedisClient client)
     {
         foreach (Reply reply in await new ScriptPipeline(client).RunAsync(_requests.Skip(_next)))
             await ReplyAloneAsync(_requests[_next++], client.UsedAt, reply);
+    }
+
+    private async ValueTask ReplyToMessagesAsync(int count)
+    {
+        foreach (Reply reply in await PublishPipeline.RunAsync(client, [.. _requests.Skip(_next).Take(count)]))
+            await ReplyAsync(_requests[_next++], reply, client.UsedAt);
     }
 
     [AsyncMethodBuilder(typeof(ReusingTaskBuilder))]

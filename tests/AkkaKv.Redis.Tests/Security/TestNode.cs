@@ -5,6 +5,7 @@ using System.Threading.Channels;
 using AkkaKv.Api;
 using AkkaKv.AspNetCore.Tests;
 using AkkaKv.Redis.Tests.Execution;
+using AkkaKv.Serving;
 using AkkaKv.Serving.Budget;
 using Microsoft.Extensions.Hosting.Internal;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -31,11 +32,11 @@ internal sealed class TestNode : TimeProvider, IServiceProvider
             Open(access);
     }
 
-    public void Open(IAccessControl? access)
+    public void Open(IAccessControl? access, INodePeers? peers = null)
     {
         IAkkaKvNode node = DispatchProxy.Create<IAkkaKvNode, Spy>();
         ((Spy)node).Call = (method, arguments) => method.Name == "get_Access" ? access : Forward(method, arguments);
-        _facade.Open(node, new Relay("primary", () => throw new NotSupportedException()) { HasPeerWithoutStructures = false }, this, this);
+        _facade.Open(node, peers ?? new Relay("primary", () => throw new NotSupportedException()) { HasPeerWithoutStructures = false }, this, this);
     }
 
     public FakeAkkaKv Store { get; } = new() { Limits = new KvLimits(ValueBytesMax: 1 << 20) };
