@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Akka.Actor;
 using Akka.Cluster;
 using AkkaKv.ClusterClient.Messages;
@@ -17,6 +18,10 @@ internal sealed class ProgramAdmission(ActorSystem system, NodeSettings settings
     private static readonly TimeSpan AskTimeout = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
 
+    // A first process that starts alone waits this long after the listening, and the first calls of its program wait only 10 s.
+    private static readonly TimeSpan LastAskTimeout = TimeSpan.FromSeconds(2);
+
+    private readonly ConcurrentDictionary<Address, StoreAnswer> _answers = new();
     private volatile StoreState _state = StoreState.MayExist;
     private string _logged = "";
 
@@ -62,27 +67,41 @@ internal sealed class ProgramAdmission(ActorSystem system, NodeSettings settings
         var self = new StoreAnswer(settings.Node.Name!, _state, seeds.Contains(akka.SelfAddress));
         while (true)
         {
+            // A seed or a member may come up during the listening, so only the answers after its end allow a founding.
+            bool hasListened = dialled.IsCompleted;
+            TimeSpan timeout = hasListened && self.State == StoreState.First ? LastAskTimeout : AskTimeout;
             Address[] others = [.. akka.State.Members.Where(static member => member.Status == MemberStatus.Up)
                 .Select(static member => member.Address).Union(seeds).Where(address => address != akka.SelfAddress)];
             Task<StoreAnswer[]> answers = Task.WhenAll(others.Select(async other =>
-                await StoreStateActor.AskAsync(system, other, settings.Cluster.Name, AskTimeout) with { IsSeed = seeds.Contains(other) }));
-            if (await ConfigurationOfAsync(others) is { } configuration)
+                await StateOfAsync(other, timeout) with { IsSeed = seeds.Contains(other) }));
+            if (await ConfigurationOfAsync(others, timeout) is { } configuration)
                 return configuration;
             if (FoundingRules.ObstacleOf(self, await answers) is { } obstacle)
                 Report(NodeEventLevel.Information, obstacle);
             else if (await dialled is { } member)
                 Report(NodeEventLevel.Warning, $"{member.Node} has the store, and expects this node as a member, but no seed has answered "
                     + $"with it. Add the address of {member.Node} to the seeds, and restart this process");
-            else
+            else if (hasListened)
                 return null;
+            else
+                continue;
             await Task.Delay(Pause, cancellation);
         }
     }
 
-    private async Task<ClusterConfiguration?> ConfigurationOfAsync(Address[] others)
+    // A process that opens a large store may miss a question, and one that has died meanwhile still has its directory.
+    private async Task<StoreAnswer> StateOfAsync(Address other, TimeSpan timeout)
+    {
+        StoreAnswer answer = await StoreStateActor.AskAsync(system, other, settings.Cluster.Name, timeout);
+        return answer.State == StoreState.Silent && _answers.GetValueOrDefault(other) is { State: StoreState.MayExist } earlier
+            ? earlier
+            : _answers[other] = answer;
+    }
+
+    private async Task<ClusterConfiguration?> ConfigurationOfAsync(Address[] others, TimeSpan timeout)
     {
         IEnumerable<Task<KvConfigurationResponse?>> asked = others.Select(
-            other => AkkaKvGateway.AskAsync<KvConfigurationResponse>(system, other, new KvConfigurationRequest(), AskTimeout));
+            other => AkkaKvGateway.AskAsync<KvConfigurationResponse>(system, other, new KvConfigurationRequest(), timeout));
         await foreach (Task<KvConfigurationResponse?> answer in Task.WhenEach(asked))
         {
             if (await answer is { } response && response.Cluster == settings.Cluster.Name

@@ -8,14 +8,28 @@ internal sealed class StoreStateActor(string cluster, string node, Func<StoreSta
 {
     public const string ActorName = "akkakv-store-state";
 
+    private static readonly TimeSpan RepeatPause = TimeSpan.FromMilliseconds(500);
+
     public static async Task<StoreAnswer> AskAsync(ActorSystem system, Address other, string cluster, TimeSpan timeout)
     {
         try
         {
-            string text = await system.ActorSelection(new RootActorPath(other) / "user" / ActorName).Ask<string>(cluster, timeout);
-            return text.Split(' ') is [var first, var name, ..] && Enum.TryParse(first, out StoreState known)
+            ActorSelection actor = system.ActorSelection(new RootActorPath(other) / "user" / ActorName);
+            IActorRef? asker = null;
+            Task<string> answer = actor.Ask<string>(Question, timeout, CancellationToken.None);
+
+            // Akka drops a message for a process that is not up yet, and for some seconds after a failed connection.
+            while (await Task.WhenAny(answer, Task.Delay(RepeatPause)) != answer)
+                actor.Tell(cluster, asker);
+            return (await answer).Split(' ') is [var first, var name, ..] && Enum.TryParse(first, out StoreState known)
                 ? new StoreAnswer(name, known)
                 : new StoreAnswer(other.ToString(), StoreState.MayExist);
+
+            object Question(IActorRef replyTo)
+            {
+                asker = replyTo;
+                return cluster;
+            }
         }
         catch (AskTimeoutException)
         {
