@@ -27,6 +27,9 @@ internal sealed class ChangeSet(int? onlyDatabase)
     private long _commandBytes;
     private string? _gap;
 
+    /// <summary>The one that the user has named; null for all.</summary>
+    public int? OnlyDatabase => onlyDatabase;
+
     /// <summary>So much has gathered that a scan should stop for it.</summary>
     public bool IsCrowded => Volatile.Read(ref _keyBytes) + Volatile.Read(ref _commandBytes) > BytesMax / 64;
 

@@ -11,6 +11,21 @@ internal sealed class ClusterLocator(SourceServers servers, Uri given) : IMaster
     // Masters and replicas. The first is asked, and becomes the last after any failure, because its view may be the cause.
     private Uri[] _nodes = [given];
 
+    /// <summary>The locator that the permissions of the user allow.</summary>
+    public static async Task<IMasterLocator> OpenAsync(SourceServers servers, Uri given)
+    {
+        RespValue[] replies = await servers[given].AskAsync(0, [Ask("info"), Ask("slots"), Ask("nodes")]);
+        return Array.Exists(replies, static one => one.IsError) ? new SlotProbeLocator(servers, given) : new ClusterLocator(servers, given);
+
+        static Request Ask(string subcommand) => RespConnection.RequestOf("cluster", subcommand);
+    }
+
+    public static IOException Disagreement(Uri master) =>
+        new($"the nodes of the Redis Cluster do not agree on the slots of {master.Authority}");
+
+    public static string Moving(string slot, Uri master) =>
+        $"slot {slot} is moving at {master.Authority}. If it is stuck, run 'redis-cli --cluster fix'";
+
     public async Task<SourceLayout> LocateAsync()
     {
         for (int untried = _nodes.Length - 1; ; untried--)
@@ -64,11 +79,11 @@ internal sealed class ClusterLocator(SourceServers servers, Uri given) : IMaster
                 .SelectMany(static columns => columns.Skip(FirstSlotColumn)),
         ];
         if (Array.Find(claimed, static range => range.StartsWith('[')) is { } moving)
-            return $"slot {moving[1..].Split('-')[0]} is moving at {master.Authority}. If it is stuck, run 'redis-cli --cluster fix'";
+            return Moving(moving[1..].Split('-')[0], master);
         IEnumerable<int> slots = claimed.Select(static range => Array.ConvertAll(range.Split('-'), int.Parse))
             .SelectMany(static ends => Enumerable.Range(ends[0], ends[^1] - ends[0] + 1));
         return slots.Order().SequenceEqual(Enumerable.Range(0, HashSlot.Count).Where(slot => layout.Owners![slot] == index))
             ? null
-            : throw new IOException($"the nodes of the Redis Cluster do not agree on the slots of {master.Authority}");
+            : throw Disagreement(master);
     }
 }

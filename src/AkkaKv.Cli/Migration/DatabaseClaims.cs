@@ -9,11 +9,18 @@ namespace AkkaKv.Cli.Migration;
 /// <param name="replaces">It may also claim a database that has keys.</param>
 internal sealed class DatabaseClaims(MigrationSides sides, string source, bool replaces, CancellationToken stop)
 {
-    private readonly EntryKey _key = EntryKey.FromText("strong:migrations", source);
+    public const string Bucket = "strong:migrations";
+
+    private readonly EntryKey _key = EntryKey.FromText(Bucket, source);
     private readonly string _run = $"{Guid.NewGuid():N}";
     private int[] _databases = [];
 
+    public static UsageException TakenOver => new("another 'akkakv migrate' of this Redis has taken over, so this one stops");
+
     public IReadOnlyList<int> Databases => _databases;
+
+    /// <summary>Null unless the source is a Redis Cluster, which has many addresses.</summary>
+    public MigrationLease? Lease { get; init; }
 
     /// <summary>Takes over from an earlier run.</summary>
     public async Task OpenAsync()
@@ -26,7 +33,9 @@ internal sealed class DatabaseClaims(MigrationSides sides, string source, bool r
     public async Task ClaimAsync(IEnumerable<int> databases)
     {
         if (!(await ReadAsync()).Contains(_run))
-            throw new UsageException("another 'akkakv migrate' of this Redis has taken over, so this one stops");
+            throw TakenOver;
+        if (Lease is not null)
+            await Lease.ConfirmAsync();
         int[] added = [.. databases.Except(_databases)];
         foreach (int database in added)
         {
@@ -45,8 +54,36 @@ internal sealed class DatabaseClaims(MigrationSides sides, string source, bool r
 
     public async Task<bool> IsEmptyAsync(int database) => (await sides.Target.RequireAsync(database, "randomkey")).Bytes is null;
 
+    /// <summary>The unclaimed databases that Redis has, and that have keys in the cluster. They may be those of other programs.</summary>
+    public async Task<int[]> FindSurplusAsync()
+    {
+        List<int> surplus = [];
+        foreach (int database in Enumerable.Range(0, RedisDatabases.Buckets.Count).Except(_databases))
+        {
+            if (await TryAskAsync(sides.Source.View.Shards[0].Server, database, "ping") is null)
+                break;
+            if (await TryAskAsync(sides.Target, database, "randomkey") is { Bytes: not null })
+                surplus.Add(database);
+        }
+
+        return [.. surplus];
+    }
+
     /// <summary>From now on the keys belong to the programs, so a repeated command must not overwrite them.</summary>
     public async Task ReleaseAsync() => _ = (await sides.Cluster.Store.DeleteAsync(_key, null, null, stop)).Value;
+
+    /// <returns>Null when the server lacks the database, or the user may not read it.</returns>
+    private static async Task<RespValue?> TryAskAsync(RespServer server, int database, string command)
+    {
+        try
+        {
+            return await server.RequireAsync(database, command);
+        }
+        catch (UsageException)
+        {
+            return null;
+        }
+    }
 
     private async Task<string[]> ReadAsync() =>
         (await sides.Cluster.Store.GetAsync(_key, null, stop)).Value.Siblings is [var only]

@@ -18,14 +18,17 @@ internal sealed class KeyPasses(MigrationSides sides, DatabaseClaims claims, Cha
 
     private ProgressLine Progress => sides.Progress;
 
-    /// <summary>Claims the databases that have keys in Redis.</summary>
+    /// <summary>Claims the named database, or else those that have keys in Redis.</summary>
     /// <returns>All claimed ones, with those numbers of keys.</returns>
     public Task<(int Database, long Keys)[]> ClaimAllAsync() => retries.RunAsync(async () =>
     {
         Dictionary<int, long> counts = await sides.Source.CountKeysAsync();
-        await claims.ClaimAsync(counts.Keys.Where(changes.Covers));
+        await claims.ClaimAsync(changes.OnlyDatabase is { } named ? [named] : [.. counts.Keys]);
         return claims.Databases.Select(database => (database, counts.GetValueOrDefault(database))).ToArray();
     });
+
+    /// <summary>The databases that only the cluster has keys in; none if the user has named one.</summary>
+    public async Task<int[]> FindSurplusAsync() => changes.OnlyDatabase is null ? await retries.RunAsync(claims.FindSurplusAsync) : [];
 
     public async Task CopyEmptyDatabasesAsync()
     {

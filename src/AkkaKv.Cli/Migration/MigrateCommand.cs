@@ -36,6 +36,9 @@ internal sealed class MigrateCommand(Terminal terminal, ConnectionFlags connecti
     };
 
     private volatile MigrationRun? _run;
+    private volatile MigrationLease? _lease;
+
+    private bool WasReady => _run is { WasReady: true } || _lease is { WasReady: true };
 
     public Command Build()
     {
@@ -54,13 +57,13 @@ internal sealed class MigrateCommand(Terminal terminal, ConnectionFlags connecti
 
         // Once the run is ready, the first signal means that the writers have stopped.
         using var stop = new CancellationTokenSource();
-        await using var interruption = signal.Register(() => stop.CancelAfter(_run is { WasReady: true } ? Timeout.Infinite : 0));
+        await using var interruption = signal.Register(() => stop.CancelAfter(WasReady ? Timeout.Infinite : 0));
         (ClientSecurityOptions ofSentinels, RespValue info) = await _source.GreetAsync(url, security, stop.Token);
         using SourceServers servers = new(security, terminal.Time, stop.Token), sentinels = new(ofSentinels, terminal.Time, stop.Token);
         (var changes, ProgressLine progress) = (new ChangeSet(database), terminal.NewProgress());
         IMasterLocator locator = SourceFlags.IsSentinel(info)
             ? await SentinelLocator.OpenAsync(sentinels, url, parse.GetValue(_source.Master), terminal.Time)
-            : LocatorOf(parse, servers, url, info);
+            : await LocatorOfAsync(parse, servers, url, info);
         await using var source = new RedisSource(servers, locator, changes, progress, stop.Token)
         {
             ReadsReplica = locator is SingleLocator && info.Field("role") == "slave",
@@ -71,22 +74,34 @@ internal sealed class MigrateCommand(Terminal terminal, ConnectionFlags connecti
             throw new UsageException("the cluster runs a release without RESTORE. Upgrade it");
 
         var retries = new StepRetries(source, parse.GetValue(_retry) ?? DefaultRetryTime, progress, stop.Token);
+        Task renewing = Task.CompletedTask;
         try
         {
             bool hasExpireTime = await retries.RunAsync(() => CheckMastersAsync(source, progress));
             var sides = new MigrationSides(source, target, new HttpCluster(client), progress, hasExpireTime);
             string name = locator is SentinelLocator known ? $"{url.Authority}/{database}/{known.Name}" : $"{url.Authority}/{database}";
-            var claims = new DatabaseClaims(sides, name, parse.GetValue(_replace), stop.Token);
-            var passes = new KeyPasses(sides, claims, changes, retries, stop.Token);
+            if (source.View.Layout.Owners is not null)
+                _lease = new MigrationLease(client, url.Authority, database, sides, retries, stop.Token);
+            if (_lease is not null && await _lease.AcquireOrWaitAsync(Quiet) is { } ofOther)
+                return Report(parse, ofOther);
+            var claims = new DatabaseClaims(sides, name, parse.GetValue(_replace), stop.Token) { Lease = _lease };
+            renewing = _lease?.RenewAsync(() => WasReady, stop.Token) ?? renewing;
             await claims.OpenAsync();
-            await passes.ClaimAllAsync();
-            await StartFeedsAsync(parse, sides, retries);
+            var passes = new KeyPasses(sides, claims, changes, retries, stop.Token);
+            await StartAsync(parse, sides, passes, retries);
             bool isProved = !source.HasFeeds || !parse.GetValue(_unproved);
             _run = new MigrationRun(sides, passes, changes, retries, stop.Token) { SkipsLastComparison = !isProved };
-            await _run.RunAsync(() => signal.IsCancellationRequested ? QuietAfterSignal : parse.GetValue(_idle));
-            long keys = (await passes.ClaimAllAsync()).Sum(static one => one.Keys);
+            await _run.RunAsync(() => MigrationLease.Shorter(Quiet(), _lease?.RequestedQuiet));
+            var outcome = new MigrationOutcome((await passes.ClaimAllAsync()).Sum(static one => one.Keys), sides.Failed.Count, isProved)
+            {
+                LeftFunctions = HasFunctions(await retries.RunAsync(() => InfosOfAsync(source))),
+                SurplusDatabases = await passes.FindSurplusAsync(),
+                Replaces = parse.GetValue(_replace),
+            };
             await retries.RunAsync(claims.ReleaseAsync);
-            return Report(parse, keys, sides.Failed.Count, isProved);
+            if (_lease is not null)
+                await retries.RunAsync(() => _lease.ReleaseAsync(outcome));
+            return Report(parse, outcome);
         }
         catch (MigrationException failure)
         {
@@ -96,15 +111,18 @@ internal sealed class MigrateCommand(Terminal terminal, ConnectionFlags connecti
         finally
         {
             await stop.CancelAsync();
+            await renewing.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
+
+        TimeSpan? Quiet() => signal.IsCancellationRequested ? QuietAfterSignal : parse.GetValue(_idle);
     }
 
-    private IMasterLocator LocatorOf(ParseResult parse, SourceServers servers, Uri url, RespValue info)
+    private async Task<IMasterLocator> LocatorOfAsync(ParseResult parse, SourceServers servers, Uri url, RespValue info)
     {
         if (parse.GetValue(_source.Master) is not null)
             throw new UsageException($"--master needs the address of a Sentinel, and {url.Authority} is none");
         bool isReplica = info.Field("role") == "slave";
-        return info.Field("cluster_enabled") == "1" ? new ClusterLocator(servers, url)
+        return info.Field("cluster_enabled") == "1" ? await ClusterLocator.OpenAsync(servers, url)
             : isReplica && !parse.GetValue(_scan) ? throw new UsageException("this server is a replica. Give the address of the master")
             : new SingleLocator(servers, url, isReplica);
     }
@@ -113,16 +131,25 @@ internal sealed class MigrateCommand(Terminal terminal, ConnectionFlags connecti
     private static async Task<bool> CheckMastersAsync(RedisSource source, ProgressLine progress)
     {
         await source.RefreshAsync();
-        RespValue[] infos = await Task.WhenAll(source.View.Shards.Select(static shard => shard.Server.RequireAsync(0, "info")));
-        if (infos.Any(static info => info.Field("number_of_libraries") is not (null or "0")))
+        RespValue[] infos = await InfosOfAsync(source);
+        if (HasFunctions(infos))
             progress.Announce("warning: the functions of this Redis are left out. AkkaKv has only scripts");
         if (source.ReadsReplica)
             progress.Announce("warning: this server is a replica, so writes that it has not received yet are not copied");
         return infos.All(static info => Version.TryParse(info.Field("redis_version"), out Version? version) && version.Major >= 7);
     }
 
-    private async Task StartFeedsAsync(ParseResult parse, MigrationSides sides, StepRetries retries)
+    private static Task<RespValue[]> InfosOfAsync(RedisSource source) =>
+        Task.WhenAll(source.View.Shards.Select(static shard => shard.Server.RequireAsync(0, "info")));
+
+    private static bool HasFunctions(RespValue[] infos) => infos.Any(static info => info.Field("number_of_libraries") is not (null or "0"));
+
+    // The claims come first, so that a refusal costs Redis no snapshot.
+    private async Task StartAsync(ParseResult parse, MigrationSides sides, KeyPasses passes, StepRetries retries)
     {
+        await passes.ClaimAllAsync();
+        foreach (int database in await passes.FindSurplusAsync())
+            sides.Progress.Announce($"warning: {MigrationOutcome.SurplusTextOf(database)}");
         sides.Progress.Announce($"connecting to {string.Join(", ", sides.Source.View.Layout.Masters.Select(static url => url.Authority))}");
         string? refusal = parse.GetValue(_scan) ? "--scan" : await retries.RunAsync(sides.Source.StartFeedsAsync);
         sides.Progress.Announce(refusal is null
@@ -154,16 +181,12 @@ internal sealed class MigrateCommand(Terminal terminal, ConnectionFlags connecti
         }
     }
 
-    private int Report(ParseResult parse, long keys, int failed, bool isProved)
+    private int Report(ParseResult parse, MigrationOutcome outcome)
     {
         if (connection.IsJson(parse))
-            JsonText.Print(terminal, new { keys, failed });
-        else if (failed == 0 && !isProved)
-            terminal.OutText.WriteLine($"switch now: all writes of Redis are copied. Its {Shown.Count(keys)} keys were not compared again");
-        else if (failed == 0)
-            terminal.OutText.WriteLine($"switch now: the cluster is equal to Redis, which has {Shown.Count(keys)} keys");
+            JsonText.Print(terminal, new { outcome.Keys, outcome.Failed, outcome.LeftFunctions, outcome.SurplusDatabases });
         else
-            terminal.OutText.WriteLine($"{Shown.Count(failed)} of {Shown.Count(keys)} keys failed. Switch only if you can do without them");
-        return failed == 0 ? ExitCode.Ok : ExitCode.LoadIncomplete;
+            terminal.OutText.WriteLine(string.Join(Environment.NewLine, outcome.ToLines()));
+        return outcome.ToExitCode();
     }
 }

@@ -20,6 +20,9 @@ internal sealed class MigrationRun(MigrationSides sides, KeyPasses passes, Chang
     private bool _isReady;
     private int _roundsSinceGap;
 
+    // Those since it was last ready, or since a slot has moved.
+    private (int Count, long FirstAt, int[]? Owners) _gaps;
+
     /// <summary>The user has been asked to stop the writers. A later gap does not take that back.</summary>
     public bool WasReady => _wasReady;
 
@@ -92,6 +95,7 @@ internal sealed class MigrationRun(MigrationSides sides, KeyPasses passes, Chang
         long changed = await passes.CopyAsync(changes.TakeKeys(), CopyMode.Update);
         if (changes.TakeGap() is { } gap)
         {
+            CountGap(gap);
             Progress.Announce($"{gap}, so all keys are compared again. Do not switch yet");
             _roundsSinceGap = 0;
             _isReady = false;
@@ -103,9 +107,19 @@ internal sealed class MigrationRun(MigrationSides sides, KeyPasses passes, Chang
         return changed;
     }
 
+    private void CountGap(string reason)
+    {
+        // A resharding may take hours, so each slot that has arrived restarts the time.
+        int[]? owners = sides.Source.View.Layout.Owners;
+        if (_gaps.Count == 0 || !owners.AsSpan().SequenceEqual(_gaps.Owners))
+            _gaps = (0, Progress.Time.GetTimestamp(), owners);
+        if (++_gaps.Count > ProofsMin && Progress.Time.GetElapsedTime(_gaps.FirstAt) >= retries.Limit)
+            throw new MigrationException($"giving up after {_gaps.Count} comparisons in a row were outdated at their end: {reason}");
+    }
+
     private void BecomeReady(TimeSpan pause)
     {
-        (_isReady, _wasReady) = (true, true);
+        (_isReady, _wasReady, _gaps) = (true, true, default);
         Progress.Announce($"ready to switch, with {Shown.Count(sides.Failed.Count)} failed keys: "
             + $"stop all programs that write to Redis, and then press Ctrl-C. They will pause for about {pause.TotalSeconds + 1:F0} s");
     }

@@ -71,8 +71,9 @@ internal sealed class RespConnection(Stream stream, TimeProvider time, Cancellat
         new(Array.ConvertAll(parts, static part => part as byte[] ?? Encoding.UTF8.GetBytes($"{part}")));
 
     /// <summary>Sends a pipeline.</summary>
+    /// <param name="takesRedirects">MOVED and ASK are replies like any other.</param>
     /// <exception cref="IOException">Also for a reply that <see cref="RespValue.IsTransient"/>.</exception>
-    public async Task<RespValue[]> AskAsync(IReadOnlyList<Request> requests)
+    public async Task<RespValue[]> AskAsync(IReadOnlyList<Request> requests, bool takesRedirects = false)
     {
         // A server stops reading while its replies wait.
         Task sending = SendAsync(requests);
@@ -80,7 +81,9 @@ internal sealed class RespConnection(Stream stream, TimeProvider time, Cancellat
         for (int at = 0; at < replies.Length; at++)
             replies[at] = await ReadAsync();
         await sending;
-        return Array.Find(replies, static one => one.IsTransient) is { IsError: true } error ? throw new IOException(error.Text) : replies;
+        return Array.Find(replies, one => !(takesRedirects && one.IsRedirect) && one.IsTransient) is { IsError: true } error
+            ? throw new IOException(error.Text)
+            : replies;
     }
 
     public Task SendAsync(params IReadOnlyList<Request> requests)

@@ -14,7 +14,7 @@ internal sealed class RespServer(string name, Func<Task<RespConnection>> connect
         (await AskAsync(database, [RespConnection.RequestOf(command)]))[0].Required(name, $"{command[0]}");
 
     /// <inheritdoc cref="RespConnection.AskAsync"/>
-    public async Task<RespValue[]> AskAsync(int database, IReadOnlyList<Request> requests)
+    public async Task<RespValue[]> AskAsync(int database, IReadOnlyList<Request> requests, bool takesRedirects = false)
     {
         if (requests.Count == 0)
             return [];
@@ -25,7 +25,7 @@ internal sealed class RespServer(string name, Func<Task<RespConnection>> connect
             connection ??= await connect();
             if (selected != database)
                 (await connection.AskAsync([RespConnection.RequestOf("select", database)]))[0].Required(name, $"select {database}");
-            RespValue[] replies = await connection.AskAsync(requests);
+            RespValue[] replies = await connection.AskAsync(requests, takesRedirects);
             _idle.Enqueue((connection, database));
             connection = null;
             return replies;

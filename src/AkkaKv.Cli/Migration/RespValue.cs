@@ -17,9 +17,11 @@ internal readonly record struct RespValue(bool IsError, byte[]? Bytes, RespValue
     public string? ErrorKind => IsError ? Text.Split(' ')[0] : null;
 
     /// <summary>An error that may be over at the next attempt.</summary>
-    public bool IsTransient =>
-        ErrorKind is "LOADING" or "TRYAGAIN" or "BUSY" or "INDETERMINATE" or "OOM" or "MASTERDOWN" or "CLUSTERDOWN" or "NOMASTERLINK"
-            or "MOVED" or "ASK";
+    public bool IsTransient => IsRedirect
+        || ErrorKind is "LOADING" or "TRYAGAIN" or "BUSY" or "INDETERMINATE" or "OOM" or "MASTERDOWN" or "CLUSTERDOWN" or "NOMASTERLINK";
+
+    /// <summary>Another node of the Redis Cluster serves the key.</summary>
+    public bool IsRedirect => ErrorKind is "MOVED" or "ASK";
 
     /// <summary>A line of INFO; null when it is missing.</summary>
     public string? Field(string name) =>

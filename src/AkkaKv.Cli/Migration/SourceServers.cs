@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using AkkaKv.Cli.Shell;
 using AkkaKv.Client.Options;
+using AkkaKv.Commands.Protocol;
 
 namespace AkkaKv.Cli.Migration;
 
@@ -26,21 +27,28 @@ internal sealed class SourceServers(ClientSecurityOptions security, TimeProvider
     public Task<RespConnection> ConnectAsync(Uri url, CancellationToken until) => RespConnection.OpenAsync(url, security, time, until);
 
     /// <summary>Sends a short question, which must succeed.</summary>
-    public async Task<RespValue> AskAsync(Uri url, params object[] command)
-    {
-        try
-        {
-            return await this[url].RequireAsync(0, command).WaitAsync(StatusTimeout, time, stop);
-        }
-        catch (TimeoutException silent)
-        {
-            throw new IOException($"{this[url]} has not responded for {StatusTimeout.TotalSeconds} s", silent);
-        }
-    }
+    public Task<RespValue> AskAsync(Uri url, params object[] command) => InTimeAsync(url, this[url].RequireAsync(0, command));
+
+    /// <summary>Sends short questions about keys, which must succeed or be redirected.</summary>
+    public async Task<RespValue[]> ProbeAsync(Uri url, Request[] requests) => Array.ConvertAll(
+        await InTimeAsync(url, this[url].AskAsync(0, requests, takesRedirects: true)),
+        reply => !reply.IsError || reply.IsRedirect ? reply : reply.Required(this[url], requests[0].Name));
 
     public void Dispose()
     {
         foreach (RespServer server in _servers.Values)
             server.Dispose();
+    }
+
+    private async Task<T> InTimeAsync<T>(Uri url, Task<T> reply)
+    {
+        try
+        {
+            return await reply.WaitAsync(StatusTimeout, time, stop);
+        }
+        catch (TimeoutException silent)
+        {
+            throw new IOException($"{this[url]} has not responded for {StatusTimeout.TotalSeconds} s", silent);
+        }
     }
 }

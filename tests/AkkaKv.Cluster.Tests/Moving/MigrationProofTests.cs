@@ -56,6 +56,51 @@ public sealed class MigrationProofTests(ITestOutputHelper output, SharedCluster 
     });
 
     [ToolFact(RealRedis.IsInstalled)]
+    public Task It_gives_up_when_each_comparison_ends_in_a_gap() => RunAsync("redis-server", async (cluster, redis) =>
+    {
+        await using var writer = ChildProcess.Start(["redis-cli", "-p", $"{redis.Port}", "-r", "-1", "-i", "0.002", "flushdb"], cluster.Work.Path);
+
+        (await cluster.ExpectAsync(5, "migrate", redis.Url, "--retry-for=1ms")).ShouldMatch("giving up.*FLUSHDB.*Do not switch");
+    });
+
+    [ToolFact(RealRedis.IsInstalled)]
+    public Task Keys_in_a_database_that_is_empty_in_Redis_are_named_and_deleted_only_on_request() => RunAsync("redis-server", async (cluster, redis) =>
+    {
+        using var ours = new RawClient(cluster.Nodes[0].ClientPort());
+        ours.Pipeline("select 1", "rpush jobs old");
+        redis.Run("set k 1");
+
+        (await cluster.ExpectAsync(0, "migrate", redis.Url, "--scan")).ShouldMatch("(?s)^(?!.*equal).*database 1 has keys in the cluster");
+        (await cluster.ExpectAsync(7, "migrate", redis.Url, "--scan", "--replace")).ShouldMatch("(?s)^(?!.*switch now).*database 1 has keys");
+        (await cluster.ExpectAsync(0, "migrate", $"{redis.Url}/0", "--scan", "--replace")).ShouldContain("is equal");
+        (await cluster.ExpectAsync(2, "migrate", $"{redis.Url}/1", "--scan")).ShouldContain("database 1 of the cluster has keys");
+        ours.Ask("llen jobs").ShouldBe(":1");
+
+        await cluster.ExpectAsync(0, "migrate", $"{redis.Url}/1", "--replace", "--until-idle=1ms");
+        ours.Ask("llen jobs").ShouldBe(":0");
+
+        // A database that Redis does not have is no difference.
+        await redis.StartAsync(settings: ["--databases", "16"]);
+        redis.Run("set k 1");
+        ours.Pipeline("select 16", "set lock 1");
+        (await cluster.ExpectAsync(0, "migrate", redis.Url, "--scan", "--replace")).ShouldContain("is equal");
+    });
+
+    [ToolFact(RealRedis.IsInstalled)]
+    public Task Functions_are_a_difference_even_if_Redis_gets_them_late() => RunAsync("redis-server", async (cluster, redis) =>
+    {
+        redis.Run("set k 1");
+        await using ChildProcess migrate = await cluster.FollowAsync(redis.Url);
+        redis.Run("function load \"#!lua name=lib\\nredis.register_function('one', function() return 1 end)\"");
+
+        migrate.Signal(Signals.Terminate);
+
+        (await migrate.WaitForExitAsync()).ShouldBe(7, migrate.Text);
+        migrate.Text.ShouldMatch("(?s)^(?!.*switch now).*functions of Redis are left out");
+        redis.ShouldEqual(cluster.Nodes[0].ClientPort());
+    });
+
+    [ToolFact(RealRedis.IsInstalled)]
     public async Task Moves_between_lists_and_edits_of_fields_copy_no_whole_key()
     {
         foreach ((int seed, string program) in RealRedis.Programs.Index())
