@@ -1,4 +1,5 @@
 using AkkaKv.Cluster.Tests.Processes;
+using AkkaKv.Cluster.Tests.Strong;
 using Xunit.Abstractions;
 
 namespace AkkaKv.Cluster.Tests.Redis;
@@ -151,13 +152,17 @@ public sealed class AcrossNodesTests(ITestOutputHelper output, SharedCluster sha
     [Fact]
     [Trait(Tier.Name, Tier.Full)]
     public Task A_waiting_XREAD_outlasts_a_value_of_another_type_with_and_without_a_primary() => ProcessCluster.RunAsync(
-        output, RedisCluster.Shape with { Settings = ["--Buckets:db0:N=2"] }, cluster =>
+        output, RedisCluster.Shape with { Settings = ["--Buckets:db0:N=2", "--Buckets:db0:WithoutMajority=accept"] }, async cluster =>
     {
+        (await cluster.ConnectVotersAsync()).Dispose();
+        await cluster.WaitForPrimariesAsync();
+        string status = await cluster.RunToolAsync(0, "status");
+        status.ShouldContain("In the bucket db0, commands have no primary with its own N");
+        status.ShouldNotContain("until all founders have met");
         using RawClient waiter = new(cluster.Nodes[0].ClientPort()), writer = new(cluster.Nodes[0].ClientPort());
         OutlastOtherType(waiter, writer);
         Array.ForEach([waiter, writer], client => client.Ask("select 1"));
         OutlastOtherType(waiter, writer);
-        return Task.CompletedTask;
     });
 
     [Fact]

@@ -96,10 +96,35 @@ public sealed class PromiseTests(ITestOutputHelper output)
     [Fact]
     public Task A_backup_at_the_end_of_a_cut_link_is_of_one_instant() => RunAsync(5, [], async (cluster, mesh) =>
     {
-        mesh.Partition([cluster.Nodes[0]], [cluster.Nodes[1]]);
-        await ProcessCluster.WaitReachableAsync(cluster.Nodes[0], 4);
+        NodeProcess end = cluster.Nodes[0];
+        Ask(end, $"mset {string.Join(' ', Keys.Select(key => $"{key} 1000"))}").ShouldBe("+OK");
+        mesh.Partition([end], [cluster.Nodes[1]]);
+        await Task.WhenAll(cluster.Nodes.Take(2).Select(node => ProcessCluster.WaitReachableAsync(node, 4)));
+        using var stop = new CancellationTokenSource();
+        int[] done = new int[cluster.Nodes.Count];
+        Task writers = Task.WhenAll(cluster.Nodes.Select((node, seed) => OnThreadAsync(() => Transfer(node, seed, ref done[seed], stop.Token))));
+        try
+        {
+            await Wait.UntilAsync("each node has made transfers", () => done.Min() >= 10);
+            int before = done.Sum();
+            (await cluster.RunToolAsync(0, "backup", "create", "--to", "backups", "-e", $"{end.Url}")).ShouldNotContain("warning");
+            output.WriteLine($"{before} transfers before the backup and {done.Sum() - before} during it; the seeds are the nodes' indexes");
+            done.Sum().ShouldBeGreaterThan(before);
+        }
+        finally
+        {
+            await stop.CancelAsync();
+            await writers;
+        }
 
-        await cluster.RunToolAsync(0, "backup", "create", "--to", "backups", "--instant", "-e", $"{cluster.Nodes[0].Url}");
+        mesh.Heal();
+        await cluster.WaitWholeAsync();
+        await Wait.UntilAsync("the accounts are gone", () => Ask(end, $"del {string.Join(' ', Keys)}") == ":0");
+        await cluster.RunToolAsync(0, "restore", "backups");
+
+        int[] balances = [.. Keys.Select(key => int.Parse(Ask(end, $"get {key}")[1..]))];
+        balances.Sum().ShouldBe(1000 * Keys.Length);
+        balances.ShouldContain(balance => balance != 1000);
     });
 
     [Fact]
@@ -180,6 +205,19 @@ public sealed class PromiseTests(ITestOutputHelper output)
         }
 
         return sent;
+    }
+
+    private static int Transfer(NodeProcess node, int seed, ref int done, CancellationToken stop)
+    {
+        using var client = new RawClient(node.ClientPort());
+        for (var random = new Random(seed); !stop.IsCancellationRequested;)
+        {
+            (string[] pair, int amount) = (random.GetItems(Keys, 2), random.Next(1, 100));
+            if (client.Pipeline("multi", $"decrby {pair[0]} {amount}", $"incrby {pair[1]} {amount}", "exec")[^1][0] == '*')
+                Interlocked.Increment(ref done);
+        }
+
+        return done;
     }
 
     private static string Ask(NodeProcess node, params string[] commands)
