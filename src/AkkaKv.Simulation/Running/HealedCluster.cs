@@ -165,13 +165,16 @@ internal sealed class HealedCluster(
         return true;
     }
 
-    private static bool IsWhollyDeleted(SiblingSet set)
+    private bool IsWhollyDeleted(SiblingSet set)
     {
         bool all = set.Count > 0;
         foreach (VersionedValue value in set.Values)
-            all &= value.Content.IsTombstone;
+            all &= value.Content.IsTombstone && (value.Content.ExpiryTime() is not { } expiry || HasPassed(expiry));
         return all;
     }
+
+    // When most clocks have gone back since one owner freed a value, the other owners rightly keep it until it expires again.
+    private bool HasPassed(DateTimeOffset time) => world.Members.Count(node => node.Clock.GetUtcNow() >= time) > world.Members.Count / 2;
 
     private NodeStore StoreOf(NodeId node) => world.Nodes[SimNode.IndexOf(node)].Life!.Store;
 
