@@ -26,7 +26,7 @@ internal sealed class Copier(PluginClient source, PluginClient target)
         await foreach (EventEnvelope[] window in source.Events(tag: null).Chunk(WindowEvents).WithCancellation(source.Cancellation))
             await CopyAsync(window);
         _ids.UnionWith(moreIds.Concat(await source.Ids().ToListAsync(source.Cancellation)));
-        await JournalBucket.ForEachAsync(_ids, async id =>
+        await Scheduler.Pool.ForEachAsync(_ids, async id =>
         {
             await CopyDeletionAsync(id);
             await CompareAsync(id);
@@ -55,7 +55,7 @@ internal sealed class Copier(PluginClient source, PluginClient target)
     {
         _ids.UnionWith(window.Select(static one => one.PersistenceId));
         var missing = new ConcurrentDictionary<(string Id, long Number), IPersistentRepresentation>();
-        await JournalBucket.ForEachAsync(window.GroupBy(static one => one.PersistenceId), async entity =>
+        await Scheduler.Pool.ForEachAsync(window.GroupBy(static one => one.PersistenceId), async entity =>
         {
             foreach (IPersistentRepresentation one in await MissingAsync(entity.Key, entity.Last().SequenceNr))
                 missing[(entity.Key, one.SequenceNr)] = one;

@@ -82,8 +82,7 @@ internal sealed class PluginContext
         Task<T> reading = ReadAsync(read, abandoned.Token);
         while (!reading.IsCompleted)
         {
-            await ((Task)reading).WaitAsync(ReadTimeout, Bucket.Clock, CancellationToken.None)
-                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await reading.EndsWithinAsync(ReadTimeout, Bucket.Clock);
             if (!reading.IsCompleted && Bucket.LastError is { } error)
             {
                 await abandoned.CancelAsync();
@@ -102,7 +101,7 @@ internal sealed class PluginContext
         Ambiguity[] all = [.. Ambiguity.AllIn(system.Settings.Config)];
         Array.ForEach(all, one => system.Log.Warning("{0}", one.Text));
         var checks = Task.WhenAll(all.Select(one => Of(system, one.Used).CheckAsync()));
-        await checks.WaitAsync(StartPatience, CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await checks.WaitAsync(StartPatience, CancellationToken.None).WithoutThrowing();
         if (checks.Exception?.InnerException is ConfigurationException)
             await checks;
     }

@@ -20,7 +20,7 @@ internal sealed class PluginHealth(JournalBucket bucket, Func<string?> warning, 
         Task reading;
         lock (_lock)
             reading = _reading = _reading.IsCompleted ? read() : _reading;
-        await reading.WaitAsync(Patience, bucket.Clock, cancellation).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await reading.WaitAsync(Patience, bucket.Clock, cancellation).WithoutThrowing();
         if (reading.IsCompletedSuccessfully)
             return warning() is { } text ? new(PersistenceHealthStatus.Degraded, text) : new(PersistenceHealthStatus.Healthy, "OK.");
         Exception? failure = reading.Exception?.InnerException;

@@ -91,6 +91,15 @@ internal sealed class CellStore(JournalBucket bucket, string placedFor, Cancella
         return (false, await OpenAsync<T>(key, found, stopping));
     }
 
+    /// <inheritdoc cref="JournalBucket.TryCreateAsync"/>
+    /// <remarks>The value must fit into one key.</remarks>
+    public Task<bool> TryCreateAsync(string key, IMessage value)
+    {
+        Stages.RequireValid(key, value);
+        return bucket.TryCreateAsync(
+            key, new Cell { Revision = bucket.NewId(), Content = value.ToByteString(), Padding = ByteString.CopyFrom(Padding) }, stopping);
+    }
+
     /// <inheritdoc cref="JournalBucket.UpdateAsync"/>
     public async Task<Stored<T>> UpdateAsync<T>(string key, Func<T, bool> change, SwapMode mode = SwapMode.Normal)
         where T : IMessage, new()
@@ -185,7 +194,7 @@ internal sealed class CellStore(JournalBucket bucket, string placedFor, Cancella
         return content.ToArray();
     }
 
-    private Task RemoveAsync(string key, Upload[] uploads) => uploads.Length == 0 ? Task.CompletedTask : JournalBucket.ForEachAsync(
+    private Task RemoveAsync(string key, Upload[] uploads) => uploads.Length == 0 ? Task.CompletedTask : bucket.ForEachAsync(
         uploads.SelectMany(upload => Enumerable.Range(0, upload.Parts).Select(part => KeyOf(key, upload, part))),
         RemovePartAsync);
 

@@ -19,6 +19,9 @@ internal sealed class Indexer
 
     private const string Key = "index";
 
+    // The offsets that a restore takes back may be from a process whose clock was this far ahead of the nodes'.
+    private static readonly TimeSpan ClockLeadMax = TimeSpan.FromDays(1);
+
     private readonly CellStore _cells;
     private readonly PageWriter _writer;
     private readonly AppendLog[] _logs;
@@ -29,7 +32,7 @@ internal sealed class Indexer
     public Indexer(CellStore cells, PageWriter writer, AppendLog[] logs, LogEntry seal, LayoutOptions options)
     {
         (_cells, _writer, _logs, _seal, _options) = (cells, writer, logs, seal, options);
-        (Own, All) = (new SharedJob(() => IndexAsync(readsAll: false)), new SharedJob(() => IndexAsync(readsAll: true)));
+        (Own, All) = (cells.Bucket.Share(() => IndexAsync(readsAll: false)), cells.Bucket.Share(() => IndexAsync(readsAll: true)));
     }
 
     /// <summary>Indexes what this process has committed, and the earlier entries of others.</summary>
@@ -56,7 +59,7 @@ internal sealed class Indexer
     {
         IndexState state = Note((await _cells.GetAsync<IndexState>(Key)).Value);
         (long now, bool isLeft) = (_cells.Bucket.Clock.GetUtcNow().UtcTicks, false);
-        await JournalBucket.ForEachAsync(
+        await _cells.Bucket.ForEachAsync(
             _logs.Where(log => log.Number < logs || CursorOf(log.Number) > 0),
             log => log.Keys.ReadAsync(state.Cursors.ElementAtOrDefault(log.Number), entry =>
             {
@@ -137,18 +140,23 @@ internal sealed class Indexer
     private async Task<Stored<IndexState>> TryPlanAsync(Stored<IndexState> stored, UnindexedEntries[] next, long[] targets)
     {
         Invariant.Require(stored.Value.Stage() == IndexStage.Idle, "a plan follows a finished one", stored.Value);
-
-        // The floor keeps the offsets after a restore above those that it has taken back, also after a second migration.
-        long micros = (_cells.Bucket.Clock.GetUtcNow() - DateTimeOffset.UnixEpoch).Ticks / TimeSpan.TicksPerMicrosecond;
         var planned = new IndexState(stored.Value)
         {
-            Offset = Math.Max(stored.Value.Offset, Math.Max(FirstOffset, micros / Step * Step)),
+            Offset = Math.Max(stored.Value.Offset, Math.Max(FirstOffset, FloorOfOffsets())),
             Plan = { await Planner.PlanAsync(next, targets) },
         };
         if (planned.Plan.Count == 0)
             return await ChangedAsync(stored);
         (bool succeeded, stored) = await _cells.SwapAsync(stored.Cell, planned);
         return succeeded ? await FinishAsync(stored, next) : stored;
+    }
+
+    // Keeps the offsets after a restore above those that it has taken back, also after a second migration.
+    private long FloorOfOffsets()
+    {
+        DateTimeOffset now = _cells.Bucket.Clock.GetUtcNow();
+        DateTimeOffset floor = _cells.Bucket.Guard.RestoredAt + ClockLeadMax is { } restored && restored > now ? restored : now;
+        return (floor - DateTimeOffset.UnixEpoch).Ticks / TimeSpan.TicksPerMicrosecond / Step * Step;
     }
 
     // Entries are missing, which is right only if another process has indexed them.
@@ -182,7 +190,7 @@ internal sealed class Indexer
         long offset = state.Offset;
         foreach (Change change in state.Plan.SelectMany(log => next[log].Entries[taken[log]++].Changes))
             offset = change.CarriedFrom == 0 ? Derive(change, offset, streams) : offset;
-        await JournalBucket.ForEachAsync(streams, stream => _writer.AppendAsync(stream.Key, stream.Value));
+        await _cells.Bucket.ForEachAsync(streams, stream => _writer.AppendAsync(stream.Key, stream.Value));
         IEnumerable<long> cursors = taken.Select((count, log) => state.Cursors.ElementAtOrDefault(log) + count);
         return (await _cells.SwapAsync(stored.Cell, new IndexState { Offset = offset, Cursors = { cursors } }, SwapMode.Shrinking)).Current;
     }

@@ -129,9 +129,19 @@ internal sealed class ActorStreams(CellStore cells, Checkpointer[] logs, LogAssi
         (StreamHead head, CellVersion cell) = await ReleaseAsync(stream, actor.Stored);
         if (head.Stage() != ActorStage.Unclaimed || head.Highest != actor.Head.Highest)
             return null;
-        PageWriter.Identify(head, cells);
-        (head.Log, head.Claim) = (log, cells.Bucket.NewId());
-        return (await cells.SwapAsync(cell, head, SwapMode.Direct)).Succeeded ? End.Of(head, known) : null;
+
+        // A head is created in one attempt. A second one could arrive after an erasure, and bring back the erased claim with its events.
+        if (cell.Version == 0 && Claimed() is var first && await cells.TryCreateAsync(stream, first))
+            return End.Of(first, known);
+        StreamHead next = Claimed();
+        return (await cells.SwapAsync(cell, next)).Succeeded ? End.Of(next, known) : null;
+
+        StreamHead Claimed()
+        {
+            var claimed = new StreamHead(head) { Log = log, Claim = cells.Bucket.NewId() };
+            PageWriter.Identify(claimed, cells);
+            return claimed;
+        }
     }
 
     /// <summary>An actor as it was at the known entry of its log.</summary>

@@ -20,7 +20,7 @@ internal sealed class AllEventsIndex(MultiLogStore store)
         var ids = store.QueryAsync(StreamNames.Ids, 0, store.Indexer.FirstOffset, refresh: null, cancellation);
         await foreach (StoredEvent[] some in ids.Select(static id => id.Clone()).Chunk(WindowMax).WithCancellation(cancellation))
         {
-            await JournalBucket.ForEachAsync(some, async reference =>
+            await store.Cells.Bucket.ForEachAsync(some, async reference =>
             {
                 StreamHead head = (await store.Cells.ReadAsync<StreamHead>(StreamOf(reference), cancellation)).Value;
                 reference.SequenceNr = reference.Count = head.Id == 0 ? head.Highest : head.OldHighest;
@@ -39,8 +39,7 @@ internal sealed class AllEventsIndex(MultiLogStore store)
         while (true)
         {
             long end = Math.Max(store.Indexer.FirstOffset, (await store.HeadAsync(StreamNames.All, cancellation)).Highest);
-            await using var references = store.QueryAsync(StreamNames.Earlier, from, store.Indexer.FirstOffset, null, cancellation)
-                .Concat(store.QueryAsync(StreamNames.All, from, end, null, cancellation)).GetAsyncEnumerator(cancellation);
+            await using var references = ReferencesAsync(from, end, cancellation).GetAsyncEnumerator(cancellation);
             for (int size = 16; await TakeAsync(references, size) is { Count: > 0 } window; size = Math.Min(4 * size, WindowMax))
             {
                 await foreach (StoredEvent stored in ResolveAsync(window, from, cancellation))
@@ -72,24 +71,40 @@ internal sealed class AllEventsIndex(MultiLogStore store)
         return taken;
     }
 
+    private IAsyncEnumerable<StoredEvent> ReferencesAsync(long from, long to, CancellationToken cancellation) => store
+        .QueryAsync(StreamNames.Earlier, from, Math.Min(to, store.Indexer.FirstOffset), refresh: null, cancellation)
+        .Concat(store.QueryAsync(StreamNames.All, from, to, refresh: null, cancellation));
+
     // Reads each actor of the window once, unless its events exceed its share of the memory.
     private async IAsyncEnumerable<StoredEvent> ResolveAsync(
         List<StoredEvent> window, long from, [EnumeratorCancellation] CancellationToken cancellation)
     {
         ILookup<string, StoredEvent> actors = window.ToLookup(StreamOf);
         var loaded = new ConcurrentDictionary<string, (Queue<StoredEvent> Events, long To)>();
-        await JournalBucket.ForEachAsync(actors, actor => LoadAsync(actor.Key, FirstOf(actor.First(), from)));
+        await store.Cells.Bucket.ForEachAsync(actors, actor => LoadAsync(actor.Key, FirstOf(actor.First(), from)));
+        HashSet<long> kept = await KeptAsync(window[0]);
         foreach (StoredEvent reference in window)
         {
-            for (string stream = StreamOf(reference); ; await LoadAsync(stream, loaded[stream].To + 1))
+            for (string stream = StreamOf(reference); ; kept = await KeptAsync(reference))
             {
                 (Queue<StoredEvent> events, long to) = loaded[stream];
                 while (events.TryPeek(out StoredEvent? next) && reference.SequenceNr - next.SequenceNr is >= 0 and var before)
-                    yield return new StoredEvent(events.Dequeue()) { Offset = reference.Offset - (before * Indexer.Step) };
+                {
+                    events.Dequeue();
+                    if (kept.Contains(reference.Offset))
+                        yield return new StoredEvent(next) { Offset = reference.Offset - (before * Indexer.Step) };
+                }
+
                 if (to >= reference.SequenceNr)
                     break;
+                await LoadAsync(stream, to + 1);
             }
         }
+
+        // An id may have been erased and used again since its reference was read. An erasure removes the references first,
+        // so one that still exists after a load names the loaded events.
+        ValueTask<HashSet<long>> KeptAsync(StoredEvent first) => ReferencesAsync(first.Offset, window[^1].Offset, cancellation)
+            .Select(static reference => reference.Offset).ToHashSetAsync(cancellationToken: cancellation);
 
         async Task LoadAsync(string stream, long first)
         {

@@ -25,7 +25,7 @@ internal sealed class Checkpointer
     public Checkpointer(CellStore cells, AppendLog log, PageWriter writer, Indexer indexer, LayoutOptions options)
     {
         (_cells, Log, _writer, _indexer, _options) = (cells, log, writer, indexer, options);
-        (_checkpointing, _watching) = (new SharedJob(CheckpointAsync), new SharedJob(EmptyWhenIdleAsync));
+        (_checkpointing, _watching) = (cells.Bucket.Share(CheckpointAsync), cells.Bucket.Share(EmptyWhenIdleAsync));
     }
 
     public AppendLog Log { get; }
@@ -69,7 +69,7 @@ internal sealed class Checkpointer
         for (long carried = -1; carried != Volatile.Read(ref _carried);)
         {
             carried = Volatile.Read(ref _carried);
-            await Task.WhenAll(_late.Values).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await Task.WhenAll(_late.Values).WithoutThrowing();
             await EmptyAsync();
         }
     }
@@ -93,7 +93,7 @@ internal sealed class Checkpointer
             : Task.CompletedTask;
         foreach (KeyValuePair<string, Task> ended in _late.Where(static copy => copy.Value.IsCompleted))
             _late.TryRemove(ended);
-        await JournalBucket.ForEachAsync(
+        await _cells.Bucket.ForEachAsync(
             backlog.Entries.SelectMany(static entry => entry.Changes).GroupBy(static one => one.Change.Stream), CopyOrCarryAsync);
         await indexed;
         LogState state = await Log.Keys.RaiseAsync(new LogState
@@ -164,7 +164,7 @@ internal sealed class Checkpointer
                 heads.TryAdd(change.Stream, new StreamHead());
             return numbers.Count < _options.Slots;
         });
-        await JournalBucket.ForEachAsync(heads.Keys, async stream => heads[stream] = (await _cells.GetAsync<StreamHead>(stream)).Value);
+        await _cells.Bucket.ForEachAsync(heads.Keys, async stream => heads[stream] = (await _cells.GetAsync<StreamHead>(stream)).Value);
         foreach (long number in numbers)
             await Log.Keys.ShrinkAsync(number, entry => entry.Changes.Aggregate(false, (any, change) => Shrink(entry, change) || any));
 

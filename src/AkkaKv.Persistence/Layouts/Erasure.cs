@@ -8,7 +8,10 @@ using AkkaKv.Persistence.Streams;
 namespace AkkaKv.Persistence.Layouts;
 
 /// <summary>Removes entities from every key of a journal.</summary>
-/// <remarks>A head is marked first and deleted last, so an entity cannot continue in between, and a repeated call finishes.</remarks>
+/// <remarks>
+/// A head is marked first and deleted last, so an entity cannot continue in between, and a repeated call finishes.
+/// That call may overtake this one, which must then leave the next entity with the id as it is.
+/// </remarks>
 internal sealed class Erasure(MultiLogStore store, SnapshotStorage snapshots, CancellationToken cancellation)
 {
     private readonly IKeyLister _lister = store.Cells.Bucket.Lister;
@@ -16,38 +19,45 @@ internal sealed class Erasure(MultiLogStore store, SnapshotStorage snapshots, Ca
     // The id of each marked head, by persistence id.
     private readonly ConcurrentDictionary<string, ulong> _marked = new();
 
+    private JournalBucket Bucket => store.Cells.Bucket;
+
     public async Task RunAsync(IEnumerable<string> streams)
     {
         // 1. Mark: the entities can add nothing, and lose their own events and snapshots.
-        await JournalBucket.ForEachAsync(streams, MarkAsync);
+        await Bucket.ForEachAsync(streams, MarkAsync);
         if (_marked.IsEmpty)
             return;
 
         // 2. Drain: their events leave the logs, and have offsets up to the last one.
-        await JournalBucket.ForEachAsync(store.Logs, static log => log.DrainAsync());
+        await Bucket.ForEachAsync(store.Logs, static log => log.DrainAsync());
         long to = await store.Indexer.LastOffsetAsync();
+
+        // Another call may have finished an entity since. The next one with its id may then have offsets below that one.
+        await Bucket.ForEachAsync(_marked.Keys, async id =>
+        {
+            if (!await HasHeadAsync(StreamNames.Of(StreamNames.Events, id), _marked[id]))
+                _marked.TryRemove(id, out _);
+        });
 
         // 3. Rewrite the streams of the queries. An id has a lower offset than its events, and is removed after them.
         var ids = store.QueryAsync(StreamNames.Ids, 0, to, refresh: null, cancellation);
         if (await ids.FirstOrDefaultAsync(Matches, cancellation) is { Offset: var from })
         {
-            await Parallel.ForEachAsync(
-                TagsAsync().Append(StreamNames.All),
-                new ParallelOptions { MaxDegreeOfParallelism = JournalBucket.Parallelism, CancellationToken = cancellation },
-                async (stream, _) => await store.Remover.EraseAsync(stream, from, Matches));
+            await Bucket.Scheduler.ForEachAsync(
+                TagsAsync().Append(StreamNames.All), stream => store.Remover.EraseAsync(stream, from, Matches), cancellation);
             await store.Remover.EraseAsync(StreamNames.Earlier, from < store.Indexer.FirstOffset ? 0 : from, Matches);
             await store.Remover.EraseAsync(StreamNames.Ids, from, Matches);
         }
 
         // 4. Drop: the ids may be used again.
-        await JournalBucket.ForEachAsync(_marked, entity => DropAsync(StreamNames.Of(StreamNames.Events, entity.Key), entity.Value));
+        await Bucket.ForEachAsync(_marked, entity => DropAsync(StreamNames.Of(StreamNames.Events, entity.Key), entity.Value));
 
         bool Matches(StoredEvent stored) => stored.Offset <= to && _marked.ContainsKey(stored.PersistenceId);
     }
 
     // The actor's own events do not name all its tags, because some may have been deleted.
     private IAsyncEnumerable<string> TagsAsync() => _lister
-        .AllKeysAsync(new KeyQuery(store.Cells.Bucket.Name) { Prefix = Encoding.ASCII.GetBytes(StreamNames.Tags) }, cancellation)
+        .AllKeysAsync(new KeyQuery(Bucket.Name) { Prefix = Encoding.ASCII.GetBytes(StreamNames.Tags) }, cancellation)
         .Where(static key => key.Name.Span.Count((byte)'/') == 1)
         .Select(static key => Encoding.ASCII.GetString(key.Name.Span));
 
@@ -64,7 +74,7 @@ internal sealed class Erasure(MultiLogStore store, SnapshotStorage snapshots, Ca
         }
 
         string id = StreamNames.PersistenceIdOf(stream);
-        await snapshots.EraseAsync(id, cancellation);
+        await snapshots.EraseAsync(id, () => HasHeadAsync(stream, stored.Value.Id), cancellation);
         if (!stored.Exists)
             return;
         await store.Remover.DeleteAsync(stream, stored.Value.Id, stored.Value.Highest);
@@ -74,6 +84,10 @@ internal sealed class Erasure(MultiLogStore store, SnapshotStorage snapshots, Ca
             await store.Actors.Erased.AddAsync(stream);
         _marked[id] = stored.Value.Id;
     }
+
+    // The id 0 means an absent head.
+    private async Task<bool> HasHeadAsync(string stream, ulong id) =>
+        (await store.Cells.ReadAsync<StreamHead>(stream, cancellation)).Value.Id == id;
 
     private async Task DropAsync(string stream, ulong id)
     {

@@ -144,10 +144,10 @@ internal sealed class JournalStore(JournalBucket bucket, JournalLayout first, La
         string stream, long from, long to, TimeSpan? refresh, [EnumeratorCancellation] CancellationToken cancellation)
     {
         long start = from;
-        for (IEventStore store = await _layouts.ForReadAsync(cancellation); ; store = await _layouts.FollowAsync(cancellation))
+        for (IEventStore store = await _layouts.ForReadAsync(cancellation); ; store = await SwitchAsync(_layouts.FollowAsync))
         {
             IAsyncEnumerable<StoredEvent> query = stream == StreamNames.All
-                ? new AllEventsIndex(await RequireMigratedAsync(cancellation)).QueryAsync(from, to, refresh, cancellation)
+                ? new AllEventsIndex(await SwitchAsync(RequireMigratedAsync)).QueryAsync(from, to, refresh, cancellation)
                 : store is MultiLogStore logs ? logs.ResumeAsync(stream, start, from, to, refresh, cancellation)
                 : store.QueryAsync(stream, from, to, refresh, cancellation);
             await using var events = query.GetAsyncEnumerator(cancellation);
@@ -160,6 +160,22 @@ internal sealed class JournalStore(JournalBucket bucket, JournalLayout first, La
 
             if (hasNext is not null)
                 yield break;
+        }
+
+        // A migration needs space. A live query waits for it, because its reader may be the one that deletes events.
+        async Task<MultiLogStore> SwitchAsync(Func<CancellationToken, Task<MultiLogStore>> step)
+        {
+            for (; ; await Task.Delay(options.PollInterval, bucket.Clock, cancellation))
+            {
+                try
+                {
+                    return await step(cancellation);
+                }
+                catch (Exception full) when (refresh is not null && JournalBucket.IsFull(full))
+                {
+                    bucket.Warn($"Live queries wait until {bucket.Name} has space for its migration. {full.Message}");
+                }
+            }
         }
     }
 

@@ -44,8 +44,8 @@ internal sealed class LayoutSwitch
     public LayoutSwitch(JournalBucket bucket, JournalLayout first, LayoutOptions options, CancellationToken stopping)
     {
         (_bucket, _first, _options, _stopping) = (bucket, first, options, stopping);
-        (_opening, _finishing) = (new SharedJob(OpenAsync), new SharedJob(FinishAsync));
-        (_preparing, _sealing) = (new SharedJob(() => SealAsync(onlyIfEmpty: true)), new SharedJob(() => SealAsync(onlyIfEmpty: false)));
+        (_opening, _finishing) = (bucket.Share(OpenAsync), bucket.Share(FinishAsync));
+        (_preparing, _sealing) = (bucket.Share(() => SealAsync(onlyIfEmpty: true)), bucket.Share(() => SealAsync(onlyIfEmpty: false)));
     }
 
     /// <summary>Null until a call has found layout 2.</summary>
@@ -85,6 +85,13 @@ internal sealed class LayoutSwitch
         catch (AkkaKvAccessException)
         {
             await ReadOnlyWait.UntilAsync(HasSealAsync, "finished the journal's migration", _bucket, _options, cancellation);
+            return _new!;
+        }
+        catch (Exception full) when (JournalBucket.IsFull(full))
+        {
+            // A full store also refuses the steps that another process has made already.
+            if (!await HasSealAsync())
+                throw;
             return _new!;
         }
 
@@ -158,7 +165,7 @@ internal sealed class LayoutSwitch
             return;
         }
 
-        await JournalBucket.ForEachAsync(
+        await _bucket.ForEachAsync(
             Enumerable.Range(0, JournalMarker.Copies), copy => _bucket.SwapAsync(KeyOf(copy), 0, seal, _stopping));
         Use(seal);
     }

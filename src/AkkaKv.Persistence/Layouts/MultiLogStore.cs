@@ -28,11 +28,11 @@ internal sealed class MultiLogStore : IEventStore
         Logs = [.. logs.Select(log => new Checkpointer(Cells, log, Writer, Indexer, options))];
         var assignment = new LogAssignment(Cells, options);
         Actors = new ActorStreams(Cells, Logs, assignment, options);
-        DelayedIndexing = new SharedJob(() => AfterAsync(options.PollInterval, Indexer.All));
-        var indexing = new SharedJob(() => AfterAsync(options.IndexPause * Math.Min(assignment.Writers, IndexPausesMax), Indexer.Own));
+        DelayedIndexing = bucket.Share(() => AfterAsync(options.PollInterval, Indexer.All));
+        var indexing = bucket.Share(() => AfterAsync(options.IndexPause * Math.Min(assignment.Writers, IndexPausesMax), Indexer.Own));
 
         // A reader may lack the permission to index what a killed writer has left.
-        var sweeping = new SharedJob(async () =>
+        var sweeping = bucket.Share(async () =>
         {
             await Task.Delay(options.IdleTime, bucket.Clock, stopping);
             await Indexer.SweepAsync(Math.Max(assignment.Writers, options.ActiveLogs));
@@ -71,7 +71,9 @@ internal sealed class MultiLogStore : IEventStore
     {
         append.Identify(Cells.Bucket);
         CommitOutcome outcome = await Actors.CommitAsync(append);
-        return outcome == CommitOutcome.Overtaken ? await this.HasStoredAsync(append, Cells.Stopping) : outcome == CommitOutcome.Committed;
+        return outcome == CommitOutcome.Overtaken
+            ? await this.HasStoredAsync(append, () => HeadAsync(append.Stream, outages: null, Cells.Stopping), Cells.Stopping)
+            : outcome == CommitOutcome.Committed;
     }
 
     public async Task DeleteAsync(string stream, long to)
@@ -85,9 +87,8 @@ internal sealed class MultiLogStore : IEventStore
     public Task RegisterAsync(string stream, CancellationToken cancellation) =>
         Actors.CommitAsync(new Change { Stream = stream }).WaitAsync(cancellation);
 
-    public async Task<StreamHead> HeadAsync(string stream, CancellationToken cancellation) =>
-        (await Actors.ReadAsync(stream, StreamNames.IsOfActor(stream) ? Cells.Bucket.Outages : null, cancellation)).Head is
-            { IsErasing: false } head ? head : throw ActorStreams.Erasing(stream);
+    public Task<StreamHead> HeadAsync(string stream, CancellationToken cancellation) =>
+        HeadAsync(stream, StreamNames.IsOfActor(stream) ? Cells.Bucket.Outages : null, cancellation);
 
     public async Task ReplayAsync(string stream, long from, long to, long max, Action<StoredEvent> replay)
     {
@@ -172,6 +173,11 @@ internal sealed class MultiLogStore : IEventStore
     // An actor's stream does not wait for the index, so its offsets only count its own events.
     private StoredEvent WithOffset(StoredEvent stored) =>
         stored.Offset > 0 ? stored : new StoredEvent(stored) { Offset = Indexer.FirstOffset + (stored.SequenceNr * Indexer.Step) };
+
+    private async Task<StreamHead> HeadAsync(string stream, PartitionOutages? outages, CancellationToken cancellation) =>
+        (await Actors.ReadAsync(stream, outages, cancellation)).Head is { IsErasing: false } head
+            ? head
+            : throw ActorStreams.Erasing(stream);
 
     private async Task<ActorState> NewerAsync(string stream, StreamHead? outdated, CancellationToken cancellation) =>
         await Actors.ReadAsync(stream, outages: null, cancellation) is var state && !state.Head.Equals(outdated)

@@ -36,7 +36,7 @@ internal sealed class AppendLog
         (_cells, Number, _slots, Sequencer) = (cells, number, slots, sequencer);
         Keys = new LogKeys(cells, number, slots);
         _turns = new WriterTurns(cells.Bucket, cells.Near(Keys.StateKey, $"{Keys.StateKey}/turn"), cells.Stopping);
-        (_reading, _writing) = (new SharedJob(CatchUpAsync), new SharedJob(WriteAsync));
+        (_reading, _writing) = (cells.Bucket.Share(CatchUpAsync), cells.Bucket.Share(WriteAsync));
     }
 
     public int Number { get; }
@@ -72,7 +72,7 @@ internal sealed class AppendLog
     /// <returns>Its entry, or 0. The entry that has prevented it may be an attempt of this very change.</returns>
     public Task<long> CommitAsync(Change change, long known)
     {
-        var pending = new Pending(change, known);
+        var pending = new Pending(change, known, _cells.Bucket.Scheduler);
         _waiting.Enqueue(pending);
         _ = _writing.NextAsync();
         return pending.Task;
@@ -195,7 +195,7 @@ internal sealed class AppendLog
         return false;
     }
 
-    private sealed class Pending(Change change, long known) : TaskCompletionSource<long>(TaskCreationOptions.RunContinuationsAsynchronously)
+    private sealed class Pending(Change change, long known, Scheduler scheduler) : TaskCompletionSource<long>(scheduler.Completion)
     {
         public Change Change => change;
 

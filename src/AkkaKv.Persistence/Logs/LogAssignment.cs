@@ -25,7 +25,7 @@ internal sealed class LogAssignment
 
     public LogAssignment(CellStore cells, LayoutOptions options)
     {
-        (_cells, _options, _refreshing) = (cells, options, new SharedJob(RefreshAsync));
+        (_cells, _options, _refreshing) = (cells, options, cells.Bucket.Share(RefreshAsync));
         _self = cells.Bucket.NewId();
         _joining = new Lazy<Task>(() => _refreshing.JoinAsync().EndsWithinAsync(options.Patience, Clock));
     }

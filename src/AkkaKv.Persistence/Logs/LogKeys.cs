@@ -108,8 +108,8 @@ internal sealed class LogKeys(CellStore cells, int number, int slots)
         await RaiseAsync(new LogState { ArchiveStart = to });
     }
 
-    private static Task ForEachAsync(long after, long to, Func<long, Task> action) =>
-        after >= to ? Task.CompletedTask : JournalBucket.ForEachAsync(Enumerable.Sequence(after + 1, to, 1), action);
+    private Task ForEachAsync(long after, long to, Func<long, Task> action) =>
+        after >= to ? Task.CompletedTask : cells.Bucket.ForEachAsync(Enumerable.Sequence(after + 1, to, 1), action);
 
     private static bool Raise(LogState state, LogState floor)
     {

@@ -18,6 +18,7 @@ internal sealed class Sequencer
     private readonly ulong _self;
     private readonly SharedJob _reading;
     private readonly SharedJob _advancing;
+    private readonly SharedJob _retrying;
     private Versioned<OrderState> _known = new(new OrderState(), 0);
 
     // Of this process's entries so far. They only rise.
@@ -34,7 +35,7 @@ internal sealed class Sequencer
     public Sequencer(JournalBucket bucket, TimeSpan patience, CancellationToken stopping)
     {
         (_bucket, _patience, _stopping, _self) = (bucket, patience, stopping, bucket.NewId());
-        (_reading, _advancing) = (new SharedJob(ReadAsync), new SharedJob(AdvanceAsync));
+        (_reading, _advancing, _retrying) = (bucket.Share(ReadAsync), bucket.Share(AdvanceAsync), bucket.Share(RetryAsync));
     }
 
     /// <summary>Null unless appends continue without an order.</summary>
@@ -109,7 +110,7 @@ internal sealed class Sequencer
         if (!step.IsCompleted && !await step.EndsWithinAsync(_patience / 3, _bucket.Clock))
         {
             // If the log is down too, giving up the order would gain nothing.
-            await ((Task)log.StateAsync()).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await log.StateAsync().WithoutThrowing();
             await step.EndsWithinAsync(_patience * 2 / 3, _bucket.Clock);
         }
 
@@ -120,6 +121,20 @@ internal sealed class Sequencer
     {
         if (!step.IsCanceled && Interlocked.Exchange(ref _missed, step).IsCompletedSuccessfully)
             _bucket.WarnNow(WarningOf(step));
+        _ = _retrying.NextAsync();
+    }
+
+    // After a full store has refused a round, an idle process would report an open order until its next append.
+    private async Task RetryAsync()
+    {
+        await _missed.WithoutThrowing();
+        while (_missed is { Exception: { } refusal } failed && JournalBucket.IsFull(refusal))
+        {
+            await Task.Delay(_patience, _bucket.Clock, _stopping);
+            Task step = _advancing.NextAsync();
+            await step.WithoutThrowing();
+            _ = Interlocked.CompareExchange(ref _missed, step, failed);
+        }
     }
 
     private async Task EndRoundAsync(LogEntry entry)

@@ -33,6 +33,8 @@ internal sealed class ChangeFeed(JournalBucket bucket, IKeyWatcher? watcher)
 
     public TimeProvider Clock => bucket.Clock;
 
+    public Scheduler Scheduler => bucket.Scheduler;
+
     /// <summary>All topics are signalled after each change of this.</summary>
     public bool IsWatching => _cursor is not null;
 
@@ -46,7 +48,10 @@ internal sealed class ChangeFeed(JournalBucket bucket, IKeyWatcher? watcher)
             _topics.TryAdd(topic, []);
             _topics[topic].Add(signal);
             if (watcher is not null && !_isRunning)
-                _isRunning = ThreadPool.UnsafeQueueUserWorkItem(static self => _ = self.RunAsync(), this, preferLocal: false);
+            {
+                _isRunning = true;
+                bucket.Scheduler.Start(RunAsync);
+            }
         }
 
         return signal;
@@ -139,7 +144,7 @@ internal sealed class ChangeFeed(JournalBucket bucket, IKeyWatcher? watcher)
 /// <summary>One query's subscription to a topic. The query subscribes, and then reads and waits in turn.</summary>
 internal sealed class ChangeSignal(ChangeFeed feed, string topic, TimeSpan refresh) : IDisposable
 {
-    private volatile TaskCompletionSource _changed = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private volatile TaskCompletionSource _changed = new(feed.Scheduler.Completion);
 
     public void Set() => _changed.TrySetResult();
 
@@ -147,7 +152,7 @@ internal sealed class ChangeSignal(ChangeFeed feed, string topic, TimeSpan refre
     public async Task WaitAsync()
     {
         await (feed.IsWatching ? _changed.Task : _changed.Task.EndsWithinAsync(refresh, feed.Clock));
-        Interlocked.Exchange(ref _changed, new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously));
+        Interlocked.Exchange(ref _changed, new TaskCompletionSource(feed.Scheduler.Completion));
     }
 
     public void Dispose() => feed.Unsubscribe(topic, this);

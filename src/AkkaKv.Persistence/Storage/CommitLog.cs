@@ -124,7 +124,7 @@ internal sealed class CommitLog(JournalBucket bucket, StreamStore streams, int s
     }
 
     /// <summary>Removes the events from a sealed log. A deleted key would accept the swap of a paused writer.</summary>
-    public Task ClearAsync(LogEntry seal) => JournalBucket.ForEachAsync(
+    public Task ClearAsync(LogEntry seal) => bucket.ForEachAsync(
         Enumerable.Range(1, (int)Math.Min(slots, seal.Number - 1)), number => bucket.PutAsync(KeyOf(number), seal, stopping));
 
     private string KeyOf(long number) => $"log/{number % slots}";
@@ -216,7 +216,7 @@ internal sealed class CommitLog(JournalBucket bucket, StreamStore streams, int s
     private async Task<long> CheckpointAsync(LogView view)
     {
         view = view.After((await bucket.GetAsync<LogPosition>(StreamStore.CheckpointKey, stopping)).Value.Number);
-        await JournalBucket.ForEachAsync(
+        await bucket.ForEachAsync(
             view.Entries.SelectMany(static entry => entry.Changes).Select(static changes => changes.Key).Distinct(),
             stream => streams.ApplyAsync(stream, view, stopping));
         return (await bucket.UpdateAsync<LogPosition>(StreamStore.CheckpointKey, Raise, stopping)).Number;

@@ -25,7 +25,9 @@ internal sealed class EventStore : IEventStore
     {
         append.Identify(_bucket);
         CommitOutcome outcome = await _commits.CommitAsync(append);
-        return outcome == CommitOutcome.Overtaken ? await this.HasStoredAsync(append, _stopping) : outcome == CommitOutcome.Committed;
+        return outcome == CommitOutcome.Overtaken
+            ? await this.HasStoredAsync(append, () => HeadAsync(append.Stream, _stopping), _stopping)
+            : outcome == CommitOutcome.Committed;
     }
 
     /// <summary>Deletes the present events up to a position. Their pages go at the next checkpoint.</summary>

@@ -25,7 +25,7 @@ internal sealed class GroupCommit(JournalBucket bucket, CommitLog log, WriterTur
 
     public Task<CommitOutcome> CommitAsync(Change change)
     {
-        var pending = new Pending(change, (double)change.CalculateSize() / bucket.WriteBytesMax);
+        var pending = new Pending(change, (double)change.CalculateSize() / bucket.WriteBytesMax, bucket.Scheduler);
         lock (_gate)
         {
             _waiting.Enqueue(pending);
@@ -40,7 +40,7 @@ internal sealed class GroupCommit(JournalBucket bucket, CommitLog log, WriterTur
     {
         lock (_gate)
         {
-            _readers ??= new TaskCompletionSource<LogView>(TaskCreationOptions.RunContinuationsAsynchronously);
+            _readers ??= new TaskCompletionSource<LogView>(bucket.Scheduler.Completion);
             Wake();
             return _readers.Task;
         }
@@ -51,8 +51,7 @@ internal sealed class GroupCommit(JournalBucket bucket, CommitLog log, WriterTur
         if (_isRunning)
             return;
         _isRunning = true;
-        // The global queue lets actors that are ready add their changes first. The loop must not inherit one caller's trace either.
-        ThreadPool.UnsafeQueueUserWorkItem(static self => _ = self.RunAsync(), this, preferLocal: false);
+        bucket.Scheduler.Start(RunAsync);
     }
 
     private bool TakeWork(out TaskCompletionSource<LogView>? readers)
@@ -142,8 +141,8 @@ internal sealed class GroupCommit(JournalBucket bucket, CommitLog log, WriterTur
         return false;
     }
 
-    private sealed class Pending(Change change, double share)
-        : TaskCompletionSource<CommitOutcome>(TaskCreationOptions.RunContinuationsAsynchronously)
+    private sealed class Pending(Change change, double share, Scheduler scheduler)
+        : TaskCompletionSource<CommitOutcome>(scheduler.Completion)
     {
         public Change Change => change;
 

@@ -41,13 +41,15 @@ internal static class EventStoreExtensions
     }
 
     /// <summary>Whether it was this append that has used its sequence numbers.</summary>
-    public static async Task<bool> HasStoredAsync(this IEventStore events, Change append, CancellationToken cancellation)
+    /// <remarks>The read of the head must wait during an outage, as the append does.</remarks>
+    public static async Task<bool> HasStoredAsync(
+        this IEventStore events, Change append, Func<Task<StreamHead>> readHead, CancellationToken cancellation)
     {
         if (append.Events is not [.., { SequenceNr: var last }])
             return false;
         await foreach (StoredEvent stored in events.QueryAsync(append.Stream, last, last, refresh: null, cancellation))
             return stored.AppendId == append.AppendId;
-        if ((await events.HeadAsync(append.Stream, cancellation)).DeletedTo >= last)
+        if ((await readHead()).DeletedTo >= last)
             throw EventStore.UnknownOutcome(append, new EventsDeletedException(append.Stream));
         return false;
     }

@@ -7,7 +7,7 @@ namespace AkkaKv.Persistence.Storage;
 /// <summary>A value and its version. An absent key has an empty message and the version 0.</summary>
 internal readonly record struct Versioned<T>(T Value, long Version);
 
-/// <summary>The strong bucket of a journal. Each call repeats its request until the outcome is known, or it is cancelled.</summary>
+/// <summary>The strong bucket of a journal. A call repeats its request until the outcome is known, or it is cancelled.</summary>
 internal sealed class JournalBucket(IStrongStore store, string bucket, TimeProvider clock, Action<string> warn)
 {
     /// <summary>The requests that one operation sends at a time.</summary>
@@ -32,6 +32,8 @@ internal sealed class JournalBucket(IStrongStore store, string bucket, TimeProvi
 
     /// <summary>The source of ids. A simulation has a seeded one.</summary>
     public Random Random { get; init; } = Random.Shared;
+
+    public Scheduler Scheduler { get; init; } = Scheduler.Pool;
 
     public RestoreGuard Guard => LazyInitializer.EnsureInitialized(ref field, () => new RestoreGuard(this));
 
@@ -63,8 +65,9 @@ internal sealed class JournalBucket(IStrongStore store, string bucket, TimeProvi
 
     public ulong NewId() => (ulong)Random.NextInt64(1, long.MaxValue);
 
-    public static Task ForEachAsync<T>(IEnumerable<T> items, Func<T, Task> action) => Parallel.ForEachAsync(
-        items, new ParallelOptions { MaxDegreeOfParallelism = Parallelism }, (item, _) => new ValueTask(action(item)));
+    public Task ForEachAsync<T>(IEnumerable<T> items, Func<T, Task> action) => Scheduler.ForEachAsync(items, action);
+
+    public SharedJob Share(Func<Task> job) => new(job, Scheduler);
 
     public static bool IsFull(Exception failure) =>
         failure.GetBaseException() is AkkaKvException { Error.Code: KvErrorCode.InsufficientStorage };
@@ -115,6 +118,15 @@ internal sealed class JournalBucket(IStrongStore store, string bucket, TimeProvi
     {
         StrongResult result = await RunAsync(PutOf(key, value) with { IfVersion = version }, cancellation);
         return (result.Succeeded, result.Succeeded ? new Versioned<T>(value, result.Steps[0].Version) : Decode<T>(key, result.Steps[0]));
+    }
+
+    /// <summary>Creates a key in one attempt. After false, that attempt may still take effect, but at most once.</summary>
+    public async Task<bool> TryCreateAsync(string key, IMessage value, CancellationToken cancellation)
+    {
+        await Guard.CheckAsync(cancellation);
+        KvResult<StrongResult> result = await Access.ExecuteAsync(PutOf(key, value) with { IfVersion = 0 }, cancellation);
+        await Guard.CheckAsync(cancellation);
+        return result.ValueOrDefault is { Succeeded: true };
     }
 
     /// <summary>Writes a value that expires, if the key has this version.</summary>

@@ -15,6 +15,9 @@ internal sealed class RestoreGuard(JournalBucket bucket)
     /// <summary>That of the journal when this process first read it.</summary>
     public string? RestoreId { get; private set; }
 
+    /// <summary>When that restore ended, by the clock of a node. Null if the journal was never restored.</summary>
+    public DateTimeOffset? RestoredAt { get; private set; }
+
     /// <summary>Completes if no restore had written a key before the call.</summary>
     public Task CheckAsync(CancellationToken cancellation)
     {
@@ -54,7 +57,7 @@ internal sealed class RestoreGuard(JournalBucket bucket)
     }
 
     /// <summary>Creates the markers that are missing.</summary>
-    public Task MarkAsync(CancellationToken cancellation) => JournalBucket.ForEachAsync(
+    public Task MarkAsync(CancellationToken cancellation) => bucket.ForEachAsync(
         Enumerable.Range(0, JournalMarker.Copies),
         async copy =>
         {
@@ -68,7 +71,7 @@ internal sealed class RestoreGuard(JournalBucket bucket)
     private Task JoinReadAsync(CancellationToken cancellation)
     {
         lock (_gate)
-            return _reading = _reading.IsCompleted ? Task.Run(() => ReadAsync(cancellation), cancellation) : _reading;
+            return _reading = _reading.IsCompleted ? bucket.Scheduler.RunAsync(() => ReadAsync(cancellation), cancellation) : _reading;
     }
 
     private async Task ReadAsync(CancellationToken cancellation)
@@ -78,6 +81,8 @@ internal sealed class RestoreGuard(JournalBucket bucket)
         var marker = JournalMarker.Of(stored);
         if (RestoreId is null && marker.State != JournalMarker.Ready)
             throw Unavailable("is being restored or imported. If that was interrupted, repeat it.");
+        if (RestoreId is null && marker.RestoreId.Length > 0)
+            RestoredAt = stored.WrittenAt ?? bucket.Clock.GetUtcNow();
         _isOutdated |= (RestoreId ??= marker.RestoreId) != marker.RestoreId || (known[copy] != 0 && known[copy] != stored.Version);
         if (_isOutdated)
             return;

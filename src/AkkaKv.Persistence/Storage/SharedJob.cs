@@ -1,7 +1,7 @@
 namespace AkkaKv.Persistence.Storage;
 
 /// <summary>Runs a job once at a time. The callers that arrive meanwhile share its next execution.</summary>
-internal sealed class SharedJob(Func<Task> job)
+internal sealed class SharedJob(Func<Task> job, Scheduler scheduler)
 {
     private readonly Lock _gate = new();
     private TaskCompletionSource? _next;
@@ -12,11 +12,9 @@ internal sealed class SharedJob(Func<Task> job)
     {
         lock (_gate)
         {
-            _next ??= new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-
-            // The global queue lets actors that are ready join first. The job must not inherit one caller's trace either.
+            _next ??= new TaskCompletionSource(scheduler.Completion);
             if (_running is null)
-                ThreadPool.UnsafeQueueUserWorkItem(static self => _ = self.RunAsync(), this, preferLocal: false);
+                scheduler.Start(RunAsync);
             _running ??= _next.Task;
             return _next.Task;
         }
@@ -43,7 +41,7 @@ internal sealed class SharedJob(Func<Task> job)
         while (Take() is { } callers)
         {
             Task execution = job();
-            await execution.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await execution.WithoutThrowing();
             callers.SetFromTask(execution);
         }
     }

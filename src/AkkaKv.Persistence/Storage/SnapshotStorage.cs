@@ -43,7 +43,7 @@ internal sealed class SnapshotStorage(JournalBucket bucket)
             throw;
         }
 
-        await JournalBucket.ForEachAsync(
+        await bucket.ForEachAsync(
             Enumerable.Range(0, parts), part => bucket.PutAsync(KeyOf(key, upload, part), PartOf(payload, part, partBytes), cancellation));
         SnapshotIndex after = await bucket.UpdateAsync<SnapshotIndex>(key, index => Publish(index, upload), cancellation);
         if (!after.Saved.Contains(upload))
@@ -80,7 +80,7 @@ internal sealed class SnapshotStorage(JournalBucket bucket)
             if (info.Equals(incomplete))
                 throw bucket.Inconsistent(key);
             var parts = new Versioned<Payload>[info.Parts];
-            await JournalBucket.ForEachAsync(
+            await bucket.ForEachAsync(
                 Enumerable.Range(0, info.Parts),
                 async part => parts[part] = await bucket.GetAsync<Payload>(KeyOf(key, info, part), cancellation));
             if (parts.All(static part => part.Version > 0))
@@ -100,10 +100,11 @@ internal sealed class SnapshotStorage(JournalBucket bucket)
     }
 
     /// <summary>Deletes all snapshots, an unfinished one too, and the key with the id.</summary>
-    public async Task EraseAsync(string persistenceId, CancellationToken cancellation)
+    /// <remarks>The check follows each read of the index, and ends the call once the snapshots may be those of the next entity.</remarks>
+    public async Task EraseAsync(string persistenceId, Func<Task<bool>> isSameEntity, CancellationToken cancellation)
     {
         string key = bucket.KeyOf(Prefix, persistenceId);
-        while (await bucket.GetAsync<SnapshotIndex>(key, cancellation) is ({ } index, > 0 and var version))
+        while (await bucket.GetAsync<SnapshotIndex>(key, cancellation) is ({ } index, > 0 and var version) && await isSameEntity())
         {
             // First, because a recovery takes a saved snapshot without its parts for damage.
             if (Discard(index, [.. index.Saved]))
@@ -161,7 +162,7 @@ internal sealed class SnapshotStorage(JournalBucket bucket)
         await bucket.UpdateAsync<SnapshotIndex>(key, index => RemoveAll(index.Garbage, seen.Garbage), cancellation);
     }
 
-    private Task RemoveAsync(string key, IEnumerable<SnapshotInfo> snapshots, CancellationToken cancellation) => JournalBucket.ForEachAsync(
+    private Task RemoveAsync(string key, IEnumerable<SnapshotInfo> snapshots, CancellationToken cancellation) => bucket.ForEachAsync(
         snapshots.SelectMany(info => Enumerable.Range(0, info.Parts).Select(part => KeyOf(key, info, part))),
         part => bucket.DeleteAsync(part, cancellation));
 }

@@ -115,7 +115,7 @@ internal sealed class StreamStore(JournalBucket bucket, int pageBytes)
             long deletedBefore = head.DeletedTo;
             Dictionary<long, Page> pages = Paginate(stream, head, view);
             written.UnionWith(pages.Keys);
-            await JournalBucket.ForEachAsync(pages, page => WritePageAsync(KeyOf(stream, page.Key), page.Value, cancellation));
+            await bucket.ForEachAsync(pages, page => WritePageAsync(KeyOf(stream, page.Key), page.Value, cancellation));
             try
             {
                 if (head.DeletedTo > deletedBefore)
@@ -204,5 +204,5 @@ internal sealed class StreamStore(JournalBucket bucket, int pageBytes)
     }
 
     private Task RemoveAsync(string stream, IEnumerable<long> pages, CancellationToken cancellation) =>
-        JournalBucket.ForEachAsync(pages, page => bucket.DeleteAsync(KeyOf(stream, page), cancellation));
+        bucket.ForEachAsync(pages, page => bucket.DeleteAsync(KeyOf(stream, page), cancellation));
 }

@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+
 namespace AkkaKv.Persistence.Storage;
 
 /// <summary>Ways to wait for requests that may hang, because their partition is down.</summary>
@@ -5,10 +7,14 @@ internal static class Waiting
 {
     private static readonly TimeSpan HedgeDelay = TimeSpan.FromMilliseconds(100);
 
+    /// <summary>Waits until the task has ended, however it ends.</summary>
+    public static ConfiguredTaskAwaitable WithoutThrowing(this Task task) =>
+        task.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+
     /// <summary>Whether the task has ended in time, however it has ended.</summary>
     public static async Task<bool> EndsWithinAsync(this Task task, TimeSpan time, TimeProvider clock)
     {
-        await task.WaitAsync(time, clock, CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await task.WaitAsync(time, clock, CancellationToken.None).WithoutThrowing();
         return task.IsCompleted;
     }
 
@@ -21,7 +27,9 @@ internal static class Waiting
         while (reads.Count < copies && !await Task.WhenAny(reads).EndsWithinAsync(HedgeDelay, clock))
             reads.Add(read(reads.Count, others.Token));
         Task<T> first = await Task.WhenAny(reads);
-        await others.CancelAsync();
+#pragma warning disable CA1849, MA0042 // CancelAsync would leave the caller's scheduler.
+        others.Cancel();
+#pragma warning restore CA1849, MA0042
         return await first;
     }
 }

@@ -50,7 +50,7 @@ internal sealed class PageRemover(CellStore cells, PageReader reader, PageWriter
         Invariant.Require(head.Stage() == ActorStage.Erasing, "only a marked head is dropped", stream);
         Invariant.Require(head.DeletedTo >= head.Highest, "a head is dropped after its events", (stream, head.DeletedTo, head.Highest));
         IEnumerable<string> chunks = Enumerable.Range(0, head.ChunkKeys + 1).Select(number => reader.ChunkKey(stream, head, number));
-        await JournalBucket.ForEachAsync(chunks.Append(reader.PageKey(stream, head, head.Pages)), cells.DeleteAsync);
+        await cells.Bucket.ForEachAsync(chunks.Append(reader.PageKey(stream, head, head.Pages)), cells.DeleteAsync);
         await cells.Bucket.DeleteAsync(stream, stored.Cell.Version, cells.Stopping);
     }
 
@@ -74,7 +74,7 @@ internal sealed class PageRemover(CellStore cells, PageReader reader, PageWriter
             first = head.FirstPage;
         }
 
-        await JournalBucket.ForEachAsync(
+        await cells.Bucket.ForEachAsync(
             Enumerable.Sequence(first, head.Pages, 1),
             number => cells.UpdateAsync<Page>(reader.PageKey(stream, head, number), Erase, SwapMode.Shrinking));
 
@@ -90,7 +90,7 @@ internal sealed class PageRemover(CellStore cells, PageReader reader, PageWriter
     {
         StreamHead head = stored.Value;
         IEnumerable<int> unused = Enumerable.Range(0, head.ChunkKeys).Where(number => number < head.FirstChunk || number >= head.Chunks);
-        await JournalBucket.ForEachAsync(unused, async number =>
+        await cells.Bucket.ForEachAsync(unused, async number =>
         {
             (Page chunk, CellVersion cell) = await cells.GetAsync<Page>(reader.ChunkKey(stream, head, number));
             if (cell.Version > 0 && (chunk.Number < head.Pages || (chunk.Number == head.Pages && number < head.FirstChunk)))
@@ -98,7 +98,7 @@ internal sealed class PageRemover(CellStore cells, PageReader reader, PageWriter
         });
         if (head.RemovedPages == head.FirstPage)
             return;
-        await JournalBucket.ForEachAsync(
+        await cells.Bucket.ForEachAsync(
             Enumerable.Sequence(head.RemovedPages, head.FirstPage - 1, 1), page => cells.DeleteAsync(reader.PageKey(stream, head, page)));
         head.RemovedPages = head.FirstPage;
         await cells.SwapAsync(stored.Cell, head, SwapMode.Shrinking);

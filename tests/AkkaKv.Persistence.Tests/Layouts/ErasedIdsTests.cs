@@ -24,7 +24,7 @@ public sealed class ErasedIdsTests
         })));
         string[] streams = [.. Enumerable.Range(0, 3 * ErasedIds.Lists).Select(number => $"events/{number}")];
 
-        await JournalBucket.ForEachAsync(streams, erased.AddAsync);
+        await Scheduler.Pool.ForEachAsync(streams, erased.AddAsync);
 
         _store.Keys.Count.ShouldBeLessThanOrEqualTo(ErasedIds.Lists);
         (await Task.WhenAll(streams.Select(erased.ContainsAsync))).ShouldNotContain(false);

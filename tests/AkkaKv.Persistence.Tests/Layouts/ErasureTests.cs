@@ -134,6 +134,75 @@ public sealed class ErasureTests
         }
     }
 
+    [Fact]
+    public async Task An_erasure_that_paused_at_any_step_and_was_repeated_leaves_the_next_entity_whole_or_erases_it()
+    {
+        for ((int requests, bool hasPaused) = (0, true); hasPaused; requests++)
+        {
+            using var rig = new JournalRig();
+            var pause = new Pause(rig.Store, requests);
+            (JournalStore journal, var snapshots) = (rig.Open(options: Untimed), new SnapshotStorage(rig.Store.Connect()));
+            await FillAsync(journal, "a", 2, "old", "t");
+            Task first = EraseAsync(rig.Open(pause.SendAsync, Untimed), "a");
+            hasPaused = await Task.WhenAny(pause.Begun, first).WaitAsync(Wait.Long) != first;
+            await EraseAsync(journal, "a");
+            await FillAsync(journal, "a", 1, "new", "t");
+            await snapshots.SaveAsync("a", 1, 0, PayloadOf("new"), default);
+
+            pause.End();
+
+            await first.WaitAsync(Wait.Long);
+            string[] events = await ReadAsync(journal, "events/a");
+            (await ReadAsync(journal, "tags/t")).ShouldBe(events, $"after {requests} requests");
+            (await ReadAsync(journal, StreamNames.Ids)).Length.ShouldBe(events.Length, $"after {requests} requests");
+            (await snapshots.LoadAsync("a", _ => true, default)).HasValue.ShouldBe(events.Length > 0, $"after {requests} requests");
+        }
+    }
+
+    [Fact]
+    public async Task A_query_of_all_events_that_paused_at_any_step_gives_no_new_event_the_offset_of_an_erased_one()
+    {
+        for ((int requests, bool hasPaused) = (0, true); hasPaused; requests++)
+        {
+            using var rig = new JournalRig();
+            var pause = new Pause(rig.Store, requests);
+            JournalStore journal = rig.Open(options: Untimed);
+            await FillAsync(journal, "a", 2, "old");
+            string[] old = await AllAsync(journal);
+            Task<string[]> slow = AllAsync(rig.Open(pause.SendAsync, Untimed));
+            hasPaused = await Task.WhenAny(pause.Begun, slow).WaitAsync(Wait.Long) != slow;
+            await EraseAsync(journal, "a");
+            await FillAsync(journal, "a", 2, "new");
+            string[] reused = await AllAsync(journal);
+
+            pause.End();
+
+            (await slow.WaitAsync(Wait.Long)).ShouldBeSubsetOf([.. old, .. reused], $"after {requests} requests");
+        }
+
+        static async Task<string[]> AllAsync(JournalStore journal) => await journal
+            .QueryAsync(StreamNames.All, 0, long.MaxValue, null, default).Select(stored => $"{TextOf(stored)} at {stored.Offset}").ToArrayAsync();
+    }
+
+    [Fact]
+    public async Task A_first_claim_that_arrives_after_an_error_and_an_erasure_brings_no_event_back()
+    {
+        using var rig = new JournalRig();
+        StrongStep? delayed = null;
+        JournalStore writer = rig.Open(SendAsync, Untimed);
+        await FillAsync(writer, "a", 2);
+        await EraseAsync(rig.Open(options: Untimed), "a");
+
+        rig.Store.Run(delayed.ShouldNotBeNull());
+
+        (await ReadAsync(writer, "events/a")).ShouldBeEmpty();
+
+        Task<KvResult<StrongResult>> SendAsync(StrongStep step) => Task.FromResult(
+            step.Kind == StepKind.Put && KeyOf(step) == "events/a" && Interlocked.CompareExchange(ref delayed, step, null) is null
+                ? Unknown
+                : rig.Store.Run(step));
+    }
+
     private static string[] Kept(int count) => [.. Enumerable.Range(1, count).Select(number => $"kept {number} x")];
 
     private static Task FillBothAsync(IEventStore journal, string tag) =>

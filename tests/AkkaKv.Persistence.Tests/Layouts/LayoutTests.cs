@@ -142,6 +142,31 @@ public sealed class LayoutTests : IDisposable
     }
 
     [Fact]
+    public async Task A_migration_that_is_refused_at_any_step_blocks_no_actor()
+    {
+        var forbidden = new KvError(KvErrorCode.Forbidden, "This user may not write.");
+        Exception? refusal = null;
+        for (int allowed = 0; allowed == 0 || refusal is not null; allowed++)
+        {
+            using var rig = new JournalRig();
+            int writes = allowed;
+            await FillAsync(rig.Store.Open(SmallFirst), "a", 1, "x", "t");
+            JournalStore running = rig.Open(options: Untimed), migrating = rig.Open(SendAsync, Untimed);
+            await FillAsync(running, "a", 5, "x", "t");
+
+            refusal = await Record.ExceptionAsync(() => migrating.MigrateAsync(default));
+
+            refusal?.ShouldBeOfType<AkkaKvAccessException>();
+            await FillAsync(running, "a", 5, "x", "t").WaitAsync(Wait.Long);
+            await FillAsync(rig.Open(options: Untimed), "b", 1, "x", "t").WaitAsync(Wait.Long);
+            (await ReadAsync(running, "tags/t")).Length.ShouldBe(12, $"after {allowed} writes");
+
+            Task<KvResult<StrongResult>> SendAsync(StrongStep step) =>
+                Task.FromResult(step.Kind != StepKind.Get && Interlocked.Decrement(ref writes) < 0 ? forbidden : rig.Store.Run(step));
+        }
+    }
+
+    [Fact]
     public async Task A_journal_whose_markers_are_not_imported_yet_is_not_opened()
     {
         await FillAsync(_rig.Open(options: Untimed), "a", 1);

@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using AkkaKv.Api;
 
 namespace AkkaKv.Persistence.Tests.Storage;
@@ -8,10 +7,6 @@ internal sealed class FaultyNetwork(FakeStore store, int seed)
 {
     private readonly Random _random = new(seed);
     private readonly Lock _gate = new();
-    private readonly ConcurrentQueue<Task> _unanswered = new();
-
-    /// <summary>Completes when the requests have arrived whose senders have stopped waiting.</summary>
-    public Task DeliverAllAsync() => Task.WhenAll(_unanswered);
 
     public int Next(int bound)
     {
@@ -26,8 +21,6 @@ internal sealed class FaultyNetwork(FakeStore store, int seed)
             throw new EndOfStreamException("The process has crashed.");
         int fault = Next(20);
         Task<KvResult<StrongResult>>? delivery = fault == 0 ? null : DeliverAsync(step);
-        if (fault == 1)
-            _unanswered.Enqueue(delivery!);
         if (fault <= 1)
             return FakeStore.Unknown;
         KvResult<StrongResult> result = await delivery!;
