@@ -11,6 +11,7 @@ namespace AkkaKv.Core.Registers;
 /// An attempt reads the own replica and runs the requests on its value. If that changes nothing, the other owners confirm the value.
 /// If this node has written it, its round continues with an accept. Otherwise a prepare comes first.
 /// Invariant: the own replica has voted durably before another one is asked. So an owner that loses a vote finds it here again.
+/// This class moves through the stages, <see cref="ProposalVotes"/> talks to the owners, and <see cref="RequestBatch"/> to the callers.
 /// </remarks>
 internal sealed class Proposal(Proposer proposer, StoreKey key, RequestBatch batch)
 {
@@ -24,30 +25,16 @@ internal sealed class Proposal(Proposer proposer, StoreKey key, RequestBatch bat
     private static readonly TimeSpan VotePatience = TimeSpan.FromMilliseconds(400);
     private static readonly TimeSpan RivalPatience = TimeSpan.FromMilliseconds(25);
 
-    private Stage _stage;
-    private RegisterVoteRequest _request = null!;
-    private JointOwners _owners;
+    private ProposalStage _stage;
+    private ProposalVotes _votes;
     private RegisterState _state;
     private TimerId? _timer;
     private ulong _incarnation;
-    private ulong _phase;
     private ulong _attempt;
     private ulong _highestRound;
     private ulong _awaitedRound;
-    private VoteTally _votes;
-    private uint _responsive;
     private int _attempts;
     private int _pageMisses;
-
-    private enum Stage
-    {
-        Pausing,
-        Loading,
-        LoadingFloor,
-        Confirming,
-        Preparing,
-        Accepting,
-    }
 
     public void Add(IActorContext context, RegisterRequest call)
     {
@@ -60,7 +47,7 @@ internal sealed class Proposal(Proposer proposer, StoreKey key, RequestBatch bat
     /// <summary>Starts an attempt, or ends the proposal when no request is left.</summary>
     public void Begin(IActorContext context)
     {
-        Enter(context, Stage.Pausing);
+        Enter(context, ProposalStage.Pausing);
         if (batch.IsEmpty)
         {
             proposer.Remove(key);
@@ -76,22 +63,21 @@ internal sealed class Proposal(Proposer proposer, StoreKey key, RequestBatch bat
             return;
         }
 
-        (_incarnation, _owners) = (proposer.Incarnation, JointOwners.Of(ring, partition));
+        (_incarnation, _votes.Owners) = (proposer.Incarnation, JointOwners.Of(ring, partition));
         _state = RegisterState.Of(SiblingSet.Empty);
-        AskSelf(context, Stage.Loading, VoteOf(context, VoteKind.Read, ballot: 0, known: 0));
+        AskSelf(context, ProposalStage.Loading, VoteOf(context, VoteKind.Read, ballot: 0, known: 0));
     }
 
     public void Resume(IActorContext context)
     {
-        if (_stage == Stage.Pausing)
+        if (_stage == ProposalStage.Pausing)
             Begin(context);
     }
 
     public void OnDeadline(IActorContext context, RegisterRequest call)
     {
         context.Count(Counter.QuorumFailures);
-        IEnumerable<int> silent = Enumerable.Range(0, _owners.Count).Where(rank => (_responsive & (1u << rank)) == 0);
-        batch.GiveUp(context, call, [.. silent.Select(rank => _owners[rank].Name)]);
+        batch.GiveUp(context, call, _votes.UnresponsiveNames());
         if (batch.IsEmpty)
             Begin(context);
     }
@@ -111,28 +97,29 @@ internal sealed class Proposal(Proposer proposer, StoreKey key, RequestBatch bat
 
     private void Count(IActorContext context, RegisterVoteResponse vote)
     {
-        int rank = (int)(vote.Ticket % JointQuorum.RanksMax);
-        if (rank >= _owners.Count)
+        int rank = ProposalVotes.RankOf(vote);
+        if (rank >= _votes.Owners.Count)
             return;
-        if (_stage != Stage.LoadingFloor && vote.Outcome == RegisterOutcome.Granted && vote.Accepted > _state.Accepted
-            && !TryLearn(context, vote, _owners[rank]))
+        if (_stage != ProposalStage.LoadingFloor && vote.Outcome == RegisterOutcome.Granted && vote.Accepted > _state.Accepted
+            && !TryLearn(context, vote, _votes.Owners[rank]))
             return;
         _highestRound = Math.Max(_highestRound, vote.Promised);
-        _responsive |= vote.Outcome is RegisterOutcome.Granted or RegisterOutcome.Outbid ? 1u << rank : 0;
+        if (vote.Outcome is RegisterOutcome.Granted or RegisterOutcome.Outbid)
+            _votes.NoteResponsive(rank);
 
-        bool isOwn = _owners[rank] == context.Self.Node;
+        bool isOwn = _votes.Owners[rank] == context.Self.Node;
         if (isOwn && vote.Outcome != RegisterOutcome.Granted)
             OnOwnRefusal(context, vote.Outcome);
         else if (_incarnation != proposer.Incarnation)
             BackOff(context);
         else if (!isOwn)
             Tally(context, rank, vote);
-        else if (_stage == Stage.Loading)
+        else if (_stage == ProposalStage.Loading)
             OnLoaded(context, vote);
-        else if (_stage == Stage.LoadingFloor)
+        else if (_stage == ProposalStage.LoadingFloor)
             Prepare(context);
         else
-            AskOthers(context, _stage == Stage.Accepting ? _request.Ballot - 1 : _state.Accepted);
+            AskOthers(context, _stage == ProposalStage.Accepting ? _votes.Request.Ballot - 1 : _state.Accepted);
     }
 
     // A vote counts only with its own value. The own replica may have a later one by now, and then the attempt begins again.
@@ -143,7 +130,7 @@ internal sealed class Proposal(Proposer proposer, StoreKey key, RequestBatch bat
         else if (PageStore.TryOpen(context, key, vote.Object, out SiblingSet held) && RegisterState.Of(held).Accepted == vote.Accepted)
             _state = RegisterState.Of(held) with { Promised = vote.Promised };
         else if (owner != context.Self.Node && RegisterState.Of(held).Accepted < vote.Accepted)
-            proposer.CatchUp(context, _request, vote, owner);
+            proposer.CatchUp(context, _votes.Request, vote, owner);
         else
             BackOff(context);
         return vote.Object.IsEmpty || _state.Accepted == vote.Accepted;
@@ -156,7 +143,10 @@ internal sealed class Proposal(Proposer proposer, StoreKey key, RequestBatch bat
             batch.Yield(context);
         if (!_state.IsCurrent && _awaitedRound != _state.Promised)
         {
-            // Another proposer is between its two phases. Outbidding it now could starve it.
+            // Another proposer is between its two phases. Without one pause for each of its rounds, the two could starve each other:
+            // 1. The owners promise its round.
+            // 2. This proposal prepares a higher one, so they refuse its accept.
+            // 3. It prepares a still higher one, so they refuse the accept of this proposal.
             _awaitedRound = _state.Promised;
             Pause(context, RivalPatience);
             return;
@@ -183,7 +173,7 @@ internal sealed class Proposal(Proposer proposer, StoreKey key, RequestBatch bat
         else if (_state.Promised == 0)
         {
             // The register may have been reaped, and another owner may still have its tombstone.
-            AskSelf(context, Stage.LoadingFloor, _request with { Key = proposer.FloorKey(context) });
+            AskSelf(context, ProposalStage.LoadingFloor, _votes.Request with { Key = proposer.FloorKey(context) });
         }
         else
         {
@@ -199,7 +189,7 @@ internal sealed class Proposal(Proposer proposer, StoreKey key, RequestBatch bat
             return;
         }
 
-        Open(context, Stage.Confirming, _request);
+        Open(context, ProposalStage.Confirming, _votes.Request);
         AskOthers(context, known: ulong.MaxValue);
     }
 
@@ -220,7 +210,7 @@ internal sealed class Proposal(Proposer proposer, StoreKey key, RequestBatch bat
 
         context.Count(Counter.StrongPrepares);
         ulong ballot = RegisterState.StartOf(_highestRound + (ulong)_attempts);
-        AskSelf(context, Stage.Preparing, VoteOf(context, VoteKind.Prepare, ballot, _state.Accepted));
+        AskSelf(context, ProposalStage.Preparing, VoteOf(context, VoteKind.Prepare, ballot, _state.Accepted));
     }
 
     private void Accept(IActorContext context, RegisterContent changed, ulong after)
@@ -232,14 +222,14 @@ internal sealed class Proposal(Proposer proposer, StoreKey key, RequestBatch bat
         int versions = batch.Count + (changed.Intent.IsEmpty ? 0 : RegisterSteps.RequestsMax);
         RegisterVoteRequest accept = VoteOf(context, VoteKind.Accept, after + (ulong)versions, after);
         var next = new RegisterState(RegisterState.RoundOf(accept.Ballot), accept.Ballot, value) { Entries = changed.Tree.Entries };
-        AskSelf(context, Stage.Accepting, changed.Tree.IsEmpty
+        AskSelf(context, ProposalStage.Accepting, changed.Tree.IsEmpty
             ? accept with { Value = value }
             : accept with { Object = PageStore.Propose(context, key, _state.ToBase(), next.ToSet()) });
     }
 
     private void Tally(IActorContext context, int rank, RegisterVoteResponse vote)
     {
-        bool differs = _stage == Stage.Confirming && (vote.Accepted != _state.Accepted || vote.Promised != _state.Promised);
+        bool differs = _stage == ProposalStage.Confirming && (vote.Accepted != _state.Accepted || vote.Promised != _state.Promised);
         if (vote.Outcome == RegisterOutcome.Granted && !differs)
         {
             OnGranted(context, rank);
@@ -247,7 +237,7 @@ internal sealed class Proposal(Proposer proposer, StoreKey key, RequestBatch bat
         }
 
         _votes.Refuse(rank);
-        if (_votes.HasLost(_owners.Majorities))
+        if (_votes.HasLost)
             BackOff(context);
         else if (vote.Outcome is RegisterOutcome.Granted or RegisterOutcome.Outbid)
             RetryAfter(context, RivalPatience * _attempts); // The remaining owners may be down.
@@ -256,9 +246,9 @@ internal sealed class Proposal(Proposer proposer, StoreKey key, RequestBatch bat
     private void OnGranted(IActorContext context, int rank)
     {
         _votes.Grant(rank);
-        if (!_votes.HasWon(_owners.Majorities))
+        if (!_votes.HasWon)
             return;
-        if (_stage != Stage.Preparing)
+        if (_stage != ProposalStage.Preparing)
         {
             Complete(context);
             return;
@@ -266,19 +256,20 @@ internal sealed class Proposal(Proposer proposer, StoreKey key, RequestBatch bat
 
         batch.Admit();
         if (ContentOrRefuse(context) is { } content)
-            Accept(context, Run(context, content, _request.Ballot), _request.Ballot);
+            Accept(context, Run(context, content, _votes.Request.Ballot), _votes.Request.Ballot);
     }
 
     private void Complete(IActorContext context)
     {
         batch.Complete(context);
-        (_attempts, _responsive, _highestRound) = (0, 0, 0);
+        _votes.ForgetResponsive();
+        (_attempts, _highestRound) = (0, 0);
         Begin(context);
     }
 
     private void OnOwnRefusal(IActorContext context, RegisterOutcome outcome)
     {
-        if (_stage == Stage.Accepting && outcome != RegisterOutcome.Unsure)
+        if (_stage == ProposalStage.Accepting && outcome != RegisterOutcome.Unsure)
             batch.Withdraw(_attempt);
         string self = context.Self.Node.Name;
         switch (outcome)
@@ -310,7 +301,7 @@ internal sealed class Proposal(Proposer proposer, StoreKey key, RequestBatch bat
 
     private RegisterContent Run(IActorContext context, RegisterContent content, ulong ballot) => batch.Run(
         context, content, ballot, AdoptedIn(content), new LockRules(lease => proposer.Leases.AgeOf(key, lease, context.Now)),
-        holdsRound: _stage == Stage.Loading && HoldsRound(content));
+        holdsRound: _stage == ProposalStage.Loading && HoldsRound(content));
 
     /// <returns>Null at a cold page. The own vote then arrives again.</returns>
     private RegisterContent? RunWarm(IActorContext context, RegisterContent content, RegisterVoteResponse vote)
@@ -328,33 +319,23 @@ internal sealed class Proposal(Proposer proposer, StoreKey key, RequestBatch bat
     private RegisterVoteRequest VoteOf(IActorContext context, VoteKind kind, ulong ballot, ulong known) =>
         new(key, kind, ballot, known, Value: null, Ticket: 0, context.Self, proposer.Ring!.Epoch);
 
-    private void AskSelf(IActorContext context, Stage stage, RegisterVoteRequest request)
+    private void AskSelf(IActorContext context, ProposalStage stage, RegisterVoteRequest request)
     {
         Open(context, stage, request);
-        Ask(context, _owners.RankOf(context.Self.Node), request.Known);
+        _votes.AskSelf(context);
     }
 
     private void AskOthers(IActorContext context, ulong known)
     {
-        int own = _owners.RankOf(context.Self.Node);
-        for (int rank = 0; rank < _owners.Count; rank++)
-        {
-            if (rank != own)
-                Ask(context, rank, known);
-        }
-
+        _votes.AskOthers(context, known);
         RetryAfter(context, VotePatience * _attempts);
-        OnGranted(context, own);
+        OnGranted(context, _votes.OwnRank(context));
     }
 
-    private void Ask(IActorContext context, int rank, ulong known) => context.Send(
-        context.Self with { Node = _owners[rank] },
-        _request with { Known = known, Ticket = (_phase * JointQuorum.RanksMax) + (ulong)rank });
-
-    private void Open(IActorContext context, Stage stage, RegisterVoteRequest request)
+    private void Open(IActorContext context, ProposalStage stage, RegisterVoteRequest request)
     {
         Enter(context, stage);
-        (_phase, _request, _votes) = (proposer.OpenPhase(context, this), request, default);
+        _votes.Open(proposer.OpenPhase(context, this), request);
     }
 
     private void Refuse(IActorContext context, KvError error)
@@ -367,7 +348,7 @@ internal sealed class Proposal(Proposer proposer, StoreKey key, RequestBatch bat
 
     private void Pause(IActorContext context, TimeSpan time)
     {
-        Enter(context, Stage.Pausing);
+        Enter(context, ProposalStage.Pausing);
         if (batch.IsEmpty)
             proposer.Remove(key);
         else
@@ -380,10 +361,10 @@ internal sealed class Proposal(Proposer proposer, StoreKey key, RequestBatch bat
         _timer = context.StartTimer(time * (0.5 + context.Random.NextDouble()), new ProposalDue(key));
     }
 
-    private void Enter(IActorContext context, Stage stage)
+    private void Enter(IActorContext context, ProposalStage stage)
     {
         _stage = stage;
-        proposer.ClosePhase(_phase);
+        proposer.ClosePhase(_votes.Phase);
         CancelTimer(context);
     }
 

@@ -86,7 +86,7 @@ public sealed class ReplicaActor : Actor
             case VotingAllowed: _proposer.Receive(context, message); _acceptor.Receive(context, message); break;
             case RegisterRequest or RegisterVoteResponse: _proposer.Receive(context, message); break;
             case ProposalDue or RegisterDeadline or LockWaitDue or HoldsDue: _proposer.Receive(context, message); break;
-            case StoreReserveDotsResponse reserved: _writes.OnDotsReserved(context, reserved); break;
+            case StoreReserveDotsResponse reserved: _writes.Puts.OnDotsReserved(context, reserved); break;
             case FactReadResponse done: _dots.OnRead(context, done); break;
             case FactWriteResponse done: _dots.OnWritten(context, done); break;
             case IDraftNews: _writes.Pages.Drafts.Receive(context, message); break;
@@ -166,7 +166,7 @@ public sealed class ReplicaActor : Actor
         else if (!_bound.TryEnter())
             context.Send(put.ReplyTo, ReplicaPutResponse.Refused(put.Ticket, ReplicaOutcome.Busy));
         else if (!_writes.Uploads.TryTake(context, put))
-            _writes.Put(context, put);
+            _writes.Puts.Take(context, put);
     }
 
     private void OnMerge(IActorContext context, ReplicaMergeRequest merge)
@@ -176,7 +176,7 @@ public sealed class ReplicaActor : Actor
         if (merge.Object.Span is [ObjectBundle.Format, ..] && ObjectBundle.TryDecode(merge.Object, out ObjectBundle bundle))
             MergeCoordinator.MergeBundle(context, merge, bundle);
         else if (_bound.TryEnter())
-            _writes.Merge(context, merge);
+            _writes.Merges.Take(context, merge);
         else
             context.Send(merge.ReplyTo, new ReplicaMergeResponse(merge.Ticket, ReplicaOutcome.Busy));
     }

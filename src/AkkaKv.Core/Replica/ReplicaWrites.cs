@@ -2,25 +2,22 @@ using AkkaKv.Api;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Registers;
 using AkkaKv.Core.Ring;
-using AkkaKv.Core.Structures;
 using AkkaKv.Core.Trees;
 using AkkaKv.Core.Versions;
 
 namespace AkkaKv.Core.Replica;
 
 /// <summary>
-/// The changes of one replica: makes dots for client writes, merges objects of other nodes, removes keys. Every reply that
-/// promises durability waits for the store.
+/// The changes of one replica. It passes each change to the class of its conversation, heals damaged records and removes keys. Every
+/// reply that promises durability waits for the store.
 /// </summary>
 internal sealed class ReplicaWrites : IRecordRules<SiblingSet, ReplicaChange>
 {
     private readonly RequestBound _bound;
     private readonly PartitionTree _tree;
-    private readonly DotAllocator _dots;
     private readonly ReplicaClearing _clearing;
     private readonly StagedRecords<SiblingSet, ReplicaChange> _records;
     private readonly DamagedRecords _damaged;
-    private readonly UnreadWrites _unread;
     private readonly ReplicaVotes _votes;
     private readonly RingFence _fence;
 
@@ -34,10 +31,8 @@ internal sealed class ReplicaWrites : IRecordRules<SiblingSet, ReplicaChange>
         RingFence fence,
         int partitions)
     {
-        Options = options;
         _bound = bound;
         _tree = tree;
-        _dots = dots;
         _clearing = clearing;
         (_votes, _fence) = (votes, fence);
         _records = new StagedRecords<SiblingSet, ReplicaChange>(this, StoreSpace.Objects);
@@ -48,10 +43,16 @@ internal sealed class ReplicaWrites : IRecordRules<SiblingSet, ReplicaChange>
         {
             GaveUp = (context, work) => _records.GiveUp(context, work, ReplicaOutcome.Corrupt),
         };
-        _unread = new UnreadWrites(_records, _damaged, tree, clearing);
-        Ages = new ReplicaAges(_unread, Pages);
-        Order = new OrderAcceptor(_records, _unread, Pages, fence, bound, partitions);
+        var unread = new UnreadWrites(_records, _damaged, tree, clearing);
+        Ages = new ReplicaAges(unread, Pages);
+        Order = new OrderAcceptor(_records, unread, Pages, fence, bound, partitions);
+        Puts = new ReplicaPuts(options, bound, dots, _records, Pages, Order, fence);
+        Merges = new ReplicaMerges(bound, _records, unread, Pages, Order, clearing, Space);
     }
+
+    public ReplicaPuts Puts { get; }
+
+    public ReplicaMerges Merges { get; }
 
     public OrderAcceptor Order { get; }
 
@@ -67,26 +68,7 @@ internal sealed class ReplicaWrites : IRecordRules<SiblingSet, ReplicaChange>
 
     public Completeness Completeness { get => Order.Completeness; set => Order.Completeness = value; }
 
-    private ReplicaOptions Options { get => field = field.At(Pages.Formats); init; }
-
     public ulong TakeTicket() => _records.TakeTicket();
-
-    /// <summary>Takes a client's write, which waits while there are no dots.</summary>
-    public void Put(IActorContext context, ReplicaPutRequest put)
-    {
-        if (_dots.IsEmpty)
-            _dots.Wait(context, put);
-        else
-            _records.Change(context, put.Key, new ReplicaChange.Put(put));
-    }
-
-    public void Merge(IActorContext context, ReplicaMergeRequest merge)
-    {
-        if (merge.Includes == VersionHash.Absent || !_unread.TryWrite(context, merge.Key, merge.Includes, merge.Object, Replacing()))
-            _records.Change(context, merge.Key, new ReplicaChange.Merge(merge));
-
-        ReplicaChange.Merge Replacing() => new(merge) { HeldNothingElse = Completeness != Completeness.Refilling };
-    }
 
     public void Forget(IActorContext context, ReplicaForgetRequest forget) =>
         _records.Change(context, forget.Key, new ReplicaChange.Forget(forget));
@@ -134,21 +116,6 @@ internal sealed class ReplicaWrites : IRecordRules<SiblingSet, ReplicaChange>
 
     public void OnWritten(IActorContext context, StoreWriteResponse done) => _records.OnWritten(context, done);
 
-    public void OnDotsReserved(IActorContext context, StoreReserveDotsResponse reserved)
-    {
-        bool isDone = _dots.OnReserved(reserved);
-
-        // Writes left over once the new block is used up request another.
-        for (int left = _dots.Waiting; left > 0; left--)
-        {
-            ReplicaPutRequest put = _dots.Next();
-            if (isDone)
-                Put(context, put);
-            else
-                Refuse(context, put, ReplicaOutcomes.OfReservation(reserved.Outcome));
-        }
-    }
-
     bool IRecordRules<SiblingSet, ReplicaChange>.TryDecode(StoreKey key, ReadOnlyMemory<byte> bytes, out SiblingSet record) =>
         Pages.TryLoad(key, bytes, out record);
 
@@ -190,8 +157,8 @@ internal sealed class ReplicaWrites : IRecordRules<SiblingSet, ReplicaChange>
             case ReplicaChange.Put { Commits: not null } commit: Uploads.Commit(context, work, commit); break;
             case ReplicaChange.Put put when IntentWaits.Postpones(context, put, work.Staged!): break;
             case ReplicaChange.Put put when PutRules.IsLatePiece(work.Staged!, put.Request): Uploads.RefuseLate(context, put); break;
-            case ReplicaChange.Put put: Apply(context, work, put); break;
-            case ReplicaChange.Merge merge: Apply(context, work, merge); break;
+            case ReplicaChange.Put put: Puts.Apply(context, work, put); break;
+            case ReplicaChange.Merge merge: Merges.Apply(context, work, merge); break;
             case ReplicaChange.Forget forget: Apply(context, work, forget); break;
             case ReplicaChange.Vote vote: Apply(context, work, vote); break;
             case ReplicaChange.OrderVote vote: Order.Apply(context, work, vote); break;
@@ -234,17 +201,8 @@ internal sealed class ReplicaWrites : IRecordRules<SiblingSet, ReplicaChange>
     {
         switch (change)
         {
-            case ReplicaChange.Put { Response: { } response } put when outcome == ReplicaOutcome.Done:
-                _bound.Leave();
-                bool wasMissed = put.LeftAtLookups is { } lookups && lookups != Order.Lookups;
-                context.Send(put.Request.ReplyTo, wasMissed ? response with { WasMissed = true } : response);
-                break;
-            case ReplicaChange.Put { LeftAtLookups: not null } put:
-                _dots.RetireEarlyWriter();
-                Refuse(context, put.Request, outcome == ReplicaOutcome.StoreFailed ? outcome : ReplicaOutcome.BusyUnsure);
-                break;
-            case ReplicaChange.Put put: Refuse(context, put.Request, outcome); break;
-            case ReplicaChange.Merge merge: Finish(context, merge, outcome); break;
+            case ReplicaChange.Put put: Puts.Finish(context, put, outcome); break;
+            case ReplicaChange.Merge merge: Merges.Finish(context, merge, outcome); break;
             case ReplicaChange.Forget forget: Finish(context, forget, outcome == ReplicaOutcome.Done); break;
             case ReplicaChange.Vote vote: _votes.Finish(context, vote, outcome); break;
             case ReplicaChange.OrderVote vote: Order.Finish(context, vote, outcome); break;
@@ -257,99 +215,6 @@ internal sealed class ReplicaWrites : IRecordRules<SiblingSet, ReplicaChange>
     }
 
     void IRecordRules<SiblingSet, ReplicaChange>.OnForgotten(StoreKey key) => Pages.OnForgotten(key);
-
-    private void Apply(IActorContext context, StagedWork<SiblingSet, ReplicaChange> work, ReplicaChange.Put change)
-    {
-        ReplicaPutRequest put = change.Request;
-        SiblingSet staged = work.Staged!;
-        if (_dots.IsEmpty)
-        {
-            // Other writes took the last dots while this one waited for its set.
-            _dots.Wait(context, put);
-            return;
-        }
-
-        Dot? early = _dots.PeekEarly(staged, put);
-        Dot dot = early ?? PutRules.CopyDotOf(context, staged, put, Pages.MayPage) ?? _dots.Peek();
-        if (PutRules.RefusalOf(staged, put, dot) is { } refusal)
-        {
-            Refuse(context, put, refusal);
-            return;
-        }
-
-        // With the long counter of a copy in each position, a full list would exceed its limit.
-        if (dot.Writer == CopyDots.Writer)
-            put = put with { PositionDot = _dots.Peek() };
-
-        // A write also replaces what no reader can see, because nothing is lost with it: tombstones and expired values.
-        // By a clock that is far ahead, valid values would have expired.
-        long now = context.ClusterNow.ToUnixTimeMilliseconds();
-        SiblingSet visible = staged.WithoutHidden(put.IsClockAhead ? 0 : now);
-        WriteEffect? effect = staged.IsPaged
-            ? Pages.EffectOf(context, work, change, Later(staged, visible, put.In(_fence.Buckets), dot, now, RecentTimes.Of(context)))
-            : PutRules.EffectOf(staged, visible, put.In(_fence.Buckets), dot, now, Options, RecentTimes.Of(context), Pages.MayPage);
-        if (effect is not var (changed, siblings, results, error))
-            return;
-        if (error is not null)
-        {
-            _bound.Leave();
-            context.Send(put.ReplyTo, ReplicaPutResponse.Refused(put.Ticket, ReplicaOutcome.StructureRefused) with { Refusal = error });
-            return;
-        }
-
-        bool tooMany = siblings > Options.SiblingsMax || (siblings > 1 && changed.BytesOf(dot.Writer) > Options.ShareBytesMax);
-        ReadOnlyMemory<byte> encoded = tooMany ? default : Pages.EncodeChange(context, staged, changed, put);
-        if (tooMany || (siblings > 1 && encoded.Length > Options.ObjectBytesMax))
-        {
-            Refuse(context, put, ReplicaOutcome.TooManySiblings, visible.WithoutEntries().Count + (visible.HasPaths ? 1 : 0));
-            return;
-        }
-
-        _dots.Take();
-        if (put.LastWriteWins && !put.Content.IsTombstone && results.IsEmpty)
-            context.Count(Counter.SiblingsDiscarded, visible.WithoutEntries().CountUnseenBy(put.Context));
-        change.Response = new ReplicaPutResponse(put.Ticket, ReplicaOutcome.Done, dot, encoded, changed.Seen, siblings)
-        {
-            Results = results,
-            IsRefilling = Completeness == Completeness.Refilling,
-        };
-        if (early is not null && work.WritesUnderWay == 0 && context.Store.HasRoomFor(encoded.Length))
-        {
-            change.LeftAtLookups = Order.Lookups;
-            context.Send(put.ReplyTo, new ReplicaPutStaged(put.Ticket, encoded, VersionHash.Of(staged)));
-        }
-
-        _records.Write(context, work, changed, encoded, change);
-    }
-
-    private void Apply(IActorContext context, StagedWork<SiblingSet, ReplicaChange> work, ReplicaChange.Merge change)
-    {
-        ReplicaMergeRequest merge = change.Request;
-        SiblingSet staged = work.Staged!;
-        if (merge.IfHeld && staged.Seen.IsEmpty)
-        {
-            Finish(context, change, ReplicaOutcome.Done);
-            return;
-        }
-
-        if (Pages.Resolve(context, work, change, merge.Object, merge.Source ?? merge.ReplyTo.Node, out bool isExact) is not { } incoming)
-            return;
-        bool replacesAll = incoming.Includes(staged);
-        change.HeldNothingElse = replacesAll && isExact && Completeness != Completeness.Refilling;
-        change.KeepsRenewal = !replacesAll && PutRules.MissesRenewal(staged, incoming.Seen, context.ClusterNow.ToUnixTimeMilliseconds());
-        if (staged.Includes(incoming))
-        {
-            _clearing.Note(work.Key, merge);
-            _records.FinishWhenDurable(context, work, change);
-            return;
-        }
-
-        SiblingSet merged = replacesAll ? incoming : staged.Merge(incoming);
-        if (merged.Seen.IsReadable)
-            _records.Write(context, work, merged, replacesAll ? merge.Object : SiblingSetCodec.Encode(merged), change);
-        else
-            Finish(context, change, ReplicaOutcome.TooManyWriters);
-    }
 
     private void Apply(IActorContext context, StagedWork<SiblingSet, ReplicaChange> work, ReplicaChange.Vote vote)
     {
@@ -373,23 +238,6 @@ internal sealed class ReplicaWrites : IRecordRules<SiblingSet, ReplicaChange>
             _records.Write(context, work, SiblingSet.Empty, default, change);
         else
             Finish(context, change, false);
-    }
-
-    // A method of its own, so that small values allocate no closure.
-    private Func<WriteEffect> Later(SiblingSet staged, SiblingSet visible, ReplicaPutRequest put, Dot dot, long now, RecentTimes recent) =>
-        () => PutRules.EffectOf(staged, visible, put, dot, now, Options, recent, Pages.MayPage);
-
-    private void Refuse(IActorContext context, ReplicaPutRequest put, ReplicaOutcome outcome, int siblings = 0)
-    {
-        _bound.Leave();
-        context.Send(put.ReplyTo, ReplicaPutResponse.Refused(put.Ticket, outcome, siblings));
-    }
-
-    private void Finish(IActorContext context, ReplicaChange.Merge merge, ReplicaOutcome outcome)
-    {
-        _bound.Leave();
-        Space.Unwatched.OnMerged(context, merge.Request, outcome);
-        context.Send(merge.Request.ReplyTo, merge.ResponseOf(outcome));
     }
 
     private void Finish(IActorContext context, ReplicaChange.Forget forget, bool isForgotten)

@@ -1,0 +1,60 @@
+using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Trees;
+using AkkaKv.Core.Versions;
+
+namespace AkkaKv.Core.Replica;
+
+/// <summary>The objects that other nodes send to one replica: copies of writes, hints and repairs.</summary>
+internal sealed class ReplicaMerges(
+    RequestBound bound,
+    StagedRecords<SiblingSet, ReplicaChange> records,
+    UnreadWrites unread,
+    ReplicaPages pages,
+    OrderAcceptor order,
+    ReplicaClearing clearing,
+    ReplicaSpace space)
+{
+    public void Take(IActorContext context, ReplicaMergeRequest merge)
+    {
+        if (merge.Includes == VersionHash.Absent || !unread.TryWrite(context, merge.Key, merge.Includes, merge.Object, Replacing()))
+            records.Change(context, merge.Key, new ReplicaChange.Merge(merge));
+
+        ReplicaChange.Merge Replacing() => new(merge) { HeldNothingElse = order.Completeness != Completeness.Refilling };
+    }
+
+    public void Apply(IActorContext context, StagedWork<SiblingSet, ReplicaChange> work, ReplicaChange.Merge change)
+    {
+        ReplicaMergeRequest merge = change.Request;
+        SiblingSet staged = work.Staged!;
+        if (merge.IfHeld && staged.Seen.IsEmpty)
+        {
+            Finish(context, change, ReplicaOutcome.Done);
+            return;
+        }
+
+        if (pages.Resolve(context, work, change, merge.Object, merge.Source ?? merge.ReplyTo.Node, out bool isExact) is not { } incoming)
+            return;
+        bool replacesAll = incoming.Includes(staged);
+        change.HeldNothingElse = replacesAll && isExact && order.Completeness != Completeness.Refilling;
+        change.KeepsRenewal = !replacesAll && PutRules.MissesRenewal(staged, incoming.Seen, context.ClusterNow.ToUnixTimeMilliseconds());
+        if (staged.Includes(incoming))
+        {
+            clearing.Note(work.Key, merge);
+            records.FinishWhenDurable(context, work, change);
+            return;
+        }
+
+        SiblingSet merged = replacesAll ? incoming : staged.Merge(incoming);
+        if (merged.Seen.IsReadable)
+            records.Write(context, work, merged, replacesAll ? merge.Object : SiblingSetCodec.Encode(merged), change);
+        else
+            Finish(context, change, ReplicaOutcome.TooManyWriters);
+    }
+
+    public void Finish(IActorContext context, ReplicaChange.Merge merge, ReplicaOutcome outcome)
+    {
+        bound.Leave();
+        space.Unwatched.OnMerged(context, merge.Request, outcome);
+        context.Send(merge.Request.ReplyTo, merge.ResponseOf(outcome));
+    }
+}
