@@ -16,6 +16,9 @@ internal readonly struct Reply(ReadOnlyMemory<byte> bytes)
 
     public ReadOnlyMemory<byte> Bytes => bytes;
 
+    /// <summary>The first character, which says what follows: <c>*</c> for an array, <c>$</c> for a bulk string.</summary>
+    public char Type => (char)bytes.Span[0];
+
     public bool IsWrongType => Bytes.Span.StartsWith("-WRONGTYPE"u8);
 
     public bool IsError => bytes.Span.StartsWith("-"u8);

@@ -73,8 +73,7 @@ internal sealed class StreamRead
     /// <summary>Makes one reply from those of the streams.</summary>
     public static Reply Combine(IEnumerable<Reply> replies, RespVersion resp)
     {
-        Reply[] streams =
-            [.. replies.Where(static one => !one.UnlessError().IsNull).Select(one => new Reply(one.Bytes["*1\r\n".Length..]))];
+        Reply[] streams = [.. replies.Where(static one => !one.UnlessError().IsNull).Select(static one => one.Rest)];
         return streams is [] ? resp.NullArray : Reply.Join([Reply.Header(resp.IsThree ? '%' : '*', streams.Length), .. streams]);
     }
 

@@ -14,7 +14,7 @@ internal static class StringCommands
         KeyCommand.Read("mget", -2, static (key, _) => Reply.Array(key.Value is { IsString: true } ? key.StringOrNull : key.Resp.Null)) with
         {
             Keys = (1, -1, 1),
-            Combine = static arrays => Reply.Array([.. arrays.Select(static array => new Reply(array.Bytes["*1\r\n".Length..]))]),
+            Combine = static arrays => Reply.Array([.. arrays.Select(static array => array.Rest)]),
         },
         KeyCommand.Write("set", -3, Set) with
         {

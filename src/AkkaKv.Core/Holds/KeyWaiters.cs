@@ -65,7 +65,7 @@ internal sealed class KeyWaiters
     private static bool HasReply(IActorContext context, HeldValue value, CommandOperation command) =>
         AccessRules.Run(context, value, [command], long.MaxValue) is var run && run.ValueOrDefault is { Reply.Results: [var result] }
             ? !new Reply(result.Reply).IsNull
-                && (!result.Reply.Span.StartsWith("-WRONGTYPE"u8) || command.Request.Name == StreamRead.GroupReadName)
+                && (!new Reply(result.Reply).IsWrongType || command.Request.Name == StreamRead.GroupReadName)
             : run.Error?.Code == KvErrorCode.ValueTooLarge;
 
     private sealed record Waiter(TransactionOperation Wait, NodeId? Via, TimeSpan Since, TimeSpan Until);

@@ -28,7 +28,7 @@ internal sealed class LockAccess(RedisClient client, byte[][] keys, byte[][] arg
     {
         if (request.Name != "get" || reply.IsNull || reply.IsError)
             return reply;
-        ReadOnlyMemory<byte> value = reply.Bytes[(reply.Bytes.Span.IndexOf((byte)'\n') + 1)..^2];
+        ReadOnlyMemory<byte> value = reply.Content;
         _isHeld = Array.Exists(arguments, argument => value.Span.SequenceEqual(argument));
         if (_isHeld || client.Login.Allows(Permissions.Read, _bucket, request[1]))
             return reply;

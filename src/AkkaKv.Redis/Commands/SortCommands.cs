@@ -126,8 +126,7 @@ internal static class SortCommands
         return Array.ConvertAll(steps, step => held.Contains(step.Key) ? inside.Dequeue() : outside.Items[next++]);
     }
 
-    private static byte[]? ValueOf(Reply bulk) =>
-        bulk.IsError || bulk.IsNull ? null : bulk.Bytes[(bulk.Bytes.Span.IndexOf((byte)'\n') + 1)..^2].ToArray();
+    private static byte[]? ValueOf(Reply bulk) => bulk.IsError || bulk.IsNull ? null : bulk.Content.ToArray();
 
     // The element takes the place of the first star. A field of a hash follows "->".
     private static Request? ReadOf(byte[] element, byte[] pattern)

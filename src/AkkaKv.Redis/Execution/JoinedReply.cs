@@ -16,7 +16,7 @@ internal sealed class JoinedReply
     {
         long items = part.Number;
         _bodies.Add(part.Rest);
-        (_type, _items, Bytes) = ((char)part.Bytes.Span[0], _items + items, Bytes + _bodies[^1].Bytes.Length);
+        (_type, _items, Bytes) = (part.Type, _items + items, Bytes + _bodies[^1].Bytes.Length);
         return items;
     }
 

@@ -69,7 +69,7 @@ internal readonly struct SplitCommands(KeyTransaction transaction, string bucket
         Reply element = (await transaction.RunAsync([StepOf("lindex", request[1], Request.Digits(takesLeft ? 0 : -1))]))[0];
         if (element.IsError || element.IsNull)
             return element;
-        byte[] value = element.Bytes[(element.Bytes.Span.IndexOf((byte)'\n') + 1)..^2].ToArray();
+        byte[] value = element.Content.ToArray();
         KeyStep[] push = [StepOf(putsLeft ? "lpush" : "rpush", request[2], value)];
         if (!transaction.TryDefer(push) && await transaction.RunAsync(push) is [{ IsError: true } refusal])
             return refusal;

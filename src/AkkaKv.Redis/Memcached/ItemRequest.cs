@@ -81,7 +81,7 @@ internal sealed record ItemRequest(KeyCommand Command, byte[][] Keys, byte[][] F
     private static ItemRequest Classic(KeyCommand command, Request request, string success, params string[] flags) =>
         new(command, [Checked(request[1])], Array.ConvertAll(flags, MemcachedText.BytesOf), reply => CodeOf(reply) switch
         {
-            "VA" => new Reply(reply.Bytes[(reply.Bytes.Span.IndexOf((byte)'\n') + 1)..]),
+            "VA" => reply.Rest,
             "HD" => MemcachedText.Line(success),
             "NS" => MemcachedText.Line("NOT_STORED"),
             "EX" => MemcachedText.Line("EXISTS"),
