@@ -1,3 +1,4 @@
+using AkkaKv.Api;
 using AkkaKv.Api.Reasons;
 using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Kernel;
@@ -19,7 +20,6 @@ public sealed class BucketEditCoordinator(BucketEditRequest request, GatewayOpti
     private static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan StepTimeout = TimeSpan.FromSeconds(4);
     private static readonly TimeSpan PauseMin = TimeSpan.FromMilliseconds(1);
-    private static readonly int EpochsAheadMax = new TopologyOptions().UnconfirmedEpochsMax;
 
     private readonly SortedSet<NodeId> _behind = [];
     private TimeSpan _stepBegan;
@@ -75,9 +75,9 @@ public sealed class BucketEditCoordinator(BucketEditRequest request, GatewayOpti
         {
             _ownEpoch = status.Epoch;
         }
-        else if (status.EnteredEpoch - _ownEpoch > EpochsAheadMax)
+        else if (!ReportedEpochs.IsCredible(status.EnteredEpoch, _ownEpoch, ReportedEpochs.UnconfirmedMax))
         {
-            // A faulty member may report any epoch. If this one is true, this node adopts it soon, and a later poll counts.
+            // If the epoch is true, this node adopts it soon, and a later poll counts.
             AskStatus(context, context.Self.Node);
             return;
         }

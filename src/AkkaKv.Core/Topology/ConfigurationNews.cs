@@ -34,7 +34,7 @@ internal sealed class ConfigurationNews(TopologyOptions options)
         ClusterConfiguration current, ClusterConfiguration news, TopologyPollResponse own, MemberStatuses statuses, TimeSpan now)
     {
         Reason? problem = ConfigurationRules.WhyNotAdopt(current, news);
-        bool isFar = news.Epoch - current.Epoch > options.UnconfirmedEpochsMax;
+        bool isFar = !ReportedEpochs.IsCredible(news.Epoch, current.Epoch, options.UnconfirmedEpochsMax);
         if (problem is null && isFar && !VotersSince(current, own.From).Any(voters => Confirm(voters, current, news, own, statuses, now)))
         {
             _needsConfirmation = true;

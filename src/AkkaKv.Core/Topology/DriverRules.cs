@@ -47,21 +47,18 @@ internal static class DriverRules
     }
 
     /// <summary>Whether all members have entered the configuration's work epoch. Once true it stays true.</summary>
-    /// <param name="aheadMax">
-    /// A member that reports an epoch further ahead proves nothing, because a faulty one may report any. If the epoch is true, this node
-    /// adopts its configuration soon.
-    /// </param>
     public static bool HaveAllEntered(
         ClusterConfiguration configuration, IReadOnlyList<RingMember> everyone, MemberStatuses statuses, int aheadMax) =>
         everyone.All(member => statuses.Of(member.Node) is { } status
-            && status.EnteredEpoch >= configuration.WorkEpoch && status.EnteredEpoch - configuration.Epoch <= aheadMax);
+            && ReportedEpochs.Reaches(status.EnteredEpoch, configuration.WorkEpoch, configuration.Epoch, aheadMax));
 
     /// <summary>
     /// Whether the node has entered the epoch and done its work. It must report this very epoch, so that its data directory
     /// is known. A later epoch is either false, or shows that the next step is decided already.
     /// </summary>
     public static bool IsDone(ClusterConfiguration configuration, TopologyPollResponse? status) =>
-        status?.Epoch == configuration.Epoch && status.EnteredEpoch >= configuration.WorkEpoch
+        status is not null && ReportedEpochs.Reaches(status.Epoch, configuration.Epoch, known: configuration.Epoch, aheadMax: 0)
+        && status.EnteredEpoch >= configuration.WorkEpoch
         && (!configuration.HasWork || (status.Work.Epoch == configuration.WorkEpoch && status.Work.IsDone));
 
     /// <summary>The number of votes that decide the next epoch: all members to found a cluster, otherwise a majority.</summary>

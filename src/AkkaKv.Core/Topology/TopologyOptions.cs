@@ -1,3 +1,4 @@
+using AkkaKv.Api;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Ring;
 
@@ -57,7 +58,7 @@ public sealed record TopologyOptions
     /// By how many epochs a peer's configuration may be ahead of this node's without confirmation by other members. Default 16: more
     /// than are decided between two digests, so only a node that was away waits for a confirmation, for a round trip or two.
     /// </summary>
-    public int UnconfirmedEpochsMax { get; init; } = 16;
+    public int UnconfirmedEpochsMax { get; init; } = ReportedEpochs.UnconfirmedMax;
 
     /// <summary>
     /// Duration of a worker-number lease, by its holder's clock. Default 24 h, renewed when half of it has passed. Ids stop when

@@ -31,9 +31,9 @@ internal sealed class FloorService(TopologyService topology, TimeProvider clock)
             if (!(await topology.StatusAsync(cancellationToken)).TryGetValue(out ClusterStatus? status, out error))
                 return error;
 
-            // An epoch that this node does not know yet may be false.
             IEnumerable<string> entered = status.Progress
-                .Where(one => one.EnteredEpoch >= receipt.Epoch && one.EnteredEpoch <= status.Epoch).Select(static one => one.Node);
+                .Where(one => ReportedEpochs.Reaches(one.EnteredEpoch, receipt.Epoch, status.Epoch, aheadMax: 0))
+                .Select(static one => one.Node);
             string[] behind = [.. status.Members.Select(static member => member.Name).Except(entered, StringComparer.Ordinal)];
             if (behind.Length == 0 || clock.GetElapsedTime(began) > Patience)
                 return new FloorsReceipt((long)RegisterState.StartOf(floors.Round), floors.Counter, behind);

@@ -56,7 +56,8 @@ internal sealed class Leaving(IClusterAdmin admin, string node, TimeProvider clo
     private bool IsFarewellOver(ClusterStatus info)
     {
         leftAt ??= clock.GetTimestamp();
-        int heard = info.Progress.Count(told => told.Epoch >= info.Epoch && info.Members.Any(member => member.Name == told.Node));
+        int heard = info.Progress.Count(told => info.Members.Any(member => member.Name == told.Node)
+            && ReportedEpochs.Reaches(told.Epoch, info.Epoch, known: info.Epoch, ReportedEpochs.UnconfirmedMax));
         return heard > info.Members.Count / 2 || clock.GetElapsedTime(leftAt.Value) > FarewellMax;
     }
 

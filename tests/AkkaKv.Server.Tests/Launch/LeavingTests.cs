@@ -19,7 +19,7 @@ public class LeavingTests
             orders.Add(order);
             node.Cluster = order.StartsWith("stage", StringComparison.Ordinal)
                 ? node.Cluster! with { Staged = [new ClusterChange(ChangeKind.Leave, "node-1")] }
-                : node.Cluster! with { Members = [Two[1]], Staged = [], Progress = [new MemberProgress(Two[1].Name, long.MaxValue, long.MaxValue, Done: true, 0, 0, 0, 0, 0, "")] };
+                : node.Cluster! with { Members = [Two[1]], Staged = [], Progress = [ReportOf(node.Cluster!.Epoch)] };
             return new ChangeReceipt(order, 8);
         };
         node.Plan = new ChangePlanInfo(7, [], 0, 0, [], [], [], []);
@@ -29,6 +29,26 @@ public class LeavingTests
 
         orders.ShouldBe(["stage leave node-1", "commit 7"]);
         said.ShouldBe(["node-1 has left the cluster. The other members have its data."]);
+    }
+
+    [Fact]
+    public async Task A_member_that_reports_an_epoch_far_ahead_does_not_confirm_the_leave()
+    {
+        ClusterStatus left = FakeAkkaKv.Founded with { Members = [Two[1]] };
+        var node = new FakeAkkaKv { Cluster = left with { Progress = [ReportOf(left.Epoch + 17)] } };
+        var said = new List<string>();
+
+        await new Leaving(node, "node-1", new HastyTime(), text =>
+        {
+            said.Add(text);
+            node.Cluster = left with { Progress = [ReportOf(left.Epoch + 16)] };
+        }).LeaveAsync(default);
+
+        said.ShouldBe(
+        [
+            "node-1 has left. It stops when most of the 1 members have confirmed the new configuration",
+            "node-1 has left the cluster. The other members have its data.",
+        ]);
     }
 
     [Fact]
@@ -74,6 +94,8 @@ public class LeavingTests
         options.Node.LeaveOnStop.ShouldBeTrue();
         Read("--bootstrap").Options.ShouldNotBeNull().Node.Bootstrap.ShouldBeTrue();
     }
+
+    private static MemberProgress ReportOf(long epoch) => new(Two[1].Name, epoch, epoch, Done: true, 0, 0, 0, 0, 0, "");
 
     private static OptionsResult Read(params string[] arguments) => Configuration.Read(
         CommandLine.Parse(["--node=a", "--member=name=a,endpoint=127.0.0.1:1,http=http://127.0.0.1:2", .. arguments]),
