@@ -104,6 +104,18 @@ public enum KvOutcome
     Indeterminate = 1,
 }
 
+/// <summary>Tells apart failures that share a code, where a node must treat them differently.</summary>
+internal enum KvErrorCause : byte
+{
+    Other,
+
+    /// <summary>The owner has a new data directory, and does not vote until it has caught up.</summary>
+    Recovering,
+
+    /// <summary>Only the key's primary can apply the update.</summary>
+    NeedsPrimary,
+}
+
 /// <summary>A failed call.</summary>
 /// <param name="Code">The kind of failure.</param>
 /// <param name="Detail">A text for people: what happened, its effect, and what to do.</param>
@@ -132,6 +144,9 @@ public sealed record KvError(
 
     /// <summary>The client's endpoint does not know the route. Such an error has the code of an invalid request.</summary>
     internal bool LacksRoute { get; init; }
+
+    /// <summary>Known within a cluster. Clients do not receive it.</summary>
+    internal KvErrorCause Cause { get; init; }
 
     /// <summary>True when only other credentials or grants can help.</summary>
     internal bool IsAccessDenied => Code is KvErrorCode.Unauthenticated or KvErrorCode.Forbidden;

@@ -57,7 +57,8 @@ internal static class StrongErrors
         KvErrorCode.Busy, "The key has reached its limit of ids of the last minute. Nothing was changed. Retry later.", Retryable: true);
 
     public static KvError Recovering(string node) => NodeErrors.NotServing(
-        node, $"{node} has a new data directory, and does not vote on a strong key until it has caught up with all other owners.");
+        node, $"{node} has a new data directory, and does not vote on a strong key until it has caught up with all other owners.")
+        with { Cause = KvErrorCause.Recovering };
 
     public static KvError NotOwner(string node) => NodeErrors.NotServing(node, $"The members are changing, and {node} is no owner now.");
 

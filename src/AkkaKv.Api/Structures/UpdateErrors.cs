@@ -14,10 +14,10 @@ internal static class UpdateErrors
         "disable", "push", "pop", "splice", "expire", "assign",
     ];
 
-    /// <summary>Nodes recognize it by its text, and send the update again as an ordered write.</summary>
+    /// <summary>A node that receives it sends the update again as an ordered write.</summary>
     public static KvError NeedsPrimary { get; } = Failed(
         $"The number is a string of Redis, and only the key's primary can turn it into a counter. {Unchanged} Try again when a majority "
-            + "of its owners is reachable, with the default quorums.");
+            + "of its owners is reachable, with the default quorums.") with { Cause = KvErrorCause.NeedsPrimary };
 
     public static KvError RedisType(int index, string path) => Failed(
         $"Operation {index} at \"{Shown(path)}\" does not fit the type of this value of Redis, and its clients could no longer read it. "

@@ -254,7 +254,7 @@ public sealed class StrongCoordinator(RequestPlan plan, StrongRequest request, b
     // Only an owner that recovers passes all of them on.
     private bool WouldLeakHold(int rank, KvError refusal) =>
         Operation is TransactionOperation { Verb: TransactionVerb.Hold or TransactionVerb.Await }
-        && refusal.Detail != StrongErrors.Recovering(plan.Owners[rank].Name).Detail;
+        && !(refusal is { Cause: KvErrorCause.Recovering, Nodes: [var node] } && node == plan.Owners[rank].Name);
 
     private KvError LastError() => _sentTo is { } rank
         ? StrongErrors.NoMajority(mayAppear: !request.IsRead, [plan.Owners[rank].Name])

@@ -15,7 +15,7 @@ internal static class UpdateCalls
         if (result.Error is not { Code: KvErrorCode.UpdateFailed, Retryable: false } refusal)
             return result;
         bool hasRead = ContextSeal.IsOfRead(put.Context);
-        if (refusal.Detail == UpdateErrors.NeedsPrimary.Detail)
+        if (refusal.Cause == KvErrorCause.NeedsPrimary)
         {
             // A primary's update may remove all that it holds, so that must be what the client has read.
             WriteOrder order = hasRead ? WriteOrder.IfUnchanged : WriteOrder.Replace;

@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Reflection;
 using System.Text.Json;
 using AkkaKv.Api;
+using AkkaKv.Api.Structures;
 using AkkaKv.Core.Agreement;
 using AkkaKv.Core.AntiEntropy;
 using AkkaKv.Core.Buckets;
@@ -140,6 +141,15 @@ public sealed class WireCodecTests(ITestOutputHelper output)
 
         KvError? error = ((PutResponse)received.Message).Result.Error;
         error.ShouldBe(new KvError(KvErrorCode.NotReady, "why", Retryable: true));
+    }
+
+    [Fact]
+    public void An_error_keeps_its_cause()
+    {
+        KvError[] errors = [StrongErrors.Recovering("node-2"), UpdateErrors.NeedsPrimary, StrongErrors.NotOwner("node-2")];
+        errors.Select(error => error.Cause).ShouldBe(Enum.GetValues<KvErrorCause>(), ignoreOrder: true);
+
+        errors.Select(error => GatewayMessages.FromProto(GatewayMessages.ToProto(error)).Cause).ShouldBe(errors.Select(error => error.Cause));
     }
 
     [Fact]
