@@ -11,20 +11,24 @@ public sealed class FailoverTests(ITestOutputHelper output)
 {
     private const string SentinelListen = "Node:SentinelListen";
 
-    private static readonly ClusterShape Shape = RedisCluster.Listening(SentinelListen, RedisCluster.RedisListen) with
-    {
-        Settings = [.. RedisCluster.Shape.Settings, "--Cluster:WithoutMajority=refuse"],
-    };
+    private static readonly TimeSpan OutageMax = TimeSpan.FromSeconds(5);
+
+    // Lettuce moves only this long after an announcement.
+    private static readonly TimeSpan DelayOfLettuce = TimeSpan.FromSeconds(5);
+
+    private static readonly ClusterShape Defaults = RedisCluster.Listening(SentinelListen, RedisCluster.RedisListen) with { Settings = [] };
+
+    private static readonly ClusterShape Shape = Defaults with { Settings = [.. RedisCluster.Shape.Settings, "--Cluster:WithoutMajority=refuse"] };
 
     [Fact]
     [Trait(Tier.Name, Tier.Full)]
-    public Task Clients_that_only_listen_lose_no_call_in_a_rolling_restart_and_leave_a_killed_node() => ProcessCluster.RunAsync(output, Shape, async cluster =>
+    public Task Clients_that_only_listen_lose_no_call_in_a_rolling_restart_and_leave_a_killed_node() => ProcessCluster.RunAsync(output, Defaults, async cluster =>
     {
         int[] ports = [.. cluster.Nodes.Select(node => node.ClientPort())];
         await using ListeningClient once = new("asks-once", ports, "subscribe +switch-master"),
             jedis = new("like-jedis", ports, "subscribe +switch-master") { AsksAgain = true };
         await using var lettuce = new ListeningClient(
-            "like-lettuce", [.. cluster.Nodes.Select(node => node.ClientPort(SentinelListen))], "psubscribe *", TimeSpan.FromSeconds(5));
+            "like-lettuce", [.. cluster.Nodes.Select(node => node.ClientPort(SentinelListen))], "psubscribe *", DelayOfLettuce);
         ListeningClient[] clients = [once, jedis, lettuce];
         foreach (NodeProcess node in cluster.Nodes)
         {
@@ -46,6 +50,7 @@ public sealed class FailoverTests(ITestOutputHelper output)
             int before = client.Writes + 1;
             await Wait.UntilAsync($"{client.Name} writes again", () => client.Master != killed && client.Writes > before);
             output.WriteLine($"{client.Name} writes again after {clock.Elapsed}");
+            clock.Elapsed.ShouldBeLessThan(client == lettuce ? OutageMax + DelayOfLettuce : OutageMax, client.Name);
         }
 
         Task SettleAsync() => Task.WhenAll(
@@ -69,7 +74,10 @@ public sealed class FailoverTests(ITestOutputHelper output)
 
         Task stopping = master.TerminateAsync();
 
-        sentinel.Read().ShouldStartWith($"*4 $pmessage $* $+switch-master $mymaster 127.0.0.1 {master.ClientPort()} 127.0.0.1 ");
+        // A node that stalls on a busy machine is announced as lost too.
+        const string Switch = "*4 $pmessage $* $+switch-master $mymaster 127.0.0.1 ";
+        while (sentinel.Read() is var heard && !heard.StartsWith($"{Switch}{master.ClientPort()} 127.0.0.1 ", StringComparison.Ordinal))
+            heard.ShouldStartWith(Switch);
         old.Pipeline("sentinel get-master-addr-by-name mymaster", "publish news 2", "quit")[0].ShouldMatch($@"^\*2 \S+ \$(?!{master.ClientPort()})");
         (app.Read(), app.Read()).ShouldBe(("*4 $pmessage $* $news $1", "*4 $pmessage $* $news $2"));
         await stopping;

@@ -73,8 +73,9 @@ internal sealed class ListeningClient : IAsyncDisposable
         using var connection = new RawClient(port);
         while (port == FollowAnnouncements() && !_isStopped)
         {
+            DateTime sent = DateTime.UtcNow;
             if (connection.Ask($"incr {_name}") is not [':', ..] and var error)
-                throw new IOException(error);
+                throw new IOException($"{_name} at {port}, from {sent:HH:mm:ss.fff} to {DateTime.UtcNow:HH:mm:ss.fff}: {error}");
             Interlocked.Increment(ref _writes);
         }
     }
