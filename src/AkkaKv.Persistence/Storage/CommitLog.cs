@@ -124,8 +124,12 @@ internal sealed class CommitLog(JournalBucket bucket, StreamStore streams, int s
     }
 
     /// <summary>Removes the events from a sealed log. A deleted key would accept the swap of a paused writer.</summary>
-    public Task ClearAsync(LogEntry seal) => bucket.ForEachAsync(
-        Enumerable.Range(1, (int)Math.Min(slots, seal.Number - 1)), number => bucket.PutAsync(KeyOf(number), seal, stopping));
+    /// <remarks>By swaps, so that a late request cannot overwrite an entry that a restore has brought back.</remarks>
+    public Task ClearAsync(LogEntry seal) => bucket.ForEachAsync(Enumerable.Range(1, (int)Math.Min(slots, seal.Number - 1)), async number =>
+    {
+        for (Versioned<LogEntry> found = await bucket.GetAsync<LogEntry>(KeyOf(number), stopping); !found.Value.Equals(seal);)
+            (_, found) = await bucket.SwapAsync(KeyOf(number), found.Version, seal, stopping);
+    });
 
     private string KeyOf(long number) => $"log/{number % slots}";
 
