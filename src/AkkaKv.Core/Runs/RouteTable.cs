@@ -151,12 +151,15 @@ internal sealed class RouteTable
         TimeSpan silenceMax = NearSilenceMax + (2 * Ring.FarPatience);
         (bool isLate, bool isLost) = (now - sentAt > silenceMax, IsCut(route) || now >= deadline + Grace);
         if (isLost || (isLate && now - route.HeardAt > silenceMax))
-        {
-            route.Peer.DoubtedAt = now;
-            Forget(route);
-        }
-
+            Doubt(route, now);
         return (isLate, isLost);
+    }
+
+    /// <summary>The primary is silent. Writes to its quiet partitions then search first too.</summary>
+    public void Doubt(PrimaryRoute route, TimeSpan now)
+    {
+        route.Peer.DoubtedAt = now;
+        Forget(route);
     }
 
     /// <summary>Does nothing if a search has replaced the route.</summary>

@@ -75,7 +75,7 @@ internal sealed class ProgramOrigin(KeyCalls calls, Settlements settlements, Act
 
             // Each program that follows a silent one would wait as long.
             if (silence > 2 * ProgramExecutor.ReportPeriod && context.Now - sent.Route.HeardAt > ProgramExecutor.ReportPeriod)
-                calls.Routes.Forget(sent.Route);
+                calls.Routes.Doubt(sent.Route, context.Now);
             if ((calls.Routes.IsCut(sent.Route) || silence > calls.Gateway.Timeout + UnrecordedTime) && _sent.Remove(ticket))
                 Recover(context, sent);
         }
