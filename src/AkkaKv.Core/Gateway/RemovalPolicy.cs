@@ -31,11 +31,16 @@ internal static class RemovalPolicy
         FormatLevel needed = write.Context.IsEmpty && !hasRead ? FormatLevel.ParallelCommits : FormatLevel.PromptReaping;
         if (!settings.Votes || plain.Ring.Formats < needed || !PrefersPrimary(request.Key.Bucket, write.Value, hasRead))
             return null;
-        RequestPlan plan = plain.Quorum.N == plain.Ring.ReplicaCount
-            ? plain
-            : plain.With(RefusingQuorums.OfCommand(settings, plain.Ring, request.Key.Bucket, request.Options));
+        (RequestPlan plan, Quorum chosen) = (plain, plain.Quorum);
+        if (chosen.N != plain.Ring.ReplicaCount)
+        {
+            // The plain W may have been raised to meet the commands, which an ordered write does anyway.
+            chosen = settings.QuorumOf(request.Key.Bucket, request.Options, plain.Ring.ReplicaCount);
+            plan = plain.With(RefusingQuorums.OfCommand(settings, plain.Ring, request.Key.Bucket, request.Options));
+        }
+
         var operation = new WriteOperation(write.Value, write.Context, hasRead ? WriteRequirement.Read : WriteRequirement.None);
-        return AllowsPrimary(plain.Quorum, plan.Quorum, plan.Ring) && HasMajorityAtHand(plan) ? (operation, plan) : null;
+        return AllowsPrimary(chosen, plan.Quorum, plan.Ring) && HasMajorityAtHand(plan) ? (operation, plan) : null;
     }
 
     // With a W below a majority the user has chosen not to wait for one, and a primary could miss that user's earlier writes.
