@@ -36,12 +36,11 @@ internal sealed class LossWatch
     /// <returns>True when the loss has changed since the last call.</returns>
     public bool Publish(IActorContext context, DirectoryView view, CopyLoss loss)
     {
-        bool hasGrown = loss.Round > _published.Round || loss.Partitions.Except(_published.Partitions).Any();
-        for (int partition = 0; hasGrown && partition < view.Configuration.Partitions; partition++)
+        // All partitions get it, because the list names only those of the last day.
+        for (ulong partition = 0; loss.Round > _published.Round && partition < (ulong)view.Configuration.Partitions; partition++)
         {
-            var raised = new FloorsRaised(loss.Floors) { IsOwnLoss = loss.Partitions.Contains(partition) };
-            context.Send(new Address(view.Self, ActorRole.Replica, (ulong)partition), raised);
-            context.Send(new Address(view.Self, ActorRole.Order, (ulong)partition), raised);
+            context.Send(new Address(view.Self, ActorRole.Replica, partition), new FloorsRaised(loss.Floors) { IsOfLoss = true });
+            context.Send(new Address(view.Self, ActorRole.Order, partition), new FloorsRaised(loss.Floors));
         }
 
         NodeId[] uninformed =

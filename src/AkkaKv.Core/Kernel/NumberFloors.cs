@@ -50,6 +50,6 @@ public sealed record NumberFloors(ulong Round, long Counter, long Millis)
 /// <summary>Floors have risen. Sent to the node's actors that issue ids, versions or terms.</summary>
 public sealed record FloorsRaised(NumberFloors Floors) : Message
 {
-    /// <summary>The receiver's partition has lost most of its copies, so what it has from before these floors may be outdated.</summary>
-    internal bool IsOwnLoss { get; init; }
+    /// <summary>Partitions have lost most of their copies, so what the receiver has from before these floors may be outdated.</summary>
+    internal bool IsOfLoss { get; init; }
 }

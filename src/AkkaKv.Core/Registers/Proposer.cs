@@ -35,7 +35,7 @@ internal sealed class Proposer(int requestsMax, Func<FormatLevel, int> valueByte
     /// <summary>The highest round that lost copies may have had.</summary>
     public ulong LossFloor { get; private set; }
 
-    /// <summary>A key with a lower version may have had later writes on copies that are lost; 0 if this partition has lost none.</summary>
+    /// <summary>A key with a lower version may have had later writes on copies that are lost; 0 if there was no such loss.</summary>
     public long FirstVersionAfterLoss { get; private set; }
 
     /// <summary>The hash of this node's name.</summary>
@@ -70,7 +70,7 @@ internal sealed class Proposer(int requestsMax, Func<FormatLevel, int> valueByte
     private void OnFloors(FloorsRaised raised)
     {
         (LossFloor, Incarnation) = (raised.Floors.Round, Incarnation + 1);
-        if (raised.IsOwnLoss)
+        if (raised.IsOfLoss)
             FirstVersionAfterLoss = (long)RegisterState.StartOf(LossFloor);
     }
 

@@ -19,12 +19,15 @@ internal sealed class StrongSequence(IStrongBucket bucket, string name, int bloc
         {
             StepResult read = (await bucket.GetAsync(name).ConfigureAwait(false)).Value;
             long last = Math.Max(LastOf(read), startsAt - 1);
-            if (last < _reserved)
-                throw Unavailable($"went back from {_reserved} to {last}, so its numbers would repeat");
-            byte[] next = Encoding.UTF8.GetBytes(checked(last + blockSize).ToString(CultureInfo.InvariantCulture));
+
+            // A sequence that went back gets no block. If most of its copies were lost, this write fails and makes it skip a gap.
+            bool wentBack = last < _reserved;
+            byte[] next = Encoding.UTF8.GetBytes(checked(last + (wentBack ? 0 : blockSize)).ToString(CultureInfo.InvariantCulture));
             KvResult<StrongResult> written = await bucket.PutAsync(name, next, read.Version).ConfigureAwait(false);
             if (written.Error is not { Outcome: KvOutcome.Indeterminate } && written.Value.Succeeded)
             {
+                if (wentBack)
+                    throw Unavailable($"went back from {_reserved} to {last}, so its numbers would repeat");
                 _reserved = last + blockSize;
                 return [.. Enumerable.Range(1, blockSize).Select(offset => last + offset)];
             }

@@ -21,7 +21,7 @@ public sealed class LostSequenceTests
     {
         if (hasSurvived)
             Reserve().ShouldBeTrue();
-        RaiseFloors(isOwnLoss: true);
+        RaiseFloors(isOfLoss: true);
 
         Reserve().ShouldBeFalse();
         Execute(Step(StepKind.Get)).Text().ShouldBe(expected);
@@ -32,7 +32,7 @@ public sealed class LostSequenceTests
     [Fact]
     public void A_restored_copy_is_stored_with_the_gap()
     {
-        RaiseFloors(isOwnLoss: true);
+        RaiseFloors(isOfLoss: true);
 
         Execute(Put("500") with { IfVersion = 0, WrittenAt = _world.WallNow }).Value.Succeeded.ShouldBeTrue();
         Execute(Step(StepKind.Get)).Text().ShouldBe("10000500");
@@ -41,21 +41,21 @@ public sealed class LostSequenceTests
     [Theory]
     [InlineData(HiLoSequences.Bucket, false)]
     [InlineData(Bucket, true)]
-    public void Other_partitions_and_other_buckets_skip_nothing(string bucket, bool isOwnLoss)
+    public void The_floors_of_a_restore_and_other_buckets_skip_nothing(string bucket, bool isOfLoss)
     {
         _bucket = bucket;
         Reserve().ShouldBeTrue();
-        RaiseFloors(isOwnLoss);
+        RaiseFloors(isOfLoss);
 
         Reserve().ShouldBeTrue();
         Execute(Step(StepKind.Get)).Text().ShouldBe("200");
     }
 
-    private void RaiseFloors(bool isOwnLoss)
+    private void RaiseFloors(bool isOfLoss)
     {
         var partition = (ulong)_world.Ring.PartitionOf(StoreKey.Of(_bucket, "key"u8));
         foreach (NodeId node in _world.Nodes)
-            _world.Post(new Address(node, ActorRole.Replica, partition), new FloorsRaised(new(1_000_000, 0, 0)) { IsOwnLoss = isOwnLoss });
+            _world.Post(new Address(node, ActorRole.Replica, partition), new FloorsRaised(new(1_000_000, 0, 0)) { IsOfLoss = isOfLoss });
         _world.Run();
     }
 

@@ -51,11 +51,46 @@ public sealed class BlockIdTests(ClusterFixture cluster)
     }
 
     [Fact]
+    public async Task A_running_generator_continues_above_the_gap_after_a_loss()
+    {
+        var bucket = new AfterLoss(_bucket);
+        var generator = BlockIdGenerator.FromSequence(bucket, _name, blockSize: 1);
+        await generator.NextAsync();
+        await _bucket.DeleteAsync(_name);
+        bucket.Skips = true;
+
+        (await TakeAsync(generator, 3)).Max().ShouldBeGreaterThan(10_000_000);
+    }
+
+    [Fact]
     public async Task The_registration_can_take_blocks_from_the_nodes()
     {
         await Wait.UntilAsync("the node makes ids", async () => (await cluster.Embedded.Ids.NextAsync(IdScheme.Snowflake)).IsSuccess);
         await using ServiceProvider services = new ServiceCollection().AddSingleton(cluster.Embedded)
             .AddAkkaKvIds(ids => (ids.BlockScheme, ids.BlockSize) = (IdScheme.Snowflake, 7)).BuildServiceProvider();
         (await TakeAsync(services.GetRequiredService<IIdGenerator>().ShouldBeOfType<BlockIdGenerator>(), 50)).ShouldBeUnique();
+    }
+
+    /// <summary>Treats one conditional write as the nodes do after the loss of most copies.</summary>
+    private sealed class AfterLoss(IStrongBucket bucket) : IStrongBucket
+    {
+        public bool Skips { get; set; }
+
+        public string Name => bucket.Name;
+
+        public async ValueTask<KvResult<StrongResult>> ExecuteAsync(
+            IReadOnlyList<StrongStep> steps, string? id = null, CancellationToken cancellationToken = default)
+        {
+            if (Skips && steps is [{ Kind: StepKind.Put } put])
+            {
+                Skips = false;
+                await bucket.ExecuteAsync([put with { Value = "10000000"u8.ToArray(), IfVersion = null }], id: null, cancellationToken);
+            }
+
+            return await bucket.ExecuteAsync(steps, id, cancellationToken);
+        }
+
+        public ValueTask<KvResult<HeldLock>> LockAsync(string name, LockOptions? options = null, CancellationToken cancellationToken = default) =>
+            bucket.LockAsync(name, options, cancellationToken);
     }
 }
