@@ -53,13 +53,9 @@ public sealed class BlockIdTests(ClusterFixture cluster)
     [Fact]
     public async Task A_running_generator_continues_above_the_gap_after_a_loss()
     {
-        var bucket = new AfterLoss(_bucket);
-        var generator = BlockIdGenerator.FromSequence(bucket, _name, blockSize: 1);
-        await generator.NextAsync();
-        await _bucket.DeleteAsync(_name);
-        bucket.Skips = true;
+        var generator = BlockIdGenerator.FromSequence(new LosingBucket(_bucket), _name, blockSize: 1);
 
-        (await TakeAsync(generator, 3)).Max().ShouldBeGreaterThan(10_000_000);
+        (await TakeAsync(generator, 2)).ToArray().ShouldBe([1, 10_000_001]);
     }
 
     [Fact]
@@ -71,22 +67,22 @@ public sealed class BlockIdTests(ClusterFixture cluster)
         (await TakeAsync(services.GetRequiredService<IIdGenerator>().ShouldBeOfType<BlockIdGenerator>(), 50)).ShouldBeUnique();
     }
 
-    /// <summary>Treats one conditional write as the nodes do after the loss of most copies.</summary>
-    private sealed class AfterLoss(IStrongBucket bucket) : IStrongBucket
+    /// <summary>Loses the key after the first reservation, and then treats one write as the nodes do after the loss of most copies.</summary>
+    private sealed class LosingBucket(IStrongBucket bucket) : IStrongBucket
     {
-        public bool Skips { get; set; }
-
-        public string Name => bucket.Name;
+        private int _calls;
 
         public async ValueTask<KvResult<StrongResult>> ExecuteAsync(
             IReadOnlyList<StrongStep> steps, string? id = null, CancellationToken cancellationToken = default)
         {
-            if (Skips && steps is [{ Kind: StepKind.Put } put])
+            StrongStep? first = ++_calls switch
             {
-                Skips = false;
-                await bucket.ExecuteAsync([put with { Value = "10000000"u8.ToArray(), IfVersion = null }], id: null, cancellationToken);
-            }
-
+                3 => new StrongStep(StepKind.Delete, steps[0].Key),
+                4 => steps[0] with { Value = "10000000"u8.ToArray(), IfVersion = null },
+                _ => null,
+            };
+            if (first is not null)
+                (await bucket.ExecuteAsync([first], id: null, cancellationToken)).Error.ShouldBeNull();
             return await bucket.ExecuteAsync(steps, id, cancellationToken);
         }
 
