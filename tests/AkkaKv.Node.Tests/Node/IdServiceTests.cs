@@ -36,7 +36,7 @@ public sealed class IdServiceTests : IDisposable
 
         await using (KvNode node = Open())
         {
-            KvResult<IdBatch> refused = await RefusedForClockAsync(node);
+            KvResult<IdBatch> refused = await NextWithWorkerAsync(node, IdScheme.Snowflake, 1);
             refused.Error!.Code.ShouldBe(KvErrorCode.IdsUnavailable);
             refused.Error.Retryable.ShouldBeTrue();
             refused.Error.Detail.ShouldContain("ms before that");
@@ -74,7 +74,7 @@ public sealed class IdServiceTests : IDisposable
 
         foreach (IdScheme scheme in Enum.GetValues<IdScheme>())
         {
-            KvResult<IdBatch> reply = await node.Ids.NextAsync(scheme, 5_000, default);
+            KvResult<IdBatch> reply = await NextWithWorkerAsync(node, scheme, 5_000);
             reply.Error.ShouldBeNull();
             reply.Value.Ids.Distinct().Count().ShouldBe(5_000, EnumText.Of(scheme));
             if (scheme == IdScheme.UuidV7)
@@ -162,11 +162,11 @@ public sealed class IdServiceTests : IDisposable
     }
 
     // A node that has just started also refuses ids as long as its lease of a worker number is not agreed on.
-    private static async Task<KvResult<IdBatch>> RefusedForClockAsync(KvNode node)
+    private static async Task<KvResult<IdBatch>> NextWithWorkerAsync(KvNode node, IdScheme scheme, int count)
     {
         while (true)
         {
-            KvResult<IdBatch> reply = await node.Ids.NextAsync(IdScheme.Snowflake, 1, default);
+            KvResult<IdBatch> reply = await node.Ids.NextAsync(scheme, count, default);
             if (reply.Error is not { } error || !error.Detail.Contains("worker number", StringComparison.Ordinal))
                 return reply;
             await Task.Yield();
@@ -175,7 +175,7 @@ public sealed class IdServiceTests : IDisposable
 
     private static async Task<long[]> TakeAsync(KvNode node, int count)
     {
-        KvResult<IdBatch> reply = await node.Ids.NextAsync(IdScheme.Snowflake, count, default);
+        KvResult<IdBatch> reply = await NextWithWorkerAsync(node, IdScheme.Snowflake, count);
         reply.Error.ShouldBeNull();
         long[] ids = [.. reply.Value.Ids.Select(Number)];
         ids.Length.ShouldBe(count);
