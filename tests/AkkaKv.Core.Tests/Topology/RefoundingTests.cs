@@ -32,16 +32,19 @@ public sealed class RefoundingTests
     }
 
     [Theory]
-    [InlineData(MajorityRule.None)]
-    [InlineData(MajorityRule.Default)]
-    [InlineData(MajorityRule.Refuse)]
-    public void A_plan_keeps_the_rule_for_commands_without_a_majority(MajorityRule rule)
+    [InlineData(FormatLevel.ParallelCommits, MajorityRule.None)]
+    [InlineData(FormatLevel.PromptReaping, MajorityRule.Default)]
+    public void A_plan_keeps_the_rule_for_commands_without_a_majority(FormatLevel foundedAt, MajorityRule rule)
     {
-        Crash(1, 2, 3);
-        TopologyViewResponse view = _world.View(Named(4));
-        view = view with { Configuration = view.Configuration with { Buckets = new(2, 1, []) { MajorityRule = rule } } };
+        var world = new TopologyWorld(seed: 1, nodes: 3, formats: foundedAt);
+        world.Advance(TimeSpan.FromSeconds(10));
+        world.Crash(Named(1));
+        world.Crash(Named(2));
+        world.Advance(TimeSpan.FromSeconds(5));
 
-        Refounding.Plan(view, _world.WallOf(Named(4)).ToUnixTimeMilliseconds()).Configuration!.Buckets.MajorityRule.ShouldBe(rule);
+        ConfigurationStep plan = Refounding.Plan(world.View(Named(3)), world.WallOf(Named(3)).ToUnixTimeMilliseconds());
+
+        plan.Configuration.ShouldNotBeNull(plan.Problem.Text).Buckets.MajorityRule.ShouldBe(rule);
     }
 
     [Fact]
