@@ -104,7 +104,7 @@ internal sealed class TransferWorkload(SimWorld world, SimNetwork network, long 
             case < 9: WriteThenRead(keys[0], _random.Of(keys)); break;
             case < 12: _bank.Pipe(AnyNode, [.. Reads(keys[.._random.Between(2, 4)])], isAtomic: true, Continue); break;
             case < 13: _bank.Pipe(AnyNode, [.. Writes(keys[.._random.Next(3)]), .. Reads(keys[1..3])], isAtomic: false, Continue); break;
-            default: ReadBoth(_bank.History.FindLast(static one => AddedTo(one).Length > 1), Continue); break;
+            default: ReadBoth(Continue); break;
         }
     }
 
@@ -129,8 +129,9 @@ internal sealed class TransferWorkload(SimWorld world, SimNetwork network, long 
     private static Account[] AddedTo(Booking? booking) => [.. (booking?.Steps ?? [])
         .Where(static step => step is { AddsNumber: true, Account.Kind: not AccountKind.Stream }).Select(static step => step.Account)];
 
-    private void ReadBoth(Booking? recent, Action done)
+    private void ReadBoth(Action done)
     {
+        Booking? recent = _bank.History.FindLast(static one => AddedTo(one).Length > 1);
         Account[] pair = recent is null ? _bank.Accounts : AddedTo(recent);
         _bank.Get(AnyNode, pair[0], first => _bank.Get(AnyNode, pair[1], second =>
         {
@@ -186,7 +187,7 @@ internal sealed class TransferWorkload(SimWorld world, SimNetwork network, long 
             Pause(new TopologyOptions().MemoryPatience.Ticks);
         if (sweeps)
             AwaitSweep();
-        ReadBoth(_bank.History[^1], static () => { });
+        ReadBoth(static () => { });
         Audit(within: 6 * Second);
         if (!node.IsUp)
             world.Boot(node);

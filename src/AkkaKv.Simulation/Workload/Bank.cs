@@ -208,8 +208,12 @@ internal sealed class Bank : IWorldObserver
         account,
         to => account.Stored.IsStrong
             ? new GatewayStrongRequest(StrongOf(account, StepKind.Get), to)
-            : new GatewayGetRequest(account.Key, Options with { Mode = QuorumMode.Strict }, to),
+            : new GatewayGetRequest(account.Key, MeetingAllWrites(Options), to),
         reply => done(StatementOf(reply)));
+
+    // A majority of the cluster's N would not meet the writes of a bucket with a larger one.
+    private RequestOptions MeetingAllWrites(RequestOptions options) =>
+        options with { Mode = QuorumMode.Strict, R = _world.Shape.OwnQuorum()?.R ?? options.R };
 
     private static StrongRequest StrongOf(Account one, StepKind kind) => new(one.Key.Bucket, [new StrongStep(kind, one.Key.Name)]);
 
