@@ -133,8 +133,10 @@ internal sealed class WideWriteCoordinator(OrderedCall call, TimeSpan deadline) 
 
     private void AskFallback(IActorContext context, int rank)
     {
-        if (Plan.WriteQuorum.Needs(rank, _held) && _fallbacks.TryTake(out NodeId node))
-            context.Send(Plan.HintsOf(node), new HintStoreRequest(Plan.Targets[rank], Plan.Key, _object, (ulong)rank, context.Self));
+        if (!Plan.WriteQuorum.Needs(rank, _held) || !_fallbacks.TryTake(out NodeId node))
+            return;
+        var hint = new HintStoreRequest(Plan.Targets[rank], Plan.Key, _object, (ulong)rank, context.Self);
+        context.Send(Plan.HintsOf(node), hint.Under(Plan.Ring));
     }
 
     /// <param name="response">Null when the write is committed, but fewer than W nodes have it.</param>

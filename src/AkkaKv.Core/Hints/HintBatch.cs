@@ -1,5 +1,4 @@
 using AkkaKv.Core.Kernel;
-using AkkaKv.Core.Versions;
 
 namespace AkkaKv.Core.Hints;
 
@@ -40,8 +39,8 @@ internal sealed class HintDelivery(HintBatch batch, HintMark mark)
     /// <summary>Bytes counted against the bound while the delivery is under way; the record may change meanwhile.</summary>
     public int Bytes { get; } = mark.Entry.ObjectBytes;
 
-    /// <summary>The object that was sent to the destinations; null before.</summary>
-    public ObjectBundle? Sent { get; set; }
+    /// <summary>The record whose object was sent to the destinations; null before.</summary>
+    public HintRecord? Sent { get; set; }
 
     /// <summary>The nodes that it was sent to.</summary>
     public NodeId[] Destinations { get; set; } = [];

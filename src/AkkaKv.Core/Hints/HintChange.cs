@@ -45,6 +45,7 @@ internal sealed class HintAddition(
         if (IsUnreadable)
             return record;
         HintRecord kept = record.With(Store.Target, added, nowMillis);
+        kept = Store.IsForFurtherOwner ? kept.WithFurtherOwner(Store.Target) : kept;
         IsNews = !ReferenceEquals(kept, record);
         return kept;
     }
@@ -67,9 +68,13 @@ internal sealed class HintLookup(StoreKey key, Action<IActorContext, HintRecord,
 internal sealed class HintDelivered(HintDelivery delivery, Action<IActorContext, HintDelivery, ReplicaOutcome> finish)
     : HintChange(delivery.Mark.Entry.Key)
 {
-    // An object that was added during the delivery must still be sent.
+    private NodeId Target => delivery.Mark.Queue.Target;
+
+    // An object that was added during the delivery must still be sent. So must one whose target was marked meanwhile.
     public override HintRecord Apply(HintRecord record) =>
-        delivery.Sent!.Includes(record.Bundle) ? record.Without(delivery.Mark.Queue.Target) : record;
+        delivery.Sent!.Bundle.Includes(record.Bundle) && delivery.Sent.IsForFurtherOwner(Target) == record.IsForFurtherOwner(Target)
+            ? record.Without(Target)
+            : record;
 
     public override void Finish(IActorContext context, ReplicaOutcome outcome) => finish(context, delivery, outcome);
 }

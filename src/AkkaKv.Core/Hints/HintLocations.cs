@@ -8,8 +8,8 @@ namespace AkkaKv.Core.Hints;
 /// <remarks>
 /// 1. A target that owns the partition in one half of the ring gets its hints alone.
 /// 2. A target that is still a member may hold more than the ring says, because a request may name a larger N. It gets the
-///    hints of keys that it holds, and the owners get all. With the other hints it would get copies that no node owns, after it
-///    has cleared the partition.
+///    hints of such requests and of keys that it holds, and the owners get all. With the other hints it would get copies that no
+///    node owns, after it has cleared the partition.
 /// 3. A target that is no member gets nothing, and the owners get all: a write may have been acknowledged because of the hint,
 ///    and reads go to the owners.
 /// </remarks>

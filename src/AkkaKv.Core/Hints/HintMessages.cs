@@ -1,5 +1,6 @@
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Replica;
+using AkkaKv.Core.Ring;
 
 namespace AkkaKv.Core.Hints;
 
@@ -20,6 +21,15 @@ public sealed record HintStoreRequest(NodeId Target, StoreKey Key, ReadOnlyMemor
     /// might refuse it; so the bound is exceeded by at most the bound of the node that leaves.
     /// </summary>
     public bool IsHandedOver { get; init; }
+
+    /// <summary>As <see cref="HintTarget.IsFurtherOwner"/>.</summary>
+    public bool IsForFurtherOwner { get; init; }
+
+    /// <summary>This hint for an owner of a request. Only from format level 4 on can a record mark a further owner.</summary>
+    internal HintStoreRequest Under(RingSnapshot ring) =>
+        ring.Formats >= FormatLevel.PromptReaping && !ring.OwnsInEitherHalf(Target, ring.PartitionOf(Key))
+            ? this with { IsForFurtherOwner = true }
+            : this;
 }
 
 /// <summary>

@@ -7,7 +7,14 @@ namespace AkkaKv.Core.Hints;
 /// <param name="KeptAtMillis">
 /// When the oldest part of it was first stored, in Unix milliseconds by the wall clock of the storing node.
 /// </param>
-public readonly record struct HintTarget(NodeId Node, long KeptAtMillis);
+public readonly record struct HintTarget(NodeId Node, long KeptAtMillis)
+{
+    /// <summary>
+    /// Only the larger N of a request or bucket makes the node an owner. The write may have counted this copy, so the node gets it
+    /// even without the key. A former owner does not.
+    /// </summary>
+    public bool IsFurtherOwner { get; init; }
+}
 
 /// <summary>
 /// The hint of one key: a single object for all targets. It is the merge of all objects that were stored for them; merging more
@@ -37,6 +44,8 @@ public sealed class HintRecord
 
     public bool IsFor(NodeId target) => PlaceOf(target) >= 0;
 
+    internal bool IsForFurtherOwner(NodeId target) => PlaceOf(target) is >= 0 and int place && _targets[place].IsFurtherOwner;
+
     /// <returns>Null when the record is not for the target.</returns>
     public long? KeptAtMillisOf(NodeId target) => PlaceOf(target) is >= 0 and int place ? _targets[place].KeptAtMillis : null;
 
@@ -59,6 +68,12 @@ public sealed class HintRecord
         return new HintRecord(targets, hasObject ? Bundle : replacesAll ? added : Bundle.Merge(added));
     }
 
+    /// <summary>Marks one of its targets.</summary>
+    /// <returns>This record itself when the target has the mark already.</returns>
+    internal HintRecord WithFurtherOwner(NodeId target) => IsForFurtherOwner(target)
+        ? this
+        : new HintRecord(Array.ConvertAll(_targets, one => one.Node == target ? one with { IsFurtherOwner = true } : one), Bundle);
+
     /// <returns>This record itself when it is not for the target; the empty one when that was the last target.</returns>
     public HintRecord Without(NodeId target)
     {
@@ -73,7 +88,7 @@ public sealed class HintRecord
         var stamped = new List<HintTarget>(_targets);
         int place = stamped.FindIndex(candidate => candidate.Node >= target);
         if (place >= 0 && stamped[place].Node == target)
-            stamped[place] = new HintTarget(target, keptAtMillis);
+            stamped[place] = stamped[place] with { KeptAtMillis = keptAtMillis };
         else
             stamped.Insert(place < 0 ? stamped.Count : place, new HintTarget(target, keptAtMillis));
         return [.. stamped];

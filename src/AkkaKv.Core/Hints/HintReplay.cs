@@ -201,7 +201,7 @@ internal sealed class HintReplay(HintOptions options, HintLedger ledger, HintTab
             return;
         }
 
-        delivery.Sent = record.Bundle;
+        delivery.Sent = record;
         NodeId? successor = IsReachable(queue) ? null : SuccessorOf(context, queue);
         delivery.IsHandedOver = successor is not null;
         delivery.Destinations = successor is { } next
@@ -225,13 +225,14 @@ internal sealed class HintReplay(HintOptions options, HintLedger ledger, HintTab
         new HintStoreRequest(delivery.Batch.Queue.Target, delivery.Mark.Entry.Key, record.Object, ticket, context.Self)
         {
             IsHandedOver = true,
+            IsForFurtherOwner = record.IsForFurtherOwner(delivery.Batch.Queue.Target),
         });
 
     private void Deliver(IActorContext context, NodeId node, HintDelivery delivery, HintRecord record, ulong ticket) => context.Send(
         new Address(node, ActorRole.Replica, context.Self.Number),
         new ReplicaMergeRequest(delivery.Mark.Entry.Key, record.Object, ticket, context.Self, _locations!.Epoch)
         {
-            IfHeld = !_locations.IsOwner(node),
+            IfHeld = !_locations.IsOwner(node) && !record.IsForFurtherOwner(node),
         });
 
     private void OnRemoved(IActorContext context, HintDelivery delivery, ReplicaOutcome outcome)

@@ -47,7 +47,8 @@ internal sealed class FurtherCopy(PartitionView view, Address order, StoreKey ke
 
     private void LeaveHint(IActorContext context)
     {
-        context.Send(order with { Role = ActorRole.Hints }, new HintStoreRequest(owner, key, ObjectHead.WithoutEdit(bytes), 0, order));
+        var hint = new HintStoreRequest(owner, key, ObjectHead.WithoutEdit(bytes), 0, order);
+        context.Send(order with { Role = ActorRole.Hints }, hint.Under(view.Ring));
         context.Stop();
     }
 

@@ -1,7 +1,9 @@
+using AkkaKv.Api;
 using AkkaKv.Core.Hints;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Replica;
 using AkkaKv.Core.Ring;
+using AkkaKv.Core.Tests.Harness;
 using AkkaKv.Core.Versions;
 
 namespace AkkaKv.Core.Tests.Hints;
@@ -53,6 +55,26 @@ public sealed class HintReplayTests
         hints.Held(hints.Target, keys[0]).Includes(HintWorld.Set(1, 2)).ShouldBeTrue("an old copy would keep a deleted key from being forgotten");
         hints.Held(hints.Target, keys[1]).Count.ShouldBe(0);
         hints.Held(hints.Other, keys[1]).Includes(HintWorld.Set(1, 2)).ShouldBeTrue();
+    }
+
+    [Theory]
+    [InlineData(FormatLevel.PromptReaping, 1)]
+    [InlineData(FormatLevel.ParallelCommits, 0)]
+    public void A_further_owner_gets_the_new_key_that_a_write_has_counted_for_it(FormatLevel level, int copies)
+    {
+        var hints = new HintWorld(Quick, nodes: 5);
+        TestWorld world = hints.World;
+        world.Adopt(world.Topology with { Epoch = 2, Formats = level });
+        PreferenceList owners = world.Ring.OwnersOf(world.Ring.PartitionOf(HintWorld.Key("k")), 4);
+        NodeId[] others = [.. world.Nodes.Where(node => node != owners[3])];
+        Array.ForEach(others, node => world.Disconnect(node, owners[3]));
+
+        world.Put(owners[0], EntryKey.FromText("b", "k"), "v", options: new RequestOptions { N = 4, W = 4 }).Error.ShouldBeNull();
+        Array.ForEach(others, node => world.Connect(node, owners[3]));
+        world.Advance(TimeSpan.FromMinutes(1));
+
+        hints.Held(owners[3], "k").Count.ShouldBe(copies, "an earlier release cannot read the mark");
+        others.SelectMany(node => hints.Backlogs(node)).ShouldBeEmpty();
     }
 
     private static bool IsOwnedBy(HintWorld hints, string key, NodeId node)
