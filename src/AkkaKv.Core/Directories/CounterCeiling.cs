@@ -60,15 +60,27 @@ internal sealed class CounterCeiling(CounterKind kind, CounterOptions? counter, 
         string? conflict = record.Stage >= DirectoryStage.Outdated ? CounterReasons.Outdated(view.Self.Name)
             : _isInformed && RivalIn(view, record) is { } rival ? OverlapWith(rival)
             : null;
+        IdRefusal? moved = _isInformed && conflict is null ? UnknownCounters(view, record, store.CounterOf(kind)) : null;
         bool isReachable = _isInformed
             ? IsMajority(view, static peer => peer.IsConnected)
             : HasHeardEnough(view, record, store.CounterOf(kind)) || view.Others.All(static peer => peer.IsConnected);
         IEnumerable<string> missing = view.Others.Where(static peer => !peer.IsConnected).Select(static peer => peer.Node.Name);
         string? reason = conflict ?? (isReachable ? null : CounterReasons.Unconfirmed(view.Self.Name, missing));
-        IdRefusal? obstacle = reason is null ? null : new(IdRefusalKind.Grant, reason, IsRetryable: true);
-        var changed = new CeilingChanged(_next, conflict is null ? _confirmed : 0, obstacle);
+        IdRefusal? obstacle = moved ?? (reason is null ? null : new(IdRefusalKind.Grant, reason, IsRetryable: true));
+        var changed = new CeilingChanged(_next, conflict is null && moved is null ? _confirmed : 0, obstacle);
         if (changed != _published)
             context.Send(IdAddresses.CounterOf(view.Self, kind), _published = changed);
+    }
+
+    // After a change of the step or index, the claims tell where to continue, but only if each of the earlier counters has one.
+    // A member without a claim may have counted in an earlier release, and a missing index outside the cluster.
+    private IdRefusal? UnknownCounters(DirectoryView view, DirectoryRecord record, CounterMark? used)
+    {
+        if (used is null || counter!.RefusalAfter(used) is not { } moved)
+            return null;
+        bool knowsAll = ClaimsIn(record).Count() >= used.Step
+            && (kind == CounterKind.Tickets || view.Others.All(peer => record.Table.ClaimOf(peer.Node, kind) is not null));
+        return knowsAll ? null : moved;
     }
 
     private static string OverlapWith(CounterClaim rival) => rival.Kind == CounterKind.Tickets

@@ -16,8 +16,8 @@ public enum CounterKind : byte
 /// <param name="Step">n: how many counters share the numbers.</param>
 /// <param name="Index">Its place among them, from 0.</param>
 /// <param name="From">
-/// The first number. When <paramref name="Step"/> or <paramref name="Index"/> changes, it must be beyond all numbers issued
-/// before.
+/// The first number. When <paramref name="Step"/> or <paramref name="Index"/> changes, it must be beyond the numbers of
+/// the counters that the cluster does not know.
 /// </param>
 /// <param name="FromSetting">The name of the setting of <paramref name="From"/>, for error texts.</param>
 public sealed record CounterOptions(string FactName, long Step, long Index, long From, string FromSetting)
@@ -34,6 +34,11 @@ public sealed record CounterOptions(string FactName, long Step, long Index, long
         new(IncrementFact, ids.IncrementNodes, ids.IncrementIndex, ids.IncrementFrom, "Ids:IncrementFrom");
 
     internal CounterKind Kind => FactName == TicketsFact ? CounterKind.Tickets : CounterKind.Increment;
+
+    /// <returns>Null unless the step or index has changed since the mark, and <see cref="From"/> is too low for that.</returns>
+    internal IdRefusal? RefusalAfter(CounterMark mark) => (mark.Step == Step && mark.Index == Index) || From >= mark.Bound
+        ? null
+        : IdErrors.CounterMoved(FactName, (mark.Index, mark.Step), (Index, Step), mark.Bound, From, FromSetting);
 
     internal static string FactOf(CounterKind kind) => kind == CounterKind.Tickets ? TicketsFact : IncrementFact;
 
@@ -94,10 +99,10 @@ public sealed class CounterActor : Actor, IIdRules
             return IdErrors.UnknownCounter(_counter.FactName, fact.Length);
 
         // With another step or index, the numbers are those of other counters: below the old bound they may all be issued.
-        bool isSame = mark!.Step == _counter.Step && mark.Index == _counter.Index;
-        if (!isSame && _counter.From < mark.Bound)
-            return Moved(mark);
-        _numbers.StartBeyond(mark.Bound);
+        // A ceiling also knows the bounds of those counters, and decides that itself.
+        if (!_options.HasCeilings && _counter.RefusalAfter(mark!) is { } moved)
+            return moved;
+        _numbers.StartBeyond(mark!.Bound);
         return null;
     }
 
@@ -141,9 +146,6 @@ public sealed class CounterActor : Actor, IIdRules
         if (_options.HasCeilings && _numbers.BoundFor(0) is { } next && next > _announced)
             context.Send(new Address(context.Self.Node, ActorRole.Directories, 0), new CounterAdvanced(_counter.Kind, _announced = next));
     }
-
-    private IdRefusal Moved(CounterMark mark) => IdErrors.CounterMoved(
-        _counter.FactName, (mark.Index, mark.Step), (_counter.Index, _counter.Step), mark.Bound, _counter.From, _counter.FromSetting);
 
     private void Reserve(IActorContext context, int needed)
     {

@@ -37,12 +37,11 @@ internal static class IdSettings
         new("Ids:TicketPrimary", null, SettingRule.Name, "The node that issues tickets; the same on every node."),
         new("Ids:TicketStandby", null, SettingRule.Name,
             "A second one: then the first issues odd and this one even numbers; the same on every node."),
-        new("Ids:TicketsFrom", "1", SettingRule.Whole(1, 1L << 62),
-            "The first ticket; must exceed all issued tickets when a standby is added or removed."),
+        new("Ids:TicketsFrom", "1", SettingRule.Whole(1, 1L << 62), "The first ticket."),
         new("Ids:IncrementNodes", "0", SettingRule.Whole(0, 65_536),
             "n of the multi-master increment: the number of nodes that share the numbers, the same on every node; 0 disables it."),
         new("Ids:IncrementIndex", "0", SettingRule.Whole(0, 65_535), "The index of this node among the n, from 0; different on each."),
-        new("Ids:IncrementFrom", "1", SettingRule.Whole(1, 1L << 62), "The first number; must exceed all issued numbers when n changes."),
+        new("Ids:IncrementFrom", "1", SettingRule.Whole(1, 1L << 62), "The first number of the increment."),
     ];
 
     private static readonly string[] TicketSettings = ["Ids:TicketPrimary", "Ids:TicketStandby"];

@@ -85,7 +85,6 @@ internal sealed class DirectoryDrill
         TicketNodes = [SimNode.NameOf(0)],
         IncrementNodes = node.Topology.Members.Count + (_withNewStep.Contains(node.Self) ? 1 : 0),
         IncrementIndex = SimNode.IndexOf(node.Self),
-        IncrementFrom = _withNewStep.Contains(node.Self) ? 5_000 : 1,
         CounterBlock = 20,
         CeilingAhead = 400,
     };

@@ -71,6 +71,25 @@ public sealed class ForgottenStateTests(ITestOutputHelper output)
     });
 
     [Fact]
+    public Task A_new_n_and_a_new_standby_need_no_first_number() => ProcessCluster.RunAsync(output, WithN(3), async cluster =>
+    {
+        await TakeAsync(cluster.Nodes[0], Ticket);
+        foreach (NodeProcess node in cluster.Nodes.Append(cluster.Nodes[2]))
+            await TakeAsync(node, Increment);
+        foreach (NodeProcess node in cluster.Nodes)
+        {
+            await node.KillAsync();
+            node.Arguments = [.. node.Arguments.Select(one => one.Replace("IncrementNodes=3", "IncrementNodes=4")), "--Ids:TicketStandby=node-2"];
+            await node.RestartAsync();
+        }
+
+        foreach (NodeProcess node in cluster.Nodes)
+            (await TakeAsync(node, Increment)).ShouldBeInRange(60_000, 200_000);
+        await cluster.Nodes[0].KillAsync();
+        (await TakeAsync(cluster.Nodes[1], Ticket)).ShouldBeInRange(10_001, 50_000);
+    });
+
+    [Fact]
     public Task A_disk_that_is_reset_is_set_aside_and_refilled_each_time() => ProcessCluster.RunAsync(output, WithQuickReaping(), async cluster =>
     {
         NodeProcess node = cluster.Nodes[0];
@@ -168,6 +187,9 @@ public sealed class ForgottenStateTests(ITestOutputHelper output)
             (await LeaseAsync(client)).Error.ShouldNotBeNull().Detail.Contains("lost", StringComparison.Ordinal));
         (await cluster.RunToolAsync(0, "status")).ShouldContain("Partitions 0-7 may have lost writes");
     });
+
+    private static ClusterShape WithN(int n) =>
+        Shape with { Settings = [.. Shape.Settings.Select(one => one.Replace("IncrementNodes=5", $"IncrementNodes={n}"))] };
 
     private static ClusterShape WithQuickReaping() => Shape with
     {

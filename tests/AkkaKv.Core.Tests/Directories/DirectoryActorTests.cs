@@ -25,15 +25,11 @@ public sealed class DirectoryActorTests
 
     private static readonly DirectoryTable LaterMark = DirectoryTable.Empty with { Marks = [new(A, Directory, 2, 0, [new(1, 50)])] };
 
-    private readonly SingleActor _actor = new(A, ActorRole.Directories, new DirectoryActor(new(), Cluster, Directory, Ids, gateways: 1));
+    private SingleActor _actor;
     private int _answeredWrites;
     private bool _isDiskFull;
 
-    public DirectoryActorTests()
-    {
-        foreach (FactReadRequest read in _actor.SentOf<FactReadRequest>().ToArray())
-            _actor.Receive(new FactReadResponse(read.Ticket, read.Name == RecoveryActor.FactName ? BitConverter.GetBytes(Directory) : []));
-    }
+    public DirectoryActorTests() => _actor = Start(Ids, increment: null);
 
     private DirectoryTable Published => DirectoryCodec.DecodeTable(_actor.SentOf<DirectoryReport>().Last().Table)!;
 
@@ -134,6 +130,25 @@ public sealed class DirectoryActorTests
         Ceiling.ShouldBe(new(40, 40 + Ahead, null));
     }
 
+    [Theory]
+    [InlineData(3, "b c", true)]
+    [InlineData(2, "b", false)]
+    [InlineData(5, "b c", false)]
+    public void A_counter_with_a_new_n_continues_by_itself_if_it_knows_all_earlier_counters(long n, string claiming, bool continues)
+    {
+        _actor = Start(new() { IncrementNodes = 6 }, new CounterMark(n, Index: 0, Bound: 70));
+        HearBoth(DirectoryTable.Empty with
+        {
+            Claims = [.. claiming.Split(' ').Select(node => new CounterClaim(new(node), CounterKind.Increment, Directory, 0, 0, 501) { Retired = 400 })],
+        });
+        Hear(B, Published);
+
+        if (continues)
+            Ceiling.ShouldBe(new(400, 400 + (6 * Ahead), null));
+        else
+            (Ceiling.Ceiling, Ceiling.Obstacle!.Detail.Contains("set Ids:IncrementFrom", StringComparison.Ordinal)).ShouldBe((0, true));
+    }
+
     [Fact]
     public void An_assigned_worker_number_continues_after_the_ids_of_the_lost_directory()
     {
@@ -158,6 +173,22 @@ public sealed class DirectoryActorTests
         Receive(new ConfigurationResponse(Cluster with { Phase = TopologyPhase.WriteBothReadOld, Next = [Cluster.Members[0]], Gone = [B, C] }));
         _actor.SentOf<CopiesLost>().Single().Loss.Partitions.ShouldBe([0, 1, 2, 3]);
         _actor.SentOf<FloorsRaised>().Count().ShouldBe(2 * 4);
+    }
+
+    private static SingleActor Start(IdOptions ids, CounterMark? increment)
+    {
+        var actor = new SingleActor(A, ActorRole.Directories, new DirectoryActor(new(), Cluster, Directory, ids, gateways: 1));
+        foreach (FactReadRequest read in actor.SentOf<FactReadRequest>().ToArray())
+        {
+            actor.Receive(new FactReadResponse(read.Ticket, read.Name switch
+            {
+                RecoveryActor.FactName => BitConverter.GetBytes(Directory),
+                CounterOptions.IncrementFact when increment is not null => increment.Encode(),
+                _ => default,
+            }));
+        }
+
+        return actor;
     }
 
     private void HearBoth(DirectoryTable table)
