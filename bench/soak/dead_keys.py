@@ -35,6 +35,7 @@ SAMPLE_SECONDS = 30
 FAULT_SECONDS = 20
 WITNESSES = 500
 VALUE = "v" * 100
+LOADS = ["expire", "delete", "strong", "pages"]
 Reply = str | list["Reply"] | None
 
 
@@ -58,6 +59,18 @@ class Redis:
         began = time.perf_counter()
         self.run(command)
         return 1000 * (time.perf_counter() - began)
+
+
+def write_dying_keys(client: Redis, load: str) -> list[Reply]:
+    """Writes one pipeline of new keys, and returns the replies that are errors."""
+    keys = [f"session:{os.urandom(12).hex()}" for _ in range(PIPELINE)]
+    if load == "pages":
+        # One hash with these keys as its fields is large enough to be stored in pages.
+        replies = client.run(f"HSET {keys[0]} {' '.join(f'{key} {VALUE * 3}' for key in keys)}", f"EXPIRE {keys[0]} 2")
+        return [] if replies == [f":{PIPELINE}", ":1"] else replies
+    replies = client.run(*(f"SET {key} {VALUE}{'' if load == 'delete' else ' EX 2'}" for key in keys))
+    replies += client.run(*(f"DEL {key}" for key in keys if load == "delete"))
+    return [reply for reply in replies if reply not in ("+OK", ":1")]
 
 
 def request(node: nodes.Node, method: str, path: str) -> int:
@@ -98,13 +111,11 @@ class Run:
         client = Redis(node, 16 if load == "strong" else 0)
 
         def step() -> None:
-            keys = [f"session:{os.urandom(12).hex()}" for _ in range(PIPELINE)]
-            replies = client.run(*(f"SET {key} {VALUE}{'' if load == 'delete' else ' EX 2'}" for key in keys))
-            replies += client.run(*(f"DEL {key}" for key in keys if load == "delete"))
-            self.keys += PIPELINE
+            failures = write_dying_keys(client, load)
+            self.keys += 1 if load == "pages" else PIPELINE
             if time.monotonic() > self.changed_at + FAULT_SECONDS:
                 minute = (time.monotonic() - self.began) / 60
-                self.failures += {f"{load} at {minute:.1f} min: {reply}" for reply in replies if reply not in ("+OK", ":1")}
+                self.failures += {f"{load} at {minute:.1f} min: {reply}" for reply in failures}
 
         self.repeat(PIPELINE / rate, step)
 
@@ -189,7 +200,7 @@ def soak(options: argparse.Namespace, cluster: list[nodes.Node]) -> list[str]:
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("--load", nargs="+", choices=["expire", "delete", "strong"], default=["expire"])
+    parser.add_argument("--load", nargs="+", choices=LOADS, default=["expire"])
     parser.add_argument("--fault", choices=["down", "cut"])
     parser.add_argument("--minutes", type=float, default=30)
     parser.add_argument("--rate", type=float, default=2000, help="the most keys a second")

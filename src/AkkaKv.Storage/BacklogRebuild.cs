@@ -55,12 +55,17 @@ internal sealed class BacklogRebuild(StoreOptions options, SegmentTable segments
             : record.State;
         if (state.Presence is Presence.Deleted or Presence.Hidden && !StoreKey.IsOfSystem(record.Key))
             return (state, IsDead: true);
-        bool mayRead = _earlierBytes > _memoryBytesMax / 8 || indexBytes > _memoryBytesMax / 4 * 3;
+        bool mayRead = _earlierBytes > _memoryBytesMax / 8 || IsNearlyFull(indexBytes);
         bool isOpen = state.At(_expiredMillis).Presence is not (Presence.Plain or Presence.Structured);
         return (isOpen && mayRead && record.Bytes <= ReadBytesMax ? Read(at, record.Bytes) : null) ?? (state, IsDead: false);
     }
 
+    /// <summary>A page does not show whether its value is dead. So any page moves once the memory is nearly full.</summary>
+    public bool MovesPage(ReadOnlySpan<byte> key, long indexBytes) => IsNearlyFull(indexBytes) && !ObjectPatches.IsPatch(key);
+
     public void Dispose() => _decryptor?.Dispose();
+
+    private bool IsNearlyFull(long indexBytes) => indexBytes > _memoryBytesMax / 4 * 3;
 
     // The replica heals a record that cannot be read.
     private (IndexState State, bool IsDead)? Read(LogPosition at, int recordBytes)

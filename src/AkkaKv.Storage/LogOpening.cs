@@ -277,7 +277,9 @@ internal sealed class LogOpening : IDisposable
     private void Put(StoreSpace space, LogPosition at, in RecordView record)
     {
         ulong hash = StoreKey.HashOf(record.Key);
-        (IndexState, bool) known = space == StoreSpace.Objects ? _backlog!.Describe(at, record, _loader.IndexBytes) : default;
+        (IndexState, bool) known = space == StoreSpace.Objects
+            ? _backlog!.Describe(at, record, _loader.IndexBytes)
+            : (default, space == StoreSpace.Pages && _backlog!.MovesPage(record.Key, _loader.IndexBytes));
         _loader.Put(_loopOfHash(hash), space, record.Key, hash, at, record.Bytes, known);
     }
 

@@ -209,7 +209,8 @@ public sealed class LogStore : INodeStore
     {
         long bytes = _backlogs.Sum(static one => one.DiskBytes);
         string? fault = Array.Find(_backlogs, static one => one.Fault is not null)?.Fault;
-        return new BacklogStatus(_backlogs.Sum(static one => one.Count), bytes, fault) { BytesPerSecond = _growth.Measure(bytes) };
+        long keys = _log.Indexes.Sum(static index => index.BacklogKeys);
+        return new BacklogStatus(keys, bytes, fault) { BytesPerSecond = _growth.Measure(bytes) };
     }
 
     // The manifest lists the keys of all files: it is read before they are held, and no file gets a newer key before the next commit.

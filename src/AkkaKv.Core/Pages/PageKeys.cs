@@ -25,5 +25,6 @@ public static class PageKeys
 
     public static ulong NumberOf(StoreKey page) => BinaryPrimitives.ReadUInt64LittleEndian(page.Bytes.Span[^sizeof(ulong)..]);
 
-    internal static (ulong First, ulong Last) HashesOf(StoreKey key) => (key.Hash & ~OwnHashBits, key.Hash | OwnHashBits);
+    /// <summary>The range that has the hashes of all pages of a value.</summary>
+    public static (ulong First, ulong Last) HashesOf(StoreKey key) => (key.Hash & ~OwnHashBits, key.Hash | OwnHashBits);
 }

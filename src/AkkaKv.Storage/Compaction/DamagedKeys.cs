@@ -40,7 +40,7 @@ internal sealed class DamagedKeys(FileCheck check, int loops)
         }
 
         // The backlogs come last, because an entry that keeps its record moves only in their direction.
-        foreach (StoreSpace space in _hasBacklog ? (StoreSpace[])[StoreSpace.Objects, StoreSpace.Hints] : [])
+        foreach (StoreSpace space in _hasBacklog ? Enum.GetValues<StoreSpace>() : [])
         {
             ulong?[] next = [.. Enumerable.Repeat<ulong?>(0, loops)];
             while (Array.Exists(next, static hash => hash is not null))

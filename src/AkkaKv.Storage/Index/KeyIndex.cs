@@ -9,36 +9,17 @@ namespace AkkaKv.Storage.Index;
 /// beyond the key itself: 36 for the entry, 5.7 to 11.5 for slots, about 5 for the order, and 10 where keys expire.
 /// </summary>
 /// <remarks>
-/// Extendible hashing (Fagin et al. 1979) over the top 32 bits of the hash, in hash order: a bucket holds all keys of one
-/// range of hashes, and a full bucket is split into the two halves of its range. Therefore:
-/// 1. A partition, being a range of the hash's top bits, is scanned without visiting other keys.
-/// 2. The cursor of a scan is a hash: all keys before it were returned. Splits and removals during the scan do not matter.
-/// 3. Growth pauses the loop for the time of one bucket, whatever the number of keys.
-/// The top 8 bits choose a directory; each directory doubles independently. The bits below choose the bucket, which occupies
-/// several directory slots when its range is wider than one slot. Partitions of other loops are wide buckets without
-/// entries. Buckets are not merged: an empty one takes 64 bytes.
 /// Invariant: a key has an entry in memory or one in the <see cref="Backlog"/>, never both. Only the former has a number.
 /// </remarks>
 internal sealed class KeyIndex
 {
-    private const int Directories = 256;
-    private const int DirectoryBits = 8;
-
-    // 2^24 buckets hold more keys than an index may have. Beyond that depth a bucket grows instead of splitting: keys
-    // crafted to collide cost time for themselves, not memory for all.
-    private const int DepthMax = 24;
-
-    // Shared by all indexes for ranges that never held a key; nothing is added to it.
-    private static readonly KeyBucket[] Unused = [new KeyBucket(DirectoryBits)];
-
-    private readonly KeyBucket[][] _directories = new KeyBucket[Directories][];
     private readonly IndexEntries _entries = new();
+    private readonly KeyTable _table;
     private readonly FileUse _files;
     private readonly ulong _hashMask;
     private KeyOrder? _order;
     private long _count;
     private long _liveBytes;
-    private long _tableBytes;
 
     /// <param name="files">Counts the bytes of this index's records by file.</param>
     /// <param name="hashMask">The hash of a key must be its <see cref="StableHash"/> under this mask. Fewer bits make collisions.</param>
@@ -46,8 +27,7 @@ internal sealed class KeyIndex
     public KeyIndex(FileUse files, ulong hashMask = ulong.MaxValue, int partitions = 0)
     {
         _order = partitions == 0 ? null : new KeyOrder(_entries, partitions);
-        (_files, _hashMask) = (files, hashMask);
-        Array.Fill(_directories, Unused);
+        (_table, _files, _hashMask) = (new KeyTable(_entries), files, hashMask);
     }
 
     /// <summary>
@@ -62,8 +42,11 @@ internal sealed class KeyIndex
 
     public IndexClock Clock { get; init; } = new();
 
-    /// <summary>Set for objects, of which the dead ones wait. In any other index with a backlog, all entries wait.</summary>
+    /// <summary>Set for objects, of which the dead ones wait.</summary>
     public KeyCounts? Counts { get; init; }
+
+    /// <summary>Set for hints: with a backlog, each entry waits from its first write.</summary>
+    public bool AllWait { get; init; }
 
     public WaitingTimes Waiting { get; } = new();
 
@@ -73,7 +56,7 @@ internal sealed class KeyIndex
     public long LiveBytes => Volatile.Read(ref _liveBytes);
 
     /// <summary>The memory of the index: entries, buckets and keys.</summary>
-    public long Bytes => _entries.Bytes + Volatile.Read(ref _tableBytes) + (_order?.Bytes ?? 0) + BacklogBytes;
+    public long Bytes => _entries.Bytes + _table.Bytes + (_order?.Bytes ?? 0) + BacklogBytes;
 
     /// <summary>The part of <see cref="Bytes"/> that dead keys and free entries take.</summary>
     public long IdleBytes => (Counts is null ? 0 : WaitingBytes) + BacklogBytes + ((_entries.Count - _count) * IndexEntries.EntryBytes);
@@ -122,7 +105,9 @@ internal sealed class KeyIndex
     public IndexPart Query(string bucket, ulong firstHash, IndexQuery query) =>
         new IndexSearch(this, _entries, _order!, firstHash, query).Run(bucket);
 
-    public StoreKey KeyOf(int number) => StoreKey.OfStored(_entries.KeyOf(_entries[number]).ToArray());
+    public ReadOnlySpan<byte> KeyBytesOf(int number) => _entries.KeyOf(number);
+
+    public StoreKey KeyOf(int number) => StoreKey.OfStored(KeyBytesOf(number).ToArray());
 
     public (LogPosition At, int Bytes) RecordOf(int number) => (LogPosition.Unpack(_entries[number].Place), _entries[number].RecordBytes);
 
@@ -218,15 +203,22 @@ internal sealed class KeyIndex
         return true;
     }
 
-    /// <summary>Moves an entry that waits to the backlog. An object with pages stays, because its removal must free them.</summary>
+    /// <summary>Moves an entry that waits to the backlog.</summary>
     public void TrySpill(int number)
     {
         ReadOnlySpan<byte> key = _entries.KeyOf(number);
-        if (!Backlog!.Fits(key.Length) || (Counts is not null && StateOf(number) is not { IsKnown: true, PageBytes: 0 }))
+        if (!Backlog!.Fits(key.Length) || (Counts is not null && !StateOf(number).IsKnown))
             return;
         ulong hash = StoreKey.HashOf(key) & _hashMask;
         Backlog.Change(key, hash, before: null, WaitingOf(number));
         Release(number, hash);
+    }
+
+    /// <summary>Lets a page move to the backlog with the next pass.</summary>
+    public void LetWait(int number)
+    {
+        if (Waiting[number] == 0)
+            SetWaiting(number, IndexClock.Opening);
     }
 
     /// <summary>Adds the keys of the next part of a range; see <see cref="Core.Kernel.StoreScanRequest"/>.</summary>
@@ -261,6 +253,8 @@ internal sealed class KeyIndex
 
         return end < _entries.Count;
     }
+
+    public KeyBucket BucketOf(uint top) => _table.BucketOf(top);
 
     /// <summary>The first hash after the bucket that holds this one.</summary>
     public static long EndOf(KeyBucket bucket, long top) => (top | ((1L << (32 - bucket.Depth)) - 1)) + 1;
@@ -305,11 +299,8 @@ internal sealed class KeyIndex
         _order?.Remove(number, hash);
         ReadOnlySpan<byte> lastKey = _entries.LastKey(_entries[number].KeyBytes);
         int last = NumberOf(lastKey, StoreKey.HashOf(lastKey) & _hashMask);
-        KeyBucket bucket = BucketOf(TopOf(hash));
-        int before = bucket.Bytes;
-        bucket.Remove(_entries, number);
+        _table.Remove(number, TopOf(hash));
         _entries.Remove(number, last);
-        NoteTables(bucket.Bytes - before);
         Volatile.Write(ref _count, _count - 1);
     }
 
@@ -317,62 +308,14 @@ internal sealed class KeyIndex
     {
         RemoveFromBacklog(key, hash);
         uint top = TopOf(hash);
-        if (_directories[top >> (32 - DirectoryBits)] == Unused)
-            _directories[top >> (32 - DirectoryBits)] = [new KeyBucket(DirectoryBits)];
-        KeyBucket bucket = BucketOf(top);
-        while (bucket.IsFull && bucket.Depth < DepthMax)
-        {
-            Split(bucket, top);
-            bucket = BucketOf(top);
-        }
-
         int number = _entries.Add(key, top);
-        int before = bucket.Bytes;
-        bucket.Add(_entries, number);
-        NoteTables(bucket.Bytes - before);
+        _table.Add(number, top);
         Volatile.Write(ref _count, _count + 1);
         Counts?.Add(key, top, isDead: false, 1);
-        if (Counts is null && Backlog is not null)
+        if (AllWait && Backlog is not null)
             SetWaiting(number, Clock.Now);
         return number;
     }
-
-    private void Split(KeyBucket bucket, uint top)
-    {
-        ref KeyBucket[] directory = ref _directories[top >> (32 - DirectoryBits)];
-        int length = directory.Length;
-        if (length == 1 << (bucket.Depth - DirectoryBits))
-            directory = Doubled(directory);
-        var halves = new[] { new KeyBucket(bucket.Depth + 1), new KeyBucket(bucket.Depth + 1) };
-        for (int slot = 0; slot < bucket.SlotCount; slot++)
-        {
-            if (bucket.NumberAt(slot) is >= 0 and var number)
-                halves[(_entries[number].HashTop >> (31 - bucket.Depth)) & 1].Add(_entries, number);
-        }
-
-        int places = directory.Length >> (bucket.Depth - DirectoryBits);
-        int first = PlaceIn(directory, top) & -places;
-        directory.AsSpan(first, places / 2).Fill(halves[0]);
-        directory.AsSpan(first + (places / 2), places / 2).Fill(halves[1]);
-        NoteTables(halves[0].Bytes + halves[1].Bytes - bucket.Bytes + ((directory.Length - length) * sizeof(long)));
-    }
-
-    private static KeyBucket[] Doubled(KeyBucket[] directory)
-    {
-        var doubled = new KeyBucket[2 * directory.Length];
-        for (int i = 0; i < doubled.Length; i++)
-            doubled[i] = directory[i / 2];
-        return doubled;
-    }
-
-    public KeyBucket BucketOf(uint top)
-    {
-        KeyBucket[] directory = _directories[top >> (32 - DirectoryBits)];
-        return directory[PlaceIn(directory, top)];
-    }
-
-    // The bits below those that chose the directory, scaled to the directory's length.
-    private static int PlaceIn(KeyBucket[] directory, uint top) => (int)(((ulong)(top << DirectoryBits) * (uint)directory.Length) >> 32);
 
     private static uint TopOf(ulong hash) => (uint)(hash >> 32);
 
@@ -383,11 +326,5 @@ internal sealed class KeyIndex
         if (earlier != at.Segment)
             _files.Add(earlier, -before.Bytes);
         _files.Add(at.Segment, earlier == at.Segment ? recordBytes - before.Bytes : recordBytes);
-    }
-
-    private void NoteTables(int bytes)
-    {
-        if (bytes != 0)
-            Volatile.Write(ref _tableBytes, _tableBytes + bytes);
     }
 }

@@ -25,8 +25,8 @@ internal sealed class LoopIndex
         Cache = new ObjectCache(cacheBytesMax);
         Counts = new KeyCounts(Math.Max(1, partitions));
         _objects = new KeyIndex(Files, partitions: isOrdered ? partitions : 0) { Clock = Clock, Counts = Counts };
-        _hints = new KeyIndex(Files) { Clock = Clock };
-        _pages = new KeyIndex(Files);
+        _hints = new KeyIndex(Files) { Clock = Clock, AllWait = true };
+        _pages = new KeyIndex(Files) { Clock = Clock };
         Patches = new ObjectPatches(_objects, _pages);
     }
 
@@ -46,6 +46,9 @@ internal sealed class LoopIndex
 
     public IEnumerable<BacklogTable> Backlogs => _spillers.Select(static spiller => spiller.Backlog);
 
+    /// <summary>The dead keys and hints on the disk, without pages. Safe to read from any thread.</summary>
+    public long BacklogKeys => (_objects.Backlog?.Count ?? 0) + (_hints.Backlog?.Count ?? 0);
+
     public long Bytes => _objects.Bytes + _hints.Bytes + _pages.Bytes;
 
     /// <summary>The bytes of the newest records of objects and their pages.</summary>
@@ -57,11 +60,16 @@ internal sealed class LoopIndex
     /// <inheritdoc cref="KeyIndex.IdleBytes"/>
     public long IdleBytes => _objects.IdleBytes + _hints.IdleBytes + _pages.IdleBytes;
 
-    /// <summary>Lets dead keys and hints leave the memory. The index must still be empty.</summary>
+    /// <summary>Lets dead keys, their pages and hints leave the memory. The index must still be empty.</summary>
     /// <param name="memoryBytesMax">This loop's share of the store's memory.</param>
     public void UseBacklogs(IStoreDisk disk, int loop, BacklogOptions options, long memoryBytesMax)
     {
-        _spillers = [Of(_objects, "keys", memoryBytesMax / 8, Release), Of(_hints, "hints", memoryBytesMax / 64, static _ => true)];
+        _spillers =
+        [
+            Of(_objects, "keys", memoryBytesMax / 8, Release),
+            Of(_hints, "hints", memoryBytesMax / 64, static _ => true),
+            Of(_pages, "pages", memoryBytesMax / 64, static _ => true),
+        ];
 
         Spiller Of(KeyIndex index, string name, long bytesMax, Func<int, bool> release)
         {
@@ -72,14 +80,19 @@ internal sealed class LoopIndex
         bool Release(int number)
         {
             Cache.Replace(number, default);
+            if (_objects.StateOf(number).PageBytes > 0)
+                DeadPages.LetWait(_pages, _objects.KeyOf(number));
             return !Patches.Has(number);
         }
     }
 
     /// <summary>Takes a record that the opening has found.</summary>
-    public void Load(StoreSpace space, int number, bool isDead)
+    /// <param name="waits">An object is dead, or a page must leave the memory.</param>
+    public void Load(StoreSpace space, int number, bool waits)
     {
-        if (isDead)
+        if (waits && space == StoreSpace.Pages)
+            _pages.LetWait(number);
+        else if (waits)
             _objects.SetLife(number, new RecordLife(0, IsDead: true));
         if ((int)space < _spillers.Length)
             _spillers[(int)space].OnLoaded(number);

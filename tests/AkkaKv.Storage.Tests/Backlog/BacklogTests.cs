@@ -38,6 +38,46 @@ public sealed class BacklogTests
     }
 
     [Fact]
+    public void The_pages_of_dead_values_leave_the_memory_with_them_and_stay_readable()
+    {
+        var driver = new StoreDriver(new FakeDisk(), Small, loops: 1);
+        driver.StagePaged("live", pages: 10, isDead: false);
+        long before = IndexBytesAfter(0, 200);
+        IndexBytesAfter(200, 2_000).ShouldBeLessThan(before * 12 / 10);
+        driver.Store.Status.Backlog!.Keys.ShouldBe(2_000);
+        driver.Compact();
+        ShouldHoldPages(driver);
+
+        // In memory, these pages would take 1.8 MB.
+        var reopened = new StoreDriver(driver.Disk.Restart(Survival.All), Small, loops: 1);
+        reopened.Store.Status.IndexBytes.ShouldBeLessThan(1_300_000);
+        ShouldHoldPages(reopened);
+
+        long IndexBytesAfter(int first, int end)
+        {
+            for (int key = first; key < end; key++)
+            {
+                driver.StagePaged($"key-{key}", pages: 10);
+                if (key % 100 != 99)
+                    continue;
+                driver.Commit();
+                Array.ForEach([65, 5], seconds => KeysOnDiskAfter(driver, seconds));
+            }
+
+            driver.Answers.Values.Distinct().ShouldBe([StoreOutcome.Done]);
+            return driver.Store.Status.IndexBytes;
+        }
+
+        static void ShouldHoldPages(StoreDriver driver)
+        {
+            driver.Store.Status.PageKeys.ShouldBe(20_010);
+            driver.Page("live", 10).ShouldBe([10]);
+            for (int key = 0; key < 2_000; key += 7)
+                driver.Page($"key-{key}", 1 + (key % 10)).ShouldBe([(byte)(1 + (key % 10))]);
+        }
+    }
+
+    [Fact]
     public void A_key_leaves_the_memory_after_a_minute_and_keeps_its_age()
     {
         var driver = new StoreDriver(new FakeDisk(), Small, loops: 1);

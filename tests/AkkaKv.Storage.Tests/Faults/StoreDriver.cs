@@ -1,5 +1,6 @@
 using System.Text;
 using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Pages;
 using AkkaKv.Core.Replica;
 using AkkaKv.Core.Versions;
 
@@ -74,7 +75,22 @@ public sealed class StoreDriver : IDisposable
         return _ticket;
     }
 
-    /// <summary>Stages a removal and returns its ticket.</summary>
+    /// <summary>Stages a value with pages, which hold their numbers.</summary>
+    public void StagePaged(string key, int pages, bool isDead = true)
+    {
+        IStorePort port = _ports[LoopOf(Key(key).Hash)];
+        for (int page = 1; page <= pages; page++)
+            port.Submit(new StoreWriteRequest(PageKeys.Of(Key(key), (ulong)page), new[] { (byte)page }, ++_ticket, Asker, StoreSpace.Pages), Receive);
+        var life = new RecordLife(0, isDead) { State = new IndexState(Presence.Structured, Version: 77, 1) { PageBytes = 4096 } };
+        port.Submit(new StoreWriteRequest(Key(key), "head"u8.ToArray(), ++_ticket, Asker) { Life = life }, Receive);
+    }
+
+    public byte[] Page(string key, int page)
+    {
+        _ports[LoopOf(Key(key).Hash)].Submit(new StoreReadRequest(PageKeys.Of(Key(key), (ulong)page), 0, Asker, StoreSpace.Pages), Receive);
+        return _read!.Object.ToArray();
+    }
+
     /// <summary>Stages a set as a replica does.</summary>
     /// <param name="kept">The payload that the stored object has; empty for none.</param>
     public ulong Stage(string key, SiblingSet set, ReadOnlyMemory<byte> kept = default)
@@ -93,6 +109,7 @@ public sealed class StoreDriver : IDisposable
 
     public IStoreReader ReaderOf(string key) => _ports[LoopOf(Key(key).Hash)].Reader;
 
+    /// <summary>Stages a removal and returns its ticket.</summary>
     public ulong StageRemoval(string key, StoreSpace space = StoreSpace.Objects)
     {
         StoreKey storeKey = Key(key);
