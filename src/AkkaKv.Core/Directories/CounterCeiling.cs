@@ -73,14 +73,13 @@ internal sealed class CounterCeiling(CounterKind kind, CounterOptions? counter, 
     }
 
     // After a change of the step or index, the claims tell where to continue, but only if each of the earlier counters has one.
-    // A member without a claim may have counted in an earlier release, and a missing index outside the cluster.
+    // A missing one may be a member with an earlier release, or outside the cluster.
     private IdRefusal? UnknownCounters(DirectoryView view, DirectoryRecord record, CounterMark? used)
     {
         if (used is null || counter!.RefusalAfter(used) is not { } moved)
             return null;
-        bool knowsAll = ClaimsIn(record).Count() >= used.Step
-            && (kind == CounterKind.Tickets || view.Others.All(peer => record.Table.ClaimOf(peer.Node, kind) is not null));
-        return knowsAll ? null : moved;
+        int known = ClaimsIn(record).Count(claim => view.IsMember(claim.Node) ? claim.Retired > 0 : claim.Step == used.Step);
+        return known >= used.Step ? null : moved;
     }
 
     private static string OverlapWith(CounterClaim rival) => rival.Kind == CounterKind.Tickets
@@ -104,7 +103,8 @@ internal sealed class CounterCeiling(CounterKind kind, CounterOptions? counter, 
     private CounterClaim Continue(DirectoryView view, DirectoryRecord record, CounterClaim? own, CounterMark? used)
     {
         long inherited = own is null ? 0 : own.Directory == record.Own.Directory ? own.Inherited : own.Ceiling;
-        long retired = own is null ? 0 : Math.Max(own.Retired, own.Step == 0 || IsLike(own.Step, own.Index) ? 0 : inherited);
+        long retired = own is null ? 0 : own.Step == 0 || IsLike(own.Step, own.Index) ? own.Retired
+            : Math.Max(own.Retired, Math.Max(inherited, 1));
         IEnumerable<CounterClaim> ofFormerMembers = Overlapping(view, record).Where(claim => !view.IsMember(claim.Node));
         return new CounterClaim(view.Self, kind, record.Own.Directory, _step, _index, After(own?.Ceiling ?? 0, 1))
         {

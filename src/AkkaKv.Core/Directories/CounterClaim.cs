@@ -12,6 +12,7 @@ public sealed record CounterClaim(NodeId Node, CounterKind Kind, ulong Directory
     public long Inherited { get; init; }
 
     /// <summary>Below it the node may have issued numbers with another step or index, so all counters of the kind skip them.</summary>
+    /// <remarks>It is 0 only if the node has never had another step or index.</remarks>
     public long Retired { get; init; }
 
     public bool Overlaps(long step, long index) => Step != 0 && (Step != step || Index == index);

@@ -131,16 +131,15 @@ public sealed class DirectoryActorTests
     }
 
     [Theory]
-    [InlineData(3, "b c", true)]
-    [InlineData(2, "b", false)]
-    [InlineData(5, "b c", false)]
-    public void A_counter_with_a_new_n_continues_by_itself_if_it_knows_all_earlier_counters(long n, string claiming, bool continues)
+    [InlineData(3, 1, true)]
+    [InlineData(2, 0, true)]
+    [InlineData(3, 0, false)]
+    [InlineData(5, 1, false)]
+    public void A_counter_with_a_new_n_continues_by_itself_if_it_knows_all_earlier_counters(long n, long retiredByC, bool continues)
     {
         _actor = Start(new() { IncrementNodes = 6 }, new CounterMark(n, Index: 0, Bound: 70));
-        HearBoth(DirectoryTable.Empty with
-        {
-            Claims = [.. claiming.Split(' ').Select(node => new CounterClaim(new(node), CounterKind.Increment, Directory, 0, 0, 501) { Retired = 400 })],
-        });
+        var ofB = new CounterClaim(B, CounterKind.Increment, Directory, Step: 6, Index: 1, Ceiling: 501) { Retired = 400 };
+        HearBoth(DirectoryTable.Empty with { Claims = [ofB, ofB with { Node = C, Index = 2, Retired = retiredByC }] });
         Hear(B, Published);
 
         if (continues)
