@@ -216,8 +216,9 @@ public sealed class QuorumWrite(RequestPlan plan, WriteContent write, TimeSpan l
         return true;
     }
 
-    private void SendHint(IActorContext context, NodeId node, int rank, ulong slot, ReadOnlyMemory<byte> hint) =>
-        context.Send(_plan.HintsOf(node), new HintStoreRequest(_plan.Targets[rank], _plan.Key, hint, slot, context.Self).Under(_plan.Ring));
+    private void SendHint(IActorContext context, NodeId node, int rank, ulong slot, ReadOnlyMemory<byte> hint) => context.Send(
+        _plan.HintsOf(node),
+        new HintStoreRequest(_plan.Targets[rank], _plan.Key, hint, slot, context.Self).Under(_plan.Ring, _plan.Quorum.N));
 
     private bool IsHeadEnough(int rank) => ObjectHead.NeedsPages(_put!.Object)
         && (_answered || (!_plan.IsReachable(rank) && _tally.Quorum.IsReachedBy(_plan.ReachableRanks())));

@@ -136,7 +136,7 @@ internal sealed class WideWriteCoordinator(OrderedCall call, TimeSpan deadline) 
         if (!Plan.WriteQuorum.Needs(rank, _held) || !_fallbacks.TryTake(out NodeId node))
             return;
         var hint = new HintStoreRequest(Plan.Targets[rank], Plan.Key, _object, (ulong)rank, context.Self);
-        context.Send(Plan.HintsOf(node), hint.Under(Plan.Ring));
+        context.Send(Plan.HintsOf(node), hint.Under(Plan.Ring, Plan.Quorum.N));
     }
 
     /// <param name="response">Null when the write is committed, but fewer than W nodes have it.</param>

@@ -44,8 +44,7 @@ internal sealed class HintAddition(
         IsUnreadable = !record.Set.Seen.Join(added.Set.Seen).IsReadable;
         if (IsUnreadable)
             return record;
-        HintRecord kept = record.With(Store.Target, added, nowMillis);
-        kept = Store.IsForFurtherOwner ? kept.WithFurtherOwner(Store.Target) : kept;
+        HintRecord kept = record.With(Store.Target, added, nowMillis).WithLargerN(Store.Target, byte.CreateSaturating(Store.LargerN));
         IsNews = !ReferenceEquals(kept, record);
         return kept;
     }
@@ -72,7 +71,7 @@ internal sealed class HintDelivered(HintDelivery delivery, Action<IActorContext,
 
     // An object that was added during the delivery must still be sent. So must one whose target was marked meanwhile.
     public override HintRecord Apply(HintRecord record) =>
-        delivery.Sent!.Bundle.Includes(record.Bundle) && delivery.Sent.IsForFurtherOwner(Target) == record.IsForFurtherOwner(Target)
+        delivery.Sent!.Bundle.Includes(record.Bundle) && delivery.Sent.LargerNOf(Target) == record.LargerNOf(Target)
             ? record.Without(Target)
             : record;
 

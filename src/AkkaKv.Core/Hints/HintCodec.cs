@@ -8,7 +8,7 @@ namespace AkkaKv.Core.Hints;
 /// <remarks>
 /// Layout (varints are LEB128): format byte 1; number of targets; for each, by name, the length and UTF-8 of its name and
 /// the 8 bytes, little-endian, of its time in Unix milliseconds; the encoded sibling set to the end.
-/// A record with a further owner has format 2, in which each target ends with a byte: 1 for a further owner, or 0.
+/// A record with a further owner has format 2, in which each target ends with the byte of its <see cref="HintTarget.LargerN"/>.
 /// </remarks>
 public static class HintCodec
 {
@@ -36,7 +36,7 @@ public static class HintCodec
             writer.Text(target.Node.Name);
             writer.UInt64((ulong)target.KeptAtMillis);
             if (isMarked)
-                writer.Byte(target.IsFurtherOwner ? (byte)1 : (byte)0);
+                writer.Byte(target.LargerN);
         }
 
         writer.Bytes(record.Object.Span);
@@ -76,7 +76,7 @@ public static class HintCodec
     {
         foreach (HintTarget target in targets)
         {
-            if (target.IsFurtherOwner)
+            if (target.LargerN != 0)
                 return true;
         }
 
@@ -87,9 +87,9 @@ public static class HintCodec
     {
         ReadOnlyMemory<byte> name = reader.Block(NameBytesMax);
         long keptAtMillis = (long)reader.UInt64();
-        byte mark = format == MarkedFormat ? reader.Byte() : default;
+        byte largerN = format == MarkedFormat ? reader.Byte() : default;
         bool isText = StrictText.TryDecode(name.Span, out string? text);
-        target = new HintTarget(new NodeId(text ?? ""), keptAtMillis) { IsFurtherOwner = mark == 1 };
-        return !reader.Failed && mark <= 1 && isText && text!.Length is > 0 and <= 255;
+        target = new HintTarget(new NodeId(text ?? ""), keptAtMillis) { LargerN = largerN };
+        return !reader.Failed && isText && text!.Length is > 0 and <= 255;
     }
 }

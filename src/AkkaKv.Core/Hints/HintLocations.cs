@@ -1,5 +1,6 @@
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Membership;
+using AkkaKv.Core.Replica;
 using AkkaKv.Core.Ring;
 
 namespace AkkaKv.Core.Hints;
@@ -72,4 +73,7 @@ internal sealed class HintLocations(int partition, RingSnapshot ring)
 
     /// <summary>Whether the node owns the partition in one half of the ring.</summary>
     public bool IsOwner(NodeId node) => ring.OwnsInEitherHalf(node, partition);
+
+    /// <summary>The same by another N; false for 0.</summary>
+    public bool IsOwner(NodeId node, int n) => n > 0 && JointOwners.Of(ring, partition, Math.Min(n, ObjectBounds.OwnersMax)).Contains(node);
 }

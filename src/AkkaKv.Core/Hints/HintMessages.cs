@@ -22,13 +22,13 @@ public sealed record HintStoreRequest(NodeId Target, StoreKey Key, ReadOnlyMemor
     /// </summary>
     public bool IsHandedOver { get; init; }
 
-    /// <summary>As <see cref="HintTarget.IsFurtherOwner"/>.</summary>
-    public bool IsForFurtherOwner { get; init; }
+    /// <summary>As <see cref="HintTarget.LargerN"/>.</summary>
+    public int LargerN { get; init; }
 
-    /// <summary>This hint for an owner of a request. Only from format level 4 on can a record mark a further owner.</summary>
-    internal HintStoreRequest Under(RingSnapshot ring) =>
+    /// <summary>This hint for one of the N owners of a write. Only from format level 4 on can a record mark a further owner.</summary>
+    internal HintStoreRequest Under(RingSnapshot ring, int n) =>
         ring.Formats >= FormatLevel.PromptReaping && !ring.OwnsInEitherHalf(Target, ring.PartitionOf(Key))
-            ? this with { IsForFurtherOwner = true }
+            ? this with { LargerN = n }
             : this;
 }
 

@@ -10,10 +10,10 @@ namespace AkkaKv.Core.Hints;
 public readonly record struct HintTarget(NodeId Node, long KeptAtMillis)
 {
     /// <summary>
-    /// Only the larger N of a request or bucket makes the node an owner. The write may have counted this copy, so the node gets it
-    /// even without the key. A former owner does not.
+    /// The N of a request or bucket that makes the node an owner, which the cluster's N does not; else 0. The write may have counted
+    /// this copy, so the node gets it even without the key, as long as it is an owner by that N.
     /// </summary>
-    public bool IsFurtherOwner { get; init; }
+    public byte LargerN { get; init; }
 }
 
 /// <summary>
@@ -44,7 +44,7 @@ public sealed class HintRecord
 
     public bool IsFor(NodeId target) => PlaceOf(target) >= 0;
 
-    internal bool IsForFurtherOwner(NodeId target) => PlaceOf(target) is >= 0 and int place && _targets[place].IsFurtherOwner;
+    internal byte LargerNOf(NodeId target) => PlaceOf(target) is >= 0 and int place ? _targets[place].LargerN : default;
 
     /// <returns>Null when the record is not for the target.</returns>
     public long? KeptAtMillisOf(NodeId target) => PlaceOf(target) is >= 0 and int place ? _targets[place].KeptAtMillis : null;
@@ -69,10 +69,10 @@ public sealed class HintRecord
     }
 
     /// <summary>Marks one of its targets.</summary>
-    /// <returns>This record itself when the target has the mark already.</returns>
-    internal HintRecord WithFurtherOwner(NodeId target) => IsForFurtherOwner(target)
+    /// <returns>This record itself when the target has this N already, or a larger one.</returns>
+    internal HintRecord WithLargerN(NodeId target, byte n) => n <= LargerNOf(target)
         ? this
-        : new HintRecord(Array.ConvertAll(_targets, one => one.Node == target ? one with { IsFurtherOwner = true } : one), Bundle);
+        : new HintRecord(Array.ConvertAll(_targets, one => one.Node == target ? one with { LargerN = n } : one), Bundle);
 
     /// <returns>This record itself when it is not for the target; the empty one when that was the last target.</returns>
     public HintRecord Without(NodeId target)

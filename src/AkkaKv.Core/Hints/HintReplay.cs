@@ -225,14 +225,14 @@ internal sealed class HintReplay(HintOptions options, HintLedger ledger, HintTab
         new HintStoreRequest(delivery.Batch.Queue.Target, delivery.Mark.Entry.Key, record.Object, ticket, context.Self)
         {
             IsHandedOver = true,
-            IsForFurtherOwner = record.IsForFurtherOwner(delivery.Batch.Queue.Target),
+            LargerN = record.LargerNOf(delivery.Batch.Queue.Target),
         });
 
     private void Deliver(IActorContext context, NodeId node, HintDelivery delivery, HintRecord record, ulong ticket) => context.Send(
         new Address(node, ActorRole.Replica, context.Self.Number),
         new ReplicaMergeRequest(delivery.Mark.Entry.Key, record.Object, ticket, context.Self, _locations!.Epoch)
         {
-            IfHeld = !_locations.IsOwner(node) && !record.IsForFurtherOwner(node),
+            IfHeld = !_locations.IsOwner(node) && !_locations.IsOwner(node, record.LargerNOf(node)),
         });
 
     private void OnRemoved(IActorContext context, HintDelivery delivery, ReplicaOutcome outcome)

@@ -48,7 +48,7 @@ internal sealed class FurtherCopy(PartitionView view, Address order, StoreKey ke
     private void LeaveHint(IActorContext context)
     {
         var hint = new HintStoreRequest(owner, key, ObjectHead.WithoutEdit(bytes), 0, order);
-        context.Send(order with { Role = ActorRole.Hints }, hint.Under(view.Ring));
+        context.Send(order with { Role = ActorRole.Hints }, hint.Under(view.Ring, view.Gateway.Buckets[key.Bucket].N!.Value));
         context.Stop();
     }
 

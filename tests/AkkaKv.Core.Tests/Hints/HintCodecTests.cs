@@ -37,12 +37,11 @@ public sealed class HintCodecTests(ITestOutputHelper output)
         string set = Convert.ToHexStringLower(SiblingSetCodec.Encode(Set).Span);
         string Marked(string first) => "0202" + "066e6f64652d32" + "fbffffffffffffff" + first + "076e6f64652dc3a9" + "0068e5cf8b010000" + "00" + set;
 
-        HintCodec.TryDecode(Convert.FromHexString(Marked("01")), out HintRecord record).ShouldBeTrue();
-        record.Targets.ToArray().Select(target => target.IsFurtherOwner).ShouldBe([true, false]);
-        Convert.ToHexStringLower(HintCodec.Encode(record).Span).ShouldBe(Marked("01"));
+        HintCodec.TryDecode(Convert.FromHexString(Marked("04")), out HintRecord record).ShouldBeTrue();
+        record.Targets.ToArray().Select(target => (int)target.LargerN).ShouldBe([4, 0]);
+        Convert.ToHexStringLower(HintCodec.Encode(record).Span).ShouldBe(Marked("04"));
         HintCodec.Encode(record.Without(new NodeId("node-2"))).Span[0].ShouldBe(HintCodec.Format);
         HintCodec.TryDecode(Convert.FromHexString(Marked("00")), out _).ShouldBeFalse("a record without a mark has format 1");
-        HintCodec.TryDecode(Convert.FromHexString(Marked("02")), out _).ShouldBeFalse();
     }
 
     [Fact]

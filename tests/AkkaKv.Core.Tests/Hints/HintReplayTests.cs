@@ -77,6 +77,20 @@ public sealed class HintReplayTests
         others.SelectMany(node => hints.Backlogs(node)).ShouldBeEmpty();
     }
 
+    [Fact]
+    public void A_member_that_is_no_owner_by_the_N_of_the_write_any_more_gets_no_new_copy()
+    {
+        var hints = new HintWorld(Quick, nodes: 5);
+        StoreKey key = HintWorld.Key("k");
+        PreferenceList walk = hints.World.Ring.OwnersOf(hints.World.Ring.PartitionOf(key), 5);
+        hints.World.Ask(hints.HintsOf(walk[0], key), to =>
+            new HintStoreRequest(walk[4], key, SiblingSetCodec.Encode(HintWorld.Set(1)), 1, to) { LargerN = 4 });
+        hints.World.Advance(TimeSpan.FromMinutes(1));
+
+        (hints.Held(walk[4], key).Count, hints.Held(walk[1], key).Count).ShouldBe((0, 1), "no delete would reach that copy");
+        hints.Backlogs(walk[0]).ShouldBeEmpty();
+    }
+
     private static bool IsOwnedBy(HintWorld hints, string key, NodeId node)
     {
         RingSnapshot ring = RingSnapshot.Of(hints.World.TopologyOf(2, [1, 2, 3]) with { ReplicaCount = 1 });

@@ -72,7 +72,7 @@ internal sealed class MessageGenerator(ulong seed)
             g.Maybe(g.Quorum)) { ReplacedAll = g.Flip(), Results = g.Bytes(100) }, g.Random.NextUInt64(), g.Epoch()),
         g => new GatewayOfferRequest(g.Random.NextUInt64(), g.Reply()),
         g => new GatewayOfferResponse(g.Random.NextUInt64(), new TimeSpan(g.Random.Next(int.MaxValue))),
-        g => new HintStoreRequest(new NodeId(g.Name()), g.Key(), g.Bytes(3000), g.Random.NextUInt64(), g.Reply()) { IsHandedOver = g.Flip(), IsForFurtherOwner = g.Flip() },
+        g => new HintStoreRequest(new NodeId(g.Name()), g.Key(), g.Bytes(3000), g.Random.NextUInt64(), g.Reply()) { IsHandedOver = g.Flip(), LargerN = g.Random.Next(6) },
         g => new ReapCheckRequest(g.Random.NextUInt64(), [.. Enumerable.Range(0, g.Random.Next(9)).Select(_ => new DeadKey(g.Key(), g.Random.NextUInt64()))], g.Reply()),
         g => new ReapCheckResponse(g.Random.NextUInt64(), Sender, g.Random.NextUInt64(), [.. Enumerable.Range(0, g.Random.Next(9)).Select(_ => (ReapVerdict)g.Random.Next(5))]),
         g => new ReapForget(new DeadKey(g.Key(), g.Random.NextUInt64())),
