@@ -67,7 +67,7 @@ def write_dying_keys(client: Redis, load: str) -> list[Reply]:
     if load == "pages":
         # One hash with these keys as its fields is large enough to be stored in pages.
         replies = client.run(f"HSET {keys[0]} {' '.join(f'{key} {VALUE * 3}' for key in keys)}", f"EXPIRE {keys[0]} 2")
-        return [] if replies == [f":{PIPELINE}", ":1"] else replies
+        return [reply for reply in replies if reply not in (f":{PIPELINE}", ":1")]
     replies = client.run(*(f"SET {key} {VALUE}{'' if load == 'delete' else ' EX 2'}" for key in keys))
     replies += client.run(*(f"DEL {key}" for key in keys if load == "delete"))
     return [reply for reply in replies if reply not in ("+OK", ":1")]

@@ -24,7 +24,7 @@ public sealed record HintOptions
     /// </summary>
     public TimeSpan SpreadMax { get; init; } = TimeSpan.FromSeconds(10);
 
-    /// <summary>Keys that one partition delivers at a time, to all targets together.</summary>
+    /// <summary>The most keys that one partition delivers at a time, to all targets together.</summary>
     public int BatchKeysMax { get; init; } = 64;
 
     /// <summary>The hints of one target that a partition lists in memory; at least a batch. A scan finds the others.</summary>

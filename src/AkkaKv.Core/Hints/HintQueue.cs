@@ -33,6 +33,8 @@ internal sealed class HintQueue(NodeId target)
     /// <summary>Batches since the last delivery that succeeded.</summary>
     public int Failures { get; set; }
 
+    public HintWindow Window { get; set; }
+
     public bool IsIdle => Batch is null && Wake is null;
 
     /// <summary>The age of the oldest hint that waits or is under way.</summary>

@@ -151,6 +151,7 @@ internal sealed class HintReplay(HintOptions options, HintLedger ledger, HintTab
         queue.Failures = 0;
         if (queue.Batch is { } batch)
             Close(context, batch);
+        queue.Window = default;
     }
 
     private void Send(IActorContext context, HintQueue queue)
@@ -163,7 +164,7 @@ internal sealed class HintReplay(HintOptions options, HintLedger ledger, HintTab
         }
 
         var batch = new HintBatch(queue, _nextBatch++) { BegunAt = context.Now };
-        while (HasRoom() && queue.TryTake(out HintMark mark))
+        while (HasRoom() && (isFar || batch.Deliveries.Count < queue.Window.Keys) && queue.TryTake(out HintMark mark))
         {
             var delivery = new HintDelivery(batch, mark);
             batch.Deliveries.Add(delivery);
@@ -277,7 +278,7 @@ internal sealed class HintReplay(HintOptions options, HintLedger ledger, HintTab
             return;
         HintQueue queue = batch.Queue;
         context.CancelTimer(batch.Timer);
-        queue.Batch = null;
+        (queue.Batch, queue.Window) = (null, queue.Window.After(batch.Deliveries.Count, context.Now - batch.BegunAt));
         if (batch.HasProgress)
             queue.Failures = batch.IsPushedBack ? 1 : 0;
         else

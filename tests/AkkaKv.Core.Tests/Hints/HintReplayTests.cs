@@ -219,6 +219,32 @@ public sealed class HintReplayTests
     }
 
     [Fact]
+    public void Batches_begin_small_grow_while_the_target_is_quick_and_shrink_when_it_is_late()
+    {
+        var hints = new HintWorld(Quick with { BatchKeysMax = 64 }, partitions: 1);
+        hints.Cut();
+        for (int i = 0; i < 300; i++)
+            hints.Keep($"k{i}", HintWorld.Set(1));
+        hints.Mend();
+        TestStore target = hints.World.Stores[hints.Target];
+        target.Holds = true;
+
+        int[] lateMillis = [0, 0, 0, 600, 600, 300, 0];
+        lateMillis.Select(NextBatch).ToArray().ShouldBe([8, 16, 32, 64, 32, 16, 16]);
+
+        int NextBatch(int millis)
+        {
+            int before = hints.Merges(hints.Target);
+            for (int step = 0; step < 200 && hints.Merges(hints.Target) == before; step++)
+                hints.World.Advance(TimeSpan.FromMilliseconds(10));
+            hints.World.Advance(TimeSpan.FromMilliseconds(millis));
+            target.Release();
+            hints.World.Run();
+            return hints.Merges(hints.Target) - before;
+        }
+    }
+
+    [Fact]
     public void The_bytes_under_way_are_bounded_and_a_large_object_travels_alone()
     {
         var hints = new HintWorld(Quick with { BatchBytesMax = 100 }, partitions: 1);
