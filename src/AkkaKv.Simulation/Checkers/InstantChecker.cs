@@ -31,7 +31,7 @@ internal sealed class InstantChecker(SimWorld world, SettledCopy backup, long be
         string backupAt = $"a backup after {instant / 1e4:0.000} ms";
         foreach (ChainLink link in links.Where(link => link.AcknowledgedAt < instant))
         {
-            if (world.Excuses.Checks("plain writes before a backup", ExcuseOf(link.Key, link.Invoked)) && !linked.Contains(link))
+            if (world.Excuses.Checks("plain writes before a backup", ExcuseOf(link)) && !linked.Contains(link))
                 world.Fail(Closed, $"{backupAt} lacks {link}");
         }
 
@@ -57,6 +57,12 @@ internal sealed class InstantChecker(SimWorld world, SettledCopy backup, long be
                 && other.WriteOf(account) is { Resets: true } reset && (!reset.AddsNumber || statement.Contains(other.Number))),
             var times => times > 1,
         };
+
+    // A sloppy write may have counted a hint. Once that has expired, its only copy can be on the member that was left out.
+    private string? ExcuseOf(ChainLink link) =>
+        leftOut > 0 && world.Counted[(int)Counter.HintsExpired] > 0 && beganAt - link.Invoked > world.Shape.HintLifetime
+            ? Excuses.LostCopies
+            : ExcuseOf(link.Key, link.Invoked);
 
     private string? ExcuseOf(StoreKey key, long since) => leftOut + RunEvidence.CopiesLost(world, key, since, world.Now)
         >= world.Line.CopiesKept(w: null, ringEpoch: 0) ? Excuses.LostCopies : null;

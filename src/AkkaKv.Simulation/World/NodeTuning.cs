@@ -161,7 +161,7 @@ internal static class NodeTuning
         BytesMax = shape.HintBytesMax,
 
         // Where hints expire, only the disks hold a write.
-        Lifetime = shape is { LostDisksMax: 0, DeclaresLiving: false } ? new TimeSpan(shape.Grace * 3 / 4) : null,
+        Lifetime = shape is { LostDisksMax: 0, DeclaresLiving: false } ? new TimeSpan(shape.HintLifetime) : null,
         SpreadMax = TimeSpan.FromMilliseconds(300),
         BatchKeysMax = 3,
         BatchTimeout = TimeSpan.FromSeconds(1),

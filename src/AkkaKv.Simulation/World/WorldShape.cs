@@ -140,6 +140,9 @@ internal sealed record WorldShape
     /// <summary>Many keys die, and stores soon move them and their hints to tiny backlogs.</summary>
     public bool Churns { get; init; }
 
+    /// <summary>In the runs whose hints expire.</summary>
+    internal long HintLifetime => Grace * 3 / 4;
+
     /// <summary>The nodes remember the marks and ceilings of each other, as real ones always do.</summary>
     public bool ChecksDirectories { get; init; }
 
