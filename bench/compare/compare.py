@@ -6,6 +6,7 @@ import getpass
 import itertools
 import json
 import os
+import re
 import shutil
 import signal
 import socket
@@ -27,6 +28,10 @@ REPEAT_SECONDS = 300
 
 # The load generators of others, and how to get each.
 GENERATORS = {"redis-benchmark": "apt-get install redis-tools", "memtier_benchmark": "https://github.com/RedisLabs/memtier_benchmark"}
+
+REDIS_SOURCE = "micromamba create -p DIR -c conda-forge redis-server=8, and put DIR/bin first in PATH"
+# As in the generator's client of gRPC.
+ETCD_VALUE_BYTES_MAX = 32 << 10
 
 Data = collections.namedtuple("Data", "keys value_bytes")
 Workload = collections.namedtuple("Workload", "data distribution reads connections pipeline")
@@ -103,8 +108,9 @@ def start_akkakv(options, name, directory, settings=()):
 
 def start_redis(options, name, directory):
     port, mode = free_ports(3), name.removeprefix("redis-")
-    nodes, log = (1, []) if mode == "single" else (3, ["--appendonly", "yes", "--appendfsync", mode])
-    system = System("redis", [f"redis://127.0.0.1:{port}"], ["--w", str(min(2, nodes))], name)
+    sync = "everysec" if mode == "everysec" else "always"
+    nodes, log = (1, []) if mode == "single" else (3, ["--appendonly", "yes", "--appendfsync", sync])
+    system = System("redis", [f"redis://127.0.0.1:{port}"], ["--w", "2", "--wait-aof"] if mode == "waitaof" else ["--w", "1"], name)
     for node in range(nodes):
         os.makedirs(f"{directory}-{node}")
         replica = [] if node == 0 else ["--replicaof", "127.0.0.1", str(port)]
@@ -131,7 +137,7 @@ def start_memcached(options, name, directory):
 
 def start_etcd(options, name, directory):
     port = free_ports(6)
-    system = System(name, [f"http://127.0.0.1:{port + node}" for node in range(3)])
+    system = System(name, [f"http://127.0.0.1:{port + node}" for node in range(3)], ["--grpc"])
     cluster = ",".join(f"n{node}=http://127.0.0.1:{port + 3 + node}" for node in range(3))
     for node in range(3):
         client, peer = f"http://127.0.0.1:{port + node}", f"http://127.0.0.1:{port + 3 + node}"
@@ -146,11 +152,32 @@ def start_etcd(options, name, directory):
 SYSTEMS = {
     **{name: (start_akkakv, "dotnet", "see README.md") for name in ("akkakv", "akkakv-interval")},
     "akkakv-http": (lambda *_: [], "dotnet", "the nodes of akkakv serve it"),
-    **{f"redis-{mode}": (start_redis, "redis-server", "apt-get install redis-server") for mode in ("always", "everysec", "single")},
+    **{f"redis-{mode}": (start_redis, "redis-server", REDIS_SOURCE) for mode in ("waitaof", "always", "everysec", "single")},
     "garnet": (start_garnet, "garnet-server", "dotnet tool install --global garnet-server"),
     "memcached": (start_memcached, "memcached", "apt-get install memcached"),
     "etcd": (start_etcd, "etcd", "apt-get install etcd-server"),
 }
+
+
+def version_of(program):
+    printed = subprocess.check_output([program, "--version"], text=True)
+    return tuple(int(part) for part in re.search(r"(\d+)\.(\d+)\.(\d+)", printed).groups())
+
+
+def lack_of(name):
+    """Why a system cannot start; None when it can."""
+    _, program, source = SYSTEMS[name]
+    if not shutil.which(program):
+        return f"{program} is not installed ({source})"
+    if name == "redis-waitaof" and version_of(program) < (7, 2):
+        return f"{program} is older than 7.2, so it has no WAITAOF ({source})"
+    return None
+
+
+def versions_of(names):
+    """A sentence for a page of results."""
+    programs = sorted({SYSTEMS[name][1] for name in names} & {"redis-server", "etcd"})
+    return " ".join(f"{program} has version {'.'.join(map(str, version_of(program)))}." for program in programs)
 
 
 def run_load(options, system, reads, connections, seconds, warmup, preload, data=SMALL, flags=()):
@@ -214,6 +241,7 @@ def workloads_of(options):
 def measure_data(options, systems, data, workloads):
     """Returns the rounds by workload and system."""
     results = collections.defaultdict(lambda: collections.defaultdict(list))
+    systems = [system for system in systems if system.name != "etcd" or data.value_bytes <= ETCD_VALUE_BYTES_MAX]
     for system in systems:
         make_ready(options, system, data)
         if system.name in redis_benchmark.SYSTEMS and "redis-benchmark" in options.generators:
@@ -221,7 +249,7 @@ def measure_data(options, systems, data, workloads):
     options.deadline = time.monotonic() + REPEAT_SECONDS
     for workload, system in itertools.product(workloads * options.rounds, systems):
         # Durability does not change reads.
-        is_repetition = workload.reads == 1 and system.name in ("akkakv-interval", "redis-always", "redis-everysec")
+        is_repetition = workload.reads == 1 and system.name in ("akkakv-interval", "redis-waitaof", "redis-always", "redis-everysec")
         if is_repetition or (workload.pipeline > 1 and not system.takes_pipelines):
             continue
         results[workload][system.name].append(row := measure(options, system, workload))
@@ -265,9 +293,10 @@ def read_options():
     parser.add_argument("--data", help="keeps data and logs here instead of a temporary directory")
     options = parser.parse_args()
     for name in options.systems:
-        _, program, source = SYSTEMS.get(name) or parser.error(f"{name} is none of {', '.join(SYSTEMS)}")
-        if not shutil.which(program):
-            parser.error(f"{program} is not installed ({source}). Or leave {name} out with --systems")
+        if name not in SYSTEMS:
+            parser.error(f"{name} is none of {', '.join(SYSTEMS)}")
+        if lack := lack_of(name):
+            parser.error(f"{lack}. Or leave {name} out with --systems")
     for name in options.generators:
         source = GENERATORS.get(name) or parser.error(f"{name} is none of {', '.join(GENERATORS)}")
         if not shutil.which(name):
@@ -288,7 +317,7 @@ def main():
         results, measured = {}, [system for system in systems if system.name in options.systems]
         for values, workloads in itertools.groupby(workloads_of(options), lambda workload: workload.data):
             results |= measure_data(options, measured, values, list(workloads))
-            page = compare_page.write(options, results, sync_micros)
+            page = compare_page.write(options, results, sync_micros, versions_of(options.systems))
         print(page)
         if any(row["void"] for rounds in results.values() for rows in rounds.values() for row in rows):
             raise SystemExit("some measurements were void")

@@ -15,10 +15,11 @@ SYSTEMS = """\
 |---|---:|---|---|---|
 | akkakv, akkakv-http | 3 | RESP, HTTP | two nodes have synced it | two nodes |
 | akkakv-interval | 3 | RESP | two nodes have written it | |
-| redis-always | 3 | RESP, with WAIT 1 | the primary has synced it and a replica has received it | |
-| redis-everysec | 3 | RESP, with WAIT 1 | a replica has received it | |
+| redis-waitaof | 3 | RESP, with WAITAOF 1 1 | the primary and a replica have synced it | |
+| redis-always | 3 | RESP, without WAIT | the primary has synced it | |
+| redis-everysec | 3 | RESP, without WAIT | the primary has written it | |
 | redis-single, garnet, memcached | 1 | their own | it is in memory | one process |
-| etcd | 3 | its JSON gateway, which is slower than its gRPC | two nodes have synced it | a majority, linearizably |"""
+| etcd | 3 | gRPC | two nodes have synced it | a majority, linearizably |"""
 
 
 def title(workload):
@@ -84,7 +85,7 @@ def plot(results):
     yield "</svg>\n"
 
 
-def write(options, results, sync_micros):
+def write(options, results, sync_micros, versions):
     """Writes the page and its plot, and returns the page."""
     picture = pathlib.Path(options.page).with_suffix(".svg")
     picture.parent.mkdir(parents=True, exist_ok=True)
@@ -93,7 +94,7 @@ def write(options, results, sync_micros):
     lines = [
         "# AkkaKv beside other systems", "",
         f"`{' '.join(['bench/compare/run.sh sweep', *sys.argv[3:]])}` wrote this page on {datetime.date.today()}.",
-        f"The systems and the load generator share {os.cpu_count()} cores; a sync takes {sync_micros:.0f} µs.",
+        f"The systems and the load generator share {os.cpu_count()} cores; a sync takes {sync_micros:.0f} µs. {versions}",
         f"Figures are medians of {options.rounds} rounds of {options.seconds:g} s, measured in turns.",
         f"The load average at the end was {os.getloadavg()[0]:.1f}. The generators in the last columns send all their requests to one node.", "",
         SYSTEMS, "", f"![Operations a second]({picture.name})",

@@ -6,7 +6,6 @@ Loads have 50 connections and values of 100 bytes. A figure is the median of the
 import argparse
 import contextlib
 import dataclasses
-import shutil
 import statistics
 import subprocess
 import sys
@@ -55,13 +54,14 @@ BOTH = {"SET": SET, "GET": GET}
 PIPELINE, ZIPF = ("--pipeline=16",), ("--distribution=zipf",)
 YCSB = {"A": Load("resp", 0.5, ZIPF), "B": Load("resp", 0.95, ZIPF), "F": Load("resp", 0.5, (*ZIPF, "--read-before-write"))}
 TABLE = {
-    "set": [beside("SET", SET, "redis-always"), beside("SET, pipeline 16", Load("resp", 0, PIPELINE), "redis-always")],
+    "set": [beside(title, load, system) for system in ("redis-waitaof", "redis-always")
+            for title, load in (("SET", SET), ("SET, pipeline 16", Load("resp", 0, PIPELINE)))],
     "get": [beside("GET", GET, "redis-single"), beside("GET, pipeline 16", Load("resp", 1, PIPELINE), "redis-single")],
     "http": [beside("HTTP put", SET.on("http"), "etcd"), beside("HTTP get", GET.on("http"), "etcd")],
     "strong": [beside("strong put", SET.on("strong"), "etcd")],
     "commands": [Row(f"{name.upper()} ÷ SET", Load("resp", 0, (f"--write={name}",)), SET) for name in ("incr", "hset")],
     "memory": [beside(f"{name}, one node in memory", load.on("memory"), "redis-single") for name, load in BOTH.items()],
-    "ycsb": [beside(f"YCSB {name}", load, "redis-always") for name, load in YCSB.items()],
+    "ycsb": [beside(f"YCSB {name}", load, "redis-waitaof") for name, load in YCSB.items()],
     "bytes": [Row(f"bytes allocated for a {name}", load, figure="bytes") for name, load in BOTH.items()],
     "http-bytes": [Row(f"bytes allocated for a {name} by HTTP", load.on("http"), figure="bytes") for name, load in BOTH.items()],
     "latency": [
@@ -243,15 +243,16 @@ def main() -> None:
     parser.add_argument("--keys", type=int, default=10_000)
     options = parser.parse_args(namespace=argparse.Namespace(root=ROOT))
     rows = [row for part in options.parts for row in TABLE.get(part, [])]
-    for _, program, source in (compare.SYSTEMS[row.other.system] for row in rows if row.other and row.other.system not in OURS):
-        if not shutil.which(program):
-            parser.error(f"{program} is not installed ({source}). Or choose other --parts")
+    others = sorted({row.other.system for row in rows if row.other and row.other.system not in OURS})
+    for lack in filter(None, map(compare.lack_of, others)):
+        parser.error(f"{lack}. Or choose other --parts")
     with scratch_directory() as data:
         with contextlib.ExitStack() as stack:
             bench = Bench(options, data, stack)
             bench.run(options.parts)
         if rows:
             print(f"{options.rounds} rounds of {options.seconds:g} s; a sync takes {compare.fdatasync_micros(data):.0f} µs.")
+            print(compare.versions_of(others))
             print_head("", "this build", *(["base"] if options.base else []), "operations a second")
         for row in rows:
             bench.print(row)

@@ -1,5 +1,7 @@
 #!/usr/bin/env python3
-"""Measures a strong bucket and etcd in turns, each with three nodes and over HTTP, and prints tables. About six minutes.
+"""Measures a strong bucket and etcd in turns, each with three nodes, and prints tables. About six minutes.
+
+The load on keys uses HTTP for AkkaKv and gRPC for etcd. The single client of the locks and the faults uses etcd's JSON gateway.
 
     dotnet build AkkaKv.sln -c Release && python3 bench/compare/strong.py
 """

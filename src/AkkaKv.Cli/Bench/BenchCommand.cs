@@ -1,4 +1,5 @@
 using System.CommandLine;
+using AkkaKv.Cli.Bench.Targets;
 using AkkaKv.Cli.Output;
 using AkkaKv.Cli.Shell;
 using AkkaKv.Client.Options;
@@ -73,6 +74,8 @@ internal sealed class BenchCommand(Terminal terminal, ConnectionFlags connection
     };
     private readonly Option<bool> _noPreload = new("--no-preload") { Description = "Does not write the keys first." };
     private readonly Option<bool> _serializable = new("--serializable") { Description = "etcd: reads that may be stale." };
+    private readonly Option<bool> _grpc = new("--grpc") { Description = "etcd: gRPC in place of the JSON gateway." };
+    private readonly Option<bool> _waitAof = new("--wait-aof") { Description = "redis: WAITAOF in place of WAIT, which waits for syncs." };
     private readonly Option<int> _waitMillis = Number("--wait-millis", "redis: the timeout of WAIT.", Defaults.WaitMillis);
     private readonly Option<bool> _readBeforeWrite = new("--read-before-write") { Description = "Each write first reads its key." };
     private readonly Option<string?> _write = new("--write") { Description = "redis: the command of writes.", HelpName = "set|incr|hset" };
@@ -86,7 +89,7 @@ internal sealed class BenchCommand(Terminal terminal, ConnectionFlags connection
         Option[] all =
         [
             _target, _bucket, _connections, _pipeline, _rate, _threads, _duration, _operations, _warmup, _valueSize, _readShare, _keys,
-            _distribution, _theta, _r, _w, _seed, _noPreload, _serializable, _waitMillis, _readBeforeWrite, _write,
+            _distribution, _theta, _r, _w, _seed, _noPreload, _serializable, _grpc, _waitAof, _waitMillis, _readBeforeWrite, _write,
         ];
         foreach (var option in all)
             command.Options.Add(option);
@@ -126,6 +129,7 @@ internal sealed class BenchCommand(Terminal terminal, ConnectionFlags connection
             throw new UsageException($"--write {write} needs --target redis and --read-share 0, without --read-before-write");
         int? operations = OptionalCount(parse, _operations);
         (IReadOnlyList<Uri> endpoints, ClientSecurityOptions security) = ConnectionOf(parse, target);
+        CheckProtocol(parse, target, endpoints);
         return new BenchOptions
         {
             Target = target,
@@ -149,10 +153,24 @@ internal sealed class BenchCommand(Terminal terminal, ConnectionFlags connection
             Seed = parse.GetValue(_seed),
             Preload = !parse.GetValue(_noPreload),
             Serializable = parse.GetValue(_serializable),
+            UsesGrpc = parse.GetValue(_grpc),
+            WaitsForSyncs = parse.GetValue(_waitAof),
             WaitMillis = Within(parse, _waitMillis, 1, 60_000),
             ReadBeforeWrite = parse.GetValue(_readBeforeWrite),
             Write = write,
         };
+    }
+
+    private void CheckProtocol(ParseResult parse, string target, IReadOnlyList<Uri> endpoints)
+    {
+        if (parse.GetValue(_waitAof) && target != "redis")
+            throw new UsageException("--wait-aof needs --target redis");
+        if (parse.GetValue(_grpc) && (target != "etcd" || endpoints.Any(static url => url.Scheme != "http")
+            || parse.GetValue(_pipeline) > 1 || parse.GetValue(_valueSize) > GrpcCalls.ValueBytesMax))
+        {
+            throw new UsageException(
+                $"--grpc needs --target etcd without TLS, --pipeline 1, and a --value-size of at most {GrpcCalls.ValueBytesMax}");
+        }
     }
 
     private (IReadOnlyList<Uri> Endpoints, ClientSecurityOptions Security) ConnectionOf(ParseResult parse, string target)

@@ -9,6 +9,7 @@ internal sealed class BenchEngine(BenchOptions options)
 {
     private readonly IBenchTarget _target = options.Target switch
     {
+        "etcd" when options.UsesGrpc => new EtcdGrpcTarget(options),
         "etcd" => new EtcdTarget(options),
         "redis" => new RedisTarget(options),
         "memcached" => new MemcachedTarget(options),

@@ -58,6 +58,12 @@ internal sealed record BenchOptions
     /// <summary>etcd only: reads that may be stale, from the node's own state.</summary>
     public bool Serializable { get; init; }
 
+    /// <summary>etcd only: gRPC in place of the JSON gateway.</summary>
+    public bool UsesGrpc { get; init; }
+
+    /// <summary>redis only: WAITAOF in place of WAIT, so the primary and the replicas have synced a write.</summary>
+    public bool WaitsForSyncs { get; init; }
+
     /// <summary>redis only: the timeout of WAIT.</summary>
     public int WaitMillis { get; init; } = 1000;
 

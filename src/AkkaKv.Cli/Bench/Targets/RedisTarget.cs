@@ -7,7 +7,7 @@ namespace AkkaKv.Cli.Bench.Targets;
 
 /// <summary>
 /// Redis over RESP2. A write is SET and WAIT in one send, and counts when WAIT reports enough replicas: W − 1 of them,
-/// 1 by default. With <c>--w 1</c> it is SET alone.
+/// 1 by default. With <c>--w 1</c> it is SET alone. With <c>--wait-aof</c> WAITAOF takes the place of WAIT.
 /// </summary>
 internal sealed class RedisTarget(BenchOptions options) : IBenchTarget
 {
@@ -18,7 +18,7 @@ internal sealed class RedisTarget(BenchOptions options) : IBenchTarget
     public IBenchSession Open(Uri endpoint) => new Session(options);
 
     /// <summary>One WAIT covers all writes of a pipeline.</summary>
-    public IBenchSession? OpenLeading() => options.Pipeline > 1 ? new Session(options with { W = 1 }) : null;
+    public IBenchSession? OpenLeading() => options.Pipeline > 1 ? new Session(options with { W = 1, WaitsForSyncs = false }) : null;
 
     public void LogIn(Stream connection)
     {
@@ -47,16 +47,19 @@ internal sealed class RedisTarget(BenchOptions options) : IBenchTarget
         private readonly RequestTemplate _read;
         private readonly RequestTemplate _write;
         private readonly int _replicas;
+        private readonly bool _waitsForSyncs;
         private readonly char _success;
         private readonly byte[] _key = new byte[BenchKey.Length];
 
         public Session(BenchOptions options)
         {
-            _replicas = Math.Max(0, (options.W ?? 2) - 1);
+            (_replicas, _waitsForSyncs) = (Math.Max(0, (options.W ?? 2) - 1), options.WaitsForSyncs);
             byte[] value = BenchKey.Value(options.ValueBytes, options.Seed);
             string keyHead = $"${BenchKey.Length}\r\n";
             _read = new RequestTemplate($"*2\r\n$3\r\nGET\r\n{keyHead}", BenchKey.Length, "\r\n"u8.ToArray());
-            string wait = _replicas == 0 ? "" : $"*3\r\n$4\r\nWAIT\r\n{Bulk(_replicas)}{Bulk(options.WaitMillis)}";
+            string wait = _waitsForSyncs ? $"*4\r\n$7\r\nWAITAOF\r\n{Bulk(1)}{Bulk(_replicas)}{Bulk(options.WaitMillis)}"
+                : _replicas == 0 ? ""
+                : $"*3\r\n$4\r\nWAIT\r\n{Bulk(_replicas)}{Bulk(options.WaitMillis)}";
             (byte[] valueHead, byte[] end) = (Encoding.ASCII.GetBytes($"\r\n${value.Length}\r\n"), Encoding.ASCII.GetBytes("\r\n" + wait));
 
             // Each type has its own keys.
@@ -108,6 +111,8 @@ internal sealed class RedisTarget(BenchOptions options) : IBenchTarget
             int set = received.IndexOf("\r\n"u8);
             if (set < 0)
                 return default;
+            if (_waitsForSyncs)
+                return ReadSynced(received, at: set + 2);
             if (_replicas == 0)
                 return received[0] == _success ? new(Finding.Written, set + 2) : new(Finding.Failed, set + 2, "redis error");
             var rest = received[(set + 2)..];
@@ -120,6 +125,25 @@ internal sealed class RedisTarget(BenchOptions options) : IBenchTarget
             return replicas >= _replicas
                 ? new Verdict(Finding.Written, consumed)
                 : new Verdict(Finding.Failed, consumed, "too few replicas");
+        }
+
+        // WAITAOF replies with two numbers: 1 if the primary has synced, and the replicas that have.
+        private Verdict ReadSynced(ReadOnlySpan<byte> received, int at)
+        {
+            bool isReply = received[at..].StartsWith("*2\r\n"u8);
+            Span<int> numbers = stackalloc int[isReply ? 3 : 1];
+            foreach (ref int number in numbers)
+            {
+                int line = received[at..].IndexOf("\r\n"u8);
+                if (line < 0)
+                    return default;
+                isReply &= line > 0 && Utf8Parser.TryParse(received.Slice(at + 1, line - 1), out number, out _);
+                at += line + 2;
+            }
+
+            return !isReply || received[0] != _success ? new Verdict(Finding.Failed, at, "redis error")
+                : numbers[1] < 1 || numbers[2] < _replicas ? new Verdict(Finding.Failed, at, "too few syncs")
+                : new Verdict(Finding.Written, at);
         }
     }
 }

@@ -84,6 +84,23 @@ public sealed class TargetTests
         Text(new RedisTarget(Options("redis") with { Pipeline = 2 }).OpenLeading()!.Request(OperationKind.Write, 1)).ShouldNotContain("WAIT");
 
     [Fact]
+    public void With_WAITAOF_a_write_counts_when_the_primary_and_a_replica_have_synced_it()
+    {
+        var target = new RedisTarget(Options("redis") with { WaitsForSyncs = true, Pipeline = 2 });
+        var session = target.Open(Endpoint);
+        const string synced = "+OK\r\n*2\r\n:1\r\n:1\r\n";
+
+        Text(session.Request(OperationKind.Write, 1)).ShouldEndWith("*4\r\n$7\r\nWAITAOF\r\n$1\r\n1\r\n$1\r\n1\r\n$4\r\n1000\r\n");
+        Text(target.OpenLeading()!.Request(OperationKind.Write, 1)).ShouldNotContain("WAIT");
+        for (int cut = 0; cut < synced.Length; cut++)
+            session.Read(OperationKind.Write, Bytes(synced[..cut])).Finding.ShouldBe(Finding.Incomplete, $"cut at {cut}");
+        session.Read(OperationKind.Write, Bytes(synced)).ShouldBe(new Verdict(Finding.Written, synced.Length));
+        session.Read(OperationKind.Write, "+OK\r\n*2\r\n:1\r\n:0\r\n"u8).Error.ShouldBe("too few syncs");
+        session.Read(OperationKind.Write, "+OK\r\n*2\r\n:0\r\n:2\r\n"u8).Error.ShouldBe("too few syncs");
+        session.Read(OperationKind.Write, "+OK\r\n-ERR unknown\r\n"u8).ShouldBe(new Verdict(Finding.Failed, 19, "redis error"));
+    }
+
+    [Fact]
     public void Memcached_replies_are_told_apart()
     {
         var session = new MemcachedTarget(Options("memcached")).Open(Endpoint);
