@@ -3,19 +3,27 @@
 
 48 connections are spread over all nodes. Keys are drawn from 10,000, and values have 100 bytes. No WAIT is sent, so Redis acknowledges a
 write before a replica has it. Build the server first.
+
+A second table has the processor time of ten writes: as a pipeline, as MSET, and in MULTI. redis-benchmark cannot send MULTI with its
+commands, so this program is the client for all three.
 """
 
 import argparse
 import os
+import random
+import selectors
+import socket
 import statistics
 import subprocess
 import time
+from collections.abc import Callable
 from pathlib import Path
 
 import compare
 from servers import BUILT_SERVER, Cluster, Redis, print_head, print_row, scratch_directory
 
 CONNECTIONS = 48
+KEYS = 10_000
 VALUE = "x" * 100
 KEY = "key:__rand_int__"
 LIMITER = "local count = redis.call('incr', KEYS[1]) redis.call('pexpire', KEYS[1], 60000) return count"
@@ -29,6 +37,14 @@ WORKLOADS = {
     "mget": ["mget", *10 * [KEY]],
     "limiter": ["evalsha", LIMITER, "1", "limit:__rand_int__"],
     "enqueue": ["evalsha", ENQUEUE, "3", "id", "waiting", "events", VALUE],
+}
+
+# The commands that write some keys, and the replies to them.
+TEN_WRITES: dict[str, tuple[Callable[[list[str]], list[list[str]]], bytes]] = {
+    "pipeline": (lambda keys: [["set", key, VALUE] for key in keys], 10 * b"+OK\r\n"),
+    "mset": (lambda keys: [["mset", *(part for key in keys for part in (key, VALUE))]], b"+OK\r\n"),
+    "multi": (lambda keys: [["multi"], *(["set", key, VALUE] for key in keys), ["exec"]],
+              b"+OK\r\n" + 10 * b"+QUEUED\r\n" + b"*10\r\n" + 10 * b"+OK\r\n"),
 }
 
 
@@ -46,7 +62,7 @@ def measure(system: compare.System, command: list[str], requests: int) -> tuple[
     if command[0] == "evalsha":
         with Redis(ports[0]) as client:
             command = ["evalsha", client("script", "load", command[1]).decode(), *command[2:]]
-    each = ["redis-benchmark", "-q", "-r", "10000", "-n", str(requests // len(ports)), "-c", str(round(CONNECTIONS / len(ports)))]
+    each = ["redis-benchmark", "-q", "-r", str(KEYS), "-n", str(requests // len(ports)), "-c", str(round(CONNECTIONS / len(ports)))]
     spent, began = -sum(processor_seconds(one.pid) for one in system.processes), time.monotonic()
     loads = [subprocess.Popen([*each, "-p", str(port), *command], stdout=subprocess.DEVNULL) for port in ports]
     if {load.wait() for load in loads} != {0}:
@@ -64,6 +80,57 @@ def warm_up(system: compare.System, command: list[str], seconds: float) -> float
     return rate
 
 
+def encode(commands: list[list[str]]) -> bytes:
+    return "".join(f"*{len(parts)}\r\n" + "".join(f"${len(part)}\r\n{part}\r\n" for part in parts) for parts in commands).encode()
+
+
+def write_ten(ports: list[int], name: str, seconds: float) -> int:
+    """Each connection sends its next ten writes when it has the replies. Returns how often that has happened."""
+    commands, expected = TEN_WRITES[name]
+    requests = [encode(commands([f"key:{key:012}" for key in random.sample(range(KEYS), 10)])) for _ in range(4096)]
+    done, until = 0, time.monotonic() + seconds
+    received: dict[socket.socket, bytes] = {}
+    with selectors.DefaultSelector() as selector:
+        for number in range(CONNECTIONS):
+            connection = socket.create_connection(("127.0.0.1", ports[number % len(ports)]))
+            connection.sendall(random.choice(requests))
+            selector.register(connection, selectors.EVENT_READ, connection)
+            received[connection] = b""
+        while received:
+            for ready, _ in selector.select():
+                connection = ready.data
+                part = connection.recv(4096)
+                received[connection] += part
+                if not part or not expected.startswith(received[connection]):
+                    raise SystemExit(f"{name} has got the reply {received[connection]!r}")
+                if received[connection] != expected:
+                    continue
+                done, received[connection] = done + 1, b""
+                if time.monotonic() < until:
+                    connection.sendall(random.choice(requests))
+                else:
+                    selector.unregister(connection)
+                    connection.close()
+                    del received[connection]
+    return done
+
+
+def cost_of_ten(system: compare.System, name: str, seconds: float) -> float:
+    """The servers' microseconds of processor time for ten writes."""
+    spent = -sum(processor_seconds(one.pid) for one in system.processes)
+    done = write_ten(system.ports, name, seconds)
+    return 1e6 * (spent + sum(processor_seconds(one.pid) for one in system.processes)) / done
+
+
+def compare_ten_writes(system: compare.System, options: argparse.Namespace) -> None:
+    print_head("Ten writes", "µs of processor", "÷ pipeline")
+    for name in TEN_WRITES:
+        write_ten(system.ports, name, options.warm_up)
+    rounds = [{name: cost_of_ten(system, name, options.seconds) for name in TEN_WRITES} for _ in range(options.rounds)]
+    for name in TEN_WRITES:
+        print_row(name, statistics.median(one[name] for one in rounds), statistics.median(one[name] / one["pipeline"] for one in rounds))
+
+
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--server", default=BUILT_SERVER)
@@ -72,7 +139,7 @@ def main() -> None:
     parser.add_argument("--rounds", type=int, default=3)
     parser.add_argument("--seconds", type=float, default=3, help="of a round")
     parser.add_argument("--warm-up", type=float, default=30, help="seconds for each workload, while the nodes compile")
-    parser.add_argument("--workloads", nargs="+", choices=WORKLOADS, default=list(WORKLOADS))
+    parser.add_argument("--workloads", nargs="*", choices=WORKLOADS, default=list(WORKLOADS))
     options = parser.parse_args()
     with scratch_directory() as data:
         redis = compare.start_redis(options, "redis-always", f"{data}/redis")[0]
@@ -86,6 +153,7 @@ def main() -> None:
                     rounds = [[measure(one, command, size) for one, size in sizes] for _ in range(options.rounds)]
                     rows = [(ours, cost, theirs, ours / theirs) for (ours, cost), (theirs, _) in rounds]
                     print_row(name, *(statistics.median(column) for column in zip(*rows, strict=True)))
+                compare_ten_writes(cluster.resp, options)
         finally:
             redis.stop()
 
