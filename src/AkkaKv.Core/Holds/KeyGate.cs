@@ -57,31 +57,19 @@ internal sealed class KeyGate(HoldTable table, KeyRequest first)
         KeyHold? own = request.Step is { Id: var id } ? Renew(context, id) : null;
         switch (request.Step?.Verb)
         {
-            case null when !request.KeepsOrder: request.Submit(context); break;
-            case TransactionVerb.Hold when own is { Stage: HoldStage.Reading }: Read(context, request, own); break;
-            case TransactionVerb.Hold when _hold is null && _contention is null:
-            case TransactionVerb.Hold when IsFree && Waiting.Count == 0 && !Inspection.IsDue && Turn.IsIdle:
-                Start(context, request);
-                break;
-            case TransactionVerb.Hold: Drop(own); Enqueue(context, request); break;
+            case null: OnCommand(context, request); break;
+            case TransactionVerb.Hold: OnHold(context, request, own); break;
+            case TransactionVerb.Run: OnStepOfHolder(context, request, own); break;
+            case >= TransactionVerb.Confirm and <= TransactionVerb.Prepare: OnStepOfHolder(context, request, own); break;
+            case TransactionVerb.Apply or TransactionVerb.Discard: OnOutcome(context, request, own); break;
+            case TransactionVerb.Release: Release(context, request, own); break;
+            case TransactionVerb.Renew: request.Reply(context, TransactionReply.Empty); break;
+            case TransactionVerb.Fence: Fence(context, request); break;
             case TransactionVerb.Execute when own is not null: Access(context, request, own); break;
-            case null or TransactionVerb.Execute or TransactionVerb.Peek or TransactionVerb.Validate: Enqueue(context, request); break;
+            case TransactionVerb.Execute or TransactionVerb.Peek or TransactionVerb.Validate: Enqueue(context, request); break;
             case TransactionVerb.Await: Await(context, request, isWoken: own is not null); break;
             case TransactionVerb.Serve: _hold?.DefersWaiters = false; Turn.Begin(context, request); break;
-            case TransactionVerb.Renew: request.Reply(context, TransactionReply.Empty); break;
-            case TransactionVerb.Release: Release(context, request, own); break;
-            case TransactionVerb.Fence: Fence(context, request); break;
-            case TransactionVerb.Apply when own is not null && own.Decision == request.Step.Decision: Apply(context, request, own); break;
-            case TransactionVerb.Apply or TransactionVerb.Discard:
-                Access(context, request, _hold?.Decision == request.Step.Decision ? _hold : own);
-                break;
-            case var _ when request.Step.IsOnRecord: Access(context, request, ends: null); break;
-            case var _ when own is not { Stage: HoldStage.Open } || _postponed?.Step!.Id == own.Id:
-                request.Fail(context, TransactionErrors.Conflict);
-                break;
-            case TransactionVerb.Run: Run(context, request, own); break;
-            case var _ when own == _successor: _postponed = request; break;
-            default: Finish(context, request, own); break;
+            default: Access(context, request, ends: null); break; // A step of a decision record needs no hold.
         }
     }
 
@@ -160,6 +148,60 @@ internal sealed class KeyGate(HoldTable table, KeyRequest first)
         Turn.End(context);
     }
 
+    private void OnCommand(IActorContext context, KeyRequest request)
+    {
+        if (request.KeepsOrder)
+            Enqueue(context, request);
+        else
+            request.Submit(context);
+    }
+
+    // A woken client has its hold already, but no draft. Any other holder that asks again lets the waiting requests go first.
+    private void OnHold(IActorContext context, KeyRequest request, KeyHold? own)
+    {
+        if (own is { Stage: HoldStage.Reading })
+        {
+            Read(context, request, own);
+        }
+        else if (_hold is null && (_contention is null || (IsFree && Waiting.Count == 0 && !Inspection.IsDue && Turn.IsIdle)))
+        {
+            Start(context, request);
+        }
+        else
+        {
+            Drop(own);
+            Enqueue(context, request);
+        }
+    }
+
+    // A successor runs commands, but finishes only as the holder.
+    private void OnStepOfHolder(IActorContext context, KeyRequest request, KeyHold? own)
+    {
+        if (own is not { Stage: HoldStage.Open } || _postponed?.Step!.Id == own.Id)
+            request.Fail(context, TransactionErrors.Conflict);
+        else if (request.Step!.Verb == TransactionVerb.Run)
+            Run(context, request, own);
+        else if (own == _successor)
+            _postponed = request;
+        else
+            Finish(context, request, own);
+    }
+
+    // Only the holder's own application reuses its draft. The intent of the successor then follows at once, and shares that write.
+    private void OnOutcome(IActorContext context, KeyRequest request, KeyHold? own)
+    {
+        TransactionOperation step = request.Step!;
+        if (step.Verb != TransactionVerb.Apply || own is null || own.Decision != step.Decision)
+        {
+            Access(context, request, _hold?.Decision == step.Decision ? _hold : own);
+            return;
+        }
+
+        request.Submit(context, new ApplyAccess(this, request, own) { IsFollowed = _postponed is not null });
+        if (_successor is not null)
+            Drop(own);
+    }
+
     private void Enqueue(IActorContext context, KeyRequest request)
     {
         if (Waiting.Count < table.WaitingMax)
@@ -194,27 +236,25 @@ internal sealed class KeyGate(HoldTable table, KeyRequest first)
             Access(context, request, ends: null);
     }
 
-    private void Read(IActorContext context, KeyRequest request, KeyHold hold)
-    {
-        request.Submit(context, new ReadAccess(AccessRules.ModeOf(request.Step!), OnRead));
+    private void Read(IActorContext context, KeyRequest request, KeyHold hold) => request.Submit(
+        context, new ReadAccess(AccessRules.ModeOf(request.Step!), (then, result, found) => OnRead(then, request, hold, result, found)));
 
-        void OnRead(IActorContext then, KvResult<OperationResult>? result, HeldValue? found)
+    private void OnRead(IActorContext context, KeyRequest request, KeyHold hold, KvResult<OperationResult>? result, HeldValue? found)
+    {
+        if (found is null)
         {
-            if (found is null)
-            {
-                End(then, request, hold, result);
-            }
-            else if (_hold != hold || hold.Stage != HoldStage.Reading || !found.Intent.IsEmpty)
-            {
-                // An intent in the own copy may be old.
-                bool waits = _hold == hold && request.Step!.ReadsMajority;
-                End(then, request, hold, (KvResult<OperationResult>)(waits ? TransactionErrors.Unsettled : TransactionErrors.Conflict));
-            }
-            else
-            {
-                Open(then, request, hold, new KeyDraft(then, found));
-                Resume(then);
-            }
+            End(context, request, hold, result);
+        }
+        else if (_hold != hold || hold.Stage != HoldStage.Reading || !found.Intent.IsEmpty)
+        {
+            // An intent in the own copy may be old.
+            bool waits = _hold == hold && request.Step!.ReadsMajority;
+            End(context, request, hold, (KvResult<OperationResult>)(waits ? TransactionErrors.Unsettled : TransactionErrors.Conflict));
+        }
+        else
+        {
+            Open(context, request, hold, new KeyDraft(context, found));
+            Resume(context);
         }
     }
 
@@ -258,14 +298,6 @@ internal sealed class KeyGate(HoldTable table, KeyRequest first)
         hold.BecomeFinishing(step);
         KeyHold? ends = step.Verb is TransactionVerb.Prepare or TransactionVerb.Confirm ? null : hold;
         request.Submit(context, new FinishAccess(this, request, ends, draft, last.Value));
-    }
-
-    // The intent of the successor follows at once, and shares this write.
-    private void Apply(IActorContext context, KeyRequest request, KeyHold hold)
-    {
-        request.Submit(context, new ApplyAccess(this, request, hold) { IsFollowed = _postponed is not null });
-        if (_successor is not null)
-            Drop(hold);
     }
 
     // An intent that is in the queue comes before this read. Any other must fail, or else:

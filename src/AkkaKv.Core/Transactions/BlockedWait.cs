@@ -28,7 +28,7 @@ internal sealed class BlockedWait(TransactionId id, TransactionAttempt attempt, 
                 Keys = _targets,
                 HasOtherKeys = keys.Length > 1,
             };
-            calls.Send(context, one.Key, wait, attempt.Options, (then, _) =>
+            calls.Send(context, KeyCall.Of(one.Key, wait, attempt.Options), (then, _) =>
             {
                 if (--open == 0 && Ready is null)
                     answered?.Invoke(then);

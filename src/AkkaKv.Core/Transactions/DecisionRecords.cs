@@ -19,7 +19,7 @@ internal sealed class DecisionRecords(KeyCalls calls)
             return;
         }
 
-        Clear();
+        _free.Clear();
         ulong record = context.Random.NextUInt64();
         while (calls.PartitionOf(DecisionRecord.KeyOf(record)) != calls.PartitionOf(near))
             record++;
@@ -27,8 +27,19 @@ internal sealed class DecisionRecords(KeyCalls calls)
         calls.SendToRecord(context, open, (then, _, error) => taken(then, open.Decision, error));
     }
 
+    /// <param name="wideQuorum">Null for a majority.</param>
+    public void Write(IActorContext context, TransactionOperation step, int? wideQuorum, RecordAnswer done)
+    {
+        RequestOptions options = wideQuorum is null ? KeyCalls.Majority : KeyCalls.Majority with { W = wideQuorum };
+        calls.SendToRecord(context, step, options, (then, record, error) =>
+        {
+            // Only the owners of this record may be out of reach. The next attempt opens one among those of its own keys.
+            if (error is not null)
+                _free.Clear();
+            done(then, record, error?.Outcome == KvOutcome.NotAttempted ? TransactionErrors.Conflict : error);
+        });
+    }
+
     /// <summary>The transaction has committed, and all its intents are applied.</summary>
     public void Return(IActorContext context, DecisionId used) => _free.Push((used, context.Now));
-
-    public void Clear() => _free.Clear();
 }

@@ -1,5 +1,4 @@
 using AkkaKv.Api;
-using AkkaKv.Core.Coordination;
 using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Holds;
 using AkkaKv.Core.Kernel;
@@ -14,11 +13,17 @@ namespace AkkaKv.Core.Transactions;
 /// <summary>A step for an ordinary key or a register.</summary>
 /// <param name="Name">A client's name of the key.</param>
 internal readonly record struct KeyCall(
-    StoreKey Key, EntryKey Name, TransactionOperation Step, RequestOptions Options, Participant? To = null);
+    StoreKey Key, EntryKey Name, TransactionOperation Step, RequestOptions Options, Participant? To = null)
+{
+    public static KeyCall Of(StoreKey key, TransactionOperation step, RequestOptions options) =>
+        new(key, new EntryKey(key.Bucket, key.Name), step, options);
+
+    public static KeyCall Of(Participant to, TransactionOperation step, RequestOptions options) => new(to.Key, to.Name, step, options, to);
+}
 
 /// <param name="Receipt">That of a write to an ordinary key.</param>
-/// <param name="From">Lets the calls of all keys of a transaction share their <see cref="KeyAnswer"/>.</param>
-internal readonly record struct KeyCallEnded(KvResult<TransactionReply> Result, WriteReceipt? Receipt, Participant? From);
+internal readonly record struct KeyCallEnded(
+    KvResult<TransactionReply> Result, WriteReceipt? Receipt, Participant? From, TransactionVerb Verb);
 
 /// <summary>The pause before a step is repeated is over.</summary>
 internal sealed record RetryDue(Action<IActorContext> Step) : Message;
@@ -37,7 +42,7 @@ internal sealed class KeyCalls(GatewayOptions gateway, LoopPartitions partitions
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan TimeoutMin = TimeSpan.FromMilliseconds(1);
 
-    private readonly Dictionary<ulong, (KeyCall Call, KeyAnswer Ended, SentStep? Sent)> _open = [];
+    private readonly Dictionary<ulong, OpenCall> _open = [];
 
     // The tickets of the batched steps. Those that have ended leave at the next tick.
     private readonly Queue<ulong> _batched = new();
@@ -63,74 +68,47 @@ internal sealed class KeyCalls(GatewayOptions gateway, LoopPartitions partitions
     public static void RetryLater(IActorContext context, Action<IActorContext> step) => context.StartTimer(RetryPause, new RetryDue(step));
 
     /// <summary>Makes a call for each item, some at a time.</summary>
-    /// <param name="call">Returns false to skip the item. Otherwise it runs its last argument when its call has ended.</param>
-    public static void ForEach<T>(
-        IActorContext context, IReadOnlyList<T> items, Func<IActorContext, T, Action<IActorContext>, bool> call, Action<IActorContext> done)
-    {
-        int next = 0, open = 1;
-        Action<IActorContext>? ended = null;
-        ended = OnEnded;
-        ended(context);
-
-        void OnEnded(IActorContext then)
-        {
-            for (open--; open < WindowMax && next < items.Count; next++)
-                open += call(then, items[next], ended!) ? 1 : 0;
-            if (open == 0)
-                done(then);
-        }
-    }
+    /// <param name="callOf">Returns null to skip the item.</param>
+    /// <param name="done">Follows the last answer. Without any call it runs at once.</param>
+    public void SendAll<T>(
+        IActorContext context, IReadOnlyList<T> items, Func<T, KeyCall?> callOf, KeyAnswer ended, Action<IActorContext>? done = null) =>
+        new Batch<T>(this, items, callOf, ended, done).SendNext(context);
 
     public int PartitionOf(StoreKey key) => partitions.PartitionOf(key);
 
-    public void Send(IActorContext context, StoreKey key, TransactionOperation step, RequestOptions options, KeyAnswer ended) =>
-        Send(context, new KeyCall(key, new EntryKey(key.Bucket, key.Name), step, options), ended);
-
-    public void Send(IActorContext context, Participant to, TransactionOperation step, RequestOptions options, KeyAnswer ended) =>
-        Send(context, new KeyCall(to.Key, to.Name, step, options, to), ended);
-
-    /// <summary>A W that satisfies all written keys of a commit. Its record needs that too, because an absent one means abort.</summary>
-    /// <returns>Null when a majority suffices, and at a format level whose replies wait until the intents are applied.</returns>
-    public int? WideQuorumOf(Participant[] written, RequestOptions options)
+    public void Send(IActorContext context, in KeyCall call, KeyAnswer ended)
     {
-        (int? wide, int most, string? bucket) = (null, 0, null);
-        foreach (Participant one in Formats >= FormatLevel.ParallelCommits ? written : [])
-        {
-            if (one.Key.IsStrong || one.Name.Bucket == bucket)
-                continue;
-            bucket = one.Name.Bucket;
-            Quorum asked = RefusingQuorums.OfCommand(gateway.With(routes.Ring.Buckets), routes.Ring, bucket, options);
-            bool isEach = asked.Named.W == Quorums.Each;
-            if (isEach ? !routes.Ring.HasFarLinks : asked.W <= (asked.N / 2) + 1)
-                continue;
+        // Tickets start at random, so that no response to an earlier process counts.
+        _lastTicket = (_lastTicket == 0 ? context.Random.NextUInt64() >> 1 : _lastTicket) + 1;
 
-            // Beside a number, each counts as N.
-            most = Math.Max(most, asked.W);
-            wide = isEach && wide is null or Quorums.Each ? Quorums.Each : most;
-        }
-
-        return wide;
+        // Past this bound the gateway's own applies, which sheds the load.
+        SentStep? sent = _open.Count < gateway.RequestsMax ? Sender.TrySend(context, call, _lastTicket) : null;
+        _open.Add(_lastTicket, new OpenCall(call, ended) { Sent = sent });
+        if (sent is null)
+            SendToGateway(context, call, _lastTicket);
+        else
+            _batched.Enqueue(_lastTicket);
     }
 
     public void SendToRecord(IActorContext context, TransactionOperation step, RecordAnswer answer) =>
         SendToRecord(context, step, Majority, answer);
 
     public void SendToRecord(IActorContext context, TransactionOperation step, RequestOptions options, RecordAnswer answer) =>
-        Send(context, DecisionRecord.KeyOf(step.Decision.Record), step, options, (then, call) => answer(
+        Send(context, KeyCall.Of(DecisionRecord.KeyOf(step.Decision.Record), step, options), (then, call) => answer(
             then, call.Result.ValueOrDefault is { } reply ? DecisionRecord.Decode(reply.Results[0].Reply) : null, call.Result.Error));
 
     /// <summary>Sends a release or a renewal, whose loss costs only time.</summary>
     public void Tell(IActorContext context, StoreKey key, TransactionVerb verb, TransactionId id) =>
-        Send(context, key, new TransactionOperation(verb, id), Majority, static (_, _) => { });
+        Send(context, KeyCall.Of(key, new TransactionOperation(verb, id), Majority), static (_, _) => { });
 
     /// <inheritdoc cref="Tell(IActorContext, StoreKey, TransactionVerb, TransactionId)"/>
     public void Tell(IActorContext context, Participant to, TransactionVerb verb, TransactionId id) =>
-        Send(context, to, new TransactionOperation(verb, id), Majority, static (_, _) => { });
+        Send(context, KeyCall.Of(to, new TransactionOperation(verb, id), Majority), static (_, _) => { });
 
     public void OnResponse(IActorContext context, GatewayOperationResponse done)
     {
-        if (_open.Remove(done.Ticket, out var open))
-            open.Ended(context, new(done.Result.Error ?? Decode(open.Call.Step, done.Result.Value.Reply), done.Receipt, open.Call.To));
+        if (_open.Remove(done.Ticket, out OpenCall? open))
+            open.End(context, done.Result.Error ?? Decode(open.Call.Step, done.Result.Value.Reply), done.Receipt);
     }
 
     public void OnResponse(IActorContext context, StepsResponse response)
@@ -138,12 +116,12 @@ internal sealed class KeyCalls(GatewayOptions gateway, LoopPartitions partitions
         foreach (ref readonly StepDone done in response.Results.AsSpan())
         {
             // The step may have been given up, or sent again through the gateway.
-            if (!_open.TryGetValue(done.Ticket, out var open) || open.Sent is not { } sent)
+            if (!_open.TryGetValue(done.Ticket, out OpenCall? open) || open.Sent is not { } sent)
                 continue;
             if (done.Result is not { } result)
             {
                 TimeSpan left = sent.Deadline - context.Now > TimeoutMin ? sent.Deadline - context.Now : TimeoutMin;
-                _open[done.Ticket] = open with { Sent = null };
+                open.Sent = null;
                 SendToGateway(context, open.Call with { Options = open.Call.Options with { Timeout = left } }, done.Ticket);
                 continue;
             }
@@ -154,7 +132,7 @@ internal sealed class KeyCalls(GatewayOptions gateway, LoopPartitions partitions
             WriteReceipt? receipt = !open.Call.Options.WithoutContext && result.ValueOrDefault is { Change: not null } written
                 ? Sender.ReceiptOf(open.Call.Key, written)
                 : null;
-            open.Ended(context, new(result.Error ?? done.Reply ?? Decode(open.Call.Step, result.Value.Reply), receipt, open.Call.To));
+            open.End(context, result.Error ?? done.Reply ?? Decode(open.Call.Step, result.Value.Reply), receipt);
         }
     }
 
@@ -164,7 +142,7 @@ internal sealed class KeyCalls(GatewayOptions gateway, LoopPartitions partitions
         for (int left = _batched.Count; left > 0; left--)
         {
             ulong ticket = _batched.Dequeue();
-            if (!_open.TryGetValue(ticket, out var open) || open.Sent is not { } sent)
+            if (!_open.TryGetValue(ticket, out OpenCall? open) || open.Sent is not { } sent)
                 continue;
             if (!IsLost(sent, context.Now))
             {
@@ -175,7 +153,7 @@ internal sealed class KeyCalls(GatewayOptions gateway, LoopPartitions partitions
             _open.Remove(ticket);
             context.Count(Counter.QuorumFailures);
             NodeId primary = sent.Route?.Way.Owner ?? context.Self.Node;
-            open.Ended(context, new KeyCallEnded(OrderErrors.NotConfirmed(primary.Name), Receipt: null, open.Call.To));
+            open.End(context, OrderErrors.NotConfirmed(primary.Name), receipt: null);
         }
     }
 
@@ -190,20 +168,6 @@ internal sealed class KeyCalls(GatewayOptions gateway, LoopPartitions partitions
     // Even a response of this loop may be dropped: one that waits for woken clients passes the inbox of another.
     private bool IsLost(SentStep sent, TimeSpan now) =>
         sent.Route is { } route ? routes.Review(route, sent.At, sent.Deadline, now).IsLost : now > sent.Deadline + gateway.Timeout;
-
-    private void Send(IActorContext context, in KeyCall call, KeyAnswer ended)
-    {
-        // Tickets start at random, so that no response to an earlier process counts.
-        _lastTicket = (_lastTicket == 0 ? context.Random.NextUInt64() >> 1 : _lastTicket) + 1;
-
-        // Past this bound the gateway's own applies, which sheds the load.
-        SentStep? sent = _open.Count < gateway.RequestsMax ? Sender.TrySend(context, call, _lastTicket) : null;
-        _open.Add(_lastTicket, (call, ended, sent));
-        if (sent is null)
-            SendToGateway(context, call, _lastTicket);
-        else
-            _batched.Enqueue(_lastTicket);
-    }
 
     // No message within an event loop is dropped, so a call to its own gateway needs no timer.
     private void SendToGateway(IActorContext context, in KeyCall call, ulong ticket)
@@ -221,6 +185,46 @@ internal sealed class KeyCalls(GatewayOptions gateway, LoopPartitions partitions
             call.To?.IsAtPrimary = false;
         Address atRegister = own with { Number = (ulong)(PartitionOf(register) % gateway.Gateways) };
         context.Spawn(ActorRole.Request, new RegisterCall(request, atRegister, patience: 2 * (request.Options.Timeout ?? gateway.Timeout)));
+    }
+
+    private sealed class OpenCall(KeyCall call, KeyAnswer ended)
+    {
+        public KeyCall Call => call;
+
+        /// <summary>Null while the gateway has it.</summary>
+        public SentStep? Sent { get; set; }
+
+        public void End(IActorContext context, KvResult<TransactionReply> result, WriteReceipt? receipt) =>
+            ended(context, new KeyCallEnded(result, receipt, call.To, call.Step.Verb));
+    }
+
+    private sealed class Batch<T>(
+        KeyCalls calls, IReadOnlyList<T> items, Func<T, KeyCall?> callOf, KeyAnswer ended, Action<IActorContext>? done)
+    {
+        private KeyAnswer? _onEnded;
+        private int _next;
+        private int _open;
+
+        public void SendNext(IActorContext context)
+        {
+            while (_open < WindowMax && _next < items.Count)
+            {
+                if (callOf(items[_next++]) is not { } call)
+                    continue;
+                _open++;
+                calls.Send(context, call, _onEnded ??= OnEnded);
+            }
+
+            if (_open == 0)
+                done?.Invoke(context);
+        }
+
+        private void OnEnded(IActorContext context, KeyCallEnded call)
+        {
+            ended(context, call);
+            _open--;
+            SendNext(context);
+        }
     }
 
     /// <summary>The response of a register has no ticket, so each such call has an address of its own.</summary>

@@ -22,7 +22,7 @@ internal sealed class ReadyKeys(KeyCalls calls, IEnumerable<StoreKey> keys, Acti
         // A call with such a short timeout would look for another primary too soon.
         _deadline ??= context.StartTimer(WaiterTurn.Patience, new Overdue(this));
         var serve = new TransactionOperation(TransactionVerb.Serve, new(context.Self, context.Random.NextUInt64(), BeganTicks: 0));
-        calls.Send(context, key, serve, KeyCalls.Majority, (then, call) =>
+        calls.Send(context, KeyCall.Of(key, serve, KeyCalls.Majority), (then, call) =>
         {
             foreach (StoreKey target in call.Result.ValueOrDefault?.Targets ?? [])
                 _ready.Enqueue(target);

@@ -87,28 +87,19 @@ internal sealed class Settlements(KeyCalls calls)
     {
         TransactionOperation fence = StepOf(context, TransactionVerb.Fence, decision) with { Version = staged.Staged!.Holder };
         (int found, bool isMissing) = (0, false);
-        KeyCalls.ForEach(context, staged.Keys, Ask, then =>
+        calls.SendAll(context, staged.Keys, key => isMissing ? null : KeyCall.Of(key, fence, KeyCalls.Majority), OnFenced, OnAllFenced);
+
+        void OnAllFenced(IActorContext then)
         {
             if (found == staged.Keys.Count)
                 calls.SendToRecord(then, StepOf(then, TransactionVerb.DecideCommit, decision) with { Keys = staged.Keys }, decided);
             else if (!isMissing)
                 decided(then, record: null, TransactionErrors.Undecided());
-        });
-
-        bool Ask(IActorContext now, StoreKey key, Action<IActorContext> next)
-        {
-            if (isMissing)
-                return false;
-            calls.Send(now, key, fence, KeyCalls.Majority, (then, call) =>
-            {
-                OnFenced(then, call.Result.ValueOrDefault);
-                next(then);
-            });
-            return true;
         }
 
-        void OnFenced(IActorContext now, TransactionReply? reply)
+        void OnFenced(IActorContext now, KeyCallEnded call)
         {
+            TransactionReply? reply = call.Result.ValueOrDefault;
             found += reply?.Version == decision.Sequence ? 1 : 0;
             long emptied = (reply?.Generation ?? 0) - staged.Staged.Generation;
             if (isMissing || reply is not { Version: 0 } || !(emptied == 0 || (isSweep && emptied > 0)))
@@ -123,26 +114,20 @@ internal sealed class Settlements(KeyCalls calls)
     {
         RequestOptions options =
             found is { IsWide: true } ? KeyCalls.Majority with { W = calls.Routes.Ring.OwnersPerPartition } : KeyCalls.Majority;
-        bool areApplied = true;
-        KeyCalls.ForEach(context, found?.Keys ?? [], Apply, then =>
+        (bool areApplied, TransactionOperation apply) = (true, StepOf(context, TransactionVerb.Apply, last));
+        calls.SendAll(context, found?.Keys ?? [], key => KeyCall.Of(key, apply, options), OnApplied, OnAllApplied);
+
+        void OnApplied(IActorContext then, KeyCallEnded call) => areApplied &= call.Result.IsSuccess;
+
+        void OnAllApplied(IActorContext then)
         {
             if (areApplied)
                 Send(then, record, TransactionVerb.RemoveRecord, last, (_, _) => _running.Remove(record));
             else
                 _running.Remove(record);
-        });
-
-        bool Apply(IActorContext now, StoreKey key, Action<IActorContext> next)
-        {
-            calls.Send(now, key, StepOf(now, TransactionVerb.Apply, last), options, (then, call) =>
-            {
-                areApplied &= call.Result.IsSuccess;
-                next(then);
-            });
-            return true;
         }
     }
 
     private void Send(IActorContext context, StoreKey key, TransactionVerb verb, DecisionId decision, KeyAnswer ended) =>
-        calls.Send(context, key, StepOf(context, verb, decision), KeyCalls.Majority, ended);
+        calls.Send(context, KeyCall.Of(key, StepOf(context, verb, decision), KeyCalls.Majority), ended);
 }

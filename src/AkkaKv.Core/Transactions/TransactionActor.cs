@@ -84,7 +84,7 @@ internal sealed class TransactionActor(GatewayOptions gateway, LoopPartitions lo
     private void OnSettle(IActorContext context, SettleRequest read)
     {
         var barrier = new TransactionOperation(TransactionVerb.Execute, new TransactionId(context.Self, context.Random.NextUInt64(), 0));
-        _calls.Send(context, read.Key, barrier, KeyCalls.Majority, (then, call) =>
+        _calls.Send(context, KeyCall.Of(read.Key, barrier, KeyCalls.Majority), (then, call) =>
             then.Send(read.ReplyTo, new SettleResponse(call.Result.Error)));
     }
 

@@ -85,7 +85,7 @@ internal sealed class TransactionCoordinator(TransactionId id, TransactionAttemp
         if (_missing == 0)
             Respond(context, new TransactionResponse(Error: null));
         else
-            KeyCalls.ForEach(context, [.. _asked], Ask, static _ => { });
+            calls.SendAll(context, _asked.ToArray(), one => _stage == Stage.Ended ? null : CallOf(one), OnReply);
     }
 
     /// <summary>Between two requests: a key that it holds, or that it can hold at once.</summary>
@@ -121,7 +121,7 @@ internal sealed class TransactionCoordinator(TransactionId id, TransactionAttemp
         Invariant.Require(_asked is [{ IsRead: false }], "one round runs all steps of one key", _asked.Count);
         Participant only = _asked[0];
         var all = new TransactionOperation(TransactionVerb.Execute, id) { Commands = only.Commands };
-        calls.Send(context, only, all, attempt.Options, (then, call) =>
+        calls.Send(context, KeyCall.Of(only, all, attempt.Options), (then, call) =>
         {
             (only.Reply, only.Receipt) = (call.Result.ValueOrDefault, call.Receipt);
             only.NeedsRelease &= only.Reply is null;
@@ -246,10 +246,8 @@ internal sealed class TransactionCoordinator(TransactionId id, TransactionAttemp
         return null;
     }
 
-    private bool Ask(IActorContext context, Participant participant, Action<IActorContext>? next)
+    private KeyCall CallOf(Participant participant)
     {
-        if (_stage == Stage.Ended)
-            return false;
         TransactionVerb verb = attempt.IsOptimistic ? TransactionVerb.Peek
             : participant.IsRead ? TransactionVerb.Run : TransactionVerb.Hold;
         participant.NeedsRelease = !attempt.IsOptimistic;
@@ -259,20 +257,20 @@ internal sealed class TransactionCoordinator(TransactionId id, TransactionAttemp
             ReadsMajority = attempt.IsRepeated,
             IsWoken = _wait is not null,
         };
-        calls.Send(context, participant, step, attempt.Options, (then, call) =>
-        {
-            // The release at its end may have overtaken a hold that was sent again.
-            if (_stage != Stage.Ended)
-                OnReply(then, participant, call.Result);
-            else if (call.Result.IsSuccess && !attempt.IsOptimistic)
-                calls.Tell(then, participant, TransactionVerb.Release, id);
-            next?.Invoke(then);
-        });
-        return true;
+        return KeyCall.Of(participant, step, attempt.Options);
     }
 
-    private void OnReply(IActorContext context, Participant participant, KvResult<TransactionReply> result)
+    private void OnReply(IActorContext context, KeyCallEnded call)
     {
+        (Participant participant, KvResult<TransactionReply> result) = (call.From!, call.Result);
+        if (_stage == Stage.Ended)
+        {
+            // The release at its end may have overtaken a hold that was sent again.
+            if (result.IsSuccess && !attempt.IsOptimistic)
+                calls.Tell(context, participant, TransactionVerb.Release, id);
+            return;
+        }
+
         participant.Reply = result.ValueOrDefault;
         _replyBytes += participant.Reply?.Bytes ?? 0;
         _hasBlockedClients |= participant.Reply is { HasBlockedClients: true };
@@ -299,7 +297,7 @@ internal sealed class TransactionCoordinator(TransactionId id, TransactionAttemp
             return;
         (participant.IsWanted, participant.Reply) = (false, null);
         (_missing, _replyBytes) = (_missing + 1, _replyBytes - unseen.Bytes);
-        Ask(context, participant, next: null);
+        calls.Send(context, CallOf(participant), OnReply);
     }
 
     private ReadOnlyMemory<byte>[] TakeReplies()
