@@ -1,7 +1,6 @@
 using AkkaKv.Api;
 using AkkaKv.Core.Holds;
 using AkkaKv.Core.Kernel;
-using AkkaKv.Core.Operations;
 using AkkaKv.Core.Pages;
 using AkkaKv.Core.Registers;
 using AkkaKv.Core.Replica;
@@ -18,18 +17,16 @@ internal sealed class OrderedWrite
     private static readonly TimeSpan ReadPatience = TimeSpan.FromMilliseconds(10);
 
     private readonly WriteRequests _requests = new();
-    private readonly OperationBatch _reusedBatch = new();
+    private readonly WriteDraft _draft;
     private VotesCounted? _counted;
     private PartitionView _view = null!;
     private Election _election = null!;
     private Sequencer _sequencer = null!;
     private KeyQueue _queue = null!;
-    private SiblingSet _start = SiblingSet.Empty;
-    private OperationBatch? _batch;
-    private long _nowMillis;
-    private bool _isNewKey;
     private WriteStage _stage;
     private SentAccepts _accepts;
+
+    public OrderedWrite() => _draft = new WriteDraft(_requests);
 
     public VoteRound Round { get; } = new();
 
@@ -39,15 +36,10 @@ internal sealed class OrderedWrite
 
     private bool IsReading => _stage == WriteStage.Reading;
 
-    // The start follows all committed writes.
-    private bool IsCurrent => _isNewKey || OrderBallot.TermOf(_start.Ballot) == _election.Term;
-
     private bool MayAppear => _accepts.MayAppear && !IsRetired;
 
-    private bool NeedsSpace => SpaceRules.NeedsSpace(_queue.Key, _start, _batch!.Set);
-
     private bool MayUseReserve => Round is { Kind: VoteKind.Accept, Refusal: RegisterOutcome.DiskFull, UsesReserve: false }
-        && _view.Ring.Formats >= FormatLevel.ParallelCommits && !NeedsSpace;
+        && _view.Ring.Formats >= FormatLevel.ParallelCommits && !_draft.NeedsSpace;
 
     // The bucket was emptied. The operations come again, and then run in its new generation.
     private bool IsRetired => _view.Ring.Buckets.IsRetired(_queue.Key);
@@ -63,30 +55,28 @@ internal sealed class OrderedWrite
     /// <summary>Releases the values of a write that has ended.</summary>
     public void Clear()
     {
-        (_stage, _accepts, _start) = (WriteStage.Free, default, SiblingSet.Empty);
+        (_stage, _accepts) = (WriteStage.Free, default);
         _requests.All.Clear();
-        _reusedBatch.Clear();
+        _draft.Clear();
         Round.Clear();
     }
 
     public void Begin(IActorContext context)
     {
-        (_start, _batch, _isNewKey) = (SiblingSet.Empty, null, false);
+        _draft.Begin(_view, _election, _queue);
         if (_requests.First.Operation is { Overwrites: true } and not KeyAccess
             && _view.Acceptor.PeekReplaceable(context, _queue.Key, _election.Term, _view.Ring.Epoch) is { } replaced
             && TryWriteUnread(context, replaced))
             return;
-        if (_view.PeekOwnCopy(context, _requests.First, _election.Term) is not { } own)
+        if (!_draft.TryStartFromOwnCopy(context))
         {
             Open(context, VoteKind.Read, default).AskSelf(context);
             return;
         }
 
-        _start = own;
-        _isNewKey = own.Seen.IsEmpty && _requests.MayCreateKey && _view.Inherited.HasAllKeys(context, _election.Term);
         if (TryWriteUnread(context))
             return;
-        var vote = new OrderVoteResponse(Ticket: 0, RegisterOutcome.Granted, _election.Term) { Version = VersionHash.Of(own) };
+        var vote = new OrderVoteResponse(Ticket: 0, RegisterOutcome.Granted, _election.Term) { Version = VersionHash.Of(_draft.Start) };
         Open(context, VoteKind.Read, default).Count(context, _view.OwnRank, vote);
         AskOthers(context);
     }
@@ -165,9 +155,14 @@ internal sealed class OrderedWrite
     private void Learn(SiblingSet held, bool isOwn)
     {
         if (IsReading)
-            (_start, _batch) = (isOwn ? held : _start.Merge(held), null);
+        {
+            _draft.OnRead(held, isOwn);
+        }
         else if (_stage != WriteStage.Accepting)
-            (_start, _stage) = (Layers.WithUnorderedOf(_start, held), isOwn ? _stage : WriteStage.Outdated);
+        {
+            _draft.AddUnorderedOf(held);
+            _stage = isOwn ? _stage : WriteStage.Outdated;
+        }
     }
 
     private bool TryWriteUnread(IActorContext context, ulong? replaced = null)
@@ -179,17 +174,15 @@ internal sealed class OrderedWrite
             return true;
         }
 
-        if (!_requests.MayRunTwice || !(IsCurrent || _requests.First.Operation.Overwrites))
+        if (!_draft.MaySkipRead(context))
             return false;
-        if (!IsCurrent && !_view.Inherited.RulesOutIntent(context, _queue.Key, _election.Term))
-            return false;
-        if (!TryRun(context, IsCurrent))
+        if (!TryRun(context, _draft.IsCurrent))
             return true;
-        if (_batch!.IsChanged)
+        if (_draft.Result!.IsChanged)
             Accept(context, WriteStage.AcceptingUnread, replaced);
-        else if (!IsCurrent)
-            _batch = null;
-        return _batch is { IsChanged: true };
+        else if (!_draft.IsCurrent)
+            _draft.DropResult();
+        return _draft.Result is { IsChanged: true };
     }
 
     private void AskOthers(IActorContext context)
@@ -224,50 +217,48 @@ internal sealed class OrderedWrite
 
     private void OnRead(IActorContext context)
     {
-        if (_batch is null && !TryRun(context, isCurrent: true))
+        if (_draft.Result is null && !TryRun(context, isCurrent: true))
             return;
 
         // An owner that has not answered may have the write of a deposed primary. It loses only against a ballot of this term.
-        bool isFenced = Round.Granted == _view.All || OrderBallot.TermOf(_start.Ballot) == _election.Term
-            || (_start.Ballot == 0 && _requests.OnlyRead);
+        bool isFenced = Round.Granted == _view.All || _draft.HasBallotOfTerm || (_draft.Start.Ballot == 0 && _requests.OnlyRead);
 
         // A write may find its effect there, from recovery or from an attempt that missed W. Its reply still promises W copies.
         JointQuorum promised = _requests.PromiseCopies ? Quorum : _view.Owners.Majorities;
-        if (!_batch!.IsChanged && isFenced && Round.IsOn(promised, VersionHash.Of(_start)))
+        if (!_draft.Result!.IsChanged && isFenced && Round.IsOn(promised, VersionHash.Of(_draft.Start)))
             Complete(context);
-        else if (_batch.IsChanged || Round.IsComplete || context.Now - Round.AskedAt > ReadPatience)
+        else if (_draft.Result.IsChanged || Round.IsComplete || context.Now - Round.AskedAt > ReadPatience)
             Accept(context, WriteStage.Accepting);
     }
 
     private void OnAccepted(IActorContext context)
     {
         // A client has read the result and built on it. A second run would count twice.
-        if (_stage != WriteStage.Outdated || Layers.HasRemovedAfter(_start.Ballot, _batch!.Set, _start))
+        if (_stage != WriteStage.Outdated || Layers.HasRemovedAfter(_draft.Start.Ballot, _draft.Result!.Set, _draft.Start))
         {
-            _sequencer.Spread(context, Round, _batch!);
+            _sequencer.Spread(context, Round, _draft.Result!);
             Complete(context);
             return;
         }
 
-        if (!TryRun(context, IsCurrent))
+        if (!TryRun(context, _draft.IsCurrent))
             return;
-        if (_batch!.Results.Count == _requests.All.Count && (IsCurrent || _batch.IsChanged))
+        if (_draft.Result!.Results.Count == _requests.All.Count && (_draft.IsCurrent || _draft.Result.IsChanged))
             Accept(context, WriteStage.Accepting);
         else
             Fail(context, error: null);
     }
 
-    /// <param name="isCurrent">False when the start may lack committed writes, so that only an overwrite may follow it.</param>
     /// <returns>False when the write has ended.</returns>
     private bool TryRun(IActorContext context, bool isCurrent)
     {
-        if (_election.YieldsTo(context, OrderBallot.LatestOf(_start.Seen)))
+        if (_election.YieldsTo(context, OrderBallot.LatestOf(_draft.Start.Seen)))
         {
             Fail(context, error: null);
             return false;
         }
 
-        if (!_start.Seen.HasRoomFor(OrderBallot.Writer, VersionVector.WritersMax))
+        if (!_draft.Start.Seen.HasRoomFor(OrderBallot.Writer, VersionVector.WritersMax))
         {
             Fail(context, ReplicaErrors.TooManyWriters(context.Self.Node.Name, VersionVector.WritersOfWritesMax));
             return false;
@@ -275,23 +266,8 @@ internal sealed class OrderedWrite
 
         if (!TryDropLate(context))
             return false;
-        _nowMillis = IsReading ? context.ClusterNow.ToUnixTimeMilliseconds() : _nowMillis;
-        _batch = _reusedBatch.Begin(_view, _election, _start, _nowMillis, CommandOperation.ReadBytesMax);
-        if (!_start.IsPaged || !IsReading)
-            _batch.Run(context, _requests.All, isCurrent, takesAll: !IsReading);
-        else if (!TryRunWarm(context, isCurrent))
-            return false;
-        if (IsReading && _batch.IsFull)
-            _queue.TakeBack(_requests.All, _batch.Results.Count);
-        return true;
-    }
-
-    // At a cold page the operations return to their queue, and a new write runs them once the page is read.
-    private bool TryRunWarm(IActorContext context, bool isCurrent)
-    {
-        if (_queue.TryRunWarm(context, () => PageStore.Prepare(_batch!.Run(context, _requests.All, isCurrent, takesAll: false).Set)))
+        if (_draft.TryRun(context, isCurrent, isRepeated: !IsReading))
             return true;
-        _queue.TakeBack(_requests.All, kept: 0);
         _sequencer.End(context, _queue);
         return false;
     }
@@ -309,7 +285,7 @@ internal sealed class OrderedWrite
         if (late > 0 && IsReading)
         {
             _sequencer.DropLate(context, _requests.All);
-            _batch = null;
+            _draft.DropResult();
         }
 
         return true;
@@ -318,22 +294,22 @@ internal sealed class OrderedWrite
     /// <param name="replaced">The version of the own object, if it was not read.</param>
     private void Accept(IActorContext context, WriteStage stage, ulong? replaced = null)
     {
-        if (!_batch!.IsChanged)
-            _batch.WriteBack(context, _requests.All);
+        if (!_draft.Result!.IsChanged)
+            _draft.Result.WriteBack(context, _requests.All);
         if (!Quorum.CanBeReachedWithout(_view.Unreachable))
         {
             Fail(context, _election.IsHandingOver ? null : OrderErrors.NoMajority());
         }
-        else if (_view.Loop.Full.RefusalOf(context, _view, Quorum, _election.Term) is { } full && NeedsSpace)
+        else if (_view.Loop.Full.RefusalOf(context, _view, Quorum, _election.Term) is { } full && _draft.NeedsSpace)
         {
             RefuseForSpace(context, full);
         }
         else
         {
-            ReadOnlyMemory<byte> change = _batch.Lone.IsEmpty ? PageStore.Propose(context, _queue.Key, _start, _batch.Set) : _batch.Lone;
+            ReadOnlyMemory<byte> change = _draft.Propose(context);
             Enter(stage);
-            _accepts.Add(_batch.IsChanged);
-            Open(context, VoteKind.Accept, change, replaced ?? (_start.IsPaged ? 0 : VersionHash.Of(_start))).AskAll(context, _batch);
+            _accepts.Add(_draft.Result.IsChanged);
+            Open(context, VoteKind.Accept, change, replaced ?? _draft.StartVersion).AskAll(context, _draft.Result);
             if (Round.Overlaps)
                 _accepts.Overlap();
         }
@@ -393,7 +369,7 @@ internal sealed class OrderedWrite
 
     private void Complete(IActorContext context)
     {
-        _requests.Answer(context, _sequencer, _batch!);
+        _requests.Answer(context, _sequencer, _draft.Result!);
         _sequencer.End(context, _queue);
     }
 }
