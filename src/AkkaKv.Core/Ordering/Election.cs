@@ -43,6 +43,7 @@ internal sealed class Election(PartitionView view, Action<IActorContext> confirm
     private VoteTally _votes;
     private int _timeouts;
     private bool _isLastResort;
+    private TimeSpan _enteredAt;
     private TimeSpan _due;
     private TimeSpan _wonAt;
     private TimeSpan _confirmedAt;
@@ -324,8 +325,17 @@ internal sealed class Election(PartitionView view, Action<IActorContext> confirm
     }
 
     // The patience grows, so that slow disks and links elect a primary too.
-    private void Enter(IActorContext context, Stage stage, TimeSpan patience) => (_stage, _round, _votes, _due) =
-        (stage, view.NextRound(context), default, context.Now + ((patience + view.Ring.FarPatience) * (1 << _timeouts)));
+    private void Enter(IActorContext context, Stage stage, TimeSpan patience) => (_stage, _round, _votes, _enteredAt, _due) =
+        (stage, view.NextRound(context), default, context.Now, context.Now + ((patience + view.Ring.FarPatience) * (1 << _timeouts)));
+
+    // It shrinks only while half of it is twice the time that the votes have needed. Otherwise no term would last among slow owners:
+    // 1. A candidate wins, once its patience has grown.
+    // 2. It confirms its term with the first patience, gives up too soon, and resigns.
+    private void ShrinkPatience(TimeSpan needed)
+    {
+        for (TimeSpan patience = _due - _enteredAt; _timeouts > 0 && 4 * needed < patience; patience /= 2)
+            _timeouts--;
+    }
 
     private void End(IActorContext context, PrimaryAnswer answer, NodeId? primary = null)
     {
@@ -341,7 +351,8 @@ internal sealed class Election(PartitionView view, Action<IActorContext> confirm
             return;
         }
 
-        (_confirmedAt, _timeouts) = (context.Now, 0);
+        _confirmedAt = context.Now;
+        ShrinkPatience(needed: context.Now - _enteredAt);
         confirmed(context);
     }
 

@@ -38,21 +38,25 @@ internal sealed class TestPrograms
     public List<string> Start(NodeId node, string script)
     {
         List<string> result = [];
-        Attempt(isRepeated: false);
+        Attempt(node, script, isRepeated: false, OnEnded);
         _world.Run();
         return result;
 
-        void Attempt(bool isRepeated)
+        void OnEnded(string? text)
         {
-            TransactionAttempt attempt = AttemptOf(script) with { IsRepeated = isRepeated };
-            Run(node, attempt with { Program = new(Encoding.ASCII.GetBytes(script), attempt.Keys.Count == 1) }, script, (text, error) =>
-            {
-                if (error is { Outcome: KvOutcome.NotAttempted })
-                    Attempt(isRepeated: true);
-                else
-                    result.Add(error?.Outcome.ToString() ?? text);
-            });
+            if (text is null)
+                Attempt(node, script, isRepeated: true, OnEnded);
+            else
+                result.Add(text);
         }
+    }
+
+    /// <param name="ended">Gets null when the attempt has had no effect.</param>
+    public void Attempt(NodeId node, string script, bool isRepeated, Action<string?> ended)
+    {
+        TransactionAttempt attempt = AttemptOf(script) with { IsRepeated = isRepeated };
+        Run(node, attempt with { Program = new(Encoding.ASCII.GetBytes(script), attempt.Keys.Count == 1) }, script, (text, error) =>
+            ended(error is { Outcome: KvOutcome.NotAttempted } ? null : error?.Outcome.ToString() ?? text));
     }
 
     public string Finish(List<string> result)
@@ -108,7 +112,8 @@ internal sealed class TestPrograms
         _world.Enqueue(caller, new Address(node, ActorRole.Transactions, 0), request(caller));
     }
 
-    private void Serve(NodeId node) => Ask<NextProgramsResponse>(node, to => new NextProgramsRequest(to), next =>
+    /// <summary>A node that has restarted needs this again.</summary>
+    public void Serve(NodeId node) => Ask<NextProgramsResponse>(node, to => new NextProgramsRequest(to), next =>
     {
         Serve(node);
         foreach (ProgramRequest program in next.Programs)
