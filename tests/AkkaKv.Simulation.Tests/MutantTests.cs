@@ -44,7 +44,7 @@ public sealed class MutantTests(ITestOutputHelper output)
         ["reaps keys that an absent node still holds"] = 38,
         ["acknowledges what its full disk refused"] = 37,
         ["ordered: a new primary sets on its own copy"] = 481,
-        ["transfers: commits without a decision"] = 35,
+        ["transfers: commits without a decision"] = 3,
         ["ages the ids of updates by leaps of the time"] = 34,
         ["stays behind a forged heartbeat of itself"] = 32,
         ["reads one replica"] = 31,
@@ -97,8 +97,8 @@ public sealed class MutantTests(ITestOutputHelper output)
         ["uses an index although its data file has changed"] = 6,
         ["buckets: assumes that no client lowers W"] = 6,
         ["ordered: runs a command after its deadline"] = 6,
-        ["transfers: does not confirm the keys that it has only read"] = 5,
-        ["transfers: commits on the changes of an aborted predecessor"] = 5,
+        ["transfers: does not confirm the keys that it has only read"] = 37,
+        ["transfers: commits on the changes of an aborted predecessor"] = 4,
         ["commands: lets no owner contradict the first round of an MGET"] = 5,
         ["transfers: settles without recording the abort"] = 5,
         ["hands out a context without the write itself"] = 5,
@@ -109,7 +109,7 @@ public sealed class MutantTests(ITestOutputHelper output)
         ["pushes a structured element before the earlier one has arrived"] = 5,
         ["transfers: commits a staged transaction that lacks an intent"] = 5,
         ["transfers: aborts a staged transaction that has all its intents"] = 5,
-        ["transfers: replies before the commit of its predecessor"] = 5,
+        ["transfers: replies before the commit of its predecessor"] = 11,
         ["transfers: forgets its consent"] = 5,
     };
 
