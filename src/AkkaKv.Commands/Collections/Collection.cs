@@ -69,6 +69,20 @@ internal sealed class Collection(CollectionType type, ICollectionSource source)
     /// <inheritdoc cref="Sequence.Range"/>
     public IEnumerable<Member> Range(int start, int count, bool isReversed = false) => ByName.Range(start, count, isReversed);
 
+    /// <summary>Adds or replaces one member, as most commands do. A null removes it.</summary>
+    public Collection With(byte[] name, Item? item)
+    {
+        Item? read = Edits.TryGetValue(name, out MemberEdit? earlier) ? earlier.Read : source.Find(name);
+        Item? before = earlier is null ? read : earlier.Item;
+        return new Collection(type, source)
+        {
+            Edits = ReferenceEquals(item, read) ? Edits.Remove(name) : Edits.SetItem(name, new MemberEdit(name, read, item)),
+            Bytes = Bytes + Member.BytesOf(name, item) - Member.BytesOf(name, before),
+            Growth = Growth + (item is null ? 0 : 1) - (before is null ? 0 : 1),
+            IsWhole = IsWhole,
+        };
+    }
+
     /// <summary>Adds or replaces members. A null removes one.</summary>
     public Collection With(params IEnumerable<(byte[] Name, Item? Item)> changes)
     {

@@ -156,7 +156,7 @@ internal static class SortedSetCommands
             if ((options.Contains("gt") && score <= old) || (options.Contains("lt") && score >= old))
                 continue;
             counted += old is null || (options.Contains("ch") && score != old) ? 1 : 0;
-            (set, last) = (key.IsOrdered && score == old ? set : set.With((name, new Item([]) { Score = score })), score);
+            (set, last) = (key.IsOrdered && score == old ? set : set.With(name, new Item([]) { Score = score }), score);
         }
 
         if (set != read)

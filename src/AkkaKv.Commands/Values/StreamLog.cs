@@ -58,7 +58,9 @@ internal sealed class StreamLog
 
     public void Add(UInt128 id, byte[][] fields)
     {
-        Rows.Set(Entries + StreamRows.NameOf(id), Reply.Bulks(fields).Bytes.ToArray());
+        var row = new RespWriter(capacity: fields.Sum(static one => one.Length + 16));
+        row.Bulks(fields);
+        Rows.Set(Entries + StreamRows.NameOf(id), row.Written.ToArray());
         (LastId, Added) = (id, Added + 1);
     }
 

@@ -76,15 +76,16 @@ internal sealed class StreamRows(KeyState key)
 
     public void Set(string name, byte[] row)
     {
-        if (Find(name) is not { } present || !present.SequenceEqual(row))
-            (_members, _isChanged) = (_members.With((BytesOf(name), new Item(row))), true);
+        byte[] member = BytesOf(name);
+        if (_members[member] is not { } present || !present.Value.SequenceEqual(row))
+            (_members, _isChanged) = (_members.With(member, new Item(row)), true);
     }
 
     public bool Remove(string name)
     {
         if (Find(name) is null)
             return false;
-        (_members, _isChanged) = (_members.Without([BytesOf(name)]), true);
+        (_members, _isChanged) = (_members.With(BytesOf(name), item: null), true);
         return true;
     }
 

@@ -29,6 +29,13 @@ internal sealed class EntryNode
             Bytes += BytesOf(entry);
     }
 
+    /// <summary>A leaf whose sums follow from those of an earlier one, which spares a pass through its entries.</summary>
+    public EntryNode(VersionedValue[] entries, LeafSums sums)
+    {
+        (_entries, Count, _last) = (entries, entries.Length, entries is [.., var last] ? EntryName.Of(last) : default);
+        (Bytes, _digest) = (sums.Bytes, sums.Digest);
+    }
+
     public EntryNode(EntryNode[] children)
     {
         (_children, Height, _last, _isLastCut) = (children, children[0].Height + 1, children[^1]._last, children[^1]._isLastCut);
@@ -81,6 +88,8 @@ internal sealed class EntryNode
 
     /// <summary>The sum of the hashes of its entries, which does not depend on the shape of the tree.</summary>
     public ulong Digest => _digest ??= SumOfHashes();
+
+    public LeafSums Sums => new(Bytes, _digest);
 
     public ReadOnlySpan<DotBounds> Dots => _dots ??= BoundsOfDots();
 

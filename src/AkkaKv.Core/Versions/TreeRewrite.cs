@@ -46,30 +46,41 @@ internal ref struct TreeRewrite(IPageSource? source, ReadOnlySpan<RankRange> rem
         if (inside.IsEmpty && (_removed.IsEmpty || _removed[0].Start >= first + node.Count))
             output.Add(node);
         else if (node.Height == 0)
-            RewriteLeaf(node.Entries, first, inside, output);
+            RewriteLeaf(node, first, inside, output);
         else
             RewriteParent(node.Children, first, inside, output);
     }
 
-    private void RewriteLeaf(VersionedValue[] old, int first, scoped ReadOnlySpan<VersionedValue> inside, List<EntryNode> output)
+    // It copies the entries that stay without looking at them.
+    private void RewriteLeaf(EntryNode leaf, int first, scoped ReadOnlySpan<VersionedValue> inside, List<EntryNode> output)
     {
+        // Most entries of a large change are new, and its leaves are split, so their digest would be computed in vain.
+        (VersionedValue[] old, LeafSums sums) = (leaf.Entries, inside.Length > leaf.Count ? leaf.Sums with { Digest = null } : leaf.Sums);
         (var entries, int count, int at) = (new VersionedValue[old.Length + inside.Length], 0, 0);
         for (int next = 0; next <= inside.Length; next++)
         {
             int found = next == inside.Length ? ~old.Length : Array.BinarySearch(old, inside[next], VersionedValue.Order);
-            for (; at < (found < 0 ? ~found : found); at++)
+            for (int end = found < 0 ? ~found : found; at < end;)
             {
-                if (!IsRemoved(first + at))
-                    entries[count++] = old[at];
+                if (IsRemoved(first + at))
+                {
+                    sums = sums.Without(old[at++]);
+                    continue;
+                }
+
+                int kept = (_removed.IsEmpty ? end : Math.Min(end, _removed[0].Start - first)) - at;
+                Array.Copy(old, at, entries, count, kept);
+                (at, count) = (at + kept, count + kept);
             }
 
-            at += found < 0 ? 0 : 1;
+            if (found >= 0)
+                sums = sums.Without(old[at++]);
             if (next < inside.Length)
-                entries[count++] = inside[next];
+                sums = sums.With(entries[count++] = inside[next]);
         }
 
         _leaves++;
-        AddLeaves(count == entries.Length ? entries : entries[..count], output);
+        AddLeaves(new EntryNode(count == entries.Length ? entries : entries[..count], sums), output);
     }
 
     private void RewriteParent(EntryNode[] old, int first, scoped ReadOnlySpan<VersionedValue> inside, List<EntryNode> output)
@@ -111,16 +122,16 @@ internal ref struct TreeRewrite(IPageSource? source, ReadOnlySpan<RankRange> rem
         if (left.Height > 0)
             AddParents([.. left.Children, .. right.Children], joined);
         else if (Math.Max(left.Bytes, right.Bytes) <= _shape.LeafBytesMax)
-            AddLeaves([.. left.Entries, .. right.Entries], joined);
+            AddLeaves(new EntryNode([.. left.Entries, .. right.Entries]), joined);
         else
             return;
         nodes.RemoveRange(at, 2);
         nodes.InsertRange(at, joined);
     }
 
-    private readonly void AddLeaves(VersionedValue[] entries, List<EntryNode> output)
+    private readonly void AddLeaves(EntryNode whole, List<EntryNode> output)
     {
-        var whole = new EntryNode(entries);
+        VersionedValue[] entries = whole.Entries;
         long leaves = (CostOf(whole) + _shape.LeafBytesMax - 1) / _shape.LeafBytesMax;
         for (int start = 0, end; start < entries.Length; start = end)
         {
