@@ -24,6 +24,9 @@ internal record struct PipelinedCommand(byte[] Key, byte[][] Parts)
 /// <summary>Runs commands of Redis and memcached at the primary of their key.</summary>
 internal interface ICommandStore
 {
+    /// <summary>True while this node records the events of its writes for a watcher.</summary>
+    bool IsWatched { get; }
+
     /// <summary>False for a bucket with its own N, and until the members are upgraded.</summary>
     bool Orders(string bucket, RequestOptions options);
 
@@ -69,6 +72,9 @@ internal interface ICommandStore
 
     /// <summary>Lets other nodes send their transactions to this one, until it stops. It is called once.</summary>
     void Serve(ProgramRunner run);
+
+    /// <summary>Lets the primaries of this node run scripts on one key. A node inside a program never does. It is called once.</summary>
+    void ServeKeyScripts(KeyScriptRunner run);
 }
 
 /// <summary>The peers of a node in this process. The node's public type would make its users reference this assembly.</summary>

@@ -20,6 +20,9 @@ internal sealed class RedisException(string message) : Exception(message)
     /// <summary>The command has changed nothing. It runs again, in a transaction that does not share its commit.</summary>
     public static RedisException NeedsPieces => Of(TransactionErrors.NeedsPieces);
 
+    /// <summary>Ends a script that runs as one operation. Its client never sees this error.</summary>
+    public static RedisException NeedsTransaction => Refused("the script needs a transaction");
+
     /// <summary>The reason for which the store has refused a request without any effect; null for all other errors.</summary>
     public KvErrorCode? Refusal { get; private init; }
 

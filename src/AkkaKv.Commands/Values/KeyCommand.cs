@@ -26,7 +26,7 @@ internal sealed record KeyCommand(string Name, int Arity, Func<KeyState, Request
         FieldExpiryCommands.All, ListCommands.All, PopCommands.All, SetCommands.All, SortedSetCommands.All, SamplingCommands.All,
         CombiningCommands.All, HyperLogLogCommands.All, ItemCommands.All, TransactionSteps.All, LockCommands.All,
         StreamCommands.All, BitFieldCommands.All, BitOperationCommands.All, PieceSteps.All, DumpCommands.All, GeoCommands.All,
-        WalkSteps.All,
+        WalkSteps.All, ScriptStep.All,
     }.SelectMany(static group => group).ToFrozenDictionary(static command => command.Name, StringComparer.Ordinal);
 
     /// <summary>Takes the place of <see cref="Run"/>. It runs on the primary of its first key.</summary>

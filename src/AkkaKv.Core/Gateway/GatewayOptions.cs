@@ -78,6 +78,9 @@ public sealed record GatewayOptions
     /// <summary>The node has the actors that order writes.</summary>
     internal bool Votes { get; init; }
 
+    /// <summary>All copies of the options share it.</summary>
+    internal KeyScripts Scripts { get; } = new();
+
     /// <summary>The settings on which the members have agreed. They override <see cref="Buckets"/>.</summary>
     internal BucketCatalog Agreed { get; init; } = BucketCatalog.Empty;
 

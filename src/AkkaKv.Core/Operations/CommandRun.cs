@@ -25,6 +25,10 @@ internal sealed class CommandRun(IReadOnlyList<Sibling>? found, long nowMillis, 
     private long _nowMillis = nowMillis;
     private KeyState? _state;
     private long _handledBytes;
+    private ScriptedKey? _scripted;
+
+    // The commands of scripts so far; null before the first script.
+    private int? _scriptCalls;
 
     // That of the latest command with a seed. Few commands draw, so its source is made on demand.
     private (ulong Seed, RandomSource? Source) _seeded;
@@ -40,6 +44,9 @@ internal sealed class CommandRun(IReadOnlyList<Sibling>? found, long nowMillis, 
 
     /// <summary>For a value that a command changes and leaves without an expiry, in Unix milliseconds; 0 for none.</summary>
     public long DefaultExpiryMillis { get; set; }
+
+    /// <summary>Null declines all scripts.</summary>
+    public KeyScriptRunner? Scripts { get; set; }
 
     public WorkLimits Work { get => _reusedState.Work; set => _reusedState.Work = value; }
 
@@ -66,9 +73,11 @@ internal sealed class CommandRun(IReadOnlyList<Sibling>? found, long nowMillis, 
     /// <summary>False once a command has run whose result a concurrent write could undo.</summary>
     public bool Merges { get; private set; } = true;
 
-    // If an overwrite was refused, later commands need the stored value.
+    // If an overwrite was refused, later commands need the stored value. After one script, the next command is probably another.
     public bool TakesMore => (_found is not null || IsChanged) && WorkBytes < WorkBytesMax
-        && (Count < StructuredCommandsMax || _state?.Value is not { IsStructured: true });
+        && (CommandsLeft >= (_scriptCalls is null ? 1 : ScriptedKey.CallsMax) || _state?.Value is not { IsStructured: true });
+
+    private int CommandsLeft => StructuredCommandsMax - Count - _scriptCalls.GetValueOrDefault();
 
     private Func<int, int> Draws => field ??= Draw;
 
@@ -76,6 +85,7 @@ internal sealed class CommandRun(IReadOnlyList<Sibling>? found, long nowMillis, 
     public void Restart(IReadOnlyList<Sibling>? values, long atMillis)
     {
         (_found, _nowMillis, _state, _handledBytes, Merges, Refusal) = (values, atMillis, null, 0, true, null);
+        _scriptCalls = null;
         _replies.Clear();
     }
 
@@ -93,7 +103,9 @@ internal sealed class CommandRun(IReadOnlyList<Sibling>? found, long nowMillis, 
             (state.Resp, state.ReadBytesMax) = (new RespVersion(operation.IsResp3), command.Writes ? null : ReadBytesMax);
             // A copy would not know the bucket's default lifetime.
             bool refusesCopy = DefaultExpiryMillis != 0 && TransactionSteps.AsksForCopy(operation.Request);
-            Reply reply = refusesCopy ? state.Resp.Null : command.ApplyOrRefuse(state, operation.Request);
+            Reply reply = refusesCopy ? state.Resp.Null
+                : operation.IsScript ? RunScript(operation.Request)
+                : command.ApplyOrRefuse(state, operation.Request);
             if (DefaultExpiryMillis != 0 && state.Value is { ExpiresAt: null } lasting && !ReferenceEquals(before, lasting)
                 && operation.Request.Name is not ("persist" or "getex"))
                 state.Set(lasting with { ExpiresAt = DefaultExpiryMillis });
@@ -155,6 +167,20 @@ internal sealed class CommandRun(IReadOnlyList<Sibling>? found, long nowMillis, 
 
     public static KeyEventKind KindOf(bool isDelete, string? contentType) =>
         isDelete ? KeyEventKind.Delete : contentType == ContentTypes.Update ? KeyEventKind.Update : KeyEventKind.Put;
+
+    // A default lifetime applies after each command of a script, which only a transaction does.
+    private Reply RunScript(Request step)
+    {
+        if (Scripts is null || DefaultExpiryMillis != 0)
+            return ScriptStep.Declined;
+        _scripted ??= new ScriptedKey(_reusedState);
+        Reply reply = _scripted.Run(Scripts, step, Value is { IsStructured: true } ? CommandsLeft : ScriptedKey.CallsMax);
+        _scriptCalls = _scriptCalls.GetValueOrDefault() + _scripted.Calls;
+
+        // So the scripts of one write together keep the event loop about as long as one may.
+        _handledBytes += (long)(Math.Min(1, _scripted.TimeShare) * WorkBytesMax);
+        return reply;
+    }
 
     private KeyState Read()
     {

@@ -80,6 +80,9 @@ public sealed record CommandOperation : OrderedOperation
     /// <summary>Null for a command of another release.</summary>
     internal KeyCommand? Command { get; }
 
+    /// <summary>A script never waits for a held key, because a timeout would leave its outcome unknown. It is refused instead.</summary>
+    internal bool IsScript => Command is { IsInternal: true, Name: ScriptStep.Name };
+
     /// <summary>Unless its request needs no context, its result has the key's committed <see cref="OperationResult.Seen"/>.</summary>
     internal bool IsBarrier => Request.Name == "exists";
 

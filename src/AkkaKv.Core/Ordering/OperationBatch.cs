@@ -140,7 +140,7 @@ internal sealed class OperationBatch
             ? new CommandRun(found: null, _nowMillis, bytesMax, context.Random)
             : _view.Loop.Commands ??= new(found: null, _nowMillis, _view.Gateway.Limits.ValueBytesMax, context.Random);
         Restart(run, _view, first.Key, first.Operation, Set, _nowMillis).ReadBytesMax = _readBytesMax;
-        run.Work = Bounds.Work;
+        (run.Work, run.Scripts) = (Bounds.Work, _view.Gateway.Scripts.Runner);
         do
         {
             run.Run((CommandOperation)requests[Results.Count + run.Count].Operation);

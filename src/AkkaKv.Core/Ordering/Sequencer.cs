@@ -90,6 +90,10 @@ internal sealed class Sequencer(PartitionView view, Election election)
         {
             Answer(context, request, error: null);
         }
+        else if (request.Operation is CommandOperation { IsScript: true } && Holds.Has(request.Key))
+        {
+            Answer(context, request, TransactionErrors.Conflict);
+        }
         else if (!hasPassed && (request.Operation is TransactionOperation || Holds.Has(request.Key)))
         {
             UnderWay--;
@@ -237,7 +241,8 @@ internal sealed class Sequencer(PartitionView view, Election election)
     {
         if (request.Operation is KeyAccess access)
             access.End(context, result);
-        else if (ReferenceEquals(result?.Error, TransactionErrors.Unsettled))
+        else if (ReferenceEquals(result?.Error, TransactionErrors.Unsettled)
+            && request.Operation is not CommandOperation { IsScript: true })
             Holds.TakeBack(context, new HeldOrderRequest(this, request));
         else if (request is { Operation: CommandOperation or WriteOperation, Route.Via: null }
             && result?.ValueOrDefault is { Reply.Length: <= CommandDone.ReplyBytesMax } done && !Holds.Has(request.Key))

@@ -33,6 +33,8 @@ internal sealed class CommandService(
 
     public required ProgramService Programs { get; init; }
 
+    public bool IsWatched => events.IsActive;
+
     public bool Orders(string bucket, RequestOptions options) => PolicyOf(bucket, options).Writes != OrderNeed.None;
 
     public bool OrdersReads(string bucket, RequestOptions options) => PolicyOf(bucket, options).Reads != OrderNeed.None;
@@ -153,6 +155,8 @@ internal sealed class CommandService(
     };
 
     public void Serve(ProgramRunner run) => Programs.RunOfFacade = run;
+
+    public void ServeKeyScripts(KeyScriptRunner run) => _settings.Scripts.Runner = runtime.IsInProgram ? null : run;
 
     // An attempt with options of its own shares no commit, so all changes are those of its connection.
     private Action<TransactionResponse> ObserverOf(AttemptOptions attempt) =>

@@ -38,9 +38,13 @@ internal sealed class ScriptCalls(RedisClient client, LockAccess locks, bool isR
     }
 
     /// <inheritdoc cref="ScriptRun.Allows"/>
-    public bool? Allows(Request request) => CommandTable.ByName.TryGetValue(request.Name, out Command? command) && command.Fits(request)
-        ? Authorization.Allows(client, command, request)
-        : null;
+    public bool? Allows(Request request) => Allows(client, request);
+
+    /// <inheritdoc cref="ScriptRun.Allows"/>
+    public static bool? Allows(RedisClient client, Request request) =>
+        CommandTable.ByName.TryGetValue(request.Name, out Command? command) && command.Fits(request)
+            ? Authorization.Allows(client, command, request)
+            : null;
 
     // Libraries pass an empty name for a key that they do not need, and some then read or delete it. No such key can exist.
     private Reply? OnEmptyName(Request request)

@@ -9,7 +9,7 @@ using AkkaKv.Serving;
 
 namespace AkkaKv.Redis.Commands;
 
-/// <summary>A script runs as one transaction. Only its effects are replicated. See ADR 100.</summary>
+/// <summary>A script runs as one transaction, or as one operation of its only key. Only its effects are replicated. See ADR 100.</summary>
 internal static class ScriptCommands
 {
     public static NodeCommand[] All =>
@@ -42,17 +42,26 @@ internal static class ScriptCommands
         bool isReadOnly = request.Name is "eval_ro" or "evalsha_ro";
         if (isReadOnly && script.Writes is true)
             throw new RedisException("ERR Can not execute a script with write flag using *_ro command.");
+        isReadOnly |= script.Writes is false;
+        if (!isReadOnly && KeyScriptSender.MayTry(client, script, keys)
+            && await KeyScriptSender.TryRunAsync(client, script, request) is { Bytes.IsEmpty: false } done)
+            return done;
+        return await TransactAsync(client, request, script, keys, isReadOnly);
+    }
+
+    private static ValueTask<Reply> TransactAsync(RedisClient client, Request request, Script script, byte[][] keys, bool isReadOnly)
+    {
         byte[][] arguments = request.Parts[(3 + keys.Length)..];
-        return await (client.Running is { } running
+        return client.Running is { } running
             ? RunAsync(running)
             : new Attempts(client, LikelyKeysOf(client, script, keys)) { IsScript = true, Program = (ProgramKind.Command, [request]) }
-                .RunAsync(RunAsync));
+                .RunAsync(RunAsync);
 
         async ValueTask<Reply> RunAsync(KeyTransaction transaction)
         {
             (int database, RespVersion resp) = (client.Database, client.Resp);
             var locks = new LockAccess(client, keys, arguments);
-            var calls = new ScriptCalls(client, locks, isReadOnly || script.Writes is false)
+            var calls = new ScriptCalls(client, locks, isReadOnly)
             {
                 Used = script.Forecast.WantsLesson() ? new(BytesComparer.Instance) : null,
                 Tracking = client.Tracking?.Scripts.Contains(request) is true ? client.Tracking : null,
@@ -65,7 +74,7 @@ internal static class ScriptCommands
             };
             try
             {
-                Reply reply = await scripts.Runner.RunAsync(run);
+                Reply reply = await client.Node.Scripts.Runner.RunAsync(run);
                 if (calls.Used is { } used)
                     script.Forecast.Learn(keys, used);
                 return locks.Check(reply);

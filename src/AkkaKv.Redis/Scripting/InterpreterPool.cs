@@ -24,18 +24,20 @@ internal sealed class InterpreterPool(ScriptOptions options, TimeProvider clock)
     public async ValueTask<LuaInterpreter> TakeAsync()
     {
         await _places.WaitAsync();
-        lock (_lock)
-        {
-            if (_idle is [.., var idle])
-            {
-                _idle.RemoveAt(_idle.Count - 1);
-                _unused = Math.Min(_unused, _idle.Count);
-                return idle;
-            }
-        }
 
-        // That takes milliseconds, and this may be an event loop.
-        return await Task.Run(Create);
+        // A new one takes milliseconds, and this may be an event loop.
+        return TakeIdle() ?? await Task.Run(Create);
+    }
+
+    /// <returns>Null when none is idle.</returns>
+    public LuaInterpreter? TryTake()
+    {
+        if (!_places.Wait(0, CancellationToken.None))
+            return null;
+        LuaInterpreter? idle = TakeIdle();
+        if (idle is null)
+            _places.Release();
+        return idle;
     }
 
     public void Return(LuaInterpreter interpreter)
@@ -58,6 +60,18 @@ internal sealed class InterpreterPool(ScriptOptions options, TimeProvider clock)
     {
         lock (_lock)
             return _all.Count(static interpreter => interpreter.Limits.TryKill());
+    }
+
+    private LuaInterpreter? TakeIdle()
+    {
+        lock (_lock)
+        {
+            if (_idle is not [.., var idle])
+                return null;
+            _idle.RemoveAt(_idle.Count - 1);
+            _unused = Math.Min(_unused, _idle.Count);
+            return idle;
+        }
     }
 
     private LuaInterpreter Create()

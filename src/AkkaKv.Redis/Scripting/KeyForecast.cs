@@ -21,6 +21,10 @@ internal sealed class KeyForecast
 
     private uint _runs;
 
+    /// <summary>True when <see cref="Predict"/> adds a key to the first declared one.</summary>
+    public bool ExpectsDerivedKeys =>
+        Array.Exists(_patterns, static one => one is { Index: 0, Suffix.Length: > 0 } && (one.UsedIn & LastTwoRuns) == LastTwoRuns);
+
     /// <summary>Counts a run. It learns from the first ones, and then from a sample.</summary>
     public bool WantsLesson() => _runs++ < FirstLessons || _runs % RunsPerLesson == 0;
 

@@ -40,6 +40,8 @@ internal sealed class Script
 
     public KeyForecast Forecast => field ??= new();
 
+    public DeclineBackoff Declines => field ??= new();
+
     public ReadOnlySpan<byte> Body => Source.AsSpan(_bodyStart);
 
     /// <summary>From the first interpreter that compiled it, for the others. It never leaves the process: Lua trusts bytecode.</summary>

@@ -42,6 +42,26 @@ internal sealed class ScriptRunner(ScriptOptions options, TimeProvider clock)
         }
     }
 
+    /// <summary>Runs a script whose commands never wait, and only for as long as it may keep this thread.</summary>
+    /// <returns>No reply when it needs more time, or no interpreter is ready. Its writes must then be discarded.</returns>
+    /// <exception cref="RedisException">The script was stopped, so its writes must be discarded.</exception>
+    public Reply TryRunAtOnce(ScriptRun run)
+    {
+        if (_interpreters.TryTake() is not { } lua)
+            return Reply.None;
+        try
+        {
+            if (!lua.CompilesQuickly(run.Script))
+                return Reply.None;
+            lua.Begin(run);
+            return lua.TryFinish(out Reply reply) ? reply : Reply.None;
+        }
+        finally
+        {
+            _interpreters.Return(lua);
+        }
+    }
+
     /// <returns>OK, or the syntax error.</returns>
     public async ValueTask<Reply> CompileAsync(Script script)
     {

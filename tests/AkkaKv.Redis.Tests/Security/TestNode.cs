@@ -32,11 +32,15 @@ internal sealed class TestNode : TimeProvider, IServiceProvider
             Open(access);
     }
 
-    public void Open(IAccessControl? access, INodePeers? peers = null)
+    public static INodePeers NoPeers => new Relay("primary", () => throw new NotSupportedException()) { HasPeerWithoutStructures = false };
+
+    public void Open(IAccessControl? access, INodePeers? peers = null) => _facade.Open(ApiWith(access), peers ?? NoPeers, this, this);
+
+    public IAkkaKvNode ApiWith(IAccessControl? access)
     {
         IAkkaKvNode node = DispatchProxy.Create<IAkkaKvNode, Spy>();
         ((Spy)node).Call = (method, arguments) => method.Name == "get_Access" ? access : Forward(method, arguments);
-        _facade.Open(node, peers ?? new Relay("primary", () => throw new NotSupportedException()) { HasPeerWithoutStructures = false }, this, this);
+        return node;
     }
 
     public FakeAkkaKv Store { get; } = new() { Limits = new KvLimits(ValueBytesMax: 1 << 20) };
