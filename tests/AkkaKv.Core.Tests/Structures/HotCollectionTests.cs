@@ -9,21 +9,26 @@ public sealed class HotCollectionTests(ITestOutputHelper output)
     private const int SharingCommands = 16;
 
     [Theory]
-    [InlineData("xadd k maxlen ~ 100000 * job #", 99_000)]
-    [InlineData("zadd k # m#", 99_000)]
+    [InlineData("xadd k maxlen ~ 100000 * job #", 5200)]
+    [InlineData("zadd k # m#", 4200)]
     public void A_command_that_shares_its_write_allocates_little(string command, int bytesMax)
     {
         var key = new PagedKey(PageShape.Default);
         for (int round = 0; round < 100; round++)
             key.Send(LinesOf(round));
-        string[] lines = LinesOf(100);
 
-        long before = GC.GetAllocatedBytesForCurrentThread();
-        key.Send(lines);
-        long each = (GC.GetAllocatedBytesForCurrentThread() - before) / SharingCommands;
+        // A collection of garbage may empty the pools of arrays before a round.
+        long each = Enumerable.Range(100, 3).Select(LinesOf).Min(AllocatedBy) / SharingCommands;
 
         output.WriteLine($"{command}: {each} bytes");
         each.ShouldBeLessThan(bytesMax);
+
+        long AllocatedBy(string[] lines)
+        {
+            long before = GC.GetAllocatedBytesForCurrentThread();
+            key.Send(lines);
+            return GC.GetAllocatedBytesForCurrentThread() - before;
+        }
 
         string[] LinesOf(int round) => [.. Enumerable.Range(round * SharingCommands, SharingCommands)
             .Select(number => command.Replace("#", $"{number * 7919 % 10_007}", StringComparison.Ordinal))];
