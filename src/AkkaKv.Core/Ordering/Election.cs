@@ -324,9 +324,13 @@ internal sealed class Election(PartitionView view, Action<IActorContext> confirm
             End(context, answer);
     }
 
-    // The patience grows, so that slow disks and links elect a primary too.
-    private void Enter(IActorContext context, Stage stage, TimeSpan patience) => (_stage, _round, _votes, _enteredAt, _due) =
-        (stage, view.NextRound(context), default, context.Now, context.Now + ((patience + view.Ring.FarPatience) * (1 << _timeouts)));
+    // The patience grows, so that slow disks and links elect a primary too. What it has learned long ago must not delay a failover.
+    private void Enter(IActorContext context, Stage stage, TimeSpan patience)
+    {
+        _timeouts = context.Now - _enteredAt > TimeSpan.FromMinutes(1) ? 0 : _timeouts;
+        (_stage, _round, _votes, _enteredAt) = (stage, view.NextRound(context), default, context.Now);
+        _due = context.Now + ((patience + view.Ring.FarPatience) * (1 << _timeouts));
+    }
 
     // It shrinks only while half of it is twice the time that the votes have needed. Otherwise no term would last among slow owners:
     // 1. A candidate wins, once its patience has grown.
