@@ -169,9 +169,10 @@ internal sealed class CommandRun(IReadOnlyList<Sibling>? found, long nowMillis, 
         isDelete ? KeyEventKind.Delete : contentType == ContentTypes.Update ? KeyEventKind.Update : KeyEventKind.Put;
 
     // A default lifetime applies after each command of a script, which only a transaction does.
+    // The second run of a write takes all its commands, so the budget of time must hold here too.
     private Reply RunScript(Request step)
     {
-        if (Scripts is null || DefaultExpiryMillis != 0)
+        if (Scripts is null || DefaultExpiryMillis != 0 || (_scriptCalls is not null && _handledBytes >= WorkBytesMax))
             return ScriptStep.Declined;
         _scripted ??= new ScriptedKey(_reusedState);
         Reply reply = _scripted.Run(Scripts, step, Value is { IsStructured: true } ? CommandsLeft : ScriptedKey.CallsMax);

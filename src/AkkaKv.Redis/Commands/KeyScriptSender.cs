@@ -42,7 +42,10 @@ internal static class KeyScriptSender
         if (run[0].SiblingsReplaced > 0)
             client.Node.Store.CountReplaced(run[0].SiblingsReplaced);
         Reply reply = run[0] is { Error: null, Reply: { IsEmpty: false } bytes } ? ScriptStep.Unpack(new Reply(bytes)) : Reply.None;
-        script.Declines.Note(isDeclined: reply.Bytes.IsEmpty);
+
+        // A held key says nothing about the script's other keys.
+        if (run[0].Error is null)
+            script.Declines.Note(isDeclined: reply.Bytes.IsEmpty);
         return reply;
     }
 }
