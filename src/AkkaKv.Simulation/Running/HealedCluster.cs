@@ -1,5 +1,6 @@
 using AkkaKv.Api;
 using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Reaping;
 using AkkaKv.Core.Ring;
 using AkkaKv.Core.Versions;
 using AkkaKv.Simulation.Checkers;
@@ -65,9 +66,9 @@ internal sealed class HealedCluster(
         }
 
         // A read that finds an expired value between its removals from two replicas restores it on one; the next
-        // comparison removes it.
-        if (world.Shape.RepairsItself)
-            WaitUntil(ReplicasAgree, "after healing all replicas of every key agree", "replicas still differed after the last reads,");
+        // comparison ends that difference. Without comparisons the reaper does.
+        Func<bool> agree = world.Shape.RepairsItself ? ReplicasAgree : () => !plan.Keys.Any(IsPartlyReaped);
+        WaitUntil(agree, "after healing all replicas of every key agree", "replicas still differed after the last reads,");
         if (world.Violation is null)
             Inspect();
         foreach (WorkloadKey key in plan.Keys)
@@ -142,6 +143,13 @@ internal sealed class HealedCluster(
         }
 
         return true;
+    }
+
+    private bool IsPartlyReaped(WorkloadKey key)
+    {
+        NodeStore[] stores = [.. OwnersOf(key, LargestN(key)).Select(StoreOf)];
+        return Array.Exists(stores, store => store.Look(key.Store).Object.IsEmpty) && Array.Exists(stores, store =>
+            SiblingSetCodec.TryDecode(store.Look(key.Store).Object, out SiblingSet set) && DeadRule.IsDead(set, DateTimeOffset.UnixEpoch, default));
     }
 
     // A node that was declared dead cannot deliver its hints.
