@@ -92,7 +92,7 @@ internal static class StatusWarnings
                 $"{answerer} has never reached it, for {since}. Check that it runs and that its Endpoint in Cluster:Members is correct.",
             _ =>
                 $"{answerer} has had no connection to it for {since}. Check that its process runs and that the network lets peers through. "
-                + "Its writes wait as hints, and it catches up when it returns.",
+                + "Its writes wait as hints. It catches up when it returns.",
         });
     }
 
