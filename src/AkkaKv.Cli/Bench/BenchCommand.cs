@@ -11,12 +11,7 @@ internal sealed class BenchCommand(Terminal terminal, ConnectionFlags connection
 {
     private static readonly BenchOptions Defaults = new() { Target = "akkakv", Endpoints = [] };
 
-    private readonly Option<string> _target = new("--target")
-    {
-        Description = "The system to measure.",
-        HelpName = "akkakv|etcd|redis|memcached",
-        DefaultValueFactory = _ => Defaults.Target,
-    };
+    private readonly Option<string> _target = Choice("--target", "The system to measure.", "akkakv|etcd|redis|memcached", Defaults.Target);
     private readonly Option<string> _bucket = new("--bucket", "-b")
     {
         Description = "The bucket of the keys.",
@@ -48,12 +43,8 @@ internal sealed class BenchCommand(Terminal terminal, ConnectionFlags connection
         DefaultValueFactory = _ => Defaults.ReadShare,
     };
     private readonly Option<int> _keys = Number("--keys", "The number of different keys.", Defaults.Keys);
-    private readonly Option<string> _distribution = new("--distribution")
-    {
-        Description = "The distribution of the keys.",
-        HelpName = "uniform|zipf",
-        DefaultValueFactory = _ => Defaults.Distribution,
-    };
+    private readonly Option<string> _distribution = Choice(
+        "--distribution", "The distribution of the keys.", "uniform|zipf", Defaults.Distribution);
     private readonly Option<double> _theta = new("--theta")
     {
         Description = "The skew of zipf, between 0 and 1.",
@@ -83,8 +74,6 @@ internal sealed class BenchCommand(Terminal terminal, ConnectionFlags connection
     public Command Build()
     {
         var command = new Command("bench", "Measures throughput and latency in closed loops over keep-alive connections.");
-        _target.AcceptOnlyFromAmong("akkakv", "etcd", "redis", "memcached");
-        _distribution.AcceptOnlyFromAmong("uniform", "zipf");
         _write.AcceptOnlyFromAmong("set", "incr", "hset");
         Option[] all =
         [
@@ -213,6 +202,13 @@ internal sealed class BenchCommand(Terminal terminal, ConnectionFlags connection
         if (value.CompareTo(least) < 0 || value.CompareTo(most) > 0)
             throw new UsageException($"{option.Name} is {least} to {most}, not {value}");
         return value;
+    }
+
+    private static Option<string> Choice(string name, string description, string choices, string usual)
+    {
+        var option = new Option<string>(name) { Description = description, HelpName = choices, DefaultValueFactory = _ => usual };
+        option.AcceptOnlyFromAmong(choices.Split('|'));
+        return option;
     }
 
     private static Option<int> Number(string name, string description, int normal) => new(name)

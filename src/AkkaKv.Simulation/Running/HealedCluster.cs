@@ -147,9 +147,9 @@ internal sealed class HealedCluster(
 
     private bool IsPartlyReaped(WorkloadKey key)
     {
-        NodeStore[] stores = [.. OwnersOf(key, LargestN(key)).Select(StoreOf)];
-        return Array.Exists(stores, store => store.Look(key.Store).Object.IsEmpty) && Array.Exists(stores, store =>
-            SiblingSetCodec.TryDecode(store.Look(key.Store).Object, out SiblingSet set) && DeadRule.IsDead(set, DateTimeOffset.UnixEpoch, default));
+        ReadOnlyMemory<byte>[] held = [.. OwnersOf(key, LargestN(key)).Select(owner => StoreOf(owner).Look(key.Store).Object)];
+        return Array.Exists(held, static one => one.IsEmpty) && Array.Exists(held, static one =>
+            SiblingSetCodec.TryDecode(one, out SiblingSet set) && DeadRule.IsDead(set, DateTimeOffset.UnixEpoch, default));
     }
 
     // A node that was declared dead cannot deliver its hints.
