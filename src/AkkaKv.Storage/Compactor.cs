@@ -166,10 +166,12 @@ internal sealed class Compactor
                 looked = _pace.IsIdle && !IsHeld ? _log.Engine.BytesWritten : -1;
                 last = _sealed;
                 var use = new IReadOnlyDictionary<uint, long>[_loops.Length];
-                yield return new CompactionStep(OnLoops: (loop, index) => use[loop] = index.Files.Copy());
+                var inBacklog = new IReadOnlyDictionary<uint, long>[_loops.Length];
+                yield return new CompactionStep(
+                    OnLoops: (loop, index) => (use[loop], inBacklog[loop]) = (index.Files.Copy(), index.Files.CopyBacklog()));
                 _planner.ClearUrgency();
                 IReadOnlyList<LogFile> run = _options.Compacts || LacksSpace
-                    ? _planner.Choose(use, last, _pace.IsIdle, isRotating: Rotation is { HasRewritten: true })
+                    ? _planner.Choose(use, inBacklog, last, _pace.IsIdle, isRotating: Rotation is { HasRewritten: true })
                     : [];
                 foreach (CompactionStep step in _indexes.Write(FilesToIndex(run, last)))
                     yield return step;

@@ -10,6 +10,7 @@ internal sealed class RunPlanner(OpenedLog log, StoreOptions options, DiskSpace 
     private const double UrgentRunSegments = 1.5;
 
     private readonly RemovalSweep _sweep = new(options.SegmentBytes);
+    private readonly DyingFiles _dying = new(options.Time);
     private long _urgentAfterBytes = long.MaxValue;
 
     /// <summary>The disk is nearly full, or the log is near its bound. Writes during a run can make it urgent.</summary>
@@ -25,15 +26,21 @@ internal sealed class RunPlanner(OpenedLog log, StoreOptions options, DiskSpace 
     public void ClearUrgency() => _urgentAfterBytes = long.MaxValue;
 
     /// <param name="use">For each loop, the live bytes by file id.</param>
+    /// <param name="inBacklog">For each loop, the records in a backlog by file id.</param>
     /// <param name="last">The last segment that may be compacted.</param>
     /// <returns>No files when nothing is worth the work.</returns>
-    public IReadOnlyList<LogFile> Choose(IReadOnlyDictionary<uint, long>[] use, uint last, bool isIdle, bool isRotating)
+    public IReadOnlyList<LogFile> Choose(
+        IReadOnlyDictionary<uint, long>[] use, IReadOnlyDictionary<uint, long>[] inBacklog, uint last, bool isIdle, bool isRotating)
     {
-        FileNeed[] files = NeedsOf(use, last);
+        // A full disk needs all of its garbage back.
         bool isFull = space.Status.Shortage is not null;
+        _dying.Observe(isFull || IsCramped ? [] : inBacklog);
+        FileNeed[] files = Array.ConvertAll(NeedsOf(use, last), need => need with { LiveBytes = _dying.WeightOf(need) });
         long headroom = UrgentLogBytes(files.Sum(static file => file.LiveBytes)) - log.Engine.LogBytes;
         _urgentAfterBytes = isFull ? 0 : log.Engine.BytesWritten + headroom;
         WasChoiceUrgent = IsUrgent;
+        if (!WasChoiceUrgent)
+            files = Array.ConvertAll(files, need => _dying.IsEmptying(need.File.Name.Id) ? new(need.File, TooMuch(need.File)) : need);
         double gainMin = isFull ? RunChoice.GainWhileFull : isIdle ? RunChoice.GainWhileIdle : RunChoice.GainWhileBusy;
         // A sweep and a key rotation rewrite a file between any two runs. Short runs would give them most of the time.
         bool isRunShort = IsUrgent && !isRotating && !_sweep.IsRunning(files);

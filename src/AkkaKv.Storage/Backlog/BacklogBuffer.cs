@@ -1,3 +1,5 @@
+using System.Runtime.InteropServices;
+
 namespace AkkaKv.Storage.Backlog;
 
 /// <summary>The newest entries of a table, which are not in its file yet.</summary>
@@ -33,7 +35,17 @@ internal sealed class BacklogBuffer
                 found.Add(entry);
         }
 
-        found.Sort(BacklogEntry.Compare);
+        // Plain numbers sort several times faster than entries, and hashes are rarely equal.
+        ulong[] hashes = [.. found.Select(static entry => entry.Hash)];
+        hashes.AsSpan().Sort(CollectionsMarshal.AsSpan(found));
+        for (int at = 1; at < hashes.Length; at++)
+        {
+            if (hashes[at] != hashes[at - 1])
+                continue;
+            found.Sort(BacklogEntry.Compare);
+            break;
+        }
+
         return found;
     }
 

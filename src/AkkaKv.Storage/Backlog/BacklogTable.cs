@@ -9,12 +9,14 @@ namespace AkkaKv.Storage.Backlog;
 /// </remarks>
 internal sealed class BacklogTable(BacklogFile file, BacklogOptions options)
 {
-    // A write looks its key up several times: before it is staged, and when it is durable.
-    private const int AbsentKeys = 1024;
+    // A write or a removal looks its key up several times: before it is staged, and when it is durable.
+    private const int RecentKeys = 1024;
 
     private readonly BacklogBuffer _buffer = new();
     private readonly List<BacklogLevel> _levels = [];
-    private byte[]?[]? _absent;
+
+    // The last results of lookups in the file; a removal for an absent key. Null while the file has no entry.
+    private BacklogEntry?[]? _recent;
     private long _count;
     private long _recordBytes;
 
@@ -73,16 +75,18 @@ internal sealed class BacklogTable(BacklogFile file, BacklogOptions options)
 
     private BacklogEntry? FindInFile(ReadOnlySpan<byte> key, ulong hash)
     {
-        if (_absent is null || key.SequenceEqual(_absent[hash % AbsentKeys]))
+        if (_recent is null)
             return null;
+        ref BacklogEntry? recent = ref _recent[hash % RecentKeys];
+        if (recent is { } known && known.Hash == hash && key.SequenceEqual(known.Key))
+            return known;
         foreach (BacklogLevel level in _levels)
         {
             if (level.Find(key, hash) is { } found)
-                return found;
+                return recent = BacklogEntry.Of(key, hash, found.Record);
         }
 
-        _absent[hash % AbsentKeys] = key.ToArray();
-        return null;
+        return recent = BacklogEntry.Of(key, hash, record: default);
     }
 
     private void Guard(Action write)
@@ -102,7 +106,7 @@ internal sealed class BacklogTable(BacklogFile file, BacklogOptions options)
         _levels.ForEach(static level => level.Replace(0, level.Count, []));
         _levels.Clear();
         _buffer.Clear(capacityMax: 0);
-        _absent = null;
+        _recent = null;
     }
 
     private void Flush()
@@ -114,7 +118,7 @@ internal sealed class BacklogTable(BacklogFile file, BacklogOptions options)
             _levels.Insert(0, new BacklogLevel(file, options));
         MergeInto(_levels[0], _buffer.Sorted(0, ulong.MaxValue), 0, ulong.MaxValue);
         _buffer.Clear(capacityMax: 4 * options.BufferKeys);
-        Array.Clear(_absent ??= new byte[AbsentKeys][]);
+        Array.Clear(_recent ??= new BacklogEntry?[RecentKeys]);
     }
 
     private void MergeAndTrim()

@@ -84,7 +84,7 @@ internal sealed class KeyIndex
     /// <summary>True when a record is the newest of its key.</summary>
     public bool RefersTo(LogPosition at, ReadOnlySpan<byte> key, ulong hash) =>
         BucketOf(TopOf(hash)).RefersTo(_entries, TopOf(hash), at.Packed)
-        || (Backlog is { Count: > 0 } && NumberOf(key, hash) < 0 && Backlog.Find(key, hash)?.At == at);
+        || (Backlog is { Count: > 0 } && _files.HasInBacklog(at.Segment) && NumberOf(key, hash) < 0 && Backlog.Find(key, hash)?.At == at);
 
     public bool IsDead(int number) => _entries[number].Has(EntryTraits.Dead);
 
@@ -188,7 +188,7 @@ internal sealed class KeyIndex
         else if (number < 0 && Backlog?.Find(key, hash) is { } before && fromFiles.Contains(before.At.Segment))
         {
             CountBytes((before.At, before.Bytes), to, recordBytes);
-            Backlog.Change(key, hash, before, before with { At = to, Bytes = recordBytes });
+            ChangeBacklog(key, hash, before, before with { At = to, Bytes = recordBytes });
         }
     }
 
@@ -210,7 +210,7 @@ internal sealed class KeyIndex
         if (!Backlog!.Fits(key.Length) || (Counts is not null && !StateOf(number).IsKnown))
             return;
         ulong hash = StoreKey.HashOf(key) & _hashMask;
-        Backlog.Change(key, hash, before: null, WaitingOf(number));
+        ChangeBacklog(key, hash, before: null, WaitingOf(number));
         Release(number, hash);
     }
 
@@ -265,8 +265,14 @@ internal sealed class KeyIndex
             return false;
         CountBytes((before.At, before.Bytes), default, 0);
         Counts?.Add(key, TopOf(hash), isDead: true, -1);
-        Backlog.Change(key, hash, before, after: null);
+        ChangeBacklog(key, hash, before, after: null);
         return true;
+    }
+
+    private void ChangeBacklog(ReadOnlySpan<byte> key, ulong hash, WaitingRecord? before, WaitingRecord? after)
+    {
+        _files.CountInBacklog(before?.At.Segment, after?.At.Segment);
+        Backlog!.Change(key, hash, before, after);
     }
 
     private void SetDead(int number, bool isDead)

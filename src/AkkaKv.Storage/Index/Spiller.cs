@@ -9,6 +9,10 @@ internal sealed class Spiller(KeyIndex index, BacklogTable backlog, TimeSpan del
     // Frequent passes move few keys each, so no request waits long.
     private const int PassesPerDelay = 16;
 
+    // A request passes several turns of the event loop, and should meet at most one merge.
+    private static readonly TimeSpan StepPause = TimeSpan.FromMilliseconds(10);
+
+    private TimeSpan _nextStep;
     private TimeSpan _nextPass;
     private int _hand;
     private int _left;
@@ -18,10 +22,16 @@ internal sealed class Spiller(KeyIndex index, BacklogTable backlog, TimeSpan del
     /// <param name="steps">The most entries that it moves, or groups of entries that it passes.</param>
     public void Run(int steps)
     {
-        backlog.Step();
-        if (index.WaitingBytes == 0 && backlog.Fault is null)
+        if (index.WaitingBytes == 0 && backlog is { Fault: null, File.Length: 0 })
             return;
-        if (index.Clock.Elapsed is var now && now >= _nextPass)
+        TimeSpan now = index.Clock.Elapsed;
+        if (now >= _nextStep)
+        {
+            _nextStep = now + StepPause;
+            backlog.Step();
+        }
+
+        if (now >= _nextPass)
         {
             (_nextPass, _left) = (now + (delay / PassesPerDelay), index.Waiting.End);
             backlog.Retry();

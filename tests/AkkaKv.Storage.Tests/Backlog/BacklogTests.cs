@@ -114,6 +114,33 @@ public sealed class BacklogTests
         ShouldHold(new StoreDriver(driver.Disk.Restart(Survival.All), Small, loops: 3), 3_000);
     }
 
+    [Theory]
+    [InlineData(200, false)]
+    [InlineData(20_000, true)]
+    public void Small_values_of_dead_keys_are_compacted_only_after_the_removal_of_these_keys(int valueBytes, bool isCompactedAtOnce)
+    {
+        var driver = new StoreDriver(new FakeDisk(), Small with { Backlog = Small.Backlog with { Delay = TimeSpan.Zero } }, loops: 1);
+        int keys = 1_000_000 / valueBytes;
+        ForAll(key => driver.Stage($"key-{key}", new byte[valueBytes]), key => driver.Stage($"key-{key}", Tombstone(key)));
+        KeysOnDiskAfter(driver, 1).ShouldBe(keys);
+        driver.Compact();
+        (driver.Store.Status.Compaction!.Runs > 0).ShouldBe(isCompactedAtOnce);
+
+        ForAll(key => driver.StageRemoval($"key-{key}"));
+        driver.Compact();
+
+        driver.Store.Status.LogBytes.ShouldBeLessThanOrEqualTo(3 * Small.SegmentBytes);
+
+        void ForAll(params Func<int, ulong>[] writes)
+        {
+            foreach (int[] some in Enumerable.Range(0, keys).Chunk(10))
+            {
+                Array.ForEach(some, key => Array.ForEach(writes, write => write(key)));
+                driver.Commit();
+            }
+        }
+    }
+
     [Fact]
     public void Without_its_file_it_keeps_every_delete_in_memory_and_says_why()
     {
