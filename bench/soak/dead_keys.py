@@ -61,14 +61,14 @@ class Redis:
         return 1000 * (time.perf_counter() - began)
 
 
-def write_dying_keys(client: Redis, load: str) -> list[Reply]:
+def write_dying_keys(client: Redis, load: str, lifetime: int = 2) -> list[Reply]:
     """Writes one pipeline of new keys, and returns the replies that are errors."""
     keys = [f"session:{os.urandom(12).hex()}" for _ in range(PIPELINE)]
     if load == "pages":
         # One hash with these keys as its fields is large enough to be stored in pages.
-        replies = client.run(f"HSET {keys[0]} {' '.join(f'{key} {VALUE * 3}' for key in keys)}", f"EXPIRE {keys[0]} 2")
+        replies = client.run(f"HSET {keys[0]} {' '.join(f'{key} {VALUE * 3}' for key in keys)}", f"EXPIRE {keys[0]} {lifetime}")
         return [reply for reply in replies if reply not in (f":{PIPELINE}", ":1")]
-    replies = client.run(*(f"SET {key} {VALUE}{'' if load == 'delete' else ' EX 2'}" for key in keys))
+    replies = client.run(*(f"SET {key} {VALUE}{'' if load == 'delete' else f' EX {lifetime}'}" for key in keys))
     replies += client.run(*(f"DEL {key}" for key in keys if load == "delete"))
     return [reply for reply in replies if reply not in ("+OK", ":1")]
 
@@ -93,6 +93,8 @@ class Run:
         self.latencies: list[float] = []
         self.own_writes: list[str] = []
         self.keys = 0
+        self.lifetime = 2
+        self.is_paused = False
         self.is_cut = False
 
     def repeat(self, seconds: float, step: Callable[[], object]) -> None:
@@ -111,7 +113,9 @@ class Run:
         client = Redis(node, 16 if load == "strong" else 0)
 
         def step() -> None:
-            failures = write_dying_keys(client, load)
+            if self.is_paused:
+                return
+            failures = write_dying_keys(client, load, self.lifetime)
             self.keys += 1 if load == "pages" else PIPELINE
             if time.monotonic() > self.changed_at + FAULT_SECONDS:
                 minute = (time.monotonic() - self.began) / 60

@@ -1,11 +1,12 @@
 #!/usr/bin/env python3
 """Compares the processor time of removing dead keys with that of writing them, on three real nodes.
 
-    python3 bench/soak/removal_cost.py --load expire delete
+    python3 bench/soak/removal_cost.py
 
-A round writes the load of dead_keys.py and then waits until the nodes hold none of its keys. All that they do after the last write counts
-as removal: they free the expired values, move the keys to the disk, agree on them and remove them. What an idle cluster uses is subtracted
-from both parts. The first round only warms the nodes up. It needs a Release build of the server.
+Clients write new keys at a constant rate, and another one reads a key. In the first part the keys live for a day, which gives the cost of a
+write, without what an idle cluster uses. In the second part they live for two seconds. Once the nodes remove as many keys as they get, all
+further time is the cost of the removals: the nodes free the values, move the keys to the disk, agree on them and remove them.
+An expired key takes more steps than a deleted one. It needs a Release build of the server.
 """
 
 import argparse
@@ -13,65 +14,70 @@ import asyncio
 import statistics
 import tempfile
 import time
+from typing import NamedTuple
 
 import dead_keys
 import nodes
 
-# Longer than the minute after which a dead key moves to the disk.
-GRACE_SECONDS = 70
-IDLE_SECONDS = 30
-POLL_SECONDS = 5
-WAIT_SECONDS = 600
+DAY_SECONDS = 86_400
+WARM_UP_SECONDS = 30
+ROUND_SECONDS = 15
+# Each partition is swept once in this time, so a round of removals must last as long.
+SWEEP_SECONDS = 60
+READ_SECONDS = 0.01
 
 
-class Meter:
-    def __init__(self, cluster: list[nodes.Node]) -> None:
-        self.cluster = cluster
-        self.last = (time.monotonic(), 0.0)
+class Round(NamedTuple):
+    """The first three figures are for one second. Stored keys are those of the fullest node."""
 
-    def lap(self) -> tuple[float, float]:
-        """Returns the seconds and the processor seconds since the last call."""
-        before, self.last = self.last, (time.monotonic(), sum(map(dead_keys.processor_seconds, self.cluster)))
-        return self.last[0] - before[0], self.last[1] - before[1]
+    used: float
+    keys: float
+    growth: float
+    p99: float
 
 
-def stored_keys(cluster: list[nodes.Node]) -> int:
-    return max(int(node.store_facts()["keys"]) for node in cluster)
+def stored_keys(run: dead_keys.Run) -> int:
+    return max(int(node.store_facts()["keys"]) for node in run.cluster)
 
 
-def write(cluster: list[nodes.Node], load: str, keys: int, rate: float) -> None:
-    clients, began = [dead_keys.Redis(node, 16 if load == "strong" else 0) for node in cluster[:2]], time.monotonic()
-    for step in range(keys // dead_keys.PIPELINE):
-        if failures := dead_keys.write_dying_keys(clients[step % 2], load):
-            raise SystemExit(f"A write has failed: {failures}")
-        time.sleep(max(0, began + (step + 1) * dead_keys.PIPELINE / rate - time.monotonic()))
+def measure(run: dead_keys.Run, seconds: float) -> Round:
+    stored = stored_keys(run)
+    used, keys, run.latencies = sum(map(dead_keys.processor_seconds, run.cluster)), run.keys, []
+    time.sleep(seconds)
+    used, keys, waits = sum(map(dead_keys.processor_seconds, run.cluster)) - used, run.keys - keys, sorted(run.latencies)
+    found = Round(used / seconds, keys / seconds, (stored_keys(run) - stored) / seconds, waits[len(waits) * 99 // 100])
+    print(f"{found.used:4.0%} of a core, {found.keys:5.0f} keys/s, {found.growth:+6.0f} stored keys/s, p99 {found.p99:.1f} ms", flush=True)
+    if run.failures:
+        raise SystemExit(run.failures[0])
+    return found
 
 
-def measure(cluster: list[nodes.Node], load: str, keys: int, rate: float) -> float:
-    meter, own_keys = Meter(cluster), stored_keys(cluster)
-    meter.lap()
-    write(cluster, load, keys, rate)
-    writing = meter.lap()
-    end = time.monotonic() + WAIT_SECONDS
-    # The nodes add records of their own when they first serve a partition.
-    while stored_keys(cluster) > own_keys + keys // 100:
-        if time.monotonic() > end:
-            raise SystemExit("The dead keys are still there.")
-        time.sleep(POLL_SECONDS)
-    removing = meter.lap()
-    for _ in range(IDLE_SECONDS // POLL_SECONDS):
-        stored_keys(cluster)
-        time.sleep(POLL_SECONDS)
-    idle_seconds, idle_used = meter.lap()
-    written, removed = (1e6 * (used - seconds * idle_used / idle_seconds) / keys for seconds, used in (writing, removing))
-    print(f"{load}: {written:.0f} us to write a key, {removed:.0f} us to remove it; idle: {idle_used / idle_seconds:.0%}", flush=True)
-    return removed / written
+def median_of(run: dead_keys.Run, rounds: int, seconds: float) -> Round:
+    return Round(*map(statistics.median, zip(*(measure(run, seconds) for _ in range(rounds)), strict=True)))
+
+
+def compare(options: argparse.Namespace, run: dead_keys.Run) -> None:
+    reader, run.lifetime = dead_keys.Redis(run.cluster[0]), DAY_SECONDS
+    run.repeat(READ_SECONDS, lambda: run.latencies.append(reader.millis_of("GET other")))
+    for node in run.cluster[:2]:
+        run.start_load("expire", node, options.rate / 2)
+    time.sleep(WARM_UP_SECONDS)
+    writing = median_of(run, options.rounds, ROUND_SECONDS)
+    run.is_paused = True
+    idle = median_of(run, 1, ROUND_SECONDS)
+    run.is_paused, run.lifetime = False, 2
+    time.sleep(dead_keys.GRACE_SECONDS + SWEEP_SECONDS + WARM_UP_SECONDS)
+    both = median_of(run, options.rounds, SWEEP_SECONDS)
+    if abs(both.growth) > both.keys / 10:
+        raise SystemExit("The nodes do not remove as many keys as they get.")
+    written = 1e6 * (writing.used - idle.used) / writing.keys
+    removed = 1e6 * (both.used - idle.used) / both.keys - written
+    print(f"A key takes {written:.0f} us to write and {removed:.0f} us to remove, which is {removed / written:.2f} of that.")
+    print(f"The removals make the p99 of the reads {both.p99 / writing.p99:.2f} times as long.")
 
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("--load", nargs="+", choices=["expire", "delete", "strong"], default=["expire"])
-    parser.add_argument("--keys", type=int, default=80_000, help="in each round")
     parser.add_argument("--rate", type=float, default=2000, help="the most keys a second")
     parser.add_argument("--rounds", type=int, default=3)
     parser.add_argument("--port", type=int, default=17400, help="the first HTTP port")
@@ -81,15 +87,11 @@ def main() -> None:
         cluster = [nodes.Node(number, options.server, data, options.port) for number in range(3)]
         try:
             for node in cluster:
-                node.command += [f"--Node:RedisListen={node.host}:{node.port + dead_keys.REDIS_OFFSET}"]
-                node.command += [f"--Tombstones:GraceSeconds={GRACE_SECONDS}", "--Tombstones:AllowShortGrace=true"]
+                node.command.append(f"--Node:RedisListen={node.host}:{node.port + dead_keys.REDIS_OFFSET}")
                 node.start()
             for node in cluster:
                 asyncio.run(node.wait_ready())
-            measure(cluster, options.load[0], options.keys, options.rate)
-            for load in options.load:
-                ratios = [measure(cluster, load, options.keys, options.rate) for _ in range(options.rounds)]
-                print(f"{load}: a removal costs {statistics.median(ratios):.2f} of a write", flush=True)
+            compare(options, dead_keys.Run(cluster))
         finally:
             nodes.stop_all(cluster)
 
