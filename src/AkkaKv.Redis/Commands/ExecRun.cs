@@ -14,8 +14,8 @@ namespace AkkaKv.Redis.Commands;
 internal sealed class ExecRun(RedisClient client, IReadOnlyList<UsedKey> keys, IReadOnlyList<QueuedCommand> commands)
 {
     private readonly Reply[] _replies = new Reply[commands.Count];
-    private readonly List<KeyStep> _steps = [];
-    private readonly List<(int Index, Range Steps)> _gathered = [];
+    private readonly List<KeyStep> _steps = new(commands.Count);
+    private readonly List<(int Index, Range Steps)> _gathered = new(commands.Count);
     private bool _hasLateReplies;
 
     public async ValueTask<Reply> RunAsync()
@@ -51,8 +51,8 @@ internal sealed class ExecRun(RedisClient client, IReadOnlyList<UsedKey> keys, I
     private async ValueTask<Reply> AttemptAsync(KeyTransaction transaction)
     {
         UsedKey[] watched = [.. keys.Where(static used => used.Watched is not null)];
-        string[] versions = await transaction.VersionsAsync([.. watched.Select(static used => used.Key)], isLast: false);
-        if (!versions.SequenceEqual(watched.Select(static used => used.Watched)))
+        if (watched.Length > 0 && !(await transaction.VersionsAsync([.. watched.Select(static used => used.Key)], isLast: false))
+            .SequenceEqual(watched.Select(static used => used.Watched)))
             return client.Resp.NullArray;
         _steps.Clear();
         _gathered.Clear();

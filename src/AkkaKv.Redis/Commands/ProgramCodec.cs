@@ -69,11 +69,31 @@ internal static class ProgramCodec
     }
 
     /// <summary>The bucket, the name and the watched version of each key.</summary>
-    public static Request RequestOf(IEnumerable<UsedKey> keys) => Request.Of(
-        "keys", [.. keys.SelectMany(static used => new[] { Bytes(used.Key.Bucket), used.Key.Name.ToArray(), WatchOf(used) })]);
+    public static Request RequestOf(IReadOnlyList<UsedKey> keys)
+    {
+        (byte[][] parts, string? bucket) = (new byte[1 + (3 * keys.Count)][], null);
+        parts[0] = "keys"u8.ToArray();
+        for (int at = 0, part = 1; at < keys.Count; bucket = keys[at++].Key.Bucket, part += 3)
+        {
+            parts[part] = keys[at].Key.Bucket == bucket ? parts[part - 3] : Bytes(keys[at].Key.Bucket);
+            (parts[part + 1], parts[part + 2]) = (keys[at].Key.Name.ToArray(), WatchOf(keys[at]));
+        }
 
-    public static UsedKey[] KeysOf(Request request) => [.. request.Parts.Skip(1).Chunk(3)
-        .Select(static one => new UsedKey(new(Encoding.UTF8.GetString(one[0]), one[1]), TextOrNull(one[2])?[1..]))];
+        return new Request(parts);
+    }
+
+    public static UsedKey[] KeysOf(Request request)
+    {
+        var keys = new UsedKey[request.Count / 3];
+        for (int at = 0, part = 1; at < keys.Length; at++, part += 3)
+        {
+            bool isSameBucket = at > 0 && request[part].AsSpan().SequenceEqual(request[part - 3]);
+            string bucket = isSameBucket ? keys[at - 1].Key.Bucket : Encoding.UTF8.GetString(request[part]);
+            keys[at] = new UsedKey(new(bucket, request[part + 1]), TextOrNull(request[part + 2])?[1..]);
+        }
+
+        return keys;
+    }
 
     // An absent strong key has an empty version, which must differ from no watch.
     private static byte[] WatchOf(UsedKey used) => used.Watched is null ? [] : Bytes($"={used.Watched}");
