@@ -13,6 +13,9 @@ internal sealed class HoldTable(int waitingMax, int valueBytesMax)
 
     private readonly OrderedDictionary<StoreKey, KeyGate> _gates = [];
     private readonly Queue<KeyGate> _due = new();
+
+    // A write of a batch ends within the handler of another actor.
+    private Address _actor;
     private bool _isTicking;
 
     public int WaitingMax => waitingMax;
@@ -65,7 +68,7 @@ internal sealed class HoldTable(int waitingMax, int valueBytesMax)
         }
 
         if (_due.Count == 0)
-            context.Send(context.Self, Due);
+            context.Send(_actor, Due);
         _due.Enqueue(gate);
     }
 
@@ -101,7 +104,7 @@ internal sealed class HoldTable(int waitingMax, int valueBytesMax)
             _gates.Add(request.Key, gate = new KeyGate(this, request));
         if (!_isTicking)
             context.StartTimer(TickPeriod, Tick);
-        _isTicking = true;
+        (_isTicking, _actor) = (true, context.Self);
         return gate;
     }
 

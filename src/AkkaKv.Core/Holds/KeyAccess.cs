@@ -29,6 +29,9 @@ internal abstract record KeyAccess(AccessMode Mode) : OrderedOperation
     /// <summary>The value that the key probably has, which saves reading and decoding it; null for none.</summary>
     public virtual HeldValue? Expected => null;
 
+    /// <summary>It is a small write, and its coordinator can find out its outcome if that stays unknown.</summary>
+    public virtual bool MayJoinBatch => false;
+
     /// <summary>May run more than once.</summary>
     public abstract KvResult<AccessResult> Run(IActorContext context, HeldValue stored);
 

@@ -16,6 +16,7 @@ internal sealed class KeyDraft
 {
     // A replay groups commands into other writes than their steps did. Large ones could then pass a limit, so they are tried first.
     private const int UntriedBytesMax = 256 << 10;
+    private const int SmallBytesMax = 4 << 10;
 
     private readonly List<CommandOperation> _changes = new(capacity: 1);
     private readonly StrongBox<ulong?> _resultVersion = new();
@@ -40,6 +41,9 @@ internal sealed class KeyDraft
 
     /// <summary>Set once the transaction changes the key in pieces. It then has all changes.</summary>
     public LargeDraft? Large { get; private set; }
+
+    /// <summary>Computing its writes twice costs little.</summary>
+    public bool IsSmall => Large is null && _changeBytes <= SmallBytesMax;
 
     /// <summary>It is known what the key will be if the transaction commits. A register's intent has no such result.</summary>
     public bool HasResult => _result is not null;
@@ -68,7 +72,7 @@ internal sealed class KeyDraft
             return (Large ??= new LargeDraft(context, _value, _changes)).Run(context, commands, bytesMax);
         var seeded = new CommandOperation[commands.Count];
         for (int at = 0; at < seeded.Length; at++)
-            seeded[at] = commands[at] with { Seed = context.Random.NextUInt64() | 1 };
+            seeded[at] = Seeded(context, commands[at]);
         if (!AccessRules.Run(context, _value, seeded, bytesMax).TryGetValue(out AccessResult? done, out KvError? error))
             return error;
         _value = done.Value;
@@ -88,7 +92,7 @@ internal sealed class KeyDraft
     public KvError? Run(IActorContext context, CommandOperation command, long bytesMax, out CommandResult result)
     {
         Invariant.Require(_result is null, "a draft with a result takes no commands", _start.Key);
-        (result, command) = (default, command.IsRead ? command : command with { Seed = context.Random.NextUInt64() | 1 });
+        (result, command) = (default, Seeded(context, command));
         KvError? refusal = _unwritten is { IsFull: true } ? WriteUnwritten(context) : null;
         refusal ??= (_unwritten ??= new UnwrittenCommands(_value)).Run(context, command, out result);
         if (result.Change is not null)
@@ -134,6 +138,9 @@ internal sealed class KeyDraft
         // After a write without an order, the result is not the value that the successor has seen.
         return !ReferenceEquals(settled, stored) && stored.Version == _startVersion.Value ? Publish(settled) : settled;
     }
+
+    private static CommandOperation Seeded(IActorContext context, CommandOperation command) =>
+        command.IsRead || command.Overwrites ? command : command with { Seed = context.Random.NextUInt64() | 1 };
 
     private KvError? WriteUnwritten(IActorContext context)
     {

@@ -10,6 +10,9 @@ internal record StepAccess(KeyGate Gate, KeyRequest Request, KeyHold? Ends) : Ke
 {
     internal override bool IsReadingStep => Request.Step!.IsReadingStep;
 
+    public override bool MayJoinBatch =>
+        Request.Step is { Verb: TransactionVerb.Stage or TransactionVerb.DecideCommit, Keys.Count: <= 256 };
+
     public override KvResult<AccessResult> Run(IActorContext context, HeldValue stored) =>
         AccessRules.Apply(context, stored, Request.Step!, Gate.BytesMax);
 
@@ -22,6 +25,8 @@ internal sealed record FinishAccess(KeyGate Gate, KeyRequest Request, KeyHold? E
     : StepAccess(Gate, Request, Ends)
 {
     public override HeldValue? Expected => Draft.Stored;
+
+    public override bool MayJoinBatch => Request.Step!.Verb == TransactionVerb.Prepare && Draft.IsSmall;
 
     public override KvResult<AccessResult> Run(IActorContext context, HeldValue stored)
     {
@@ -37,6 +42,8 @@ internal sealed record FinishAccess(KeyGate Gate, KeyRequest Request, KeyHold? E
 internal sealed record ApplyAccess(KeyGate Gate, KeyRequest Request, KeyHold? Ends) : StepAccess(Gate, Request, Ends)
 {
     public override HeldValue? Expected => Ends!.Draft!.Stored;
+
+    public override bool MayJoinBatch => !IsFollowed && Ends!.Draft!.IsSmall;
 
     public override KvResult<AccessResult> Run(IActorContext context, HeldValue stored) =>
         new AccessResult(Ends!.Draft!.Apply(context, stored, Request.Step!), TransactionReply.Empty);

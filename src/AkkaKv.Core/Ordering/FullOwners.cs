@@ -16,6 +16,8 @@ internal sealed class FullOwners
     // A store with full memory still takes some writes, so its report alone refuses none.
     private readonly Dictionary<NodeId, (TimeSpan HeardAt, TimeSpan AskedAt, bool HasRefused)> _nodes = [];
 
+    public bool HasAnyOf(PartitionView view) => _nodes.Count > 0 && view.RanksOf(_nodes.Keys.ToHashSet()) != 0;
+
     public void OnVote(IActorContext context, PartitionView view, OrderVoteResponse vote)
     {
         if (vote.Outcome == RegisterOutcome.DiskFull && OtherOwnerOf(view, vote.Ticket) is { } node)

@@ -26,8 +26,11 @@ internal class HeldOrderRequest(Sequencer sequencer, OrderRequest request) : Key
 
     public override void Submit(IActorContext context) => sequencer.Submit(context, request);
 
-    public override void Submit(IActorContext context, KeyAccess access, TimeSpan? timeout = null) =>
-        sequencer.Submit(context, request with { Operation = access, Deadline = context.Now + timeout ?? Deadline });
+    public override void Submit(IActorContext context, KeyAccess access, TimeSpan? timeout = null)
+    {
+        if (!sequencer.TrySubmitInBatch(context, request, access))
+            sequencer.Submit(context, request with { Operation = access, Deadline = context.Now + timeout ?? Deadline });
+    }
 
     public override void Answer(IActorContext context, KvResult<OperationResult>? result) => sequencer.Respond(context, request, result);
 

@@ -39,12 +39,18 @@ internal sealed class LoopPartitions(int partitions, int loop, int loops)
     public void Stage(IActorContext context, AcceptsRequest request)
     {
         bool hasOthers = false;
+        BatchVote? vote = request is { IsPart: false, Accepts: [var first, _, ..] } && Of(first.Key).Acceptor is { VotesOnBatches: true }
+            ? new BatchVote(request)
+            : null;
         context.Store.Prefetch<Accept>(request.Accepts, static accept => accept.Key);
         foreach (ref readonly Accept accept in request.Accepts.AsSpan())
         {
             OrderAcceptor? acceptor = Of(accept.Key).Acceptor;
+            if (acceptor?.TryStage(context, accept, request.Epoch, request.ReplyTo, vote: vote) is true)
+                continue;
+            vote?.Except(accept.Ticket);
             hasOthers |= acceptor is null;
-            if (acceptor is null || acceptor.TryStage(context, accept, request.Epoch, request.ReplyTo))
+            if (acceptor is null)
                 continue;
             var primary = new Address(request.ReplyTo.Node, ActorRole.Order, (ulong)PartitionOf(accept.Key));
             context.Send(new Address(context.Self.Node, ActorRole.Replica, primary.Number), accept.Alone(primary, request.Epoch));
@@ -58,6 +64,9 @@ internal sealed class LoopPartitions(int partitions, int loop, int loops)
     private void PassOn(IActorContext context, AcceptsRequest request)
     {
         foreach (var part in request.Accepts.GroupBy(one => PartitionOf(one.Key) % loops).Where(part => part.Key != loop))
-            context.Send(context.Self with { Number = (ulong)PartitionOf(part.First().Key) }, request with { Accepts = [.. part] });
+        {
+            Address owner = context.Self with { Number = (ulong)PartitionOf(part.First().Key) };
+            context.Send(owner, request with { Accepts = [.. part], IsPart = true });
+        }
     }
 }

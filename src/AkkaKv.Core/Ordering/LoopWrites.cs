@@ -12,6 +12,7 @@ internal sealed class LoopWrites
     private readonly Outbox<Accept> _accepts;
     private readonly Outbox<CommandDone> _results = new(static (context, to, all) => context.Send(to, new CommandsDone(all, context.Now)));
     private readonly Outbox<StepDone> _steps = new(static (context, to, all) => context.Send(to, new StepsResponse(all, context.Now)));
+    private readonly SentBatches _sent = new();
     private long _epoch;
     private ulong _lastRound;
     private bool _isDue;
@@ -26,6 +27,8 @@ internal sealed class LoopWrites
 
     public Dictionary<ulong, OrderedWrite> ByRound { get; } = [];
 
+    public WriteBatches Batches { get; } = new();
+
     public MissedWrites Missed { get; } = new();
 
     public FullOwners Full { get; } = new();
@@ -37,12 +40,23 @@ internal sealed class LoopWrites
     /// <summary>Serves one key after the other; null before the first.</summary>
     public CommandRun? Commands { get; set; }
 
+    /// <summary>Runs the only command of a step, which is the usual case.</summary>
+    public (OperationBatch Batch, List<OrderRequest> Requests) ForOneCommand { get; } = (new(), []);
+
     public static LoopWrites Of(IActorContext context, LoopPartitions partitions) =>
         context.Shared.Find<LoopWrites>() ?? context.Shared.Add(new LoopWrites(context.Self.Node, partitions));
 
     /// <summary>The first of a ticket for each rank. They start at random, so that no response to an earlier process counts.</summary>
     public ulong NextRound(IActorContext context) =>
         _lastRound = (_lastRound == 0 ? PartitionView.RoundOf(context.Random.NextUInt64() >> 2) : _lastRound) + JointQuorum.RanksMax;
+
+    /// <summary>The first ticket of a block, which is a multiple of its size.</summary>
+    public ulong NextTickets(IActorContext context, ulong count)
+    {
+        ulong first = ((NextRound(context) / count) + 1) * count;
+        _lastRound = first + count - JointQuorum.RanksMax;
+        return first;
+    }
 
     public void Ask(IActorContext context, NodeId owner, in Accept accept, long epoch)
     {
@@ -78,6 +92,7 @@ internal sealed class LoopWrites
     public void Flush(IActorContext context)
     {
         _isDue = false;
+        Batches.EndTurn();
         _accepts.Flush(context);
         _results.Flush(context);
         _steps.Flush(context);
@@ -85,17 +100,29 @@ internal sealed class LoopWrites
 
     public void OnVotes(IActorContext context, AcceptsResponse votes)
     {
-        foreach (ulong ticket in votes.Tickets)
+        foreach (ulong vote in votes.Tickets)
         {
-            if (ByRound.TryGetValue(PartitionView.RoundOf(ticket), out OrderedWrite? write))
-                write.OnGranted(context, PartitionView.RankOf(ticket));
-            else
-                Missed.OnVote(context, ticket, isGranted: true);
+            foreach (ulong ticket in AcceptsRequest.IsTicketOfBatch(vote) ? _sent.Take(vote) : new ReadOnlySpan<ulong>(in vote))
+                OnGranted(context, ticket);
         }
     }
 
     private static int BytesOf(OperationResult result) => result.Reply.Length + (result.Seen.Newest.Length * 2 * sizeof(ulong));
 
-    private void SendAccepts(IActorContext context, Address to, Accept[] accepts) =>
-        context.Send(to with { Number = (ulong)_partitions.PartitionOf(accepts[0].Key) }, new AcceptsRequest(accepts, _epoch, Address));
+    private void OnGranted(IActorContext context, ulong ticket)
+    {
+        if (Batches.TryCount(context, ticket, vote: null))
+            return;
+        if (ByRound.TryGetValue(PartitionView.RoundOf(ticket), out OrderedWrite? write))
+            write.OnGranted(context, PartitionView.RankOf(ticket));
+        else
+            Missed.OnVote(context, ticket, isGranted: true);
+    }
+
+    private void SendAccepts(IActorContext context, Address to, Accept[] accepts)
+    {
+        var batch = new AcceptsRequest(accepts, _epoch, Address);
+        _sent.Add(batch, context.Now);
+        context.Send(to with { Number = (ulong)_partitions.PartitionOf(accepts[0].Key) }, batch);
+    }
 }

@@ -1,5 +1,6 @@
 using AkkaKv.Core.Hints;
 using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Replica;
 using AkkaKv.Core.Ring;
 using AkkaKv.Core.Versions;
 
@@ -15,17 +16,17 @@ internal sealed class MissedWrites
 
     public bool IsBusy => _rounds.Count > 0;
 
-    public void Add(IActorContext context, PartitionView view, VoteRound round, ReadOnlyMemory<byte> bytes)
+    /// <param name="ring">The ranks of the owners are those of this ring.</param>
+    public void Add(IActorContext context, PartitionView view, RingSnapshot ring, in Accept accept, uint failed, uint silent)
     {
-        uint silent = view.All & ~round.Granted & ~round.Failed;
-        var write = new Committed(round.Key, bytes, view.Ring, silent, context.Now + view.Gateway.Timeout);
-        Hint(context, write, round.Failed);
+        var write = new Committed(accept.Key, accept.Object, ring, silent, context.Now + view.Gateway.Timeout);
+        Hint(context, write, failed);
         if (silent == 0)
             return;
         if (!IsBusy)
             view.Loop.Wake(context);
-        _withSilentOwners.Add(round.Ticket, write);
-        _rounds.Enqueue(round.Ticket);
+        _withSilentOwners.Add(accept.Ticket, write);
+        _rounds.Enqueue(accept.Ticket);
     }
 
     public void OnVote(IActorContext context, ulong ticket, bool isGranted)

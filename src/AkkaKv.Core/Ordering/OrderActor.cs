@@ -81,6 +81,7 @@ internal sealed class OrderActor : Actor
             case PreVoteResponse poll: _election.OnPreVote(context, poll); break;
             case Detour detour: OnDetour(context, detour); break;
             case TermEnded ended: OnTermEnded(context, ended); break;
+            case StepWriteDoubted doubted: doubted.Write.Check(context); break;
             case PageArrived arrived: _sequencer.OnPageArrived(context, arrived.Key); break;
             case OwnVoteLost lost: _sequencer.OnVoteLost(context, lost.Key); break;
             case ReplicaMergeResponse: break; // Anti-entropy brings what a refused hint would have brought.
@@ -93,7 +94,10 @@ internal sealed class OrderActor : Actor
             _election.Resign(context);
         _view.Loop.Queues.Recycle();
         _view.Loop.Writes.Recycle();
-        if (!_isTicking && (_sequencer.IsBusy || _routes.IsBusy || _election.IsBusy || _locator.IsBusy || _earlyElection.IsBusy))
+
+        // The last write of a term may end in a batch, without a message to this actor.
+        if (!_isTicking && (_sequencer.IsBusy || _election.IsHandingOver || _election.IsBusy || _earlyElection.IsBusy
+            || _routes.IsBusy || _locator.IsBusy))
         {
             _isTicking = true;
             context.StartTimer(TickPeriod, NextTick);

@@ -165,8 +165,10 @@ internal sealed record OrderedValue(PartitionView View, Election Election, Order
     {
         if (commands.Count == 0)
             return this;
-        var requests = new List<OrderRequest>(commands.Count);
-        var batch = new OperationBatch { ReplayedBytesMax = isReplay ? ReplayedBytesMaxOf(View.Gateway.Limits.ValueBytesMax) : null };
+        (OperationBatch batch, List<OrderRequest> requests) = isReplay || commands.Count > 1
+            ? (new() { ReplayedBytesMax = isReplay ? ReplayedBytesMaxOf(View.Gateway.Limits.ValueBytesMax) : null }, new(commands.Count))
+            : View.Loop.ForOneCommand;
+        requests.Clear();
         batch.Begin(View, Election, Set, NowMillis);
         while (batch.Results.Count < commands.Count)
         {

@@ -3,6 +3,7 @@ using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Holds;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Membership;
+using AkkaKv.Core.Operations;
 using AkkaKv.Core.Replica;
 using AkkaKv.Core.Ring;
 using AkkaKv.Core.Versions;
@@ -90,10 +91,10 @@ internal sealed class PartitionView(GatewayOptions gateway, ReplicaOptions repli
     }
 
     /// <inheritdoc cref="OrderAcceptor.Peek"/>
-    public SiblingSet? PeekOwnCopy(IActorContext context, OrderRequest request, ulong term) =>
-        request.Operation is KeyAccess { Expected: OrderedValue known } && Acceptor.Has(context, request.Key, known.Set, term, Ring.Epoch)
+    public SiblingSet? PeekOwnCopy(IActorContext context, StoreKey key, OrderedOperation operation, ulong term) =>
+        operation is KeyAccess { Expected: OrderedValue known } && Acceptor.Has(context, key, known.Set, term, Ring.Epoch)
             ? known.Set
-            : Acceptor.Peek(context, request.Key, term, Ring.Epoch);
+            : Acceptor.Peek(context, key, term, Ring.Epoch);
 
     public uint RanksOf(IReadOnlySet<NodeId> nodes)
     {
@@ -126,6 +127,24 @@ internal sealed class PartitionView(GatewayOptions gateway, ReplicaOptions repli
             if ((ranks & (1u << rank)) != 0)
                 Send(context, rank, ActorRole.Replica, rank == 0 ? vote : vote with { Ticket = vote.Ticket + (ulong)rank });
         }
+    }
+
+    /// <summary>Stages a small accept here, and adds it to this turn's message for each other owner.</summary>
+    /// <param name="decoded">Its object, if the caller has it.</param>
+    /// <returns>False when nothing was done.</returns>
+    public bool TryAskInBatches(IActorContext context, in Accept accept, SiblingSet? decoded)
+    {
+        Accept own = accept with { Ticket = accept.Ticket + (ulong)OwnRank };
+        if (accept.Object.Length > Accept.ObjectBytesMax || ObjectHead.NeedsPages(accept.Object) || !HasDirectMajority
+            || decoded is { IsPaged: true } || !Acceptor.TryStage(context, own, Ring.Epoch, Loop.Address, decoded))
+            return false;
+        for (int rank = 0; rank < Owners.Count; rank++)
+        {
+            if (rank != OwnRank && (Unreachable & (1u << rank)) == 0)
+                Loop.Ask(context, Owners[rank], accept with { Ticket = accept.Ticket + (ulong)rank }, Ring.Epoch);
+        }
+
+        return true;
     }
 
     private JointQuorum FindQuorum(OrderRequest request)

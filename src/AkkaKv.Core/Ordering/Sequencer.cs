@@ -11,10 +11,15 @@ using AkkaKv.Core.Versions;
 namespace AkkaKv.Core.Ordering;
 
 /// <summary>The work of a primary: a queue for each key that has operations.</summary>
-/// <remarks>Invariant: all queues belong to the present term. It ends only when none of them is in use.</remarks>
+/// <remarks>Invariant: all queues belong to the present term. It ends only when none is in use, and no batch awaits votes.</remarks>
 internal sealed class Sequencer(PartitionView view, Election election)
 {
     private readonly LinkedList<KeyQueue> _queues = [];
+    private int _batched;
+
+    public PartitionView View => view;
+
+    public Election Election => election;
 
     public HoldTable Holds { get; } = new(view.Replica.UnderWayMax, view.Gateway.Limits.ValueBytesMax);
 
@@ -66,6 +71,23 @@ internal sealed class Sequencer(PartitionView view, Election election)
             Continue(context, queue);
         }
     }
+
+    /// <summary>Lets an access join the batch of this turn, if its key has no queue and all owners are expected to vote.</summary>
+    public bool TrySubmitInBatch(IActorContext context, OrderRequest step, KeyAccess access)
+    {
+        // Only this partition's actor answers through a third node.
+        if (!access.MayJoinBatch || step.Route.Via is not null
+            || view is not { Unreachable: 0, OwnRank: >= 0, HasLargerBuckets: false } || view.Loop.Full.HasAnyOf(view)
+            || !Takes(context, step) || UnderWay >= view.Replica.UnderWayMax || view.Loop.ByKey.ContainsKey(step.Key)
+            || !election.TryUse(context)
+            || StepWrite.TryBegin(context, this, step, access, view.Loop.Batches.NextTicket(context, view)) is not { } write)
+            return false;
+        view.Loop.Batches.Add(write);
+        (UnderWay, _batched) = (UnderWay + 1, _batched + 1);
+        return true;
+    }
+
+    public void OnBatchedEnded() => (UnderWay, _batched) = (UnderWay - 1, _batched - 1);
 
     /// <inheritdoc cref="KeyRequest.PeekOwnCopy"/>
     /// <remarks>A later step confirms it. So a script that takes one key after the other waits for no idle term's confirmation.</remarks>
@@ -126,6 +148,8 @@ internal sealed class Sequencer(PartitionView view, Election election)
         // That owner takes no further write until there is a new term.
         if (vote.Outcome == RegisterOutcome.Outbid && vote.Promised > election.Term)
             election.OnOutbid(context, vote.Promised);
+        if (view.Loop.Batches.TryCount(context, vote.Ticket, vote))
+            return;
         if (vote.Outcome is RegisterOutcome.DiskFull or RegisterOutcome.Unable && PartitionView.RankOf(vote.Ticket) == view.OwnRank)
             election.OnOwnWriteLost(context);
         view.Loop.Missed.OnVote(context, vote.Ticket, vote.Outcome == RegisterOutcome.Granted);
@@ -137,6 +161,7 @@ internal sealed class Sequencer(PartitionView view, Election election)
     // A read of the own replica waits for the healed record.
     public void OnVoteLost(IActorContext context, StoreKey key)
     {
+        view.Loop.Batches.OnVoteLost(context, key);
         if (view.Loop.ByKey.GetValueOrDefault(key)?.Write is { Round: { HasAskedOthers: true } or { Kind: VoteKind.Accept } } write)
             write.Fail(context, error: null);
     }
@@ -179,7 +204,7 @@ internal sealed class Sequencer(PartitionView view, Election election)
     /// <summary>Sends the waiting operations to the next primary, once no key is in use.</summary>
     public bool TryClose(IActorContext context)
     {
-        if (_queues.Any(static queue => queue.Write is not null))
+        if (_batched > 0 || _queues.Any(static queue => queue.Write is not null))
             return false;
         foreach (OrderRequest request in _queues.SelectMany(static queue => queue.Waiting))
             Answer(context, request, error: null);
@@ -200,7 +225,8 @@ internal sealed class Sequencer(PartitionView view, Election election)
             view.Ask(context, view.All, round.RequestOf(context) with { Object = bytes, Ticket = view.NextRound(context) });
         }
 
-        view.Loop.Missed.Add(context, view, round, bytes);
+        Accept accept = round.Request with { Object = bytes };
+        view.Loop.Missed.Add(context, view, view.Ring, accept, round.Failed, silent: view.All & ~round.Granted & ~round.Failed);
         if (view.HasLargerBuckets && written.Set.Intent.IsEmpty)
             FurtherCopy.SendAll(context, view, round.Key, bytes);
     }

@@ -6,7 +6,8 @@ namespace AkkaKv.Core.Ordering;
 [StructLayout(LayoutKind.Auto)]
 internal struct VoteRetries
 {
-    private static readonly TimeSpan FirstPatience = TimeSpan.FromMilliseconds(400);
+    public static readonly TimeSpan FirstPatience = TimeSpan.FromMilliseconds(400);
+
     private static readonly TimeSpan BusyPatience = TimeSpan.FromMilliseconds(10);
 
     // Null while only the own replica is asked, because no message to it is lost.

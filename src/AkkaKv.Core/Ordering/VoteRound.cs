@@ -37,6 +37,8 @@ internal sealed class VoteRound
 
     public VoteKind Kind { get; private set; }
 
+    public Accept Request => _request;
+
     public StoreKey Key => _request.Key;
 
     public ReadOnlyMemory<byte> Object => _request.Object;
@@ -99,8 +101,12 @@ internal sealed class VoteRound
     /// <summary>Asks the own replica, and the others too if that stages the object at once. Then all owners sync together.</summary>
     public void AskAll(IActorContext context, OperationBatch written)
     {
-        if (TryAskInBatches(context, written.Lone.IsEmpty ? written.Set : null))
+        if (_view.TryAskInBatches(context, _request, written.Lone.IsEmpty ? written.Set : null))
+        {
+            Enter(context, Stage.AskingAll);
             return;
+        }
+
         OrderVoteRequest own = RequestOf(context) with { Ticket = Ticket + (ulong)_view.OwnRank, Decoded = written.Set };
         context.Deliver(context.Self with { Role = ActorRole.Replica }, own);
         if (!_view.Acceptor.IsStaging(Key, written.Set))
@@ -167,21 +173,5 @@ internal sealed class VoteRound
         Invariant.Require(_stage == Stage.AskingSelf, "a round goes to the other owners once", _stage);
         (_stage, AskedAt) = (stage, context.Now);
         _retries.Start(context.Now);
-    }
-
-    private bool TryAskInBatches(IActorContext context, SiblingSet? written)
-    {
-        Accept own = _request with { Ticket = Ticket + (ulong)_view.OwnRank };
-        if (Object.Length > Accept.ObjectBytesMax || ObjectHead.NeedsPages(Object) || !_view.HasDirectMajority
-            || written is { IsPaged: true } || !_view.Acceptor.TryStage(context, own, _epoch, _view.Loop.Address, written))
-            return false;
-        Enter(context, Stage.AskingAll);
-        for (int rank = 0; rank < _view.Owners.Count; rank++)
-        {
-            if (rank != _view.OwnRank && (_view.Unreachable & (1u << rank)) == 0)
-                _view.Loop.Ask(context, _view.Owners[rank], _request with { Ticket = Ticket + (ulong)rank }, _epoch);
-        }
-
-        return true;
     }
 }

@@ -44,7 +44,7 @@ internal sealed class WriteDraft(WriteRequests requests)
     /// <returns>False when the own replica must be asked for its copy.</returns>
     public bool TryStartFromOwnCopy(IActorContext context)
     {
-        if (_view.PeekOwnCopy(context, requests.First, _election.Term) is not { } own)
+        if (_view.PeekOwnCopy(context, _queue.Key, requests.First.Operation, _election.Term) is not { } own)
             return false;
         Start = own;
         _isNewKey = own.Seen.IsEmpty && requests.MayCreateKey && _view.Inherited.HasAllKeys(context, _election.Term);

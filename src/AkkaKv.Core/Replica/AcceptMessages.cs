@@ -14,8 +14,19 @@ public readonly record struct Accept(StoreKey Key, ReadOnlyMemory<byte> Object, 
 }
 
 /// <summary>The accepts of one turn for one owner. The partition of the first one takes them, for its event loop.</summary>
-/// <remarks>Each has its own vote: in an <see cref="AcceptsResponse"/>, or else in an <see cref="OrderVoteResponse"/>.</remarks>
-public sealed record AcceptsRequest(Accept[] Accepts, long Epoch, Address ReplyTo) : Message;
+/// <remarks>An <see cref="AcceptsResponse"/> grants them. One that it leaves out has an <see cref="OrderVoteResponse"/>.</remarks>
+public sealed record AcceptsRequest(Accept[] Accepts, long Epoch, Address ReplyTo) : Message
+{
+    private const ulong BatchMark = 1UL << 63;
 
-/// <summary>The accepts that one sync has made durable, and for which their owner votes.</summary>
+    /// <summary>From format level 4, it stands for the tickets of all its accepts.</summary>
+    public ulong Ticket => Accepts[0].Ticket | BatchMark;
+
+    /// <summary>Another event loop of the owner has passed these on, so the primary does not know them as a batch.</summary>
+    internal bool IsPart { get; init; }
+
+    public static bool IsTicketOfBatch(ulong ticket) => ticket >= BatchMark;
+}
+
+/// <summary>The batches and single accepts that one sync has made durable, and for which their owner votes.</summary>
 public sealed record AcceptsResponse(ulong[] Tickets) : Message;

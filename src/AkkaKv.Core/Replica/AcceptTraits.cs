@@ -1,3 +1,4 @@
+using AkkaKv.Core.Holds;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Trees;
 using AkkaKv.Core.Versions;
@@ -16,6 +17,15 @@ internal static class AcceptTraits
         {
             var state = new IndexState(Presence.Plain, VersionHash.Of(new Dot(OrderBallot.Writer, ballot)), end);
             life = new RecordLife(end, IsDead: false) { State = state, IsReplaceable = true };
+            return OrderBallot.TermOf(ballot) == accept.Term;
+        }
+
+        if (SiblingSetCodec.TryReadClaimed(accept.Object, out ballot, out ulong earlier, out ReadOnlyMemory<byte> intent) && !key.IsSystem
+            && Intent.DraftDigestOf(intent) == 0)
+        {
+            ulong version = VersionHash.Of(new Dot(OrderBallot.Writer, ballot), new Dot(OrderBallot.Writer, earlier));
+            life = new RecordLife(Intent.DueMillisOf(intent), IsDead: false) { State = new(Presence.Unsure, version, 0) };
+            freesSpace = !Intent.NeedsSpace(intent);
             return OrderBallot.TermOf(ballot) == accept.Term;
         }
 

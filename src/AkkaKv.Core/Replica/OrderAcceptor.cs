@@ -48,6 +48,9 @@ internal sealed class OrderAcceptor(
 
     public ulong Promised => _promised;
 
+    /// <summary>All primaries understand a <see cref="BatchVote"/>.</summary>
+    public bool VotesOnBatches => fence.Formats >= FormatLevel.PromptReaping;
+
     public void Start(IActorContext context) =>
         (_staged, _pageStore, _self) = (records.Accepts = StagedAccepts.Of(context), PageStore.Of(context), context.Self);
 
@@ -93,7 +96,8 @@ internal sealed class OrderAcceptor(
     /// <param name="context">Of any actor of this event loop.</param>
     /// <param name="decoded">The object, if the caller has it.</param>
     /// <returns>False when nothing was done, so that it takes an <see cref="OrderVoteRequest"/>.</returns>
-    public bool TryStage(IActorContext context, in Accept accept, long epoch, Address replyTo, SiblingSet? decoded = null)
+    public bool TryStage(
+        IActorContext context, in Accept accept, long epoch, Address replyTo, SiblingSet? decoded = null, BatchVote? vote = null)
     {
         StoreKey key = accept.Key;
         if (!_mayVote || accept.Term != _promised || !fence.Takes(epoch) || !fence.Buckets.IsCurrent(key)
@@ -105,7 +109,8 @@ internal sealed class OrderAcceptor(
         Follow(context, replyTo.Node, via: null);
         _acceptedTermMax = Math.Max(_acceptedTermMax, accept.Term);
         bool isCopy = replyTo.Node != _self.Node;
-        ulong ticket = _staged.Add(new(key, accept.Includes, life.State.Version, accept.Ticket, accept.Term, Lookups, epoch, replyTo));
+        ulong ticket = _staged.Add(
+            new(key, accept.Includes, life.State.Version, accept.Ticket, accept.Term, Lookups, epoch, replyTo, vote));
         context.Send(
             new Address(_self.Node, ActorRole.Store, 0),
             new StoreWriteRequest(key, accept.Object, ticket, _self) { FreesSpace = frees, IsCopy = isCopy, Life = life });
@@ -121,9 +126,8 @@ internal sealed class OrderAcceptor(
         bound.Leave();
         RegisterOutcome verdict = VerdictOf(ReplicaOutcomes.Of(done.Outcome), staged.Term, staged.Epoch);
         (bool wasMissed, var primary) = (staged.Lookups != Lookups, new Address(staged.ReplyTo.Node, ActorRole.Order, _self.Number));
-        if (verdict == RegisterOutcome.Granted && !wasMissed)
-            _staged.Grant(context, staged);
-        else
+        _staged.Count(context, staged, isGranted: verdict == RegisterOutcome.Granted && !wasMissed);
+        if (verdict != RegisterOutcome.Granted || wasMissed)
             context.Send(primary, new OrderVoteResponse(staged.Ticket, verdict, _promised) { WasMissed = wasMissed });
     }
 

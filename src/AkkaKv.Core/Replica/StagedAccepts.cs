@@ -4,9 +4,10 @@ namespace AkkaKv.Core.Replica;
 
 /// <summary>An accept at the store.</summary>
 /// <param name="Version">Of its object.</param>
+/// <param name="Vote">Null when it has a vote of its own.</param>
 /// <param name="Lookups">The acceptor's count of lookups when it was staged.</param>
 internal readonly record struct StagedAccept(
-    StoreKey Key, ulong Includes, ulong Version, ulong Ticket, uint Term, uint Lookups, long Epoch, Address ReplyTo);
+    StoreKey Key, ulong Includes, ulong Version, ulong Ticket, uint Term, uint Lookups, long Epoch, Address ReplyTo, BatchVote? Vote);
 
 /// <summary>The accepts of one event loop that wait for the disk, and their votes. Its replicas share it.</summary>
 /// <remarks>
@@ -57,11 +58,16 @@ internal sealed class StagedAccepts
             context.Send(new Address(context.Self.Node, ActorRole.Store, 0), read);
     }
 
-    public void Grant(IActorContext context, in StagedAccept staged)
+    /// <param name="isGranted">False for an accept that is answered alone.</param>
+    public void Count(IActorContext context, in StagedAccept staged, bool isGranted)
     {
-        if (_votes.IsEmpty)
+        bool wasEmpty = _votes.IsEmpty;
+        if (staged.Vote is { } vote)
+            vote.End(staged.Ticket, isGranted, _votes);
+        else if (isGranted)
+            _votes.Add(staged.ReplyTo, staged.Ticket);
+        if (wasEmpty && !_votes.IsEmpty)
             context.Send(context.Self, OutboxDue.Instance);
-        _votes.Add(staged.ReplyTo, staged.Ticket);
     }
 
     public void Flush(IActorContext context) => _votes.Flush(context);

@@ -11,13 +11,13 @@ internal sealed class BatchActor(LoopPartitions partitions) : Actor
 {
     // A reservation whose decision is lost ends after one or two of these.
     private static readonly TimeSpan TickPeriod = TimeSpan.FromMilliseconds(400);
-    private static readonly TimeSpan HintPeriod = TimeSpan.FromMilliseconds(20);
+    private static readonly TimeSpan VotePeriod = TimeSpan.FromMilliseconds(20);
 
     private readonly List<Reservation> _reservations = [];
     private LoopWrites _writes = null!;
     private ProposedSteps _proposed = null!;
     private bool _isTicking;
-    private bool _awaitsHints;
+    private bool _awaitsVotes;
 
     public override void Start(IActorContext context)
     {
@@ -31,7 +31,7 @@ internal sealed class BatchActor(LoopPartitions partitions) : Actor
         {
             case OutboxDue: _writes.Flush(context); break;
             case AcceptsResponse votes: _writes.OnVotes(context, votes); break;
-            case HintsDue: _awaitsHints = false; _writes.Missed.OnTick(context); break;
+            case VotesDue: OnVotesDue(context); break;
             case StepsRequest steps: OnSteps(context, steps); break;
             case RegisterResponse done: _proposed.OnResponse(context, done); break;
             case CopiesRequest read: OnRead(context, read); break;
@@ -42,10 +42,10 @@ internal sealed class BatchActor(LoopPartitions partitions) : Actor
             default: throw new InvariantException($"a batch actor does not handle {message.GetType().Name}");
         }
 
-        if (!_awaitsHints && _writes.Missed.IsBusy)
+        if (!_awaitsVotes && (_writes.Missed.IsBusy || _writes.Batches.IsBusy))
         {
-            _awaitsHints = true;
-            context.StartTimer(HintPeriod, new HintsDue());
+            _awaitsVotes = true;
+            context.StartTimer(VotePeriod, new VotesDue());
         }
 
         if (!_isTicking && (_reservations.Count > 0 || _proposed.IsBusy))
@@ -57,6 +57,13 @@ internal sealed class BatchActor(LoopPartitions partitions) : Actor
 
     private static void Respond(IActorContext context, BatchRequest batch, int taken) =>
         context.Send(batch.Requests[0].Back(context.Self), new BatchResponse(batch.Ticket, taken));
+
+    private void OnVotesDue(IActorContext context)
+    {
+        _awaitsVotes = false;
+        _writes.Batches.OnTick(context);
+        _writes.Missed.OnTick(context);
+    }
 
     private void OnRead(IActorContext context, CopiesRequest read)
     {
@@ -175,5 +182,5 @@ internal sealed class BatchActor(LoopPartitions partitions) : Actor
 
     private sealed record Tick : Message;
 
-    private sealed record HintsDue : Message;
+    private sealed record VotesDue : Message;
 }

@@ -39,14 +39,15 @@ internal sealed class KeyCalls(GatewayOptions gateway, LoopPartitions partitions
     // A large transaction must not fill the queues of the primaries.
     private const int WindowMax = 256;
 
+    // A ticket has the number of its batch, and the place of its call.
+    private const ulong TicketsOfBatch = 1 << 14;
+
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan TimeoutMin = TimeSpan.FromMilliseconds(1);
 
-    private readonly Dictionary<ulong, OpenCall> _open = [];
-
-    // The tickets of the batched steps. Those that have ended leave at the next tick.
-    private readonly Queue<ulong> _batched = new();
-    private ulong _lastTicket;
+    private readonly Dictionary<ulong, Batch> _batches = [];
+    private ulong _lastBatch;
+    private int _calls;
 
     /// <summary>The gateway raises it to a majority. A larger quorum of a bucket must not keep an intent from being settled.</summary>
     public static RequestOptions Majority { get; } = new(R: 1, W: 1) { WithoutContext = true };
@@ -58,7 +59,7 @@ internal sealed class KeyCalls(GatewayOptions gateway, LoopPartitions partitions
 
     public StepSender Sender { get; } = new(gateway, partitions, routes);
 
-    public bool NeedsTicks => _batched.Count > 0;
+    public bool NeedsTicks => _batches.Count > 0;
 
     public FormatLevel Formats => routes.IsKnown ? routes.Ring.Formats : FormatLevel.None;
 
@@ -71,24 +72,16 @@ internal sealed class KeyCalls(GatewayOptions gateway, LoopPartitions partitions
     /// <param name="callOf">Returns null to skip the item.</param>
     /// <param name="done">Follows the last answer. Without any call it runs at once.</param>
     public void SendAll<T>(
-        IActorContext context, IReadOnlyList<T> items, Func<T, KeyCall?> callOf, KeyAnswer ended, Action<IActorContext>? done = null) =>
-        new Batch<T>(this, items, callOf, ended, done).SendNext(context);
+        IActorContext context, IReadOnlyList<T> items, Func<T, KeyCall?> callOf, KeyAnswer ended, Action<IActorContext>? done = null)
+    {
+        Invariant.Require((ulong)items.Count <= TicketsOfBatch, "a transaction has at most 10,000 keys", items.Count);
+        SendNext(context, Open(context, new Batch(items.Count, ended) { CallOf = at => callOf(items[at]), Done = done }));
+    }
 
     public int PartitionOf(StoreKey key) => partitions.PartitionOf(key);
 
-    public void Send(IActorContext context, in KeyCall call, KeyAnswer ended)
-    {
-        // Tickets start at random, so that no response to an earlier process counts.
-        _lastTicket = (_lastTicket == 0 ? context.Random.NextUInt64() >> 1 : _lastTicket) + 1;
-
-        // Past this bound the gateway's own applies, which sheds the load.
-        SentStep? sent = _open.Count < gateway.RequestsMax ? Sender.TrySend(context, call, _lastTicket) : null;
-        _open.Add(_lastTicket, new OpenCall(call, ended) { Sent = sent });
-        if (sent is null)
-            SendToGateway(context, call, _lastTicket);
-        else
-            _batched.Enqueue(_lastTicket);
-    }
+    public void Send(IActorContext context, in KeyCall call, KeyAnswer ended) =>
+        Send(context, Open(context, new Batch(count: 1, ended) { Next = 1 }), at: 0, call);
 
     public void SendToRecord(IActorContext context, TransactionOperation step, RecordAnswer answer) =>
         SendToRecord(context, step, Majority, answer);
@@ -107,8 +100,8 @@ internal sealed class KeyCalls(GatewayOptions gateway, LoopPartitions partitions
 
     public void OnResponse(IActorContext context, GatewayOperationResponse done)
     {
-        if (_open.Remove(done.Ticket, out OpenCall? open))
-            open.End(context, done.Result.Error ?? Decode(open.Call.Step, done.Result.Value.Reply), done.Receipt);
+        if (Find(done.Ticket, out int at) is { } batch)
+            End(context, batch, at, done.Result.Error ?? Decode(batch.Calls[at].Call.Step, done.Result.Value.Reply), done.Receipt);
     }
 
     public void OnResponse(IActorContext context, StepsResponse response)
@@ -116,44 +109,39 @@ internal sealed class KeyCalls(GatewayOptions gateway, LoopPartitions partitions
         foreach (ref readonly StepDone done in response.Results.AsSpan())
         {
             // The step may have been given up, or sent again through the gateway.
-            if (!_open.TryGetValue(done.Ticket, out OpenCall? open) || open.Sent is not { } sent)
+            if (Find(done.Ticket, out int at) is not { } batch || batch.Calls[at].Sent is not { } sent)
                 continue;
+            KeyCall call = batch.Calls[at].Call;
             if (done.Result is not { } result)
             {
                 TimeSpan left = sent.Deadline - context.Now > TimeoutMin ? sent.Deadline - context.Now : TimeoutMin;
-                open.Sent = null;
-                SendToGateway(context, open.Call with { Options = open.Call.Options with { Timeout = left } }, done.Ticket);
+                batch.Calls[at].Sent = null;
+                SendToGateway(context, call with { Options = call.Options with { Timeout = left } }, done.Ticket);
                 continue;
             }
 
-            _open.Remove(done.Ticket);
             sent.Route?.OnHeard(context.Now, response.Now);
-            context.Count(Counter.QuorumFailures, result.Error?.Code == KvErrorCode.QuorumNotReached ? 1 : 0);
-            WriteReceipt? receipt = !open.Call.Options.WithoutContext && result.ValueOrDefault is { Change: not null } written
-                ? Sender.ReceiptOf(open.Call.Key, written)
+            if (result.Error?.Code == KvErrorCode.QuorumNotReached)
+                context.Count(Counter.QuorumFailures);
+            WriteReceipt? receipt = !call.Options.WithoutContext && result.ValueOrDefault is { Change: not null } written
+                ? Sender.ReceiptOf(call.Key, written)
                 : null;
-            open.End(context, result.Error ?? done.Reply ?? Decode(open.Call.Step, result.Value.Reply), receipt);
+            End(context, batch, at, result.Error ?? done.Reply ?? Decode(call.Step, result.Value.Reply), receipt);
         }
     }
 
     /// <summary>Gives up the steps whose primary is unreachable or too late.</summary>
     public void OnTick(IActorContext context)
     {
-        for (int left = _batched.Count; left > 0; left--)
+        foreach (Batch batch in _batches.Values.ToArray())
         {
-            ulong ticket = _batched.Dequeue();
-            if (!_open.TryGetValue(ticket, out OpenCall? open) || open.Sent is not { } sent)
-                continue;
-            if (!IsLost(sent, context.Now))
+            for (int at = 0, sentBefore = batch.Next; at < sentBefore; at++)
             {
-                _batched.Enqueue(ticket);
-                continue;
+                if (batch.Calls[at].Sent is not { } sent || !IsLost(sent, context.Now))
+                    continue;
+                context.Count(Counter.QuorumFailures);
+                End(context, batch, at, OrderErrors.NotConfirmed((sent.Route?.Way.Owner ?? context.Self.Node).Name), receipt: null);
             }
-
-            _open.Remove(ticket);
-            context.Count(Counter.QuorumFailures);
-            NodeId primary = sent.Route?.Way.Owner ?? context.Self.Node;
-            open.End(context, OrderErrors.NotConfirmed(primary.Name), receipt: null);
         }
     }
 
@@ -163,6 +151,53 @@ internal sealed class KeyCalls(GatewayOptions gateway, LoopPartitions partitions
         return TransactionCodec.DecodeReply(bytes) is { } reply && reply.Results.Count == results
             ? reply
             : TransactionErrors.Unreadable() with { Outcome = KvOutcome.Indeterminate };
+    }
+
+    // Numbers start at random, so that no response to an earlier process counts.
+    private Batch Open(IActorContext context, Batch batch)
+    {
+        batch.Number = _lastBatch = (_lastBatch == 0 ? (context.Random.NextUInt64() >> 1) / TicketsOfBatch : _lastBatch) + 1;
+        _batches.Add(batch.Number, batch);
+        return batch;
+    }
+
+    private Batch? Find(ulong ticket, out int at)
+    {
+        at = (int)(ticket % TicketsOfBatch);
+        return _batches.TryGetValue(ticket / TicketsOfBatch, out Batch? batch) && at < batch.Next && batch.Calls[at].Call.Key is not null
+            ? batch
+            : null;
+    }
+
+    private void SendNext(IActorContext context, Batch batch)
+    {
+        while (batch.Open < WindowMax && batch.Next < batch.Calls.Length)
+        {
+            if (batch.CallOf!(batch.Next++) is { } call)
+                Send(context, batch, batch.Next - 1, call);
+        }
+
+        if (batch.Open == 0 && _batches.Remove(batch.Number))
+            batch.Done?.Invoke(context);
+    }
+
+    private void Send(IActorContext context, Batch batch, int at, in KeyCall call)
+    {
+        // Past this bound the gateway's own applies, which sheds the load.
+        ulong ticket = (batch.Number * TicketsOfBatch) + (ulong)at;
+        batch.Calls[at] = new OpenCall(call, _calls < gateway.RequestsMax ? Sender.TrySend(context, call, ticket) : null);
+        (batch.Open, _calls) = (batch.Open + 1, _calls + 1);
+        if (batch.Calls[at].Sent is null)
+            SendToGateway(context, call, ticket);
+    }
+
+    private void End(IActorContext context, Batch batch, int at, KvResult<TransactionReply> result, WriteReceipt? receipt)
+    {
+        var ended = new KeyCallEnded(result, receipt, batch.Calls[at].Call.To, batch.Calls[at].Call.Step.Verb);
+        (batch.Calls[at], _calls) = (default, _calls - 1);
+        batch.Ended(context, ended);
+        batch.Open--;
+        SendNext(context, batch);
     }
 
     // Even a response of this loop may be dropped: one that waits for woken clients passes the inbox of another.
@@ -187,44 +222,25 @@ internal sealed class KeyCalls(GatewayOptions gateway, LoopPartitions partitions
         context.Spawn(ActorRole.Request, new RegisterCall(request, atRegister, patience: 2 * (request.Options.Timeout ?? gateway.Timeout)));
     }
 
-    private sealed class OpenCall(KeyCall call, KeyAnswer ended)
+    /// <param name="Sent">Null while the gateway has it.</param>
+    private record struct OpenCall(KeyCall Call, SentStep? Sent);
+
+    /// <summary>The calls of one step of a transaction. One that has not begun, or has ended, has no key.</summary>
+    private sealed class Batch(int count, KeyAnswer ended)
     {
-        public KeyCall Call => call;
+        public OpenCall[] Calls { get; } = new OpenCall[count];
 
-        /// <summary>Null while the gateway has it.</summary>
-        public SentStep? Sent { get; set; }
+        public KeyAnswer Ended => ended;
 
-        public void End(IActorContext context, KvResult<TransactionReply> result, WriteReceipt? receipt) =>
-            ended(context, new KeyCallEnded(result, receipt, call.To, call.Step.Verb));
-    }
+        public Func<int, KeyCall?>? CallOf { get; init; }
 
-    private sealed class Batch<T>(
-        KeyCalls calls, IReadOnlyList<T> items, Func<T, KeyCall?> callOf, KeyAnswer ended, Action<IActorContext>? done)
-    {
-        private KeyAnswer? _onEnded;
-        private int _next;
-        private int _open;
+        public Action<IActorContext>? Done { get; init; }
 
-        public void SendNext(IActorContext context)
-        {
-            while (_open < WindowMax && _next < items.Count)
-            {
-                if (callOf(items[_next++]) is not { } call)
-                    continue;
-                _open++;
-                calls.Send(context, call, _onEnded ??= OnEnded);
-            }
+        public ulong Number { get; set; }
 
-            if (_open == 0)
-                done?.Invoke(context);
-        }
+        public int Next { get; set; }
 
-        private void OnEnded(IActorContext context, KeyCallEnded call)
-        {
-            ended(context, call);
-            _open--;
-            SendNext(context);
-        }
+        public int Open { get; set; }
     }
 
     /// <summary>The response of a register has no ticket, so each such call has an address of its own.</summary>

@@ -100,7 +100,9 @@ internal sealed class ParallelCommit(TransactionId id, TransactionAttempt attemp
     };
 
     /// <summary>The error of a transaction that has certainly aborted, whatever the outcome of one of its steps was.</summary>
-    public static KvError WithoutEffect(KvError cause) => cause.Outcome == KvOutcome.Indeterminate ? OrderErrors.NotBegun() : cause;
+    public static KvError WithoutEffect(KvError cause) => cause.Outcome != KvOutcome.Indeterminate ? cause
+        : cause.Code == KvErrorCode.PreconditionFailed ? TransactionErrors.Conflict
+        : OrderErrors.NotBegun();
 
     /// <param name="near">A new record has the owners of this key.</param>
     public void Begin(IActorContext context, List<Participant> all, StoreKey near)

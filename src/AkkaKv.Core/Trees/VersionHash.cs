@@ -43,12 +43,16 @@ public static class VersionHash
     }
 
     /// <summary>Of a set whose vector and only plain value have this dot.</summary>
-    public static ulong Of(Dot only)
+    public static ulong Of(Dot only) => Of(only, only);
+
+    /// <summary>Of a set with one writer and one plain value.</summary>
+    internal static ulong Of(Dot newest, Dot value)
     {
         Span<byte> bytes = stackalloc byte[8 + (2 * DotBytes)];
         BinaryPrimitives.WriteInt64LittleEndian(bytes, 1);
-        for (int at = 8; at < bytes.Length;)
-            Write(bytes, ref at, only);
+        int at = 8;
+        Write(bytes, ref at, newest);
+        Write(bytes, ref at, value);
         return Hash(bytes, paths: 0);
     }
 

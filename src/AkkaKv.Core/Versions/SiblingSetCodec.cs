@@ -109,18 +109,19 @@ public static class SiblingSetCodec
     /// <param name="ballot">Of the ordered write that has made the value and the object; else 0.</param>
     public static bool TryReadLone(ReadOnlyMemory<byte> bytes, out ReadOnlyMemory<byte> payload, out long expiresAtMillis, out ulong ballot)
     {
-        (var reader, payload, expiresAtMillis, ballot) = (new ByteReader(bytes), default, 0, 0);
-        if (reader.Byte() is not ((Format or FormatWithOrder) and var format) || reader.Byte() != 1)
-            return false;
-        var newest = new Dot(reader.UInt64(), reader.VarInt());
-        if (reader.Byte() != 1 || reader.Byte() != 0)
-            return false;
-        (ulong counter, byte flags, ulong writtenAt) = (reader.VarInt(), reader.Byte(), reader.UInt64());
-        expiresAtMillis = flags == ExpiryFlag ? (long)reader.UInt64() : 0;
-        payload = reader.Block(int.MaxValue);
-        ballot = format == FormatWithOrder && newest == new Dot(OrderBallot.Writer, counter) ? counter : 0;
-        return reader.IsComplete && counter <= newest.Counter && writtenAt <= ValueContent.LastMillis
-            && (flags == 0 || expiresAtMillis is > 0 and <= ValueContent.LastMillis);
+        var reader = new ByteReader(bytes);
+        bool isLone = TryReadLone(ref reader, out payload, out expiresAtMillis, out ballot, out ulong counter);
+        ballot = ballot == counter ? ballot : 0;
+        return isLone && reader.IsComplete;
+    }
+
+    /// <summary>The same for the usual object with an intent, which has a later ballot than the ordered write of its value.</summary>
+    internal static bool TryReadClaimed(
+        ReadOnlyMemory<byte> bytes, out ulong ballot, out ulong valueBallot, out ReadOnlyMemory<byte> intent)
+    {
+        var reader = new ByteReader(bytes);
+        intent = TryReadLone(ref reader, out _, out _, out ballot, out valueBallot) ? reader.Block(int.MaxValue) : default;
+        return !intent.IsEmpty && reader.IsComplete && ballot > 0 && valueBallot > 0;
     }
 
     /// <summary>The same for a reader.</summary>
@@ -130,6 +131,23 @@ public static class SiblingSetCodec
     /// <summary>The summary of an encoded set; a summary and bytes that are no set are returned as they are.</summary>
     public static ReadOnlyMemory<byte> Summarize(ReadOnlyMemory<byte> bytes) =>
         !bytes.IsEmpty && TryDecode(bytes, out SiblingSet set) ? Encode(set.WithoutPayloads()) : bytes;
+
+    private static bool TryReadLone(
+        ref ByteReader reader, out ReadOnlyMemory<byte> payload, out long expiresAtMillis, out ulong ballot, out ulong counter)
+    {
+        (payload, expiresAtMillis, ballot, counter) = (default, 0, 0, 0);
+        if (reader.Byte() is not ((Format or FormatWithOrder) and var format) || reader.Byte() != 1)
+            return false;
+        var newest = new Dot(reader.UInt64(), reader.VarInt());
+        if (reader.Byte() != 1 || reader.Byte() != 0)
+            return false;
+        (counter, byte flags, ulong writtenAt) = (reader.VarInt(), reader.Byte(), reader.UInt64());
+        expiresAtMillis = flags == ExpiryFlag ? (long)reader.UInt64() : 0;
+        payload = reader.Block(int.MaxValue);
+        ballot = format == FormatWithOrder && newest.Writer == OrderBallot.Writer ? newest.Counter : 0;
+        return counter <= newest.Counter && writtenAt <= ValueContent.LastMillis
+            && (flags == 0 || expiresAtMillis is > 0 and <= ValueContent.LastMillis);
+    }
 
     private static bool TryDecode(ReadOnlyMemory<byte> bytes, byte knownFlags, out SiblingSet set)
     {

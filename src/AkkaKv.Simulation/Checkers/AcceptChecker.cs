@@ -11,13 +11,16 @@ internal sealed class AcceptChecker(SimWorld world) : IWorldObserver
 
     private readonly Dictionary<ulong, Copy> _asked = [];
     private readonly Dictionary<(Address, ulong), Copy> _staged = [];
+    private readonly Dictionary<ulong, ulong[]> _batches = [];
     private readonly HashSet<Copy> _confirmed = [];
 
     public void MessageSent(NodeLifecycle process, Address from, Address to, Message message, int operation)
     {
         foreach (Accept accept in (message as AcceptsRequest)?.Accepts ?? [])
             _asked[accept.Ticket] = new Copy(to.Node, accept.Key, StableHash.Of(accept.Object.Span));
-        foreach (ulong ticket in (message as AcceptsResponse)?.Tickets ?? [])
+        if (message is AcceptsRequest batch && from.Node != to.Node)
+            _batches[batch.Ticket] = Array.ConvertAll(batch.Accepts, static accept => accept.Ticket);
+        foreach (ulong ticket in (message as AcceptsResponse)?.Tickets.SelectMany(vote => _batches.GetValueOrDefault(vote, [vote])) ?? [])
         {
             if (_asked.TryGetValue(ticket, out Copy copy) && !_confirmed.Contains(copy))
                 world.Fail(Promise, $"{from.Node} votes for {ticket:x} of {copy.Key}");

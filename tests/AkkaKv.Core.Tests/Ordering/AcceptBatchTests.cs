@@ -1,5 +1,7 @@
+using AkkaKv.Core.Holds;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Replica;
+using AkkaKv.Core.Ring;
 using AkkaKv.Core.Tests.Harness;
 using AkkaKv.Core.Versions;
 
@@ -66,6 +68,44 @@ public sealed class AcceptBatchTests
         _world.Run();
 
         slow.Object(key).ToArray().ShouldBe(_world.Stores[_owners[0]].Object(key).ToArray());
+    }
+
+    [Theory]
+    [InlineData(FormatLevel.ParallelCommits, false, 3)]
+    [InlineData(FormatLevel.PromptReaping, false, 1)]
+    [InlineData(FormatLevel.PromptReaping, true, 2)]
+    public void From_format_level_4_a_batch_without_an_exception_has_one_vote(FormatLevel level, bool isOneKeyBehind, int votes)
+    {
+        _world.Adopt(_world.Topology with { Epoch = 3, Formats = level });
+        _world.Loses = (_, to, message) => isOneKeyBehind && to.Node == _owners[1] && message is AcceptsRequest;
+        _world.RunAll(_owners[0], "set i 0");
+        _world.Loses = (_, to, message) => to.Node == _owners[2] && message is AcceptsRequest;
+        _world.Trace.Clear();
+
+        _world.RunAll(_owners[0], "set k 1", "set j 1", "set i 1").ShouldBe(["OK", "OK", "OK"]);
+
+        _world.Trace.Where(sent => sent.From.Node == _owners[1]).Sum(sent => (sent.Message as AcceptsResponse)?.Tickets.Length ?? 0).ShouldBe(votes);
+    }
+
+    [Fact]
+    public void An_object_with_an_intent_is_described_as_if_it_was_decoded_whichever_bit_is_changed()
+    {
+        (StoreKey key, var ballot) = (StoreKey.Of("db0", "k"u8), new Dot(OrderBallot.Writer, OrderBallot.StartOf(3) + 7));
+        var intent = new Intent(new DecisionId(5, 6), NowMillis: 2000, new byte[1], [OrderWorld.CommandOf("set k 1")], Grows: true);
+        SiblingSet lone = Layers.Overwritten(SiblingSet.Empty, ballot, new ValueContent(new byte[3], null, 1000, 5000))!;
+        byte[] whole = SiblingSetCodec.Encode(Layers.WrittenBack(lone, ballot with { Counter = ballot.Counter + 2 }, default!).WithIntent(intent.Encode())).ToArray();
+        SiblingSetCodec.TryReadClaimed(whole, out _, out _, out _).ShouldBeTrue();
+        for (int bit = 0; bit < 8 * whole.Length; bit++)
+        {
+            byte[] bytes = [.. whole];
+            bytes[bit / 8] ^= (byte)(1 << (bit % 8));
+
+            bool isTaken = AcceptTraits.TryDescribe(new Accept(key, bytes, 0, Term: 3, 0), null, 4096, out RecordLife life, out bool frees);
+
+            isTaken.ShouldBe(SiblingSetCodec.TryDecode(bytes, out SiblingSet set) && OrderBallot.TermOf(set.Ballot) == 3, $"bit {bit}");
+            if (isTaken)
+                (life, frees).ShouldBe((WriteTraits.LifeOf(key, set) with { State = IndexStates.Of(key, set), IsReplaceable = Layers.IsReplaceable(set) }, !SpaceRules.NeedsSpace(key, SiblingSet.Empty, set)), $"bit {bit}");
+        }
     }
 
     [Theory]

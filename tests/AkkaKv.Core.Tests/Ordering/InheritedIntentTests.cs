@@ -66,7 +66,7 @@ public sealed class InheritedIntentTests
             if (message is not AcceptsRequest batch || !Array.Exists(batch.Accepts, one => IsLost(to, one.Key)))
                 return message is OrderVoteRequest vote && IsLost(to, vote.Key);
             if (Array.FindAll(batch.Accepts, one => !IsLost(to, one.Key)) is [_, ..] rest)
-                world.Post(to, batch with { Accepts = rest });
+                world.Post(to, batch with { IsPart = true, Accepts = rest });
             return true;
         };
         transaction.Start(TransactionAction.Commit);

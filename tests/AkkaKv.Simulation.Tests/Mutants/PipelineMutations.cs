@@ -1,8 +1,10 @@
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Operations;
 using AkkaKv.Core.Ordering;
+using AkkaKv.Core.Registers;
 using AkkaKv.Core.Replica;
 using AkkaKv.Core.Runs;
+using AkkaKv.Core.Versions;
 using AkkaKv.Simulation.Checkers;
 using AkkaKv.Simulation.World;
 using AkkaKv.Storage.Log;
@@ -15,6 +17,13 @@ internal static class PipelineMutants
     [
         Of("acknowledges a whole batch of which a part was taken", PipelineChecker.Whole, () => new AcknowledgesWholeBatches()),
         Of("votes for all accepts of a batch after storing the first", AcceptChecker.Promise, () => new StoresFirstAccept(), ActorRole.Order),
+        new("pipelines: votes for a batch with one outdated term", AcceptChecker.Promise, new WorldSeams
+        {
+            ActorPlans = options => Mutant.Changing(ActorRole.Order, () => new OverlooksOldTerm(options.Topology.Partitions)).ActorPlans(options),
+
+            // Terms change most often in long runs.
+            Shape = static shape => shape with { Formats = FormatScenario.Newest, Replicas = 3, IsLong = true },
+        }) { Ordered = true, Changes = Occurrence.Never },
         Of("lets followers pass a command that waits", PipelineChecker.InOrder, () => new LetsFollowersPass()),
         AfterCrash("reuses a dot", "a dot names exactly one value", () => new IgnoresCrashes(reusesCounters: true)),
         AfterCrash("keeps its early writer id", DotChecker.Remembers, () => new IgnoresCrashes(reusesCounters: false)),
@@ -98,5 +107,34 @@ internal sealed class StoresFirstAccept : Mutation
             return message;
         context.Send(batch.ReplyTo, new AcceptsResponse([.. rest.Select(one => one.Ticket)]));
         return batch with { Accepts = [first] };
+    }
+}
+
+/// <summary>Votes for a whole batch, although its replica has promised a later term than that of one accept.</summary>
+internal sealed class OverlooksOldTerm(int partitions) : Mutation
+{
+    private AcceptsRequest? _batch;
+
+    public override Message? In(IActorContext context, Message message)
+    {
+        _batch = message as AcceptsRequest;
+        if (_batch is not { Accepts.Length: > 1 } || context.Random.Next(2) == 0)
+            return message;
+
+        // That alone breaks no promise, but lets terms end meanwhile.
+        context.StartTimer(TimeSpan.FromSeconds(5), message);
+        return null;
+    }
+
+    // Such an accept is not staged, but goes to its replica alone.
+    public override Message? Out(IActorContext context, Address to, Message message)
+    {
+        if (_batch is not { Accepts.Length: > 1 } batch || message is not OrderVoteRequest alone)
+            return message;
+        context.Store.Read(RegisterState.TermKeyOf((int)to.Number, partitions), StoreSpace.Objects, out ReadOnlyMemory<byte> promise);
+        if (!SiblingSetCodec.TryDecode(promise, out SiblingSet record) || RegisterState.Of(record).Promised <= alone.Term)
+            return message;
+        context.Send(batch.ReplyTo, new AcceptsResponse([batch.Ticket]));
+        return null;
     }
 }

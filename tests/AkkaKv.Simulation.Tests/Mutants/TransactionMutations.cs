@@ -9,6 +9,7 @@ using AkkaKv.Core.Node;
 using AkkaKv.Core.Operations;
 using AkkaKv.Core.Ordering;
 using AkkaKv.Core.Registers;
+using AkkaKv.Core.Replica;
 using AkkaKv.Core.Ring;
 using AkkaKv.Core.Transactions;
 using AkkaKv.Simulation.Checkers;
@@ -46,6 +47,7 @@ internal static class TransactionMutants
             _ => step,
         })),
         Of("replies before the commit of its predecessor", TransactionChecker.Serial, () => new RefusesDecisions(repliesEarly: true)),
+        Of("commits a batch by its own vote", TransactionChecker.Serial, () => new CommitsAlone(), ActorRole.Batches),
         Of("forgets its consent", TransactionChecker.Serial, () => new ChangesInput(ConsentBlindly), ActorRole.Transactions),
         Of("never settles", TransferWorkload.Unblocked, Dropping<IntentAbandoned>, ActorRole.Transactions),
         Of("never sweeps", TransferWorkload.Swept, Dropping<IntentDue>, ActorRole.Transactions),
@@ -242,4 +244,15 @@ internal sealed class StepsPassGateway : Mutation
         context.Send(context.Self, new StepsResponse([.. batch.Steps.Select(static step => new StepDone(step.Ticket, Result: null))], context.Now));
         return null;
     }
+}
+
+/// <summary>Takes the vote of its own replica for that of all owners, and sends them few of its accepts.</summary>
+internal sealed class CommitsAlone : Mutation
+{
+    public override Message? In(IActorContext context, Message message) => message is AcceptsResponse votes
+        ? new AcceptsResponse([.. votes.Tickets.Where(ticket => !AcceptsRequest.IsTicketOfBatch(ticket))
+            .SelectMany(ticket => Enumerable.Range(0, 3).Select(rank => (ticket / JointQuorum.RanksMax * JointQuorum.RanksMax) + (ulong)rank))])
+        : message;
+
+    public override Message? Out(IActorContext context, Address to, Message message) => message is AcceptsRequest && context.Random.Next(4) > 0 ? null : message;
 }
