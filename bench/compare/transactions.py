@@ -35,6 +35,7 @@ return id"""
 WORKLOADS = {
     "mset": ["mset", *10 * [KEY, VALUE]],
     "mget": ["mget", *10 * [KEY]],
+    "incr": ["incr", "count:__rand_int__"],
     "limiter": ["evalsha", LIMITER, "1", "limit:__rand_int__"],
     "enqueue": ["evalsha", ENQUEUE, "3", "id", "waiting", "events", VALUE],
 }
