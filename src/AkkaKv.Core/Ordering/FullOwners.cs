@@ -16,7 +16,16 @@ internal sealed class FullOwners
     // A store with full memory still takes some writes, so its report alone refuses none.
     private readonly Dictionary<NodeId, (TimeSpan HeardAt, TimeSpan AskedAt, bool HasRefused)> _nodes = [];
 
-    public bool HasAnyOf(PartitionView view) => _nodes.Count > 0 && view.RanksOf(_nodes.Keys.ToHashSet()) != 0;
+    public bool HasAnyOf(PartitionView view)
+    {
+        for (int rank = 0; rank < view.Owners.Count && _nodes.Count > 0; rank++)
+        {
+            if (_nodes.ContainsKey(view.Owners[rank]))
+                return true;
+        }
+
+        return false;
+    }
 
     public void OnVote(IActorContext context, PartitionView view, OrderVoteResponse vote)
     {

@@ -12,9 +12,12 @@ internal sealed class WriteBatches
 
     // By their first tickets.
     private readonly Dictionary<ulong, Batch> _sent = [];
+
+    // Those that have all their votes leave at the next tick.
+    private readonly List<Batch> _byAge = [];
     private Batch? _open;
 
-    public bool IsBusy => _sent.Count > 0;
+    public bool IsBusy => _byAge.Count > 0;
 
     /// <summary>The first ticket of the write that is added next.</summary>
     public ulong NextTicket(IActorContext context, PartitionView view)
@@ -24,6 +27,7 @@ internal sealed class WriteBatches
             TimeSpan patience = VoteRetries.FirstPatience + view.Ring.FarPatience;
             _open = new Batch(view.Loop.NextTickets(context, TicketsOfBatch), context.Now, patience);
             _sent.Add(_open.Ticket, _open);
+            _byAge.Add(_open);
             view.Loop.Wake(context);
         }
 
@@ -63,18 +67,20 @@ internal sealed class WriteBatches
 
     public void OnVoteLost(IActorContext context, StoreKey key)
     {
-        foreach (StepWrite write in _sent.Values.SelectMany(static batch => batch.Writes).Where(write => write.Key.Equals(key)).ToArray())
+        foreach (StepWrite write in _byAge.SelectMany(static batch => batch.Writes).Where(write => write.Key.Equals(key)).ToArray())
             write.OnVoteLost(context);
     }
 
     public void OnTick(IActorContext context)
     {
-        foreach (Batch late in _sent.Values.Where(batch => batch != _open && context.Now - batch.AskedAt >= batch.Patience).ToArray())
+        foreach (Batch late in _byAge.Where(batch => batch != _open && context.Now - batch.AskedAt >= batch.Patience))
         {
             late.Writes.ForEach(write => write.OnLate(context, context.Now - late.AskedAt));
             if (late.Writes.TrueForAll(static write => write.IsClosed))
                 _sent.Remove(late.Ticket);
         }
+
+        _byAge.RemoveAll(batch => !_sent.ContainsKey(batch.Ticket));
     }
 
     private sealed class Batch(ulong ticket, TimeSpan askedAt, TimeSpan patience)

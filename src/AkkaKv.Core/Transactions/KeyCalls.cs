@@ -46,6 +46,9 @@ internal sealed class KeyCalls(GatewayOptions gateway, LoopPartitions partitions
     private static readonly TimeSpan TimeoutMin = TimeSpan.FromMilliseconds(1);
 
     private readonly Dictionary<ulong, Batch> _batches = [];
+
+    // Those that have ended leave at the next tick.
+    private readonly List<Batch> _byAge = [];
     private ulong _lastBatch;
     private int _calls;
 
@@ -59,7 +62,7 @@ internal sealed class KeyCalls(GatewayOptions gateway, LoopPartitions partitions
 
     public StepSender Sender { get; } = new(gateway, partitions, routes);
 
-    public bool NeedsTicks => _batches.Count > 0;
+    public bool NeedsTicks => _byAge.Count > 0;
 
     public FormatLevel Formats => routes.IsKnown ? routes.Ring.Formats : FormatLevel.None;
 
@@ -133,7 +136,8 @@ internal sealed class KeyCalls(GatewayOptions gateway, LoopPartitions partitions
     /// <summary>Gives up the steps whose primary is unreachable or too late.</summary>
     public void OnTick(IActorContext context)
     {
-        foreach (Batch batch in _batches.Values.ToArray())
+        _byAge.RemoveAll(static batch => batch.Open == 0);
+        foreach (Batch batch in _byAge.ToArray())
         {
             for (int at = 0, sentBefore = batch.Next; at < sentBefore; at++)
             {
@@ -158,6 +162,7 @@ internal sealed class KeyCalls(GatewayOptions gateway, LoopPartitions partitions
     {
         batch.Number = _lastBatch = (_lastBatch == 0 ? (context.Random.NextUInt64() >> 1) / TicketsOfBatch : _lastBatch) + 1;
         _batches.Add(batch.Number, batch);
+        _byAge.Add(batch);
         return batch;
     }
 

@@ -220,16 +220,20 @@ internal sealed class TransferWorkload(SimWorld world, SimNetwork network, long 
     {
         // A clock that was ahead during the faults has made its records due later. The sweep goes by the time that a majority's clocks
         // have passed. Just after a restart, the members' own views of that time lack some of the clocks.
-        long now = world.Members.Select(static node => node.Clock.GetUtcNow().ToUnixTimeMilliseconds())
-            .OrderDescending().ElementAt(world.Members.Count / 2);
-        for (int tries = 1; CanCommit && world.Members.Any(HasOne); tries++)
+        // The nodes that are staged to join count too.
+        SimNode[] voters =
+            [.. world.Members.Union(world.Nodes.Where(node => world.Line.Newest.Staged.Any(change => change.Member?.Node == node.Id)))];
+        long now = voters.Select(static node => node.Clock.GetUtcNow().ToUnixTimeMilliseconds())
+            .OrderDescending().ElementAt(voters.Length / 2);
+        for (int tries = 1; CanCommit && world.Members.SelectMany(LeftOn).Any(); tries++)
         {
             if (tries == 30)
-                world.Fail(Swept, "one is still stored after five minutes");
+                world.Fail(Swept, $"still stored after five minutes: {string.Join(", ", world.Members.SelectMany(LeftOn))}");
             Pause(10 * Second);
         }
 
-        bool HasOne(SimNode node) => node.Life!.Store.KeysOf(StoreSpace.Objects).Any(key => IsLeft(node, key));
+        IEnumerable<string> LeftOn(SimNode node) =>
+            node.Life!.Store.KeysOf(StoreSpace.Objects).Where(key => IsLeft(node, key)).Select(key => $"{key} on {node.Id}");
 
         bool IsLeft(SimNode node, StoreKey key) => SiblingSetCodec.TryDecode(node.Life!.Store.Look(key).Object, out SiblingSet set)
             && RegisterState.IntentOf(key, set) is { IsEmpty: false } intent && Intent.DueMillisOf(intent) < now + 60_000;
