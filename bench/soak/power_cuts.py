@@ -5,9 +5,10 @@
     sudo python3 bench/soak/power_cuts.py --cuts 3 --Store:Durability=none      # must fail
 
 Each node has an ext4 file system of its own on a loop device. A cut kills the nodes and shuts these file systems down without a flush, so
-the kernel drops the writes, new files and renames that were not synced. Every second cut waits until a node writes a compacted file. The
-run also fails on half a transaction, on a repeated id, and on a node that takes its directory for an old copy. It needs a Release build
-of the server.
+the kernel drops the writes, new files and renames that were not synced. Every second cut waits until a node writes a compacted file.
+Before the other cuts, the clients of strong keys and transactions stop, because their syncs would also save all other writes. The run also
+fails on half a transaction, on a repeated id, and on a node that takes its directory for an old copy. It needs a Release build of the
+server.
 """
 
 import argparse
@@ -33,6 +34,7 @@ import nodes
 # EXT4_IOC_SHUTDOWN, and its flag that flushes neither data nor the journal.
 SHUTDOWN, WITHOUT_FLUSH = 0x8004587D, 2
 DISK_BYTES = 2 << 30
+STRONG_DATABASE = 16
 KEYS = 40
 WRITES_MIN = 50
 WAIT_SECONDS = 120
@@ -76,10 +78,14 @@ class Writer:
         self.numbers = itertools.count(1)
         self.possible: list[set[int]] = [{0} for _ in range(KEYS)]
         self.acknowledged = 0
+        self.is_stopping = False
+
+    def is_always_synced(self) -> bool:
+        return self.database == STRONG_DATABASE or self.write.startswith("MSET")
 
     def run(self, node: nodes.Node) -> None:
-        client = dead_keys.Redis(node, self.database)
-        while True:
+        client, self.is_stopping = dead_keys.Redis(node, self.database), False
+        while not self.is_stopping:
             key, number = self.random.randrange(KEYS), next(self.numbers)
             self.possible[key].add(number)
             reply = client.run(self.write.format(key=key, number=number, padding=PADDING))[0]
@@ -130,7 +136,8 @@ def writers_of(seed: int) -> list[Writer]:
         ("MSET left:{key} {number} right:{key} {number}", "MGET left:{key} right:{key}"),
         ("HSET hash:{key} large {number}{padding} small {number}", "HMGET hash:{key} large small"),
     ]
-    return [Writer(database, write, read, seed + at) for at, (database, (write, read)) in enumerate(itertools.product((0, 16), kinds))]
+    pairs = itertools.product((0, STRONG_DATABASE), kinds)
+    return [Writer(database, write, read, seed + at) for at, (database, (write, read)) in enumerate(pairs)]
 
 
 def start_client(run: Callable[[nodes.Node], None], node: nodes.Node) -> threading.Thread:
@@ -184,7 +191,9 @@ def cut_repeatedly(cluster: list[nodes.Node], disks: list[Disk], cuts: int, seed
     for cut in range(1, cuts + 1):
         threads = [start_client(run, chance.choice(cluster)) for run in [*(writer.run for writer in writers), plain.run]]
         await_progress(writers, plain)
-        time.sleep(chance.uniform(0, 2))
+        for writer in writers:
+            writer.is_stopping = cut % 2 == 1 and writer.is_always_synced()
+        time.sleep(chance.uniform(0.2, 2))
         if cut % 2 == 0:
             wait_until(lambda: any(disk.is_compacting() for disk in disks), "a compaction")
         power_off(cluster, disks)
