@@ -28,7 +28,7 @@ internal static class Parameters
         KvHeaders.Siblings => Of(Number(0, int.MaxValue), "The number of the key's concurrent values."),
         KvHeaders.Stream => Of(Flag(), "With `false`, a large structured value is refused instead of streamed."),
         KvHeaders.Untyped => Of(Text(), "`true` if the value was stored without a content type."),
-        KvHeaders.WrittenAt => Of(Text("date-time"), "By the clock of the node that wrote the value."),
+        KvHeaders.WrittenAt => Of(Text("date-time"), "When the value was written, by the cluster's time."),
         OrderHeader.Name => Of(
             OneOf(EnumText.All<WriteOrder>()),
             "`replace` replaces all values, in turn with other writes. `if-unchanged` does so only if the context is still current."),

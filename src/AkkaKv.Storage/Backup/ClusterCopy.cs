@@ -163,7 +163,7 @@ public sealed class ClusterCopy(KeyRing? keys = null) : IDisposable
 /// <param name="ExpiresAt">Null for never.</param>
 public sealed record CopiedValue(ReadOnlyMemory<byte> Value, string? ContentType, DateTimeOffset? ExpiresAt)
 {
-    /// <summary>By the clock of the node that made the write.</summary>
+    /// <summary>When the value was written, by the cluster's time.</summary>
     public DateTimeOffset? WrittenAt { get; init; }
 
     /// <summary>The largest fencing token with which a strong key was written; 0 for none.</summary>
