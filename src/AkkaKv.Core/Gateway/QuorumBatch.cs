@@ -7,11 +7,15 @@ namespace AkkaKv.Core.Gateway;
 public sealed record GatewayBatchRequest(Message[] Requests) : Message;
 
 /// <summary>The keys that a gateway has planned while it handles one message.</summary>
-internal sealed class QuorumBatch
+internal sealed class QuorumBatch(RingAdoption adoption)
 {
     private readonly List<KeyQuorum> _keys = [];
 
-    public void Add(KeyQuorum key) => _keys.Add(key);
+    public void Add(KeyQuorum key)
+    {
+        adoption.Begin();
+        _keys.Add(key);
+    }
 
     /// <summary>Starts their coordinator, if there are any.</summary>
     public void Start(IActorContext context)

@@ -73,7 +73,14 @@ internal sealed class RingAdoption(int waitersMax)
         }
     }
 
+    /// <summary>Counts a request until its <see cref="RequestEnded"/>.</summary>
     public void Begin() => _ofThisRing++;
+
+    public void Begin(IActorContext context, Actor coordinator)
+    {
+        Begin();
+        context.Spawn(ActorRole.Request, coordinator);
+    }
 
     public void End(IActorContext context, long epoch)
     {

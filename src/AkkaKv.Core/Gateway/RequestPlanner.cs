@@ -1,0 +1,106 @@
+using System.Collections.Frozen;
+using AkkaKv.Api;
+using AkkaKv.Core.Coordination;
+using AkkaKv.Core.Holds;
+using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Membership;
+using AkkaKv.Core.Operations;
+using AkkaKv.Core.Ring;
+using AkkaKv.Core.Versions;
+
+namespace AkkaKv.Core.Gateway;
+
+/// <summary>A gateway's knowledge of the cluster, by which it refuses a request or plans its key, quorum and owners.</summary>
+internal sealed class RequestPlanner(GatewayOptions options)
+{
+    /// <summary>They include the agreed settings of the buckets.</summary>
+    public GatewayOptions Options { get; private set; } = options;
+
+    public ContextSeal Seal { get; } = new(options.ContextSecret.Span);
+
+    public RingAdoption Adoption { get; } = new(options.RequestsMax);
+
+    public PeerClocks Clocks { get; } = new();
+
+    public FullNodes Full { get; } = new();
+
+    /// <summary>Null before the first report of membership.</summary>
+    public ReachabilitySnapshot? Reachability { get; set; }
+
+    /// <summary>Valid only when <see cref="NotReady"/> has no error.</summary>
+    public RingSnapshot Ring => Adoption.Ring!;
+
+    public KvLimits WriteLimits => Options.LimitsAt(Adoption.Ring);
+
+    public bool HasRoom => Adoption.UnderWay < Options.RequestsMax;
+
+    public RingSnapshot? RingIfOpen => NotReady() is null && HasRoom ? Ring : null;
+
+    public void Adopt(IActorContext context, RingSnapshot ring)
+    {
+        Adoption.Adopt(context, ring);
+        Options = Options.With(Ring.Buckets);
+    }
+
+    public KvError? NotReady() => Adoption.Ring is not null && Reachability is not null ? null : NodeErrors.NoRing();
+
+    /// <summary>Why this node takes no request from its clients; null when it does.</summary>
+    public KvError? NotServing() => NotReady() ?? Adoption.RefusalOf(Reachability!.Reachable);
+
+    public KvError? Shed(IActorContext context)
+    {
+        if (HasRoom)
+            return null;
+        context.Count(Counter.ShedRequests);
+        return NodeErrors.Busy(context.Self.Node.Name, Adoption.UnderWay);
+    }
+
+    /// <summary>A lifetime was turned into a time by this node's clock, and all replicas keep that time.</summary>
+    public KvError? CheckClock(IActorContext context, DateTimeOffset? expiry) =>
+        expiry is not null && IsClockAhead(context, out TimeSpan ahead) ? NodeErrors.ClockAhead(context.Self.Node.Name, ahead) : null;
+
+    public bool IsClockAhead(IActorContext context, out TimeSpan ahead)
+    {
+        ahead = TimeSpan.FromMilliseconds(Clocks.AheadOfAll(context.WallNow.ToUnixTimeMilliseconds(), context.Now));
+        return ahead > Options.ClockAheadMax;
+    }
+
+    public OrderPolicy OrderOf(IKeyRequest request, Quorum quorum) => Options.OrderOf(request, Ring, quorum);
+
+    /// <returns>Null when the request is valid, and this node serves.</returns>
+    public KvError? Resolve(IKeyRequest request, out StoreKey key, out Quorum quorum)
+    {
+        (key, quorum) = (null!, default);
+        var step = (request as GatewayOperationRequest)?.Operation as TransactionOperation;
+        bool stores = request is GatewayPutRequest or GatewayRunRequest
+            or GatewayOperationRequest { Operation: CommandOperation { Deletes: false, IsRead: false } };
+
+        // Check the key first: an invalid key is invalid on every node, and a retry would not help.
+        KvError? invalid = step is { IsOnRecord: true } ? null : RequestChecks.CheckKey(request.Key, Options.Limits, stores);
+        if ((invalid ?? NotServing()) is { } error)
+            return error;
+        key = request.Hashed ?? StoreKey.Holding(request.Key.Bucket, request.Key.Name.Span);
+        quorum = RefusingQuorums.Of(Options, Ring, request.Key.Bucket, request);
+        quorum = step is null || OrderOf(request, quorum).Writes != OrderNeed.None ? quorum : OrderedCall.MajorityOf(Ring, quorum.Timeout);
+        return QuorumRules.Check(request.Options, quorum, Ring.MembersInOrder.Count);
+    }
+
+    /// <summary>As <see cref="Resolve"/>, if the gateway has room for another request.</summary>
+    public KvError? Admit(IActorContext context, IKeyRequest request, out StoreKey key, out Quorum quorum)
+    {
+        (key, quorum) = (null!, default);
+        return Shed(context) ?? Resolve(request, out key, out quorum);
+    }
+
+    /// <param name="content">The content of a write; null for a read.</param>
+    public RequestPlan PlanOf(
+        IActorContext context, StoreKey key, Quorum quorum, Address replyTo, ulong ticket = 0, ValueContent? content = null) =>
+        new(key, quorum, Ring, Reachability!.Reachable)
+        {
+            Seal = Seal,
+            ReplyTo = replyTo,
+            ReplyTicket = ticket,
+            Gateway = context.Self,
+            Full = content is null or { IsTombstone: true } ? FrozenSet<NodeId>.Empty : Full.At(context.Now),
+        };
+}
