@@ -1,9 +1,7 @@
 using System.Numerics;
 using AkkaKv.Api;
 using AkkaKv.Api.Structures;
-using AkkaKv.Core.Hints;
 using AkkaKv.Core.Kernel;
-using AkkaKv.Core.Pages;
 using AkkaKv.Core.Replica;
 using AkkaKv.Core.Ring;
 using AkkaKv.Core.Versions;
@@ -11,15 +9,13 @@ using AkkaKv.Core.Versions;
 namespace AkkaKv.Core.Coordination;
 
 /// <summary>
-/// The write of one key, on a node that owns it. The local replica makes the dot and stores the object; then the merged
-/// object goes to the other owners. The client gets its reply when W copies are durable. If an owner is down, refuses or is
-/// late, the next healthy node of the walk stores the object as a hint for the owner.
+/// The write of one key, on a node that owns it. The local replica makes the dot and stores the object; then <see cref="WriteCopies"/>
+/// brings the merged object to the other owners. The client gets its reply when W copies are durable.
 /// </summary>
 /// <remarks>
 /// A refusal before the local replica staged anything is <see cref="KvOutcome.NotAttempted"/>; a failure after that is
 /// <see cref="KvOutcome.Indeterminate"/>. Nothing leaves this node before the dot is durable here, unless a crash ends its
 /// writer id (<see cref="DotAllocator.PeekEarly"/>).
-/// In a strict quorum hints are stored as well, but do not count.
 /// While the cluster's members change, the write goes to the owners of both halves of the ring, and the quorum is joint. A
 /// replica that knows a newer ring refuses; then the write is planned again by that ring, within its deadline.
 /// Source: Dynamo, DeCandia et al. 2007, sections 4.5 and 4.6.
@@ -27,16 +23,8 @@ namespace AkkaKv.Core.Coordination;
 /// <param name="late">The time after which fallbacks replace silent owners.</param>
 public sealed class QuorumWrite(RequestPlan plan, WriteContent write, TimeSpan late) : KeyQuorum
 {
-    private const ulong NoSlot = ulong.MaxValue;
-
     private readonly long _beganUnder = plan.Epoch;
-    private RequestPlan _plan = plan;
-    private WriteTally _tally = TallyOf(plan);
-    private FallbackWalk _fallbacks = new(plan);
-
-    // The fallbacks that were asked, in the order of their slots, which follow those of the targets.
-    private NodeId[] _standIns = [];
-    private ulong _firstTicket;
+    private WriteCopies _copies = new(plan);
     private NewerRingWait _newerRing;
     private ReplicaPutResponse? _put;
     private EarlyCopies? _early;
@@ -45,15 +33,18 @@ public sealed class QuorumWrite(RequestPlan plan, WriteContent write, TimeSpan l
     private uint _replaced;
     private TimeSpan _startedAt;
     private TimeSpan? _latency;
-    private bool _answered;
 
-    private TimeSpan Deadline => _startedAt + _plan.Quorum.Timeout;
+    private RequestPlan Plan => _copies.Plan;
+
+    private WriteTally Tally => _copies.Tally;
+
+    private TimeSpan Deadline => _startedAt + Plan.Quorum.Timeout;
 
     internal override void Start(IActorContext context, ulong firstTicket)
     {
-        Invariant.Require(_plan.Owners.Contains(context.Self.Node), "a write is coordinated by an owner of its key", context.Self);
-        (_startedAt, _firstTicket) = (context.Now, firstTicket);
-        if (_plan.WriteShortage()?.WithShortageOf(context) is { } shortage)
+        Invariant.Require(Plan.Owners.Contains(context.Self.Node), "a write is coordinated by an owner of its key", context.Self);
+        (_startedAt, _copies.FirstTicket) = (context.Now, firstTicket);
+        if (Plan.WriteShortage()?.WithShortageOf(context) is { } shortage)
         {
             context.Count(Counter.Shortages);
             Fail(context, shortage);
@@ -62,16 +53,17 @@ public sealed class QuorumWrite(RequestPlan plan, WriteContent write, TimeSpan l
         }
 
         DueAt = Deadline;
-        int rank = _plan.Owners.RankOf(context.Self.Node);
-        _tally.AskOwner(rank);
+        int rank = Plan.Owners.RankOf(context.Self.Node);
+        ulong ticket = _copies.TicketOf(rank);
+        Tally.AskOwner(rank);
         context.Send(
-            _plan.ReplicaOf(rank),
-            new ReplicaPutRequest(_plan.Key, write.Context, write.Value, write.LastWriteWins, TicketOf(rank), context.Self, _plan.Epoch)
+            Plan.ReplicaOf(rank),
+            new ReplicaPutRequest(Plan.Key, write.Context, write.Value, write.LastWriteWins, ticket, context.Self, Plan.Epoch)
             {
                 IsClockAhead = write.IsClockAhead,
                 ReplacesOlder = write.ReplacesOlder,
                 CopiedAtMillis = write.CopiedAtMillis,
-                MayLeaveEarly = _plan.MayOverlapSyncs && !write.IsStructured,
+                MayLeaveEarly = Plan.MayOverlapSyncs && !write.IsStructured,
             });
     }
 
@@ -79,7 +71,7 @@ public sealed class QuorumWrite(RequestPlan plan, WriteContent write, TimeSpan l
     {
         switch (message)
         {
-            case ReplicaPutStaged staged: _early = new EarlyCopies(context, _plan, staged, _firstTicket); break;
+            case ReplicaPutStaged staged: _early = new EarlyCopies(context, Plan, staged, _copies.FirstTicket); break;
             case ReplicaMergeResponse done when _early is not null: _early.Responses.Add(done); break;
             case ReplicaPutResponse done: OnPutDone(context, done); break;
             case ReplicaMergeResponse done: OnMergeDone(context, done); break;
@@ -100,12 +92,12 @@ public sealed class QuorumWrite(RequestPlan plan, WriteContent write, TimeSpan l
     {
         if (done.Outcome == ReplicaOutcome.OlderRing)
         {
-            _newerRing.Ask(context, _plan, context.Self.Node);
+            _newerRing.Ask(context, Plan, context.Self.Node);
             return;
         }
 
         if (done.Outcome == ReplicaOutcome.InsufficientStorage)
-            context.Send(_plan.Gateway, new DiskWasFull(context.Self.Node));
+            context.Send(Plan.Gateway, new DiskWasFull(context.Self.Node));
         if (done.Outcome != ReplicaOutcome.Done)
         {
             Refuse(context, done);
@@ -114,69 +106,54 @@ public sealed class QuorumWrite(RequestPlan plan, WriteContent write, TimeSpan l
 
         if (done.IsUploadStep)
         {
-            var receipt = new WriteReceipt(Tag: null, Context: null, Siblings: 0, _plan.Report(1, 1, context.Self.Node));
-            context.Send(_plan.ReplyTo, new PutResponse(receipt, _plan.ReplyTicket));
+            var receipt = new WriteReceipt(Tag: null, Context: null, Siblings: 0, Plan.Report(1, 1, context.Self.Node));
+            context.Send(Plan.ReplyTo, new PutResponse(receipt, Plan.ReplyTicket));
             Finish(context);
             return;
         }
 
-        _put = done;
+        (_put, _copies.Object) = (done, done.Object);
         context.Count(Counter.ConflictingWrites, done.Siblings > 1 ? 1 : 0);
-        int own = _plan.Targets.RankOf(context.Self.Node);
-        _tally.Acknowledge(own);
+        int own = Plan.Targets.RankOf(context.Self.Node);
+        Tally.Acknowledge(own);
         _replaced = done.IsRefilling ? 0 : 1u << own;
 
-        // An owner may have stored its copy, lost it, and found none here. Then all get it again.
+        // An early copy may be gone although its owner has acknowledged it:
+        // 1. The owner stores the copy while this replica still syncs, and then loses its disk.
+        // 2. It refills from this replica, which does not show the write yet.
+        // So after such a miss all owners get the object again, under new tickets.
         if (done.WasMissed)
-            (_early, _firstTicket) = (null, _firstTicket + (ulong)_tally.Slots);
+            (_early, _copies.FirstTicket) = (null, _copies.UnusedTicket);
         Distribute(context);
-        for (int at = 0; at < _early?.Responses.Count && !_tally.IsComplete; at++)
+        for (int at = 0; at < _early?.Responses.Count && !Tally.IsComplete; at++)
             OnMergeDone(context, _early.Responses[at]);
         _early = null;
     }
 
     private void Distribute(IActorContext context)
     {
-        for (int rank = 0; rank < _plan.Targets.Count; rank++)
-        {
-            if (_tally.HasAcknowledged(rank))
-                continue;
-            if (_plan.IsReachable(rank))
-                SendTo(context, rank);
-            else
-                StandInFor(context, rank);
-        }
-
+        _copies.Distribute(context, haveLeft: _early is not null);
         Settle(context);
-        if (!_answered && !_plan.Quorum.Strict)
+        if (!_copies.IsAnswered && !Plan.Quorum.Strict)
             WaitForLate(context);
-    }
-
-    private void SendTo(IActorContext context, int rank)
-    {
-        _tally.AskOwner(rank);
-        if (_early is not null)
-            return;
-        context.Send(_plan.ReplicaOf(rank), new ReplicaMergeRequest(_plan.Key, _put!.Object, TicketOf(rank), context.Self, _plan.Epoch));
     }
 
     private void OnMergeDone(IActorContext context, ReplicaMergeResponse done)
     {
-        int rank = _tally.RankOf(done.Ticket - _firstTicket);
+        int rank = Tally.RankOf(done.Ticket - _copies.FirstTicket);
         if (_put is null || rank < 0)
             return; // No request with this ticket was sent by the present plan.
-        int slot = (int)(done.Ticket - _firstTicket);
-        int targets = _plan.Targets.Count;
-        NodeId sender = slot < targets ? _plan.Targets[slot] : _standIns[slot - targets];
+        int slot = (int)(done.Ticket - _copies.FirstTicket);
+        NodeId sender = _copies.NodeOf(slot);
         if (done.Outcome == ReplicaOutcome.InsufficientStorage)
-            context.Send(_plan.Gateway, new DiskWasFull(sender));
-        if (done is { Outcome: ReplicaOutcome.Done, HeldNothingElse: true } && slot < _plan.Owners.Count)
+            context.Send(Plan.Gateway, new DiskWasFull(sender));
+        if (done is { Outcome: ReplicaOutcome.Done, HeldNothingElse: true } && slot < Plan.Owners.Count)
             _replaced |= 1u << slot;
         if (done.KeepsRenewal && write is { Value.IsTombstone: true, LastWriteWins: false })
             Fail(context, UpdateErrors.RenewedElsewhere());
         if (done.Outcome == ReplicaOutcome.Done)
-            _tally.Acknowledge(slot);
-        else if (_tally.Fail(slot))
+            Tally.Acknowledge(slot);
+        else if (Tally.Fail(slot))
             Replace(context, rank, sender, done.Outcome);
         Settle(context);
     }
@@ -187,58 +164,18 @@ public sealed class QuorumWrite(RequestPlan plan, WriteContent write, TimeSpan l
     private void Replace(IActorContext context, int rank, NodeId sender, ReplicaOutcome outcome)
     {
         if (outcome == ReplicaOutcome.OlderRing)
-            _newerRing.Ask(context, _plan, sender);
+            _newerRing.Ask(context, Plan, sender);
         else if (outcome == ReplicaOutcome.TooManyWriters)
-            _tally.GiveUp(rank);
+            Tally.GiveUp(rank);
         else
-            StandInFor(context, rank);
+            _copies.StandInFor(context, rank);
     }
 
-    // The next healthy node stores the object for the owner. If none is left, this node does: it has a copy already, so the
-    // hint does not count. Neither does any hint in a strict quorum.
-    private void StandInFor(IActorContext context, int rank)
-    {
-        bool isOther = _fallbacks.TryTakeFor(rank, out NodeId node);
-        if (isOther && !_plan.Quorum.Strict && !IsHeadEnough(rank) && TryAskStandIn(context, node, rank))
-            return;
-
-        // A hint that does not count needs only the head of a paged value, which leads its owner to all changes.
-        SendHint(context, isOther ? node : context.Self.Node, rank, NoSlot, ObjectHead.WithoutEdit(_put!.Object));
-        _tally.GiveUp(rank);
-    }
-
-    private bool TryAskStandIn(IActorContext context, NodeId node, int rank)
-    {
-        if (PageStore.ForFallback(context, _plan.Key, _put!.Object) is not { IsEmpty: false } whole)
-            return false;
-        _standIns = [.. _standIns, node];
-        SendHint(context, node, rank, TicketOf(_tally.AskStandIn(rank)), whole);
-        return true;
-    }
-
-    private void SendHint(IActorContext context, NodeId node, int rank, ulong slot, ReadOnlyMemory<byte> hint) => context.Send(
-        _plan.HintsOf(node),
-        new HintStoreRequest(_plan.Targets[rank], _plan.Key, hint, slot, context.Self).Under(_plan.Ring, _plan.Quorum.N));
-
-    private bool IsHeadEnough(int rank) => ObjectHead.NeedsPages(_put!.Object)
-        && (_answered || (!_plan.IsReachable(rank) && _tally.Quorum.IsReachedBy(_plan.ReachableRanks())));
-
-    // A slow owner is handled like one that is down: fallbacks replace as many of the silent owners as the quorum still needs.
     // A fallback may be silent, too; then the next timer replaces it.
     private void OnLate(IActorContext context)
     {
         DueAt = Deadline;
-        int sent = 0;
-        uint expected = _tally.Held;
-        for (int rank = 0; rank < _plan.Targets.Count; rank++)
-        {
-            if (!_tally.Quorum.Needs(rank, expected) || !_tally.IsSilent(rank) || !_fallbacks.TryTakeFor(rank, out NodeId node)
-                || !TryAskStandIn(context, node, rank))
-                continue;
-            expected |= 1u << rank;
-            sent++;
-        }
-
+        int sent = _copies.ReplaceSilent(context);
         context.Count(Counter.SpeculativeHints, sent);
         if (sent > 0)
             WaitForLate(context);
@@ -248,23 +185,23 @@ public sealed class QuorumWrite(RequestPlan plan, WriteContent write, TimeSpan l
 
     private void Settle(IActorContext context)
     {
-        if (!_answered && _tally.IsReached)
+        if (!_copies.IsAnswered && Tally.IsReached)
             Answer(context);
-        else if (!_answered && _tally.IsHopeless)
+        else if (!_copies.IsAnswered && Tally.IsHopeless)
             Fail(context, NotReached(context, QuorumObstacle.Refused));
-        if (_tally.IsComplete)
+        if (Tally.IsComplete)
             Finish(context);
     }
 
     // An owner that never replied may have missed the write: a hint brings it.
     private void OnDeadline(IActorContext context)
     {
-        if (!_answered)
+        if (!_copies.IsAnswered)
             Fail(context, NotReached(context, _newerRing.IsPending ? QuorumObstacle.OlderRing : QuorumObstacle.Silent));
-        for (int rank = 0; rank < _plan.Targets.Count && _put is not null; rank++)
+        for (int rank = 0; rank < Plan.Targets.Count && _put is not null; rank++)
         {
-            if (_tally.IsOpen(rank))
-                StandInFor(context, rank);
+            if (Tally.IsOpen(rank))
+                _copies.StandInFor(context, rank);
         }
 
         Finish(context);
@@ -276,37 +213,37 @@ public sealed class QuorumWrite(RequestPlan plan, WriteContent write, TimeSpan l
         // a context only if its value is the only one; otherwise it must read the siblings before it writes again.
         // A structured value includes the writes of others, so its context serves only later updates, and its dot is not its tag.
         CausalContext? token = (_put!.Siblings == 1 || write.IsStructured) && !write.WithoutContext
-            ? _plan.Seal.Seal(_plan.Key, _put.Context, onlyForUpdates: write.IsStructured)
+            ? Plan.Seal.Seal(Plan.Key, _put.Context, onlyForUpdates: write.IsStructured)
             : null;
-        int ofOtherDatacenters = _plan.Quorum.VotesIn(_plan.Ring) - _plan.Quorum.W;
-        QuorumReport report = _plan.Report(_plan.Quorum.W + ofOtherDatacenters, _tally.Got + ofOtherDatacenters, context.Self.Node);
+        int ofOtherDatacenters = Plan.Quorum.VotesIn(Plan.Ring) - Plan.Quorum.W;
+        QuorumReport report = Plan.Report(Plan.Quorum.W + ofOtherDatacenters, Tally.Got + ofOtherDatacenters, context.Self.Node);
         int values = write.Value.IsTombstone ? _put.Siblings - 1 : _put.Siblings;
         var receipt = new WriteReceipt(write.IsStructured ? null : _put.Dot.ToString(), token, values, report)
         {
             ReplacedAll = HasReplacedAll,
             Results = _put.Results,
         };
-        context.Send(_plan.ReplyTo, new PutResponse(receipt, _plan.ReplyTicket));
-        _answered = true;
+        context.Send(Plan.ReplyTo, new PutResponse(receipt, Plan.ReplyTicket));
+        _copies.IsAnswered = true;
         _latency = context.Now - _startedAt;
         DueAt = Deadline;
     }
 
     // As in a read, one owner alone is not believed: it may have lost its disk.
-    private bool HasReplacedAll => write.ReplacesOlder && _put!.Siblings == 1 && !_plan.Quorum.Named.IsByDatacenter
-        && BitOperations.PopCount(_replaced) >= Math.Max(_plan.Quorum.R, Math.Min(2, _plan.Owners.Count));
+    private bool HasReplacedAll => write.ReplacesOlder && _put!.Siblings == 1 && !Plan.Quorum.Named.IsByDatacenter
+        && BitOperations.PopCount(_replaced) >= Math.Max(Plan.Quorum.R, Math.Min(2, Plan.Owners.Count));
 
     private void Fail(IActorContext context, KvError error)
     {
-        if (!_answered)
-            context.Send(_plan.ReplyTo, new PutResponse(error, _plan.ReplyTicket));
-        _answered = true;
+        if (!_copies.IsAnswered)
+            context.Send(Plan.ReplyTo, new PutResponse(error, Plan.ReplyTicket));
+        _copies.IsAnswered = true;
         DueAt = Deadline;
     }
 
     private void Finish(IActorContext context)
     {
-        context.Send(_plan.Gateway, new RequestEnded(RequestKind.Write, _latency, _beganUnder));
+        context.Send(Plan.Gateway, new RequestEnded(RequestKind.Write, _latency, _beganUnder));
         HasEnded = true;
     }
 
@@ -316,12 +253,12 @@ public sealed class QuorumWrite(RequestPlan plan, WriteContent write, TimeSpan l
     private void Refuse(IActorContext context, ReplicaPutResponse done)
     {
         // A node that knows its disk to be full does not count itself.
-        int own = _plan.IsReachable(context.Self.Node) ? 1 : 0;
-        bool isElsewherePossible = _plan.ReachableOwners > own
+        int own = Plan.IsReachable(context.Self.Node) ? 1 : 0;
+        bool isElsewherePossible = Plan.ReachableOwners > own
             && (done.Refusal is { Retryable: true } || done.Outcome is ReplicaOutcome.Busy or ReplicaOutcome.ReadOnly
                 or ReplicaOutcome.InsufficientStorage or ReplicaOutcome.Corrupt or ReplicaOutcome.TooManyWriters);
         if (isElsewherePossible && !write.IsForwarded)
-            context.Send(_plan.Gateway, new WriteHandBack(_plan, write, context.Now - _startedAt, IsElsewhere: true));
+            context.Send(Plan.Gateway, new WriteHandBack(Plan, write, context.Now - _startedAt, IsElsewhere: true));
         else
             RefuseFinally(context, done);
         Finish(context);
@@ -339,48 +276,42 @@ public sealed class QuorumWrite(RequestPlan plan, WriteContent write, TimeSpan l
         context.Count(Counter.QuorumFailures);
         bool isRefused = _put is null && _newerRing.IsPending;
         return isRefused
-            ? QuorumErrors.WriteNotBegun(_plan.Quorum.W, obstacle, _plan.Quorum.Timeout)
-            : WriteFailures.NotReached(_plan, _tally, obstacle);
+            ? QuorumErrors.WriteNotBegun(Plan.Quorum.W, obstacle, Plan.Quorum.Timeout)
+            : WriteFailures.NotReached(Plan, Tally, obstacle);
     }
 
-    // Before the dot was made, nothing has happened: the gateway plans the write again. After it there is one object, and the
-    // owners by the newer ring must hold it as well: a second dot would be a second value.
+    // A change of members can overtake the write:
+    // 1. A replica adopts a newer ring, and refuses a request of this plan.
+    // 2. If that was the own replica, there is no dot yet, and the gateway plans the write again.
+    // 3. Otherwise the same object goes to the owners by the newer ring: a second dot would be a second value.
     private void OnRing(IActorContext context, RingSnapshot ring)
     {
-        if (!_newerRing.TryEnd(_plan, ring))
+        if (!_newerRing.TryEnd(Plan, ring))
             return;
-        if (_put is not null && !ring.Buckets.IsRetired(_plan.Key))
+        if (_put is not null && !ring.Buckets.IsRetired(Plan.Key))
         {
             Replan(context, ring);
             return;
         }
 
         // The object of an emptied bucket holds values that are gone, so only the write itself is made again.
-        if (!_answered)
-            context.Send(_plan.Gateway, new WriteHandBack(_plan, write, context.Now - _startedAt, IsElsewhere: false));
+        if (!_copies.IsAnswered)
+            context.Send(Plan.Gateway, new WriteHandBack(Plan, write, context.Now - _startedAt, IsElsewhere: false));
         Finish(context);
     }
 
     private void Replan(IActorContext context, RingSnapshot ring)
     {
-        _firstTicket += (ulong)_tally.Slots;
-        _plan = _plan.Under(ring);
-        _tally = TallyOf(_plan);
-        _fallbacks = new FallbackWalk(_plan);
-        _standIns = [];
+        _copies = new(Plan.Under(ring)) { FirstTicket = _copies.UnusedTicket, Object = _copies.Object, IsAnswered = _copies.IsAnswered };
         _replaced = 0;
-        int own = _plan.Targets.RankOf(context.Self.Node);
+        int own = Plan.Targets.RankOf(context.Self.Node);
         if (own >= 0)
         {
-            _tally.AskOwner(own);
-            _tally.Acknowledge(own);
+            Tally.AskOwner(own);
+            Tally.Acknowledge(own);
         }
 
         DueAt = Deadline;
         Distribute(context);
     }
-
-    private ulong TicketOf(int slot) => _firstTicket + (ulong)slot;
-
-    private static WriteTally TallyOf(RequestPlan plan) => new(plan.WriteQuorum, plan.Targets.Count);
 }
