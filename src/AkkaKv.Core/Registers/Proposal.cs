@@ -11,30 +11,21 @@ namespace AkkaKv.Core.Registers;
 /// An attempt reads the own replica and runs the requests on its value. If that changes nothing, the other owners confirm the value.
 /// If this node has written it, its round continues with an accept. Otherwise a prepare comes first.
 /// Invariant: the own replica has voted durably before another one is asked. So an owner that loses a vote finds it here again.
-/// This class moves through the stages, <see cref="ProposalVotes"/> talks to the owners, and <see cref="RequestBatch"/> to the callers.
+/// This class moves through the stages. <see cref="ProposalVotes"/> talks to the owners, <see cref="RequestBatch"/> runs and answers the
+/// requests, and <see cref="ProposalPace"/> times the attempts.
 /// </remarks>
 internal sealed class Proposal(Proposer proposer, StoreKey key, RequestBatch batch)
 {
     // A read that differs has usually met a write. A prepare would disturb that writer.
     private const int ConfirmationsMax = 3;
 
-    // Pauses, waits and bids grow with the attempts up to this number.
-    private const int CountedAttemptsMax = 6;
-
-    // These times only matter after a lost message, or when another proposer has died.
-    private static readonly TimeSpan VotePatience = TimeSpan.FromMilliseconds(400);
-    private static readonly TimeSpan RivalPatience = TimeSpan.FromMilliseconds(25);
-
     private ProposalStage _stage;
     private ProposalVotes _votes;
+    private ProposalPace _pace;
     private RegisterState _state;
-    private TimerId? _timer;
     private ulong _incarnation;
-    private ulong _attempt;
     private ulong _highestRound;
     private ulong _awaitedRound;
-    private int _attempts;
-    private int _pageMisses;
 
     public void Add(IActorContext context, RegisterRequest call)
     {
@@ -54,7 +45,7 @@ internal sealed class Proposal(Proposer proposer, StoreKey key, RequestBatch bat
             return;
         }
 
-        _attempts = Math.Min(_attempts + 1, CountedAttemptsMax);
+        _pace.CountAttempt();
         batch.Admit();
         int partition = (int)context.Self.Number;
         if (proposer.Ring is not { } ring || !ring.Owns(context.Self.Node, partition))
@@ -139,7 +130,7 @@ internal sealed class Proposal(Proposer proposer, StoreKey key, RequestBatch bat
     private void OnLoaded(IActorContext context, RegisterVoteResponse vote)
     {
         batch.RefuseSmallReads(context, _state.Value.Payload.Length);
-        if (!_state.IsCurrent || _attempts > 1)
+        if (!_state.IsCurrent || _pace.Attempts > 1)
             batch.Yield(context);
         if (!_state.IsCurrent && _awaitedRound != _state.Promised)
         {
@@ -148,15 +139,22 @@ internal sealed class Proposal(Proposer proposer, StoreKey key, RequestBatch bat
             // 2. This proposal prepares a higher one, so they refuse its accept.
             // 3. It prepares a still higher one, so they refuse the accept of this proposal.
             _awaitedRound = _state.Promised;
-            Pause(context, RivalPatience);
+            Pause(context, ProposalPace.RivalPatience);
             return;
         }
 
         if (ContentOrRefuse(context) is not { } content)
             return;
-        if ((_state.Entries.IsPaged ? RunWarm(context, content, vote) : Run(context, content, _state.Accepted)) is not { } changed)
-            return;
-        bool mayConfirm = _attempts == 1 || (_attempts <= ConfirmationsMax && !batch.IsUrgent(context.Now));
+        RegisterContent? changed = _state.Entries.IsPaged
+            ? batch.RunWarm(context, content, _state.Accepted, HoldsRound(content), vote)
+            : batch.Run(context, content, _state.Accepted, HoldsRound(content));
+        if (changed is not null)
+            ChoosePhase(context, content, changed);
+    }
+
+    private void ChoosePhase(IActorContext context, RegisterContent content, RegisterContent changed)
+    {
+        bool mayConfirm = _pace.Attempts == 1 || (_pace.Attempts <= ConfirmationsMax && !batch.IsUrgent(context.Now));
         if (ReferenceEquals(changed, content) && _state.IsCurrent && !batch.IsInDoubt && mayConfirm)
         {
             Confirm(context, content);
@@ -202,22 +200,21 @@ internal sealed class Proposal(Proposer proposer, StoreKey key, RequestBatch bat
     private void Prepare(IActorContext context)
     {
         _highestRound = Math.Max(_highestRound, Math.Max(proposer.Ring!.Topology.Floors.Round, proposer.LossFloor));
-        if (_highestRound > RegisterState.RoundMax - (ulong)_attempts)
+        if (_highestRound > RegisterState.RoundMax - (ulong)_pace.Attempts)
         {
             Refuse(context, StrongErrors.Unreadable(context.Self.Node.Name));
             return;
         }
 
         context.Count(Counter.StrongPrepares);
-        ulong ballot = RegisterState.StartOf(_highestRound + (ulong)_attempts);
+        ulong ballot = RegisterState.StartOf(_highestRound + (ulong)_pace.Attempts);
         AskSelf(context, ProposalStage.Preparing, VoteOf(context, VoteKind.Prepare, ballot, _state.Accepted));
     }
 
     private void Accept(IActorContext context, RegisterContent changed, ulong after)
     {
         context.Count(Counter.StrongAccepts);
-        batch.Record(_attempt = context.Random.NextUInt64());
-        var mark = new AttemptMark(proposer.Node, _incarnation, _attempt);
+        var mark = new AttemptMark(proposer.Node, _incarnation, batch.Record(context.Random));
         ValueContent value = changed.With(mark).ToValue(context.ClusterNow.ToUnixTimeMilliseconds());
         int versions = batch.Count + (changed.Intent.IsEmpty ? 0 : RegisterSteps.RequestsMax);
         RegisterVoteRequest accept = VoteOf(context, VoteKind.Accept, after + (ulong)versions, after);
@@ -240,7 +237,7 @@ internal sealed class Proposal(Proposer proposer, StoreKey key, RequestBatch bat
         if (_votes.HasLost)
             BackOff(context);
         else if (vote.Outcome is RegisterOutcome.Granted or RegisterOutcome.Outbid)
-            RetryAfter(context, RivalPatience * _attempts); // The remaining owners may be down.
+            _pace.RetryAfter(context, key, ProposalPace.RivalPatience * _pace.Attempts); // The remaining owners may be down.
     }
 
     private void OnGranted(IActorContext context, int rank)
@@ -256,21 +253,22 @@ internal sealed class Proposal(Proposer proposer, StoreKey key, RequestBatch bat
 
         batch.Admit();
         if (ContentOrRefuse(context) is { } content)
-            Accept(context, Run(context, content, _votes.Request.Ballot), _votes.Request.Ballot);
+            Accept(context, batch.Run(context, content, _votes.Request.Ballot, holdsRound: false), _votes.Request.Ballot);
     }
 
     private void Complete(IActorContext context)
     {
         batch.Complete(context);
         _votes.ForgetResponsive();
-        (_attempts, _highestRound) = (0, 0);
+        _pace.OnSuccess();
+        _highestRound = 0;
         Begin(context);
     }
 
     private void OnOwnRefusal(IActorContext context, RegisterOutcome outcome)
     {
         if (_stage == ProposalStage.Accepting && outcome != RegisterOutcome.Unsure)
-            batch.Withdraw(_attempt);
+            batch.Withdraw();
         string self = context.Self.Node.Name;
         switch (outcome)
         {
@@ -286,10 +284,7 @@ internal sealed class Proposal(Proposer proposer, StoreKey key, RequestBatch bat
         RegisterContent? content = _state.Decode();
         if (content is { AllowsTree: false } && proposer.Ring!.Formats >= FormatLevel.OrderedWrites)
             content = content with { AllowsTree = true };
-
-        // The mark of an adopted attempt may have been pushed out.
-        if (content is { Marks.Length: RegisterContent.MarksMax } && batch.IsInDoubt && AdoptedIn(content) is null)
-            batch.GiveUp(context, call: null, missing: []);
+        batch.GiveUpUntraceable(context, content);
         if (content is null)
             Refuse(context, StrongErrors.Unreadable(context.Self.Node.Name));
         else if (!batch.HasAdmitted)
@@ -298,23 +293,6 @@ internal sealed class Proposal(Proposer proposer, StoreKey key, RequestBatch bat
             return content;
         return null;
     }
-
-    private RegisterContent Run(IActorContext context, RegisterContent content, ulong ballot) => batch.Run(
-        context, content, ballot, AdoptedIn(content), new LockRules(lease => proposer.Leases.AgeOf(key, lease, context.Now)),
-        holdsRound: _stage == ProposalStage.Loading && HoldsRound(content));
-
-    /// <returns>Null at a cold page. The own vote then arrives again.</returns>
-    private RegisterContent? RunWarm(IActorContext context, RegisterContent content, RegisterVoteResponse vote)
-    {
-        RegisterContent? changed = null;
-        return PageStore.Of(context).Cold.TryRun(
-            context, ref _pageMisses, vote, () => _ = (changed = Run(context, content, _state.Accepted)).Tree.Entries.Index)
-            ? changed
-            : null;
-    }
-
-    private ulong? AdoptedIn(RegisterContent content) =>
-        content.Marks.Where(mark => mark.Node == proposer.Node).Select(static mark => (ulong?)mark.Attempt).FirstOrDefault();
 
     private RegisterVoteRequest VoteOf(IActorContext context, VoteKind kind, ulong ballot, ulong known) =>
         new(key, kind, ballot, known, Value: null, Ticket: 0, context.Self, proposer.Ring!.Epoch);
@@ -328,7 +306,7 @@ internal sealed class Proposal(Proposer proposer, StoreKey key, RequestBatch bat
     private void AskOthers(IActorContext context, ulong known)
     {
         _votes.AskOthers(context, known);
-        RetryAfter(context, VotePatience * _attempts);
+        _pace.RetryAfter(context, key, ProposalPace.VotePatience * _pace.Attempts);
         OnGranted(context, _votes.OwnRank(context));
     }
 
@@ -344,7 +322,7 @@ internal sealed class Proposal(Proposer proposer, StoreKey key, RequestBatch bat
         BackOff(context);
     }
 
-    private void BackOff(IActorContext context) => Pause(context, TimeSpan.FromMilliseconds(1 << _attempts));
+    private void BackOff(IActorContext context) => Pause(context, _pace.BackOff);
 
     private void Pause(IActorContext context, TimeSpan time)
     {
@@ -352,26 +330,13 @@ internal sealed class Proposal(Proposer proposer, StoreKey key, RequestBatch bat
         if (batch.IsEmpty)
             proposer.Remove(key);
         else
-            RetryAfter(context, time);
-    }
-
-    private void RetryAfter(IActorContext context, TimeSpan time)
-    {
-        CancelTimer(context);
-        _timer = context.StartTimer(time * (0.5 + context.Random.NextDouble()), new ProposalDue(key));
+            _pace.RetryAfter(context, key, time);
     }
 
     private void Enter(IActorContext context, ProposalStage stage)
     {
         _stage = stage;
         proposer.ClosePhase(_votes.Phase);
-        CancelTimer(context);
-    }
-
-    private void CancelTimer(IActorContext context)
-    {
-        if (_timer is { } timer)
-            context.CancelTimer(timer);
-        _timer = null;
+        _pace.CancelTimer(context);
     }
 }

@@ -122,7 +122,7 @@ internal sealed class Proposer(int requestsMax, Func<FormatLevel, int> valueByte
             ? call with { LongNameBytesMax = 0, AllowsUploads = false }
             : call with { Work = Work, LongNameBytesMax = formats.LongNameBytesMax() };
         if (!_proposals.TryGetValue(call.Key, out Proposal? proposal))
-            _proposals.Add(call.Key, proposal = new Proposal(this, call.Key, new RequestBatch(this, Bound, valueBytesMaxAt(formats))));
+            _proposals.Add(call.Key, proposal = new(this, call.Key, new RequestBatch(this, call.Key, Bound, valueBytesMaxAt(formats))));
         proposal.Add(context, call);
     }
 

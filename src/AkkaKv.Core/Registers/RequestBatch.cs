@@ -2,6 +2,7 @@ using AkkaKv.Api;
 using AkkaKv.Core.Holds;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Operations;
+using AkkaKv.Core.Pages;
 using AkkaKv.Core.Ring;
 
 namespace AkkaKv.Core.Registers;
@@ -11,7 +12,7 @@ namespace AkkaKv.Core.Registers;
 /// An accept without a majority may still be adopted by another proposer. So the content names this node's latest attempt, and a request
 /// keeps its result of each attempt. Invariant: a request that was in one attempt is in all later ones, until it is answered.
 /// </remarks>
-internal sealed class RequestBatch(Proposer proposer, RequestBound bound, int valueBytesMax)
+internal sealed class RequestBatch(Proposer proposer, StoreKey key, RequestBound bound, int valueBytesMax)
 {
     /// <summary>The requests of one attempt.</summary>
     public const int RequestsMax = 256;
@@ -20,6 +21,8 @@ internal sealed class RequestBatch(Proposer proposer, RequestBound bound, int va
     private const int WorkBytesMax = 2 << 20;
 
     private readonly List<Pending> _requests = [];
+    private ulong _attempt;
+    private int _pageMisses;
 
     public bool IsEmpty => _requests.Count == 0;
 
@@ -47,11 +50,10 @@ internal sealed class RequestBatch(Proposer proposer, RequestBound bound, int va
     public void Admit() => _requests.ForEach(static pending => pending.IsAdmitted = true);
 
     /// <summary>Runs the oldest requests. Their versions follow the ballot.</summary>
-    /// <param name="adopted">This node's latest attempt that the content includes; null for none.</param>
     /// <param name="holdsRound">This node can write under the next ballot without a prepare.</param>
-    public RegisterContent Run(
-        IActorContext context, RegisterContent content, ulong ballot, ulong? adopted, LockRules locks, bool holdsRound)
+    public RegisterContent Run(IActorContext context, RegisterContent content, ulong ballot, bool holdsRound)
     {
+        (ulong? adopted, LockRules locks) = (AdoptedIn(content), LocksAt(context));
         _requests.ForEach(static pending => pending.Result = null);
         (long work, RegisterContent start) = (0, content);
         for (Count = 0; Count < Math.Min(_requests.Count, RequestsMax) && _requests[Count].IsAdmitted; Count++)
@@ -101,15 +103,29 @@ internal sealed class RequestBatch(Proposer proposer, RequestBound bound, int va
         return content;
     }
 
-    /// <summary>The latest run is proposed.</summary>
-    public void Record(ulong attempt)
+    /// <summary>As <see cref="Run"/>, on a content with pages.</summary>
+    /// <returns>Null at a cold page. The vote then arrives again.</returns>
+    public RegisterContent? RunWarm(IActorContext context, RegisterContent content, ulong ballot, bool holdsRound, Message vote)
     {
-        foreach (Pending pending in _requests.Take(Count))
-            pending.Attempts.Add((attempt, pending.Result!.Value));
+        RegisterContent? changed = null;
+        return PageStore.Of(context).Cold.TryRun(
+            context, ref _pageMisses, vote, () => _ = (changed = Run(context, content, ballot, holdsRound)).Tree.Entries.Index)
+            ? changed
+            : null;
     }
 
-    /// <summary>No acceptor has stored the attempt.</summary>
-    public void Withdraw(ulong attempt) => _requests.ForEach(pending => pending.Attempts.RemoveAll(one => one.Number == attempt));
+    /// <summary>The latest run is proposed.</summary>
+    /// <returns>The number of that attempt.</returns>
+    public ulong Record(RandomSource random)
+    {
+        _attempt = random.NextUInt64();
+        foreach (Pending pending in _requests.Take(Count))
+            pending.Attempts.Add((_attempt, pending.Result!.Value));
+        return _attempt;
+    }
+
+    /// <summary>No acceptor has stored the latest attempt.</summary>
+    public void Withdraw() => _requests.ForEach(pending => pending.Attempts.RemoveAll(one => one.Number == _attempt));
 
     /// <summary>A majority has agreed to the latest run.</summary>
     public void Complete(IActorContext context) => Answer(context, pending =>
@@ -130,6 +146,24 @@ internal sealed class RequestBatch(Proposer proposer, RequestBound bound, int va
     public void GiveUp(IActorContext context, RegisterRequest? call, IReadOnlyList<string> missing) => Fail(
         context,
         pending => call is null || ReferenceEquals(pending.Call, call) ? StrongErrors.NoMajority(pending.MayAppear, missing) : null);
+
+    /// <summary>Ends all requests when the content cannot show whether they have taken effect.</summary>
+    /// <remarks>
+    /// 1. An accept of this node reaches a minority, and another proposer adopts it.
+    /// 2. The accepts of further nodes push its mark out of the content.
+    /// 3. Another attempt would run the requests a second time.
+    /// </remarks>
+    public void GiveUpUntraceable(IActorContext context, RegisterContent? content)
+    {
+        if (content is { Marks.Length: RegisterContent.MarksMax } && IsInDoubt && AdoptedIn(content) is null)
+            GiveUp(context, call: null, missing: []);
+    }
+
+    // This node's latest attempt that the content includes; null for none.
+    private ulong? AdoptedIn(RegisterContent content) =>
+        content.Marks.Where(mark => mark.Node == proposer.Node).Select(static mark => (ulong?)mark.Attempt).FirstOrDefault();
+
+    private LockRules LocksAt(IActorContext context) => new(lease => proposer.Leases.AgeOf(key, lease, context.Now));
 
     // The requests of an adopted attempt come first, so none of these has taken effect.
     private RegisterContent RunCommands(IActorContext context, RegisterContent content, long version, LockRules locks)
