@@ -32,7 +32,8 @@ internal sealed class ReplicaMerges(
             return;
         }
 
-        if (pages.Resolve(context, work, change, merge.Object, merge.Source ?? merge.ReplyTo.Node, out bool isExact) is not { } incoming)
+        NodeId sender = merge.Source ?? merge.ReplyTo.Node;
+        if (pages.Incoming.Resolve(context, work, change, merge.Object, sender, out bool isExact) is not { } incoming)
             return;
         bool replacesAll = incoming.Includes(staged);
         change.HeldNothingElse = replacesAll && isExact && order.Completeness != Completeness.Refilling;

@@ -71,7 +71,8 @@ internal sealed class ReplicaPuts(
         long now = context.ClusterNow.ToUnixTimeMilliseconds();
         SiblingSet visible = staged.WithoutHidden(put.IsClockAhead ? 0 : now);
         WriteEffect? effect = staged.IsPaged
-            ? pages.EffectOf(context, work, change, Later(staged, visible, put.In(fence.Buckets), dot, now, RecentTimes.Of(context)))
+            ? pages.Deferred.EffectOf(
+                context, work, change, Later(staged, visible, put.In(fence.Buckets), dot, now, RecentTimes.Of(context)))
             : PutRules.EffectOf(staged, visible, put.In(fence.Buckets), dot, now, Options, RecentTimes.Of(context), pages.MayPage);
         if (effect is not var (changed, siblings, results, error))
             return;

@@ -134,7 +134,7 @@ internal sealed class ReplicaUploads(
         SiblingSet next = upload.After(deleted.Set);
         change.Response = ResponseOf(context, put, next, upload.NextDot);
         if (upload.Tree.Entries is { IsPaged: true, Summary.Live: > 0 })
-            pages.Rebase(work.Key, upload.Structure);
+            pages.Records.Rebase(work.Key, upload.Structure);
         records.Write(context, work, next, change.Response.Object, change);
         _committed.Enqueue((upload.Id, upload.NextDot));
         if (_committed.Count > CommitsRemembered)

@@ -101,7 +101,7 @@ internal sealed class ReplicaWrites : IRecordRules<SiblingSet, ReplicaChange>
     {
         if (Pages.CatchUps.Complete(context, done) is not { } whole || _damaged.End(context, whole, out SiblingSet merged) is not { } work)
             return;
-        Pages.Rebase(work.Key, merged);
+        Pages.Records.Rebase(work.Key, merged);
         ReadOnlyMemory<byte> bytes = merged.Seen.IsEmpty ? default : SiblingSetCodec.Encode(merged);
         _records.Replace(context, work, merged, bytes, ReplicaChange.Heal.Instance);
     }
@@ -117,14 +117,14 @@ internal sealed class ReplicaWrites : IRecordRules<SiblingSet, ReplicaChange>
     public void OnWritten(IActorContext context, StoreWriteResponse done) => _records.OnWritten(context, done);
 
     bool IRecordRules<SiblingSet, ReplicaChange>.TryDecode(StoreKey key, ReadOnlyMemory<byte> bytes, out SiblingSet record) =>
-        Pages.TryLoad(key, bytes, out record);
+        Pages.Records.TryLoad(key, bytes, out record);
 
     bool IRecordRules<SiblingSet, ReplicaChange>.IsWarm(IActorContext context, StoreKey key, StoreReadResponse done) =>
-        !ObjectHead.NeedsPages(done.Object) || Pages.TryOpenWarm(context, key, done);
+        !ObjectHead.NeedsPages(done.Object) || Pages.Records.TryOpenWarm(context, key, done);
 
     (SiblingSet, ReadOnlyMemory<byte>) IRecordRules<SiblingSet, ReplicaChange>.Stage(
         IActorContext context, StagedWork<SiblingSet, ReplicaChange> work, SiblingSet record, ReadOnlyMemory<byte> bytes) =>
-        Pages.Stage(context, work, record, bytes);
+        Pages.Records.Stage(context, work, record, bytes);
 
     ReadOnlyMemory<byte> IRecordRules<SiblingSet, ReplicaChange>.Encode(SiblingSet record) => SiblingSetCodec.Encode(record);
 
@@ -150,7 +150,7 @@ internal sealed class ReplicaWrites : IRecordRules<SiblingSet, ReplicaChange>
     void IRecordRules<SiblingSet, ReplicaChange>.Apply(
         IActorContext context, StagedWork<SiblingSet, ReplicaChange> work, ReplicaChange change)
     {
-        if (!Pages.Admits(context, work, change))
+        if (!Pages.Deferred.Admits(context, work, change))
             return;
         switch (change)
         {
@@ -164,7 +164,7 @@ internal sealed class ReplicaWrites : IRecordRules<SiblingSet, ReplicaChange>
             case ReplicaChange.OrderVote vote: Order.Apply(context, work, vote); break;
             case ReplicaChange.Expire expire: Space.Apply(context, work, expire); break;
             case ReplicaChange.Evict evict: Space.Apply(context, work, evict); break;
-            case ReplicaChange.Fetched fetched: Pages.Apply(context, work, fetched); break;
+            case ReplicaChange.Fetched fetched: Pages.Incoming.Apply(context, work, fetched); break;
             case ReplicaChange.NewBase fold: Pages.Apply(context, work, fold); break;
             case ReplicaChange.Heal: Pages.OnSuspected(context, work, isDamaged: _damaged.Contains(work.Key)); break;
             default: throw new InvariantException($"A replica applies puts, merges and removals; found {change.GetType().Name}");
@@ -182,7 +182,7 @@ internal sealed class ReplicaWrites : IRecordRules<SiblingSet, ReplicaChange>
         if (outcome == StoreOutcome.Failed || (write.Work.Durable is null && context.Store.HasPages))
             _tree.Forget();
         if (outcome != StoreOutcome.Done)
-            Pages.OnRefused(context, write);
+            Pages.Records.OnRefused(context, write);
         if (outcome == StoreOutcome.Done)
         {
             Space.Unwatched.OnReplaced(context, write.Work.Key, write.Work.Durable);
@@ -190,7 +190,7 @@ internal sealed class ReplicaWrites : IRecordRules<SiblingSet, ReplicaChange>
             _tree.Changed(write.Work.Key, before, write.Version);
             _damaged.Remove(context, write.Work.Key);
             Order.OnDurable(write.Work.Key, write.Record);
-            Pages.OnDurable(context, write);
+            Pages.Records.OnDurable(context, write);
             Ages.OnDurable(context, write);
         }
 
@@ -214,7 +214,7 @@ internal sealed class ReplicaWrites : IRecordRules<SiblingSet, ReplicaChange>
         }
     }
 
-    void IRecordRules<SiblingSet, ReplicaChange>.OnForgotten(StoreKey key) => Pages.OnForgotten(key);
+    void IRecordRules<SiblingSet, ReplicaChange>.OnForgotten(StoreKey key) => Pages.Records.OnForgotten(key);
 
     private void Apply(IActorContext context, StagedWork<SiblingSet, ReplicaChange> work, ReplicaChange.Vote vote)
     {

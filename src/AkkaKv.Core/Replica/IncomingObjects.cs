@@ -1,0 +1,75 @@
+using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Pages;
+using AkkaKv.Core.Versions;
+using Work = AkkaKv.Core.Replica.StagedWork<AkkaKv.Core.Versions.SiblingSet, AkkaKv.Core.Replica.ReplicaChange>;
+
+namespace AkkaKv.Core.Replica;
+
+/// <summary>Turns the objects and heads that other nodes send into sets that one replica can merge.</summary>
+/// <remarks>
+/// A head is a change of a base, which may not be here:
+/// 1. The sender makes two writes, and the first one is lost or overtaken.
+/// 2. The second one waits in <see cref="CatchUps"/>, which fetches the sender's present version unless the first one arrives.
+/// 3. The replica may change during that fetch, so the fetched set is merged with what it holds at the end.
+/// </remarks>
+internal sealed class IncomingObjects(ReplicaPages pages, StagedRecords<SiblingSet, ReplicaChange> records)
+{
+    private PageStore Store => pages.Store;
+
+    /// <summary>The set to merge for another node's object. It is empty for a paged object that the replica includes.</summary>
+    /// <param name="sender">The node that most likely has the pages.</param>
+    /// <param name="isExact">The set is the sender's. Otherwise the replica has more.</param>
+    /// <returns>Null when the change has failed, or is applied again after the replica has caught up.</returns>
+    public SiblingSet? Resolve(
+        IActorContext context, Work work, ReplicaChange change, ReadOnlyMemory<byte> bytes, NodeId sender, out bool isExact)
+    {
+        (SiblingSet held, isExact) = (work.Staged!, true);
+        if (SiblingSetCodec.TryDecode(bytes, out SiblingSet whole))
+            return pages.MayPage || held.IsPaged ? Store.Paged(work.Key, whole) : whole;
+        if (ObjectHead.TryDecode(bytes, out ObjectHead head))
+            return Resolve(context, work, change, head, sender, out isExact);
+        records.Refuse(context, change, ReplicaOutcome.Corrupt);
+        return null;
+    }
+
+    private SiblingSet? Resolve(IActorContext context, Work work, ReplicaChange change, ObjectHead head, NodeId sender, out bool isExact)
+    {
+        (SiblingSet held, isExact) = (work.Staged!, true);
+
+        if (sender == context.Self.Node && Store.Values.Find(work.Key) is { Proposed: { } proposed } value && head.Describes(proposed))
+        {
+            value.Proposed = null;
+            return head.Set.With(proposed);
+        }
+
+        // The application of an intent is a change of its draft.
+        if (Store.Unfinished.Count > 0 && (head.Base?.Digest ?? head.Digest) is var basis && basis != held.StoredEntries.Digest
+            && !head.Describes(held.StoredEntries) && Store.SealedDraftOf(work.Key, basis) is { } draft)
+            held = held.With(draft.Entries);
+        (SiblingSet? resolved, bool isSenders) = (null, false);
+        if (!pages.Deferred.TryRunWarm(context, work, change, () => resolved = Deltas.Resolve(held, head, out isSenders)))
+            return null;
+        isExact = isSenders;
+
+        // The payload has left since this node has read it as the primary, and no other node has the write yet.
+        if (resolved is null && head.KeepsPayload && change is ReplicaChange.OrderVote { Request.Decoded: { } own })
+            return Resolve(context, work, change, SiblingSetCodec.Encode(own), sender, out isExact);
+        return resolved is null ? pages.CatchUps.Await(context, work, change, head, sender) : Store.Paged(work.Key, resolved);
+    }
+
+    public void Apply(IActorContext context, Work work, ReplicaChange.Fetched change)
+    {
+        (SiblingSet held, SiblingSet fetched) = (work.Staged!, change.Merged);
+        if (!pages.CatchUps.IsWanted(work.Key) || !held.Seen.Join(fetched.Seen).IsReadable
+            || ObjectHead.Of(held).Includes(ObjectHead.Of(fetched)))
+        {
+            records.Refuse(context, change, ReplicaOutcome.Done);
+            return;
+        }
+
+        SiblingSet merged = change.Held.Includes(ObjectHead.Of(held)) ? fetched : new SetMerge(fetched, held).Finish();
+        if (fetched.IsPaged)
+            pages.Records.Rebase(work.Key, fetched);
+        records.Write(context, work, merged, SiblingSetCodec.Encode(merged), change);
+    }
+}
