@@ -10,6 +10,7 @@ namespace AkkaKv.Core.Topology;
 /// configurations, notifies its own actors and reports its progress. One member drives: it founds the cluster and proposes
 /// the next phase once all members are done. Two drivers at a time are harmless, because each epoch is decided once.
 /// </summary>
+/// <remarks><see cref="EpochPolls"/> talks to the other members, and <see cref="TopologyReports"/> answers operators.</remarks>
 public sealed class TopologyActor : Actor
 {
     private readonly TopologyOptions _options;
@@ -23,6 +24,8 @@ public sealed class TopologyActor : Actor
     private readonly ConfigurationNews _news;
     private readonly EpochEntry _entry;
     private readonly AbandonedDecision _abandoned;
+    private readonly EpochPolls _polls;
+    private readonly TopologyReports _reports;
 
     /// <param name="first">The configuration at the start.</param>
     /// <param name="isDurable">True when it need not be written, because it is on disk or comes from the settings at every start.</param>
@@ -44,6 +47,8 @@ public sealed class TopologyActor : Actor
         _workers = new WorkerLeaseResponder(options.Workers, storeId);
         _entry = new EpochEntry(options, storeId, _store, _statuses);
         _abandoned = new AbandonedDecision(options.ProposalTimeout);
+        _polls = new EpochPolls(options, storeId, _store, _neighbours, _entry, _workers);
+        _reports = new TopologyReports(_store, _statuses, _neighbours, _entry, _news, _proposing);
     }
 
     private ClusterConfiguration Current => _store.Current;
@@ -80,10 +85,10 @@ public sealed class TopologyActor : Actor
             case ReachabilityChanged changed: OnReachability(context, changed.Snapshot); break;
             case FactWriteResponse done: OnWritten(context, done); break;
             case EpochWorkResponse response: OnWork(context, response.Work); break;
-            case TopologyCatchUp catchUp: SendDigest(context, At(catchUp.From)); break;
-            case TopologyDigest digest: OnDigest(context, digest); break;
+            case TopologyCatchUp catchUp: _polls.SendDigest(context, EpochPolls.At(catchUp.From)); break;
+            case TopologyDigest digest: _polls.OnDigest(context, digest); break;
             case TopologyNews news: OnNews(context, news.Configuration); break;
-            case TopologyPollRequest poll: OnPoll(context, poll); break;
+            case TopologyPollRequest poll: _polls.OnPoll(context, poll); break;
             case TopologyPollResponse status: OnStatus(context, status); break;
             case WorkerLeaseRequest request: _workers.Answer(context, request, Current, _statuses); break;
             case ReserveWorkersRequest request: OnChangeRequest(context, request, request.ReplyTo); break;
@@ -92,8 +97,8 @@ public sealed class TopologyActor : Actor
             case FactReadResponse vote: OnOwnVote(context, vote); break;
             case ConfigurationRequest request: context.Send(request.ReplyTo, new ConfigurationResponse(Current)); break;
             case TopologyViewRequest request: OnViewRequest(context, request.ReplyTo); break;
-            case RefoundRequest request: Refounding.Adopt(context, request, _store, _storeId, MissingVotes(context)); break;
-            case TopologyPlanRequest request: OnPlanRequest(context, request.ReplyTo); break;
+            case RefoundRequest request: Refounding.Adopt(context, request, _store, _storeId, _reports.MissingVotes(context)); break;
+            case TopologyPlanRequest request: context.Send(request.ReplyTo, _reports.Plan(context)); break;
             case TopologyStageRequest request: OnChangeRequest(context, request, request.ReplyTo); break;
             case TopologyCommitRequest request: OnChangeRequest(context, request, request.ReplyTo); break;
             case TopologyAbortRequest request: OnChangeRequest(context, request, request.ReplyTo); break;
@@ -103,8 +108,8 @@ public sealed class TopologyActor : Actor
             case DigestTick: OnDigestTick(context); break;
             case PeersSubscribe subscribe: _neighbours.Subscribe(context, subscribe.Subscriber); break;
             case FarewellEnd end: _neighbours.EndFarewells(context, Current, end); break;
-            case QuestionDeadline deadline: _requests.Expire(context, deadline, Current, Waiting(context)); break;
-            case GatherDeadline deadline: _requests.EndGather(context, deadline, View(context)); break;
+            case QuestionDeadline deadline: _requests.Expire(context, deadline, Current, _reports.Waiting(context)); break;
+            case GatherDeadline deadline: _requests.EndGather(context, deadline, _reports.View(context)); break;
             default: throw new InvariantException($"the topology actor does not handle {message.GetType().Name}");
         }
     }
@@ -128,10 +133,10 @@ public sealed class TopologyActor : Actor
         RingMember? back = Everyone.FirstOrDefault(
             member => member.Node != context.Self.Node && reachable.IsReachable(member.Node) && !_statuses.IsReachable(member.Node));
         if (back is not null && Current.Formats.Active >= FormatLevel.OrderedWrites)
-            SendDigest(context, At(back.Node));
+            _polls.SendDigest(context, EpochPolls.At(back.Node));
         _statuses.Take(reachable, Everyone, context.Now);
         if (Current.Formats.Active < _options.FormatsMax && IsDriver(context) && Everyone.All(member => reachable.IsReachable(member.Node)))
-            PollEveryone(context);
+            _polls.PollEveryone(context);
     }
 
     private void TryEnter(IActorContext context)
@@ -148,20 +153,11 @@ public sealed class TopologyActor : Actor
 
     // ---- Decided configurations.
 
-    private void OnDigest(IActorContext context, TopologyDigest digest)
-    {
-        _neighbours.Heard(digest.ReplyTo.Node, Current);
-        if (_store.IsDurable && Current.Epoch > digest.Epoch)
-            context.Send(digest.ReplyTo, new TopologyNews(Current));
-        else if (digest.Epoch > _store.NewestEpoch)
-            SendDigest(context, digest.ReplyTo);
-    }
-
     private void OnNews(IActorContext context, ClusterConfiguration news)
     {
         if (news.Epoch <= _store.NewestEpoch)
             return;
-        if (_news.Takes(Current, news, OwnStatus(context), _statuses, context.Now))
+        if (_news.Takes(Current, news, _polls.OwnStatus(context), _statuses, context.Now))
             _store.Offer(context, news);
     }
 
@@ -178,23 +174,14 @@ public sealed class TopologyActor : Actor
 
         // The poll announces the new epoch: members with an older one request it.
         if (IsDriver(context) || _proposing.Began(Current.Epoch))
-            PollEveryone(context);
+            _polls.PollEveryone(context);
         else if (Current.Formats.IsRising && DriverOf(context) is { } driver)
-            context.Send(At(driver), OwnStatus(context));
+            context.Send(EpochPolls.At(driver), _polls.OwnStatus(context));
         Evaluate(context);
         Continue(context);
     }
 
     // ---- Between the members.
-
-    private void OnPoll(IActorContext context, TopologyPollRequest poll)
-    {
-        if (poll.Epoch == Current.Epoch && poll.AllEntered && _store.IsDurable)
-            _entry.SetAllEntered(context);
-        context.Send(poll.ReplyTo, OwnStatus(context));
-        if (poll.Epoch > _store.NewestEpoch)
-            SendDigest(context, poll.ReplyTo);
-    }
 
     private void OnStatus(IActorContext context, TopologyPollResponse status)
     {
@@ -202,10 +189,10 @@ public sealed class TopologyActor : Actor
             return;
         bool isNew = _statuses.Take(status, context.Now);
         if (status.Epoch > _store.NewestEpoch)
-            SendDigest(context, At(status.From));
+            _polls.SendDigest(context, EpochPolls.At(status.From));
         if (isNew)
             Evaluate(context);
-        _requests.CloseGathers(context, Everyone, _statuses, () => View(context));
+        _requests.CloseGathers(context, Everyone, _statuses, () => _reports.View(context));
     }
 
     private void OnPollTick(IActorContext context)
@@ -214,7 +201,7 @@ public sealed class TopologyActor : Actor
         _entry.AskForWork(context);
         AbandonedDecision.Look(context, Current);
         if (_news.MustAsk() || IsDriver(context) || _entry.IsHeldBack)
-            PollEveryone(context);
+            _polls.PollEveryone(context);
         _entry.PushRing(context);
         Evaluate(context);
         Continue(context);
@@ -225,18 +212,8 @@ public sealed class TopologyActor : Actor
     {
         int others = Everyone.Count;
         if (others > 0 && Everyone[context.Random.Next(others)].Node is var node && node != context.Self.Node)
-            SendDigest(context, At(node));
+            _polls.SendDigest(context, EpochPolls.At(node));
         StartDigestTick(context);
-    }
-
-    private void PollEveryone(IActorContext context)
-    {
-        var poll = new TopologyPollRequest(_store.IsDurable ? Current.Epoch : 0, _entry.HaveAllEntered, context.Self);
-        foreach (RingMember member in Everyone)
-        {
-            if (member.Node != context.Self.Node)
-                context.Send(At(member.Node), poll);
-        }
     }
 
     // ---- Driving.
@@ -244,13 +221,13 @@ public sealed class TopologyActor : Actor
     private void Evaluate(IActorContext context)
     {
         if (StagedChanges.Has(Everyone, context.Self.Node))
-            _statuses.Take(OwnStatus(context), context.Now);
+            _statuses.Take(_polls.OwnStatus(context), context.Now);
         if (!_entry.HaveAllEntered && _entry.HasEntered
             && DriverRules.HaveAllEntered(Current, Everyone, _statuses, _options.UnconfirmedEpochsMax))
         {
             _entry.SetAllEntered(context);
             if (IsDriver(context))
-                PollEveryone(context);
+                _polls.PollEveryone(context);
         }
 
         if (IsDriver(context) && !IsBusy
@@ -260,7 +237,8 @@ public sealed class TopologyActor : Actor
 
     private void OnOwnVote(IActorContext context, FactReadResponse vote)
     {
-        if (!vote.Value.IsEmpty && !IsBusy && MissingVotes(context).IsNone && _abandoned.CloserOf(vote, Current, context.Now) is { } closer)
+        if (!vote.Value.IsEmpty && !IsBusy && _reports.MissingVotes(context).IsNone
+            && _abandoned.CloserOf(vote, Current, context.Now) is { } closer)
             _proposing.Begin(context, Current, closer, null);
     }
 
@@ -290,16 +268,10 @@ public sealed class TopologyActor : Actor
     private void OnViewRequest(IActorContext context, Address replyTo)
     {
         Evaluate(context);
-        PollEveryone(context);
-        _requests.Gather(context, replyTo, View(context));
-        _requests.CloseGathers(context, Everyone, _statuses, () => View(context));
+        _polls.PollEveryone(context);
+        _requests.Gather(context, replyTo, _reports.View(context));
+        _requests.CloseGathers(context, Everyone, _statuses, () => _reports.View(context));
     }
-
-    private void OnPlanRequest(IActorContext context, Address replyTo) => context.Send(
-        replyTo,
-        Current.ClusterId == 0
-            ? new TopologyPlanResponse(null, ChangeBlockers.WhyNotFounded(Current, _statuses, context.Now))
-            : ChangePlanning.Of(Current, node => node == context.Self.Node || _statuses.IsReachable(node) || _neighbours.HasHeard(node)));
 
     private void OnChangeRequest(IActorContext context, Message request, Address replyTo)
     {
@@ -310,51 +282,12 @@ public sealed class TopologyActor : Actor
     // Handles one operator's request at a time, with one proposal at a time.
     private void Continue(IActorContext context)
     {
-        if (!IsBusy && _requests.Next(context, Current, () => RefusalOf(context)) is { } next)
+        if (!IsBusy && _requests.Next(context, Current, () => _reports.RefusalOf(context)) is { } next)
             _proposing.Begin(context, Current, next, _requests.First);
     }
 
-    private Reason? RefusalOf(IActorContext context)
-    {
-        if (Current.ClusterId == 0)
-            return Reason.Join(ChangeReasons.NotFounded(), ChangeBlockers.WhyNotFounded(Current, _statuses, context.Now));
-        return StagedChanges.Has(Current.Members, context.Self.Node) ? null : ChangeReasons.SentToStranger(context.Self.Node.Name);
-    }
-
-    private TopologyViewResponse View(IActorContext context) => new(Current, _statuses.All, Waiting(context))
-    {
-        FormatsWaiting = FormatRules.WhyNotNewest(Current, _statuses),
-        MissingVotes = MissingVotes(context),
-        Reachable = [.. Everyone.Select(member => member.Node).Where(_statuses.IsReachable)],
-    };
-
-    // A node that has left reaches no member, which says nothing about their majority.
-    private Reason MissingVotes(IActorContext context) => Current.ClusterId != 0 && StagedChanges.Has(Everyone, context.Self.Node)
-        ? ChangeBlockers.MissingVotes(Current, _statuses, context.Now)
-        : Reason.None;
-
-    private Reason Waiting(IActorContext context) => Reason.Join(
-        _neighbours.Left(context.Self.Node, Current),
-        _store.LastFailure,
-        _news.RefusalIn(Current.Epoch),
-        _proposing.LastFailure,
-        ChangeBlockers.UnknownDirectory(context.Self.Node, _entry.IsHeldBack),
-        ChangeBlockers.Of(Current, Everyone, _statuses, context.Now));
-
-    private TopologyPollResponse OwnStatus(IActorContext context) =>
-        new(context.Self.Node, _store.IsDurable ? Current.Epoch : 0, _entry.Epoch, _storeId, _entry.Work)
-        {
-            Workers = _workers.Need(context),
-            Formats = _options.FormatsMax,
-        };
-
-    private void SendDigest(IActorContext context, Address to) =>
-        context.Send(to, new TopologyDigest(_store.IsDurable ? Current.Epoch : 0, context.Self));
-
     private void StartDigestTick(IActorContext context) =>
         context.StartTimer(_options.DigestInterval * (0.5 + context.Random.NextDouble()), new DigestTick());
-
-    private static Address At(NodeId node) => new(node, ActorRole.Topology, 0);
 
     private sealed record PollTick : Message;
 
