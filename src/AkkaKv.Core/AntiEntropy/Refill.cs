@@ -27,8 +27,8 @@ internal sealed class Refill(int partitions, IReadOnlyList<ulong> buckets, Direc
     private byte[]? _stored;
     private ulong _runs;
 
-    /// <summary>Goes to the node's actor of directories when the record has changed on the disk; null for none.</summary>
-    public Message? Notice { get; init; }
+    /// <summary>Receives <see cref="RecoveryRecorded"/>; null for none.</summary>
+    public Address? Subscriber { get; init; }
 
     /// <summary>Null while nothing is to be compared.</summary>
     public CompareRun? Run { get; private set; }
@@ -146,8 +146,8 @@ internal sealed class Refill(int partitions, IReadOnlyList<ulong> buckets, Direc
     {
         if (_fact.OnWritten(done))
         {
-            if (Notice is not null)
-                context.Send(new Address(context.Self.Node, ActorRole.Directories, 0), Notice);
+            if (Subscriber is { } subscriber)
+                context.Send(subscriber, new RecoveryRecorded());
             Store(context);
             return;
         }
@@ -185,6 +185,10 @@ public sealed record RefillStatusRequest(Address ReplyTo) : Message;
 
 /// <param name="PartitionsLeft">The partitions in which the node may lack keys.</param>
 public sealed record RefillStatusResponse(int PartitionsLeft) : Message;
+
+/// <summary>The directory's record of its recovery or of its refill has changed on the disk.</summary>
+/// <remarks>A peer that still took this node for unfilled would keep an outdated directory, and so bring deleted keys back.</remarks>
+internal sealed record RecoveryRecorded : Message;
 
 /// <summary>Timer: repeat a write of the record that has failed.</summary>
 internal sealed record RefillWriteDue : Message;

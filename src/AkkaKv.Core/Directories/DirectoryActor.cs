@@ -1,7 +1,7 @@
+using AkkaKv.Core.AntiEntropy;
 using AkkaKv.Core.Ids;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Membership;
-using AkkaKv.Core.Recovery;
 using AkkaKv.Core.Ring;
 using AkkaKv.Core.Topology;
 

@@ -158,7 +158,7 @@ public static class NodeBuilder
             ? [.. IdPlans.Of(options.Self, ids with { StoreId = id, Floors = first.Floors, HasCeilings = isChecked })]
             : [];
         if (options.Votes)
-            plans.Add(new(ActorRole.Recovery, 0, () => new RecoveryActor(id, first.Partitions) { ReportsEnd = isChecked }));
+            plans.Add(new(ActorRole.Recovery, 0, () => new RecoveryActor(id, first.Partitions) { Subscriber = DirectoriesOf(options) }));
         if (options.Directories is not { } checks)
             return plans;
         checks = checks with { BucketReplicaCounts = [.. options.TopologyOptions.Buckets.Select(static bucket => bucket.N)] };
@@ -166,10 +166,13 @@ public static class NodeBuilder
         return plans;
     }
 
+    private static Address? DirectoriesOf(NodeOptions options) =>
+        options.Directories is null ? null : new Address(options.Self, ActorRole.Directories, 0);
+
     private static TopologyOptions TopologyOf(NodeOptions options) => options.TopologyOptions with
     {
         ChecksDirectory = options.Votes,
-        Subscriber = options.Directories is null ? null : new Address(options.Self, ActorRole.Directories, 0),
+        Subscriber = DirectoriesOf(options),
         Buckets = [.. options.Gateway.Buckets.Where(static one => one.Value.N is not null)
             .OrderBy(static one => one.Key, StringComparer.Ordinal).Select(static one => (one.Key, one.Value.N!.Value))],
     };
@@ -205,10 +208,7 @@ public static class NodeBuilder
         DirectoryChecked? directory = first.ClusterId == 0 && options.StoreId != 0
             ? null
             : new(first.KnowsOther(options.Self, options.StoreId), first.RingEpoch);
-
-        // A peer that still took this node for unfilled would keep an outdated directory, and so bring deleted keys back.
-        RecoveryRecorded? notice = options.Directories is null ? null : new();
-        return options.Votes ? new Refill(first.Partitions, buckets, directory) { Notice = notice } : null;
+        return options.Votes ? new Refill(first.Partitions, buckets, directory) { Subscriber = DirectoriesOf(options) } : null;
     }
 
     private static List<Address> ConfirmersOf(NodeOptions options)

@@ -36,8 +36,8 @@ public sealed class RecoveryActor(ulong storeId, int partitions) : Actor
     private bool _hasTimer;
     private bool _isRecorded;
 
-    /// <summary>It sends <see cref="RecoveryRecorded"/>.</summary>
-    internal bool ReportsEnd { get; init; }
+    /// <inheritdoc cref="Refill.Subscriber"/>
+    internal Address? Subscriber { get; init; }
 
     // Between datacenters a partition mostly waits for responses.
     private int PartitionsAtOnce => _ring!.HasFarLinks ? 64 : 8;
@@ -136,8 +136,8 @@ public sealed class RecoveryActor(ulong storeId, int partitions) : Actor
         _isRecorded = _fact.OnWritten(done);
         if (!_isRecorded)
             RetryLater(context);
-        else if (ReportsEnd)
-            context.Send(context.Self with { Role = ActorRole.Directories }, new RecoveryRecorded());
+        else if (Subscriber is { } subscriber)
+            context.Send(subscriber, new RecoveryRecorded());
     }
 
     private void Allow(IActorContext context, int partition, bool lacksOrderedKeys)
@@ -183,6 +183,3 @@ internal sealed record RecoveryEnded(int Partition, bool IsComplete, bool HasTer
 
 /// <summary>These members may still propose below the floor of a loss, so this node must not complete a majority for them.</summary>
 internal sealed record FloorAwaited(IReadOnlyList<NodeId> Members) : Message;
-
-/// <summary>The directory has caught up in all partitions, and has stored that.</summary>
-internal sealed record RecoveryRecorded : Message;
