@@ -101,7 +101,7 @@ internal sealed class HoldTable(int waitingMax, int valueBytesMax)
     private KeyGate GateOf(IActorContext context, KeyRequest request)
     {
         if (!_gates.TryGetValue(request.Key, out KeyGate? gate))
-            _gates.Add(request.Key, gate = new KeyGate(this, request));
+            _gates.Add(request.Key, gate = new KeyGate(this, request.Key));
         if (!_isTicking)
             context.StartTimer(TickPeriod, Tick);
         (_isTicking, _actor) = (true, context.Self);

@@ -6,13 +6,14 @@ namespace AkkaKv.Core.Holds;
 
 /// <summary>Decides which request of a key runs next: that of its holder, then a blocked client, then the others. See ADR 99.</summary>
 /// <remarks>
-/// Invariants: submitted requests run in their order, so a hold begins after all earlier writes. A successor exists only beside a holder
-/// with a result, and stores nothing until it is the holder.
+/// A transaction passes the <see cref="HoldStage"/>s here, and then applies or discards its intent. All others wait in the
+/// <see cref="Contention"/>. Invariants: submitted requests run in their order, so a hold begins after all earlier writes. A successor
+/// exists only beside a holder with a result, and stores nothing until it is the holder.
 /// </remarks>
-/// <param name="first">The gate's own reads use its quorum, and then that of the latest request.</param>
-internal sealed class KeyGate(HoldTable table, KeyRequest first)
+internal sealed class KeyGate(HoldTable table, StoreKey key)
 {
-    private KeyRequest _latest = first;
+    // The gate's own reads use its quorum. Null while only a hold of this event loop has used the key.
+    private KeyRequest? _latest;
 
     // Null until more than the holder uses the key. Most gates end before that.
     private Contention? _contention;
@@ -24,32 +25,23 @@ internal sealed class KeyGate(HoldTable table, KeyRequest first)
     // The step that would commit the successor.
     private KeyRequest? _postponed;
 
-    public StoreKey Key => _latest.Key;
+    public StoreKey Key => key;
 
     public long BytesMax => table.BytesMax;
 
     public bool IsHeld => _hold is not null || IsServing;
 
-    public bool IsIdle =>
-        _hold is null && (_contention is null || (!Inspection.IsReading && Waiting.Count + WaiterCount == 0 && Turn.IsIdle));
+    public bool IsIdle => _hold is null && _contention is null or { IsIdle: true };
 
     public bool IsContended => _contention is not null;
 
     public bool Withholds => _hold is null && IsServing;
 
-    private bool IsServing => _hold?.IsWakeUp ?? (WaiterCount > 0 && !Turn.IsDeferred && (Inspection.IsReading || Inspection.IsDue));
+    private bool IsServing => _hold?.IsWakeUp ?? _contention is { IsServing: true };
 
-    private bool IsFree => _hold is null && !Inspection.StopsRequests && !Turn.IsDeferred;
+    private bool HasWaiters => _contention is { Waiters.Count: > 0 };
 
-    private int WaiterCount => _contention?.Waiters.Count ?? 0;
-
-    private GateQueue Waiting => (_contention ??= new()).Waiting;
-
-    private KeyWaiters Waiters => (_contention ??= new()).Waiters;
-
-    private WaiterTurn Turn => (_contention ??= new()).Turn;
-
-    private KeyInspection Inspection => (_contention ??= new()).Inspection;
+    private Contention Others => _contention ??= new(table.WaitingMax);
 
     public void Add(IActorContext context, KeyRequest request)
     {
@@ -57,7 +49,8 @@ internal sealed class KeyGate(HoldTable table, KeyRequest first)
         KeyHold? own = request.Step is { Id: var id } ? Renew(context, id) : null;
         switch (request.Step?.Verb)
         {
-            case null: OnCommand(context, request); break;
+            case null when request.KeepsOrder: Others.Enqueue(context, request); break;
+            case null: request.Submit(context); break;
             case TransactionVerb.Hold: OnHold(context, request, own); break;
             case TransactionVerb.Run: OnStepOfHolder(context, request, own); break;
             case >= TransactionVerb.Confirm and <= TransactionVerb.Prepare: OnStepOfHolder(context, request, own); break;
@@ -66,9 +59,9 @@ internal sealed class KeyGate(HoldTable table, KeyRequest first)
             case TransactionVerb.Renew: request.Reply(context, TransactionReply.Empty); break;
             case TransactionVerb.Fence: Fence(context, request); break;
             case TransactionVerb.Execute when own is not null: Access(context, request, own); break;
-            case TransactionVerb.Execute or TransactionVerb.Peek or TransactionVerb.Validate: Enqueue(context, request); break;
-            case TransactionVerb.Await: Await(context, request, isWoken: own is not null); break;
-            case TransactionVerb.Serve: _hold?.DefersWaiters = false; Turn.Begin(context, request); break;
+            case TransactionVerb.Execute or TransactionVerb.Peek or TransactionVerb.Validate: Others.Enqueue(context, request); break;
+            case TransactionVerb.Await: Others.Await(context, request, isWoken: own is not null); break;
+            case TransactionVerb.Serve: _hold?.DefersWaiters = false; Others.Turn.Begin(context, request); break;
             default: Access(context, request, ends: null); break; // A step of a decision record needs no hold.
         }
     }
@@ -83,44 +76,44 @@ internal sealed class KeyGate(HoldTable table, KeyRequest first)
 
     public void TakeBack(IActorContext context, KeyRequest request)
     {
-        Waiting.TakeBack(request);
-        Turn.Begin(context, serve: null);
-        Inspection.RequireMajority();
+        _latest ??= request;
+        Others.TakeBack(context, request);
         table.Schedule(context, this);
     }
 
     public void Respond(IActorContext context, Address to, Message response)
     {
         if (Withholds)
-            Turn.Withhold(to, response, context.Now);
+            Others.Turn.Withhold(to, response, context.Now);
         else
             context.Send(to, response);
     }
 
+    /// <summary>Lets those continue that have waited, as far as the key is free.</summary>
     public void Continue(IActorContext context)
     {
-        if (_contention is null)
+        if (_contention is not { } others)
             return;
 
         // The successor has become the holder, or has ended.
         if (_successor is null && TakePostponed() is { } commit)
             Add(context, commit);
-        if (!IsServing && (_hold is null || WaiterCount == 0))
-            Turn.End(context);
-        if (Turn.IsDeferred && _hold is null && Waiting.TakeWoken() is { } move)
+        if (!IsServing && (_hold is null || !HasWaiters))
+            others.Turn.End(context);
+        if (others.Turn.IsDeferred && _hold is null && others.Waiting.TakeWoken() is { } move)
             Start(context, move);
-        while (IsFree && Waiting.Count + (Inspection.IsDue ? WaiterCount : 0) > 0)
+        while (_hold is null && others.HasNext)
         {
-            if (Inspection.IsDue)
-                Inspection.Begin(context, _latest, OnInspected);
+            if (others.Inspection.IsDue)
+                others.Inspection.Begin(context, _latest!, OnInspected);
             else
-                Start(context, Waiting.TakeNext());
+                Start(context, others.Waiting.TakeNext());
         }
 
-        if (_hold is { Draft.HasResult: true, IsWakeUp: false } && _successor is null && WaiterCount == 0 && !Key.IsStrong
-            && Waiting.HasSuccessor)
-            BeginSuccessor(context, Waiting.TakeNext(), _hold.Draft);
-        if ((_successor ?? _hold) is { Stage: HoldStage.Open, IsWanted: false } hold && Waiting.HasOlderThan(hold.Id))
+        if (_hold is { Draft.HasResult: true, IsWakeUp: false } && _successor is null && !HasWaiters && !Key.IsStrong
+            && others.Waiting.HasSuccessor)
+            BeginSuccessor(context, others.Waiting.TakeNext(), _hold.Draft);
+        if ((_successor ?? _hold) is { Stage: HoldStage.Open, IsWanted: false } hold && others.Waiting.HasOlderThan(hold.Id))
             hold.Notify(context, Key, HoldEvent.Wanted);
     }
 
@@ -129,31 +122,19 @@ internal sealed class KeyGate(HoldTable table, KeyRequest first)
         if (context.Now >= _postponed?.Deadline)
             TakePostponed()!.TimeOut(context);
         _contention?.OnTick(context);
-        if (_hold is not { } hold
-            || hold.TryKeep(context, Key, othersWait: _successor is not null || _contention?.Waiting.Count + WaiterCount > 0))
+        if (_hold is not { } hold || hold.TryKeep(context, Key, othersWait: _successor is not null || _contention is { OthersWait: true }))
             return;
 
         // Its node is probably down, and each of its further requests would hold the key as long.
-        NodeId node = hold.Id.Coordinator.Node;
-        Waiters.RemoveAllOf(node);
         Drop(_successor);
-        Waiting.TakeAll(one => one.Step?.Id.Coordinator.Node == node).ForEach(other => other.Fail(context, TransactionErrors.Conflict));
+        Others.Dismiss(context, id => id.Coordinator.Node == hold.Id.Coordinator.Node);
         Abandon(context, hold);
     }
 
     public void Close(IActorContext context)
     {
         TakePostponed()?.Answer(context, result: null);
-        Waiting.TakeAll(static _ => true).ForEach(request => request.Answer(context, result: null));
-        Turn.End(context);
-    }
-
-    private void OnCommand(IActorContext context, KeyRequest request)
-    {
-        if (request.KeepsOrder)
-            Enqueue(context, request);
-        else
-            request.Submit(context);
+        _contention?.Close(context);
     }
 
     // A woken client has its hold already, but no draft. Any other holder that asks again lets the waiting requests go first.
@@ -163,14 +144,14 @@ internal sealed class KeyGate(HoldTable table, KeyRequest first)
         {
             Read(context, request, own);
         }
-        else if (_hold is null && (_contention is null || (IsFree && Waiting.Count == 0 && !Inspection.IsDue && Turn.IsIdle)))
+        else if (_hold is null && _contention is null or { LetsPass: true })
         {
             Start(context, request);
         }
         else
         {
             Drop(own);
-            Enqueue(context, request);
+            Others.Enqueue(context, request);
         }
     }
 
@@ -202,14 +183,6 @@ internal sealed class KeyGate(HoldTable table, KeyRequest first)
             Drop(own);
     }
 
-    private void Enqueue(IActorContext context, KeyRequest request)
-    {
-        if (Waiting.Count < table.WaitingMax)
-            Waiting.Add(request);
-        else
-            request.Fail(context, NodeErrors.Busy(context.Self.Node.Name));
-    }
-
     private KeyRequest? TakePostponed()
     {
         (KeyRequest? request, _postponed) = (_postponed, null);
@@ -229,7 +202,7 @@ internal sealed class KeyGate(HoldTable table, KeyRequest first)
         }
 
         if (request.Writes)
-            WakeWaiters();
+            _contention?.WakeWaiters();
         if (request.Step is null)
             request.Submit(context);
         else
@@ -272,15 +245,15 @@ internal sealed class KeyGate(HoldTable table, KeyRequest first)
     private void Open(IActorContext context, KeyRequest request, KeyHold hold, KeyDraft draft)
     {
         hold.BecomeOpen(draft);
-        hold.DefersWaiters = !hold.IsWakeUp && WaiterCount > 0 && (request.Step!.IsWoken || Waiters.UseOtherKeys);
+        hold.DefersWaiters = !hold.IsWakeUp && HasWaiters && (request.Step!.IsWoken || Others.Waiters.UseOtherKeys);
         Run(context, request, hold);
     }
 
     private void Run(IActorContext context, KeyRequest request, KeyHold hold)
     {
         KvResult<TransactionReply> done = hold.Draft!.Run(context, request.Step!.Commands, table.BytesMax);
-        request.Reply(context, done.ValueOrDefault is { } reply && (WaiterCount > 0 || hold.DefersWaiters || hold.Draft.NeedsRead)
-            ? reply with { HasBlockedClients = WaiterCount > 0, DefersWaiters = hold.DefersWaiters, NeedsRead = hold.Draft.NeedsRead }
+        request.Reply(context, done.ValueOrDefault is { } reply && (HasWaiters || hold.DefersWaiters || hold.Draft.NeedsRead)
+            ? reply with { HasBlockedClients = HasWaiters, DefersWaiters = hold.DefersWaiters, NeedsRead = hold.Draft.NeedsRead }
             : done);
     }
 
@@ -320,9 +293,9 @@ internal sealed class KeyGate(HoldTable table, KeyRequest first)
         if (request.Step!.Verb is TransactionVerb.Apply or TransactionVerb.Discard && result is { IsSuccess: true })
             _contention?.Inspection.EndPause();
         if (request.Step.Verb == TransactionVerb.Apply)
-            WakeWaiters();
+            _contention?.WakeWaiters();
         if (request.Step.Verb == TransactionVerb.Apply && hold == _hold && hold is { DefersWaiters: true, Draft.HasChanges: true })
-            Turn.Defer(context.Now);
+            Others.Turn.Defer(context.Now);
 
         // A blocked client does not wait for those after it.
         if (hold is { IsWakeUp: false })
@@ -341,23 +314,10 @@ internal sealed class KeyGate(HoldTable table, KeyRequest first)
             table.Schedule(context, this);
     }
 
-    private void Await(IActorContext context, KeyRequest request, bool isWoken)
-    {
-        bool fits = WaiterCount < table.WaitingMax;
-        request.Reply(context, fits ? TransactionReply.Empty : NodeErrors.Busy(context.Self.Node.Name));
-
-        // A repair or a write without an order can bring an element too.
-        if (fits && !isWoken && (Waiters.Add(request, context.Now) || context.Now - Inspection.ReadAt > KeyWaiters.RenewalPeriod / 2))
-            Inspection.RequireMajority();
-    }
-
     private void Release(IActorContext context, KeyRequest request, KeyHold? own)
     {
-        TransactionId id = request.Step!.Id;
         request.Reply(context, TransactionReply.Empty);
-        _contention?.Waiters.Remove(id);
-        if (_contention?.Waiting.Count > 0)
-            Waiting.TakeAll(other => other.Step?.Id == id).ForEach(one => one.Fail(context, TransactionErrors.Conflict));
+        _contention?.Dismiss(context, id => id == request.Step!.Id);
         if (own is not null)
             Abandon(context, own);
     }
@@ -375,19 +335,13 @@ internal sealed class KeyGate(HoldTable table, KeyRequest first)
         if (hold is null || hold != _hold)
             return;
         (_hold, _successor) = (_successor, null);
-        WakeWaiters();
-    }
-
-    private void WakeWaiters()
-    {
-        if (WaiterCount > 0)
-            Inspection.RequireOwnCopy();
+        _contention?.WakeWaiters();
     }
 
     private void OnInspected(IActorContext context, HeldValue? value)
     {
         if (value is not null)
-            _hold ??= Waiters.Wake(context, Key, value, Turn);
+            _hold ??= Others.Waiters.Wake(context, Key, value, Others.Turn);
         table.Schedule(context, this);
     }
 }

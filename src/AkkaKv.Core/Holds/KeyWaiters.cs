@@ -32,9 +32,7 @@ internal sealed class KeyWaiters
         return known < 0;
     }
 
-    public void Remove(TransactionId id) => _waiters.RemoveAll(waiter => waiter.Wait.Id == id);
-
-    public void RemoveAllOf(NodeId node) => _waiters.RemoveAll(waiter => waiter.Wait.Id.Coordinator.Node == node);
+    public void RemoveAll(Predicate<TransactionId> isMeant) => _waiters.RemoveAll(waiter => isMeant(waiter.Wait.Id));
 
     public void Expire(TimeSpan now) => _waiters.RemoveAll(waiter => now >= waiter.Until);
 
@@ -50,7 +48,7 @@ internal sealed class KeyWaiters
                 // The workers of a queue all send the same command.
                 if (tried?.Parts.SequenceEqual(command.Parts, BytesComparer.Instance) is true || !HasReply(context, value, tried = command))
                     continue;
-                Remove(wait.Id);
+                RemoveAll(id => id == wait.Id);
                 turn.AddTargets(wait.Keys);
                 var hold = new KeyHold(wait.Id, via, context.Now) { IsWakeUp = true };
                 hold.Notify(context, key, HoldEvent.Woken, index);
