@@ -22,6 +22,9 @@ internal sealed class StreamRows(KeyState key)
 {
     private const int IdDigits = 32;
 
+    // A smaller stream may be written as an update in JSON, which cannot express a trim.
+    private const int UpdatedBytesMax = 16 << 10;
+
     private Collection _members = key.As(CollectionType.Stream);
     private bool _isChanged;
 
@@ -123,7 +126,9 @@ internal sealed class StreamRows(KeyState key)
             ? id
             : throw Malformed;
 
-    private bool IsTrimmedUnread(int count) => count > 0 && key.Work.TrimsUnread && PieceSteps.IsLong(_members, count);
+    // A capped stream loses a block of entries for each block that it gets. Removing them one by one would double the cost of XADD.
+    private bool IsTrimmedUnread(int count) => count > 0 && key.Work.TrimsUnread
+        && (PieceSteps.IsLong(_members, count) || (count >= StreamTrim.BlockEntries && _members.Bytes > UpdatedBytesMax));
 
     private int RankOf(string name) => _members.RankOf(BytesOf(name));
 

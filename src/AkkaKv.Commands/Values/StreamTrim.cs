@@ -5,8 +5,8 @@ namespace AkkaKv.Commands.Values;
 /// <summary>The options of XADD and XTRIM.</summary>
 internal sealed class StreamTrim
 {
-    // With "~", Redis removes whole blocks of so many entries, and at most a hundred blocks.
-    private const int BlockEntries = 100;
+    /// <summary>With "~", Redis removes whole blocks of so many entries, and at most a hundred blocks.</summary>
+    public const int BlockEntries = 100;
 
     private long? _lengthMax;
     private UInt128? _idMin;

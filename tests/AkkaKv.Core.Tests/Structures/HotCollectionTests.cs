@@ -1,3 +1,4 @@
+using AkkaKv.Commands.Values;
 using AkkaKv.Core.Versions;
 using Xunit.Abstractions;
 
@@ -32,6 +33,30 @@ public sealed class HotCollectionTests(ITestOutputHelper output)
 
         string[] LinesOf(int round) => [.. Enumerable.Range(round * SharingCommands, SharingCommands)
             .Select(number => command.Replace("#", $"{number * 7919 % 10_007}", StringComparison.Ordinal))];
+    }
+
+    [Theory]
+    [InlineData(50)]
+    [InlineData(1000)]
+    public void A_capped_stream_drops_its_blocks_as_a_whole_with_the_same_result(int length)
+    {
+        PagedKey[] keys = [new(PageShape.Default), new(PageShape.Default) { Work = WorkLimits.OfPrimary(1 << 20) }];
+        long[] allocated = new long[keys.Length];
+        foreach (int[] ids in Enumerable.Range(1, 2000).Chunk(SharingCommands))
+        {
+            foreach ((int at, PagedKey key) in keys.Index())
+            {
+                long before = GC.GetAllocatedBytesForCurrentThread();
+                key.Send([.. ids.Select(id => $"xadd k maxlen ~ {length} {id}-0 job {id}")]);
+                allocated[at] += ids[0] > 1100 ? GC.GetAllocatedBytesForCurrentThread() - before : 0;
+            }
+
+            keys[1].Send("xlen k", "xrange k - + count 1").ShouldBe(keys[0].Send("xlen k", "xrange k - + count 1"));
+        }
+
+        output.WriteLine($"{length}: {allocated[0]} and {allocated[1]} bytes");
+        keys[1].Value.ShouldBe(keys[0].Value);
+        allocated[1].ShouldBeLessThan((long)(allocated[0] * (length == 1000 ? 0.9 : 1.05)));
     }
 
     [Theory]

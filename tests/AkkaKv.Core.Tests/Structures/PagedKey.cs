@@ -1,6 +1,7 @@
 using System.Text;
 using AkkaKv.Api;
 using AkkaKv.Commands.Collections;
+using AkkaKv.Commands.Values;
 using AkkaKv.Core.Coordination;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Operations;
@@ -22,13 +23,15 @@ internal sealed class PagedKey(PageShape shape, ulong writer = OrderBallot.Write
 
     public long Now { get; set; } = Owner.Start;
 
+    public WorkLimits Work { get; init; } = WorkLimits.OfValues;
+
     public string? Value => StructuredValue.Read(Set, Now) is { } value ? Owner.Text(value.Payload) : null;
 
     /// <summary>Runs commands that share one write.</summary>
     /// <returns>The strings and numbers of their replies.</returns>
     public string[] Send(params string[] lines)
     {
-        var run = new CommandRun(ClientView.SiblingsOf(Set, Now, withoutValues: false, forCommands: true), Now, 1 << 20, _random);
+        var run = new CommandRun(ClientView.SiblingsOf(Set, Now, withoutValues: false, forCommands: true), Now, 1 << 20, _random) { Work = Work };
         Array.ForEach(lines, line => run.Run(OrderWorld.CommandOf(line)));
         if (run.IsChanged && run.ToWrite(wasWritten: true) is var (put, changes))
             Write(put, read: null, changes).Refusal.ShouldBeNull();
