@@ -2,6 +2,7 @@ using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Registers;
 using AkkaKv.Core.Replica;
 using AkkaKv.Core.Ring;
+using AkkaKv.Core.Versions;
 
 namespace AkkaKv.Core.Ordering;
 
@@ -38,15 +39,16 @@ internal sealed class InheritedKeys(PartitionView view)
         return false;
     }
 
-    /// <summary>True when the own replica has a record of each key that a committed write has left with a value.</summary>
-    /// <remarks>Otherwise it asks the owners again for later writes: repair brings the missing keys soon.</remarks>
-    public bool HasAllKeys(IActorContext context, ulong term)
+    /// <summary>True when the own copy shows that no committed write has left a value in its key.</summary>
+    /// <remarks>The <see cref="KeyDigest"/> leaves out the cluster's own records.</remarks>
+    public bool IsNew(StoreKey key, SiblingSet own, ulong term) =>
+        own.Seen.IsEmpty && !key.IsSystem && _proven.Term == term && _proven.HasAllKeys;
+
+    /// <summary>A write of an absent key has needed a read. Repair brings the missing keys soon, so later ones may not.</summary>
+    public void AskForKeys(IActorContext context, ulong term)
     {
-        if (_proven.Term == term && _proven.HasAllKeys)
-            return true;
         if (view.Ring.Formats >= FormatLevel.PromptReaping)
             AskIfDue(context, term);
-        return false;
     }
 
     /// <summary>Takes the promises of an election, and the answers to its own questions. It ignores other votes.</summary>

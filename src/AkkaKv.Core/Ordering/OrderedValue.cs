@@ -58,7 +58,10 @@ internal sealed record OrderedValue(PartitionView View, Election Election, Order
 
     public override bool HasGrown => Growth.AddsData(AtStart, Set);
 
-    public override bool NeedsRead => View.Ring.Formats >= FormatLevel.ParallelCommits && OrderBallot.TermOf(Set.Ballot) != Election.Term;
+    public override bool NeedsRead => View.Ring.Formats >= FormatLevel.ParallelCommits && !IsCurrent;
+
+    /// <summary>It follows all committed writes of its key.</summary>
+    public bool IsCurrent => OrderBallot.TermOf(Set.Ballot) == Election.Term || View.Inherited.IsNew(Key, Set, Election.Term);
 
     public override HeldValue BeginDraft(IActorContext context, long nowMillis) =>
         this with { NowMillis = nowMillis, AtStart = Set, IntentBallot = Election.NextBallot(context) };

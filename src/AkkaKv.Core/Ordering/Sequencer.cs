@@ -72,12 +72,12 @@ internal sealed class Sequencer(PartitionView view, Election election)
         }
     }
 
-    /// <summary>Lets an access join the batch of this turn, if its key has no queue and all owners are expected to vote.</summary>
+    /// <summary>Lets an access join the batch of this turn, if its key has no queue and no owner is expected to refuse.</summary>
     public bool TrySubmitInBatch(IActorContext context, OrderRequest step, KeyAccess access)
     {
         // Only this partition's actor answers through a third node.
         if (!access.MayJoinBatch || step.Route.Via is not null
-            || view is not { Unreachable: 0, OwnRank: >= 0, HasLargerBuckets: false } || view.Loop.Full.HasAnyOf(view)
+            || view is not { HasDirectMajority: true, OwnRank: >= 0, HasLargerBuckets: false } || view.Loop.Full.HasAnyOf(view)
             || !Takes(context, step) || UnderWay >= view.Replica.UnderWayMax || view.Loop.ByKey.ContainsKey(step.Key)
             || !election.TryUse(context)
             || StepWrite.TryBegin(context, this, step, access, view.Loop.Batches.NextTicket(context, view)) is not { } write)

@@ -26,6 +26,9 @@ internal sealed class StepWrite(Sequencer primary, OrderRequest request, KeyAcce
 
     private readonly RingSnapshot _ring = primary.View.Ring;
     private readonly uint _owners = primary.View.All;
+
+    // They were not asked, and get hints.
+    private readonly uint _absent = primary.View.Unreachable;
     private readonly int _ownRank = primary.View.OwnRank;
     private Accept _accept;
     private ulong _version;
@@ -51,21 +54,22 @@ internal sealed class StepWrite(Sequencer primary, OrderRequest request, KeyAcce
 
     private PartitionView View => primary.View;
 
-    private uint Silent => _owners & ~_votes.Granted & ~_votes.Failed();
+    private uint Silent => _owners & ~_votes.Granted & ~_votes.Failed(_absent);
 
     private bool HasOwnAnswer => (Silent & (1u << _ownRank)) == 0;
 
     /// <summary>Runs an access on the own copy, and sends the result to all owners.</summary>
-    /// <returns>Null when nothing was sent: the key needs a read, has unordered writes, or is large.</returns>
+    /// <returns>Null when nothing was sent: the key needs a read, has unordered writes, is large, or lacks its quorum.</returns>
     public static StepWrite? TryBegin(IActorContext context, Sequencer primary, OrderRequest request, KeyAccess access, ulong ticket)
     {
         (PartitionView view, Election election) = (primary.View, primary.Election);
-        if (view.PeekOwnCopy(context, request.Key, access, election.Term) is not { IsPaged: false, Seen.Newest: [_] } start
-            || OrderBallot.TermOf(start.Ballot) != election.Term || election.IsBehind(start.Ballot))
+        if (view.PeekOwnCopy(context, request.Key, access, election.Term) is not { IsPaged: false, Seen.Newest: [] or [_] } start
+            || election.IsBehind(start.Ballot) || !view.QuorumOf(request).CanBeReachedWithout(view.Unreachable))
             return null;
         long now = context.ClusterNow.ToUnixTimeMilliseconds();
         var stored = new OrderedValue(view, election, request, start) { Key = request.Key, NowMillis = now };
-        if (access.Run(context, stored).ValueOrDefault is not { Value: OrderedValue { Set.IsPaged: false } after } done
+        if (!stored.IsCurrent
+            || access.Run(context, stored).ValueOrDefault is not { Value: OrderedValue { Set.IsPaged: false } after } done
             || after.Set == start)
             return null;
         ReadOnlyMemory<byte> change = PageStore.Propose(context, request.Key, start, after.Set);
@@ -137,7 +141,7 @@ internal sealed class StepWrite(Sequencer primary, OrderRequest request, KeyAcce
         if (_stage == Stage.Accepting && HasOwnAnswer)
         {
             // The ranks are those of its ring.
-            if (_needsCheck || View.Ring != _ring || _votes.HasLost(View.QuorumOf(request), View.Unreachable))
+            if (_needsCheck || View.Ring != _ring || _votes.HasLost(View.QuorumOf(request), View.Unreachable | _absent))
                 Close(context);
             else if (_votes.HasWon(View.QuorumOf(request)))
                 Commit(context, askedAt);
@@ -177,7 +181,7 @@ internal sealed class StepWrite(Sequencer primary, OrderRequest request, KeyAcce
     }
 
     private void LeaveHints(IActorContext context) =>
-        View.Loop.Missed.Add(context, View, _ring, _accept, _votes.Failed() & ~(1u << _ownRank), Silent);
+        View.Loop.Missed.Add(context, View, _ring, _accept, _votes.Failed(_absent) & ~(1u << _ownRank), Silent);
 
     private sealed record CheckAccess(StepWrite Write) : KeyAccess(AccessMode.ReadFirst)
     {

@@ -47,7 +47,10 @@ internal sealed class WriteDraft(WriteRequests requests)
         if (_view.PeekOwnCopy(context, _queue.Key, requests.First.Operation, _election.Term) is not { } own)
             return false;
         Start = own;
-        _isNewKey = own.Seen.IsEmpty && requests.MayCreateKey && _view.Inherited.HasAllKeys(context, _election.Term);
+        bool mayCreate = own.Seen.IsEmpty && requests.MayCreateKey;
+        _isNewKey = mayCreate && _view.Inherited.IsNew(_queue.Key, own, _election.Term);
+        if (mayCreate && !_isNewKey)
+            _view.Inherited.AskForKeys(context, _election.Term);
         return true;
     }
 

@@ -15,10 +15,9 @@ internal sealed class WriteRequests
 
     public bool OnlyRead => All.TrueForAll(static one => one.Operation is CommandOperation { IsRead: true });
 
-    /// <summary>All are commands, or transactions that write no other key, and one of them may change it.</summary>
-    /// <remarks>The <see cref="Replica.KeyDigest"/> leaves out the cluster's own records.</remarks>
-    public bool MayCreateKey => !First.Key.IsSystem && PromiseCopies && All.TrueForAll(static one =>
-        one.Operation is CommandOperation or StepAccess { Request.Step.Verb: TransactionVerb.Commit or TransactionVerb.Execute });
+    /// <summary>All are commands, or the writes of transactions, and one of them may change a client's key.</summary>
+    public bool MayCreateKey => !First.Key.IsSystem && PromiseCopies && All.TrueForAll(static one => one.Operation is CommandOperation
+        or StepAccess { Request.Step.Verb: TransactionVerb.Commit or TransactionVerb.Prepare or TransactionVerb.Execute });
 
     /// <summary>A reply says that W owners have the value, even if the operation has changed nothing.</summary>
     public bool PromiseCopies =>

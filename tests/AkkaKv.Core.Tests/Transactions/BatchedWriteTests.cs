@@ -2,6 +2,7 @@ using AkkaKv.Api;
 using AkkaKv.Core.Hints;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Ordering;
+using AkkaKv.Core.Registers;
 using AkkaKv.Core.Replica;
 using AkkaKv.Core.Ring;
 using AkkaKv.Core.Tests.Harness;
@@ -33,6 +34,49 @@ public sealed class BatchedWriteTests
         _world.Advance(TimeSpan.FromSeconds(5));
 
         _world.Trace.ShouldNotContain(sent => sent.Message is OrderVoteRequest || sent.Message is HintStoreRequest || sent.Message is StepWriteDoubted);
+    }
+
+    [Fact]
+    public void New_keys_join_the_batches_without_a_read()
+    {
+        string[] keys = [.. Enumerable.Range(0, 10).Select(at => $"new{at}")];
+        _programs.Run(_owners[0], string.Join(';', Enumerable.Range(0, 100).Select(at => $"!set key{at} value")));
+        _world.SplitsSteps = false;
+        _world.Trace.Clear();
+
+        _programs.Run(_owners[0], string.Join(';', keys.Select(key => $"incr {key}"))).ShouldBe(string.Join(',', keys.Select(_ => "1")));
+
+        _world.Trace.Where(sent => sent.From.Node != sent.To.Node).Select(sent => sent.Message.GetType()).Distinct()
+            .ShouldBe([typeof(AcceptsRequest), typeof(AcceptsResponse)]);
+        Doubted.ShouldBe(0);
+    }
+
+    [Fact]
+    public void A_commit_does_not_take_a_key_for_new_that_only_the_other_owners_have()
+    {
+        _programs.Delays = (_, to, message) => to.Node == _owners[1] && message is AcceptsRequest or OrderVoteRequest { Kind: VoteKind.Accept };
+        _programs.Run(_owners[0], "incr b;set other 41").ShouldBe("2,OK");
+        _programs.Delays = (_, _, _) => false;
+        Array.ForEach(_owners[1..], owner => _world.Disconnect(owner, _owners[0]));
+
+        _programs.Run(_owners[1], "incr k;incr other").ShouldBe("2,42");
+    }
+
+    [Fact]
+    public void The_batches_continue_without_an_absent_owner_which_gets_hints()
+    {
+        Array.ForEach(_owners[..2], owner => _world.Disconnect(owner, _owners[2]));
+        _programs.Run(_owners[0], Both).ShouldBe("2,2");
+        _world.Trace.Clear();
+
+        _programs.Run(_owners[0], Both).ShouldBe("3,3");
+
+        _world.Trace.ShouldNotContain(sent => sent.Message is VotesCounted || sent.Message is StepWriteDoubted);
+        _world.Trace.Count(sent => sent.Message is HintStoreRequest).ShouldBe((2 * 2) + 2);
+        Array.ForEach(_owners[..2], owner => _world.Connect(owner, _owners[2]));
+        _world.Advance(TimeSpan.FromSeconds(30));
+        StoreKey key = StoreKey.Of("db0", "k"u8);
+        _world.Stores[_owners[2]].Object(key).ToArray().ShouldBe(_world.Stores[_owners[0]].Object(key).ToArray());
     }
 
     [Fact]
