@@ -42,6 +42,20 @@ internal sealed class HoldTable(int waitingMax, int valueBytesMax)
         Continue(context, gate);
     }
 
+    /// <summary>Holds a key that has no gate, within the handler of a coordinator on this event loop.</summary>
+    /// <param name="actor">The one that owns this table.</param>
+    public KvResult<TransactionReply> Hold(IActorContext context, Address actor, TransactionOperation step, HeldValue value)
+    {
+        var gate = new KeyGate(this, value.Key);
+        _gates.Add(value.Key, gate);
+
+        // Only that actor can start its timer.
+        if (!_isTicking)
+            context.Send(actor, Tick);
+        (_isTicking, _actor) = (true, actor);
+        return gate.Hold(context, step, value);
+    }
+
     /// <summary>Takes back a request whose result was <see cref="TransactionErrors.Unsettled"/>.</summary>
     public void TakeBack(IActorContext context, KeyRequest request) => GateOf(context, request).TakeBack(context, request);
 

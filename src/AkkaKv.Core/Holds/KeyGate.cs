@@ -66,6 +66,14 @@ internal sealed class KeyGate(HoldTable table, StoreKey key)
         }
     }
 
+    /// <summary>Holds the key of a new gate without a request, and runs commands on its value.</summary>
+    public KvResult<TransactionReply> Hold(IActorContext context, TransactionOperation step, HeldValue value)
+    {
+        Invariant.Require(_hold is null && _contention is null, "a hold without a request overtakes nothing", Key);
+        _hold = new KeyHold(step.Id, via: null, context.Now);
+        return Open(context, step, _hold, new KeyDraft(context, value));
+    }
+
     /// <returns>The hold of the transaction; null for none.</returns>
     public KeyHold? Renew(IActorContext context, TransactionId id)
     {
@@ -161,7 +169,7 @@ internal sealed class KeyGate(HoldTable table, StoreKey key)
         if (own is not { Stage: HoldStage.Open } || _postponed?.Step!.Id == own.Id)
             request.Fail(context, TransactionErrors.Conflict);
         else if (request.Step!.Verb == TransactionVerb.Run)
-            Run(context, request, own);
+            request.Reply(context, Run(context, request.Step, own));
         else if (own == _successor)
             _postponed = request;
         else
@@ -195,7 +203,7 @@ internal sealed class KeyGate(HoldTable table, StoreKey key)
         {
             _hold = new KeyHold(id, request.Via, context.Now);
             if (!request.Step.ReadsMajority && request.PeekOwnCopy(context) is { Intent.IsEmpty: true } value)
-                Open(context, request, _hold, new KeyDraft(context, value));
+                request.Reply(context, Open(context, request.Step, _hold, new KeyDraft(context, value)));
             else
                 Read(context, request, _hold);
             return;
@@ -226,7 +234,7 @@ internal sealed class KeyGate(HoldTable table, StoreKey key)
         }
         else
         {
-            Open(context, request, hold, new KeyDraft(context, found));
+            request.Reply(context, Open(context, request.Step!, hold, new KeyDraft(context, found)));
             Resume(context);
         }
     }
@@ -239,22 +247,22 @@ internal sealed class KeyGate(HoldTable table, StoreKey key)
     {
         Invariant.Require(_postponed is null, "the step of an earlier successor has ended", Key);
         _successor = new KeyHold(request.Step!.Id, request.Via, context.Now);
-        Open(context, request, _successor, predecessor.Successor(context));
+        request.Reply(context, Open(context, request.Step, _successor, predecessor.Successor(context)));
     }
 
-    private void Open(IActorContext context, KeyRequest request, KeyHold hold, KeyDraft draft)
+    private KvResult<TransactionReply> Open(IActorContext context, TransactionOperation step, KeyHold hold, KeyDraft draft)
     {
         hold.BecomeOpen(draft);
-        hold.DefersWaiters = !hold.IsWakeUp && HasWaiters && (request.Step!.IsWoken || Others.Waiters.UseOtherKeys);
-        Run(context, request, hold);
+        hold.DefersWaiters = !hold.IsWakeUp && HasWaiters && (step.IsWoken || Others.Waiters.UseOtherKeys);
+        return Run(context, step, hold);
     }
 
-    private void Run(IActorContext context, KeyRequest request, KeyHold hold)
+    private KvResult<TransactionReply> Run(IActorContext context, TransactionOperation step, KeyHold hold)
     {
-        KvResult<TransactionReply> done = hold.Draft!.Run(context, request.Step!.Commands, table.BytesMax);
-        request.Reply(context, done.ValueOrDefault is { } reply && (HasWaiters || hold.DefersWaiters || hold.Draft.NeedsRead)
+        KvResult<TransactionReply> done = hold.Draft!.Run(context, step.Commands, table.BytesMax);
+        return done.ValueOrDefault is { } reply && (HasWaiters || hold.DefersWaiters || hold.Draft.NeedsRead)
             ? reply with { HasBlockedClients = HasWaiters, DefersWaiters = hold.DefersWaiters, NeedsRead = hold.Draft.NeedsRead }
-            : done);
+            : done;
     }
 
     private void Finish(IActorContext context, KeyRequest request, KeyHold hold)

@@ -9,17 +9,10 @@ namespace AkkaKv.Core.Ordering;
 internal sealed class BatchedStep(Sequencer sequencer, OrderRequest request, LoopWrites loop, Address replyTo)
     : HeldOrderRequest(sequencer, request)
 {
-    /// <summary>For the hold of a free key, within the handler that has read this value. It succeeds, and gets no response.</summary>
-    public HeldValue? Value { get; init; }
-
-    public override HeldValue? PeekOwnCopy(IActorContext context) => Value ?? base.PeekOwnCopy(context);
-
     public override void Answer(IActorContext context, KvResult<OperationResult>? result) => Respond(context, new(Ticket, result));
 
     public override void Reply(IActorContext context, KvResult<TransactionReply> reply)
     {
-        if (Value is not null)
-            return;
         if (reply.IsSuccess && replyTo.Node == context.Self.Node)
             Respond(context, new StepDone(Ticket, (KvResult<OperationResult>)OperationResult.Nothing, reply.Value));
         else

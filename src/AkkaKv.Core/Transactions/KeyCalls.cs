@@ -36,8 +36,8 @@ internal delegate void RecordAnswer(IActorContext context, DecisionRecord? recor
 /// <summary>Sends the operations of transactions to their primaries. Each call ends exactly once, in a later handler.</summary>
 internal sealed class KeyCalls(GatewayOptions gateway, LoopPartitions partitions, RouteTable routes)
 {
-    // A large transaction must not fill the queues of the primaries.
-    private const int WindowMax = 256;
+    /// <summary>The calls of a batch that are open together. A large transaction must not fill the queues of the primaries.</summary>
+    public const int WindowMax = 256;
 
     // A ticket has the number of its batch, and the place of its call.
     private const ulong TicketsOfBatch = 1 << 14;

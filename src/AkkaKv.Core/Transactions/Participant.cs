@@ -76,6 +76,9 @@ internal sealed class Participant(StoreKey key, EntryKey name)
     /// <summary>It has changes, or commands that have not run yet.</summary>
     public bool IsWritten => _changes.Count + Steps.Count > 0;
 
+    /// <summary>Its primary knows nothing of the transaction yet, and it needs no <see cref="LargeDraft"/>.</summary>
+    public bool MayHoldAtOnce => !NeedsRelease && !Steps.Exists(static one => one.Step.Command!.Request.Name == PieceSteps.PaceName);
+
     /// <summary>Adds one change for each key and transaction. Commands without a reply count as writes.</summary>
     public void AddChanges(List<KeyChange> changes)
     {

@@ -52,18 +52,17 @@ internal sealed class StepSender(GatewayOptions gateway, LoopPartitions partitio
 
     public void Flush(IActorContext context) => _steps.Flush(context);
 
-    /// <summary>Holds a key within this handler, if it is free and its value is in memory.</summary>
+    /// <summary>Holds a key and runs its commands within this handler, if it is free and its value is in memory.</summary>
     /// <returns>The reply of the hold; null when nothing was done.</returns>
-    public TransactionReply? TryHold(IActorContext context, in KeyCall hold)
+    public KvResult<TransactionReply>? TryHold(IActorContext context, in KeyCall hold)
     {
-        if (QuorumOf(context, hold) is not { } quorum || PrimaryOf(hold.Key) is not { } primary
+        if (hold.Key.IsStrong || PrimaryOf(hold.Key) is not { } primary || QuorumOf(context, hold) is not { } quorum
             || OwnRequestOf(context, primary, hold, quorum, ticket: 0) is not { } request
             || partitions.IsReserved(request.Key) || !primary.Admits(context, request)
             || primary.PeekOwnCopy(context, request) is not { Intent.IsEmpty: true } value)
             return null;
-        var step = new BatchedStep(primary, request, LoopWrites.Of(context, partitions), context.Self) { Value = value };
-        context.Deliver(new Address(context.Self.Node, ActorRole.Order, (ulong)partitions.PartitionOf(hold.Key)), new StepAdmitted(step));
-        return new TransactionReply([]) { Generation = request.Key.Generation, NeedsRead = value.NeedsRead };
+        var order = new Address(context.Self.Node, ActorRole.Order, (ulong)partitions.PartitionOf(hold.Key));
+        return primary.Holds.Hold(context, order, hold.Step, value);
     }
 
     /// <returns>Null unless the transaction holds the key here. It is valid within this handler.</returns>

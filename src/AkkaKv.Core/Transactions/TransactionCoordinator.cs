@@ -19,14 +19,10 @@ internal sealed class TransactionCoordinator(TransactionId id, TransactionAttemp
     // Longer than a script may run.
     private static readonly TimeSpan IdleTimeMax = TimeSpan.FromSeconds(70);
 
-    private readonly OrderedDictionary<StoreKey, Participant> _participants = [];
-    private readonly List<Participant> _asked = [];
-    private readonly Dictionary<string, long> _generations = [];
+    private readonly Participants _participants = new(id, attempt, calls);
     private Stage _stage;
     private TimeSpan _since;
     private BlockedWait? _wait;
-    private int _requests;
-    private int _steps;
     private int _missing;
     private long _replyBytes;
     private bool _hasBlockedClients;
@@ -64,69 +60,59 @@ internal sealed class TransactionCoordinator(TransactionId id, TransactionAttemp
 
     // The target of a woken move gets its turn from the source.
     private IEnumerable<Participant> ReadyParticipants => _wait is null && _hasBlockedClients
-        ? _participants.Values.Where(static one => one is { DefersWaiters: true, IsWritten: true }).OrderBy(static one => one.FirstChange)
+        ? _participants.All.Where(static one => one is { DefersWaiters: true, IsWritten: true }).OrderBy(static one => one.FirstChange)
         : [];
+
+    private List<Participant> Asked => _participants.Asked;
 
     /// <summary>Its first client has its turn, and may work for a while before it takes a key.</summary>
     public void Start(IActorContext context) => _since = context.Now;
 
     /// <param name="key">One that it holds.</param>
-    public bool HasBlockedClients(EntryKey key) => _hasBlockedClients && ParticipantOf(key).HasBlockedClients;
+    public bool HasBlockedClients(EntryKey key) => _hasBlockedClients && _participants.Of(key).HasBlockedClients;
 
     /// <summary>The version of a register's intent. It is known from the prepare, or from the hold if that is pinned.</summary>
-    public ulong VersionOf(EntryKey key) => ParticipantOf(key).Version;
+    public ulong VersionOf(EntryKey key) => _participants.Of(key).Version;
 
     /// <inheritdoc cref="TransactionAction.Run"/>
     public void Run(IActorContext context, IReadOnlyList<TransactionStep> steps)
     {
         if (!TryBegin(context, Stage.Running, steps))
             return;
-        _missing = _asked.Count;
+        _missing = Asked.Count;
         if (_missing == 0)
             Respond(context, new TransactionResponse(Error: null));
-        else
-            calls.SendAll(context, _asked.ToArray(), one => _stage == Stage.Ended ? null : CallOf(one), OnReply);
+        else if (HoldOwnKeys(context) is { Count: > 0 } others)
+            calls.SendAll(context, others, one => _stage == Stage.Ended ? null : CallOf(one), OnReply);
     }
 
-    /// <summary>Between two requests: a key that it holds, or that it can hold at once.</summary>
-    /// <param name="mayTake">False takes no further key.</param>
+    /// <inheritdoc cref="Participants.HeldAtOnce"/>
     public Participant? HeldAtOnce(IActorContext context, EntryKey name, bool mayTake)
     {
         Invariant.Require(_stage == Stage.Idle, "a transaction has one request at a time", _stage);
-        if (RequestChecks.CheckKey(name, calls.Gateway.Limits, stores: true) is not null)
-            return null;
-        var key = StoreKey.Holding(name.Bucket, name.Name.Span);
-        if (_participants.TryGetValue(key, out Participant? held) || !mayTake || attempt.IsRepeated
-            || _participants.Count >= TransactionErrors.KeysMax
-            || calls.Sender.TryHold(context, new KeyCall(key, name, new(TransactionVerb.Hold, id), attempt.Options)) is not { } reply)
-            return held is { IsRead: true } ? held : null;
-        _participants.Add(key, held = new Participant(key, name) { NeedsRelease = true });
-
-        // The round that takes the key again then aborts.
-        if (!IsConsistent(held, reply))
-            return null;
-        held.Take(reply, replies: null);
-        _since = context.Now;
+        int known = _participants.All.Count;
+        Participant? held = _participants.HeldAtOnce(context, name, mayTake);
+        _since = held is not null && _participants.All.Count > known ? context.Now : _since;
         return held;
     }
 
     /// <inheritdoc cref="Participant.TakeChange"/>
-    public void OnChanged(Participant held, TransactionStep step, KeyEventKind kind) => held.TakeChange(step, kind, ++_requests);
+    public void OnChanged(Participant held, TransactionStep step, KeyEventKind kind) => _participants.TakeChange(held, step, kind);
 
     /// <inheritdoc cref="TransactionAction.Execute"/>
     public void Execute(IActorContext context, IReadOnlyList<TransactionStep> steps)
     {
         if (!TryBegin(context, Stage.Committing, steps))
             return;
-        Invariant.Require(_asked is [{ IsRead: false }], "one round runs all steps of one key", _asked.Count);
-        Participant only = _asked[0];
+        Invariant.Require(Asked is [{ IsRead: false }], "one round runs all steps of one key", Asked.Count);
+        Participant only = Asked[0];
         var all = new TransactionOperation(TransactionVerb.Execute, id) { Commands = only.Commands };
         calls.Send(context, KeyCall.Of(only, all, attempt.Options), (then, call) =>
         {
             (only.Reply, only.Receipt) = (call.Result.ValueOrDefault, call.Receipt);
             only.NeedsRelease &= only.Reply is null;
             KvError? error = call.Result.Error is { } ofRead && !all.Writes ? ParallelCommit.WithoutEffect(ofRead) : call.Result.Error;
-            End(then, new TransactionResponse(error) { Replies = only.Reply is null ? [] : TakeReplies() });
+            End(then, new TransactionResponse(error) { Replies = only.Reply is null ? [] : _participants.TakeReplies() });
         });
     }
 
@@ -135,7 +121,7 @@ internal sealed class TransactionCoordinator(TransactionId id, TransactionAttemp
     {
         if (!TryBegin(context, Stage.Blocking, steps))
             return;
-        _wait = new BlockedWait(id, attempt, calls, [.. _asked], context.Now - waited);
+        _wait = new BlockedWait(id, attempt, calls, [.. Asked], context.Now - waited);
         _wait.Announce(context, RespondToWait);
     }
 
@@ -152,24 +138,14 @@ internal sealed class TransactionCoordinator(TransactionId id, TransactionAttemp
     {
         if (!TryBegin(context, Stage.Committing, last))
             return;
-        foreach (EntryKey key in used ?? [])
-            ParticipantOf(key).IsUsed = true;
-        var needed = new List<Participant>(_participants.Count);
-        foreach (Participant one in _participants.Values)
-        {
-            if (one.IsWritten || (one.IsRead && (used is null || one.IsUsed)))
-                needed.Add(one);
-            else
-                one.Release(context, calls, id);
-        }
-
         var commit = new ParallelCommit(id, attempt, calls, records)
         {
             Consents = consents,
             Committed = OnCommitted,
             Ended = (then, error) => End(then, new TransactionResponse(error)),
         };
-        commit.Begin(context, needed, near: _participants.Count > 0 ? _participants.GetAt(0).Key : DecisionRecord.KeyOf(id.Number));
+        StoreKey near = _participants.All is [var first, ..] ? first.Key : DecisionRecord.KeyOf(id.Number);
+        commit.Begin(context, _participants.ReleaseUnneeded(context, used), near);
     }
 
     public void Abort(IActorContext context, KvError cause)
@@ -182,7 +158,7 @@ internal sealed class TransactionCoordinator(TransactionId id, TransactionAttemp
     public bool OnNotice(IActorContext context, HoldNotice notice)
     {
         // The primary names the key with the generation of its bucket.
-        if (!_participants.TryGetValue(StoreKey.Of(notice.Key.Bucket, notice.Key.Name.Span), out Participant? participant))
+        if (_participants.Find(StoreKey.Of(notice.Key.Bucket, notice.Key.Name.Span)) is not { } participant)
             return false;
         if (_wait is { Ready: null })
             return notice.Event == HoldEvent.Woken && TryWake(context, participant, notice.Command);
@@ -196,54 +172,45 @@ internal sealed class TransactionCoordinator(TransactionId id, TransactionAttemp
     public void OnTick(IActorContext context)
     {
         bool mustYield = _stage == Stage.Running && context.Now - _since > WantedPatience
-            && _participants.Values.Any(static one => one is { IsWanted: true, IsRead: true })
-            && _asked.Exists(static one => one is { IsRead: false, Reply: null });
+            && _participants.All.Any(static one => one is { IsWanted: true, IsRead: true })
+            && Asked.Exists(static one => one is { IsRead: false, Reply: null });
         if (mustYield || (_stage == Stage.Idle && context.Now - _since > IdleTimeMax))
             Abort(context, TransactionErrors.Conflict);
         else
             _wait?.OnTick(context);
     }
 
-    private Participant ParticipantOf(EntryKey key) => _participants[StoreKey.Holding(key.Bucket, key.Name.Span)];
-
     private bool TryBegin(IActorContext context, Stage next, IReadOnlyList<TransactionStep> steps)
     {
         Invariant.Require(_stage == Stage.Idle, "a transaction has one request at a time", _stage);
-        if (Distribute(steps) is { } invalid)
+        if (_participants.Distribute(steps) is { } invalid)
         {
             Abort(context, invalid);
             return false;
         }
 
-        (_stage, _since, _steps, _replyBytes) = (next, context.Now, steps.Count, 0);
+        (_stage, _since, _replyBytes) = (next, context.Now, 0);
         return true;
     }
 
-    private KvError? Distribute(IReadOnlyList<TransactionStep> steps)
+    // The free keys of this event loop are held and run in this one call. It never waits, and the client sees none of them before all.
+    // The last reply ends the request, and may begin the next.
+    private List<Participant> HoldOwnKeys(IActorContext context)
     {
-        _asked.Clear();
-        if (_participants.Count == 0)
-            _participants.EnsureCapacity(_asked.EnsureCapacity(attempt.Keys.Count));
-        _requests++;
-        for (int index = 0; index < steps.Count; index++)
+        if (attempt.IsOptimistic || attempt.IsRepeated || Asked.Count > KeyCalls.WindowMax)
+            return [.. Asked];
+        (Participant[] asked, List<Participant> others) = ([.. Asked], []);
+        context.Store.Prefetch<Participant>(asked, static one => one.Key);
+        foreach (Participant one in asked)
         {
-            TransactionStep step = steps[index];
-            bool stores = step.Command is { Command.Writes: true, Deletes: false };
-            if (RequestChecks.CheckKey(step.Key, calls.Gateway.Limits, stores) is { } invalid)
-                return invalid;
-            var key = StoreKey.Holding(step.Key.Bucket, step.Key.Name.Span);
-            if (!_participants.TryGetValue(key, out Participant? participant))
-                _participants.Add(key, participant = new(key, step.Key) { IsAtPrimary = attempt.MayShare && !attempt.IsRepeated });
-            if (_participants.Count > TransactionErrors.KeysMax)
-                return TransactionErrors.TooManyKeys();
-            if (participant.Request != _requests)
-                _asked.Add(participant);
-            participant.Request = _requests;
-            if (step.Command is not null)
-                participant.Steps.Add((index, step));
+            if (_stage != Stage.Ended && one.MayHoldAtOnce && calls.Sender.Leads(one.Key)
+                && calls.Sender.TryHold(context, CallOf(one)) is { } reply)
+                OnReply(context, new KeyCallEnded(reply, Receipt: null, one, TransactionVerb.Hold));
+            else
+                others.Add(one);
         }
 
-        return null;
+        return others;
     }
 
     private KeyCall CallOf(Participant participant)
@@ -276,20 +243,15 @@ internal sealed class TransactionCoordinator(TransactionId id, TransactionAttemp
         _hasBlockedClients |= participant.Reply is { HasBlockedClients: true };
         if (result.Error is { } error)
             Abort(context, error);
-        else if (!IsConsistent(participant, result.Value))
+        else if (!_participants.IsConsistent(participant, result.Value))
             Abort(context, TransactionErrors.Conflict);
         else if (_replyBytes > attempt.ReplyBytesMax)
             Abort(context, RequestErrors.ObjectTooLarge(_replyBytes, attempt.ReplyBytesMax));
         else if (--_missing > 0)
             YieldIfWanted(context, participant);
         else
-            Respond(context, new TransactionResponse(Error: null) { Replies = TakeReplies() });
+            Respond(context, new TransactionResponse(Error: null) { Replies = _participants.TakeReplies() });
     }
-
-    // While a bucket is emptied, some primaries still use its old generation. The changes there would be lost, and the others kept.
-    private bool IsConsistent(Participant participant, TransactionReply reply) => participant.IsRead
-        ? !attempt.IsOptimistic || reply.Version == participant.Version
-        : _generations.TryAdd(participant.Name.Bucket, reply.Generation) || _generations[participant.Name.Bucket] == reply.Generation;
 
     private void YieldIfWanted(IActorContext context, Participant participant)
     {
@@ -300,21 +262,11 @@ internal sealed class TransactionCoordinator(TransactionId id, TransactionAttemp
         calls.Send(context, CallOf(participant), OnReply);
     }
 
-    private ReadOnlyMemory<byte>[] TakeReplies()
-    {
-        var replies = new ReadOnlyMemory<byte>[_steps];
-        _asked.ForEach(participant => participant.Take(participant.Reply!, replies));
-        return replies;
-    }
-
     private bool TryWake(IActorContext context, Participant ready, int command)
     {
         if (command >= ready.Steps.Count)
             return false;
-        _participants.Remove(ready.Key);
-        ReleaseAll(context);
-        _participants.Clear();
-        _participants.Add(ready.Key, ready);
+        _participants.KeepOnly(context, ready);
         _wait!.Ready = ready.Steps[command].Index;
         ready.Steps.Clear();
         RespondToWait(context);
@@ -341,7 +293,7 @@ internal sealed class TransactionCoordinator(TransactionId id, TransactionAttemp
         Invariant.Require(_stage != Stage.Ended, "a transaction ends once", id.Number);
         (bool isAcknowledged, _stage) = (_stage == Stage.Acknowledged, Stage.Ended);
         Ended(id.Number);
-        ReleaseAll(context);
+        _participants.ReleaseAll(context);
         if (isAcknowledged)
             return;
         TransactionResponse outcome = Outcome(context, response);
@@ -360,16 +312,7 @@ internal sealed class TransactionCoordinator(TransactionId id, TransactionAttemp
         }
 
         context.Count(Counter.TransactionsCommitted, response.Error is null ? 1 : 0);
-        var changes = new List<KeyChange>(_participants.Count);
-        foreach (Participant participant in _participants.Values)
-            participant.AddChanges(changes);
-        return response with { Changes = changes };
-    }
-
-    private void ReleaseAll(IActorContext context)
-    {
-        foreach (Participant participant in _participants.Values)
-            participant.Release(context, calls, id);
+        return response with { Changes = _participants.Changes() };
     }
 
     private void Respond(IActorContext context, TransactionResponse response)

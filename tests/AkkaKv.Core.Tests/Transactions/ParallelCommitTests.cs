@@ -70,7 +70,13 @@ public sealed class ParallelCommitTests
         var batches = _world.Trace.Where(sent => VerbOf(sent.Message) == verb).ToArray();
         batches.Length.ShouldBeInRange(2, 5);
         batches.Select(sent => sent.To).ShouldBeUnique();
-        batches.Sum(sent => ((StepsRequest)sent.Message).Steps.Count(step => !step.Key.IsDecision)).ShouldBe(40);
+
+        // The coordinator holds the keys of its own event loop without a message.
+        int own = _world.Trace.Where(sent => sent.To.Node == sent.From.Node && VerbOf(sent.Message) == TransactionVerb.Prepare).Sum(KeysOf);
+        own.ShouldBePositive();
+        batches.Sum(KeysOf).ShouldBe(verb == TransactionVerb.Hold ? 40 - own : 40);
+
+        static int KeysOf((Address, Address, Message Message) sent) => ((StepsRequest)sent.Message).Steps.Count(step => !step.Key.IsDecision);
     }
 
     [Theory]

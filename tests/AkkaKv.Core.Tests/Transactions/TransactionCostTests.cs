@@ -27,7 +27,7 @@ public sealed class TransactionCostTests
 
         // The rounds: the intents with the staged record, the decision, and the new values. Each has a batch and its votes for two owners.
         world.Trace.Count(sent => sent.Message is StoreWriteRequest).ShouldBe(3 * ((2 * keys) + 2));
-        world.Trace.Count(sent => sent.Message is StepsRequest).ShouldBe(4);
+        world.Trace.Count(sent => sent.Message is StepsRequest).ShouldBe(3);
         world.Trace.Count(sent => sent.From.Node != sent.To.Node).ShouldBe(3 * 2 * 2);
         world.Trace.Where(sent => sent.From.Node != sent.To.Node).ShouldAllBe(sent => sent.Message is AcceptsRequest || sent.Message is AcceptsResponse);
     }
