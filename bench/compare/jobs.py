@@ -9,6 +9,7 @@ import argparse
 import json
 import statistics
 import subprocess
+import time
 from pathlib import Path
 
 import compare
@@ -29,7 +30,8 @@ def rate(system: compare.System, jobs: int, concurrency: int) -> float:
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("--rounds", type=int, default=3, help="after one that warms up")
+    parser.add_argument("--rounds", type=int, default=3, help="after the warm-up")
+    parser.add_argument("--warm-up", type=float, default=90, help="seconds of jobs before the first round, while the nodes compile")
     parser.add_argument("--jobs", type=int, default=3000, help="in a round")
     parser.add_argument("--concurrency", type=int, nargs="+", default=[16, 1], help="jobs in flight for each producer and worker")
     options = parser.parse_args()
@@ -37,11 +39,13 @@ def main() -> None:
         replicated = compare.start_redis(options, "redis-always", f"{data}/redis")[0]
         try:
             with Cluster(BUILT_SERVER, f"{data}/akkakv") as cluster:
-                systems = (cluster.resp, replicated)
+                systems, until = (cluster.resp, replicated), time.monotonic() + options.warm_up
+                while time.monotonic() < until:
+                    rate(cluster.resp, options.jobs, options.concurrency[0])
                 print_head("Concurrency", "AkkaKv jobs/s", "Redis jobs/s", "AkkaKv ÷ Redis")
                 for concurrency in options.concurrency:
-                    rates = [[rate(one, options.jobs, concurrency) for one in systems] for _ in range(1 + options.rounds)]
-                    ours, redis = (statistics.median(each) for each in zip(*rates[1:], strict=True))
+                    rates = [[rate(one, options.jobs, concurrency) for one in systems] for _ in range(options.rounds)]
+                    ours, redis = (statistics.median(each) for each in zip(*rates, strict=True))
                     print_row(str(concurrency), ours, redis, ours / redis)
         finally:
             replicated.stop()
