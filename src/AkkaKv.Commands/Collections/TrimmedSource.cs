@@ -18,8 +18,14 @@ internal sealed class TrimmedSource(ICollectionSource whole, int start, int coun
     public int RankOf(MemberOrder order, byte[] key) =>
         whole.RankOf(order, key) is var rank && rank > start ? Math.Max(start, rank - count) : rank;
 
-    public IEnumerable<Member> From(MemberOrder order, int rank) =>
-        whole.From(order, rank).Take(start - rank).Concat(whole.From(order, Math.Max(start, rank) + count));
+    // Each trim of a write wraps the source again. Opening both parts at once would double the work with each trim.
+    public IEnumerable<Member> From(MemberOrder order, int rank)
+    {
+        foreach (Member before in rank < start ? whole.From(order, rank).Take(start - rank) : [])
+            yield return before;
+        foreach (Member after in whole.From(order, Math.Max(start, rank) + count))
+            yield return after;
+    }
 
     public void AddTrimsTo(List<Change> changes)
     {

@@ -128,7 +128,7 @@ internal sealed class StreamRows(KeyState key)
 
     // A capped stream loses a block of entries for each block that it gets. Removing them one by one would double the cost of XADD.
     private bool IsTrimmedUnread(int count) => count > 0 && key.Work.TrimsUnread
-        && (PieceSteps.IsLong(_members, count) || (count >= StreamTrim.BlockEntries && _members.Bytes > UpdatedBytesMax));
+        && (PieceSteps.IsLong(_members, count) || (count >= StreamTrim.BlockEntries && key.Read?.Size > UpdatedBytesMax));
 
     private int RankOf(string name) => _members.RankOf(BytesOf(name));
 

@@ -59,6 +59,20 @@ public sealed class HotCollectionTests(ITestOutputHelper output)
         allocated[1].ShouldBeLessThan((long)(allocated[0] * (length == 1000 ? 0.9 : 1.05)));
     }
 
+    [Fact]
+    public void Many_trims_in_one_write_allocate_little()
+    {
+        var key = new PagedKey(PageShape.Default) { Work = WorkLimits.OfPrimary(1 << 20) };
+        foreach (int[] ids in Enumerable.Range(1, 2500).Chunk(50))
+            key.Send([.. ids.Select(id => $"xadd k {id}-0 job {id}")]);
+        long before = GC.GetAllocatedBytesForCurrentThread();
+
+        key.Send([.. Enumerable.Repeat("xtrim k maxlen ~ 0 limit 100", 20)]).ShouldAllBe(removed => removed == "100");
+
+        (GC.GetAllocatedBytesForCurrentThread() - before).ShouldBeLessThan(4 << 20);
+        key.Send("xlen k", "xrange k - + count 1").ShouldBe(["500", "2001-0", "job", "2001"]);
+    }
+
     [Theory]
     [InlineData("hset k f3 changed")]
     [InlineData("hset k new 1")]
