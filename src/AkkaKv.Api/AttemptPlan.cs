@@ -14,8 +14,11 @@ internal readonly record struct TransactionTraits
     /// <summary>Its client was blocked, and already holds the key that has woken it.</summary>
     public bool IsWoken { get; init; }
 
-    /// <summary>Its connection has changed the quorums or the timeout.</summary>
+    /// <summary>Its client has changed the quorums or the timeout. A group has only one of each.</summary>
     public bool HasOwnOptions { get; init; }
+
+    /// <summary>Its request is too large to be sent to another node.</summary>
+    public bool IsLarge { get; init; }
 
     /// <summary>It runs for the client of another node.</summary>
     public bool IsForwarded { get; init; }

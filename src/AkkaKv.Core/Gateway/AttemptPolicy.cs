@@ -16,6 +16,9 @@ internal readonly record struct AttemptPolicy(OrderNeed Least, OrderNeed Greates
 
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(50);
 
+    /// <summary>The policy of a request on strong keys.</summary>
+    public static AttemptPolicy OfRegisters(FormatLevel formats) => new(OrderNeed.Required, OrderNeed.Required, formats);
+
     /// <summary>The policy for one more bucket.</summary>
     public AttemptPolicy With(OrderNeed need) =>
         this with { Least = need < Least ? need : Least, Greatest = need > Greatest ? need : Greatest };
@@ -23,8 +26,8 @@ internal readonly record struct AttemptPolicy(OrderNeed Least, OrderNeed Greates
     /// <param name="keys">The distinct keys that it will probably use.</param>
     public AttemptPlan First(TransactionTraits traits, ReadOnlySpan<EntryKey> keys)
     {
-        // Commands on one key share their writes at its primary, without a group.
-        bool mayShare = traits is { OnlyReads: false, UsesPieces: false, IsWoken: false, HasOwnOptions: false }
+        // Commands on one key share their writes at its primary, without a group. A read holds no key at first, so it waits for no commit.
+        bool mayShare = traits is { OnlyReads: false, UsesPieces: false, IsWoken: false, HasOwnOptions: false, IsLarge: false }
             && keys.Length > (traits.IsScript ? 0 : 1) && MayShare(keys);
         return new(PathOf(fallsBack: false))
         {
@@ -52,6 +55,15 @@ internal readonly record struct AttemptPolicy(OrderNeed Least, OrderNeed Greates
             UsesPieces = last.UsesPieces || refused.AsksForPieces,
             MajorityLostAt = last.MajorityLostAt ?? (next == NextAttempt.WhenMajorityReturns ? refused.Elapsed : null),
         };
+    }
+
+    /// <summary>For a request on several registers. Its keys do not change, so each attempt that shares may be forwarded.</summary>
+    /// <param name="hasTime">Its timeout has not passed.</param>
+    public static AttemptPlan After(in AttemptPlan last, KvError error, bool hasTime)
+    {
+        NextAttempt next = RetryPolicy.OfRegisters(last, error, hasTime);
+        bool mayShare = last.MayShare && next == NextAttempt.Same;
+        return new(last.Path) { Next = next, Refusals = last.Refusals + 1, MayShare = mayShare, MayForward = mayShare };
     }
 
     // A transaction on one register needs no primary, so it does not risk a hung one.

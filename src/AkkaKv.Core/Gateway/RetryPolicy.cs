@@ -50,11 +50,12 @@ internal static class RetryPolicy
     };
 
     /// <summary>For a request on several registers. Its client repeats it by itself, so the node waits for no majority.</summary>
-    /// <param name="isDoubtful">The refusal may be due to another member of its group, or to an old copy at a proposer.</param>
-    public static NextAttempt OfRegisters(KvError error, bool isDoubtful, bool hasTime) => error switch
+    public static NextAttempt OfRegisters(in AttemptPlan plan, KvError error, bool hasTime) => error switch
     {
         { Code: KvErrorCode.PreconditionFailed } => hasTime ? NextAttempt.Same : NextAttempt.NoneForConflicts,
-        { Outcome: KvOutcome.NotAttempted } when isDoubtful && (hasTime || !error.Retryable) => NextAttempt.Alone,
+        // The refusal may be due to another member of its group, or to an old copy at a proposer.
+        { Outcome: KvOutcome.NotAttempted } when (plan.MayShare || plan is { IsRepeated: false, IsOptimistic: false })
+            && (hasTime || !error.Retryable) => NextAttempt.Alone,
         _ => NextAttempt.None,
     };
 }

@@ -1,6 +1,5 @@
 using AkkaKv.Api;
 using AkkaKv.Core.Gateway;
-using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Registers;
 using AkkaKv.Core.Ring;
 using AkkaKv.Node.Callers;
@@ -17,38 +16,41 @@ internal sealed class StrongTransaction(INodeRuntime runtime, GatewayCalls gatew
 
     private StrongRequest Request => parts.Request;
 
+    private TransactionTraits Traits => new()
+    {
+        OnlyReads = Request.IsRead,
+        HasOwnOptions = Request.Timeout is not null,
+        IsLarge = Request.Steps.Sum(static step => step.Key.Length + step.Value.Length) > AttemptOptions.ProgramBytesMax,
+    };
+
     public async Task<KvResult<StrongResult>> RunAsync(KvLimits limits, FormatLevel formats, TimeProvider clock)
     {
         long began = clock.GetTimestamp(), bytesMax = 3L * limits.ValueBytesMax;
         bool isBounded = Request is { IsRead: true, ObjectBytesMax: > 0 } && Request.ObjectBytesMax < bytesMax;
-
-        // A group has one timeout. A read holds no key at first, so it waits for no commit that it could share.
-        bool mayShare = formats >= FormatLevel.ParallelCommits && Request is { IsRead: false, Timeout: null }
-            && Request.Steps.Sum(static step => step.Key.Length + step.Value.Length) <= AttemptOptions.ProgramBytesMax;
         var options = new AttemptOptions(new RequestOptions(Timeout: Request.Timeout), clock.GetUtcNow())
         {
-            IsOptimistic = Request.IsRead,
             ReplyBytesMax = isBounded ? Request.ObjectBytesMax : bytesMax,
-            MayShare = mayShare,
-            Program = mayShare ? parts.ToProgram() : default,
         };
+        AttemptPlan plan = AttemptPolicy.OfRegisters(formats).First(Traits, parts.Registers);
         while (true)
         {
-            (ReadOnlyMemory<byte> committed, KvError? error) = await AttemptAsync(options);
+            (ReadOnlyMemory<byte> committed, KvError? error) = await AttemptAsync(options with
+            {
+                IsOptimistic = plan.IsOptimistic,
+                IsRepeated = plan.IsRepeated,
+                MayShare = plan.MayShare,
+                Program = plan.MayForward ? parts.ToProgram() : default,
+            });
             if (error is null)
                 return parts.WithVersions(committed, _pending) ?? (KvResult<StrongResult>)TransactionErrors.Undecided();
             bool hasTime = clock.GetElapsedTime(began) < (Request.Timeout ?? limits.RequestTimeout);
-            bool isDoubtful = options.MayShare || options is { IsRepeated: false, IsOptimistic: false };
-            switch (RetryPolicy.OfRegisters(error, isDoubtful, hasTime))
-            {
-                case NextAttempt.Same: break;
-                case NextAttempt.Alone: options = options with { MayShare = false, Program = default }; break;
-                case NextAttempt.NoneForConflicts: return TransactionErrors.Contended();
-                case var _ when error.Code != KvErrorCode.ObjectTooLarge: return error;
-                default: return isBounded ? error with { ObjectBytes = bytesMax } : StrongErrors.ResultTooLarge((int)bytesMax);
-            }
-
-            (options, _pending) = (options with { IsOptimistic = false, IsRepeated = true }, null);
+            (plan, _pending) = (AttemptPolicy.After(plan, error, hasTime), null);
+            if (plan.Next == NextAttempt.NoneForConflicts)
+                return TransactionErrors.Contended();
+            if (plan.IsOver && error.Code == KvErrorCode.ObjectTooLarge)
+                return isBounded ? error with { ObjectBytes = bytesMax } : StrongErrors.ResultTooLarge((int)bytesMax);
+            if (plan.IsOver)
+                return error;
         }
     }
 

@@ -56,6 +56,22 @@ public sealed class AttemptPolicyTests
         After(Refusing, plans[^1], KvErrorCode.ValueTooLarge).IsOver.ShouldBeTrue();
     }
 
+    [Fact]
+    public void A_request_on_registers_is_forwarded_after_each_conflict_and_runs_alone_once_after_another_refusal()
+    {
+        EntryKey[] registers = [EntryKey.FromText("strong:b", "x"), EntryKey.FromText("strong:b", "y")];
+        AttemptPolicy policy = AttemptPolicy.OfRegisters(FormatLevels.Newest);
+        AttemptPlan plan = policy.First(default, registers);
+        for (int conflicts = 0; conflicts < 5; conflicts++)
+            plan = AttemptPolicy.After(plan, OrderErrors.NotBegun() with { Code = KvErrorCode.PreconditionFailed }, hasTime: true);
+        AttemptPlan alone = AttemptPolicy.After(plan, OrderErrors.NotBegun(), hasTime: true);
+
+        plan.MayForward.ShouldBeTrue();
+        (alone.IsOver, alone.MayShare, alone.MayForward).ShouldBe((false, false, false));
+        AttemptPolicy.After(alone, OrderErrors.NotBegun(), hasTime: true).IsOver.ShouldBeTrue();
+        policy.First(new() { IsLarge = true }, registers).MayShare.ShouldBeFalse();
+    }
+
     private static AttemptPlan After(AttemptPolicy policy, AttemptPlan last, KvErrorCode code) =>
         policy.After(last, new RefusedAttempt(code, TimeSpan.Zero), Keys, RequestOptions.Default, TimeSpan.FromSeconds(2));
 }
