@@ -55,7 +55,5 @@ public sealed class AccessClient
 
     private async ValueTask<KvResult<T>> SendAsync<T>(CallShape shape, JsonTypeInfo<T> type, CancellationToken cancellationToken)
         where T : class => AnswerReader.Read(
-            await _sender.SendAsync(shape, new Deadline(CallTimeout, _time), cancellationToken).ConfigureAwait(false),
-            received => JsonSerializer.Deserialize(received.Body.Span, type) ?? throw new JsonException("it is null"),
-            shape.IsRead);
+            await _sender.SendAsync(shape, new Deadline(CallTimeout, _time), cancellationToken).ConfigureAwait(false), type, shape.IsRead);
 }

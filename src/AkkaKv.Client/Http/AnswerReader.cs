@@ -1,4 +1,5 @@
 using System.Text.Json;
+using System.Text.Json.Serialization.Metadata;
 using AkkaKv.Api;
 using AkkaKv.Client.Sending;
 
@@ -7,6 +8,9 @@ namespace AkkaKv.Client.Http;
 /// <summary>Converts an attempt to a result. An invalid response becomes an error.</summary>
 internal static class AnswerReader
 {
+    public static KvResult<T> Read<T>(Attempt attempt, JsonTypeInfo<T> type, bool isRead) where T : class =>
+        Read(attempt, received => JsonSerializer.Deserialize(received.Body.Span, type) ?? throw new JsonException("it is null"), isRead);
+
     public static KvResult<T> Read<T>(Attempt attempt, Func<Received, T> read, bool isRead = true)
         where T : class
     {

@@ -54,7 +54,5 @@ internal sealed class BucketsOverHttp(RequestSender sender, TimeProvider time, F
 
     private async ValueTask<KvResult<T>> SendAsync<T>(CallShape shape, JsonTypeInfo<T> type, CancellationToken cancellation)
         where T : class => AnswerReader.Read(
-        await sender.SendAsync(shape, new Deadline(shape.AttemptTimeout, time), cancellation).ConfigureAwait(false),
-        received => JsonSerializer.Deserialize(received.Body.Span, type) ?? throw new JsonException("it is null"),
-        shape.IsRead);
+        await sender.SendAsync(shape, new Deadline(shape.AttemptTimeout, time), cancellation).ConfigureAwait(false), type, shape.IsRead);
 }

@@ -33,13 +33,10 @@ internal static class ClusterReader
         using var document = JsonDocument.Parse(received.Body);
         var root = document.RootElement;
         var owners = new List<IReadOnlyList<string>>();
-        if (root.TryGetProperty("owners", out var lists) && lists.ValueKind == JsonValueKind.Array)
-        {
-            foreach (var list in lists.EnumerateArray())
-                owners.Add([.. list.EnumerateArray().Select(owner => owner.GetString() ?? "")]);
-        }
+        foreach (var list in root.Items("owners"))
+            owners.Add([.. list.EnumerateArray().Select(owner => owner.GetString() ?? "")]);
         var members = root.TryGetProperty("members", out var found) ? MemberList(found) : [];
-        return new RingInfo(Long(root, "epoch"), (int)Long(root, "partitions"), (int)Long(root, "n"), owners, members);
+        return new RingInfo(root.Number("epoch"), (int)root.Number("partitions"), (int)root.Number("n"), owners, members);
     }
 
     /// <summary>Uses the caller's key, because the key in the response is only for display.</summary>
@@ -50,7 +47,7 @@ internal static class ClusterReader
         return new PlacementInfo(
             key,
             Hash(root),
-            (int)Long(root, "partition"),
+            (int)root.Number("partition"),
             root.TryGetProperty("owners", out var owners) ? MemberList(owners) : [],
             root.TryGetProperty("fallbacks", out var fallbacks) ? MemberList(fallbacks) : []);
     }
@@ -58,7 +55,7 @@ internal static class ClusterReader
     public static string Version(Received received)
     {
         using var document = JsonDocument.Parse(received.Body);
-        return Text(document.RootElement, "version") ?? throw new FormatException("a welcome page has a version");
+        return document.RootElement.Text("version") ?? throw new FormatException("a welcome page has a version");
     }
 
     public static NodeHealth Health(Received received)
@@ -66,22 +63,17 @@ internal static class ClusterReader
         using var document = JsonDocument.Parse(received.Body);
         var root = document.RootElement;
         var store = new SortedDictionary<string, string>(StringComparer.Ordinal);
-        if (root.TryGetProperty("store", out var facts) && facts.ValueKind == JsonValueKind.Object)
-        {
-            foreach (var fact in facts.EnumerateObject())
-                store[fact.Name] = fact.Value.ToString();
-        }
-        bool ready = root.TryGetProperty("ready", out var flag) ? flag.ValueKind == JsonValueKind.True : (int)received.Status == 200;
-        return new NodeHealth(Text(root, "node") ?? received.Endpoint.Authority, ready, Sentences(root, "reasons"), store)
+        foreach (var fact in root.Properties("store"))
+            store[fact.Name] = fact.Value.ToString();
+        bool ready = root.Flag("ready", absent: (int)received.Status == 200);
+        return new NodeHealth(root.Text("node") ?? received.Endpoint.Authority, ready, Sentences(root, "reasons"), store)
         {
             Warnings = Sentences(root, "warnings"),
         };
     }
 
     private static IReadOnlyList<string> Sentences(JsonElement root, string name) =>
-        root.TryGetProperty(name, out var listed) && listed.ValueKind == JsonValueKind.Array
-            ? [.. listed.EnumerateArray().Select(sentence => sentence.ToString())]
-            : [];
+        [.. root.Items(name).Select(sentence => sentence.ToString())];
 
     public static IReadOnlyList<MemberInfo> MemberList(JsonElement list)
     {
@@ -94,19 +86,17 @@ internal static class ClusterReader
     private static MemberInfo Named(string name) => new(name, "", null, "", 1, Reachable: true, Self: false, 0);
 
     private static MemberInfo Member(JsonElement each) => new(
-        Text(each, "name") ?? "",
-        Text(each, "endpoint") ?? "",
-        Text(each, "httpEndpoint"),
-        Text(each, "zone") ?? "",
+        each.Text("name") ?? "",
+        each.Text("endpoint") ?? "",
+        each.Text("httpEndpoint"),
+        each.Text("zone") ?? "",
         each.TryGetProperty("weight", out var weight) && weight.TryGetDouble(out double number) ? number : 1,
-        Flag(each, "reachable", absent: true),
-        Flag(each, "self", absent: false),
-        (int)Long(each, "partitions"))
+        each.Flag("reachable", absent: true),
+        each.Flag("self"),
+        (int)each.Number("partitions"))
     {
-        Datacenter = Text(each, "datacenter"),
-        Health = each.TryGetProperty("health", out var health) && health.ValueKind == JsonValueKind.Object
-            ? ReportReader.Health(health)
-            : null,
+        Datacenter = each.Text("datacenter"),
+        Health = each.Find("health", JsonValueKind.Object) is { } health ? ReportReader.Health(health) : null,
     };
 
     /// <summary>A 64-bit hash may be text, decimal or hexadecimal, because many JSON readers lose digits of such numbers.</summary>
@@ -122,15 +112,4 @@ internal static class ClusterReader
         bool isHex = text.Length == 16 || !ulong.TryParse(text, CultureInfo.InvariantCulture, out _);
         return ulong.Parse(text, isHex ? NumberStyles.HexNumber : NumberStyles.None, CultureInfo.InvariantCulture);
     }
-
-    private static string? Text(JsonElement element, string name) =>
-        element.TryGetProperty(name, out var value) && value.ValueKind == JsonValueKind.String ? value.GetString() : null;
-
-    private static bool Flag(JsonElement element, string name, bool absent) =>
-        element.TryGetProperty(name, out var value) ? value.ValueKind == JsonValueKind.True : absent;
-
-    private static long Long(JsonElement element, string name) =>
-        element.TryGetProperty(name, out var value) && value.ValueKind == JsonValueKind.Number && value.TryGetInt64(out long number)
-            ? number
-            : 0;
 }

@@ -68,12 +68,12 @@ internal static class KvReader
 
     /// <summary>Reads one result of a batch.</summary>
     public static WriteReceipt Put(JsonElement result) =>
-        new(Text(result, "tag"), Context(result), result.GetProperty("siblingCount").GetInt32(), Quorum(result));
+        new(result.Text("tag"), Context(result), result.GetProperty("siblingCount").GetInt32(), Quorum(result));
 
     public static KeyList Keys(Received received, string bucket)
     {
         using var document = JsonDocument.Parse(received.Body);
-        EntryKey[] keys = [.. document.RootElement.GetProperty("keys").EnumerateArray().Select(each => Text(each, "key") is { } name
+        EntryKey[] keys = [.. document.RootElement.GetProperty("keys").EnumerateArray().Select(each => each.Text("key") is { } name
             ? EntryKey.FromText(bucket, name)
             : new EntryKey(bucket, each.GetProperty("keyBase64").GetBytesFromBase64()))];
         return PageOf(keys, document.RootElement);
@@ -135,22 +135,14 @@ internal static class KvReader
     private static Sibling SiblingOf(JsonElement sibling, byte[] value) => new(
         sibling.GetProperty("tag").GetString() ?? "",
         value,
-        Text(sibling, "contentType"),
-        Moment(sibling, "writtenAt"u8),
-        Moment(sibling, "expiresAt"u8));
+        sibling.Text("contentType"),
+        sibling.Moment("writtenAt"),
+        sibling.Moment("expiresAt"));
 
     private static CausalContext? Context(JsonElement result) =>
-        CausalContext.TryParse(Text(result, "context"), out var context) ? context : null;
+        CausalContext.TryParse(result.Text("context"), out var context) ? context : null;
 
-    private static QuorumReport? Quorum(JsonElement result) => ParseQuorum(Text(result, "quorum"), Text(result, "coordinator"));
-
-    private static string? Text(JsonElement element, string name) =>
-        element.TryGetProperty(name, out var value) && value.ValueKind == JsonValueKind.String ? value.GetString() : null;
-
-    private static DateTimeOffset? Moment(JsonElement sibling, ReadOnlySpan<byte> name) =>
-        sibling.TryGetProperty(name, out var text) && text.ValueKind == JsonValueKind.String && text.TryGetDateTimeOffset(out var moment)
-            ? moment
-            : null;
+    private static QuorumReport? Quorum(JsonElement result) => ParseQuorum(result.Text("quorum"), result.Text("coordinator"));
 
     private static DateTimeOffset? Moment(string? text) =>
         DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var moment) ? moment : null;

@@ -43,8 +43,6 @@ internal sealed class OverviewCalls(RequestSender sender)
         where T : class
     {
         var shape = new CallShape(method, path, IsRead: true, [HttpStatusCode.OK], AttemptTimeout);
-        return AnswerReader.Read(
-            await sender.SendAsync(shape, cancellation).ConfigureAwait(false),
-            received => JsonSerializer.Deserialize(received.Body.Span, type) ?? throw new JsonException("it is null"));
+        return AnswerReader.Read(await sender.SendAsync(shape, cancellation).ConfigureAwait(false), type, isRead: true);
     }
 }

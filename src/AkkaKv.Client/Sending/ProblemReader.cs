@@ -26,7 +26,7 @@ internal static class ProblemReader
     /// <summary>Reads the problem of one key in the response to a batch.</summary>
     /// <exception cref="JsonException">It is not a problem of AkkaKv.</exception>
     public static KvError Read(JsonElement problem, Received received, bool isRead) =>
-        Text(problem, "type") is { } type && type.StartsWith(TypePrefix, StringComparison.Ordinal)
+        problem.Text("type") is { } type && type.StartsWith(TypePrefix, StringComparison.Ordinal)
             ? Parse(problem, type[TypePrefix.Length..], received, isRead)
             : throw new JsonException("the error of a key has no known type");
 
@@ -38,7 +38,7 @@ internal static class ProblemReader
             using var document = JsonDocument.Parse(json);
             var root = document.RootElement;
             if (root.ValueKind != JsonValueKind.Object
-                || Text(root, "type") is not { } type
+                || root.Text("type") is not { } type
                 || !type.StartsWith(TypePrefix, StringComparison.Ordinal))
                 return false;
             error = Parse(root, type[TypePrefix.Length..], received, isRead);
@@ -54,29 +54,21 @@ internal static class ProblemReader
     private static KvError Parse(JsonElement root, string slug, Received received, bool isRead)
     {
         var fallback = ClientErrors.OfStatus(received.Endpoint, received.Status, isRead);
-        KvOutcome outcome = EnumText.TryParse(Text(root, "outcome"), out KvOutcome stated) ? stated : fallback.Outcome;
+        KvOutcome outcome = EnumText.TryParse(root.Text("outcome"), out KvOutcome stated) ? stated : fallback.Outcome;
         return new KvError(
             EnumText.TryParse(slug, out KvErrorCode code) ? code : fallback.Code,
-            Text(root, "detail") ?? Text(root, "title") ?? fallback.Detail,
+            root.Text("detail") ?? root.Text("title") ?? fallback.Detail,
             isRead ? KvOutcome.NotAttempted : outcome,
-            root.TryGetProperty("retryable", out var retryable) ? retryable.ValueKind == JsonValueKind.True : fallback.Retryable,
-            Number(root, "needed"),
-            Number(root, "got"),
+            root.Flag("retryable", absent: fallback.Retryable),
+            Count(root, "needed"),
+            Count(root, "got"),
             Nodes(root));
     }
 
-    private static string? Text(JsonElement root, string name) =>
-        root.TryGetProperty(name, out var value) && value.ValueKind == JsonValueKind.String ? value.GetString() : null;
+    private static int? Count(JsonElement root, string name) =>
+        root.Find(name, JsonValueKind.Number) is { } value && value.TryGetInt32(out int number) ? number : null;
 
-    private static int? Number(JsonElement root, string name) =>
-        root.TryGetProperty(name, out var value) && value.ValueKind == JsonValueKind.Number && value.TryGetInt32(out int number)
-            ? number
-            : null;
-
-    private static IReadOnlyList<string>? Nodes(JsonElement root)
-    {
-        if (!root.TryGetProperty("nodes", out var nodes) || nodes.ValueKind != JsonValueKind.Array)
-            return null;
-        return [.. nodes.EnumerateArray().Where(node => node.ValueKind == JsonValueKind.String).Select(node => node.GetString()!)];
-    }
+    private static IReadOnlyList<string>? Nodes(JsonElement root) => root.Find("nodes", JsonValueKind.Array) is { } nodes
+        ? [.. nodes.EnumerateArray().Where(node => node.ValueKind == JsonValueKind.String).Select(node => node.GetString()!)]
+        : null;
 }
