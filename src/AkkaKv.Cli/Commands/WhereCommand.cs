@@ -10,11 +10,7 @@ namespace AkkaKv.Cli.Commands;
 internal sealed class WhereCommand(Terminal terminal, ConnectionFlags connection)
 {
     private readonly KeyFlags _key = new();
-    private readonly Option<int?> _n = new("--n")
-    {
-        Description = "Replicas of the key. Default: the bucket's, else the cluster's.",
-        HelpName = "N",
-    };
+    private readonly Option<int?> _n = QuorumFlags.NewN();
 
     public Command Build()
     {

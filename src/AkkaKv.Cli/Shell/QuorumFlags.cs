@@ -7,11 +7,7 @@ namespace AkkaKv.Cli.Shell;
 /// <summary>How many replicas a request involves.</summary>
 internal sealed class QuorumFlags
 {
-    private readonly Option<int?> _n = new("--n")
-    {
-        Description = "Replicas of the key. Default: the bucket's, else the cluster's.",
-        HelpName = "N",
-    };
+    private readonly Option<int?> _n = NewN();
     private readonly Option<int?> _r = NewR();
     private readonly Option<int?> _w = NewW();
 
@@ -32,6 +28,12 @@ internal sealed class QuorumFlags
     {
         _quorum.AcceptOnlyFromAmong("strict", "sloppy");
     }
+
+    public static Option<int?> NewN() => new("--n")
+    {
+        Description = "Replicas of the key. Default: the bucket's, else the cluster's.",
+        HelpName = "N",
+    };
 
     public static Option<int?> NewR() => Counting("--r", "R", "Replies a read waits for, or local.");
 

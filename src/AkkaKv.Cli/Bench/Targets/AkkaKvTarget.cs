@@ -21,7 +21,6 @@ internal sealed class AkkaKvTarget(BenchOptions options) : IBenchTarget
         private readonly Uri _endpoint;
         private readonly RequestTemplate _read;
         private readonly RequestTemplate _write;
-        private readonly byte[] _key = new byte[BenchKey.Length];
 
         public Session(Uri endpoint, BenchOptions options)
         {
@@ -40,11 +39,7 @@ internal sealed class AkkaKvTarget(BenchOptions options) : IBenchTarget
             _write = new RequestTemplate($"PUT /kv/{options.Bucket}/", BenchKey.Length, Encoding.ASCII.GetBytes(tail), value);
         }
 
-        public ReadOnlyMemory<byte> Request(OperationKind kind, int key)
-        {
-            BenchKey.Write(_key, key);
-            return (kind == OperationKind.Read ? _read : _write).With(_key);
-        }
+        public ReadOnlyMemory<byte> Request(OperationKind kind, int key) => (kind == OperationKind.Read ? _read : _write).With(key);
 
         public Verdict Read(OperationKind kind, ReadOnlySpan<byte> received)
         {

@@ -15,13 +15,8 @@ internal sealed class MemcachedTarget(BenchOptions options) : IBenchTarget
         private readonly RequestTemplate _read = new("get ", BenchKey.Length, "\r\n"u8.ToArray());
         private readonly RequestTemplate _write =
             new("set ", BenchKey.Length, Encoding.ASCII.GetBytes($" 0 0 {value.Length}\r\n"), value, "\r\n"u8.ToArray());
-        private readonly byte[] _key = new byte[BenchKey.Length];
 
-        public ReadOnlyMemory<byte> Request(OperationKind kind, int key)
-        {
-            BenchKey.Write(_key, key);
-            return (kind == OperationKind.Read ? _read : _write).With(_key);
-        }
+        public ReadOnlyMemory<byte> Request(OperationKind kind, int key) => (kind == OperationKind.Read ? _read : _write).With(key);
 
         public Verdict Read(OperationKind kind, ReadOnlySpan<byte> received)
         {

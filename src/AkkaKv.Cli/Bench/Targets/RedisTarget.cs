@@ -49,7 +49,6 @@ internal sealed class RedisTarget(BenchOptions options) : IBenchTarget
         private readonly int _replicas;
         private readonly bool _waitsForSyncs;
         private readonly char _success;
-        private readonly byte[] _key = new byte[BenchKey.Length];
 
         public Session(BenchOptions options)
         {
@@ -73,11 +72,7 @@ internal sealed class RedisTarget(BenchOptions options) : IBenchTarget
             _success = options.Write == "set" ? '+' : ':';
         }
 
-        public ReadOnlyMemory<byte> Request(OperationKind kind, int key)
-        {
-            BenchKey.Write(_key, key);
-            return (kind == OperationKind.Read ? _read : _write).With(_key);
-        }
+        public ReadOnlyMemory<byte> Request(OperationKind kind, int key) => (kind == OperationKind.Read ? _read : _write).With(key);
 
         public Verdict Read(OperationKind kind, ReadOnlySpan<byte> received)
         {

@@ -27,6 +27,13 @@ internal sealed class RequestTemplate
         return _bytes;
     }
 
+    /// <summary>The request for the <see cref="BenchKey"/> of this number.</summary>
+    public ReadOnlyMemory<byte> With(int key)
+    {
+        BenchKey.Write(_bytes.AsSpan(_keyAt, KeyLength), key);
+        return _bytes;
+    }
+
     private static byte[] Join(ReadOnlySpan<byte[]> parts)
     {
         using var joined = new MemoryStream();
