@@ -133,9 +133,6 @@ public sealed record StoreStatus(
     /// <summary>The number of pages of large values.</summary>
     public long PageKeys { get; init; }
 
-    /// <summary>The part of <see cref="LiveBytes"/> that pages take.</summary>
-    public long PageLiveBytes { get; init; }
-
     public bool Writable => ReadOnlyBecause is null;
 
     /// <summary>Commits that took more than 50 ms.</summary>

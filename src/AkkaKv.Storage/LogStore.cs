@@ -86,7 +86,6 @@ public sealed class LogStore : INodeStore
         SystemKeys = _log.Indexes.Sum(static index => index.Counts.System),
         Backlog = DescribeBacklog(),
         PageKeys = _log.Indexes.Sum(index => index.Of(StoreSpace.Pages).Count),
-        PageLiveBytes = _log.Indexes.Sum(index => index.Of(StoreSpace.Pages).LiveBytes),
         Memory = _memory.Status,
         Encryption = _compactor.Rotation?.Status,
     };

@@ -59,7 +59,6 @@ public sealed class MemoryStore : INodeStore
         DeadKeys = _indexes.Sum(static index => index.Counts.Dead),
         SystemKeys = _indexes.Sum(static index => index.Counts.System),
         PageKeys = _indexes.Sum(index => index.Of(StoreSpace.Pages).Count),
-        PageLiveBytes = _indexes.Sum(index => index.Of(StoreSpace.Pages).LiveBytes),
         Memory = _memory.Status,
     };
 

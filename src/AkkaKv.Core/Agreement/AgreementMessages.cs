@@ -68,18 +68,7 @@ public static class DecisionBounds
     public const int ValueBytesMax = 512 * 1024;
 
     /// <summary>True for 1 to 100 visible ASCII characters.</summary>
-    public static bool IsName(string name)
-    {
-        if (name.Length is 0 or > NameCharsMax)
-            return false;
-        foreach (char letter in name)
-        {
-            if (letter is <= ' ' or > '~')
-                return false;
-        }
-
-        return true;
-    }
+    public static bool IsName(string name) => name.Length is > 0 and <= NameCharsMax && !name.AsSpan().ContainsAnyExceptInRange('!', '~');
 }
 
 /// <summary>The outcome of a request to an acceptor.</summary>

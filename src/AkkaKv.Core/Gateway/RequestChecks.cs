@@ -45,16 +45,6 @@ public static class RequestChecks
     private static KvError? CheckName(int length, int max) =>
         length >= 1 && length <= max ? null : RequestErrors.KeyLength(length, max);
 
-    private static bool IsVisibleAscii(string text)
-    {
-        if (text.Length is 0 or > PutRequest.ContentTypeCharsMax)
-            return false;
-        foreach (char c in text)
-        {
-            if (c is < ' ' or > '~')
-                return false;
-        }
-
-        return true;
-    }
+    private static bool IsVisibleAscii(string text) =>
+        text.Length is > 0 and <= PutRequest.ContentTypeCharsMax && !text.AsSpan().ContainsAnyExceptInRange(' ', '~');
 }

@@ -38,7 +38,7 @@ public static class StrongChecks
         StrongStep step = request.Steps[index];
         if (InvalidFieldOf(step) is { } field)
             return StrongErrors.Field(index, field);
-        if (!spansTags && !StrongNames.RegisterOf(step.Key.Span).SequenceEqual(StrongNames.RegisterOf(request.Steps[0].Key.Span)))
+        if (!spansTags && !StrongNames.ShareRegister(step.Key.Span, request.Steps[0].Key.Span))
             return StrongErrors.OtherTag(index);
         bool stores = step.Kind is StepKind.Put or StepKind.Acquire;
         return RequestChecks.CheckKey(new EntryKey(request.Bucket, step.Key), limits, stores) ?? step.Kind switch

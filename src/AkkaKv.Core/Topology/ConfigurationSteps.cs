@@ -153,13 +153,8 @@ public static class ConfigurationSteps
     }
 
     /// <summary>Aborts: reads and writes go to the members before the change only; the other nodes clear what they fetched.</summary>
-    internal static ClusterConfiguration ClearAway(ClusterConfiguration before, IReadOnlyList<NodeId> dead) => before.Following() with
-    {
-        RingEpoch = before.Epoch + 1,
-        Phase = TopologyPhase.WriteNew,
-        IsTakenBack = true,
-        Gone = [.. before.Gone.Concat(dead).Distinct().Order()],
-    };
+    internal static ClusterConfiguration ClearAway(ClusterConfiguration before, IReadOnlyList<NodeId> dead) =>
+        GoBack(before, dead) with { Phase = TopologyPhase.WriteNew };
 
     private static ClusterConfiguration Settle(ClusterConfiguration before, IReadOnlyList<RingMember> members) => before.Following() with
     {

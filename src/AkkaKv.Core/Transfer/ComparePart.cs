@@ -14,9 +14,6 @@ internal sealed class ComparePart(long ringEpoch, SourceChoice choice)
 
     public bool HasBegun { get; private set; }
 
-    /// <summary>Keys that one side could not read.</summary>
-    public long DamagedKeys { get; private set; }
-
     public void Begin(IActorContext context, IReadOnlyList<ExchangePair> pairs, bool isPushOnly)
     {
         HasBegun = true;
@@ -45,7 +42,6 @@ internal sealed class ComparePart(long ringEpoch, SourceChoice choice)
                 _left.Remove(pair.Partition);
         }
 
-        DamagedKeys = response.DamagedKeys;
         _waiting = response.Waiting;
         return _left.Count == 0;
     }

@@ -38,12 +38,7 @@ internal sealed class PartitionCopy(PartitionFetch fetch, CopyDependencies means
     private Reason _mergeFailure = Reason.None;
     private TimeSpan _waitingSince;
 
-    public PartitionFetch Fetch => fetch;
-
     public bool IsCopied { get; private set; }
-
-    /// <summary>Keys that a source could not read or this node could not merge: the comparison fetches them from others.</summary>
-    public long DamagedKeys { get; private set; }
 
     /// <summary>The reason why it waits; none while it works.</summary>
     public Reason Waiting { get; private set; } = Reason.None;
@@ -141,7 +136,6 @@ internal sealed class PartitionCopy(PartitionFetch fetch, CopyDependencies means
         _keys = batch.Objects.Count;
         _bytes = 0;
         _mergeFailure = Reason.None;
-        DamagedKeys += batch.Damaged.Count;
         foreach (TransferredObject moved in batch.Objects)
         {
             _waiting.Enqueue(moved);
@@ -169,9 +163,9 @@ internal sealed class PartitionCopy(PartitionFetch fetch, CopyDependencies means
     {
         _underWay--;
         ReplicaOutcome? outcome = (answer as ReplicaMergeResponse)?.Outcome;
-        if (outcome == ReplicaOutcome.Corrupt)
-            DamagedKeys++;
-        else if (outcome != ReplicaOutcome.Done)
+
+        // The comparison fetches a key from another owner if its source could not read it, or this node cannot merge it.
+        if (outcome is not (ReplicaOutcome.Done or ReplicaOutcome.Corrupt))
             GiveUpBatch(context, outcome);
         Merge(context);
     }

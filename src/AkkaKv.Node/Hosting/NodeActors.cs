@@ -20,14 +20,7 @@ internal sealed class NodeActors
 {
     private static readonly TimeSpan RegionStopTimeout = TimeSpan.FromSeconds(3);
 
-    private NodeActors(IActorRef gateway, IActorRef? region)
-    {
-        Gateway = gateway;
-        Region = region;
-    }
-
-    /// <summary>Answers requests of actors.</summary>
-    public IActorRef Gateway { get; }
+    private NodeActors(IActorRef? region) => Region = region;
 
     /// <summary>The shard region; null outside of an Akka cluster, and if the settings disable it.</summary>
     public IActorRef? Region { get; }
@@ -42,7 +35,7 @@ internal sealed class NodeActors
         LoopDispatchers.Register(system, node.Loops);
         gateway ??= StartGateway(system, api, settings);
         if (system.Settings.ProviderClass?.Contains("Cluster", StringComparison.Ordinal) != true)
-            return new NodeActors(gateway, null);
+            return new NodeActors(null);
         AkkaSettings akka = settings.Akka;
         var members = new AkkaMembers(Akka.Cluster.Cluster.Get(system));
         IActorRef? region = akka.Sharding
@@ -65,7 +58,7 @@ internal sealed class NodeActors
         var admin = new AuditedAdmin(api, "member event");
         if (rules.Mode != MemberEventMode.Ignore)
             system.ActorOf(Props.Create(() => new MemberEventActor(admin, api, members, rules, log)), MemberEventActor.ActorName);
-        return new NodeActors(gateway, region);
+        return new NodeActors(region);
     }
 
     /// <summary>Starts the gateway alone: before its node runs it answers "not ready".</summary>

@@ -49,8 +49,6 @@ internal sealed class KeyStore(IKeyValueStore store, IStrongStore strong, ILegac
     /// <summary>Admits the writes of large values of single keys.</summary>
     public WriteWindow LargeWrites { get; } = new(store, clock);
 
-    public TimeProvider Clock => clock;
-
     /// <summary>Null for a store without format levels.</summary>
     public IFacadeHost? Host { get; init; }
 

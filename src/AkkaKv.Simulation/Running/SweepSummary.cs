@@ -27,6 +27,8 @@ internal sealed class SweepSummary
     private long _compactions;
     private long _events;
     private double _virtualSeconds;
+
+    // The exclusive or of all trace hashes: equal for the same seeds, in whatever order they ran.
     private ulong _hash;
     private WatchCounts _watches;
     private BucketCounts _buckets;
@@ -37,11 +39,6 @@ internal sealed class SweepSummary
     public long RunTwice { get; set; }
 
     public TimeSpan RealTime { get; set; }
-
-    public long Seeds => _seeds;
-
-    /// <summary>The exclusive or of all trace hashes: equal for the same seeds, in whatever order they ran.</summary>
-    public ulong Hash => _hash;
 
     public void Add(RunResult result)
     {

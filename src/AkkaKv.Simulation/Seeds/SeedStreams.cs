@@ -10,8 +10,6 @@ namespace AkkaKv.Simulation.Seeds;
 /// </summary>
 public sealed class SeedStreams(ulong seed)
 {
-    public ulong Seed => seed;
-
     /// <summary>The stream of a concern and its subject.</summary>
     public RandomSource Of(string concern, int index = 0) =>
         new(StableHash.Of(Encoding.ASCII.GetBytes(concern), seed + ((ulong)index * 0x9E3779B97F4A7C15)));
