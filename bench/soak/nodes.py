@@ -1,7 +1,6 @@
 """Three node processes, and the faults that end or pause them."""
 
 import asyncio
-import itertools
 import json
 import os
 import random
@@ -92,22 +91,6 @@ async def terminate(node):
     if code != 0:
         raise SystemExit(f"{node.name} ended with exit code {code} after SIGTERM; see {node.log}")
     node.start()
-
-
-async def cause_faults(nodes, interval, end, tell):
-    """One fault at a time. The first node is only paused: a leak shows in a process that lives through the whole run."""
-    mortal = itertools.cycle(nodes[1:])
-    paused = itertools.cycle(nodes)
-    faults = itertools.cycle([(kill, mortal), (pause, paused), (terminate, mortal)])
-    due = time.monotonic() + interval
-    while due < end:
-        await asyncio.sleep(max(0, due - time.monotonic()))
-        fault, candidates = next(faults)
-        node = next(candidates)
-        tell(fault.__name__, node)
-        await fault(node)
-        await node.wait_ready()
-        due = max(due + interval, time.monotonic())
 
 
 def stop_all(nodes):

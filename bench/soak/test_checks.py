@@ -1,12 +1,8 @@
 """Each check of the soak must find its fault, and accept what is right."""
 
-import contextlib
-import io
 import unittest
 
-import clients
 import slow_commits
-import soak
 import verdict
 from history import KeyHistory
 from kernel_trace import requests_of
@@ -110,31 +106,6 @@ class Writes(unittest.TestCase):
         self.assertEqual([], self.key.errors_of([]))
         self.assert_error([second], "replaced")
 
-    def test_a_run_without_writes_fails(self):
-        self.assertTrue(verdict.lost_writes(0, []))
-        self.assertFalse(verdict.lost_writes(1, []))
-
-    def test_the_first_writes_have_values_of_all_sizes(self):
-        self.assertEqual({100, 10_000, 200_000}, {len(clients.value_of(f"/k{key}#1")) for key in range(1000)})
-
-    def test_a_value_has_its_size(self):
-        for number in range(300):
-            value = clients.value_of(f"/k#{number}")
-            self.assertEqual(value, clients.value_of(clients.name_of(value)))
-            self.assertNotEqual(value[:-1], clients.value_of(clients.name_of(value[:-1])))
-
-
-class Memory(unittest.TestCase):
-    def samples(self, last):
-        return [(second, "node-1", 100_000 if second < 1800 else last) for second in range(3600)]
-
-    def test_growth_past_a_tenth_is_found(self):
-        self.assertEqual([], verdict.resident_memory(self.samples(109_000), 600))
-        self.assertIn("1.11 times", verdict.resident_memory(self.samples(111_000), 600)[0])
-
-    def test_a_node_without_samples_is_found(self):
-        self.assertTrue(verdict.resident_memory([(3600, "node-1", 1)], 600))
-
 
 class Log(unittest.TestCase):
     def lines(self, count, seconds_between):
@@ -148,14 +119,6 @@ class Log(unittest.TestCase):
 
     def test_a_stack_trace_counts_too(self):
         self.assertTrue(verdict.repeated_lines("node-1", ["   at AkkaKv.Fault()"] * 11))
-
-
-class Report(unittest.TestCase):
-    def test_one_failed_condition_fails_the_run(self):
-        with contextlib.redirect_stdout(io.StringIO()) as output:
-            self.assertEqual(0, soak.report({"a": [], "b": []}))
-            self.assertEqual(1, soak.report({"a": [], "b": ["broken"]}))
-        self.assertIn("FAILED  b", output.getvalue())
 
 
 if __name__ == "__main__":

@@ -1,0 +1,1 @@
+"""The parts of whole_product.py."""
