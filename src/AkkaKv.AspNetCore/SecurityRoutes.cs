@@ -14,9 +14,6 @@ internal sealed class SecurityRoutes(Lazy<IAkkaKvNode> node)
     // Users, roles and tokens take at most half of this. The rest is for revocations.
     private const int RestoredBytesMax = 1 << 20;
 
-    // All members read restored users from this format level on.
-    private const int RestoreLevel = 2;
-
     // The parser's own message may quote a password.
     private static readonly ProblemDocument Malformed = Problems.OrderMalformed(
         $"it must have \"action\" ({string.Join(", ", EnumText.All<AccessAction>())}) and \"name\", and may have \"password\", "
@@ -68,7 +65,7 @@ internal sealed class SecurityRoutes(Lazy<IAkkaKvNode> node)
 
         // The status has arrived on an event loop.
         await Task.Yield();
-        bool mayRollBack = status.Value.Formats is not { Level: >= RestoreLevel };
+        bool mayRollBack = status.Value.Formats is not { Capabilities.RestoredState: true };
         var result = await access.Admin.RestoreAsync(Caller.Of(context).Login!, saved, mayRollBack, Caller.SourceOf(context));
         await JsonReply.WriteAsync(context, result, static restored => restored, AccessJson.Default.AccessRestored);
     }

@@ -2,7 +2,6 @@ using AkkaKv.Api;
 using AkkaKv.Api.Backups;
 using AkkaKv.Backup.Clusters;
 using AkkaKv.Backup.Folders;
-using AkkaKv.Core.Ring;
 using AkkaKv.Storage.Backup;
 using AkkaKv.Storage.Disk;
 
@@ -69,7 +68,7 @@ internal sealed class BackupRun(IBackupCluster cluster, BackupOptions options, P
             (status, RingInfo later) = await SettledClusterAsync(stop);
             if (later.Epoch != ring.Epoch)
                 throw MembersChange();
-            int format = status.Formats?.Level >= (int)FormatLevel.ParallelCommits ? BackupFolder.SettlingFormat : BackupFolder.FirstFormat;
+            int format = status.Formats is { Capabilities.ParallelCommits: true } ? BackupFolder.SettlingFormat : BackupFolder.FirstFormat;
             CheckpointInfo[] checkpoints = Array.ConvertAll(nodes, static node => node.Checkpoint!);
             var manifest = new BackupManifest(format, startedAt, status.ClusterId, checkpoints, without);
             string folder = Path.Combine(new LocalDisk(directory).Directory, BackupFolder.NameOf(startedAt));

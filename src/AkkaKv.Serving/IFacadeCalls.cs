@@ -40,17 +40,11 @@ internal interface IFacadeHandler
 /// <summary>A node that carries these calls as messages of their own.</summary>
 internal interface IFacadeHost : IFacadeCalls
 {
-    /// <summary>All members read these messages. Until then, none may be sent.</summary>
-    bool IsUpgraded { get; }
+    /// <summary>Those of the newest ring. No call may be sent without <see cref="Capabilities.PeerCalls"/>.</summary>
+    Capabilities Capabilities { get; }
 
-    /// <summary>It is not upgraded, and knows no member that prevents that.</summary>
+    /// <summary>The cluster has no primaries yet, and this node knows no member that prevents them.</summary>
     bool MayUpgradeSoon { get; }
-
-    /// <summary>The cluster has reached format level 3.</summary>
-    bool HasLevel3 { get; }
-
-    /// <summary>The cluster has reached format level 4.</summary>
-    bool HasLevel4 { get; }
 
     IFacadeHandler? Facade { get; set; }
 

@@ -2,7 +2,6 @@ using AkkaKv.Api;
 using AkkaKv.Api.Reasons;
 using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Kernel;
-using AkkaKv.Core.Ring;
 using AkkaKv.Core.Topology;
 
 namespace AkkaKv.Core.Buckets;
@@ -54,7 +53,7 @@ public sealed class BucketEditCoordinator(BucketEditRequest request, GatewayOpti
         (_stepBegan, _ownEpoch, _absentMax) = (context.Now, configuration.Epoch, AbsenceRules.AbsentMax(request, configuration, options));
         _behind.UnionWith(configuration.Everyone.Select(static member => member.Node));
         string[] away = [.. _behind.Where(node => !reachable.Contains(node)).Select(static node => node.Name)];
-        if (configuration.Formats.Active < FormatLevel.OrderedWrites)
+        if (!configuration.Formats.Capabilities.ManagedBuckets)
             End(context, BucketEditOutcome.Refused, FloorReasons.OlderFormats());
         else if (_decidedIn == 0 && away.Length > _absentMax)
             End(context, BucketEditOutcome.Refused, BucketReasons.Silent(away));

@@ -76,12 +76,11 @@ public sealed class RequestPlan
     internal int RingOwners => _ring.OwnersPerPartition;
 
     /// <summary>What another node needs to plan the request for another N; null when its N cannot change.</summary>
-    /// <remarks>An earlier release reads only numbers. It cannot be a member of a cluster with datacenters.</remarks>
+    /// <remarks>All members of a cluster with datacenters read the names, whatever its level is.</remarks>
     internal NamedQuorum? Named => Quorum.Defaults is not null && (_ring.HasFarLinks
-        || _ring.Formats >= (Quorum.Named.IsByDatacenter ? FormatLevel.ParallelCommits : FormatLevel.OrderedWrites)) ? Quorum.Named : null;
+        || (Quorum.Named.IsByDatacenter ? _ring.Capabilities.Datacenters : _ring.Capabilities.ChangesOfN)) ? Quorum.Named : null;
 
-    /// <summary>An earlier release would not notice that it must end a writer id after a crash.</summary>
-    internal bool MayOverlapSyncs => Targets.Count > 1 && _ring.Formats >= FormatLevel.OrderedWrites;
+    internal bool MayOverlapSyncs => Targets.Count > 1 && _ring.Capabilities.OverlappingSyncs;
 
     /// <summary>Nodes without disk space for the write. They are treated as unreachable.</summary>
     public IReadOnlySet<NodeId> Full { get; init; } = FrozenSet<NodeId>.Empty;

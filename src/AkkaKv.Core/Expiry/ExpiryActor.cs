@@ -80,9 +80,8 @@ public sealed class ExpiryActor(TimeSpan interval, GatewayOptions gateway) : Act
             return;
         }
 
-        // An earlier release would keep the value beside the others' markers, and the key would never be reaped. A request that began
-        // before the expiry may still prolong the value.
-        long passed = _ring.Formats >= FormatLevel.OrderedWrites ? context.Clock.PassedByMajority(context.WallNow, context.Now) : 0;
+        // A request that began before the expiry may still prolong the value.
+        long passed = _ring.Capabilities.ExpiryMarkers ? context.Clock.PassedByMajority(context.WallNow, context.Now) : 0;
         _passedMillis = Math.Max(0, passed - (long)gateway.Timeout.TotalMilliseconds);
         Presume(context);
         ulong first = Token.FirstOf(PartitionOf(context), _ring.Partitions).Value;

@@ -15,7 +15,7 @@ internal static class ClientWrites
         (put.Put.WrittenAt < now ? put.Put.WrittenAt.Value : now).ToUnixTimeMilliseconds(),
         put.Put.ExpiresAt?.ToUnixTimeMilliseconds() ?? 0)
     {
-        Yields = put.Options.Yields && ring?.Formats >= FormatLevel.OrderedWrites,
+        Yields = put.Options.Yields && ring is { HasPrimaries: true },
     };
 
     /// <summary>A client that sends back the content type of an item of memcached must not keep its version for a later cas.</summary>

@@ -33,9 +33,6 @@ internal sealed class ConfirmedRead(GatewayGetRequest get, RequestPlan plan, For
         SecondBarrier,
     }
 
-    // The barrier of an earlier release only proves that there is a majority.
-    private bool NamesBallots => formats >= FormatLevel.ParallelCommits;
-
     private int Majority => (plan.Quorum.N / 2) + 1;
 
     public override void Start(IActorContext context)
@@ -52,7 +49,7 @@ internal sealed class ConfirmedRead(GatewayGetRequest get, RequestPlan plan, For
             case GatewayOperationResponse { Result.Error.Code: KvErrorCode.NotEnoughReplicas }: Refuse(context); break;
             case GatewayOperationResponse { Result.Error: { } error }: End(context, new GetResponse(error)); break;
             case GatewayOperationResponse barrier: OnBarrier(context, barrier.Result.Value.Seen.CounterOf(OrderBallot.Writer)); break;
-            case GetResponse { Result.IsSuccess: true } read when NamesBallots: OnRead(context, read); break;
+            case GetResponse { Result.IsSuccess: true } read when formats.Capabilities().BarrierBallots: OnRead(context, read); break;
             case GetResponse read: End(context, read); break;
             default: break; // Reply to a different request; ignore.
         }

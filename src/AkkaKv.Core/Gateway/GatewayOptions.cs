@@ -18,7 +18,8 @@ public sealed record GatewayOptions
     public KvLimits Limits { get; init; } = new();
 
     /// <summary>The limits of a write. Members of an earlier release may have no room for a larger one.</summary>
-    public KvLimits LimitsAt(RingSnapshot? ring) => ring?.Formats < FormatLevel.ParallelCommits ? Limits.BeforeUpgrade ?? Limits : Limits;
+    public KvLimits LimitsAt(RingSnapshot? ring) =>
+        ring is { Capabilities.LargeValues: false } ? Limits.BeforeUpgrade ?? Limits : Limits;
 
     public QuorumDefaults Quorum { get; init; } = new();
 

@@ -31,12 +31,12 @@ public readonly record struct OrderPolicy(OrderNeed Writes, OrderNeed Reads)
     /// <summary>It depends on settings and on the ring, never on who is reachable.</summary>
     public static OrderPolicy Of(GatewayOptions settings, RingSnapshot ring, string bucket, Quorum quorum)
     {
-        if (ring.Formats >= FormatLevel.OrderedWrites)
-            return At(ring.Formats, settings, ring, bucket, quorum);
+        if (ring.HasPrimaries)
+            return At(ring.Capabilities, settings, ring, bucket, quorum);
 
         // A new cluster has no primaries until all founders have met. An explicit refusal holds until then too.
         return settings.ExpectsOrder && settings.WithoutMajorityOf(bucket) == WithoutMajority.Refuse && !StrongNames.IsStrong(bucket)
-            ? At(FormatLevels.Newest, settings, ring, bucket, quorum with { N = ring.ReplicaCount })
+            ? At(FormatLevels.Newest.Capabilities(), settings, ring, bucket, quorum with { N = ring.ReplicaCount })
             : Unordered;
     }
 
@@ -53,13 +53,13 @@ public readonly record struct OrderPolicy(OrderNeed Writes, OrderNeed Reads)
             ? chosen == WithoutMajority.Refuse
             : rule == MajorityRule.Default && settings.CommandsNeedMajority && !writesAlone;
 
-    private static OrderPolicy At(FormatLevel formats, GatewayOptions settings, RingSnapshot ring, string bucket, Quorum quorum)
+    private static OrderPolicy At(Capabilities capabilities, GatewayOptions settings, RingSnapshot ring, string bucket, Quorum quorum)
     {
         // A register orders its reads by itself.
         if (StrongNames.IsStrong(bucket))
             return new(OrderNeed.Required, OrderNeed.None);
         // Only the ring's owners vote. And a member of an earlier release would bypass the primary unless the quorums overlap.
-        if (quorum.N != ring.ReplicaCount || (!quorum.Overlapping && formats < FormatLevel.ParallelCommits))
+        if (quorum.N != ring.ReplicaCount || (!quorum.Overlapping && !capabilities.Turns))
             return Unordered;
 
         bool hasOthers = quorum.N > 1;
@@ -73,10 +73,10 @@ public readonly record struct OrderPolicy(OrderNeed Writes, OrderNeed Reads)
     }
 
     /// <summary>Without a primary any command runs, in a turn of its key.</summary>
-    internal static bool TakesTurns(OrderNeed need, FormatLevel formats) => need <= OrderNeed.Optional && !Relays(need, formats);
+    internal static bool TakesTurns(OrderNeed need, RingSnapshot ring) => need <= OrderNeed.Optional && ring.Capabilities.Turns;
 
     /// <summary>Without a primary the node of a slot runs the commands, because an earlier release sends its own there.</summary>
-    internal static bool Relays(OrderNeed need, FormatLevel formats) => need <= OrderNeed.Optional && formats < FormatLevel.ParallelCommits;
+    internal static bool Relays(OrderNeed need, FormatLevel formats) => need <= OrderNeed.Optional && !formats.Capabilities().Turns;
 
     public OrderNeed NeedOf(OrderedOperation operation) => operation switch
     {

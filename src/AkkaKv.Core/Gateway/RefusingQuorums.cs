@@ -49,7 +49,7 @@ internal static class RefusingQuorums
 
     // A member of an earlier release would take turns, and so bypass the primary.
     private static bool MayGiveWay(RingSnapshot ring, Quorum own, RequestOptions options) =>
-        ring.Formats >= FormatLevel.PromptReaping && options.N is null && !own.Named.IsByDatacenter;
+        ring.Capabilities.MajorityRule && options.N is null && !own.Named.IsByDatacenter;
 
     private static Quorum AmongVoters(GatewayOptions settings, RingSnapshot ring, Quorum own, int r, int w)
     {

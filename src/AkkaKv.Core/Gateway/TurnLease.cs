@@ -1,6 +1,5 @@
 using AkkaKv.Core.Coordination;
 using AkkaKv.Core.Kernel;
-using AkkaKv.Core.Ring;
 
 namespace AkkaKv.Core.Gateway;
 
@@ -48,8 +47,8 @@ internal sealed class TurnLease(RequestPlan plan, TurnVerb first)
 
     public void Release(IActorContext context) => Send(context, TurnVerb.Release);
 
-    // An earlier release knows no turns, so below level 3 only the commands of one node exclude each other.
-    private NodeId[] Candidates(IActorContext context) => plan.Ring.Formats >= FormatLevel.ParallelCommits
+    // Until all owners grant turns, only the commands of one node exclude each other.
+    private NodeId[] Candidates(IActorContext context) => plan.Ring.Capabilities.Turns
         ? [.. TurnOwners.Of(context).InOrder(plan).Except(_stopping)]
         : [context.Self.Node];
 

@@ -51,7 +51,7 @@ public sealed class UnorderedCoordinator(OrderedCall call, int valueBytesMax, Ti
 
     private bool ChangesKey => call.Operation is CommandOperation { IsRead: false } or UnorderedHold;
 
-    private bool RunsAnyCommand => ChangesKey && OrderPolicy.TakesTurns(call.Need, Plan.Ring.Formats);
+    private bool RunsAnyCommand => ChangesKey && OrderPolicy.TakesTurns(call.Need, Plan.Ring);
 
     /// <summary>The user has chosen that one node is enough.</summary>
     private bool MayBeAlone => ChangesKey && call is { Need: OrderNeed.Optional, Plan.Quorum.W: 1 };

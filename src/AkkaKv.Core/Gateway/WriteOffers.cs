@@ -16,7 +16,7 @@ internal sealed class WriteOffers
     {
         if (ring is null)
             return;
-        context.Send(offer.ReplyTo, new GatewayOfferResponse(offer.Ticket, ring.Formats > FormatLevel.Baseline ? context.Now : default));
+        context.Send(offer.ReplyTo, new GatewayOfferResponse(offer.Ticket, ring.Capabilities.OfferClocks ? context.Now : default));
     }
 
     /// <summary>A node that stops soon lets the other owners accept first. It may be the only one, so it still accepts.</summary>

@@ -25,9 +25,9 @@ public sealed record HintStoreRequest(NodeId Target, StoreKey Key, ReadOnlyMemor
     /// <summary>As <see cref="HintTarget.LargerN"/>.</summary>
     public int LargerN { get; init; }
 
-    /// <summary>This hint for one of the N owners of a write. Only from format level 4 on can a record mark a further owner.</summary>
+    /// <summary>This hint for one of the N owners of a write.</summary>
     internal HintStoreRequest Under(RingSnapshot ring, int n) =>
-        ring.Formats >= FormatLevel.PromptReaping && !ring.OwnsInEitherHalf(Target, ring.PartitionOf(Key))
+        ring.Capabilities.HintsOfLargerN && !ring.OwnsInEitherHalf(Target, ring.PartitionOf(Key))
             ? this with { LargerN = n }
             : this;
 }

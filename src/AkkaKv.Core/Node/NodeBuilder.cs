@@ -78,7 +78,7 @@ public sealed record NodeOptions(NodeId Self, RingTopology Topology, GatewayOpti
     public GatewayOptions CompleteGateway() => Gateway with
     {
         Votes = Votes,
-        ExpectsOrder = TopologyOptions.FormatsMax > FormatLevel.Baseline
+        ExpectsOrder = TopologyOptions.FormatsMax.Capabilities().Primaries
             && Configuration is not { ClusterId: not 0, Formats.Required: FormatLevel.Baseline },
     };
 }

@@ -26,7 +26,7 @@ public sealed class ReapActor(ReapOptions options, bool isSettled) : Actor
     private bool _isSweeping;
     private bool _isShortOfSpace;
 
-    private bool IsActive => _view.Ring?.Formats >= FormatLevel.PromptReaping;
+    private bool IsActive => _view.Ring is { Capabilities.PromptReaping: true };
 
     private TimeSpan Grace => _isShortOfSpace ? options.ShortGrace : options.Grace;
 

@@ -9,7 +9,7 @@ using AkkaKv.Core.Ring;
 namespace AkkaKv.Core.Registers;
 
 /// <summary>The proposals of one replica: one for each register that has requests.</summary>
-internal sealed class Proposer(int requestsMax, Func<FormatLevel, int> valueBytesMaxAt, int partitions)
+internal sealed class Proposer(int requestsMax, Func<Capabilities, int> valueBytesMaxAt, int partitions)
 {
     // The registers with locks that a node times; about 50 MB.
     private const int TimedRegistersMax = 131_072;
@@ -44,7 +44,7 @@ internal sealed class Proposer(int requestsMax, Func<FormatLevel, int> valueByte
     /// <summary>New with each process, ring, floor and lost record. The votes and rounds of an earlier one do not count.</summary>
     public ulong Incarnation { get; private set; }
 
-    private HoldTable Holds => field ??= new(requestsMax, valueBytesMaxAt(FormatLevels.Newest));
+    private HoldTable Holds => field ??= new(requestsMax, valueBytesMaxAt(FormatLevels.Newest.Capabilities()));
 
     private RequestBound Bound => field ??= new(requestsMax);
 
@@ -117,12 +117,16 @@ internal sealed class Proposer(int requestsMax, Func<FormatLevel, int> valueByte
             call = call with { NowMillis = now };
         if (Ring?.Buckets.DefaultExpiryOf(call.Key, call.NowMillis) is > 0 and long end)
             call = call with { DefaultExpiryMillis = end };
-        FormatLevel formats = Ring?.Formats ?? default;
-        call = formats < FormatLevel.ParallelCommits
-            ? call with { LongNameBytesMax = 0, AllowsUploads = false }
-            : call with { Work = Work, LongNameBytesMax = formats.LongNameBytesMax() };
+        Capabilities capabilities = Ring?.Capabilities ?? default;
+        call = capabilities.LargeValues
+            ? call with { Work = Work, LongNameBytesMax = capabilities.LongNameBytesMax }
+            : call with { LongNameBytesMax = 0, AllowsUploads = false };
         if (!_proposals.TryGetValue(call.Key, out Proposal? proposal))
-            _proposals.Add(call.Key, proposal = new(this, call.Key, new RequestBatch(this, call.Key, Bound, valueBytesMaxAt(formats))));
+        {
+            var batch = new RequestBatch(this, call.Key, Bound, valueBytesMaxAt(capabilities));
+            _proposals.Add(call.Key, proposal = new Proposal(this, call.Key, batch));
+        }
+
         proposal.Add(context, call);
     }
 

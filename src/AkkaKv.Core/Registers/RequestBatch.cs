@@ -3,7 +3,6 @@ using AkkaKv.Core.Holds;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Operations;
 using AkkaKv.Core.Pages;
-using AkkaKv.Core.Ring;
 
 namespace AkkaKv.Core.Registers;
 
@@ -33,8 +32,8 @@ internal sealed class RequestBatch(Proposer proposer, StoreKey key, RequestBound
 
     public bool YieldsWholly => _requests.TrueForAll(static pending => pending.Call.Yields);
 
-    /// <summary>A later step confirms what these requests read. An earlier release would pass on the errors of an old copy.</summary>
-    public bool NeedsOnlyOwnCopy => proposer.Ring!.Formats >= FormatLevel.ParallelCommits
+    /// <summary>A later step confirms what these requests read.</summary>
+    public bool NeedsOnlyOwnCopy => proposer.Ring!.Capabilities.OwnCopyReads
         && _requests.TrueForAll(static one => one.Call.Operation is ReadAccess { Mode: AccessMode.OwnCopy });
 
     /// <summary>The number of requests of the latest <see cref="Run"/>.</summary>
@@ -73,9 +72,9 @@ internal sealed class RequestBatch(Proposer proposer, StoreKey key, RequestBound
             {
                 // A batch of reads takes no ballots, and the next write must cover the dots of a draft that begins here.
                 long version = (long)ballot + 1 + (ReferenceEquals(content, start) ? 0 : Count);
-                RegisterRequest call = proposer.Ring!.Formats < FormatLevel.ParallelCommits
-                    ? pending.Call
-                    : pending.Call with { NeedsRound = !holdsRound || !ReferenceEquals(content, start) };
+                RegisterRequest call = proposer.Ring!.Capabilities.OwnCopyReads
+                    ? pending.Call with { NeedsRound = !holdsRound || !ReferenceEquals(content, start) }
+                    : pending.Call;
                 (pending.Result, content) = RegisterValue.Access(context, content, call, version, locks, valueBytesMax);
                 continue;
             }

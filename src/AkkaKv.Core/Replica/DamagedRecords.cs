@@ -140,7 +140,7 @@ internal sealed class DamagedRecords(ReplicaOptions options, DotAllocator dots)
         if (_ring is null)
             return [];
         (Address self, var owners) = (context.Self, JointOwners.Of(_ring, (int)context.Self.Number));
-        bool mayHaveVoted = key.IsStrong || _ring.Formats >= FormatLevel.OrderedWrites;
+        bool mayHaveVoted = key.IsStrong || _ring.HasPrimaries;
         return [.. owners.Except(self.Node).Where(node => mayHaveVoted || !owners.IsAdded(node)).Select(node => self with { Node = node })];
     }
 

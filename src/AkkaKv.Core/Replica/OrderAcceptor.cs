@@ -1,7 +1,6 @@
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Pages;
 using AkkaKv.Core.Registers;
-using AkkaKv.Core.Ring;
 using AkkaKv.Core.Trees;
 using AkkaKv.Core.Versions;
 
@@ -49,7 +48,7 @@ internal sealed class OrderAcceptor(
     public ulong Promised => _promised;
 
     /// <summary>All primaries understand a <see cref="BatchVote"/>.</summary>
-    public bool VotesOnBatches => fence.Formats >= FormatLevel.PromptReaping;
+    public bool VotesOnBatches => fence.Capabilities.BatchVotes;
 
     public void Start(IActorContext context) =>
         (_staged, _pageStore, _self) = (records.Accepts = StagedAccepts.Of(context), PageStore.Of(context), context.Self);
@@ -214,9 +213,8 @@ internal sealed class OrderAcceptor(
     private ulong IntentFilterOf(IActorContext context, StoreKey promise) =>
         _hasOrderedKeys && Completeness != Completeness.Refilling ? IntentFilter.Of(context.Store, promise.Hash) : 0;
 
-    // An earlier release cannot read it.
     private ulong KeyDigestOf(IActorContext context, StoreKey promise) =>
-        _hasOrderedKeys && Completeness == Completeness.Complete && fence.Formats >= FormatLevel.PromptReaping
+        _hasOrderedKeys && Completeness == Completeness.Complete && fence.Capabilities.KeyDigests
             ? KeyDigest.Of(context.Store, promise.Hash)
             : KeyDigest.Unknown;
 

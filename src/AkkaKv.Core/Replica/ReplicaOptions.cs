@@ -1,3 +1,4 @@
+using AkkaKv.Api;
 using AkkaKv.Commands.Values;
 using AkkaKv.Core.Pages;
 using AkkaKv.Core.Ring;
@@ -63,14 +64,14 @@ public sealed record ReplicaOptions(int SiblingsMax = 100, int UnderWayMax = 16_
     internal WorkLimits Work { get => IsReplay ? WorkLimits.OfReplay : field; private init; } = WorkLimits.OfValues;
 
     /// <summary>The bounds once the cluster has reached a format level.</summary>
-    internal ReplicaOptions At(FormatLevel level) => level.LongNameBytesMax() <= LongNameBytesMax ? this : this with
+    internal ReplicaOptions At(FormatLevel level) => level.Capabilities().LongNameBytesMax <= LongNameBytesMax ? this : this with
     {
-        LongNameBytesMax = level.LongNameBytesMax(),
-        MarksRenewals = level >= FormatLevel.PromptReaping,
+        LongNameBytesMax = level.Capabilities().LongNameBytesMax,
+        MarksRenewals = level.Capabilities().RenewalMarks,
         Work = WorkLimits.OfPrimary(ObjectBounds.ShareOf(StructureBytesMax)),
         ShareBytesMax = RaisedValueBytesMax is { } raised ? ObjectBounds.ShareOf(raised) : ShareBytesMax,
     };
 
-    internal int ValueBytesMaxAt(FormatLevel level) =>
-        level >= FormatLevel.ParallelCommits && RaisedValueBytesMax is { } raised ? raised : StructureBytesMax;
+    internal int ValueBytesMaxAt(Capabilities capabilities) =>
+        capabilities.LargeValues && RaisedValueBytesMax is { } raised ? raised : StructureBytesMax;
 }

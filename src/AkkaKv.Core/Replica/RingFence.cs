@@ -1,3 +1,4 @@
+using AkkaKv.Api;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Ring;
 
@@ -15,13 +16,13 @@ internal sealed class RingFence
     /// <summary>A request for a retired key was planned by an older ring too, whatever its epoch is.</summary>
     public BucketCatalog Buckets { get; private set; } = BucketCatalog.Empty;
 
-    public FormatLevel Formats { get; private set; }
+    public Capabilities Capabilities { get; private set; }
 
     public void Adopt(IActorContext context, RingSnapshot ring)
     {
         _hasRing = true;
         _epoch = Math.Max(_epoch, ring.Epoch);
-        (Buckets, Formats) = (ring.Buckets, ring.Formats);
+        (Buckets, Capabilities) = (ring.Buckets, ring.Capabilities);
         var confirmed = new RingConfirmed(Math.Max(_epoch, Buckets.Epoch), context.Self);
         context.Send(new Address(context.Self.Node, ActorRole.RingManager, 0), confirmed);
     }

@@ -1,4 +1,4 @@
-using AkkaKv.Api.Structures;
+using AkkaKv.Api;
 
 namespace AkkaKv.Core.Ring;
 
@@ -30,11 +30,5 @@ public static class FormatLevels
     /// <summary>The highest level that the previous release reads.</summary>
     public const FormatLevel Previous = FormatLevel.ParallelCommits;
 
-    /// <summary>The longest member or name of a field that a level stores; 0 where a whole path must be short.</summary>
-    internal static int LongNameBytesMax(this FormatLevel level) => level switch
-    {
-        < FormatLevel.ParallelCommits => 0,
-        FormatLevel.ParallelCommits => StructureLimits.EarlierNameBytesMax,
-        _ => StructureLimits.NameBytesMax,
-    };
+    internal static Capabilities Capabilities(this FormatLevel level) => new((int)level);
 }

@@ -1,3 +1,4 @@
+using AkkaKv.Api;
 using AkkaKv.Api.Reasons;
 using AkkaKv.Core.Kernel;
 
@@ -76,7 +77,9 @@ public sealed class RingSnapshot
     /// </summary>
     public FormatLevel Formats => Topology.Formats;
 
-    internal bool HasPrimaries => Formats >= FormatLevel.OrderedWrites;
+    internal Capabilities Capabilities => Formats.Capabilities();
+
+    internal bool HasPrimaries => Capabilities.Primaries;
 
     /// <summary>Q.</summary>
     public int Partitions => Topology.Partitions;

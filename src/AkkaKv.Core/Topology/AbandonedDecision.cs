@@ -1,6 +1,5 @@
 using AkkaKv.Core.Agreement;
 using AkkaKv.Core.Kernel;
-using AkkaKv.Core.Ring;
 
 namespace AkkaKv.Core.Topology;
 
@@ -23,7 +22,7 @@ internal sealed class AbandonedDecision(TimeSpan patience)
     /// <summary>Reads this node's vote on the next epoch.</summary>
     public static void Look(IActorContext context, ClusterConfiguration current)
     {
-        if (current.Formats.Active < FormatLevel.OrderedWrites)
+        if (!current.Formats.Capabilities.ClosedDecisions)
             return;
         string vote = AcceptorActor.FactOf(ConfigurationDecisions.NameOf(current.Epoch + 1));
         context.Send(new Address(context.Self.Node, ActorRole.Store, 0), new FactReadRequest(vote, (ulong)current.Epoch, context.Self));

@@ -28,10 +28,7 @@ internal static class BucketRules
     /// <summary>Possible in any phase. As with a lease, the ring keeps its epoch and the nodes' work continues.</summary>
     public static ConfigurationStep Change(ClusterConfiguration before, BucketEdit edit, ulong changeId, long enteredByAll)
     {
-        if (before.Formats.Active < FormatLevel.OrderedWrites)
-            return ConfigurationStep.Refused(FloorReasons.OlderFormats());
-
-        if (edit.MajorityRule is not null && before.Formats.Active < FormatLevel.PromptReaping)
+        if (!(edit.MajorityRule is null ? before.Formats.Capabilities.ManagedBuckets : before.Formats.Capabilities.MajorityRule))
             return ConfigurationStep.Refused(FloorReasons.OlderFormats());
         var entries = new SortedDictionary<string, BucketEntry>(StringComparer.Ordinal);
         foreach (BucketEntry entry in before.Buckets.Entries)
@@ -70,13 +67,13 @@ internal static class BucketRules
     public static Reason? ProblemOf(ClusterConfiguration configuration)
     {
         BucketCatalog catalog = configuration.Buckets;
-        if (catalog.MajorityRule > (configuration.Formats.Required < FormatLevel.PromptReaping ? MajorityRule.None : MajorityRule.Accept))
+        if (catalog.MajorityRule > (configuration.Formats.Required.Capabilities().MajorityRule ? MajorityRule.Accept : MajorityRule.None))
             return BucketReasons.Malformed();
         if (catalog.Equals(BucketCatalog.Empty) || catalog.Equals(BucketCatalog.OfNewCluster))
             return null;
-        if (configuration.Formats.Active < FormatLevel.OrderedWrites)
+        if (!configuration.Formats.Capabilities.ManagedBuckets)
             return FloorReasons.OlderFormats();
-        if (configuration.Formats.Active < FormatLevel.ParallelCommits
+        if (!configuration.Formats.Capabilities.Datacenters
             && catalog.Entries.Any(static entry => Quorums.IsByDatacenter(entry.Settings?.R) || Quorums.IsByDatacenter(entry.Settings?.W)))
             return DatacenterReasons.OldFormats();
         if (catalog.Entries.Count(static entry => entry.Generation > 0) > BucketsMax)

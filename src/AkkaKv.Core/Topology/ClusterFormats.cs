@@ -1,3 +1,4 @@
+using AkkaKv.Api;
 using AkkaKv.Core.Ring;
 
 namespace AkkaKv.Core.Topology;
@@ -13,4 +14,6 @@ public sealed record ClusterFormats(FormatLevel Required, FormatLevel Active, lo
     public static ClusterFormats Baseline { get; } = new(FormatLevel.Baseline, FormatLevel.Baseline, 0, 0);
 
     public bool IsRising => Active < Required;
+
+    internal Capabilities Capabilities => Active.Capabilities();
 }

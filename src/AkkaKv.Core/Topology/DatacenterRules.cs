@@ -26,7 +26,7 @@ internal static class DatacenterRules
         (DatacenterLayout? present, DatacenterLayout? wanted) = (configuration.Datacenters, WantedIn(configuration));
 
         // Only this release can be a founder of a cluster with datacenters, so such a cluster needs no level.
-        if (present is null && configuration.Formats.Active < FormatLevel.ParallelCommits)
+        if (present is null && !configuration.Formats.Capabilities.Datacenters)
             return DatacenterReasons.OldFormats();
         if (present is not null && present.N != configuration.ReplicaCount)
             return ReplicaCountReasons.Malformed();
@@ -35,7 +35,7 @@ internal static class DatacenterRules
         if (wanted is null)
             return null;
         return wanted == present ? DatacenterReasons.Same($"{wanted}")
-            : configuration.Formats.Active < FormatLevel.ParallelCommits ? DatacenterReasons.OldFormats()
+            : !configuration.Formats.Capabilities.Datacenters ? DatacenterReasons.OldFormats()
             : null;
     }
 
@@ -67,7 +67,7 @@ internal static class DatacenterRules
     /// <summary>The change that removes the datacenters without a survivor, so that the default quorums can be reached again.</summary>
     public static StagedChange[] AfterLoss(RingTopology ring, IReadOnlyList<RingMember> survivors) =>
         ring.Datacenters?.Where(name => survivors.Any(one => one.Datacenter == name)) is { } rest
-        && rest != ring.Datacenters && rest.N <= survivors.Count && ring.Formats >= FormatLevel.ParallelCommits
+        && rest != ring.Datacenters && rest.N <= survivors.Count && ring.Formats.Capabilities().Datacenters
             ? [StagedChange.OfDatacenters(rest)]
             : [];
 }

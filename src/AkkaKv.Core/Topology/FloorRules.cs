@@ -1,6 +1,5 @@
 using AkkaKv.Api.Reasons;
 using AkkaKv.Core.Kernel;
-using AkkaKv.Core.Ring;
 
 namespace AkkaKv.Core.Topology;
 
@@ -15,7 +14,7 @@ internal static class FloorRules
     {
         if (!FormatRules.IsQuiet(before))
             return ConfigurationStep.Refused(FormatReasons.MembersChange());
-        return before.Formats is { Active: >= FormatLevel.OrderedWrites, IsRising: false }
+        return before.Formats is { Capabilities.RestoredState: true, IsRising: false }
             ? ConfigurationStep.To(FormatRules.Activate(before) with { Floors = before.Floors.Merge(floors) })
             : ConfigurationStep.Refused(FloorReasons.OlderFormats());
     }

@@ -37,7 +37,7 @@ internal static class FormatRules
 
     /// <summary>The founding decision for founders that all allow this level, with the defaults that they all know.</summary>
     public static ClusterConfiguration FoundedAt(ClusterConfiguration founded, FormatLevel level) =>
-        Requiring(level >= FormatLevel.PromptReaping ? founded with { Buckets = BucketCatalog.OfNewCluster } : founded, level);
+        Requiring(level.Capabilities().MajorityRule ? founded with { Buckets = BucketCatalog.OfNewCluster } : founded, level);
 
     /// <summary>Activates the required level with a new ring, so that replicas refuse requests planned at the lower level.</summary>
     public static ClusterConfiguration Activate(ClusterConfiguration before) => before.Following() with

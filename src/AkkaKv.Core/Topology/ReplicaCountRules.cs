@@ -27,7 +27,7 @@ internal static class ReplicaCountRules
             null => null,
             int n and (< 1 or > RingTopology.ReplicaCountMax) => RingReasons.ReplicaCount(RingTopology.ReplicaCountMax, n),
             int n when n == configuration.ReplicaCount => ReplicaCountReasons.Same(n),
-            _ => configuration.Formats.Active < FormatLevel.OrderedWrites ? ReplicaCountReasons.OldFormats() : null,
+            _ => configuration.Formats.Capabilities.ChangesOfN ? null : ReplicaCountReasons.OldFormats(),
         };
     }
 

@@ -2,7 +2,6 @@ using AkkaKv.Api;
 using AkkaKv.Api.Backups;
 using AkkaKv.Api.Security;
 using AkkaKv.Backup.Clusters;
-using AkkaKv.Core.Ring;
 using AkkaKv.Security.Access;
 
 namespace AkkaKv.Node.Backups;
@@ -36,7 +35,7 @@ internal sealed class EmbeddedCluster(IAkkaKvNode node, IBackupRelay relay, IFlo
 
     public async Task<KvResult<AccessRestored>> RestoreUsersAsync(byte[] document, CancellationToken cancellation)
     {
-        bool mayRollBack = (await node.StatusAsync(cancellation)).Value.Formats is not { Level: >= (int)FormatLevel.OrderedWrites };
+        bool mayRollBack = (await node.StatusAsync(cancellation)).Value.Formats is not { Capabilities.RestoredState: true };
         return await ((AccessControl)node.Access!).Admin.RestoreAsync(caller: null, document, mayRollBack, new("node", null));
     }
 

@@ -26,8 +26,9 @@ internal sealed class MemberCalls(NodePeers peers, NodeRelay relay, MemberServic
         if (member == peers.Self)
             return await local.ServeAsync(request);
         byte[] call = JsonSerializer.SerializeToUtf8Bytes(request, MemberJson.Default.MemberRequest);
-        ReadOnlyMemory<byte>? response =
-            await (peers.IsUpgraded ? peers.OverviewOfAsync(member, call, timeout) : relay.OverviewOfAsync(member, call, timeout));
+        ReadOnlyMemory<byte>? response = peers.Capabilities.PeerCalls
+            ? await peers.OverviewOfAsync(member, call, timeout)
+            : await relay.OverviewOfAsync(member, call, timeout);
 
         // The response arrives on an event loop.
         await Task.Yield();

@@ -1,4 +1,5 @@
 using System.Net;
+using AkkaKv.Api;
 using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Membership;
@@ -29,13 +30,9 @@ internal sealed class NodePeers(
     public IReadOnlyList<string> ReachablePeers =>
         [.. _reachability?.Reachable.Where(node => node != options.Self && IsAvailable(node)).Select(static node => node.Name) ?? []];
 
-    public bool IsUpgraded => newestRing()?.Formats >= FormatLevel.OrderedWrites;
+    public Capabilities Capabilities => newestRing()?.Capabilities ?? default;
 
-    public bool HasLevel3 => newestRing()?.Formats >= FormatLevel.ParallelCommits;
-
-    public bool HasLevel4 => newestRing()?.Formats >= FormatLevel.PromptReaping;
-
-    public bool MayUpgradeSoon => !IsUpgraded && options.TopologyOptions.FormatsMax >= FormatLevel.OrderedWrites && !HasOlderPeer();
+    public bool MayUpgradeSoon => !Capabilities.Primaries && options.TopologyOptions.FormatsMax.Capabilities().Primaries && !HasOlderPeer();
 
     public Func<bool> HasOlderPeer { get; init; } = static () => false;
 

@@ -151,7 +151,7 @@ internal sealed class CommandService(
     public IBlockedTransaction BeginOrdered(AttemptOptions attempt) => new NodeTransaction(
         runtime, gateways, attempt with { Options = ForEvents(attempt.Options) }, ObserverOf(attempt))
     {
-        HasPieces = ring()?.Formats >= FormatLevel.ParallelCommits,
+        HasPieces = ring() is { Capabilities.Pieces: true },
     };
 
     public void Serve(ProgramRunner run) => Programs.RunOfFacade = run;

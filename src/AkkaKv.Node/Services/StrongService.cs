@@ -116,7 +116,7 @@ internal sealed class StrongService(INodeRuntime runtime, GatewayCalls gateways,
     {
         var key = new EntryKey(request.Bucket, request.Steps[0].Key);
         using RequestSpan? span = RequestSpan.IsWanted && !IsReserved(key) ? RequestSpan.Start("execute", key) : null;
-        KvResult<StrongResult> result = RegisterParts.AreSeveral(request) && Ring() is { Formats: >= FormatLevel.OrderedWrites } ring
+        KvResult<StrongResult> result = RegisterParts.AreSeveral(request) && Ring() is { HasPrimaries: true } ring
             ? StrongChecks.Check(request, Limits, spansTags: true) ?? await TransactAsync(request, ring)
             : await new RegisterCalls(runtime, gateways).AskAsync(request, operation: null);
         if (events.IsActive && !IsReserved(key) && result.ValueOrDefault is not { Succeeded: false })
@@ -129,7 +129,7 @@ internal sealed class StrongService(INodeRuntime runtime, GatewayCalls gateways,
 
     // An earlier release adds no default lifetime, and would take a repetition of the request for another one with the same id.
     private Task<KvResult<StrongResult>> TransactAsync(StrongRequest request, RingSnapshot ring) =>
-        TransactionOf(ring.Formats < FormatLevel.ParallelCommits ? request : DefaultExpiry.AddTo(request, ring.Buckets, ClusterNow()))
+        TransactionOf(ring.Capabilities.DefaultExpiryOfRegisters ? DefaultExpiry.AddTo(request, ring.Buckets, ClusterNow()) : request)
             .RunAsync(Limits, ring.Formats, clock);
 
     private StrongTransaction TransactionOf(StrongRequest request) => new(runtime, gateways, new RegisterParts(request));

@@ -1,5 +1,4 @@
 using AkkaKv.Api;
-using AkkaKv.Core.Ring;
 
 namespace AkkaKv.Node.Settings;
 
@@ -46,7 +45,7 @@ internal static class DatacenterSettings
         (ClusterOptions cluster, DatacenterLayout? layout) = (settings.Cluster, settings.Cluster.Datacenters);
         if (layout is not null && layout.N != cluster.N)
             yield return $"Cluster:N must be the sum of {LayoutName}, {layout.N}; found {cluster.N}. Remove Cluster:N.";
-        if (layout is not null && cluster.FormatLevelMax < (int)FormatLevel.ParallelCommits)
+        if (layout is not null && !cluster.CapabilitiesMax.Datacenters)
             yield return $"{LayoutName} needs format level 3; found Cluster:FormatLevelMax {cluster.FormatLevelMax}. Remove one of them.";
         foreach ((string name, BucketOptions bucket) in settings.Buckets)
         {

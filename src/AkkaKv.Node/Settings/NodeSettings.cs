@@ -76,6 +76,8 @@ public sealed record ClusterOptions
     /// <summary>The highest format level to which this node lets the cluster rise; null for the newest.</summary>
     public int? FormatLevelMax { get; init; }
 
+    internal Capabilities CapabilitiesMax => new(FormatLevelMax ?? int.MaxValue);
+
     /// <summary>Divides N among the datacenters of a new cluster; null for none.</summary>
     public DatacenterLayout? Datacenters { get; init; }
 }

@@ -1,5 +1,4 @@
 using AkkaKv.Core.Coordination;
-using AkkaKv.Core.Ring;
 
 namespace AkkaKv.Node.Settings;
 
@@ -22,7 +21,7 @@ internal static class OrderWarnings
     public static IEnumerable<string> Of(NodeSettings settings)
     {
         ClusterOptions cluster = settings.Cluster;
-        if (cluster.FormatLevelMax < (int)FormatLevel.OrderedWrites)
+        if (!cluster.CapabilitiesMax.Primaries)
             yield return $"No write is ordered while Cluster:FormatLevelMax keeps the cluster at level 1. {Consequence}";
         if (OfQuorums(cluster, new BucketOptions(), "The cluster") is { } general)
             yield return general;
@@ -38,7 +37,7 @@ internal static class OrderWarnings
     private static string? OfQuorums(ClusterOptions cluster, BucketOptions bucket, string subject)
     {
         (int r, int w) = (Quorum.CountOf(bucket.R ?? cluster.R, cluster.N), Quorum.CountOf(bucket.W ?? cluster.W, cluster.N));
-        return cluster.FormatLevelMax == (int)FormatLevel.OrderedWrites && r + w <= cluster.N
+        return cluster.CapabilitiesMax is { Primaries: true, Turns: false } && r + w <= cluster.N
             ? $"{subject} has R + W <= N, so its writes are not ordered while Cluster:FormatLevelMax keeps level 2. {Consequence}"
             : null;
     }

@@ -29,7 +29,7 @@ internal sealed class PeerNodes(
     public ReportedKeys Unwatched { get; } = new(() => (peers as IFacadeHost)?.WantUnwatchedChanges(), clock) { BeginsWithGap = true };
 
     private IFacadeCalls Calls =>
-        peers is IFacadeHost { IsUpgraded: true } host ? host : new RelayedFacadeCalls(peers.Relay, gate.Limits.RequestTimeout);
+        peers is IFacadeHost { Capabilities.PeerCalls: true } host ? host : new RelayedFacadeCalls(peers.Relay, gate.Limits.RequestTimeout);
 
     /// <returns>The number of receivers on each reachable node.</returns>
     public Task<long[]> PublishAsync(byte[] channel, byte[] message) =>

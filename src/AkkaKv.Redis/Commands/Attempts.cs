@@ -165,7 +165,7 @@ internal sealed class Attempts(RedisClient client, IEnumerable<EntryKey> keys)
         {
             Now = Node.Store.Now,
             Used = _used,
-            Messages = options.Origin is not null && Node.Store.Host is { HasLevel4: true } ? [] : null,
+            Messages = options.Origin is not null && Node.Store.Host is { Capabilities.BatchedMessages: true } ? [] : null,
             IsRepeated = options.IsRepeated,
             UsesPieces = _plan.UsesPieces,
             ReplyBytesMax = options.ReplyBytesMax,

@@ -40,7 +40,8 @@ internal static class CommandTable
     /// <exception cref="RedisException">A member may run a release without the command.</exception>
     public static void RequireKnownToAll(RedisNode node, Command command)
     {
-        if (command is { Writes: true, Name: ['g', 'e', 'o', ..] or "restore" or "restore-asking" } && node.Store.Host?.HasLevel3 is false)
+        if (command is { Writes: true, Name: ['g', 'e', 'o', ..] or "restore" or "restore-asking" }
+            && node.Store.Host is { Capabilities.GeoAndRestoreInTransactions: false })
             throw RedisException.Refused($"'{command.Name}' needs format level 3 in a transaction or a script. Finish the upgrade.");
     }
 

@@ -20,7 +20,8 @@ internal static class KeyScriptSender
     /// <summary>False for a call that is known to need a transaction.</summary>
     /// <remarks>Only a transaction tells a watcher whether the script has set an expiry.</remarks>
     public static bool MayTry(RedisClient client, Script script, byte[][] keys) =>
-        client is { Running: null, Forwarded: null, Node: { Commands: { IsWatched: false } commands, Store.Host.HasLevel4: true } }
+        client is { Running: null, Forwarded: null, Node.Commands: { IsWatched: false } commands }
+        && client.Node.Store.Host is { Capabilities.KeyScripts: true }
         && keys is [var key] && key.Length <= client.Node.Gate.Limits.KeyBytesMax && ScriptCommands.MayHold(client, key)
         && !StrongNames.IsStrong(client.Bucket) && commands.Orders(client.Bucket, client.Options)
         && !script.Forecast.ExpectsDerivedKeys && script.Declines.MayTry();

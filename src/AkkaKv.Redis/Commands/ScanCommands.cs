@@ -167,7 +167,7 @@ internal static class ScanCommands
     {
         if (type is null)
             return names;
-        if (client.Running is not null && !StrongNames.IsStrong(client.Bucket) && client.Node.Store.Host is { IsUpgraded: true })
+        if (client is { Running: not null, Node.Store.Host.Capabilities.Primaries: true } && !StrongNames.IsStrong(client.Bucket))
             return [.. names.Zip(await CommittedTypesAsync(client, names)).Where(one => one.Second == type).Select(one => one.First)];
         RequestOptions options = client.Options with { WithoutValues = true };
         IReadOnlyList<Reply> types = await client.Node.Router.CollectAsync(

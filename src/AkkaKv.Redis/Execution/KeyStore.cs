@@ -90,7 +90,7 @@ internal sealed class KeyStore(IKeyValueStore store, IStrongStore strong, ILegac
     public async ValueTask<Reply> TryRunAtOwnerAsync(KeyOperation read, ResponseLease lease)
     {
         Request request = read.Requests[0];
-        if (!read.RunsWhole && WalkSteps.IsSearch(request) && Host is { HasLevel3: true })
+        if (!read.RunsWhole && WalkSteps.IsSearch(request) && Host is { Capabilities.Pieces: true })
             request = WalkSteps.ShortRequest(read.Key.Name, request);
         var command = new CommandQuery(request.Parts, read.Resp.IsThree, store.Limits.ValueBytesMax, (ulong)Random.Shared.Next());
         RequestOptions options = read.Options with
@@ -191,7 +191,7 @@ internal sealed class KeyStore(IKeyValueStore store, IStrongStore strong, ILegac
     {
         HasRemains = hasRemains,
         HasOlderPeer = relay.HasPeerWithoutStructures,
-        RefusesStreams = Host is { IsUpgraded: false },
+        RefusesStreams = Host is { Capabilities.Primaries: false },
         Draw = static bound => Random.Shared.Next(bound),
     };
 

@@ -10,8 +10,6 @@ namespace AkkaKv.Server.Launch;
 /// <param name="startJoiners">Starts the processes of the new nodes, which stage their own joins.</param>
 internal sealed class ClusterGrowth(HttpClient http, IReadOnlyList<PlannedNode> plan, int replicas, Action startJoiners)
 {
-    private const int FormatLevelMin = 2;
-
     private readonly Uri _member = plan.First(static node => !node.Joins).Url;
     private readonly string[] _joiners = [.. plan.Where(static node => node.Joins).Select(static node => node.Name)];
     private bool _hasStarted;
@@ -27,8 +25,8 @@ internal sealed class ClusterGrowth(HttpClient http, IReadOnlyList<PlannedNode> 
             return $"{_member} has not reported its members. With logins, nodes need --certs to join.";
 
         // The format level does not rise while a join is staged.
-        if (status.N < replicas && status is { Next: null, Formats.Level: < FormatLevelMin })
-            return $"N can change once the cluster has format level {FormatLevelMin}. {status.Formats.Waiting}";
+        if (status.N < replicas && status is { Next: null, Formats.Capabilities.ChangesOfN: false })
+            return $"N can change once the cluster has format level 2. {status.Formats.Waiting}";
         if (!_hasStarted)
             startJoiners();
         (_hasStarted, IsMoving) = (true, status.Next is not null);

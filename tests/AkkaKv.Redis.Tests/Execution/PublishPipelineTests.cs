@@ -1,4 +1,5 @@
 using System.Net;
+using AkkaKv.Api;
 using AkkaKv.Redis.Tests.Security;
 using AkkaKv.Serving;
 using AkkaKv.Serving.Legacy;
@@ -80,11 +81,9 @@ public sealed class PublishPipelineTests
 
         public ILegacyRelay Relay { get; } = new Relay("self", () => throw new NotSupportedException());
 
-        public bool IsUpgraded => true;
+        public Capabilities Capabilities => new(HasLevel4 ? 4 : 3);
 
         public bool MayUpgradeSoon => false;
-
-        public bool HasLevel3 => true;
 
         public bool HasLevel4 { get; set; } = true;
 

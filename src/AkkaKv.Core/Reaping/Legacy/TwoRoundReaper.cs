@@ -68,7 +68,7 @@ internal sealed class TwoRoundReaper(ReapOptions options, bool isSettled)
 
     private static Address StoreOf(IActorContext context) => new(context.Self.Node, ActorRole.Store, 0);
 
-    private bool IsSettled => _isAllowed && _ring is { Second: null, Formats: < FormatLevel.PromptReaping };
+    private bool IsSettled => _isAllowed && _ring is { Second: null, Capabilities.PromptReaping: false };
 
     private TimeSpan SweepInterval => options.IntervalOf(_isShortOfSpace);
 
@@ -126,7 +126,7 @@ internal sealed class TwoRoundReaper(ReapOptions options, bool isSettled)
         ulong last = Token.LastOf(partition, _ring.Partitions).Value;
 
         // Frequent sweeps must not read every record. At a lower level expired keys have no markers, so the store takes them for live.
-        bool onlyDead = _sweep!.ShortGrace is not null && _ring.Formats >= FormatLevel.OrderedWrites;
+        bool onlyDead = _sweep!.ShortGrace is not null && _ring.Capabilities.ExpiryMarkers;
         context.Send(StoreOf(context), new StoreScanRequest(first, last, cursor, 0, context.Self) { OnlyDead = onlyDead });
     }
 
