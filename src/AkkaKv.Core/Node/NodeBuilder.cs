@@ -12,6 +12,7 @@ using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Membership;
 using AkkaKv.Core.Ordering;
 using AkkaKv.Core.Reaping;
+using AkkaKv.Core.Reaping.Legacy;
 using AkkaKv.Core.Recovery;
 using AkkaKv.Core.Replica;
 using AkkaKv.Core.Ring;
@@ -128,7 +129,7 @@ public static class NodeBuilder
         for (int partition = 0; partition < options.Topology.Partitions; partition++)
             plans.Add(HintsOf(options, partition));
         for (int partition = 0; partition < options.Topology.Partitions; partition++)
-            plans.Add(new ActorPlan(ActorRole.Reaper, (ulong)partition, () => new ReapActor(options.Reaping, isSettled)));
+            plans.Add(new ActorPlan(ActorRole.Reaper, (ulong)partition, () => TwoRoundReaper.WithSuccessor(options.Reaping, isSettled)));
         for (int partition = 0; partition < options.Topology.Partitions; partition++)
             plans.Add(new ActorPlan(
                 ActorRole.TransferSource, (ulong)partition, () => new TransferSourceActor(options.Transfer, options.Topology.Partitions)));

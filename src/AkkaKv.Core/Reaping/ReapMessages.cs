@@ -3,7 +3,7 @@ using AkkaKv.Core.Kernel;
 namespace AkkaKv.Core.Reaping;
 
 /// <summary>A key that is dead on this node: all its values are deleted or expired.</summary>
-/// <param name="Version">Its <see cref="IndexState.Version"/>; below format level 4, the hash of the encoded object.</param>
+/// <param name="Version">Its <see cref="IndexState.Version"/>.</param>
 public readonly record struct DeadKey(StoreKey Key, ulong Version);
 
 /// <summary>A member's answer about a dead key.</summary>
@@ -12,7 +12,7 @@ public enum ReapVerdict : byte
     /// <summary>It holds the same object, or none.</summary>
     Agreed = 0,
 
-    /// <summary>It holds another object. Below format level 4, an owner without the key says so too.</summary>
+    /// <summary>It holds another object.</summary>
     Differs = 1,
 
     /// <summary>It holds a hint of the key.</summary>
@@ -25,39 +25,22 @@ public enum ReapVerdict : byte
     Unsure = 4,
 }
 
-/// <summary>
-/// Asks a member whether it has held nothing but these versions for a grace. Answered by a <see cref="ReapCheckResponse"/> without a view.
-/// </summary>
+/// <summary>Asks a member whether it has held only these versions for a grace. Answered by a <see cref="ReapCheckResponse"/>.</summary>
 /// <param name="Keys">Of one partition; at most 1,024.</param>
 /// <param name="Floor">The highest round of the registers among them; 0 for none.</param>
 /// <param name="Epoch">Of the ring whose members are asked.</param>
 public sealed record DeadKeysRequest(ulong Round, IReadOnlyList<DeadKey> Keys, TimeSpan Grace, ulong Floor, long Epoch, Address ReplyTo)
-    : Message;
-
-/// <summary>All members have agreed to remove these versions. A member that misses it asks about them in a sweep of its own.</summary>
-public sealed record DeadKeysAgreed(IReadOnlyList<DeadKey> Keys) : Message;
-
-/// <summary>
-/// Below format level 4: asks a member whether some keys are dead there too. Answered by <see cref="ReapCheckResponse"/>.
-/// </summary>
-/// <param name="Keys">At most 1,024.</param>
-public sealed record ReapCheckRequest(ulong Round, IReadOnlyList<DeadKey> Keys, Address ReplyTo) : Message
+    : Message
 {
     public const int KeysMax = 1024;
 }
 
-/// <param name="Verdicts">One for each key of the request, in its order.</param>
-/// <param name="View">
-/// Changes whenever the member restarts, adopts another ring, or changes its opinion of which members are reachable. Equal
-/// views mean that it considered all members reachable in between.
-/// </param>
-public sealed record ReapCheckResponse(ulong Round, NodeId Member, ulong View, IReadOnlyList<ReapVerdict> Verdicts) : Message;
+/// <summary>All members have agreed to remove these versions. A member that misses it asks about them in a sweep of its own.</summary>
+public sealed record DeadKeysAgreed(IReadOnlyList<DeadKey> Keys) : Message;
 
-/// <summary>
-/// Tells a member to remove a key if it still holds that version. Not answered: a member that misses it keeps the
-/// tombstone.
-/// </summary>
-public sealed record ReapForget(DeadKey Key) : Message;
+/// <param name="Verdicts">One for each key of the request, in its order.</param>
+/// <param name="View">0, except in the response to a <see cref="Legacy.ReapCheckRequest"/>.</param>
+public sealed record ReapCheckResponse(ulong Round, NodeId Member, ulong View, IReadOnlyList<ReapVerdict> Verdicts) : Message;
 
 /// <summary>Whether the node's store needs the space of its dead keys, so that <see cref="ReapOptions.ShortGrace"/> applies.</summary>
 public sealed record SpaceChanged(bool IsShort) : Message;

@@ -93,7 +93,7 @@ internal sealed class ReapSweepCoordinator(ReapSweepPlan plan, ReapOptions optio
             return;
         }
 
-        (_stage, _reads) = (Stage.Reading, Math.Min(_listed.Count, ReapCheckRequest.KeysMax));
+        (_stage, _reads) = (Stage.Reading, Math.Min(_listed.Count, DeadKeysRequest.KeysMax));
         var store = new Address(context.Self.Node, ActorRole.Store, 0);
         for (int at = 0; at < _reads; at++)
             context.Send(store, new StoreReadRequest(_listed[at].Key, (ulong)at, context.Self));
@@ -159,7 +159,7 @@ internal sealed class ReapSweepCoordinator(ReapSweepPlan plan, ReapOptions optio
     {
         TimeSpan spent = context.Now - _batchBegan;
         TimeSpan due = pace.TakeTimeFor(_listed.Count, context.Now - _turnBegan, plan.Ring.Partitions, plan.Ring.ReplicaCount);
-        _keysMax = Math.Max(options.BatchKeysMax, Math.Min(pace.KeysFor(spent), ReapCheckRequest.KeysMax / 4));
+        _keysMax = Math.Max(options.BatchKeysMax, Math.Min(pace.KeysFor(spent), DeadKeysRequest.KeysMax / 4));
         (_stage, _floor) = (Stage.Waiting, 0);
         ReapTurns.Of(context).End(context);
         _listed.Clear();

@@ -10,11 +10,14 @@ namespace AkkaKv.Core.Reaping;
 internal sealed class ReapView(bool isSettled)
 {
     private bool _isAllowed = isSettled;
-    private ReachabilitySnapshot? _reachability;
     private TimeSpan? _stableSince;
     private TimeSpan _awakeUntil = TimeSpan.MaxValue;
 
     public RingSnapshot? Ring { get; private set; }
+
+    public ReachabilitySnapshot? Reachability { get; private set; }
+
+    public bool IsShortOfSpace { get; private set; }
 
     /// <summary>This process has never had another member, so no message from before its start exists.</summary>
     public bool WasAlone { get; private set; } = true;
@@ -30,24 +33,19 @@ internal sealed class ReapView(bool isSettled)
     private IEnumerable<NodeId> Away =>
         Ring!.MembersInOrder.Select(static member => member.Node).Where(node => !Reaches(node));
 
-    public bool Reaches(NodeId node) => _reachability?.IsReachable(node) is true;
+    public bool Reaches(NodeId node) => Reachability?.IsReachable(node) is true;
 
-    public void Adopt(RingSnapshot ring, TimeSpan now)
+    /// <summary>Takes news about the cluster or the store. Taking the same news again changes nothing.</summary>
+    public void Take(Message news, TimeSpan now)
     {
-        _stableSince = ring.Epoch == Ring?.Epoch ? _stableSince : null;
-        (Ring, WasAlone) = (ring, WasAlone && ring is { MembersInOrder.Count: 1, Second: null });
-        Review(now);
-    }
+        switch (news)
+        {
+            case RingChanged changed: Adopt(changed.Ring); break;
+            case ReachabilityChanged changed: Reachability = changed.Snapshot; break;
+            case ReapingAllowed allowed: _isAllowed = allowed.IsAllowed; break;
+            case SpaceChanged space: IsShortOfSpace = space.IsShort; break;
+        }
 
-    public void Adopt(ReachabilitySnapshot reachability, TimeSpan now)
-    {
-        _reachability = reachability;
-        Review(now);
-    }
-
-    public void Allow(bool isAllowed, TimeSpan now)
-    {
-        _isAllowed = isAllowed;
         Review(now);
     }
 
@@ -59,6 +57,12 @@ internal sealed class ReapView(bool isSettled)
     }
 
     public bool IsStableFor(TimeSpan time, TimeSpan now) => now <= _awakeUntil && now - _stableSince >= time;
+
+    private void Adopt(RingSnapshot ring)
+    {
+        _stableSince = ring.Epoch == Ring?.Epoch ? _stableSince : null;
+        (Ring, WasAlone) = (ring, WasAlone && ring is { MembersInOrder.Count: 1, Second: null });
+    }
 
     private void Review(TimeSpan now) => _stableSince = IsSettled && !Away.Any() ? _stableSince ?? now : null;
 }

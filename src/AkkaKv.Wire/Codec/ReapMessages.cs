@@ -10,7 +10,7 @@ internal static class ReapMessages
 {
     [Checks("Keys")]
     public static void Check(RepeatedField<V1.DeadKey> keys) =>
-        Fields.Require(keys.Count <= ReapCheckRequest.KeysMax, "a check asks about at most 1024 keys", keys.Count);
+        Fields.Require(keys.Count <= DeadKeysRequest.KeysMax, "a check asks about at most 1024 keys", keys.Count);
 
     [Checks]
     public static void Check(V1.DeadKeysRequest request)
@@ -27,7 +27,7 @@ internal static class ReapMessages
     [Converts]
     public static ReapCheckResponse FromProto(V1.ReapCheckResponse done, NodeId sender)
     {
-        Fields.Require(done.Verdicts.Count <= ReapCheckRequest.KeysMax, "a check has at most 1024 answers", done.Verdicts.Count);
+        Fields.Require(done.Verdicts.Count <= DeadKeysRequest.KeysMax, "a check has at most 1024 answers", done.Verdicts.Count);
         return new ReapCheckResponse(done.Round, sender, done.View, [.. done.Verdicts.Select(VerdictOf)]);
     }
 

@@ -1,4 +1,5 @@
 using AkkaKv.Core.Reaping;
+using AkkaKv.Core.Reaping.Legacy;
 using AkkaKv.Core.Versions;
 
 namespace AkkaKv.Core.Tests.Reaping;
@@ -23,17 +24,17 @@ public sealed class DeadRuleTests
     {
         SiblingSet set = SetOf(Value(Now.ToUnixTimeMilliseconds() + expiresInMillis), Tombstone());
         DeadRule.IsDead(set, Now, Grace).ShouldBe(isDead);
-        DeadRule.IsMortal(set).ShouldBeTrue();
+        TwoRoundRules.IsMortal(set).ShouldBeTrue();
     }
 
     [Fact]
-    public void A_value_without_expiry_is_immortal() => DeadRule.IsMortal(SetOf(Value(0))).ShouldBeFalse();
+    public void A_value_without_expiry_is_immortal() => TwoRoundRules.IsMortal(SetOf(Value(0))).ShouldBeFalse();
 
     [Fact]
     public void An_empty_set_is_neither_dead_nor_mortal()
     {
         DeadRule.IsDead(SiblingSet.Empty, Now, Grace).ShouldBeFalse();
-        DeadRule.IsMortal(SiblingSet.Empty).ShouldBeFalse();
+        TwoRoundRules.IsMortal(SiblingSet.Empty).ShouldBeFalse();
     }
 
     internal static ValueContent Tombstone() => new(default, null, 0, IsTombstone: true);

@@ -1,5 +1,6 @@
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Reaping;
+using AkkaKv.Core.Reaping.Legacy;
 
 namespace AkkaKv.Core.Tests.Reaping;
 
@@ -48,7 +49,7 @@ public sealed class ReapRoundTests
         var round = new ReapRound(1, Keys, Members);
         foreach ((int member, ulong view) in answers)
             round.Add(Done(Members[member], view, ReapVerdict.Agreed, ReapVerdict.Agreed));
-        return round.Views;
+        return AgreedKeys.ViewsOf(round);
     }
 
     private static ReapCheckResponse Done(NodeId member, ulong view, params ReapVerdict[] verdicts) => new(1, member, view, verdicts);

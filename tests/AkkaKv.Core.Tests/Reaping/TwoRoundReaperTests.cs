@@ -4,6 +4,7 @@ using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Hints;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Reaping;
+using AkkaKv.Core.Reaping.Legacy;
 using AkkaKv.Core.Replica;
 using AkkaKv.Core.Ring;
 using AkkaKv.Core.Tests.Harness;

@@ -1,6 +1,7 @@
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Membership;
 using AkkaKv.Core.Reaping;
+using AkkaKv.Core.Reaping.Legacy;
 
 namespace AkkaKv.Simulation.Tests.Mutants;
 

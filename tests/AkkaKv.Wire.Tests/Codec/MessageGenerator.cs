@@ -14,6 +14,7 @@ using AkkaKv.Core.Operations;
 using AkkaKv.Core.Ordering;
 using AkkaKv.Core.Pages;
 using AkkaKv.Core.Reaping;
+using AkkaKv.Core.Reaping.Legacy;
 using AkkaKv.Core.Registers;
 using AkkaKv.Core.Replica;
 using AkkaKv.Core.Ring;

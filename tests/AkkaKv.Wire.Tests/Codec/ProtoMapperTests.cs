@@ -1,4 +1,5 @@
 using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Reaping.Legacy;
 using AkkaKv.Wire.Codec;
 
 namespace AkkaKv.Wire.Tests.Codec;

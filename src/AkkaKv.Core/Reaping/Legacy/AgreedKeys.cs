@@ -20,6 +20,10 @@ internal sealed class AgreedKeys(TimeSpan grace, int keysMax)
     private Dictionary<ulong, Agreement> _agreed = [];
     private Dictionary<ulong, Agreement> _found = [];
 
+    /// <summary>A hash over the views of all members.</summary>
+    public static ulong ViewsOf(ReapRound round) =>
+        round.Responses.Aggregate(0UL, static (all, one) => StableHash.Of(BitConverter.GetBytes(one.View), all));
+
     /// <summary>Records that a sweep found the key. True while its grace period is running: the members need not be asked.</summary>
     public bool IsWaiting(DeadKey key, TimeSpan now, TimeSpan? shortGrace = null)
     {

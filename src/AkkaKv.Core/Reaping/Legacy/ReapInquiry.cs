@@ -67,7 +67,7 @@ internal sealed class ReapInquiry(ReapCheckRequest check, bool owns, TimeSpan gr
             return ReapVerdict.Differs;
         if (done.Object.IsEmpty)
             return owns ? ReapVerdict.Differs : ReapVerdict.Agreed;
-        return DeadRule.VersionOf(done.Object) == key.Version
+        return TwoRoundRules.VersionOf(done.Object) == key.Version
             ? PageStore.Examine(context, key.Key, done.Object, set => OfSet(context, key, set), ReapVerdict.Differs)
             : ReapVerdict.Differs;
     }

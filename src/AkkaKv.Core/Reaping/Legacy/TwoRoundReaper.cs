@@ -15,18 +15,16 @@ namespace AkkaKv.Core.Reaping.Legacy;
 /// <remarks>
 /// <see cref="AgreedKeys"/> explains why two agreements are enough. The ring's epoch is part of each member's view, so a change between
 /// two agreements restarts the grace period.
+/// It is the partition's actor at every level. It passes the other messages to its successor, and the news from level 4 on.
 /// </remarks>
-internal sealed class TwoRoundReaper(ReapOptions options, bool isSettled)
+internal sealed class TwoRoundReaper(ReapOptions options, ReapView view, ReapActor successor) : Actor
 {
     private readonly AgreedKeys _agreed = new(options.Grace, options.AgreedMax);
     private readonly SortedDictionary<ulong, ReapInquiry> _inquiries = [];
-    private RingSnapshot? _ring;
-    private ReachabilitySnapshot? _reachability;
     private ReapSweep? _sweep;
     private ReapRound? _round;
+    private bool _isRoundVoid;
     private ReapStatusResponse? _last;
-    private bool _isAllowed = isSettled;
-    private bool _isShortOfSpace;
     private TimerId _sweepTimer;
     private TimerId _roundTimer;
     private ulong _boot;
@@ -34,8 +32,29 @@ internal sealed class TwoRoundReaper(ReapOptions options, bool isSettled)
     private ulong _reading;
     private StoreKey? _readingKey;
 
-    public void Start(IActorContext context)
+    private RingSnapshot Ring => view.Ring!;
+
+    private bool IsRetired => view.Ring is { Capabilities.PromptReaping: true };
+
+    private bool IsSettled => view.IsSettled && !IsRetired;
+
+    private string? Obstacle => IsRetired ? ReapReasons.Changing : view.Obstacle;
+
+    private TimeSpan SweepInterval => options.IntervalOf(view.IsShortOfSpace);
+
+    private ulong ViewHash => StableHash.Of(
+        BitConverter.GetBytes(Ring.Epoch), StableHash.Of(BitConverter.GetBytes(view.Reachability!.Version), _boot));
+
+    /// <param name="isSettled">False when a membership change was in progress in the newest configuration that the node knows.</param>
+    public static TwoRoundReaper WithSuccessor(ReapOptions options, bool isSettled)
     {
+        var view = new ReapView(isSettled);
+        return new((options.BelowLevel4 ?? options) with { ShortGrace = options.ShortGrace }, view, new ReapActor(options, view));
+    }
+
+    public override void Start(IActorContext context)
+    {
+        successor.Start(context);
         _boot = context.Random.NextUInt64();
 
         // A response to a request from before a restart must not match a ticket of a new request.
@@ -43,14 +62,11 @@ internal sealed class TwoRoundReaper(ReapOptions options, bool isSettled)
         _sweepTimer = context.StartTimer(SweepInterval * context.Random.NextDouble(), new SweepDue());
     }
 
-    public void Receive(IActorContext context, Message message)
+    public override void Receive(IActorContext context, Message message)
     {
         switch (message)
         {
-            case RingChanged changed: OnRing(changed.Ring); break;
-            case ReapingAllowed allowed: OnAllowed(allowed.IsAllowed); break;
-            case ReachabilityChanged changed: _reachability = changed.Snapshot; break;
-            case SpaceChanged space: OnSpace(context, space.IsShort); break;
+            case RingChanged or ReachabilityChanged or ReapingAllowed or SpaceChanged: OnNews(context, message); break;
             case SweepDue: OnSweepDue(context); break;
             case StoreScanResponse done: OnScanned(context, done); break;
             case StoreReadResponse done: OnStoreReadDone(context, done); break;
@@ -59,8 +75,8 @@ internal sealed class TwoRoundReaper(ReapOptions options, bool isSettled)
             case ReapCheckResponse done: OnCheckDone(context, done); break;
             case RoundTimeout timeout: OnRoundTimeout(context, timeout.Round); break;
             case ReapForget forget: OnForget(context, forget.Key); break;
-            case ReapStatusRequest request: context.Send(request.ReplyTo, Status(context)); break;
-            default: throw new InvariantException($"a reaper does not handle {message.GetType().Name}");
+            case ReapStatusRequest request when !IsRetired: context.Send(request.ReplyTo, Status(context)); break;
+            default: successor.Receive(context, message); break;
         }
     }
 
@@ -68,46 +84,34 @@ internal sealed class TwoRoundReaper(ReapOptions options, bool isSettled)
 
     private static Address StoreOf(IActorContext context) => new(context.Self.Node, ActorRole.Store, 0);
 
-    private bool IsSettled => _isAllowed && _ring is { Second: null, Capabilities.PromptReaping: false };
+    private bool IsFirstOwner(IActorContext context) => Ring.OwnersOf(PartitionOf(context))[0] == context.Self.Node;
 
-    private TimeSpan SweepInterval => options.IntervalOf(_isShortOfSpace);
-
-    private bool IsFirstOwner(IActorContext context) => _ring!.OwnersOf(PartitionOf(context))[0] == context.Self.Node;
-
-    // The first owner may have space, so this node sweeps too. Each sweeper needs its own two agreements.
-    private void OnSpace(IActorContext context, bool isShort)
+    private void OnNews(IActorContext context, Message news)
     {
-        _isShortOfSpace = isShort;
-        if (!isShort || _sweep is not null)
-            return;
-        context.CancelTimer(_sweepTimer);
-        SweepLater(context);
-    }
+        (long? epoch, bool wasSettled) = (view.Ring?.Epoch, view.IsSettled);
+        view.Take(news, context.Now);
 
-    private void OnRing(RingSnapshot ring)
-    {
-        if (_ring is not null && ring.Epoch != _ring.Epoch)
-            ResetAgreements();
-        _ring = ring;
-    }
+        // Agreements of other members, or from before a membership change, are void.
+        if (view.Ring?.Epoch != epoch || view.IsSettled != wasSettled)
+        {
+            _agreed.Clear();
+            _isRoundVoid = true;
+        }
 
-    private void OnAllowed(bool isAllowed)
-    {
-        if (isAllowed != _isAllowed)
-            ResetAgreements();
-        _isAllowed = isAllowed;
-    }
+        // The first owner may have space, so this node sweeps too. Each sweeper needs its own two agreements.
+        if (news is SpaceChanged { IsShort: true } && _sweep is null)
+        {
+            context.CancelTimer(_sweepTimer);
+            SweepLater(context);
+        }
 
-    // Agreements of other members, or from before a membership change, are void.
-    private void ResetAgreements()
-    {
-        _agreed.Clear();
-        _round?.Void();
+        if (IsRetired)
+            successor.Receive(context, news);
     }
 
     private void OnSweepDue(IActorContext context)
     {
-        if (!IsSettled || _reachability is null || !(_isShortOfSpace || IsFirstOwner(context)))
+        if (!IsSettled || view.Reachability is null || !(view.IsShortOfSpace || IsFirstOwner(context)))
         {
             _agreed.Clear();
             _last = null;
@@ -115,24 +119,24 @@ internal sealed class TwoRoundReaper(ReapOptions options, bool isSettled)
             return;
         }
 
-        _sweep = new ReapSweep { ShortGrace = _isShortOfSpace ? options.ShortGrace : null };
+        _sweep = new ReapSweep { ShortGrace = view.IsShortOfSpace ? options.ShortGrace : null };
         Scan(context, 0);
     }
 
     private void Scan(IActorContext context, long cursor)
     {
         int partition = PartitionOf(context);
-        ulong first = Token.FirstOf(partition, _ring!.Partitions).Value;
-        ulong last = Token.LastOf(partition, _ring.Partitions).Value;
+        ulong first = Token.FirstOf(partition, Ring.Partitions).Value;
+        ulong last = Token.LastOf(partition, Ring.Partitions).Value;
 
         // Frequent sweeps must not read every record. At a lower level expired keys have no markers, so the store takes them for live.
-        bool onlyDead = _sweep!.ShortGrace is not null && _ring.Capabilities.ExpiryMarkers;
+        bool onlyDead = _sweep!.ShortGrace is not null && Ring.Capabilities.ExpiryMarkers;
         context.Send(StoreOf(context), new StoreScanRequest(first, last, cursor, 0, context.Self) { OnlyDead = onlyDead });
     }
 
     private void OnScanned(IActorContext context, StoreScanResponse done)
     {
-        _sweep!.Take(done.Keys, done.NextCursor);
+        (_sweep!.Unread, _sweep.Cursor) = (new(done.Keys), done.NextCursor);
         Continue(context);
     }
 
@@ -141,7 +145,7 @@ internal sealed class TwoRoundReaper(ReapOptions options, bool isSettled)
     {
         if (_sweep!.Batch.Count >= options.BatchKeysMax)
             AskMembers(context);
-        else if (_sweep.TryNext(out StoreKey key))
+        else if (_sweep.Unread.TryDequeue(out StoreKey? key))
             ReadNext(context, key);
         else if (_sweep.Cursor >= 0)
             Scan(context, _sweep.Cursor);
@@ -174,11 +178,11 @@ internal sealed class TwoRoundReaper(ReapOptions options, bool isSettled)
     private void Judge(IActorContext context, StoreKey key, StoreReadResponse done)
     {
         (bool isDead, TimeSpan? shortGrace) = done.Outcome != StoreOutcome.Done ? default : PageStore.Examine(
-            context, key, done.Object, set => DeadRule.Judge(set, context.WallNow, options), unreadable: default);
+            context, key, done.Object, set => TwoRoundRules.Judge(set, context.WallNow, options), unreadable: default);
         if (!isDead)
             return;
         _sweep!.Dead++;
-        var dead = new DeadKey(key, DeadRule.VersionOf(done.Object));
+        var dead = new DeadKey(key, TwoRoundRules.VersionOf(done.Object));
         if (_agreed.IsWaiting(dead, context.Now, _sweep.ShortGrace is null ? null : shortGrace))
             _sweep.Waits.Add(ReapReasons.Grace);
         else
@@ -187,25 +191,17 @@ internal sealed class TwoRoundReaper(ReapOptions options, bool isSettled)
 
     private void AskMembers(IActorContext context)
     {
-        if (!IsSettled)
+        if (Obstacle is { } obstacle)
         {
-            _sweep!.Waits.Add(ReapReasons.Changing, _sweep.Batch.Count);
+            // The status says by itself whether the members are being changed.
+            _sweep!.Waits.Add(obstacle, IsSettled ? _sweep.Batch.Count : 0);
             _sweep.Batch.Clear();
             Continue(context);
             return;
         }
 
-        NodeId[] members = [.. _ring!.MembersInOrder.Select(member => member.Node)];
-        string[] away = [.. members.Where(member => !_reachability!.IsReachable(member)).Select(member => member.Name)];
-        if (away.Length > 0)
-        {
-            _sweep!.Waits.Add(ReapReasons.Unreachable(away), _sweep.Batch.Count);
-            _sweep.Batch.Clear();
-            Continue(context);
-            return;
-        }
-
-        _round = new ReapRound(_nextTicket++, [.. _sweep!.Batch], members);
+        NodeId[] members = [.. Ring.MembersInOrder.Select(member => member.Node)];
+        (_round, _isRoundVoid) = (new ReapRound(_nextTicket++, [.. _sweep!.Batch], members), false);
         _sweep.Batch.Clear();
         _roundTimer = context.StartTimer(options.AnswerTimeout, new RoundTimeout(_round.Number));
         foreach (NodeId member in members)
@@ -232,10 +228,10 @@ internal sealed class TwoRoundReaper(ReapOptions options, bool isSettled)
         context.CancelTimer(_roundTimer);
         ReapRound round = _round!;
         _round = null;
-        ulong views = round.IsComplete ? round.Views : 0;
+        ulong views = AgreedKeys.ViewsOf(round);
         for (int i = 0; i < round.Keys.Count; i++)
         {
-            ReapVerdict verdict = round.VerdictOf(i);
+            ReapVerdict verdict = _isRoundVoid ? ReapVerdict.Unsure : round.VerdictOf(i);
             if (verdict != ReapVerdict.Agreed)
                 _sweep!.Waits.Add(ReasonOf(verdict));
             else if (_agreed.Confirm(round.Keys[i], views, context.Now, _sweep!.ShortGrace))
@@ -249,7 +245,7 @@ internal sealed class TwoRoundReaper(ReapOptions options, bool isSettled)
 
     private void ForgetEverywhere(IActorContext context, DeadKey key)
     {
-        foreach (RingMember member in _ring!.MembersInOrder)
+        foreach (RingMember member in Ring.MembersInOrder)
             context.Send(context.Self with { Node = member.Node }, new ReapForget(key));
     }
 
@@ -267,28 +263,23 @@ internal sealed class TwoRoundReaper(ReapOptions options, bool isSettled)
 
     private void OnCheck(IActorContext context, ReapCheckRequest check)
     {
-        if (check.Keys.Count is 0 or > ReapCheckRequest.KeysMax || _ring is null || _reachability is null)
+        if (check.Keys.Count is 0 or > DeadKeysRequest.KeysMax || view.Ring is null || view.Reachability is null)
             return;
-        if (check.Keys.Any(key => _ring.PartitionOf(key.Key) != PartitionOf(context)))
+        if (check.Keys.Any(key => Ring.PartitionOf(key.Key) != PartitionOf(context)))
             return; // The sender's ring has another number of partitions. Without a response it removes nothing.
-        bool reachesAll = _ring.MembersInOrder.All(member => _reachability.IsReachable(member.Node));
-        if (!reachesAll || !IsSettled || _inquiries.Count >= ReapOptions.ChecksMax)
+        if (Obstacle is not null || _inquiries.Count >= ReapOptions.ChecksMax)
         {
-            var unsure = new ReapVerdict[check.Keys.Count];
-            Array.Fill(unsure, ReapVerdict.Unsure);
-            context.Send(check.ReplyTo, new ReapCheckResponse(check.Round, context.Self.Node, View, unsure));
+            ReapVerdict[] unsure = [.. Enumerable.Repeat(ReapVerdict.Unsure, check.Keys.Count)];
+            context.Send(check.ReplyTo, new ReapCheckResponse(check.Round, context.Self.Node, ViewHash, unsure));
             return;
         }
 
-        var inquiry = new ReapInquiry(check, _ring.Owns(context.Self.Node, PartitionOf(context)), options.Grace);
+        var inquiry = new ReapInquiry(check, Ring.Owns(context.Self.Node, PartitionOf(context)), options.Grace);
         ulong first = _nextTicket;
         _nextTicket += 2 * (ulong)check.Keys.Count;
         _inquiries.Add(first, inquiry);
         inquiry.Start(context, first);
     }
-
-    private ulong View => StableHash.Of(
-        BitConverter.GetBytes(_ring!.Epoch), StableHash.Of(BitConverter.GetBytes(_reachability!.Version), _boot));
 
     private void OnInquiryRead(IActorContext context, StoreReadResponse done)
     {
@@ -297,7 +288,7 @@ internal sealed class TwoRoundReaper(ReapOptions options, bool isSettled)
             if (done.Ticket < first || done.Ticket >= first + (2 * (ulong)inquiry.Check.Keys.Count))
                 continue;
             inquiry.Add(context, (int)(done.Ticket - first), done);
-            if (inquiry.IsComplete && !inquiry.TryRaiseFloor(context, first, _ring!))
+            if (inquiry.IsComplete && !inquiry.TryRaiseFloor(context, first, Ring))
                 EndInquiry(context, first, inquiry);
             return;
         }
@@ -315,7 +306,7 @@ internal sealed class TwoRoundReaper(ReapOptions options, bool isSettled)
     private void EndInquiry(IActorContext context, ulong first, ReapInquiry inquiry)
     {
         _inquiries.Remove(first);
-        context.Send(inquiry.Check.ReplyTo, new ReapCheckResponse(inquiry.Check.Round, context.Self.Node, View, inquiry.Verdicts));
+        context.Send(inquiry.Check.ReplyTo, new ReapCheckResponse(inquiry.Check.Round, context.Self.Node, ViewHash, inquiry.Verdicts));
     }
 
     private void OnForget(IActorContext context, DeadKey key)
@@ -328,9 +319,7 @@ internal sealed class TwoRoundReaper(ReapOptions options, bool isSettled)
     private ReapStatusResponse Status(IActorContext context) => new(
         PartitionOf(context),
         _last?.Dead ?? 0,
-        _ring is null || IsSettled
-            ? [.. _last?.Waiting.Where(static wait => wait.Reason != ReapReasons.Changing) ?? []]
-            : [new ReapWait(ReapReasons.Changing, _last?.Dead ?? 0)]);
+        view.Ring is null || IsSettled ? _last?.Waiting ?? [] : [new ReapWait(ReapReasons.Changing, _last?.Dead ?? 0)]);
 
     private static string ReasonOf(ReapVerdict verdict) => verdict switch
     {
