@@ -3,6 +3,7 @@ using System.IO.Pipelines;
 using AkkaKv.Commands.Protocol;
 using AkkaKv.Listeners.Connections;
 using AkkaKv.Redis.Clients;
+using AkkaKv.Redis.Execution;
 
 namespace AkkaKv.Redis;
 

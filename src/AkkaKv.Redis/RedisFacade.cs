@@ -44,7 +44,7 @@ public sealed class RedisFacade(DnsEndPoint? clusterEndpoint = null)
         _node.StartReviewingLogins();
         _node.Commands?.Serve(new ForwardedPrograms(_node).RunAsync);
         _node.Commands?.ServeKeyScripts(new KeyScriptHost(_node).Run);
-        peers.Relay.Handler = _node.ServeAsync;
+        peers.Relay.Handler = _node.RelayServer.ServeAsync;
         if (peers is IFacadeHost host)
             host.Facade = _node.Peers;
     }

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Net;
 using AkkaKv.Api;
 using AkkaKv.Commands.Protocol;
+using AkkaKv.Redis.Execution;
 using AkkaKv.Redis.Legacy;
 using AkkaKv.Serving;
 using AkkaKv.Serving.Budget;

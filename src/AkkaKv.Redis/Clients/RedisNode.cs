@@ -13,7 +13,7 @@ using AkkaKv.Serving.Legacy;
 
 namespace AkkaKv.Redis.Clients;
 
-/// <summary>What all Redis clients of one node share. It also serves the calls of other nodes.</summary>
+/// <summary>What all Redis clients of one node share.</summary>
 internal sealed class RedisNode
 {
     public const string DefaultVersion = "7.0.0";
@@ -29,13 +29,13 @@ internal sealed class RedisNode
     {
         ILegacyRelay relay = peers.Relay;
         (Api, Members, Gate, Clock, StartedAt) = (api, peers, gate, clock, clock.GetTimestamp());
-        Store = new KeyStore(api, api, relay, gate.Responses, clock) { Host = peers as IFacadeHost };
-        _queues = new KeyQueues(Store, gate, clock);
-        OrderedCommands? ordered = peers is ICommandHost host ? new(host.Commands, Store, gate) : null;
-        Commands = ordered?.Commands;
-        Router = new OperationRunner(Store, ordered, new SlotRouter(_queues, relay, gate).RunAsync, gate);
+        Store = new KeyStore(api, relay, gate.Responses, clock) { Host = peers as IFacadeHost };
+        Commands = (peers as ICommandHost)?.Commands;
+        _queues = new KeyQueues(Store, new KeyWriter(Store, api, api), gate, clock);
+        Router = new OperationRunner(Store, Commands, new SlotRouter(_queues, Store, Commands, relay, gate).RunAsync, gate);
         SlowLog = new SlowLog(clock);
         Peers = new PeerNodes(peers, Subscriptions, gate, clusterEndpoint, clock);
+        RelayServer = new RelayServer(relay, _queues, Peers, (channel, message) => Subscriptions.Deliver(channel, message), gate);
         Blocked = new BlockedClients(api, clock);
         Notifier = new KeyspaceNotifier(api, relay, Subscriptions);
         IsCluster = clusterEndpoint is not null;
@@ -60,6 +60,8 @@ internal sealed class RedisNode
     public TimeProvider Clock { get; }
 
     public PeerNodes Peers { get; }
+
+    public RelayServer RelayServer { get; }
 
     /// <summary>The node appears as a part of a Redis Cluster, not as a single Redis.</summary>
     public bool IsCluster { get; }
@@ -146,41 +148,6 @@ internal sealed class RedisNode
         await Peers.AnnounceStopAsync();
     }
 
-    /// <summary>Serves an operation or a message that another node has relayed.</summary>
-    public async Task<ReadOnlyMemory<byte>> ServeAsync(ReadOnlyMemory<byte> call)
-    {
-        bool hasPlace = Gate.TryEnter();
-        try
-        {
-            // A busy node must learn that another one stops, too.
-            if (RelayedFacadeCalls.TryServe(Members.Relay, Peers.Endpoint, call, out Reply served))
-                return served.Bytes;
-            if (!hasPlace)
-                return RedisException.Of(Gate.TooManyRequests()).Reply.Bytes;
-            using var memory = new RequestMemory(Gate);
-            memory.Resize(call.Length);
-            // Calls arrive on an event loop.
-            if (call.Length > ResponseBudget.SmallBytes)
-                await Task.Yield();
-            Reply reply = RequestParser.ReadAll(call) switch
-            {
-                [{ Name: KeyOperation.MessageName }, ..] message => await RunRelayedAsync(KeyOperation.Decode(message)),
-                [{ Name: "publish", Count: 3 } publish] => await Task.Run(() => Subscriptions.Deliver(publish[1], publish[2])),
-                _ => new Reply(await Peers.AnswerAsync(call)),
-            };
-            return reply.Bytes;
-        }
-        catch (RedisException error)
-        {
-            return error.Reply.Bytes;
-        }
-        finally
-        {
-            if (hasPlace)
-                Gate.Leave();
-        }
-    }
-
     /// <summary>Calls the store for a command that the <see cref="Router"/> does not run, in a place of the node's gate.</summary>
     /// <exception cref="RedisException">The node is busy.</exception>
     public async ValueTask<T> AdmitAsync<T>(Func<ValueTask<T>> call)
@@ -201,8 +168,4 @@ internal sealed class RedisNode
                 client.Output.Abort();
         }
     }
-
-    // Each other node limits its clients' pipelines, but together they could take all places of this one.
-    private Task<Reply> RunRelayedAsync(KeyOperation operation) =>
-        operation.IsPipelined && Gate.IsCrowded ? throw RedisException.Of(Gate.TooManyRequests()) : _queues.RunAsync(operation);
 }

@@ -48,7 +48,8 @@ internal sealed class Transaction(RedisNode node) : IDisposable
     {
         if (Has(key))
             return;
-        if (node.Router.SlotOf(key) != node.Router.SlotOf(Keys is [var first, ..] ? first.Key : key) && node.IsCluster)
+        int slot = OperationRunner.SlotOf(key, node.Gate);
+        if (node.IsCluster && Keys is [var first, ..] && slot != OperationRunner.SlotOf(first.Key, node.Gate))
             throw new RedisException("CROSSSLOT Keys in request don't hash to the same slot. "
                 + "Give them the same tag, as in {user}:a and {user}:b, or use a pipeline without MULTI.");
         if (_keys.Count == TransactionErrors.KeysMax)

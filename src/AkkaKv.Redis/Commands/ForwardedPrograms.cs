@@ -4,6 +4,7 @@ using AkkaKv.Api;
 using AkkaKv.Commands.Protocol;
 using AkkaKv.Commands.Values;
 using AkkaKv.Redis.Clients;
+using AkkaKv.Redis.Execution;
 using AkkaKv.Serving;
 using Microsoft.AspNetCore.Connections;
 

@@ -1,6 +1,4 @@
 using AkkaKv.Api;
-using AkkaKv.Api.Structures;
-using AkkaKv.Commands.Collections;
 using AkkaKv.Commands.Protocol;
 using AkkaKv.Commands.Values;
 using AkkaKv.Serving;
@@ -12,31 +10,15 @@ namespace AkkaKv.Redis.Execution;
 /// <summary>A key as it was read.</summary>
 internal sealed record KeyReading(KeyState State, EntrySnapshot Entry)
 {
-    /// <summary>Another node may order the commands of this key.</summary>
-    public bool IsOfOtherSlot { get; init; }
-
     /// <summary>A text that changes with each write, and when the value expires.</summary>
     public string Version => Entry.Version;
-
-    /// <summary>Whether a read shows that the written value is the only one, or that only later writes remain.</summary>
-    /// <param name="tag">The tag of the write of <see cref="State"/>.</param>
-    /// <param name="now">Unix milliseconds, after the read.</param>
-    public bool IsSettledIn(IReadOnlyList<Sibling> found, string? tag, long now)
-    {
-        if (found.Any(sibling => sibling.Tag == tag))
-            return found.Count == 1;
-        long since = State.Value?.ExpiresAt is { } end && end <= now ? end : State.Now;
-        return found.All(sibling => sibling.WrittenAt?.ToUnixTimeMilliseconds() >= since);
-    }
 }
 
-/// <summary>Reads and writes the single values of Redis in a store with siblings. Each failure is a <see cref="RedisException"/>.</summary>
-internal sealed class KeyStore(IKeyValueStore store, IStrongStore strong, ILegacyRelay relay, ResponseBudget budget, TimeProvider clock)
+/// <summary>Reads the single values of Redis in a store with siblings. Each failure is a <see cref="RedisException"/>.</summary>
+internal sealed class KeyStore(IKeyValueStore store, ILegacyRelay relay, ResponseBudget budget, TimeProvider clock)
 {
     // A read ends on an event loop of the node. Commands on larger values would delay its other work.
-    private const int InlineBytesMax = 4 << 10;
-
-    private const int ClockSkewMillisMax = 1000;
+    public const int InlineBytesMax = 4 << 10;
 
     private static readonly EntrySnapshot NoEntry = new([], null, null);
 
@@ -113,80 +95,6 @@ internal sealed class KeyStore(IKeyValueStore store, IStrongStore strong, ILegac
     /// <summary>A key that was not read, for a command that overwrites it.</summary>
     public KeyReading Unread() => new(StateOf(null, Now), NoEntry);
 
-    /// <summary>Writes a key that was not read.</summary>
-    /// <returns>Null when nothing was written, because that needs the key's context.</returns>
-    public ValueTask<WriteReceipt?> OverwriteAsync(EntryKey key, RequestOptions options, StoredValue? value) =>
-        value is { IsStructured: false } ? PutAsync(key, options with { ReplacesOlder = true }, value.ToPut(null)) : default;
-
-    /// <summary>Reads a key after an overwrite. One owner is not enough: it may have lost its disk and hold only the new value.</summary>
-    public async ValueTask<EntrySnapshot> ReadBackAsync(EntryKey key, RequestOptions options, ResponseLease lease)
-    {
-        EntrySnapshot found = (await ReadAsync(key, options, lease)).Entry;
-        return found.Quorum is { Overlapping: true, Got: 1, N: > 1 } ? (await ReadAsync(key, options with { R = 2 }, lease)).Entry : found;
-    }
-
-    /// <summary>Replaces the values that were read, or updates the structured one.</summary>
-    public async ValueTask WriteAsync(EntryKey key, RequestOptions options, KeyReading reading)
-    {
-        try
-        {
-            // Without a context there is nothing to delete, and a delete would remove what others have written since the read.
-            WriteReceipt? written = reading.State.Value is { } value ? await PutAsync(key, options, value, reading) : null;
-            if (written is null && reading.Entry.Context is { } context)
-                RedisException.Unless(await store.DeleteAsync(key, context, options with { IsCommand = true }));
-        }
-        catch (RedisException error) when (error.Refusal == KvErrorCode.UpdateFailed && !StrongNames.IsStrong(key.Bucket))
-        {
-            // The owner may hold a change that has not reached a quorum. An empty update spreads it, so that the next read finds it.
-            await store.PutAsync(key, new Update().ToPut(), options);
-            throw;
-        }
-
-        if (reading.Entry is { Siblings.Count: > 1 } conflict)
-            CountReplaced(conflict.Siblings.Count - 1);
-    }
-
-    /// <summary>Writes several keys, each by itself.</summary>
-    /// <param name="isMove">The first key is written last, so a failure leaves a moved element in both keys rather than in none.</param>
-    public async ValueTask WriteAllAsync((EntryKey Key, KeyReading Reading)[] keys, RequestOptions options, bool isMove)
-    {
-        int first = isMove && keys.Length > 1 ? 1 : 0;
-        await WriteTogetherAsync(keys[first..], options, hasOthers: keys.Length - first > 1);
-        await WriteTogetherAsync(keys[..first], options, hasOthers: true);
-    }
-
-    public static void RequireOneRegister(UsedKey[] keys)
-    {
-        EntryKey first = keys[0].Key;
-        if (!Array.TrueForAll(keys, used => StrongNames.ShareObject(used.Key, first)))
-            throw new RedisException("CROSSSLOT Strong keys that are used together must have one database and one tag, as in {user}:a.");
-    }
-
-    /// <summary>Writes strong keys in one step, if none of them has changed since it was read.</summary>
-    public async ValueTask CommitAsync(UsedKey[] keys, IEnumerable<KeyReading> readings)
-    {
-        RequireOneRegister(keys);
-        var commit = new StrongRequest(keys[0].Key.Bucket, [.. keys.Zip(readings, StepOf)]);
-        if (!RedisException.Unless(await strong.ExecuteAsync(commit)).Succeeded)
-            throw RedisException.Of(RequestErrors.PreconditionFailed([]));
-
-        static StrongStep StepOf(UsedKey used, KeyReading reading) => (reading.State.IsChanged
-            ? StrongKeys.StepOf(used.Key, reading.State.Value is { } value ? value.ToPut(context: null) : null)
-            : new StrongStep(StepKind.Get, used.Key.Name)) with { IfVersion = StrongKeys.VersionOf(reading.Entry.Context!) };
-    }
-
-    private async ValueTask WriteTogetherAsync((EntryKey Key, KeyReading Reading)[] keys, RequestOptions options, bool hasOthers)
-    {
-        try
-        {
-            await Task.WhenAll(keys.Select(one => WriteAsync(one.Key, options, one.Reading).AsTask()));
-        }
-        catch (RedisException error) when (hasOthers)
-        {
-            throw RedisException.OfStep(error);
-        }
-    }
-
     public KeyState StateOf(StoredValue? value, long now, bool hasRemains = false) => new(value, now, store.Limits.ValueBytesMax)
     {
         HasRemains = hasRemains,
@@ -194,42 +102,4 @@ internal sealed class KeyStore(IKeyValueStore store, IStrongStore strong, ILegac
         RefusesStreams = Host is { Capabilities.Primaries: false },
         Draw = static bound => Random.Shared.Next(bound),
     };
-
-    private async ValueTask<WriteReceipt?> PutAsync(EntryKey key, RequestOptions options, StoredValue value, KeyReading reading)
-    {
-        (StoredValue? read, CausalContext? context) = (reading.State.Read, reading.Entry.Context);
-        bool mayUpdate = value.IsStructured && reading.Entry.Siblings.Count == (read is null ? 0 : 1) && !StrongNames.IsStrong(key.Bucket);
-        if (value.IsStructured && value.Size > InlineBytesMax)
-            await Task.Yield();
-        if (mayUpdate && value.ChangesFrom(read, context is not null, store.Limits.ValueBytesMax) is { } changes)
-        {
-            // If the key expires before the update arrives, it must not come back as a lasting one. So the update repeats the expiry,
-            // unless that could undo a change by another primary.
-            ReadOnlyMemory<byte> update = UpdateWriter.JsonOf(changes);
-            var put = new PutRequest(update, ContentTypes.Update, context, reading.IsOfOtherSlot ? null : value.ExpiryTime());
-            try
-            {
-                return await PutAsync(key, options, put);
-            }
-            catch (RedisException error) when (error.Refusal == KvErrorCode.UpdateFailed
-                && read?.ExpiresAt is { } end && end < Now + ClockSkewMillisMax && end != value.ExpiresAt)
-            {
-                // The value has just expired by the owner's clock, but the command has prolonged it in time by this one.
-            }
-        }
-
-        return await PutAsync(key, options, value.ToPut(context));
-    }
-
-    // Null when the value has expired meanwhile, or when it would be one sibling too many without a context.
-    private async ValueTask<WriteReceipt?> PutAsync(EntryKey key, RequestOptions options, PutRequest put)
-    {
-        KvResult<WriteReceipt> result = await store.PutAsync(key, put, options with { WithoutContext = true, IsCommand = true });
-        return result.Error?.Code switch
-        {
-            KvErrorCode.InvalidMetadata when put.ExpiresAt?.ToUnixTimeMilliseconds() <= Now => null,
-            KvErrorCode.TooManySiblings when options.ReplacesOlder => null,
-            _ => RedisException.Unless(result),
-        };
-    }
 }

@@ -1,14 +1,18 @@
 using AkkaKv.Api;
 using AkkaKv.Commands.Protocol;
 using AkkaKv.Commands.Values;
+using AkkaKv.Serving;
 using AkkaKv.Serving.Budget;
 
 namespace AkkaKv.Redis.Execution;
 
+/// <summary>Runs all but a single command that reads one key.</summary>
+/// <param name="isPipelined">The client has earlier commands in flight.</param>
+/// <exception cref="RedisException">The operation has failed.</exception>
+internal delegate ValueTask<Reply> ChangeRunner(KeyOperation operation, ResponseLease lease, bool isPipelined);
+
 /// <summary>Runs reads on this node, and changes on the primary of their key.</summary>
-/// <param name="runRelayed">Runs a change at the node of a slot, below format level 3.</param>
-internal sealed class OperationRunner(
-    KeyStore store, OrderedCommands? ordered, Func<KeyOperation, int, ValueTask<Reply>> runRelayed, RequestGate gate)
+internal sealed class OperationRunner(KeyStore store, ICommandStore? commands, ChangeRunner runChange, RequestGate gate)
 {
     public const int UncountedReplyBytesMax = 1 << 10;
 
@@ -18,7 +22,7 @@ internal sealed class OperationRunner(
         Reply.Error("INDETERMINATE The command has run, but the node has no memory for its reply (Limits:ResponseBytesInFlightMax).");
 
     /// <param name="take">Gets the replies, in order.</param>
-    public Pipeline OpenPipeline(Func<Reply, ValueTask> take) => new(ordered?.Commands, this, store, gate, take);
+    public Pipeline OpenPipeline(Func<Reply, ValueTask> take) => new(commands, this, store, gate, take);
 
     /// <summary>Runs an operation that cannot be a part of a run.</summary>
     public async ValueTask RunAloneAsync(KeyOperation operation, Func<Reply, ValueTask> take)
@@ -29,7 +33,7 @@ internal sealed class OperationRunner(
 
     /// <remarks>A key that was stored before its limit was lowered can still be read and deleted. The store refuses its writes.</remarks>
     /// <exception cref="RedisException">The key is too long.</exception>
-    public int SlotOf(EntryKey key) => key.Name.Length <= EntryKey.StoredNameBytesMax
+    public static int SlotOf(EntryKey key, RequestGate gate) => key.Name.Length <= EntryKey.StoredNameBytesMax
         ? HashSlot.Of(key.Name.Span)
         : throw RedisException.Of(RequestErrors.KeyLength(key.Name.Length, gate.Limits.KeyBytesMax));
 
@@ -135,8 +139,8 @@ internal sealed class OperationRunner(
             return RedisException.Of(gate.TooManyRequests()).Reply;
         try
         {
-            if (operation.Writes || operation.Keys.Length > 1)
-                return Hold(await RunAtPrimaryAsync(operation, isPipelined), lease, operation.Writes);
+            if (operation is not { Writes: false, IsTransaction: false, Keys.Length: 1 })
+                return Hold(await runChange(operation, lease, isPipelined), lease, operation.Writes);
             return Hold(await ReadAsync(operation, lease), lease, hadEffect: false);
         }
         catch (RedisException error)
@@ -151,27 +155,24 @@ internal sealed class OperationRunner(
 
     private async ValueTask<Reply> ReadAsync(KeyOperation operation, ResponseLease lease)
     {
-        bool readsPart = !operation.IsTransaction && !KeyCommand.ReadsString(operation.Requests[0]);
+        Request request = operation.Requests[0];
+        bool readsPart = !KeyCommand.ReadsString(request);
         if (readsPart && await store.TryRunAtOwnerAsync(operation, lease) is { Bytes.IsEmpty: false } reply)
             return reply;
         try
         {
-            KeyReading reading = await store.ReadAsync(operation.Key, operation.Options, lease, withoutContext: !operation.IsTransaction);
+            KeyReading reading = await store.ReadAsync(operation.Key, operation.Options, lease, withoutContext: true);
             if (operation.MayTakeLong)
                 await Task.Yield();
-            return operation.Apply(reading);
+            reading.State.Resp = operation.Resp;
+            return KeyCommand.ByName[request.Name].Apply(reading.State, request);
         }
-        catch (RedisException error) when (error.Refusal == KvErrorCode.CollectionTooLarge && !readsPart && !operation.IsTransaction)
+        catch (RedisException error) when (error.Refusal == KvErrorCode.CollectionTooLarge && !readsPart)
         {
             // The command decides what a value of another type means.
             return await store.TryRunAtOwnerAsync(operation, lease) is { Bytes.IsEmpty: false } typed ? typed : error.Reply;
         }
     }
-
-    private async ValueTask<Reply> RunAtPrimaryAsync(KeyOperation operation, bool isPipelined) =>
-        ordered is not null && await ordered.TryRunAsync(operation) is { Bytes.IsEmpty: false } done
-            ? done
-            : await runRelayed(operation with { IsPipelined = isPipelined }, SlotOf(operation.Key));
 
     private readonly record struct Running(KeyOperation Operation, ResponseLease Lease, Task<Reply> Reply);
 }

@@ -1,5 +1,6 @@
 using AkkaKv.Api;
 using AkkaKv.Commands.Protocol;
+using AkkaKv.Commands.Values;
 using AkkaKv.Redis.Execution;
 using AkkaKv.Serving.Budget;
 
@@ -13,7 +14,7 @@ namespace AkkaKv.Redis.Legacy;
 /// Invariant: a key has a queue exactly while an operation holds it. An operation runs when it holds all its keys. It enters all their
 /// queues at once, so it waits only for older operations, and there is no deadlock.
 /// </remarks>
-internal sealed class KeyQueues(KeyStore store, RequestGate gate, TimeProvider clock)
+internal sealed class KeyQueues(KeyStore store, KeyWriter writer, RequestGate gate, TimeProvider clock)
 {
     private const int BatchOperationsMax = 256;
 
@@ -92,6 +93,10 @@ internal sealed class KeyQueues(KeyStore store, RequestGate gate, TimeProvider c
         error.Refusal is KvErrorCode.UpdateFailed or KvErrorCode.PreconditionFailed
         || (error.Refusal == KvErrorCode.ValueTooLarge && operations > 1);
 
+    // It replaces the value of its key without looking at it.
+    private static bool Overwrites(KeyOperation operation) =>
+        operation is { IsTransaction: false, Requests: [var request] } && KeyCommand.ByName[request.Name].Overwrites(request);
+
     private ValueTask RunAsync(List<Pending> batch, int operationsMax) =>
         batch[0].Operation.Keys.Length == 1 ? RunBatchAsync(batch, operationsMax) : RunOnSeveralKeysAsync(batch[0]);
 
@@ -142,7 +147,7 @@ internal sealed class KeyQueues(KeyStore store, RequestGate gate, TimeProvider c
     {
         KeyOperation first = batch[0].Operation;
         using ResponseLease lease = gate.Responses.Open();
-        (bool isUnread, long readAt) = (first.Overwrites, clock.GetTimestamp());
+        (bool isUnread, long readAt) = (Overwrites(first), clock.GetTimestamp());
         KeyReading reading = isUnread ? store.Unread() : await store.ReadAsync(first.Key, first.Options, lease);
         long bytes = 0;
         do
@@ -150,7 +155,7 @@ internal sealed class KeyQueues(KeyStore store, RequestGate gate, TimeProvider c
             Pending pending = batch[^1];
             if (pending.Operation.MayTakeLong)
                 await Task.Yield();
-            pending.Reply = pending.Operation.Apply(reading);
+            pending.Reply = pending.Operation.ApplyAtSlot(reading);
             // The command was refused, so later ones need the stored value.
             if (isUnread && !reading.State.IsChanged)
                 return;
@@ -169,8 +174,9 @@ internal sealed class KeyQueues(KeyStore store, RequestGate gate, TimeProvider c
         try
         {
             if (!isUnread)
-                await store.WriteAsync(first.Key, first.Options, reading);
-            else if (await store.OverwriteAsync(first.Key, first.Options, reading.State.Value) is var written and not { ReplacedAll: true })
+                await writer.WriteAsync(first.Key, first.Options, reading);
+            else if (await writer.OverwriteAsync(first.Key, first.Options, reading.State.Value)
+                is var written and not { ReplacedAll: true })
                 await ReplaceOthersAsync(batch[0], reading, written, lease);
         }
         finally
@@ -187,11 +193,11 @@ internal sealed class KeyQueues(KeyStore store, RequestGate gate, TimeProvider c
         try
         {
             RequireTimeToWrite(oldest);
-            EntrySnapshot found = await store.ReadBackAsync(key, options, lease);
-            if (written is not null && unread.IsSettledIn(found.Siblings, written.Tag, store.Now))
+            EntrySnapshot found = await writer.ReadBackAsync(key, options, lease);
+            if (written is not null && KeyWriter.IsSettledIn(unread.State, found.Siblings, written.Tag, store.Now))
                 return;
             RequireTimeToWrite(oldest);
-            await store.WriteAsync(key, options, unread with { Entry = found });
+            await writer.WriteAsync(key, options, unread with { Entry = found });
         }
         catch (RedisException) when (written is not null)
         {
@@ -200,7 +206,7 @@ internal sealed class KeyQueues(KeyStore store, RequestGate gate, TimeProvider c
     }
 
     private async ValueTask RunOnSeveralKeysAsync(Pending pending) =>
-        pending.Reply = await new ReadAndWrite(store, gate).RunAsync(pending.Operation, () => RequireTimeToWrite(pending));
+        pending.Reply = await new ReadAndWrite(store, writer, gate).RunAsync(pending.Operation, () => RequireTimeToWrite(pending));
 
     // The node that relayed the operation stops waiting after three timeouts, and the write may take one.
     private void RequireTimeToWrite(Pending oldest) => RequireTime(oldest, 2 * gate.Limits.RequestTimeout);

@@ -6,7 +6,7 @@ using AkkaKv.Serving.Budget;
 namespace AkkaKv.Redis.Legacy;
 
 /// <summary>Reads the keys of an operation, runs it on this node, and writes each changed key. The caller keeps others away.</summary>
-internal sealed class ReadAndWrite(KeyStore store, RequestGate gate)
+internal sealed class ReadAndWrite(KeyStore store, KeyWriter writer, RequestGate gate)
 {
     // A large value takes three times its size while it is read.
     private const int ConcurrentReadsMax = 4;
@@ -28,14 +28,14 @@ internal sealed class ReadAndWrite(KeyStore store, RequestGate gate)
             }
 
             await Task.Yield();
-            Reply reply = operation.Apply([.. readings]);
+            Reply reply = operation.ApplyAtSlot([.. readings]);
             if (!readings.Zip(leases).All(static one => one.Second.TryHold(one.First.State.Value?.Size ?? 0)))
                 throw RedisException.Of(gate.Responses.Busy());
             check();
             if (Array.Exists(keys, static used => StrongNames.IsStrong(used.Key.Bucket)))
-                await store.CommitAsync(keys, readings);
+                await writer.CommitAsync(keys, readings);
             else
-                await store.WriteAllAsync(ChangedOf(keys, readings), options, isMove: !operation.IsTransaction);
+                await writer.WriteAllAsync(operation, readings);
             return reply;
         }
         finally
@@ -43,12 +43,5 @@ internal sealed class ReadAndWrite(KeyStore store, RequestGate gate)
             Array.ForEach(leases, static lease => lease.Dispose());
             gate.Leave(places);
         }
-    }
-
-    private static (EntryKey, KeyReading)[] ChangedOf(UsedKey[] keys, List<KeyReading> readings)
-    {
-        int slot = HashSlot.Of(keys[0].Key.Name.Span);
-        return [.. keys.Zip(readings).Where(static one => one.Second.State.IsChanged)
-            .Select(one => (one.First.Key, one.Second with { IsOfOtherSlot = HashSlot.Of(one.First.Key.Name.Span) != slot }))];
     }
 }

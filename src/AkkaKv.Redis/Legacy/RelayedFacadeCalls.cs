@@ -9,21 +9,10 @@ namespace AkkaKv.Redis.Legacy;
 /// <summary>The calls between facades as RESP in the relay, while a member may run an earlier release.</summary>
 internal sealed class RelayedFacadeCalls(ILegacyRelay relay, TimeSpan timeout) : IFacadeCalls
 {
-    private static readonly Reply EndpointCall = Reply.Array("endpoint.v1");
+    public static Reply EndpointCall { get; } = Reply.Array("endpoint.v1");
 
-    // The name of the node follows.
-    private static readonly Reply StoppingCall = Reply.Join([Reply.Header('*', 2), "stopping.v1"]);
-
-    /// <returns>False for the calls of other classes.</returns>
-    /// <exception cref="RedisException">The call is malformed.</exception>
-    public static bool TryServe(ILegacyRelay relay, DnsEndPoint? own, ReadOnlyMemory<byte> call, out Reply reply)
-    {
-        bool isStopping = call.Span.StartsWith(StoppingCall.Bytes.Span), wantsEndpoint = call.Span.SequenceEqual(EndpointCall.Bytes.Span);
-        if (isStopping)
-            relay.Avoid(StrictText.TryDecode(RequestParser.ReadAll(call)[0][1], out string? name) ? name : throw RedisException.Syntax);
-        reply = !wantsEndpoint ? Reply.Ok : own is null ? Reply.None : Reply.Array(relay.Self, own.Host, $"{own.Port}");
-        return isStopping || wantsEndpoint;
-    }
+    /// <summary>The name of the node follows.</summary>
+    public static Reply StoppingCall { get; } = Reply.Join([Reply.Header('*', 2), "stopping.v1"]);
 
     public async Task<long> PublishAsync(string node, byte[] channel, byte[] message)
     {

@@ -6,6 +6,7 @@ using AkkaKv.Core.Structures;
 using AkkaKv.Core.Tests.Structures;
 using AkkaKv.Core.Versions;
 using AkkaKv.Redis.Execution;
+using AkkaKv.Redis.Legacy;
 using AkkaKv.Serving.Legacy;
 
 namespace AkkaKv.Redis.Tests.Collections;
@@ -20,13 +21,13 @@ internal static class Primary
     public static string Send(this Owner owner, string commands, Action? meanwhile = null, long skewMillis = 0)
     {
         var replica = new Replica(owner, skewMillis);
-        var store = new KeyStore(replica, strong: null!, replica, budget: null!, replica);
+        var store = new KeyStore(replica, replica, budget: null!, replica);
         var key = EntryKey.FromText("db0", "k");
         KeyReading reading = store.ReadAsync(key, RequestOptions.Default, lease: null!).AsTask().Result;
         string replies = reading.State.Send(commands);
         meanwhile?.Invoke();
         if (reading.State.IsChanged)
-            store.WriteAsync(key, RequestOptions.Default, reading).AsTask().Wait();
+            new KeyWriter(store, replica, strong: null!).WriteAsync(key, RequestOptions.Default, reading).AsTask().Wait();
         return replies;
     }
 

@@ -25,5 +25,5 @@ internal sealed class Relay(string self, Func<RedisNode> primary) : INodePeers, 
     public Task<bool> DeclineForwardsAsync(CancellationToken cancellationToken) => throw new NotSupportedException();
 
     public async Task<KvResult<byte[]>> CallAsync(string node, ReadOnlyMemory<byte> request, TimeSpan timeout) =>
-        (await primary().ServeAsync(request)).ToArray();
+        (await primary().RelayServer.ServeAsync(request)).ToArray();
 }

@@ -3,6 +3,7 @@ using AkkaKv.Api;
 using AkkaKv.Commands.Protocol;
 using AkkaKv.Commands.Values;
 using AkkaKv.Redis.Execution;
+using AkkaKv.Redis.Legacy;
 using AkkaKv.Redis.Tests.Collections;
 
 namespace AkkaKv.Redis.Tests.Values;
@@ -108,10 +109,11 @@ public sealed class KeyCommandTests
     {
         byte[] older = Encoding.ASCII.GetBytes(
             "*9 $12 operation.v1 $3 db2 $1 k $3 1:c $1 2 $1 3 $1 1 $1 3 $1 1 *2 $4 incr $1 k ".Replace(" ", "\r\n", StringComparison.Ordinal));
-        var operation = KeyOperation.Decode(RequestParser.ReadAll(older));
+        var relayed = RelayedOperation.Decode(RequestParser.ReadAll(older));
+        KeyOperation operation = relayed.Operation;
         operation.Keys.ShouldBe([new UsedKey(EntryKey.FromText("db2", "k"), "1:c")]);
         operation.Options.ShouldBe(new RequestOptions(R: 2, W: 3, Mode: QuorumMode.Strict));
-        operation.Encode().ToArray().ShouldBe(older);
+        relayed.Encode().ToArray().ShouldBe(older);
     }
 
     // As a transaction that another node has relayed.
@@ -120,7 +122,8 @@ public sealed class KeyCommandTests
         Request[] requests = [.. commands.Split(';').Select(line => new Request(InlineRequest.Split(Encoding.ASCII.GetBytes(line))))];
         var sent = new KeyOperation([new(EntryKey.FromText("db0", "k"))], RequestOptions.Default, default, requests) { IsTransaction = true };
         key = new KeyState(null, now: 1000, valueBytesMax: 1 << 20) { Draw = new Random(1).Next };
-        Reply reply = KeyOperation.Decode(RequestParser.ReadAll(sent.Encode())).Apply(new KeyReading(key, new([], null, null)));
+        KeyOperation received = RelayedOperation.Decode(RequestParser.ReadAll(new RelayedOperation(sent, IsPipelined: false).Encode())).Operation;
+        Reply reply = received.ApplyAtSlot(new KeyReading(key, new([], null, null)));
         return Encoding.ASCII.GetString(reply.Bytes.Span);
     }
 }

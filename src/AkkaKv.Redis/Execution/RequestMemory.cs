@@ -2,7 +2,7 @@ using System.Runtime.CompilerServices;
 using AkkaKv.Commands.Protocol;
 using AkkaKv.Serving.Budget;
 
-namespace AkkaKv.Redis.Clients;
+namespace AkkaKv.Redis.Execution;
 
 /// <summary>Bytes of a client that the node holds, counted in the same budget as the bodies of HTTP requests.</summary>
 /// <param name="lasting">For bytes that a client may keep without a time limit: their sum, which gets a quarter of the budget.</param>

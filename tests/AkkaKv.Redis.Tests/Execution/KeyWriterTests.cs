@@ -1,10 +1,10 @@
 using AkkaKv.Api;
 using AkkaKv.Commands.Values;
-using AkkaKv.Redis.Execution;
+using AkkaKv.Redis.Legacy;
 
 namespace AkkaKv.Redis.Tests.Execution;
 
-public sealed class KeyReadingTests
+public sealed class KeyWriterTests
 {
     // The SET is written at 100 and expires at 200. Each sibling that the read finds is named by its time.
     [Theory]
@@ -18,10 +18,9 @@ public sealed class KeyReadingTests
     [InlineData(250, new[] { 220 }, true)]
     public void A_SET_writes_again_unless_its_value_is_alone_or_only_later_ones_remain(long now, int[] found, bool isSettled)
     {
-        var written = new KeyReading(new KeyState(new StoredValue(default, null, 200), 100, 1000) { Draw = _ => 0 },
-            new EntrySnapshot([], null, null));
+        var written = new KeyState(new StoredValue(default, null, 200), 100, 1000) { Draw = _ => 0 };
         Sibling[] siblings = [.. found.Select(at => new Sibling($"{at}", default, null, DateTimeOffset.FromUnixTimeMilliseconds(at), null))];
 
-        written.IsSettledIn(siblings, tag: "100", now).ShouldBe(isSettled);
+        KeyWriter.IsSettledIn(written, siblings, tag: "100", now).ShouldBe(isSettled);
     }
 }
