@@ -104,7 +104,7 @@ public enum KvOutcome
     Indeterminate = 1,
 }
 
-/// <summary>Tells apart failures that share a code, where a node must treat them differently.</summary>
+/// <summary>Tells apart failures that share a code, where a node or a tool must treat them differently.</summary>
 internal enum KvErrorCause : byte
 {
     Other,
@@ -114,6 +114,15 @@ internal enum KvErrorCause : byte
 
     /// <summary>Only the key's primary can apply the update.</summary>
     NeedsPrimary,
+
+    /// <summary>The transaction must run again, and go through its collections in pieces.</summary>
+    NeedsPieces,
+
+    /// <summary>The key's turn did not come in time.</summary>
+    NoTurn,
+
+    /// <summary>The value of a put would have expired already.</summary>
+    Expired,
 }
 
 /// <summary>A failed call.</summary>
@@ -145,7 +154,7 @@ public sealed record KvError(
     /// <summary>The client's endpoint does not know the route. Such an error has the code of an invalid request.</summary>
     internal bool LacksRoute { get; init; }
 
-    /// <summary>Known within a cluster. Clients do not receive it.</summary>
+    /// <summary>No protocol carries it, so the reader of a message restores it by <see cref="Legacy.ErrorTexts"/>.</summary>
     internal KvErrorCause Cause { get; init; }
 
     /// <summary>True when only other credentials or grants can help.</summary>

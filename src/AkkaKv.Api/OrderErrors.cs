@@ -34,7 +34,7 @@ internal static class OrderErrors
     public static KvError NoTurn() => new(
         KvErrorCode.QuorumNotReached,
         "The command waited too long for other commands of its key, or for the key's first owner. Nothing was changed. Retry.",
-        Retryable: true);
+        Retryable: true) { Cause = KvErrorCause.NoTurn };
 
     public static KvError NotConfirmed(string primary) => new(
         KvErrorCode.QuorumNotReached,

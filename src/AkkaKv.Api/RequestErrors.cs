@@ -6,8 +6,6 @@ namespace AkkaKv.Api;
 public static class RequestErrors
 {
     // Clients recognize it, also from nodes of other releases.
-    private const string ExpiryRule = "An expiry must lie in the future";
-
     /// <summary>The bucket's name is empty or too long.</summary>
     public static KvError BucketLength(int found) => new(
         KvErrorCode.InvalidBucket, $"A bucket's name must have 1 to {EntryKey.BucketCharsMax} characters; found {found}.");
@@ -38,11 +36,8 @@ public static class RequestErrors
     /// <summary>The value would have expired already.</summary>
     public static KvError Expired(DateTimeOffset found, DateTimeOffset now) => new(
         KvErrorCode.InvalidMetadata,
-        $"{ExpiryRule}; found {found:O}, and this node's clock shows {now:O}. To remove a key, delete it.");
-
-    /// <summary>True for an error of <see cref="Expired"/>, which shares its code with others.</summary>
-    internal static bool IsExpired(KvError error) =>
-        error.Code == KvErrorCode.InvalidMetadata && error.Detail.Contains(ExpiryRule, StringComparison.Ordinal);
+        $"An expiry must lie in the future; found {found:O}, and this node's clock shows {now:O}. To remove a key, delete it.")
+        { Cause = KvErrorCause.Expired };
 
     /// <summary>The object is larger than the read may load.</summary>
     public static KvError ObjectTooLarge(long found, long max) => new(

@@ -21,7 +21,8 @@ internal static class TransactionErrors
     /// <summary>The same, and it then goes through its collections in pieces.</summary>
     /// <remarks>It is not retryable, because each other owner of a strong key would refuse the same step.</remarks>
     public static KvError NeedsPieces { get; } =
-        new(KvErrorCode.UpdateFailed, "The command cannot go through this collection in one step. Nothing was changed.");
+        new(KvErrorCode.UpdateFailed, "The command cannot go through this collection in one step. Nothing was changed.")
+            { Cause = KvErrorCause.NeedsPieces };
 
     public static KvError TooManyWrites(long bytesMax) =>
         new(KvErrorCode.ValueTooLarge, $"the writes of a transaction must have at most {bytesMax} bytes. Nothing was changed.");

@@ -1,5 +1,4 @@
 using AkkaKv.Api;
-using AkkaKv.Api.Reasons;
 using AkkaKv.Api.Security;
 using AkkaKv.Backup.Clusters;
 using AkkaKv.Storage.Backup;
@@ -32,7 +31,7 @@ internal sealed class StateRestore(IBackupCluster cluster, ClusterCopy copy, Pro
         if (IsPreview("restore the revocations, and the users if the cluster is new"))
             return false;
         if (!(await cluster.RestoreUsersAsync(saved.Value.ToArray(), cancellation)).TryGetValue(out var restored, out KvError? error))
-            return WarnOrFail(Lack, "users", error);
+            return WarnOrFail(Lack, error);
         progress.Announce(restored.Detail);
         return restored.HasUsers;
     }
@@ -76,19 +75,15 @@ internal sealed class StateRestore(IBackupCluster cluster, ClusterCopy copy, Pro
     }
 
     // A user who may only write keys, and a cluster that cannot take the users yet, still get the keys.
-    private bool WarnOrFail(string lack, string part, KvError error) => error.Code switch
+    private bool WarnOrFail(string lack, KvError error) => error.Code switch
     {
         KvErrorCode.Forbidden => Warn(lack, error.Detail),
-        KvErrorCode.ChangeRefused when Says(error, FloorReasons.OlderFormats()) || Says(error, FormatReasons.MembersChange()) =>
-            Warn(lack, error.Detail),
         KvErrorCode.InvalidMetadata => Warn(lack, $"The cluster may run an older release: {error.Detail}"),
-        _ => throw Failure(part, error),
+        _ => throw Failure("users", error),
     };
 
     private static AkkaKvException Failure(string part, KvError error) =>
         new(error with { Detail = $"{error.Detail} No key was written. --skip {part} leaves this step out." });
-
-    private static bool Says(KvError error, Reason reason) => error.Detail.Contains(reason.Text, StringComparison.Ordinal);
 
     private bool Warn(string lack, string cause)
     {

@@ -58,7 +58,8 @@ internal sealed class EntryBatches(IKeyValueStore client, OwnerReads reads)
             {
                 if (write.Error is { } failure)
                     reads.OnWriteFailed(failure);
-                if (write.Error is { } error ? RequestErrors.IsExpired(error) && present is not { Found: true } : write.Value.Siblings <= 1)
+                bool isGone = write.Error?.Cause == KvErrorCause.Expired && present is not { Found: true };
+                if (isGone || write.ValueOrDefault is { Siblings: <= 1 })
                     done(entry, write.IsSuccess);
                 else
                     left.Enqueue(entry);

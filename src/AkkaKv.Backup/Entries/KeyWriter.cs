@@ -91,7 +91,7 @@ internal sealed class KeyWriter(IAkkaKvClient store, OwnerReads reads, ProgressL
         foreach (PutRequest value in _entry.Values.OrderBy(static value => value.WrittenAt))
         {
             KvResult<WriteReceipt> write = await store.PutAsync(Key, _entry.PutOf(value, present.Context), _quorum.Options, stop);
-            if ((write.Error ?? order.Add(value, write.Value)) is { } error && !RequestErrors.IsExpired(error))
+            if ((write.Error ?? order.Add(value, write.Value)) is { Cause: not KvErrorCause.Expired } error)
                 return error;
             (_isLive, _isPartial) = (_isLive || write.IsSuccess, _isPartial || write.IsSuccess);
             hasOutline |= write.ValueOrDefault?.Siblings > 0 && _entry.Pieces is not null && value.ContentType == ContentTypes.Structured;

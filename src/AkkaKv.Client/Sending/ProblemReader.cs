@@ -1,5 +1,6 @@
 using System.Text.Json;
 using AkkaKv.Api;
+using AkkaKv.Api.Legacy;
 
 namespace AkkaKv.Client.Sending;
 
@@ -62,7 +63,7 @@ internal static class ProblemReader
             root.Flag("retryable", absent: fallback.Retryable),
             Count(root, "needed"),
             Count(root, "got"),
-            Nodes(root));
+            Nodes(root)).WithCause();
     }
 
     private static int? Count(JsonElement root, string name) =>

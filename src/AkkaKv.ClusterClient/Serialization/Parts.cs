@@ -1,5 +1,6 @@
 using System.Runtime.Serialization;
 using AkkaKv.Api;
+using AkkaKv.Api.Legacy;
 using AkkaKv.Api.Structures;
 using Google.Protobuf;
 
@@ -112,7 +113,7 @@ internal static class Parts
         error.Nodes.Count == 0 ? null : [.. error.Nodes])
         {
             Tags = error.ListsTags ? [.. error.Tags] : null,
-        };
+        }.WithCause();
 
     public static CausalContext? ContextOf(bool has, ByteString token) => has ? new CausalContext(token.Memory) : null;
 

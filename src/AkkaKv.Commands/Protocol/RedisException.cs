@@ -30,10 +30,10 @@ internal sealed class RedisException(string message) : Exception(message)
     public bool EndsTransaction { get; private init; }
 
     /// <summary>The request may have had its effect.</summary>
-    public bool IsIndeterminate => Message.StartsWith("INDETERMINATE ", StringComparison.Ordinal);
+    public bool IsIndeterminate { get; init; }
 
     /// <summary>It is <see cref="NeedsPieces"/>.</summary>
-    public bool AsksForPieces => Message == NeedsPieces.Message;
+    public bool AsksForPieces { get; private init; }
 
     public Reply Reply => Reply.Error(Message);
 
@@ -67,15 +67,24 @@ internal sealed class RedisException(string message) : Exception(message)
 
     /// <summary>The error of one of several writes must not suggest that none had an effect.</summary>
     public static RedisException OfStep(RedisException cause) =>
-        new($"INDETERMINATE The command may have changed some of its keys. One step failed: {cause.Message}");
+        new($"INDETERMINATE The command may have changed some of its keys. One step failed: {cause.Message}") { IsIndeterminate = true };
 
     public static RedisException Of(KvError error) => new($"{KindOf(error)} {error.Detail}")
     {
         Refusal = error.Outcome == KvOutcome.Indeterminate ? null : error.Code,
         EndsTransaction = true,
+        IsIndeterminate = error.Outcome == KvOutcome.Indeterminate,
+        AsksForPieces = error.Cause == KvErrorCause.NeedsPieces,
     };
 
-    /// <summary>The failure of the transaction that this error ends. <see cref="Of"/> gives its text back.</summary>
+    /// <summary>The error in a reply. A reply is only the bytes for the client, also between nodes, so its text gives the cause.</summary>
+    public static RedisException Of(Reply error) => new(error.Text)
+    {
+        IsIndeterminate = error.Bytes.Span.StartsWith("-INDETERMINATE "u8),
+        AsksForPieces = IsAboutPieces(error),
+    };
+
+    /// <summary>The failure of the transaction that this error ends. <see cref="Of(KvError)"/> gives its text back.</summary>
     public KvError AsAbort() => AsksForPieces
         ? TransactionErrors.NeedsPieces
         : new(KvErrorCode.ValueTooLarge, Message[(Message.IndexOf(' ', StringComparison.Ordinal) + 1)..]);

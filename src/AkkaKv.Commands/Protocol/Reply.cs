@@ -71,7 +71,7 @@ internal readonly struct Reply(ReadOnlyMemory<byte> bytes)
         replies.Count == 1 ? replies[0] : Filled(new byte[LengthOf(replies)], replies);
 
     /// <exception cref="RedisException">This reply is an error.</exception>
-    public Reply UnlessError() => IsError ? throw new RedisException(Text) : this;
+    public Reply UnlessError() => IsError ? throw RedisException.Of(this) : this;
 
     private static int LengthOf(IReadOnlyList<Reply> replies)
     {

@@ -71,7 +71,7 @@ internal abstract class KeyTransaction : IDisposable
 
     /// <summary>Ends the attempt if one of the parts of a command has failed.</summary>
     public Reply[] RequireAll(Reply[] replies) => Array.FindIndex(replies, static reply => reply.IsError) is >= 0 and var index
-        ? throw Fail(new RedisException(replies[index].Text))
+        ? throw Fail(RedisException.Of(replies[index]))
         : replies;
 
     /// <summary>The command that gives a key this value, or deletes it.</summary>

@@ -201,7 +201,8 @@ internal sealed class KeyQueues(KeyStore store, KeyWriter writer, RequestGate ga
         }
         catch (RedisException) when (written is not null)
         {
-            throw new RedisException("INDETERMINATE The value was written, but an older one may remain beside it. Read the key.");
+            throw new RedisException("INDETERMINATE The value was written, but an older one may remain beside it. Read the key.")
+                { IsIndeterminate = true };
         }
     }
 

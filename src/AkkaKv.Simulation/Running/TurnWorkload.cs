@@ -49,7 +49,7 @@ internal sealed class TurnWorkload(SimWorld world) : IWorldObserver
         world.RunUntil(() => options is null || results.Count == 1, long.MaxValue);
         Append(Clients, options, results.Add);
         world.RunUntil(() => options is null || results.Count > Clients, long.MaxValue);
-        if (_excuse is null && results is [var first, ..] && first.Error == OrderErrors.NoTurn())
+        if (_excuse is null && results is [{ Error.Cause: KvErrorCause.NoTurn }, ..])
             world.Fail(Free, $"an append with {options} got no turn");
         _excuse ??= options is null ? "no level 3, or N = 1" : results.TrueForAll(static one => one.IsSuccess) ? null : "an append failed";
         if (!world.Excuses.Checks("runs of unordered commands", _excuse))

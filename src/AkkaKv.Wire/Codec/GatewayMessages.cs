@@ -1,5 +1,6 @@
 using System.Text;
 using AkkaKv.Api;
+using AkkaKv.Api.Legacy;
 using AkkaKv.Core.Coordination;
 using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Kernel;
@@ -197,19 +198,6 @@ internal static class GatewayMessages
             error.Retryable,
             error.HasNeeded ? Fields.IntOf(error.Needed, 0, ReplicasMax, "a quorum needs at most 15") : null,
             error.HasGot ? Fields.IntOf(error.Got, 0, ReplicasMax, "a quorum got at most 15") : null,
-            error.NamesNodes ? error.Nodes.ToArray() : null)
-        {
-            Cause = CauseOf(error.Detail),
-        };
-    }
-
-    // Released versions of the protocol have no field for the cause, so these sentences are a part of it.
-    private static KvErrorCause CauseOf(string detail)
-    {
-        if (detail.StartsWith("The number is a string of Redis, and only the key's primary", StringComparison.Ordinal))
-            return KvErrorCause.NeedsPrimary;
-        return detail.Contains(" has a new data directory, and does not vote on a strong key", StringComparison.Ordinal)
-            ? KvErrorCause.Recovering
-            : KvErrorCause.Other;
+            error.NamesNodes ? error.Nodes.ToArray() : null).WithCause();
     }
 }

@@ -146,7 +146,11 @@ public sealed class WireCodecTests(ITestOutputHelper output)
     [Fact]
     public void An_error_keeps_its_cause()
     {
-        KvError[] errors = [StrongErrors.Recovering("node-2"), UpdateErrors.NeedsPrimary, StrongErrors.NotOwner("node-2")];
+        KvError[] errors =
+        [
+            StrongErrors.Recovering("node-2"), UpdateErrors.NeedsPrimary, TransactionErrors.NeedsPieces, OrderErrors.NoTurn(),
+            RequestErrors.Expired(DateTimeOffset.UnixEpoch, DateTimeOffset.UnixEpoch), StrongErrors.NotOwner("node-2"),
+        ];
         errors.Select(error => error.Cause).ShouldBe(Enum.GetValues<KvErrorCause>(), ignoreOrder: true);
 
         errors.Select(error => GatewayMessages.FromProto(GatewayMessages.ToProto(error)).Cause).ShouldBe(errors.Select(error => error.Cause));

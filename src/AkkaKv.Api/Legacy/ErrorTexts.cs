@@ -1,0 +1,22 @@
+namespace AkkaKv.Api.Legacy;
+
+/// <summary>Finds the cause of an error that a node has sent. Only the readers of messages call it.</summary>
+/// <remarks>No released protocol has a field for the cause, so these sentences are a part of them, and must not change.</remarks>
+internal static class ErrorTexts
+{
+    public static KvError WithCause(this KvError received) => received with { Cause = CauseOf(received) };
+
+    private static KvErrorCause CauseOf(KvError error) => error switch
+    {
+        _ when Begins(error, "The number is a string of Redis, and only the key's primary") => KvErrorCause.NeedsPrimary,
+        _ when Begins(error, "The command cannot go through this collection in one step.") => KvErrorCause.NeedsPieces,
+        _ when Begins(error, "The command waited too long for other commands of its key, or for") => KvErrorCause.NoTurn,
+        _ when Has(error, " has a new data directory, and does not vote on a strong key") => KvErrorCause.Recovering,
+        { Code: KvErrorCode.InvalidMetadata } when Has(error, "An expiry must lie in the future") => KvErrorCause.Expired,
+        _ => KvErrorCause.Other,
+    };
+
+    private static bool Begins(KvError error, string text) => error.Detail.StartsWith(text, StringComparison.Ordinal);
+
+    private static bool Has(KvError error, string text) => error.Detail.Contains(text, StringComparison.Ordinal);
+}
