@@ -60,6 +60,12 @@ internal readonly struct Capabilities(int level)
     /// <summary>A hold may read the primary's own copy. An earlier release would pass on the errors of an old one.</summary>
     public bool OwnCopyReads => level >= 3;
 
+    /// <summary>A primary may read the promise of an owner, which has a filter of the owner's intents.</summary>
+    public bool IntentFilters => level >= 3;
+
+    /// <summary>An ordered write that needs no further space may use the reserve of a full disk.</summary>
+    public bool DiskReserve => level >= 3;
+
     /// <summary>A removal without a context runs at the primary.</summary>
     public bool OrderedRemovals => level >= 3;
 
@@ -89,6 +95,12 @@ internal readonly struct Capabilities(int level)
 
     /// <summary>A promise has a digest of the owner's keys.</summary>
     public bool KeyDigests => level >= 4;
+
+    /// <summary>The owners delay the bid of a rival, so the preferred primary need not confirm an idle term.</summary>
+    public bool DelayedBids => level >= 4;
+
+    /// <summary>An owner passes a strong request on to a primary behind a cut link.</summary>
+    public bool StrongDetours => level >= 4;
 
     /// <summary>A short script on one key runs at its primary, without a transaction.</summary>
     public bool KeyScripts => level >= 4;

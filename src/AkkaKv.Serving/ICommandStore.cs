@@ -47,8 +47,8 @@ internal interface ICommandStore
     /// <summary>Plans the attempt that follows a refused one.</summary>
     AttemptPlan After(AttemptPlan last, RefusedAttempt refused, EntryKey[] keys, string bucket, RequestOptions options);
 
-    /// <summary>What follows the error of a command on one key, which has been sent so many times.</summary>
-    NextAttempt After(KvError error, int tries, string bucket, RequestOptions options);
+    /// <summary>Whether a command on one key, which has been sent so many times, runs again after this error.</summary>
+    bool Repeats(KvError error, int tries, string bucket, RequestOptions options);
 
     /// <summary>The least number of nodes that have an acknowledged write.</summary>
     int CopiesOf(string bucket, RequestOptions options);

@@ -77,7 +77,7 @@ internal readonly record struct AttemptPolicy(OrderNeed Least, OrderNeed Greates
         }
 
         return Least != OrderNeed.None && keys.Length <= SharedKeysMax
-            && (!hasStrong || (spansObjects && Formats >= FormatLevel.ParallelCommits));
+            && (!hasStrong || (spansObjects && Formats.Capabilities().ParallelCommits));
     }
 
     private AttemptPath PathOf(bool fallsBack) =>

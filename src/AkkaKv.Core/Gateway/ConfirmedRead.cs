@@ -2,7 +2,6 @@ using AkkaKv.Api;
 using AkkaKv.Core.Coordination;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Operations;
-using AkkaKv.Core.Ring;
 using AkkaKv.Core.Versions;
 
 namespace AkkaKv.Core.Gateway;
@@ -13,7 +12,7 @@ namespace AkkaKv.Core.Gateway;
 /// value counts if it is no older than a barrier before the read, and if a barrier names its ballot or a later one of the same term:
 /// each write of a term follows from the one before it. So a key that changes all the time is confirmed too.
 /// </remarks>
-internal sealed class ConfirmedRead(GatewayGetRequest get, RequestPlan plan, FormatLevel formats) : Actor
+internal sealed class ConfirmedRead(GatewayGetRequest get, RequestPlan plan) : Actor
 {
     // An attempt fails when the primary changes during it.
     private const int AttemptsMax = 3;
@@ -49,7 +48,7 @@ internal sealed class ConfirmedRead(GatewayGetRequest get, RequestPlan plan, For
             case GatewayOperationResponse { Result.Error.Code: KvErrorCode.NotEnoughReplicas }: Refuse(context); break;
             case GatewayOperationResponse { Result.Error: { } error }: End(context, new GetResponse(error)); break;
             case GatewayOperationResponse barrier: OnBarrier(context, barrier.Result.Value.Seen.CounterOf(OrderBallot.Writer)); break;
-            case GetResponse { Result.IsSuccess: true } read when formats.Capabilities().BarrierBallots: OnRead(context, read); break;
+            case GetResponse { Result.IsSuccess: true } read when plan.Ring.Capabilities.BarrierBallots: OnRead(context, read); break;
             case GetResponse read: End(context, read); break;
             default: break; // Reply to a different request; ignore.
         }

@@ -104,7 +104,7 @@ public sealed class GatewayActor : Actor
         RequestPlan plan = _planner.PlanOf(context, key, quorum, get.ReplyTo);
         if (get is { IsCommand: true, Options.Part: not { Snapshot: not null } }
             && _planner.OrderOf(get, quorum).Reads == OrderNeed.Required)
-            context.Spawn(ActorRole.Request, new ConfirmedRead(get, plan, Ring.Formats));
+            context.Spawn(ActorRole.Request, new ConfirmedRead(get, plan));
         else
             _batch.Add(Options.ReadOf(get, plan, _late.ReadsLate));
     }
@@ -126,7 +126,7 @@ public sealed class GatewayActor : Actor
         RequestPlan plan = _planner.PlanOf(context, key, all, strong.ReplyTo, strong.Ticket);
         Adoption.Begin(context, new StrongCoordinator(plan, request, _planner.IsClockAhead(context, out _), Options.Lateness.Initial)
         {
-            UsesPrimary = Options.Votes && Ring.Formats >= FormatLevel.OrderedWrites, Operation = strong.Operation,
+            UsesPrimary = Options.Votes && Ring.HasPrimaries, Operation = strong.Operation,
             IsPassedOn = strong.IsPassedOn,
         });
     }

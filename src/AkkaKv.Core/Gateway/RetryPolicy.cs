@@ -39,15 +39,9 @@ internal static class RetryPolicy
     }
 
     /// <summary>For a command on one key. A register has tried all its owners already.</summary>
-    /// <param name="relays">See <see cref="OrderPolicy.Relays"/>. Otherwise the gateway has already tried it without an order.</param>
-    public static NextAttempt OfCommand(KvError error, int tries, string bucket, bool relays, RequestOptions options) => error switch
-    {
-        { Outcome: not KvOutcome.NotAttempted } => NextAttempt.None,
-        { Code: KvErrorCode.QuorumNotReached } when options.Timeout is null && tries < CommandTriesMax && !StrongNames.IsStrong(bucket) =>
-            NextAttempt.Same,
-        { Code: KvErrorCode.NotEnoughReplicas } when relays => NextAttempt.Unordered,
-        _ => NextAttempt.None,
-    };
+    public static bool RepeatsCommand(KvError error, int tries, string bucket, RequestOptions options) =>
+        error is { Code: KvErrorCode.QuorumNotReached, Outcome: KvOutcome.NotAttempted }
+        && options.Timeout is null && tries < CommandTriesMax && !StrongNames.IsStrong(bucket);
 
     /// <summary>For a request on several registers. Its client repeats it by itself, so the node waits for no majority.</summary>
     public static NextAttempt OfRegisters(in AttemptPlan plan, KvError error, bool hasTime) => error switch

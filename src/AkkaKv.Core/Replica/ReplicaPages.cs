@@ -29,7 +29,7 @@ internal sealed class ReplicaPages
     }
 
     /// <summary>All members read paged objects.</summary>
-    public bool MayPage => Formats >= FormatLevel.OrderedWrites;
+    public bool MayPage => Formats.Capabilities().Pages;
 
     public FormatLevel Formats { get; private set; }
 
@@ -54,7 +54,7 @@ internal sealed class ReplicaPages
         if (!_hasRing && context.Shared.Store is { HasPages: true })
             context.Spawn(ActorRole.Pages, new PageListCoordinator(first, last, context.Self));
         (_hasRing, Drafts.Ring) = (true, ring);
-        Store.MayEditPayloads |= Formats >= FormatLevel.ParallelCommits;
+        Store.MayEditPayloads |= ring.Capabilities.LargeValues;
         CatchUps.Adopt(context, ring);
     }
 

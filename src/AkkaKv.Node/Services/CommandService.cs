@@ -50,8 +50,8 @@ internal sealed class CommandService(
     public AttemptPlan After(AttemptPlan last, RefusedAttempt refused, EntryKey[] keys, string bucket, RequestOptions options) =>
         PolicyOf(keys, bucket, options).After(last, refused, keys, options, _settings.Limits.RequestTimeout);
 
-    public NextAttempt After(KvError error, int tries, string bucket, RequestOptions options) =>
-        RetryPolicy.OfCommand(error, tries, bucket, Relays(bucket, options), options);
+    public bool Repeats(KvError error, int tries, string bucket, RequestOptions options) =>
+        RetryPolicy.RepeatsCommand(error, tries, bucket, options);
 
     public int CopiesOf(string bucket, RequestOptions options) => ring() is not { } known ? 1
         : StrongNames.IsStrong(bucket) ? (known.ReplicaCount / 2) + 1

@@ -21,7 +21,7 @@ internal sealed class OrderedCommands(ICommandStore commands, KeyStore store, Re
             int tries = 0;
             do
                 result = await commands.RunAsync(operation.Key, request.Parts, operation.Resp.IsThree, options);
-            while (result.Error is { } error && commands.After(error, ++tries, operation.Key.Bucket, options) == NextAttempt.Same);
+            while (result.Error is { } error && commands.Repeats(error, ++tries, operation.Key.Bucket, options));
             CommandReply reply = RedisException.Unless(result);
             store.CountReplaced(reply.SiblingsReplaced);
             return new Reply(reply.Bytes);

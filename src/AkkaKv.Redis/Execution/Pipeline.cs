@@ -118,7 +118,7 @@ internal sealed class Pipeline(
 
         // No later command has overtaken these, so they can wait for a primary again.
         while (count > 0 && _run[count - 1].Error is { } last
-            && commands!.After(last, tries: 1, _settings.Bucket, _settings.Options) == NextAttempt.Same)
+            && commands!.Repeats(last, tries: 1, _settings.Bucket, _settings.Options))
             count--;
         for (int at = 0; at < count; at++)
         {

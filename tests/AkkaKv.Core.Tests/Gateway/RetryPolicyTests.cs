@@ -24,7 +24,7 @@ public sealed class RetryPolicyTests
     [Fact]
     public void A_command_is_repeated_only_if_it_had_no_effect()
     {
-        RetryPolicy.OfCommand(OrderErrors.NotBegun(), 1, "db0", relays: true, RequestOptions.Default).ShouldBe(NextAttempt.Same);
-        RetryPolicy.OfCommand(OrderErrors.NotConfirmed("n"), 1, "db0", relays: true, RequestOptions.Default).ShouldBe(NextAttempt.None);
+        RetryPolicy.RepeatsCommand(OrderErrors.NotBegun(), 1, "db0", RequestOptions.Default).ShouldBeTrue();
+        RetryPolicy.RepeatsCommand(OrderErrors.NotConfirmed("n"), 1, "db0", RequestOptions.Default).ShouldBeFalse();
     }
 }
