@@ -275,7 +275,7 @@ internal sealed class Election(PartitionView view, Action<IActorContext> confirm
     private bool IsUncontested(IActorContext context) =>
         !IsBusy && view.Unreachable == 0 && _confirmedAt > _viewChangedAt && view.Acceptor.Promised == Term
         && view.Candidates[0] == context.Self.Node
-        && (view.Ring.Formats >= FormatLevel.PromptReaping ? context.Clock.WasAwake(_confirmedAt, context.Now) : view.Ring.HasFarLinks);
+        && (view.Ring.Capabilities.DelayedBids ? context.Clock.WasAwake(_confirmedAt, context.Now) : view.Ring.HasFarLinks);
 
     private void Poll(IActorContext context)
     {

@@ -34,7 +34,7 @@ internal sealed class InheritedKeys(PartitionView view)
         if (_proven.Term == term && (_proven.Filter & IntentFilter.BitOf(key)) != 0)
             return true;
         // An earlier release takes no read of a promise.
-        if (view.Ring.Formats >= FormatLevel.ParallelCommits)
+        if (view.Ring.Capabilities.IntentFilters)
             AskIfDue(context, term);
         return false;
     }
@@ -47,7 +47,7 @@ internal sealed class InheritedKeys(PartitionView view)
     /// <summary>A write of an absent key has needed a read. Repair brings the missing keys soon, so later ones may not.</summary>
     public void AskForKeys(IActorContext context, ulong term)
     {
-        if (view.Ring.Formats >= FormatLevel.PromptReaping)
+        if (view.Ring.Capabilities.KeyDigests)
             AskIfDue(context, term);
     }
 

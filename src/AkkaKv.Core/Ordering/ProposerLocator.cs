@@ -101,12 +101,12 @@ internal sealed class ProposerLocator(PartitionView view)
 
     // A member of an earlier release passes nothing on.
     private NodeId? FirstNodeOf(PrimaryResponse found) =>
-        found.Route.Via is null ? found.Primary : view.Ring.Formats >= FormatLevel.PromptReaping ? found.Route.Via : null;
+        found.Route.Via is null ? found.Primary : view.Ring.Capabilities.StrongDetours ? found.Route.Via : null;
 
     private void SearchIfDue(IActorContext context)
     {
         // Strong writes do not confirm a term, but a search does. Behind a cut link, an unconfirmed primary would get a rival.
-        bool keepsTerm = view.Unreachable != 0 && _isFound && !_search.IsRunning && view.Ring.Formats >= FormatLevel.PromptReaping;
+        bool keepsTerm = view.Unreachable != 0 && _isFound && !_search.IsRunning && view.Ring.Capabilities.StrongDetours;
         if (context.Now - _searchedAt < (keepsTerm ? OrderAcceptor.FollowTime / 4 : ReviewPeriod))
             return;
         _searchedAt = context.Now;

@@ -10,7 +10,7 @@ internal sealed class CommitPlan
 {
     public CommitPlan(Participant[] written, bool hasReads, TransactionAttempt attempt, KeyCalls calls)
     {
-        RepliesEarly = calls.Formats >= FormatLevel.ParallelCommits;
+        RepliesEarly = calls.Capabilities.ParallelCommits;
         WideQuorum = RepliesEarly ? WideQuorumOf(written, attempt.Options, calls.Gateway, calls.Routes.Ring) : null;
 
         // Recovery decides a staged commit with a majority, which would not keep a wider promise:

@@ -64,7 +64,7 @@ internal sealed class KeyCalls(GatewayOptions gateway, LoopPartitions partitions
 
     public bool NeedsTicks => _byAge.Count > 0;
 
-    public FormatLevel Formats => routes.IsKnown ? routes.Ring.Formats : FormatLevel.None;
+    public Capabilities Capabilities => routes.IsKnown ? routes.Ring.Capabilities : default;
 
     /// <summary>How long an outcome is pursued. A new primary is elected long before, so the client learns it.</summary>
     public static TimeSpan PatienceOf(TimeSpan timeout) => 7 * timeout;

@@ -41,7 +41,7 @@ internal sealed class StepSender(GatewayOptions gateway, LoopPartitions partitio
 
         // A large step would take the others of its batch to the bulk connection.
         long bytes = call.Key.Bytes.Length + call.Step.Bytes;
-        if (routes.Ring.Formats < FormatLevel.ParallelCommits || bytes > SharingBytesMax
+        if (!routes.Ring.Capabilities.ParallelCommits || bytes > SharingBytesMax
             || routes.Find(context, call.Key, deadline, isRead: false) is not { Way.Via: null } route)
             return null;
         StoreKey key = routes.Ring.Buckets.Current(call.Key);
