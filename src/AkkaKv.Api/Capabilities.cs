@@ -93,6 +93,9 @@ internal readonly struct Capabilities(int level)
     /// <summary>An owner has one vote for all accepts of a message.</summary>
     public bool BatchVotes => level >= 4;
 
+    /// <summary>A step in a batch may need each datacenter, and waits at its primary for a reservation or a hand-over.</summary>
+    public bool AllStepsInBatches => level >= 4;
+
     /// <summary>A promise has a digest of the owner's keys.</summary>
     public bool KeyDigests => level >= 4;
 

@@ -118,8 +118,8 @@ public sealed record GatewayOptions
             _ => WithoutMajority,
         };
 
-    internal OrderPolicy OrderOf(IKeyRequest request, RingSnapshot ring, Quorum quorum) =>
-        Votes ? OrderPolicy.Of(this, ring, request.Key.Bucket, quorum) : OrderPolicy.Unordered;
+    internal OrderPolicy OrderOf(string bucket, RingSnapshot ring, Quorum quorum) =>
+        Votes ? OrderPolicy.Of(this, ring, bucket, quorum) : OrderPolicy.Unordered;
 
     internal IEnumerable<string> NamedBuckets =>
         Buckets.Select(static one => one.Key).Concat(Agreed.Entries.Select(static one => one.Name));

@@ -42,12 +42,13 @@ public sealed record OrderedCall(IKeyRequest Request, OrderedOperation Operation
         _ => null,
     };
 
-    /// <summary>For a call that no primary took: the error if only its W of each stood in the way. It must not run unordered.</summary>
-    internal KvError? DatacenterRefusal() =>
-        Operation is not CommandOperation { IsRead: true } && Plan.Quorum.Named.W == Quorums.Each
-        && Plan.Targets.Majorities.IsReachedBy(Plan.ReachableRanks())
-            ? DatacenterQuorum.ShortageOfVoters(Plan) ?? OrderErrors.NoMajority()
+    /// <summary>For a write that no primary took: the error if only its W of each stood in the way. It must not run unordered.</summary>
+    internal static KvError? DatacenterRefusalOf(RequestPlan plan) =>
+        plan.Quorum.Named.W == Quorums.Each && plan.Targets.Majorities.IsReachedBy(plan.ReachableRanks())
+            ? DatacenterQuorum.ShortageOfVoters(plan) ?? OrderErrors.NoMajority()
             : null;
+
+    internal KvError? DatacenterRefusal() => Operation is CommandOperation { IsRead: true } ? null : DatacenterRefusalOf(Plan);
 
     /// <summary>The context of a removal covers a write that no majority has. Only the plain write finds the owner with it.</summary>
     internal bool IsAheadOfPrimary(KvError? error) => Plain is not null && error?.Code == KvErrorCode.PreconditionFailed;

@@ -14,6 +14,13 @@ internal static class RefusingQuorums
             ? OfCommand(settings, ring, bucket, request.Options)
             : OfPlain(settings, ring, bucket, request.Options);
 
+    /// <summary>That of a command. A step of a transaction needs a primary, so it takes a majority in an unordered bucket.</summary>
+    public static Quorum OfStep(GatewayOptions settings, RingSnapshot ring, string bucket, RequestOptions options)
+    {
+        Quorum own = OfCommand(settings, ring, bucket, options);
+        return settings.OrderOf(bucket, ring, own).Writes == OrderNeed.None ? OrderedCall.MajorityOf(ring, own.Timeout) : own;
+    }
+
     /// <summary>With an own N, commands use so many of the ring's owners that they meet the bucket's plain reads and writes.</summary>
     public static Quorum OfCommand(GatewayOptions settings, RingSnapshot ring, string bucket, RequestOptions options)
     {

@@ -65,7 +65,7 @@ internal sealed class RequestPlanner(GatewayOptions options)
         return ahead > Options.ClockAheadMax;
     }
 
-    public OrderPolicy OrderOf(IKeyRequest request, Quorum quorum) => Options.OrderOf(request, Ring, quorum);
+    public OrderPolicy OrderOf(IKeyRequest request, Quorum quorum) => Options.OrderOf(request.Key.Bucket, Ring, quorum);
 
     /// <returns>Null when the request is valid, and this node serves.</returns>
     public KvError? Resolve(IKeyRequest request, out StoreKey key, out Quorum quorum)
@@ -80,8 +80,9 @@ internal sealed class RequestPlanner(GatewayOptions options)
         if ((invalid ?? NotServing()) is { } error)
             return error;
         key = request.Hashed ?? StoreKey.Holding(request.Key.Bucket, request.Key.Name.Span);
-        quorum = RefusingQuorums.Of(Options, Ring, request.Key.Bucket, request);
-        quorum = step is null || OrderOf(request, quorum).Writes != OrderNeed.None ? quorum : OrderedCall.MajorityOf(Ring, quorum.Timeout);
+        quorum = step is null
+            ? RefusingQuorums.Of(Options, Ring, request.Key.Bucket, request)
+            : RefusingQuorums.OfStep(Options, Ring, request.Key.Bucket, request.Options);
         return QuorumRules.Check(request.Options, quorum, Ring.MembersInOrder.Count);
     }
 

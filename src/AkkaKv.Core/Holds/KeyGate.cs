@@ -325,7 +325,7 @@ internal sealed class KeyGate(HoldTable table, StoreKey key)
     private void Release(IActorContext context, KeyRequest request, KeyHold? own)
     {
         request.Reply(context, TransactionReply.Empty);
-        _contention?.Dismiss(context, id => id == request.Step!.Id);
+        _contention?.Dismiss(context, request.Step!.Id.Equals);
         if (own is not null)
             Abandon(context, own);
     }

@@ -14,8 +14,8 @@ internal sealed class LoopPartitions(int partitions, int loop, int loops)
 
     public int Loops => loops;
 
-    /// <summary>The keys that a run has reserved, with the operations that have arrived since; null for none.</summary>
-    public Dictionary<StoreKey, List<OrderRequest>?> Reserved { get; } = [];
+    /// <summary>The keys that a run has reserved, with the operations and steps that have arrived since; null for none.</summary>
+    public Dictionary<StoreKey, List<Message>?> Reserved { get; } = [];
 
     public int PartitionOf(StoreKey key) => new Token(key.Hash).PartitionIn(partitions);
 

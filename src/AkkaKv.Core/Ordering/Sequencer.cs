@@ -35,9 +35,13 @@ internal sealed class Sequencer(PartitionView view, Election election)
     public bool Admits(IActorContext context, OrderRequest request) =>
         Takes(context, request) && UnderWay < view.Replica.UnderWayMax && !Holds.Has(request.Key);
 
-    /// <summary>True when the operation is in time, and has the present term and generation.</summary>
-    public bool Takes(IActorContext context, OrderRequest request) =>
-        Leads(request.Term) && context.Now < request.Deadline && view.Ring.Buckets.IsCurrent(request.Key);
+    /// <summary>A step of a batch as it runs here. Its sender may not know yet that the bucket was emptied.</summary>
+    /// <returns>Null for one that is late, or has another term.</returns>
+    /// <remarks>During a hand-over it waits for the end of the term. A search would find this primary again before that.</remarks>
+    public OrderRequest? StepOf(IActorContext context, OrderRequest sent) =>
+        Takes(context, sent) ? sent
+        : sent.Key.IsStrong || Term == 0 || sent.Term != Term || context.Now >= sent.Deadline ? null
+        : sent with { Key = view.Ring.Buckets.Current(sent.Key) };
 
     /// <summary>True when a read need not wait: no client can have seen what follows a waiting command of the key.</summary>
     public bool Confirms(StoreKey key, ulong term) =>
@@ -100,6 +104,9 @@ internal sealed class Sequencer(PartitionView view, Election election)
         long now = context.ClusterNow.ToUnixTimeMilliseconds();
         return new OrderedValue(view, election, request, own) { Key = request.Key, NowMillis = now };
     }
+
+    private bool Takes(IActorContext context, OrderRequest request) =>
+        Leads(request.Term) && context.Now < request.Deadline && view.Ring.Buckets.IsCurrent(request.Key);
 
     private KeyQueue? Enqueue(IActorContext context, OrderRequest request, bool hasPassed = false)
     {

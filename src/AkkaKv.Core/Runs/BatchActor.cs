@@ -74,14 +74,15 @@ internal sealed class BatchActor(LoopPartitions partitions) : Actor
         context.Send(read.ReplyTo, new CopiesResponse(context.Self.Node, read.Ticket, partitions.Loops, copies));
     }
 
-    // A step that is turned back comes again through its gateway, which finds the primary. Then it can also wait for a reservation.
     private void OnSteps(IActorContext context, StepsRequest batch)
     {
         context.Store.Prefetch<OrderRequest>(batch.Steps, static step => step.Key);
-        foreach (OrderRequest step in batch.Steps)
+        foreach (OrderRequest sent in batch.Steps)
         {
-            if (partitions.SequencerOf(step.Key) is not { } primary || !primary.Takes(context, step) || partitions.IsReserved(step.Key))
-                _writes.Answer(context, batch.ReplyTo, new StepDone(step.Ticket, Result: null));
+            if (partitions.SequencerOf(sent.Key) is not { } primary || primary.StepOf(context, sent) is not { } step)
+                _writes.Answer(context, batch.ReplyTo, new StepDone(sent.Ticket, Result: null));
+            else if (partitions.IsReserved(step.Key))
+                (partitions.Reserved[step.Key] ??= []).Add(batch with { Steps = [step] });
             else if (step.Key.IsStrong)
                 _proposed.Add(context, step, batch.ReplyTo);
             else
@@ -163,10 +164,15 @@ internal sealed class BatchActor(LoopPartitions partitions) : Actor
     {
         foreach (OrderRequest request in _reservations[index].Requests)
         {
-            if (!partitions.Reserved.Remove(request.Key, out List<OrderRequest>? waiting) || waiting is null)
+            if (!partitions.Reserved.Remove(request.Key, out List<Message>? waiting) || waiting is null)
                 continue;
-            foreach (OrderRequest next in waiting)
-                context.Deliver(OrderOf(context, next), next);
+            foreach (Message next in waiting)
+            {
+                if (next is StepsRequest step)
+                    OnSteps(context, step);
+                else
+                    context.Deliver(OrderOf(context, request), next);
+            }
         }
 
         _reservations.RemoveAt(index);

@@ -1,5 +1,8 @@
+using AkkaKv.Api;
+using AkkaKv.Core.Coordination;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Membership;
+using AkkaKv.Core.Operations;
 using AkkaKv.Core.Ordering;
 using AkkaKv.Core.Ring;
 
@@ -46,6 +49,8 @@ internal sealed class PrimaryRoute(int partition, PrimaryResponse found, Peer pe
     /// <summary>The partition's event loop at the primary.</summary>
     public int Loop { get; } = partition % found.Loops;
 
+    public Address Batches => new(peer.Node, ActorRole.Batches, (ulong)Loop);
+
     public TimeSpan HeardAt { get; private set; } = now;
 
     /// <summary>At most the primary's monotonic clock minus this node's, so that a deadline is too early rather than too late.</summary>
@@ -87,6 +92,9 @@ internal sealed class RouteTable
     public ReachabilitySnapshot Reachability { get; private set; } = null!;
 
     public bool IsKnown => Ring is not null && Reachability is not null;
+
+    /// <summary>The transactions of this event loop need each <see cref="RouteResponse"/> too.</summary>
+    public bool AreStepsWaiting { get; set; }
 
     public void Adopt(RingSnapshot ring, ReachabilitySnapshot reachability)
     {
@@ -170,7 +178,20 @@ internal sealed class RouteTable
     }
 
     /// <summary>The reachable owners that reads ask: this node first, and the others in an order that many partitions share.</summary>
-    public Peer[] OwnersOf(IActorContext context, int partition) => _entries[partition].Owners ??= FindOwners(context.Self.Node, partition);
+    public Peer[] OwnersOf(IActorContext context, int partition) => EntryOf(partition).Owners ??= FindOwners(context.Self.Node, partition);
+
+    /// <summary>The votes that an operation asks for. The primary raises them to a majority.</summary>
+    public (int W, bool NeedsEachDatacenter) VotesOf(IActorContext context, in Quorum quorum, OrderedOperation operation, int partition)
+    {
+        // A bucket whose writes need each datacenter can still be read in a transaction while one of them is away.
+        bool isEach = quorum.Named.W == Quorums.Each;
+        if (operation is CommandOperation { IsRead: true } || (isEach && operation.IsReadingStep))
+            return (quorum.R, false);
+
+        // They also stand for a write's read: with a larger R, unordered writes may be on fewer owners.
+        int w = quorum.VotesIn(Ring);
+        return (quorum.R <= w ? w : Math.Clamp(OwnersOf(context, partition).Length, w, quorum.R), isEach && Ring.HasFarLinks);
+    }
 
     public Peer PeerOf(NodeId node) => _peers.TryGetValue(node, out Peer? peer) ? peer : _peers[node] = new Peer(node);
 

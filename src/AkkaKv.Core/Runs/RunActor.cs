@@ -145,6 +145,8 @@ internal sealed class RunActor : Actor
     private void OnRoute(IActorContext context, RouteResponse found)
     {
         _routes.OnFound(context, found);
+        if (_routes.AreStepsWaiting)
+            context.Send(context.Self with { Role = ActorRole.Transactions }, found);
         foreach ((Run run, _) in TakeUnrouted(one => one.Partition == found.Partition))
         {
             if (found.Primary is null)

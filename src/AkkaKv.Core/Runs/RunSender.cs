@@ -1,5 +1,4 @@
 using AkkaKv.Api;
-using AkkaKv.Core.Coordination;
 using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Operations;
@@ -131,8 +130,6 @@ internal sealed class RunSender(RouteTable routes)
     private static ulong TicketOf(IActorContext context, Run run, int index) =>
         (run.Attempt * TicketsOfAttempt) + ((ulong)index * OrderRequest.LoopsMax) + context.Self.Number;
 
-    private static Address BatchesOf(PrimaryRoute route) => new(route.Peer.Node, ActorRole.Batches, (ulong)route.Loop);
-
     // A single step needs no reservation, so a run always advances.
     private static void TakeBack(Run run, ref Step step, int window) =>
         (step.State, run.Awaited, run.Window) = (StepState.Waiting, run.Awaited - 1, Math.Max(1, window));
@@ -155,7 +152,7 @@ internal sealed class RunSender(RouteTable routes)
         for (int at = 0; at < counts.Length; at++)
         {
             if (run.Steps[at].Batch == at)
-                context.Send(BatchesOf(run.Steps[at].Route!), new BatchDecided(TicketOf(context, run, at), counts[at]));
+                context.Send(run.Steps[at].Route!.Batches, new BatchDecided(TicketOf(context, run, at), counts[at]));
         }
     }
 
@@ -189,12 +186,12 @@ internal sealed class RunSender(RouteTable routes)
             if (!route.SharesLoopWith(target))
                 continue;
             steps[at].Batch = first;
-            int votes = VotesOf(context, run.Quorum, operation, route);
+            (int votes, bool needsEach) = routes.VotesOf(context, run.Quorum, operation, route.Partition);
             TimeSpan deadline = run.Deadline + route.ClockOffsetAt(context.Now);
             _batch.Add(new(route.Way, key, operation, votes, route.Term, deadline, TicketOf(context, run, at))
             {
                 WithoutContext = run.Request is OrderedRun { Request.Options.WithoutContext: true },
-                NeedsEachDatacenter = run.Quorum.Named.W == Quorums.Each && routes.Ring.HasFarLinks && !CountsAsRead(run.Quorum, operation),
+                NeedsEachDatacenter = needsEach,
             });
         }
 
@@ -204,22 +201,9 @@ internal sealed class RunSender(RouteTable routes)
         if (_chosen.Count == 1)
             context.Send(target.Way.Ahead(new Address(context.Self.Node, ActorRole.Order, (ulong)target.Partition)), _batch[0]);
         else
-            context.Send(BatchesOf(target), new BatchRequest([.. _batch], reserves));
+            context.Send(target.Batches, new BatchRequest([.. _batch], reserves));
         _batch.Clear();
     }
-
-    // The primary raises them to a majority. They also stand for a write's read: with a larger R, unordered writes may be on fewer owners.
-    private int VotesOf(IActorContext context, Quorum quorum, OrderedOperation operation, PrimaryRoute route)
-    {
-        int w = quorum.VotesIn(routes.Ring);
-        return CountsAsRead(quorum, operation) ? quorum.R
-            : quorum.R <= w ? w
-            : Math.Clamp(routes.OwnersOf(context, route.Partition).Length, w, quorum.R);
-    }
-
-    // A bucket whose writes need each datacenter can still be read in a transaction while one of them is away.
-    private static bool CountsAsRead(Quorum quorum, OrderedOperation operation) =>
-        operation is CommandOperation { IsRead: true } || (quorum.Named.W == Quorums.Each && operation.IsReadingStep);
 
     private static int IndexOf(ulong ticket) => (int)(ticket % TicketsOfAttempt / OrderRequest.LoopsMax);
 

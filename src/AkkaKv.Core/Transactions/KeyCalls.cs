@@ -4,7 +4,6 @@ using AkkaKv.Core.Holds;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Operations;
 using AkkaKv.Core.Ordering;
-using AkkaKv.Core.Registers;
 using AkkaKv.Core.Ring;
 using AkkaKv.Core.Runs;
 
@@ -45,12 +44,28 @@ internal sealed class KeyCalls(GatewayOptions gateway, LoopPartitions partitions
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan TimeoutMin = TimeSpan.FromMilliseconds(1);
 
+    private readonly SingleSteps _single = new(gateway, partitions);
     private readonly Dictionary<ulong, Batch> _batches = [];
+
+    // The steps that wait for the route of a partition, in the order of their calls.
+    private readonly List<(ulong Ticket, int Partition)> _unrouted = [];
 
     // Those that have ended leave at the next tick.
     private readonly List<Batch> _byAge = [];
     private ulong _lastBatch;
     private int _calls;
+
+    private enum Resend
+    {
+        /// <summary>A search has ended, and may have made this event loop the primary.</summary>
+        AnyWay,
+
+        /// <summary>A primary has turned it back, so it does not try that of this event loop without a route.</summary>
+        ByRoute,
+
+        /// <summary>Any owner may serve a register. And below format level 4, a primary also turns back a step that has to wait.</summary>
+        Single,
+    }
 
     /// <summary>The gateway raises it to a majority. A larger quorum of a bucket must not keep an intent from being settled.</summary>
     public static RequestOptions Majority { get; } = new(R: 1, W: 1) { WithoutContext = true };
@@ -111,29 +126,44 @@ internal sealed class KeyCalls(GatewayOptions gateway, LoopPartitions partitions
     {
         foreach (ref readonly StepDone done in response.Results.AsSpan())
         {
-            // The step may have been given up, or sent again through the gateway.
-            if (Find(done.Ticket, out int at) is not { } batch || batch.Calls[at].Sent is not { } sent)
+            // The step may have been given up, or be on another way by now.
+            if (Find(done.Ticket, out int at) is not { } batch || batch.Calls[at] is not (var call, { Way: StepWay.InBatch } sent))
                 continue;
-            KeyCall call = batch.Calls[at].Call;
             if (done.Result is not { } result)
             {
-                TimeSpan left = sent.Deadline - context.Now > TimeoutMin ? sent.Deadline - context.Now : TimeoutMin;
-                batch.Calls[at].Sent = null;
-                SendToGateway(context, call with { Options = call.Options with { Timeout = left } }, done.Ticket);
+                OnTurnedBack(context, batch, at);
                 continue;
             }
 
             sent.Route?.OnHeard(context.Now, response.Now);
-            if (result.Error?.Code == KvErrorCode.QuorumNotReached)
-                context.Count(Counter.QuorumFailures);
             WriteReceipt? receipt = !call.Options.WithoutContext && result.ValueOrDefault is { Change: not null } written
                 ? Sender.ReceiptOf(call.Key, written)
                 : null;
-            End(context, batch, at, result.Error ?? done.Reply ?? Decode(call.Step, result.Value.Reply), receipt);
+            if (result.Error is { } error)
+                Fail(context, batch, at, error);
+            else
+                End(context, batch, at, done.Reply ?? Decode(call.Step, result.Value.Reply), receipt);
         }
     }
 
-    /// <summary>Gives up the steps whose primary is unreachable or too late.</summary>
+    /// <summary>Sends the steps that have waited for this route, in their order.</summary>
+    public void OnRoute(IActorContext context, RouteResponse found)
+    {
+        List<(ulong Ticket, int Partition)> due = _unrouted.FindAll(one => one.Partition == found.Partition);
+        _unrouted.RemoveAll(one => one.Partition == found.Partition);
+        routes.AreStepsWaiting = _unrouted.Count > 0;
+        foreach ((ulong ticket, _) in due)
+        {
+            if (Find(ticket, out int at) is not { } batch)
+                continue;
+            if (found.Primary is null)
+                Fail(context, batch, at, OrderErrors.NoMajority());
+            else
+                SendAgain(context, batch, at, Resend.AnyWay);
+        }
+    }
+
+    /// <summary>Gives up the steps whose primary is unknown, unreachable or too late.</summary>
     public void OnTick(IActorContext context)
     {
         _byAge.RemoveAll(static batch => batch.Open == 0);
@@ -141,12 +171,17 @@ internal sealed class KeyCalls(GatewayOptions gateway, LoopPartitions partitions
         {
             for (int at = 0, sentBefore = batch.Next; at < sentBefore; at++)
             {
-                if (batch.Calls[at].Sent is not { } sent || !IsLost(sent, context.Now))
-                    continue;
-                context.Count(Counter.QuorumFailures);
-                End(context, batch, at, OrderErrors.NotConfirmed((sent.Route?.Way.Owner ?? context.Self.Node).Name), receipt: null);
+                SentStep sent = batch.Calls[at].Sent;
+                if (sent.Way == StepWay.Unrouted && context.Now >= sent.Deadline)
+                    Fail(context, batch, at, OrderErrors.NotBegun());
+                else if (sent.Way == StepWay.InBatch && IsLost(sent, context.Now))
+                    Fail(context, batch, at, OrderErrors.NotConfirmed((sent.Route?.Way.Owner ?? context.Self.Node).Name));
             }
         }
+
+        // A search that runs out of time has no response.
+        _unrouted.RemoveAll(one => Find(one.Ticket, out _) is null);
+        routes.AreStepsWaiting = _unrouted.Count > 0;
     }
 
     private static KvResult<TransactionReply> Decode(TransactionOperation step, ReadOnlyMemory<byte> bytes)
@@ -189,11 +224,50 @@ internal sealed class KeyCalls(GatewayOptions gateway, LoopPartitions partitions
     private void Send(IActorContext context, Batch batch, int at, in KeyCall call)
     {
         // Past this bound the gateway's own applies, which sheds the load.
-        ulong ticket = (batch.Number * TicketsOfBatch) + (ulong)at;
-        batch.Calls[at] = new OpenCall(call, _calls < gateway.RequestsMax ? Sender.TrySend(context, call, ticket) : null);
+        SentStep sent = _calls < gateway.RequestsMax ? Sender.Send(context, call, batch.TicketOf(at), deadline: null) : default;
         (batch.Open, _calls) = (batch.Open + 1, _calls + 1);
-        if (batch.Calls[at].Sent is null)
-            SendToGateway(context, call, ticket);
+        Follow(context, batch, at, call, sent);
+    }
+
+    // The step has certainly not run.
+    private void OnTurnedBack(IActorContext context, Batch batch, int at)
+    {
+        bool staysInBatches = Capabilities.AllStepsInBatches && !batch.Calls[at].Call.Key.IsStrong;
+        if (staysInBatches && batch.Calls[at].Sent.Route is { } route)
+            routes.Forget(route);
+        SendAgain(context, batch, at, staysInBatches ? Resend.ByRoute : Resend.Single);
+    }
+
+    private void SendAgain(IActorContext context, Batch batch, int at, Resend way)
+    {
+        (KeyCall call, TimeSpan deadline) = (batch.Calls[at].Call, batch.Calls[at].Sent.Deadline);
+        if (context.Now >= deadline)
+        {
+            Fail(context, batch, at, OrderErrors.NotBegun());
+            return;
+        }
+
+        SentStep sent = way == Resend.Single ? default : Sender.Send(context, call, batch.TicketOf(at), deadline, way == Resend.AnyWay);
+        TimeSpan left = deadline - context.Now > TimeoutMin ? deadline - context.Now : TimeoutMin;
+        Follow(context, batch, at, sent.Way == StepWay.Single ? call with { Options = call.Options with { Timeout = left } } : call, sent);
+    }
+
+    private void Follow(IActorContext context, Batch batch, int at, in KeyCall call, SentStep sent)
+    {
+        batch.Calls[at] = new OpenCall(call, sent);
+        if (sent.Way == StepWay.Single)
+            _single.Send(context, call, batch.TicketOf(at));
+        if (sent.Way != StepWay.Unrouted)
+            return;
+        _unrouted.Add((batch.TicketOf(at), PartitionOf(call.Key)));
+        routes.AreStepsWaiting = true;
+    }
+
+    private void Fail(IActorContext context, Batch batch, int at, KvError error)
+    {
+        context.Count(Counter.QuorumFailures, error.Code == KvErrorCode.QuorumNotReached ? 1 : 0);
+        KvError? cause = error.Code == KvErrorCode.NotEnoughReplicas ? Sender.DatacenterRefusalOf(context, batch.Calls[at].Call) : null;
+        End(context, batch, at, cause ?? error, receipt: null);
     }
 
     private void End(IActorContext context, Batch batch, int at, KvResult<TransactionReply> result, WriteReceipt? receipt)
@@ -209,26 +283,7 @@ internal sealed class KeyCalls(GatewayOptions gateway, LoopPartitions partitions
     private bool IsLost(SentStep sent, TimeSpan now) =>
         sent.Route is { } route ? routes.Review(route, sent.At, sent.Deadline, now).IsLost : now > sent.Deadline + gateway.Timeout;
 
-    // No message within an event loop is dropped, so a call to its own gateway needs no timer.
-    private void SendToGateway(IActorContext context, in KeyCall call, ulong ticket)
-    {
-        var request = new GatewayOperationRequest(call.Name, call.Step, call.Options, context.Self, call.Key) { Ticket = ticket };
-        Address own = context.Self with { Role = ActorRole.Gateway };
-        if (request.Hashed is not { IsStrong: true } register)
-        {
-            context.Send(own, request);
-            return;
-        }
-
-        // The gateway may choose another owner, and the later steps must find the hold there.
-        if (call.Step.Verb == TransactionVerb.Hold)
-            call.To?.IsAtPrimary = false;
-        Address atRegister = own with { Number = (ulong)(PartitionOf(register) % gateway.Gateways) };
-        context.Spawn(ActorRole.Request, new RegisterCall(request, atRegister, patience: 2 * (request.Options.Timeout ?? gateway.Timeout)));
-    }
-
-    /// <param name="Sent">Null while the gateway has it.</param>
-    private record struct OpenCall(KeyCall Call, SentStep? Sent);
+    private readonly record struct OpenCall(KeyCall Call, SentStep Sent);
 
     /// <summary>The calls of one step of a transaction. One that has not begun, or has ended, has no key.</summary>
     private sealed class Batch(int count, KeyAnswer ended)
@@ -246,27 +301,7 @@ internal sealed class KeyCalls(GatewayOptions gateway, LoopPartitions partitions
         public int Next { get; set; }
 
         public int Open { get; set; }
-    }
 
-    /// <summary>The response of a register has no ticket, so each such call has an address of its own.</summary>
-    /// <param name="patience">It only matters when a full inbox drops the request or its response.</param>
-    private sealed class RegisterCall(GatewayOperationRequest call, Address gateway, TimeSpan patience) : Actor
-    {
-        public override void Start(IActorContext context)
-        {
-            context.StartTimer(patience, new RegisterResponse(TransactionErrors.Undecided()));
-
-            StoreKey key = call.Hashed!;
-            StrongRequest request = RegisterRequest.Naming(key, call.Options.Timeout);
-            context.Send(gateway, new GatewayStrongRequest(request, context.Self, key) { Operation = call.Operation });
-        }
-
-        public override void Receive(IActorContext context, Message message)
-        {
-            if (message is not RegisterResponse done)
-                return; // Reply to a different request; ignore.
-            context.Send(call.ReplyTo, new GatewayOperationResponse(done.ToStepResult()) { Ticket = call.Ticket });
-            context.Stop();
-        }
+        public ulong TicketOf(int at) => (Number * TicketsOfBatch) + (ulong)at;
     }
 }

@@ -11,11 +11,22 @@ using AkkaKv.Core.Versions;
 
 namespace AkkaKv.Core.Transactions;
 
-/// <summary>Where and when a step was sent without the gateway.</summary>
-/// <param name="Route">Null for a primary on this event loop.</param>
-internal readonly record struct SentStep(PrimaryRoute? Route, TimeSpan At, TimeSpan Deadline);
+internal enum StepWay : byte
+{
+    /// <summary>It is left to <see cref="SingleSteps"/>, whose gateway answers in any case.</summary>
+    Single,
 
-/// <summary>Brings steps to the primaries that it knows. Those of one handler for one event loop share a message. See ADR 103.</summary>
+    /// <summary>It has had no effect, and waits for the search of its primary.</summary>
+    Unrouted,
+
+    /// <summary>It may run.</summary>
+    InBatch,
+}
+
+/// <param name="Route">That of its batch; null for a primary on this event loop.</param>
+internal readonly record struct SentStep(StepWay Way, PrimaryRoute? Route, TimeSpan At, TimeSpan Deadline);
+
+/// <summary>Brings steps to their primaries. Those of one handler for one event loop share a message. See ADR 103.</summary>
 internal sealed class StepSender(GatewayOptions gateway, LoopPartitions partitions, RouteTable routes)
 {
     private const int SharingBytesMax = 16 << 10;
@@ -27,28 +38,41 @@ internal sealed class StepSender(GatewayOptions gateway, LoopPartitions partitio
     /// <summary>True when the draft of a held key is in reach.</summary>
     public bool Leads(StoreKey key) => !key.IsStrong && PrimaryOf(key) is not null;
 
-    /// <returns>Null when the step must go to the gateway.</returns>
-    public SentStep? TrySend(IActorContext context, in KeyCall call, ulong ticket)
+    /// <param name="deadline">Null for the timeout of the call.</param>
+    /// <param name="mayBeOwn">False after the primary on this event loop has turned it back.</param>
+    public SentStep Send(IActorContext context, in KeyCall call, ulong ticket, TimeSpan? deadline, bool mayBeOwn = true)
     {
         if (QuorumOf(context, call) is not { } quorum)
-            return null;
-        (TimeSpan now, TimeSpan deadline) = (context.Now, context.Now + quorum.Timeout);
-        if (PrimaryOf(call.Key) is { } primary && OwnRequestOf(context, primary, call, quorum, ticket) is { } own)
+            return default;
+        (TimeSpan now, TimeSpan until) = (context.Now, deadline ?? context.Now + quorum.Timeout);
+        if (mayBeOwn && PrimaryOf(call.Key) is { } primary && OwnRequestOf(context, primary, call, quorum, until, ticket) is { } own)
         {
             _steps.Add(context.Self with { Role = ActorRole.Batches }, own);
-            return new SentStep(Route: null, now, deadline);
+            return new SentStep(StepWay.InBatch, Route: null, now, until);
         }
 
-        // A large step would take the others of its batch to the bulk connection.
-        long bytes = call.Key.Bytes.Length + call.Step.Bytes;
-        if (!routes.Ring.Capabilities.ParallelCommits || bytes > SharingBytesMax
-            || routes.Find(context, call.Key, deadline, isRead: false) is not { Way.Via: null } route)
-            return null;
-        StoreKey key = routes.Ring.Buckets.Current(call.Key);
-        var request = new OrderRequest(route.Way, key, call.Step, quorum.W, route.Term, deadline + route.ClockOffsetAt(now), ticket);
-        _steps.Add(new Address(route.Way.Owner, ActorRole.Batches, (ulong)route.Loop), request, (int)bytes);
-        return new SentStep(route, now, deadline);
+        if (!routes.Ring.Capabilities.ParallelCommits || (quorum.Named.W == Quorums.Each && !routes.Ring.Capabilities.AllStepsInBatches))
+            return default;
+
+        // A register needs no primary, so it does not wait for one.
+        if (routes.Find(context, call.Key, until, isRead: false) is not { } route)
+            return call.Key.IsStrong ? default : new SentStep(StepWay.Unrouted, Route: null, now, until);
+        if (route.Way.Via is not null)
+            return default;
+        Post(context, route, RequestOf(context, (route.Way, route.Term), call, quorum, until + route.ClockOffsetAt(now), ticket));
+        return new SentStep(StepWay.InBatch, route, now, until);
     }
+
+    /// <inheritdoc cref="OrderedCall.DatacenterRefusalOf"/>
+    public KvError? DatacenterRefusalOf(IActorContext context, in KeyCall call) =>
+        !call.Key.IsStrong && QuorumOf(context, call) is { Named.W: Quorums.Each } quorum
+            ? OrderedCall.DatacenterRefusalOf(new RequestPlan(call.Key, quorum, routes.Ring, routes.Reachability.Reachable)
+            {
+                Seal = _seal,
+                ReplyTo = context.Self,
+                Gateway = context.Self with { Role = ActorRole.Gateway },
+            })
+            : null;
 
     public void Flush(IActorContext context) => _steps.Flush(context);
 
@@ -57,7 +81,7 @@ internal sealed class StepSender(GatewayOptions gateway, LoopPartitions partitio
     public KvResult<TransactionReply>? TryHold(IActorContext context, in KeyCall hold)
     {
         if (hold.Key.IsStrong || PrimaryOf(hold.Key) is not { } primary || QuorumOf(context, hold) is not { } quorum
-            || OwnRequestOf(context, primary, hold, quorum, ticket: 0) is not { } request
+            || OwnRequestOf(context, primary, hold, quorum, context.Now + quorum.Timeout, ticket: 0) is not { } request
             || partitions.IsReserved(request.Key) || !primary.Admits(context, request)
             || primary.PeekOwnCopy(context, request) is not { Intent.IsEmpty: true } value)
             return null;
@@ -78,16 +102,34 @@ internal sealed class StepSender(GatewayOptions gateway, LoopPartitions partitio
     private Sequencer? PrimaryOf(StoreKey key) =>
         routes.IsKnown && partitions.SequencerOf(key) is { } own && own.Leads(own.Term) ? own : null;
 
-    private OrderRequest? OwnRequestOf(IActorContext context, Sequencer primary, in KeyCall call, in Quorum quorum, ulong ticket)
+    // A large step has a batch of its own, because it would take the others to the bulk connection.
+    private void Post(IActorContext context, PrimaryRoute route, OrderRequest step)
     {
-        // An idle primary may not know that it was deposed. A blocked client would lose its place there.
-        if (routes.TermOf(partitions.PartitionOf(call.Key)) > primary.Term)
-            return null;
-        (StoreKey key, NodeId self) = (routes.Ring.Buckets.Current(call.Key), context.Self.Node);
-        return new(new OrderRoute(self, self), key, call.Step, quorum.W, primary.Term, context.Now + quorum.Timeout, ticket);
+        long bytes = step.Key.Bytes.Length + step.Operation.Bytes;
+        if (bytes > SharingBytesMax)
+            context.Send(route.Batches, new StepsRequest([step], context.Self));
+        else
+            _steps.Add(route.Batches, step, (int)bytes);
     }
 
-    // The gateway checks and resolves all that a majority of the ring's owners does not satisfy.
+    // An idle primary may not know that it was deposed. A blocked client would lose its place there.
+    private OrderRequest? OwnRequestOf(
+        IActorContext context, Sequencer primary, in KeyCall call, in Quorum quorum, TimeSpan deadline, ulong ticket) =>
+        routes.TermOf(partitions.PartitionOf(call.Key)) > primary.Term
+            ? null
+            : RequestOf(context, (new OrderRoute(context.Self.Node, context.Self.Node), primary.Term), call, quorum, deadline, ticket);
+
+    private OrderRequest RequestOf(
+        IActorContext context, (OrderRoute Way, ulong Term) primary, in KeyCall call, in Quorum quorum, TimeSpan deadline, ulong ticket)
+    {
+        (int w, bool needsEach) = routes.VotesOf(context, quorum, call.Step, partitions.PartitionOf(call.Key));
+        return new(primary.Way, routes.Ring.Buckets.Current(call.Key), call.Step, w, primary.Term, deadline, ticket)
+        {
+            NeedsEachDatacenter = needsEach,
+        };
+    }
+
+    /// <returns>Null when the gateway must choose the owner of a register, or refuse the step.</returns>
     private Quorum? QuorumOf(IActorContext context, in KeyCall call)
     {
         if (!routes.IsKnown || (call.Key.IsStrong && call.To is not { IsAtPrimary: true }))
@@ -96,9 +138,9 @@ internal sealed class StepSender(GatewayOptions gateway, LoopPartitions partitio
         ref var last = ref call.Step.IsOnRecord ? ref _lastOfRecord : ref _last;
         if (last.Ring == ring && last.Bucket == bucket && last.Options == options)
             return last.Quorum;
-        Quorum asked = RefusingQuorums.OfCommand(gateway.With(ring.Buckets), ring, bucket, options);
-        bool isUsual = asked.N == ring.ReplicaCount && Math.Max(asked.R, asked.W) <= (asked.N / 2) + 1 && asked.Named.W != Quorums.Each
-            && QuorumRules.Check(options, asked, ring.MembersInOrder.Count) is null && ring.HasInEitherHalf(context.Self.Node);
-        return (last = (ring, bucket, options, isUsual ? asked : null)).Quorum;
+        Quorum asked = RefusingQuorums.OfStep(gateway.With(ring.Buckets), ring, bucket, options);
+        bool isValid = QuorumRules.Check(options, asked, ring.MembersInOrder.Count) is null;
+        bool isServed = gateway.Votes && ring.HasPrimaries && ring.HasInEitherHalf(context.Self.Node);
+        return (last = (ring, bucket, options, isValid && isServed ? asked.For(ring.ReplicaCount) : null)).Quorum;
     }
 }

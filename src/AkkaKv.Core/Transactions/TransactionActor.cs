@@ -34,6 +34,7 @@ internal sealed class TransactionActor(GatewayOptions gateway, LoopPartitions lo
             case DraftCall call: _groups.OnCall(context, call); break;
             case StepsResponse done: _calls.OnResponse(context, done); break;
             case GatewayOperationResponse done: _calls.OnResponse(context, done); break;
+            case RouteResponse found: _calls.OnRoute(context, found); break;
             case TransactionRequest { Action: TransactionAction.Begin } request: _origin.Begin(context, request); break;
             case TransactionRequest request: _groups.OnRequest(context, request); break;
             case TransactionAborted aborted: _groups.OnAborted(context, aborted.Number); break;

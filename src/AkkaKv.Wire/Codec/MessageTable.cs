@@ -115,7 +115,7 @@ internal static class MessageTable
     private static MessageRegistration[] Transactions =>
     [
         Of<HoldNotice>(since: 7, ActorRole.Transactions),
-        Of<StepsRequest>(since: 8, ActorRole.Batches).AnsweredBy<StepsResponse>()
+        Of<StepsRequest>(since: 8, ActorRole.Batches).AnsweredBy<StepsResponse>().SizedBy(batch => batch.Steps[0].Operation.Bytes)
             .Packed(StepMessages.Pack, StepMessages.UnpackStepsRequest),
 
         // A large reply travels alone.

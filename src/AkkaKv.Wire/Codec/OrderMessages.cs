@@ -44,7 +44,7 @@ internal static class OrderMessages
             writer.Block(OperationOf(request).ToByteArray());
         }
 
-        writer.Count(request.W + (request.NeedsEachDatacenter ? EachDatacenter : 0));
+        PackVotes(ref writer, request);
         writer.Number(request.Term);
         writer.Fixed((ulong)request.Deadline.Ticks);
         writer.Fixed(request.Ticket);
@@ -58,13 +58,22 @@ internal static class OrderMessages
         OrderedOperation operation = reader.Length() is > 0 and var parts
             ? UnpackCommand(ref reader, parts)
             : OperationOf(reader.Proto(V1.OrderedOperation.Parser), key, route.Origin);
-        int w = reader.Count(1, EachDatacenter + QuorumRules.ReplicasMax, "W is 1 to 15");
-        Fields.Require(w != EachDatacenter, "W is 1 to 15", w);
-        return new(route, key, operation, w % EachDatacenter, reader.Number32(), new TimeSpan((long)reader.Fixed()), reader.Fixed())
+        (int w, bool needsEach) = UnpackVotes(ref reader);
+        return new(route, key, operation, w, reader.Number32(), new TimeSpan((long)reader.Fixed()), reader.Fixed())
         {
-            NeedsEachDatacenter = w > EachDatacenter,
+            NeedsEachDatacenter = needsEach,
             WithoutContext = reader.Flag(),
         };
+    }
+
+    public static void PackVotes(ref PackedWriter writer, OrderRequest request) =>
+        writer.Count(request.W + (request.NeedsEachDatacenter ? EachDatacenter : 0));
+
+    public static (int W, bool NeedsEachDatacenter) UnpackVotes(ref PackedReader reader)
+    {
+        int w = reader.Count(1, EachDatacenter + QuorumRules.ReplicasMax, "W is 1 to 15");
+        Fields.Require(w != EachDatacenter, "W is 1 to 15", w);
+        return (w % EachDatacenter, w > EachDatacenter);
     }
 
     public static void PackCommand(ref PackedWriter writer, CommandOperation command)

@@ -1,5 +1,4 @@
 using AkkaKv.Api;
-using AkkaKv.Core.Coordination;
 using AkkaKv.Core.Holds;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Operations;
@@ -23,7 +22,7 @@ internal static class StepMessages
             if (!isRepeated)
                 Pack(ref writer, (TransactionOperation)request.Operation);
             writer.Block(request.Key.Span);
-            writer.Count(request.W);
+            OrderMessages.PackVotes(ref writer, request);
             writer.Number(request.Term);
             writer.Fixed((ulong)request.Deadline.Ticks);
             writer.Fixed(request.Ticket);
@@ -40,10 +39,13 @@ internal static class StepMessages
         {
             step = reader.Flag() ? step : UnpackStep(ref reader);
             Fields.Require(step is not null, "the first step repeats none", at);
-            (StoreKey key, int w) = (reader.Key(), reader.Count(1, QuorumRules.ReplicasMax, "W is 1 to 15"));
+            (StoreKey key, (int w, bool needsEach)) = (reader.Key(), OrderMessages.UnpackVotes(ref reader));
             Fields.Require(!key.IsStrong || StoreKey.CanBe(key.Bucket, key.Name.Span), "a register is one of a client", key);
             Fields.Require(step.IsOnRecord == key.IsDecision, "only a decision record takes decisions", key);
-            requests[at] = new(route, key, step, w, reader.Number32(), new TimeSpan((long)reader.Fixed()), reader.Fixed());
+            requests[at] = new(route, key, step, w, reader.Number32(), new TimeSpan((long)reader.Fixed()), reader.Fixed())
+            {
+                NeedsEachDatacenter = needsEach,
+            };
         }
 
         return new(requests, reader.Address());

@@ -13,8 +13,11 @@ namespace AkkaKv.Core.Tests.Transactions;
 /// <summary>One attempt in a <see cref="TestWorld"/>. The second word of a command is its key; a later attempt is younger.</summary>
 internal sealed class TestTransaction(TestWorld world, NodeId node, string bucket, ulong number, bool isRepeated = true)
 {
-    private readonly TransactionAttempt _attempt = new(number, (long)number, RequestOptions.Default) { IsRepeated = isRepeated };
     private ulong? _call;
+
+    public RequestOptions Options { get; init; } = RequestOptions.Default;
+
+    public KvError? Error => world.Wait<TransactionResponse>(_call!.Value).Error;
 
     public bool HasResponse => world.Reply<TransactionResponse>(_call!.Value) is not null;
 
@@ -33,7 +36,8 @@ internal sealed class TestTransaction(TestWorld world, NodeId node, string bucke
     public TestTransaction Send(TransactionAction action, TransactionStep[] steps)
     {
         bool isFirst = _call is null;
-        _call = world.Ask(new Address(node, ActorRole.Transactions, 0), to => new TransactionRequest(_attempt, action, steps, isFirst, to));
+        var attempt = new TransactionAttempt(number, (long)number, Options) { IsRepeated = isRepeated };
+        _call = world.Ask(new Address(node, ActorRole.Transactions, 0), to => new TransactionRequest(attempt, action, steps, isFirst, to));
         return this;
     }
 

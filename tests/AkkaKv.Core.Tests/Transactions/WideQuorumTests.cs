@@ -2,6 +2,7 @@ using AkkaKv.Api;
 using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Holds;
 using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Ordering;
 using AkkaKv.Core.Ring;
 using AkkaKv.Core.Tests.Harness;
 using AkkaKv.Core.Tests.Ordering;
@@ -76,6 +77,39 @@ public sealed class WideQuorumTests
         _world.Advance(TimeSpan.FromSeconds(3));
 
         _world.Trace.Exists(sent => TestTransaction.VerbSentBy(sent.Message) == TransactionVerb.RemoveRecord).ShouldBe(isRemoved);
+    }
+
+    [Theory]
+    [InlineData(FormatLevels.Newest, true)]
+    [InlineData(FormatLevel.ParallelCommits, false)]
+    public void A_batch_asks_for_each_datacenter_only_once_all_members_read_that(FormatLevel formats, bool asks)
+    {
+        _world.Adopt(_world.Topology with
+        {
+            Epoch = 4,
+            Formats = formats,
+            Datacenters = DatacenterLayout.Of("east=2,west=1"),
+            Members = [.. _world.Nodes.Select(node => new RingMember(node) { Datacenter = node == West ? "west" : "east" })],
+        });
+
+        new TestTransaction(_world, Other, "db0", number: 1) { Options = new(W: Quorums.Each) }.Commit("incr k", "incr b").ShouldBe("2,2");
+
+        _world.Trace.Where(sent => sent.From.Node != sent.To.Node).Select(sent => sent.Message).OfType<StepsRequest>()
+            .Any(batch => batch.Steps[0].NeedsEachDatacenter).ShouldBe(asks);
+    }
+
+    [Fact]
+    public void A_step_that_needs_a_lost_datacenter_names_its_owner()
+    {
+        NodeId east = _world.Nodes[0];
+        _world.Split(West);
+        _world.Advance(TimeSpan.FromSeconds(5));
+
+        KvError? error = new TestTransaction(_world, east, "db0", number: 1) { Options = new(W: Quorums.Each) }
+            .Start(TransactionAction.Execute, "incr k").Error;
+
+        (error?.Code, error?.Outcome).ShouldBe((KvErrorCode.NotEnoughReplicas, KvOutcome.NotAttempted));
+        error!.Detail.ShouldContain(West.Name);
     }
 
     [Fact]

@@ -1,6 +1,7 @@
 using System.Collections;
 using System.Reflection;
 using System.Runtime.CompilerServices;
+using AkkaKv.Api;
 using AkkaKv.Core.Coordination;
 using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Holds;
@@ -231,7 +232,7 @@ internal sealed class RefusesDecisions(bool repliesEarly = false) : Mutation
     }
 }
 
-/// <summary>Turns back the batches of steps, as a primary may. They then pass the gateway, where mutations see them.</summary>
+/// <summary>Sends the steps of a batch through the gateway, where mutations see them. Those of registers go there when they are turned back.</summary>
 internal sealed class StepsPassGateway : Mutation
 {
     public static ActorPlan Wrap(ActorPlan plan) =>
@@ -241,7 +242,15 @@ internal sealed class StepsPassGateway : Mutation
     {
         if (message is not StepsRequest batch)
             return message;
-        context.Send(context.Self, new StepsResponse([.. batch.Steps.Select(static step => new StepDone(step.Ticket, Result: null))], context.Now));
+        foreach (OrderRequest step in batch.Steps)
+        {
+            var options = new RequestOptions(W: step.NeedsEachDatacenter ? Quorums.Each : step.W);
+            if (step.Key.IsStrong)
+                context.Send(context.Self, new StepsResponse([new StepDone(step.Ticket, Result: null)], context.Now));
+            else
+                context.Send(context.Self with { Role = ActorRole.Gateway }, new GatewayOperationRequest(new(step.Key.Bucket, step.Key.Name), step.Operation, options, context.Self, step.Key) { Ticket = step.Ticket });
+        }
+
         return null;
     }
 }

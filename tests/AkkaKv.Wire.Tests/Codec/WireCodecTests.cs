@@ -17,6 +17,7 @@ using AkkaKv.Core.Membership;
 using AkkaKv.Core.Operations;
 using AkkaKv.Core.Reaping;
 using AkkaKv.Core.Recovery;
+using AkkaKv.Core.Ordering;
 using AkkaKv.Core.Registers;
 using AkkaKv.Core.Replica;
 using AkkaKv.Core.Ring;
@@ -67,6 +68,17 @@ public sealed class WireCodecTests(ITestOutputHelper output)
             received.Number.ShouldBe(number);
             TextOf(received.Message).ShouldBe(TextOf(message));
         }
+    }
+
+    [Fact]
+    public void A_step_of_a_batch_keeps_its_need_for_each_datacenter()
+    {
+        StepsRequest batch = Enumerable.Range(0, MessageGenerator.KindCount).Select(new MessageGenerator(1).OfKind).OfType<StepsRequest>().First();
+        batch.Steps[0] = batch.Steps[0] with { NeedsEachDatacenter = true };
+
+        WireCodec.Instance.TryDecode(MessageGenerator.Sender, Encode(batch, ActorRole.Batches, 0), out Received received).ShouldBeTrue();
+
+        ((StepsRequest)received.Message).Steps[..2].Select(step => (step.W, step.NeedsEachDatacenter)).ShouldBe([(2, true), (2, false)]);
     }
 
     [Fact]
