@@ -7,8 +7,7 @@ internal static class RequestLimitSettings
     [
         new("Limits:KeyBytesMax", "1024", SettingRule.Whole(1, 1024), "The largest key that can be written."),
         new("Limits:ValueBytesMax", NodeBudget.Auto, SettingRule.WholeOrAuto(1, 128 << 20),
-            "The largest value. auto: 16 MiB; less with under 1 GiB of memory, small segments or few bytes in flight; 1 MiB below "
-                + "format level 3."),
+            "The largest value. auto: 16 MiB; less with under 1 GiB of memory, small segments or few bytes in flight."),
         new("Limits:SiblingsWarn", "25", SettingRule.Whole(1, 10_000), "A key with this many concurrent values is logged."),
         new("Limits:SiblingsMax", "100", SettingRule.Whole(1, 10_000),
             "Beyond this number, writes whose context does not reduce the siblings are refused."),

@@ -26,7 +26,7 @@ internal static class UpkeepSettings
         new("AntiEntropy:Window", null, SettingRule.Window,
             "The part of each day, in UTC, for scheduled comparisons; always when unset. A repair on command ignores it."),
         new("Tombstones:GraceSeconds", "300", SettingRule.Whole(1, 31_536_000),
-            "How long a key must be dead on all members before it is removed; at least 300. Below format level 4 the default is a day."),
+            "How long a key must be dead on all members before it is removed; at least 300."),
         new("Tombstones:LowSpaceGraceSeconds", "300", SettingRule.Whole(1, 2_592_000),
             "The grace, if it is shorter, while a node's memory or disk is nearly full."),
         new("Tombstones:SweepIntervalSeconds", "60", SettingRule.Whole(1, 2_592_000),
