@@ -39,6 +39,18 @@ public static class CheckedOption
     public static Option<string?> Text(string name, string unit, string description) =>
         new(name) { Description = description, HelpName = unit };
 
+    /// <summary>One of the words of <paramref name="choices"/>, which are separated by bars.</summary>
+    public static Option<T> Choice<T>(string name, string choices, string description) =>
+        new Option<T>(name) { Description = description, HelpName = choices }.AcceptOnlyFromAmong(choices.Split('|'));
+
+    /// <summary>One of several words, with a default.</summary>
+    public static Option<string> Choice(string name, string choices, string description, string otherwise) =>
+        Value(name, choices, description, otherwise).AcceptOnlyFromAmong(choices.Split('|'));
+
+    /// <summary>Any value of the type, with a default.</summary>
+    public static Option<T> Value<T>(string name, string unit, string description, T otherwise) =>
+        new(name) { Description = description, HelpName = unit, DefaultValueFactory = _ => otherwise };
+
     /// <summary>On or off.</summary>
     public static Option<bool> Flag(string name, string description) => new(name) { Description = description };
 

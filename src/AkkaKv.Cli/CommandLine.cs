@@ -19,6 +19,8 @@ using AkkaKv.Cli.Output;
 using AkkaKv.Cli.Pbm;
 using AkkaKv.Cli.Shell;
 using AkkaKv.Cli.Store;
+using AkkaKv.Security.Certificates;
+using AkkaKv.Storage.Disk;
 
 namespace AkkaKv.Cli;
 
@@ -78,7 +80,8 @@ internal static class CommandLine
         {
             return new ErrorPrinter(terminal, connection.IsJson(parse)).Print(failure.Error);
         }
-        catch (Exception failure) when (failure is UsageException or IOException or UnauthorizedAccessException)
+        catch (Exception failure) when (
+            failure is UsageException or IOException or UnauthorizedAccessException or CertificateException or StoreOpenException)
         {
             TextPrinter.ForError(terminal).WriteLine($"akkakv: {failure.Message}", Tone.Bad);
             return failure is BackupException { IsDamage: true } ? ExitCode.StoreDamaged : ExitCode.Usage;

@@ -23,13 +23,15 @@ internal sealed class AccessCommands(Terminal terminal, ConnectionFlags connecti
     private readonly Option<TimeSpan?> _keepOld = DurationOption.Of("--keep-old", "The old password still works for this time.");
     private readonly Option<TimeSpan?> _ttl = DurationOption.Of("--ttl", "The token's lifetime. Default: 90d.");
 
-    public IReadOnlyList<Command> Build()
-    {
-        var whoAmI = new Command("whoami", "Shows the user and the grants of the present login.");
-        whoAmI.SetAction(_requests.WhoAmIAsync);
-        Command login = new LoginCommand(terminal, connection).Build();
-        return [login, new LogoutCommand(terminal, connection).Build(), whoAmI, Users(), Roles(), Tokens()];
-    }
+    public IReadOnlyList<Command> Build() =>
+    [
+        new LoginCommand(terminal, connection).Build(),
+        new LogoutCommand(terminal, connection).Build(),
+        new Verb("whoami", "Shows the user and the grants of the present login.", _requests.WhoAmIAsync),
+        Users(),
+        Roles(),
+        Tokens(),
+    ];
 
     private static long? SecondsOf(TimeSpan? span) => span is { } given ? (long)Math.Ceiling(given.TotalSeconds) : null;
 
@@ -41,23 +43,18 @@ internal sealed class AccessCommands(Terminal terminal, ConnectionFlags connecti
         ? throw new UsageException("give only the ID of the token akv_ID_SECRET")
         : text;
 
-    private Command Users()
+    private Command Users() => new("user", "Lists and changes the cluster's users.")
     {
-        var set = new Command("set", "Creates a user, or changes its roles or password.") { _user, _roles, _noRoles, _password, _keepOld };
-        set.SetAction(SetUserAsync);
-        return new Command("user", "Lists and changes the cluster's users.")
-        {
-            _requests.Listing(
-                new Command("list", "Lists the users."),
-                static summary => summary.Users,
-                ["user", "roles", "password"],
-                static user => [user.Name, string.Join(' ', user.Roles), user.HasPassword ? "yes" : "no"]),
-            set,
-            _requests.Changing(
-                new Command("remove", "Removes a user and its tokens.") { _user },
-                parse => new(AccessAction.RemoveUser, parse.GetRequiredValue(_user))),
-        };
-    }
+        _requests.Listing(
+            new Command("list", "Lists the users."),
+            static summary => summary.Users,
+            ["user", "roles", "password"],
+            static user => [user.Name, string.Join(' ', user.Roles), user.HasPassword ? "yes" : "no"]),
+        new Verb("set", "Creates a user, or changes its roles or password.", SetUserAsync) { _user, _roles, _noRoles, _password, _keepOld },
+        _requests.Changing(
+            new Command("remove", "Removes a user and its tokens.") { _user },
+            parse => new(AccessAction.RemoveUser, parse.GetRequiredValue(_user))),
+    };
 
     private Command Roles() => new("role", "Lists and changes the roles, which give users their permissions.")
     {

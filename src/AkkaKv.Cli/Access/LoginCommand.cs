@@ -20,15 +20,8 @@ internal sealed class LoginCommand(Terminal terminal, ConnectionFlags connection
         HelpName = "NAME",
     };
 
-    public Command Build()
-    {
-        var command = new Command("login", "Stores the endpoints and a login for later commands. Reads the secret from standard input.")
-        {
-            _user,
-        };
-        command.SetAction(RunAsync);
-        return command;
-    }
+    public Command Build() =>
+        new Verb("login", "Stores the endpoints and a login for later commands. Reads the secret from standard input.", RunAsync) { _user };
 
     private async Task<int> RunAsync(ParseResult parse, CancellationToken cancellation)
     {

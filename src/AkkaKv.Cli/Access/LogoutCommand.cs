@@ -31,12 +31,8 @@ internal sealed class LogoutCommand(Terminal terminal, ConnectionFlags connectio
         }
     }
 
-    public Command Build()
-    {
-        var command = new Command("logout", "Revokes the token that 'akkakv login' created, and deletes the profile.") { _local };
-        command.SetAction(RunAsync);
-        return command;
-    }
+    public Command Build() =>
+        new Verb("logout", "Revokes the token that 'akkakv login' created, and deletes the profile.", RunAsync) { _local };
 
     private static AkkaKvException Kept(KvError error, string alternative) =>
         new(error with { Detail = $"{error.Detail} The profile is kept. Retry, or {alternative}." });

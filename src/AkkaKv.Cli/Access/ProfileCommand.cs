@@ -11,18 +11,13 @@ internal sealed class ProfileCommand(Terminal terminal, ConnectionFlags connecti
     private readonly Argument<string> _name = new("PROFILE") { Description = "The profile's name." };
     private readonly ProfileDirectory _directory = new(terminal);
 
-    public Command Build()
+    public Command Build() => new("profile", "Names clusters, and selects the one that commands use.")
     {
-        var list = new Command("list", "Lists the profiles; * marks the one in use.");
-        list.SetAction(List);
-        return new Command("profile", "Names clusters, and selects the one that commands use.")
-        {
-            list,
-            Change("set", "Stores -e, --ca, --cert and --token-file under a name.", Set),
-            Change("use", "Selects the profile of later commands, in all shells.", Use),
-            Change("remove", "Deletes a profile that has no stored token.", Remove),
-        };
-    }
+        new Verb("list", "Lists the profiles; * marks the one in use.", List),
+        new Verb("set", "Stores -e, --ca, --cert and --token-file under a name.", parse => Change(parse, Set)) { _name },
+        new Verb("use", "Selects the profile of later commands, in all shells.", parse => Change(parse, Use)) { _name },
+        new Verb("remove", "Deletes a profile that has no stored token.", parse => Change(parse, Remove)) { _name },
+    };
 
     private static void RefuseLogin(ProfileFile file)
     {
@@ -41,19 +36,14 @@ internal sealed class ProfileCommand(Terminal terminal, ConnectionFlags connecti
         return $"Deleted the profile '{file.Name}'.";
     }
 
-    private Command Change(string name, string description, Func<ParseResult, ProfileFile, string> change)
+    private void Change(ParseResult parse, Func<ParseResult, ProfileFile, string> change)
     {
-        var command = new Command(name, description) { _name };
-        command.SetAction(parse =>
-        {
-            var file = new ProfileFile(terminal, parse.GetRequiredValue(_name));
-            string detail = change(parse, file);
-            if (connection.IsJson(parse))
-                JsonText.Print(terminal, new { profile = file.Name, detail });
-            else
-                TextPrinter.ForOut(terminal).WriteLine(detail);
-        });
-        return command;
+        var file = new ProfileFile(terminal, parse.GetRequiredValue(_name));
+        string detail = change(parse, file);
+        if (connection.IsJson(parse))
+            JsonText.Print(terminal, new { profile = file.Name, detail });
+        else
+            TextPrinter.ForOut(terminal).WriteLine(detail);
     }
 
     private string Set(ParseResult parse, ProfileFile file)

@@ -15,20 +15,17 @@ internal sealed class BackupCommand(Terminal terminal, ConnectionFlags connectio
 
     public static Argument<string> BackupArgument() => new("DIR") { Description = "A backup, or a directory of backups for its newest." };
 
-    public Command Build()
+    public Command Build() => new("backup", "Creates, verifies and lists backups of the cluster.")
     {
-        var verify = new Command("verify", "Verifies every checksum of a backup, and decodes every value. Damage gives exit code 10.")
+        new BackupCreateCommand(terminal, connection).Build(),
+        new Verb("verify", "Verifies every checksum of a backup, and decodes every value. Damage gives exit code 10.", VerifyAsync)
         {
             _backup, _keyFile,
-        };
-        verify.SetAction(VerifyAsync);
-        var list = new Command("list", "Lists the backups in a directory, oldest first.") { _directory };
-        list.SetAction(parse => PrinterOf(parse).PrintList(BackupFolder.In(parse.GetRequiredValue(_directory))));
-        return new Command("backup", "Creates, verifies and lists backups of the cluster.")
-        {
-            new BackupCreateCommand(terminal, connection).Build(), verify, list,
-        };
-    }
+        },
+        new Verb("list", "Lists the backups in a directory, oldest first.", List) { _directory },
+    };
+
+    private void List(ParseResult parse) => PrinterOf(parse).PrintList(BackupFolder.In(parse.GetRequiredValue(_directory)));
 
     private async Task<int> VerifyAsync(ParseResult parse, CancellationToken cancellation)
     {

@@ -23,15 +23,10 @@ internal sealed class BackupCreateCommand(Terminal terminal, ConnectionFlags con
     private readonly Option<int> _weekly = KeepOption("--keep-weekly", "the last backup of each of N weeks");
     private readonly Option<int> _monthly = KeepOption("--keep-monthly", "the last backup of each of N months");
 
-    public Command Build()
+    public Command Build() => new Verb("create", "Copies every node of a running cluster, and verifies the copies.", RunAsync)
     {
-        var command = new Command("create", "Copies every node of a running cluster, and verifies the copies.")
-        {
-            _to, _full, _without, _withoutUnreachable, _instant, _keep, _daily, _weekly, _monthly,
-        };
-        command.SetAction(RunAsync);
-        return command;
-    }
+        _to, _full, _without, _withoutUnreachable, _instant, _keep, _daily, _weekly, _monthly,
+    };
 
     private static Option<int> KeepOption(string name, string kept) =>
         new(name) { Description = $"Keep {kept}, and delete those that no rule keeps.", HelpName = "N" };

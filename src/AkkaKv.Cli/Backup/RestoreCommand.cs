@@ -1,5 +1,6 @@
 using System.CommandLine;
 using AkkaKv.Api.Backups;
+using AkkaKv.Arguments;
 using AkkaKv.Backup;
 using AkkaKv.Cli.Export;
 using AkkaKv.Cli.Output;
@@ -18,33 +19,23 @@ internal sealed class RestoreCommand(Terminal terminal, ConnectionFlags connecti
     private readonly WriteFlags _flags = new(terminal, connection);
     private readonly WithoutOption _without = new();
     private readonly KeyFileOption _keyFile = new();
-    private readonly Option<string[]> _skip = new("--skip")
-    {
-        Description = "Leave out a part; repeatable. numbers: versions, fencing tokens and ids may then repeat.",
-        HelpName = "users|numbers|settings|keys",
-    };
+    private readonly Option<string[]> _skip = CheckedOption.Choice<string[]>(
+        "--skip",
+        "users|numbers|settings|keys",
+        "Leave out a part; repeatable. numbers: versions, fencing tokens and ids may then repeat.");
     private readonly Option<long?> _ticketsFrom = new("--tickets-from")
     {
         Description = "The next ticket and increment in a new cluster. Default: a safe estimate of 14 digits or more.",
         HelpName = "N",
     };
-    private readonly Option<long> _sequenceGap = new("--sequence-gap")
-    {
-        Description = "The numbers that each HiLo sequence skips in a new cluster.",
-        HelpName = "N",
-        DefaultValueFactory = _ => new RestoreOptions().SequenceGap,
-    };
+    private readonly Option<long> _sequenceGap = CheckedOption.Value(
+        "--sequence-gap", "N", "The numbers that each HiLo sequence skips in a new cluster.", new RestoreOptions().SequenceGap);
 
-    public Command Build()
+    public Command Build() => new Verb(
+        "restore", "Writes the keys of a backup into a running cluster. Their values replace the present ones.", RunAsync)
     {
-        var command = new Command("restore", "Writes the keys of a backup into a running cluster. Their values replace the present ones.")
-        {
-            _backup, _bucket, _deleteOthers, _without, _flags.Resume, _flags.DryRun, _keyFile, _skip, _ticketsFrom, _sequenceGap,
-        };
-        _skip.AcceptOnlyFromAmong("users", "numbers", "settings", "keys");
-        command.SetAction(RunAsync);
-        return command;
-    }
+        _backup, _bucket, _deleteOthers, _without, _flags.Resume, _flags.DryRun, _keyFile, _skip, _ticketsFrom, _sequenceGap,
+    };
 
     private async Task<int> RunAsync(ParseResult parse, CancellationToken cancellation)
     {

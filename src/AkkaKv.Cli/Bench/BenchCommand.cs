@@ -1,4 +1,5 @@
 using System.CommandLine;
+using AkkaKv.Arguments;
 using AkkaKv.Cli.Bench.Targets;
 using AkkaKv.Cli.Output;
 using AkkaKv.Cli.Shell;
@@ -11,23 +12,25 @@ internal sealed class BenchCommand(Terminal terminal, ConnectionFlags connection
 {
     private static readonly BenchOptions Defaults = new() { Target = "akkakv", Endpoints = [] };
 
-    private readonly Option<string> _target = Choice("--target", "The system to measure.", "akkakv|etcd|redis|memcached", Defaults.Target);
+    private readonly Option<string> _target =
+        CheckedOption.Choice("--target", "akkakv|etcd|redis|memcached", "The system to measure.", Defaults.Target);
     private readonly Option<string> _bucket = new("--bucket", "-b")
     {
         Description = "The bucket of the keys.",
         HelpName = "NAME",
         DefaultValueFactory = _ => Defaults.Bucket,
     };
-    private readonly Option<int> _connections = Number(
-        "--connections", "Connections, each with one pipeline at a time (1 to 4096).", Defaults.Connections);
-    private readonly Option<int> _pipeline = Number(
-        "--pipeline", "Operations that a connection sends together (1 to 256).", Defaults.Pipeline);
+    private readonly Option<int> _connections =
+        CheckedOption.Value("--connections", "N", "Connections, each with one pipeline at a time (1 to 4096).", Defaults.Connections);
+    private readonly Option<int> _pipeline =
+        CheckedOption.Value("--pipeline", "N", "Operations that a connection sends together (1 to 256).", Defaults.Pipeline);
     private readonly Option<int> _rate = new("--rate")
     {
         Description = "Operations a second of all connections. Default: as many as possible",
         HelpName = "N",
     };
-    private readonly Option<int> _threads = Number("--threads", "Threads for these connections (1 to 64).", Defaults.Threads);
+    private readonly Option<int> _threads =
+        CheckedOption.Value("--threads", "N", "Threads for these connections (1 to 64).", Defaults.Threads);
     private readonly Option<TimeSpan?> _duration = DurationOption.Of("--duration", "The duration of the measurement. Default: 10s");
     private readonly Option<int> _operations = new("--operations")
     {
@@ -35,56 +38,36 @@ internal sealed class BenchCommand(Terminal terminal, ConnectionFlags connection
         HelpName = "N",
     };
     private readonly Option<TimeSpan?> _warmup = DurationOption.Of("--warmup", "The duration of the warm-up before it. Default: 2s");
-    private readonly Option<int> _valueSize = Number("--value-size", "Bytes of a value (1 to 16777216).", Defaults.ValueBytes);
-    private readonly Option<double> _readShare = new("--read-share")
-    {
-        Description = "The share of reads: 0 for writes only, 1 for reads only.",
-        HelpName = "0..1",
-        DefaultValueFactory = _ => Defaults.ReadShare,
-    };
-    private readonly Option<int> _keys = Number("--keys", "The number of different keys.", Defaults.Keys);
-    private readonly Option<string> _distribution = Choice(
-        "--distribution", "The distribution of the keys.", "uniform|zipf", Defaults.Distribution);
-    private readonly Option<double> _theta = new("--theta")
-    {
-        Description = "The skew of zipf, between 0 and 1.",
-        HelpName = "0..1",
-        DefaultValueFactory = _ => Defaults.Theta,
-    };
+    private readonly Option<int> _valueSize =
+        CheckedOption.Value("--value-size", "N", "Bytes of a value (1 to 16777216).", Defaults.ValueBytes);
+    private readonly Option<double> _readShare =
+        CheckedOption.Value("--read-share", "0..1", "The share of reads: 0 for writes only, 1 for reads only.", Defaults.ReadShare);
+    private readonly Option<int> _keys = CheckedOption.Value("--keys", "N", "The number of different keys.", Defaults.Keys);
+    private readonly Option<string> _distribution =
+        CheckedOption.Choice("--distribution", "uniform|zipf", "The distribution of the keys.", Defaults.Distribution);
+    private readonly Option<double> _theta = CheckedOption.Value("--theta", "0..1", "The skew of zipf, between 0 and 1.", Defaults.Theta);
     private readonly Option<int?> _r = new("--r") { Description = "Replies a read waits for.", HelpName = "R" };
     private readonly Option<int?> _w = new("--w")
     {
         Description = "Acknowledgements a write waits for; redis: WAIT for W - 1 replicas.",
         HelpName = "W",
     };
-    private readonly Option<ulong> _seed = new("--seed")
-    {
-        Description = "The seed of the random keys, values and operations.",
-        HelpName = "N",
-        DefaultValueFactory = _ => Defaults.Seed,
-    };
+    private readonly Option<ulong> _seed =
+        CheckedOption.Value("--seed", "N", "The seed of the random keys, values and operations.", Defaults.Seed);
     private readonly Option<bool> _noPreload = new("--no-preload") { Description = "Does not write the keys first." };
     private readonly Option<bool> _serializable = new("--serializable") { Description = "etcd: reads that may be stale." };
     private readonly Option<bool> _grpc = new("--grpc") { Description = "etcd: gRPC in place of the JSON gateway." };
     private readonly Option<bool> _waitAof = new("--wait-aof") { Description = "redis: WAITAOF in place of WAIT, which waits for syncs." };
-    private readonly Option<int> _waitMillis = Number("--wait-millis", "redis: the timeout of WAIT.", Defaults.WaitMillis);
+    private readonly Option<int> _waitMillis =
+        CheckedOption.Value("--wait-millis", "N", "redis: the timeout of WAIT.", Defaults.WaitMillis);
     private readonly Option<bool> _readBeforeWrite = new("--read-before-write") { Description = "Each write first reads its key." };
-    private readonly Option<string?> _write = new("--write") { Description = "redis: the command of writes.", HelpName = "set|incr|hset" };
+    private readonly Option<string?> _write = CheckedOption.Choice<string?>("--write", "set|incr|hset", "redis: the command of writes.");
 
-    public Command Build()
+    public Command Build() => new Verb("bench", "Measures throughput and latency in closed loops over keep-alive connections.", RunAsync)
     {
-        var command = new Command("bench", "Measures throughput and latency in closed loops over keep-alive connections.");
-        _write.AcceptOnlyFromAmong("set", "incr", "hset");
-        Option[] all =
-        [
-            _target, _bucket, _connections, _pipeline, _rate, _threads, _duration, _operations, _warmup, _valueSize, _readShare, _keys,
-            _distribution, _theta, _r, _w, _seed, _noPreload, _serializable, _grpc, _waitAof, _waitMillis, _readBeforeWrite, _write,
-        ];
-        foreach (var option in all)
-            command.Options.Add(option);
-        command.SetAction(RunAsync);
-        return command;
-    }
+        _target, _bucket, _connections, _pipeline, _rate, _threads, _duration, _operations, _warmup, _valueSize, _readShare, _keys,
+        _distribution, _theta, _r, _w, _seed, _noPreload, _serializable, _grpc, _waitAof, _waitMillis, _readBeforeWrite, _write,
+    };
 
     private async Task<int> RunAsync(ParseResult parse, CancellationToken interrupt)
     {
@@ -203,18 +186,4 @@ internal sealed class BenchCommand(Terminal terminal, ConnectionFlags connection
             throw new UsageException($"{option.Name} is {least} to {most}, not {value}");
         return value;
     }
-
-    private static Option<string> Choice(string name, string description, string choices, string usual)
-    {
-        var option = new Option<string>(name) { Description = description, HelpName = choices, DefaultValueFactory = _ => usual };
-        option.AcceptOnlyFromAmong(choices.Split('|'));
-        return option;
-    }
-
-    private static Option<int> Number(string name, string description, int normal) => new(name)
-    {
-        Description = description,
-        HelpName = "N",
-        DefaultValueFactory = _ => normal,
-    };
 }

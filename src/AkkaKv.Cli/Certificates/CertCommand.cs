@@ -34,34 +34,23 @@ internal sealed class CertCommand(Terminal terminal, ConnectionFlags connection)
 
     public Command Build() => new("cert", "Creates, renews, lists and revokes the certificates for TLS.")
     {
-        Verb("init", "Creates an authority, and certificates for the nodes and the user admin.", Init, _nodes, _hosts, _days),
-        Verb("issue", "Creates the certificate of a node or a user.", Issue, _node, _client, _hosts, _days),
-        Verb("renew", "Replaces certificates and their keys.", Renew, _node, _client, _all, _authority, _retire, _hosts, _days),
-        Verb("show", "Lists the certificates with their serial numbers and expiry dates.", change: null),
+        Of("init", "Creates an authority, and certificates for the nodes and the user admin.", Init, _nodes, _hosts, _days),
+        Of("issue", "Creates the certificate of a node or a user.", Issue, _node, _client, _hosts, _days),
+        Of("renew", "Replaces certificates and their keys.", Renew, _node, _client, _all, _authority, _retire, _hosts, _days),
+        Of("show", "Lists the certificates with their serial numbers and expiry dates.", change: null),
     };
 
     // A change returns the advice for the next step.
-    private Command Verb(string name, string description, Func<ParseResult, CertificateDirectory, string>? change, params Option[] options)
+    private Verb Of(string name, string description, Func<ParseResult, CertificateDirectory, string>? change, params Option[] options) =>
+        new(name, description, parse => Run(parse, change)) { _directory, options };
+
+    private void Run(ParseResult parse, Func<ParseResult, CertificateDirectory, string>? change)
     {
-        var command = new Command(name, description) { _directory };
-        Array.ForEach(options, command.Options.Add);
-        command.SetAction(parse =>
-        {
-            try
-            {
-                var directory = new CertificateDirectory(parse.GetRequiredValue(_directory), terminal.Time);
-                string? advice = change?.Invoke(parse, directory);
-                Print(parse, directory.List());
-                if (advice is not null)
-                    terminal.Error.WriteLine(advice);
-                return ExitCode.Ok;
-            }
-            catch (CertificateException refused)
-            {
-                throw new UsageException(refused.Message);
-            }
-        });
-        return command;
+        var directory = new CertificateDirectory(parse.GetRequiredValue(_directory), terminal.Time);
+        string? advice = change?.Invoke(parse, directory);
+        Print(parse, directory.List());
+        if (advice is not null)
+            terminal.Error.WriteLine(advice);
     }
 
     private string Init(ParseResult parse, CertificateDirectory directory)

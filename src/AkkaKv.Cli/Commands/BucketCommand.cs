@@ -20,22 +20,20 @@ internal sealed class BucketCommand(Terminal terminal, ConnectionFlags connectio
     private readonly Option<bool> _yes = new("--yes") { Description = "Delete the keys. Without it, the command only counts them." };
     private readonly QuorumFlags _quorum = new();
 
-    public Command Build()
+    public Command Build() => new("bucket", "Lists, configures and empties buckets.")
     {
-        var empty = new Command("empty", "Deletes all keys of a bucket. If its clients name lower quorums, name them too.") { _name, _yes };
-        _quorum.AddTo(empty);
-        return new Command("bucket", "Lists, configures and empties buckets.")
+        new Verb("list", "Lists the buckets that have keys or settings.", Connected(ListAsync)),
+        new Verb("show", "Shows the keys, the size and the settings of a bucket.", Connected(ShowAsync)) { _name },
+        new Verb("set", "Creates or changes the settings of a bucket on all members.", Connected(SetAsync))
         {
-            With(ListAsync, new("list", "Lists the buckets that have keys or settings.")),
-            With(ShowAsync, new("show", "Shows the keys, the size and the settings of a bucket.") { _name }),
-            With(SetAsync, new("set", "Creates or changes the settings of a bucket on all members.")
-            {
-                _name, _r, _w, _lww, _ttl, _replace,
-            }),
-            With(ResetAsync, new("reset", "Removes the agreed settings of a bucket. Its keys stay.") { _name }),
-            With(EmptyAsync, empty),
-        };
-    }
+            _name, _r, _w, _lww, _ttl, _replace,
+        },
+        new Verb("reset", "Removes the agreed settings of a bucket. Its keys stay.", Connected(ResetAsync)) { _name },
+        new Verb("empty", "Deletes all keys of a bucket. If its clients name lower quorums, name them too.", Connected(EmptyAsync))
+        {
+            _name, _yes, _quorum.All,
+        },
+    };
 
     private static string[] RowOf(BucketInfo bucket) =>
     [
@@ -45,16 +43,13 @@ internal sealed class BucketCommand(Terminal terminal, ConnectionFlags connectio
         bucket.Settings?.DefaultTtl is { } ttl ? DurationText.Shortest(ttl) : "none",
     ];
 
-    private Command With(Func<ParseResult, IBucketAdmin, CancellationToken, Task> run, Command command)
-    {
-        command.SetAction(async (parse, cancellation) =>
+    private Func<ParseResult, CancellationToken, Task<int>> Connected(Func<ParseResult, IBucketAdmin, CancellationToken, Task> run) =>
+        async (parse, cancellation) =>
         {
             using AkkaKvClient client = connection.Connect(parse);
             await run(parse, client.Buckets, cancellation);
             return ExitCode.Ok;
-        });
-        return command;
-    }
+        };
 
     private async Task ListAsync(ParseResult parse, IBucketAdmin buckets, CancellationToken cancellation)
     {

@@ -18,6 +18,11 @@ internal sealed class ClusterCommand(Terminal terminal, ConnectionFlags connecti
         Description = "The replicas of each key, 1 to 15; or those in each datacenter, as in east=3,west=2.",
     };
 
+    private readonly Argument<string> _rule = new Argument<string>("RULE")
+    {
+        Description = "default, as in a new cluster, refuses unless W is 1 or a node accepts.",
+    }.AcceptOnlyFromAmong("refuse", "accept", "default");
+
     private readonly Option<bool> _dead = new("--dead")
     {
         Description = "The node will never return: the change fetches no data from it and does not wait for it.",
@@ -37,144 +42,53 @@ internal sealed class ClusterCommand(Terminal terminal, ConnectionFlags connecti
     private readonly Option<bool> _commit = new("--commit") { Description = "Also commits the move, and waits until it is done." };
     private readonly MemberFlags _member = new();
 
-    public Command Build()
+    public Command Build() => new(
+        "cluster",
+        "Shows and changes the members of the cluster: stage changes with join, leave, replace, move, weight, zone or replicas, "
+            + "review the plan, commit.")
     {
-        var command = new Command(
-            "cluster",
-            "Shows and changes the members of the cluster: stage changes with join, leave, replace, move, weight, zone or replicas, "
-                + "review the plan, commit.");
-        command.Subcommands.Add(Sub("status", "Shows the members and the progress of a change.", StatusAsync));
-        command.Subcommands.Add(Join());
-        command.Subcommands.Add(
-            OfNode(
-                "leave",
-                "Stages a member's leave.",
-                parse => new ClusterChange(ChangeKind.Leave, NodeOf(parse), null, parse.GetValue(_dead)),
-                _dead,
-                _undo));
-        command.Subcommands.Add(Replace());
-        command.Subcommands.Add(Move());
-        command.Subcommands.Add(Weight());
-        command.Subcommands.Add(Zone());
-        command.Subcommands.Add(Replicas());
-        command.Subcommands.Add(Sub("plan", "Shows what a commit would move, and between which nodes.", PlanAsync));
-        command.Subcommands.Add(Sub("commit", "Starts the staged changes.", CommitAsync, _wait, _epoch));
-        command.Subcommands.Add(
-            Sub("abort", "Removes the staged changes, or reverts a change before its last phase.", AbortAsync, _gone));
-        command.Subcommands.Add(MajorityRule());
-        command.Subcommands.Add(new RefoundCommand(terminal, connection).Build());
-        command.Subcommands.Add(new UpgradeCheckCommand(terminal, connection).Build());
-        return command;
-    }
+        new Verb("status", "Shows the members and the progress of a change.", StatusAsync),
+        Staging("join", "Stages a node's join.", JoinOf, [_node, _undo, .. _member.All]),
+        Staging("leave", "Stages a member's leave.", LeaveOf, [_node, _dead, _undo]),
+        Staging("replace", "Stages the replacement of a member by a new node.", ReplaceOf, [_node, _newNode, _dead, _undo, .. _member.All]),
+        Staging("move", "Stages a member's new addresses; no data moves.", MoveOf, [_node, _undo, _commit, .. _member.Addresses]),
+        Staging("weight", "Stages a member's new weight.", WeightOf, [_node, _weight, _undo]),
+        Staging("zone", "Stages a member's new zone.", ZoneOf, [_node, _zone, _undo, _member.Datacenter]),
+        Staging("replicas", "Stages a new N for the cluster; the default R and W follow.", ReplicasOf, [_replicas, _undo]),
+        new Verb("plan", "Shows what a commit would move, and between which nodes.", PlanAsync),
+        new Verb("commit", "Starts the staged changes.", CommitAsync) { _wait, _epoch },
+        new Verb("abort", "Removes the staged changes, or reverts a change before its last phase.", AbortAsync) { _gone },
+        new Verb("without-majority", "Chooses at once what commands of Redis and memcached do in a split.", SetRuleAsync) { _rule },
+        new RefoundCommand(terminal, connection).Build(),
+        new UpgradeCheckCommand(terminal, connection).Build(),
+    };
 
-    private static Command Sub(
-        string name, string description, Func<ParseResult, CancellationToken, Task<int>> run, params Option[] options)
-    {
-        var command = new Command(name, description);
-        foreach (Option option in options)
-            command.Options.Add(option);
-        command.SetAction(run);
-        return command;
-    }
+    private Verb Staging(string name, string description, Func<ParseResult, ClusterChange> change, Symbol[] symbols) =>
+        new(name, description, (parse, cancellation) => StageAsync(parse, change(parse), cancellation)) { symbols };
 
-    private Command OfNode(string name, string description, Func<ParseResult, ClusterChange> change, params Option[] options)
-    {
-        Command command = Sub(name, description, (parse, cancellation) => StageAsync(parse, change(parse), cancellation), options);
-        command.Arguments.Add(_node);
-        return command;
-    }
+    private ClusterChange JoinOf(ParseResult parse) =>
+        new(ChangeKind.Join, NodeOf(parse), _member.Read(parse, NodeOf(parse), required: !parse.GetValue(_undo)));
 
-    private Command Join()
-    {
-        Command command = OfNode(
-            "join", "Stages a node's join.", parse => new ClusterChange(
-                ChangeKind.Join, NodeOf(parse), _member.Read(parse, NodeOf(parse), required: !parse.GetValue(_undo))), _undo);
-        _member.AddTo(command);
-        return command;
-    }
+    private ClusterChange LeaveOf(ParseResult parse) => new(ChangeKind.Leave, NodeOf(parse), null, parse.GetValue(_dead));
 
-    private Command Replace()
-    {
-        Command command = OfNode(
-            "replace",
-            "Stages the replacement of a member by a new node.",
-            parse => new ClusterChange(
-                ChangeKind.Replace,
-                NodeOf(parse),
-                _member.Read(parse, parse.GetRequiredValue(_newNode), required: !parse.GetValue(_undo)),
-                parse.GetValue(_dead)),
-            _dead,
-            _undo);
-        command.Arguments.Add(_newNode);
-        _member.AddTo(command);
-        return command;
-    }
+    private ClusterChange ReplaceOf(ParseResult parse) => new(
+        ChangeKind.Replace,
+        NodeOf(parse),
+        _member.Read(parse, parse.GetRequiredValue(_newNode), required: !parse.GetValue(_undo)),
+        parse.GetValue(_dead));
 
-    private Command Move()
-    {
-        Command command = OfNode(
-            "move",
-            "Stages a member's new addresses; no data moves.",
-            parse => new ClusterChange(
-                ChangeKind.Move, NodeOf(parse), _member.ReadAddresses(parse, NodeOf(parse), required: !parse.GetValue(_undo))),
-            _undo,
-            _commit);
-        _member.AddAddressesTo(command);
-        return command;
-    }
+    private ClusterChange MoveOf(ParseResult parse) =>
+        new(ChangeKind.Move, NodeOf(parse), _member.ReadAddresses(parse, NodeOf(parse), required: !parse.GetValue(_undo)));
 
-    private Command Weight()
-    {
-        Command command = OfNode(
-            "weight",
-            "Stages a member's new weight.",
-            parse => new ClusterChange(ChangeKind.Weight, NodeOf(parse), new ClusterMember(NodeOf(parse), Weight: parse.GetValue(_weight))),
-            _undo);
-        command.Arguments.Add(_weight);
-        return command;
-    }
+    private ClusterChange WeightOf(ParseResult parse) =>
+        new(ChangeKind.Weight, NodeOf(parse), new ClusterMember(NodeOf(parse), Weight: parse.GetValue(_weight)));
 
-    private Command Zone()
-    {
-        Command command = OfNode(
-            "zone",
-            "Stages a member's new zone.",
-            parse => new ClusterChange(ChangeKind.Zone, NodeOf(parse), new ClusterMember(NodeOf(parse), Zone: parse.GetRequiredValue(_zone))
-            {
-                Datacenter = parse.GetValue(_member.Datacenter),
-            }),
-            _undo,
-            _member.Datacenter);
-        command.Arguments.Add(_zone);
-        return command;
-    }
+    private ClusterChange ZoneOf(ParseResult parse) => new(
+        ChangeKind.Zone,
+        NodeOf(parse),
+        new ClusterMember(NodeOf(parse), Zone: parse.GetRequiredValue(_zone)) { Datacenter = parse.GetValue(_member.Datacenter) });
 
-    private Command Replicas()
-    {
-        Command command = Sub(
-            "replicas",
-            "Stages a new N for the cluster; the default R and W follow.",
-            (parse, cancellation) => StageAsync(parse, ReplicasOf(parse.GetRequiredValue(_replicas)), cancellation),
-            _undo);
-        command.Arguments.Add(_replicas);
-        return command;
-    }
-
-    private Command MajorityRule()
-    {
-        var rule = new Argument<string>("RULE") { Description = "default, as in a new cluster, refuses unless W is 1 or a node accepts." };
-        rule.AcceptOnlyFromAmong("refuse", "accept", "default");
-        Command command = Sub("without-majority", "Chooses at once what commands of Redis and memcached do in a split.", SetAsync);
-        command.Arguments.Add(rule);
-        return command;
-
-        async Task<int> SetAsync(ParseResult parse, CancellationToken cancellation)
-        {
-            using var client = connection.Connect(parse);
-            WithoutMajority? choice = EnumText.TryParse(parse.GetRequiredValue(rule), out WithoutMajority named) ? named : null;
-            return Answer(parse, await client.Admin.SetWithoutMajorityAsync(choice, cancellation), "");
-        }
-    }
+    private ClusterChange ReplicasOf(ParseResult parse) => ReplicasOf(parse.GetRequiredValue(_replicas));
 
     private static ClusterChange ReplicasOf(string text) =>
         int.TryParse(text, CultureInfo.InvariantCulture, out int n) ? ClusterChange.OfReplicas(n)
@@ -235,12 +149,7 @@ internal sealed class ClusterCommand(Terminal terminal, ConnectionFlags connecti
     private async Task<int> CommitAsync(ParseResult parse, CancellationToken cancellation)
     {
         using var client = connection.Connect(parse);
-        long epoch;
-        if (parse.GetValue(_epoch) is { } named)
-        {
-            epoch = named;
-        }
-        else
+        if (parse.GetValue(_epoch) is not { } epoch)
         {
             if (!(await client.Admin.PlanAsync(cancellation)).TryGetValue(out ChangePlanInfo? plan, out KvError? error))
                 return Answer(parse, error, "");
@@ -258,6 +167,13 @@ internal sealed class ClusterCommand(Terminal terminal, ConnectionFlags connecti
     {
         using var client = connection.Connect(parse);
         return Answer(parse, await client.Admin.AbortAsync(parse.GetValue(_gone) ?? [], cancellation), "");
+    }
+
+    private async Task<int> SetRuleAsync(ParseResult parse, CancellationToken cancellation)
+    {
+        using var client = connection.Connect(parse);
+        WithoutMajority? choice = EnumText.TryParse(parse.GetRequiredValue(_rule), out WithoutMajority named) ? named : null;
+        return Answer(parse, await client.Admin.SetWithoutMajorityAsync(choice, cancellation), "");
     }
 
     private int Answer(ParseResult parse, KvResult<ChangeReceipt> result, string next)

@@ -12,14 +12,7 @@ internal sealed class CountCommand(Terminal terminal, ConnectionFlags connection
     private readonly KeyRangeFlags _query = new();
     private readonly Option<bool> _estimate = new("--estimate") { Description = "Extrapolate if the count takes long." };
 
-    public Command Build()
-    {
-        var command = new Command("count", "Counts the keys of a bucket.");
-        _query.AddTo(command);
-        command.Options.Add(_estimate);
-        command.SetAction(RunAsync);
-        return command;
-    }
+    public Command Build() => new Verb("count", "Counts the keys of a bucket.", RunAsync) { _query.All, _estimate };
 
     private async Task<int> RunAsync(ParseResult parse, CancellationToken cancellation)
     {

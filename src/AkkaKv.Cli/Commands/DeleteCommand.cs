@@ -15,16 +15,10 @@ internal sealed class DeleteCommand(Terminal terminal, ConnectionFlags connectio
     private readonly QuorumFlags _quorum = new();
     private readonly ContextFlags _context = new();
 
-    public Command Build()
+    public Command Build() => new Verb("del", "Deletes the values that the context names; without a context, the current values.", RunAsync)
     {
-        var command = new Command("del", "Deletes the values that the context names; without a context, the current values.");
-        _key.AddTo(command);
-        _quorum.AddTo(command);
-        _context.AddInTo(command);
-        _context.AddOutTo(command);
-        command.SetAction(RunAsync);
-        return command;
-    }
+        _key.All, _quorum.All, _context.In, _context.Out,
+    };
 
     private async Task<int> RunAsync(ParseResult parse, CancellationToken cancellation)
     {

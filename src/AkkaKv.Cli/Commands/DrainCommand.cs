@@ -10,12 +10,8 @@ internal sealed class DrainCommand(Terminal terminal, ConnectionFlags connection
     private readonly Argument<string> _node = new("node") { Description = "The member's name." };
     private readonly Option<bool> _undo = new("--undo") { Description = "Ends the drain." };
 
-    public Command Build()
-    {
-        var command = new Command("drain", "Makes a member report that it is not ready, so that load balancers avoid it.") { _node, _undo };
-        command.SetAction(RunAsync);
-        return command;
-    }
+    public Command Build() =>
+        new Verb("drain", "Makes a member report that it is not ready, so that load balancers avoid it.", RunAsync) { _node, _undo };
 
     private async Task<int> RunAsync(ParseResult parse, CancellationToken cancellation)
     {

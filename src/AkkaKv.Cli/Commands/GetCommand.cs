@@ -28,18 +28,10 @@ internal sealed class GetCommand(Terminal terminal, ConnectionFlags connection)
     };
     private ValueSnapshot? _streamed;
 
-    public Command Build()
+    public Command Build() => new Verb("get", "Writes a key's value to standard output, byte for byte.", RunAsync)
     {
-        var command = new Command("get", "Writes a key's value to standard output, byte for byte.");
-        _key.AddTo(command);
-        _quorum.AddTo(command);
-        _context.AddOutTo(command);
-        command.Options.Add(_all);
-        command.Options.Add(_sibling);
-        command.Options.Add(_path);
-        command.SetAction(RunAsync);
-        return command;
-    }
+        _key.All, _quorum.All, _context.Out, _all, _sibling, _path,
+    };
 
     private async Task<int> RunAsync(ParseResult parse, CancellationToken cancellation)
     {

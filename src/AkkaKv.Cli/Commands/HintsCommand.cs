@@ -8,12 +8,7 @@ namespace AkkaKv.Cli.Commands;
 /// <summary><c>akkakv hints</c>: the writes that nodes keep for nodes that are or were down.</summary>
 internal sealed class HintsCommand(Terminal terminal, ConnectionFlags connection)
 {
-    public Command Build()
-    {
-        var command = new Command("hints", "Shows the writes that each node keeps for nodes that are down.");
-        command.SetAction(RunAsync);
-        return command;
-    }
+    public Command Build() => new Verb("hints", "Shows the writes that each node keeps for nodes that are down.", RunAsync);
 
     private async Task<int> RunAsync(ParseResult parse, CancellationToken cancellation)
     {

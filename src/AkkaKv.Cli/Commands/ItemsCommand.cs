@@ -26,15 +26,10 @@ internal sealed class ItemsCommand(Terminal terminal, ConnectionFlags connection
 
     private Option[] Selections => [_limit, _start, _cursor, _reverse, _member, _from, _to, _min, _max];
 
-    public Command Build()
+    public Command Build() => new Verb("items", "Lists a page of a map, a list, a set or a sorted set.", RunAsync)
     {
-        var command = new Command("items", "Lists a page of a map, a list, a set or a sorted set.") { _path, _count };
-        Array.ForEach(Selections, command.Options.Add);
-        _key.AddTo(command);
-        _quorum.AddTo(command);
-        command.SetAction(RunAsync);
-        return command;
-    }
+        _path, _count, Selections, _key.All, _quorum.All,
+    };
 
     private async Task<int> RunAsync(ParseResult parse, CancellationToken cancellation)
     {

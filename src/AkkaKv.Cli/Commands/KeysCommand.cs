@@ -15,16 +15,7 @@ internal sealed class KeysCommand(Terminal terminal, ConnectionFlags connection)
     private readonly Option<long?> _limit = new("--limit") { Description = "Stop after this many keys. Default: all.", HelpName = "N" };
     private readonly Option<string?> _cursor = new("--cursor") { Description = "Continue an earlier listing.", HelpName = "CURSOR" };
 
-    public Command Build()
-    {
-        var command = new Command("keys", "Lists the keys of a bucket.");
-        _query.AddTo(command);
-        command.Options.Add(_sorted);
-        command.Options.Add(_limit);
-        command.Options.Add(_cursor);
-        command.SetAction(RunAsync);
-        return command;
-    }
+    public Command Build() => new Verb("keys", "Lists the keys of a bucket.", RunAsync) { _query.All, _sorted, _limit, _cursor };
 
     private async Task<int> RunAsync(ParseResult parse, CancellationToken cancellation)
     {

@@ -39,15 +39,11 @@ internal sealed class LockCommand(Terminal terminal, ConnectionFlags connection)
         Description = $"The program also inherits {string.Join(", ", SecurityFlags.LoginVariables)}.",
     };
 
-    public Command Build()
+    public Command Build() => new Verb(
+        "lock", "Runs a program under a lock, and kills it if the lock is lost. Exits with the program's code.", RunAsync)
     {
-        var command = new Command("lock", "Runs a program under a lock, and kills it if the lock is lost. Exits with the program's code.")
-        {
-            _name, _program, _bucket, _lease, _wait, _passCredentials,
-        };
-        command.SetAction(RunAsync);
-        return command;
-    }
+        _name, _program, _bucket, _lease, _wait, _passCredentials,
+    };
 
     private async Task<int> RunAsync(ParseResult parse, CancellationToken cancellation)
     {

@@ -16,12 +16,7 @@ internal sealed class PutCommand(Terminal terminal, ConnectionFlags connection)
         Description = "The value's content type, such as application/json.",
         HelpName = "TYPE",
     };
-    private readonly Option<TimeSpan?> _ttl = new("--ttl")
-    {
-        Description = "The time until the value expires, such as 30s or 12h.",
-        HelpName = "DURATION",
-        CustomParser = DurationOption.Parse,
-    };
+    private readonly Option<TimeSpan?> _ttl = DurationOption.Of("--ttl", "The time until the value expires, such as 30s or 12h.");
     private readonly Option<bool> _replace = new("--replace")
     {
         Description = "Replaces all values of the key, in turn with other such writes.",
@@ -35,22 +30,11 @@ internal sealed class PutCommand(Terminal terminal, ConnectionFlags connection)
         Description = "Keeps concurrent values, even in a bucket with LastWriteWins.",
     };
 
-    public Command Build()
+    public Command Build() => new Verb(
+        "put", "Writes a value. Without --context or --replace, existing values are kept as siblings.", RunAsync)
     {
-        var command = new Command("put", "Writes a value. Without --context or --replace, existing values are kept as siblings.");
-        _key.AddTo(command);
-        _value.AddTo(command);
-        _quorum.AddTo(command);
-        _context.AddInTo(command);
-        _context.AddOutTo(command);
-        command.Options.Add(_contentType);
-        command.Options.Add(_ttl);
-        command.Options.Add(_replace);
-        command.Options.Add(_lww);
-        command.Options.Add(_noLww);
-        command.SetAction(RunAsync);
-        return command;
-    }
+        _key.All, _value.All, _quorum.All, _context.In, _context.Out, _contentType, _ttl, _replace, _lww, _noLww,
+    };
 
     private async Task<int> RunAsync(ParseResult parse, CancellationToken cancellation)
     {

@@ -20,12 +20,8 @@ internal sealed class RefoundCommand(Terminal terminal, ConnectionFlags connecti
         HelpName = "ID",
     };
 
-    public Command Build()
-    {
-        var command = new Command("refound", "Founds the cluster again from its survivors, after the loss of a majority.") { _confirm };
-        command.SetAction(RunAsync);
-        return command;
-    }
+    public Command Build() =>
+        new Verb("refound", "Founds the cluster again from its survivors, after the loss of a majority.", RunAsync) { _confirm };
 
     private async Task<int> RunAsync(ParseResult parse, CancellationToken cancellation)
     {

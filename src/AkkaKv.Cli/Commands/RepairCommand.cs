@@ -20,14 +20,11 @@ internal sealed class RepairCommand(Terminal terminal, ConnectionFlags connectio
 
     private readonly Option<bool> _noWait = new("--no-wait") { Description = "Starts the repair without waiting for its end." };
 
-    public Command Build()
+    public Command Build() => new Verb(
+        "repair", "Compares all replicas now and moves the objects that differ; joins a running repair.", RunAsync)
     {
-        var command = new Command("repair", "Compares all replicas now and moves the objects that differ; joins a running repair.");
-        command.Options.Add(_nodes);
-        command.Options.Add(_noWait);
-        command.SetAction(RunAsync);
-        return command;
-    }
+        _nodes, _noWait,
+    };
 
     private async Task<int> RunAsync(ParseResult parse, CancellationToken cancellation)
     {

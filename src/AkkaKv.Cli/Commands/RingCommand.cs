@@ -10,13 +10,7 @@ internal sealed class RingCommand(Terminal terminal, ConnectionFlags connection)
 {
     private readonly Option<bool> _partitions = new("--partitions") { Description = "Lists every partition with its owners." };
 
-    public Command Build()
-    {
-        var command = new Command("ring", "Shows each member's share of the ring and the balance.");
-        command.Options.Add(_partitions);
-        command.SetAction(RunAsync);
-        return command;
-    }
+    public Command Build() => new Verb("ring", "Shows each member's share of the ring and the balance.", RunAsync) { _partitions };
 
     private async Task<int> RunAsync(ParseResult parse, CancellationToken cancellation)
     {

@@ -12,13 +12,8 @@ internal sealed class StatusCommand(Terminal terminal, ConnectionFlags connectio
         ["KEYS", "HINTS", "DATACENTER/ZONE", "ZONE", "HTTP", "DEAD", "INTERNAL", "LIVE BYTES", "PARTITIONS", "PHI", "SKEW", "COMPARED",
             "HEARTBEAT", "DIFFERING", "WEIGHT", "DURABILITY"];
 
-    public Command Build()
-    {
-        var command = new Command(
-            "status", "Shows the members with their state, readiness, hints, comparisons and store, and warnings for the operator.");
-        command.SetAction(RunAsync);
-        return command;
-    }
+    public Command Build() => new Verb(
+        "status", "Shows the members with their state, readiness, hints, comparisons and store, and warnings for the operator.", RunAsync);
 
     private async Task<int> RunAsync(ParseResult parse, CancellationToken cancellation)
     {

@@ -9,12 +9,8 @@ namespace AkkaKv.Cli.Commands;
 /// <summary><c>akkakv tombstones</c>: deleted and expired keys that are not removed yet, and the reasons.</summary>
 internal sealed class TombstonesCommand(Terminal terminal, ConnectionFlags connection)
 {
-    public Command Build()
-    {
-        var command = new Command("tombstones", "Shows the number of deleted and expired keys that are not removed yet, and the reasons.");
-        command.SetAction(RunAsync);
-        return command;
-    }
+    public Command Build() =>
+        new Verb("tombstones", "Shows the number of deleted and expired keys that are not removed yet, and the reasons.", RunAsync);
 
     private async Task<int> RunAsync(ParseResult parse, CancellationToken cancellation)
     {

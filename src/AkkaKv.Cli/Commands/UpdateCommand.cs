@@ -35,20 +35,11 @@ internal sealed class UpdateCommand(Terminal terminal, ConnectionFlags connectio
         HelpName = "TEXT",
     };
 
-    public Command Build()
+    public Command Build() => new Verb(
+        "update", "Changes a counter, a set, a list, a flag or a document. Concurrent changes are merged.", RunAsync)
     {
-        var command = new Command("update", "Changes a counter, a set, a list, a flag or a document. Concurrent changes are merged.");
-        _key.AddTo(command);
-        command.Arguments.Add(_operation);
-        command.Arguments.Add(_values);
-        command.Options.Add(_path);
-        command.Options.Add(_id);
-        _quorum.AddTo(command);
-        _context.AddInTo(command);
-        _context.AddOutTo(command);
-        command.SetAction(RunAsync);
-        return command;
-    }
+        _key.All, _operation, _values, _path, _id, _quorum.All, _context.In, _context.Out,
+    };
 
     private async Task<int> RunAsync(ParseResult parse, CancellationToken cancellation)
     {

@@ -18,13 +18,8 @@ internal sealed class UpgradeCheckCommand(Terminal terminal, ConnectionFlags con
 
     private readonly Option<bool> _wait = new("--wait") { Description = "Repeats the check until it passes, and shows what it waits for." };
 
-    public Command Build()
-    {
-        var command = new Command("upgrade-check", "Shows the members' versions, and checks that any one node may be stopped now.");
-        command.Options.Add(_wait);
-        command.SetAction(RunAsync);
-        return command;
-    }
+    public Command Build() =>
+        new Verb("upgrade-check", "Shows the members' versions, and checks that any one node may be stopped now.", RunAsync) { _wait };
 
     private async Task<int> RunAsync(ParseResult parse, CancellationToken cancellation)
     {

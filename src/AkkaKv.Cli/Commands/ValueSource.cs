@@ -24,11 +24,7 @@ internal sealed class ValueSource(Terminal terminal)
         HelpName = "FILE",
     };
 
-    public void AddTo(Command command)
-    {
-        command.Arguments.Add(_value);
-        command.Options.Add(_file);
-    }
+    public Symbol[] All => [_value, _file];
 
     public async Task<ReadOnlyMemory<byte>> ReadAsync(ParseResult parse, CancellationToken cancellation)
     {

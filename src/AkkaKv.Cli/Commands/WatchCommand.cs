@@ -14,15 +14,10 @@ internal sealed class WatchCommand(Terminal terminal, ConnectionFlags connection
     private readonly Option<long?> _limit = new("--limit") { Description = "Stop after this many writes. Default: never.", HelpName = "N" };
     private readonly Option<string?> _cursor = new("--cursor") { Description = "Continue an earlier watch.", HelpName = "CURSOR" };
 
-    public Command Build()
+    public Command Build() => new Verb("watch", "Prints the writes of a key, a prefix or a bucket as they happen.", RunAsync)
     {
-        var command = new Command("watch", "Prints the writes of a key, a prefix or a bucket as they happen.") { _key };
-        _query.AddTo(command);
-        command.Options.Add(_limit);
-        command.Options.Add(_cursor);
-        command.SetAction(RunAsync);
-        return command;
-    }
+        _key, _query.All, _limit, _cursor,
+    };
 
     private async Task<int> RunAsync(ParseResult parse, CancellationToken cancellation)
     {

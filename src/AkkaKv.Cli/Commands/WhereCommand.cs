@@ -12,14 +12,7 @@ internal sealed class WhereCommand(Terminal terminal, ConnectionFlags connection
     private readonly KeyFlags _key = new();
     private readonly Option<int?> _n = QuorumFlags.NewN();
 
-    public Command Build()
-    {
-        var command = new Command("where", "Shows a key's hash, partition, owners and fallbacks.");
-        _key.AddTo(command);
-        command.Options.Add(_n);
-        command.SetAction(RunAsync);
-        return command;
-    }
+    public Command Build() => new Verb("where", "Shows a key's hash, partition, owners and fallbacks.", RunAsync) { _key.All, _n };
 
     private async Task<int> RunAsync(ParseResult parse, CancellationToken cancellation)
     {

@@ -25,12 +25,8 @@ internal sealed class DoctorCommand(Terminal terminal, ConnectionFlags connectio
         HelpName = "FILE",
     };
 
-    public Command Build()
-    {
-        var command = new Command("doctor", "Lists problems, and writes a file for a bug report, without credentials.") { _to, _attach };
-        command.SetAction(RunAsync);
-        return command;
-    }
+    public Command Build() =>
+        new Verb("doctor", "Lists problems, and writes a file for a bug report, without credentials.", RunAsync) { _to, _attach };
 
     private async Task<int> RunAsync(ParseResult parse, CancellationToken cancellation)
     {

@@ -21,27 +21,20 @@ internal sealed class ExportCommand(Terminal terminal, ConnectionFlags connectio
     private readonly Option<bool> _resume = new("--resume") { Description = "Continue an interrupted export to the same file." };
     private readonly InstantExport _instant = new(terminal);
 
-    private readonly Option<string?> _rdbVersion = new("--rdb-version")
+    private readonly Option<string?> _rdbVersion = new Option<string?>("--rdb-version")
     {
         Description = "The newest format for FILE.rdb: 9 for Redis 5, 10 for 7.0, 12 for 7.4, 14 (the default) for 8.8, "
             + "80 for Valkey 9.1.",
-    };
+    }.AcceptOnlyFromAmong("9", "10", "12", "14", "80", RdbExport.Valkey90);
 
     private RdbExport? _rdb;
     private long _keys;
     private long _failed;
 
-    public Command Build()
+    public Command Build() => new Verb("export", "Writes all keys as JSON Lines; to FILE.rdb, as a snapshot for Redis.", RunAsync)
     {
-        var command = new Command("export", "Writes all keys as JSON Lines; to FILE.rdb, as a snapshot for Redis.")
-        {
-            _file, _bucket, _resume, _rdbVersion,
-        };
-        _rdbVersion.AcceptOnlyFromAmong("9", "10", "12", "14", "80", RdbExport.Valkey90);
-        _instant.AddTo(command);
-        command.SetAction(RunAsync);
-        return command;
-    }
+        _file, _bucket, _resume, _rdbVersion, _instant.All,
+    };
 
     private async Task<int> RunAsync(ParseResult parse, CancellationToken cancellation)
     {

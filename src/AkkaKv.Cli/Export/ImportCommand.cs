@@ -29,15 +29,11 @@ internal sealed class ImportCommand(Terminal terminal, ConnectionFlags connectio
         Description = "Stop the persistent actors of each journal in the export, and delete its present keys.",
     };
 
-    public Command Build()
+    public Command Build() => new Verb(
+        "import", "Writes the keys of an export or an RDB file. Their values replace the present ones.", RunAsync)
     {
-        var command = new Command("import", "Writes the keys of an export or an RDB file. Their values replace the present ones.")
-        {
-            _file, _flags.Resume, _flags.DryRun, _replaceJournals, _encoding,
-        };
-        command.SetAction(RunAsync);
-        return command;
-    }
+        _file, _flags.Resume, _flags.DryRun, _replaceJournals, _encoding,
+    };
 
     private async Task<int> RunAsync(ParseResult parse, CancellationToken cancellation)
     {

@@ -24,7 +24,7 @@ internal sealed class InstantExport(Terminal terminal)
     /// <summary>The output may have keys of the instant.</summary>
     public bool HasWritten { get; private set; }
 
-    public void AddTo(Command command) => Array.ForEach<Option>([_instant, _without, _keyFile], command.Options.Add);
+    public Symbol[] All => [_instant, _without, _keyFile];
 
     /// <exception cref="UsageException">One of its other options would have no effect.</exception>
     public bool IsWanted(ParseResult parse)

@@ -6,13 +6,11 @@ namespace AkkaKv.Cli.Ids;
 /// <summary><c>akkakv id</c>: unique ids.</summary>
 internal sealed class IdCommand(Terminal terminal, ConnectionFlags connection)
 {
-    public Command Build()
+    public Command Build() => new("id", "Issues and decodes unique ids, and compares the id schemes.")
     {
-        var command = new Command("id", "Issues and decodes unique ids, and compares the id schemes.");
-        command.Subcommands.Add(new IdNextCommand(terminal, connection).Build());
-        command.Subcommands.Add(new IdDecodeCommand(terminal, connection).Build());
-        command.Subcommands.Add(new IdCompareCommand(terminal, connection).Build());
-        command.Subcommands.Add(new IdLayoutCommand(terminal, connection).Build());
-        return command;
-    }
+        new IdNextCommand(terminal, connection).Build(),
+        new IdDecodeCommand(terminal, connection).Build(),
+        new IdCompareCommand(terminal, connection).Build(),
+        new IdLayoutCommand(terminal, connection).Build(),
+    };
 }

@@ -8,21 +8,10 @@ namespace AkkaKv.Cli.Ids;
 /// <summary><c>akkakv id compare</c>: compares the id schemes.</summary>
 internal sealed class IdCompareCommand(Terminal terminal, ConnectionFlags connection)
 {
-    private readonly Option<TimeSpan?> _each = new("--for")
-    {
-        Description = "The duration of each measurement. Default 500ms.",
-        HelpName = "DURATION",
-        CustomParser = DurationOption.Parse,
-    };
+    private readonly Option<TimeSpan?> _each = DurationOption.Of("--for", "The duration of each measurement. Default 500ms.");
 
-    public Command Build()
-    {
-        var command = new Command(
-            "compare", "Measures the id schemes on this machine and shows their properties; needs no cluster.");
-        command.Options.Add(_each);
-        command.SetAction((parse, cancellation) => Task.FromResult(Run(parse, cancellation)));
-        return command;
-    }
+    public Command Build() =>
+        new Verb("compare", "Measures the id schemes on this machine and shows their properties; needs no cluster.", Run) { _each };
 
     private int Run(ParseResult parse, CancellationToken cancellation)
     {

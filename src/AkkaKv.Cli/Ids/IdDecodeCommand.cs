@@ -13,15 +13,11 @@ internal sealed class IdDecodeCommand(Terminal terminal, ConnectionFlags connect
     private readonly Argument<string> _id = new("ID") { Description = "A Snowflake id, in decimal." };
     private readonly LayoutFlags _layout = new();
 
-    public Command Build()
+    public Command Build() => new Verb(
+        "decode", "Decodes a Snowflake id with the cluster's layout, or without a cluster with a given layout.", RunAsync)
     {
-        var command = new Command(
-            "decode", "Decodes a Snowflake id with the cluster's layout, or without a cluster with a given layout.");
-        command.Arguments.Add(_id);
-        _layout.AddTo(command);
-        command.SetAction(RunAsync);
-        return command;
-    }
+        _id, _layout.All,
+    };
 
     private async Task<int> RunAsync(ParseResult parse, CancellationToken cancellation)
     {

@@ -14,13 +14,8 @@ internal sealed class IdLayoutCommand(Terminal terminal, ConnectionFlags connect
 
     private readonly LayoutFlags _layout = new();
 
-    public Command Build()
-    {
-        var command = new Command("layout", "Shows the rate and the last date of a layout of Snowflake ids; needs no cluster.");
-        _layout.AddTo(command);
-        command.SetAction(Run);
-        return command;
-    }
+    public Command Build() =>
+        new Verb("layout", "Shows the rate and the last date of a layout of Snowflake ids; needs no cluster.", Run) { _layout.All };
 
     private int Run(ParseResult parse)
     {

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Globalization;
+using AkkaKv.Arguments;
 using AkkaKv.Cli.Shell;
 using AkkaKv.Ids;
 
@@ -19,18 +20,9 @@ internal sealed class LayoutFlags
         HelpName = "DATE|MILLIS",
     };
 
-    public void AddTo(Command command)
-    {
-        command.Options.Add(_time);
-        command.Options.Add(_datacenter);
-        command.Options.Add(_machine);
-        command.Options.Add(_sequence);
-        command.Options.Add(_epoch);
-    }
+    public Symbol[] All => [_time, _datacenter, _machine, _sequence, _epoch];
 
-    public bool AreGiven(ParseResult parse) =>
-        parse.GetValue(_time) is not null || parse.GetValue(_datacenter) is not null || parse.GetValue(_machine) is not null
-        || parse.GetValue(_sequence) is not null || parse.GetValue(_epoch) is not null;
+    public bool AreGiven(ParseResult parse) => All.Cast<Option>().Any(parse.IsGiven);
 
     /// <summary>The checked layout; options that are not given have the default.</summary>
     public SnowflakeLayout Read(ParseResult parse)

@@ -17,18 +17,11 @@ internal sealed class RefreshFlags(ConnectionFlags connection)
     private readonly Option<TimeSpan?> _interval = DurationOption.Of("--interval", "The pause between two reports. Default: 2s.");
     private readonly Option<int?> _limit = new("--limit") { Description = "Ends after this many reports.", HelpName = "N" };
 
-    public void AddTo(Command command)
-    {
-        command.Options.Add(_interval);
-        command.Options.Add(_limit);
-    }
+    /// <summary>For a command that always repeats its report.</summary>
+    public Option[] Pace => [_interval, _limit];
 
     /// <summary>For a command that changes nothing and prints only text.</summary>
-    public void AddWatchTo(Command command)
-    {
-        command.Options.Add(_watch);
-        AddTo(command);
-    }
+    public void AddWatchTo(Command command) => Array.ForEach([_watch, .. Pace], command.Options.Add);
 
     /// <returns>Null without <c>--watch</c>.</returns>
     public RefreshOptions? ReadWatch(ParseResult parse)

@@ -15,13 +15,8 @@ internal sealed class TopCommand(Terminal terminal, ConnectionFlags connection)
 
     private readonly RefreshFlags _refresh = new(connection);
 
-    public Command Build()
-    {
-        var command = new Command("top", "Shows problems and the load of nodes, operations and keys, until q or Ctrl-C.");
-        _refresh.AddTo(command);
-        command.SetAction(RunAsync);
-        return command;
-    }
+    public Command Build() =>
+        new Verb("top", "Shows problems and the load of nodes, operations and keys, until q or Ctrl-C.", RunAsync) { _refresh.Pace };
 
     private async Task<int> RunAsync(ParseResult parse, CancellationToken cancellation)
     {

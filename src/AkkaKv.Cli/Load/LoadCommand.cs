@@ -1,5 +1,6 @@
 using System.CommandLine;
 using AkkaKv.Api;
+using AkkaKv.Arguments;
 using AkkaKv.Cli.Output;
 using AkkaKv.Cli.Shell;
 using AkkaKv.Client;
@@ -29,11 +30,10 @@ internal sealed class LoadCommand(Terminal terminal, ConnectionFlags connection)
         HelpName = "FIELD",
         Required = true,
     };
-    private readonly Option<string?> _format = new("--format")
-    {
-        Description = "failed: the file that an earlier load wrote with --failed. Default: by the file's name and content.",
-        HelpName = "jsonl|csv|failed",
-    };
+    private readonly Option<string?> _format = CheckedOption.Choice<string?>(
+        "--format",
+        "jsonl|csv|failed",
+        "failed: the file that an earlier load wrote with --failed. Default: by the file's name and content.");
     private readonly Option<string?> _separator = new("--separator")
     {
         Description = "The separator of CSV. Default: the comma, semicolon, tab or bar of the header.",
@@ -65,41 +65,19 @@ internal sealed class LoadCommand(Terminal terminal, ConnectionFlags connection)
     };
     private readonly Option<bool> _blind =
         new("--blind") { Description = "Writes without reading first: faster, but existing keys get a sibling." };
-    private readonly Option<bool> _retryIndeterminate = new("--retry-indeterminate")
-    {
-        Description = "Repeats records whose outcome is unknown.",
-        HelpName = "true|false",
-        DefaultValueFactory = _ => true,
-    };
-    private readonly Option<TimeSpan?> _deadline = new("--deadline")
-    {
-        Description = "The time for one record with all retries. Default: 30s",
-        HelpName = "DURATION",
-        CustomParser = DurationOption.Parse,
-    };
-    private readonly Option<int> _giveUpAfter = new("--give-up-after")
-    {
-        Description = "Ends the load when this many records in a row found no cluster.",
-        HelpName = "N",
-        DefaultValueFactory = _ => 100,
-    };
+    private readonly Option<bool> _retryIndeterminate =
+        CheckedOption.Value("--retry-indeterminate", "true|false", "Repeats records whose outcome is unknown.", true);
+    private readonly Option<TimeSpan?> _deadline =
+        DurationOption.Of("--deadline", "The time for one record with all retries. Default: 30s");
+    private readonly Option<int> _giveUpAfter =
+        CheckedOption.Value("--give-up-after", "N", "Ends the load when this many records in a row found no cluster.", 100);
 
-    public Command Build()
+    public Command Build() => new Verb(
+        "load", "Loads a JSON Lines or CSV file. Exit code 0 only when every record was acknowledged.", RunAsync)
     {
-        var command = new Command("load", "Loads a JSON Lines or CSV file. Exit code 0 only when every record was acknowledged.");
-        _format.AcceptOnlyFromAmong("jsonl", "csv", "failed");
-        command.Arguments.Add(_file);
-        Option[] all =
-        [
-            _key, _format, _separator, _headerLine, _encoding, _bucket, _concurrency, _failed, _ackLog, _blind, _retryIndeterminate,
-            _deadline, _giveUpAfter,
-        ];
-        foreach (Option option in all)
-            command.Options.Add(option);
-        _quorum.AddTo(command);
-        command.SetAction(RunAsync);
-        return command;
-    }
+        _file, _key, _format, _separator, _headerLine, _encoding, _bucket, _concurrency, _failed, _ackLog, _blind, _retryIndeterminate,
+        _deadline, _giveUpAfter, _quorum.All,
+    };
 
     private async Task<int> RunAsync(ParseResult parse, CancellationToken interrupt)
     {

@@ -40,16 +40,10 @@ internal sealed class MigrateCommand(Terminal terminal, ConnectionFlags connecti
 
     private bool WasReady => _run is { WasReady: true } || _lease is { WasReady: true };
 
-    public Command Build()
+    public Command Build() => new Verb("migrate", "Copies a running Redis into the cluster, and follows it until you switch.", RunAsync)
     {
-        var command = new Command("migrate", "Copies a running Redis into the cluster, and follows it until you switch.")
-        {
-            _replace, _idle, _scan, _retry, _unproved, _port,
-        };
-        _source.AddTo(command);
-        command.SetAction(RunAsync);
-        return command;
-    }
+        _replace, _idle, _scan, _retry, _unproved, _port, _source.All,
+    };
 
     private async Task<int> RunAsync(ParseResult parse, CancellationToken signal)
     {

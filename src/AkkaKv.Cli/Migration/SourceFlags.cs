@@ -51,11 +51,7 @@ internal sealed class SourceFlags(Terminal terminal)
             database < 0 ? null : database);
     }
 
-    public void AddTo(Command command)
-    {
-        command.Arguments.Add(_url);
-        Array.ForEach([Master, _authority, _certificate], command.Options.Add);
-    }
+    public Symbol[] All => [_url, Master, _authority, _certificate];
 
     public (Uri Server, ClientSecurityOptions Security, int? Database) Read(ParseResult parse)
     {

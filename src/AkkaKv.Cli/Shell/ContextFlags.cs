@@ -20,9 +20,9 @@ internal sealed class ContextFlags
         HelpName = "FILE",
     };
 
-    public void AddInTo(Command command) => command.Options.Add(_context);
+    public Option In => _context;
 
-    public void AddOutTo(Command command) => command.Options.Add(_contextOut);
+    public Option Out => _contextOut;
 
     public bool IsGiven(ParseResult parse) => parse.GetValue(_context) is not null;
 

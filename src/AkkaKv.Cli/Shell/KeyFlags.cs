@@ -17,11 +17,7 @@ internal sealed class KeyFlags
         DefaultValueFactory = _ => "default",
     };
 
-    public void AddTo(Command command)
-    {
-        command.Arguments.Add(_key);
-        command.Options.Add(_bucket);
-    }
+    public Symbol[] All => [_key, _bucket];
 
     public EntryKey Read(ParseResult parse)
     {

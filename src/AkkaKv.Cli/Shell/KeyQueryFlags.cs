@@ -10,11 +10,7 @@ internal sealed class KeyQueryFlags
     private readonly Option<string> _bucket = KeyFlags.BucketOption();
     private readonly Option<string?> _prefix = new("--prefix") { Description = "Only keys that begin with this text.", HelpName = "TEXT" };
 
-    public void AddTo(Command command)
-    {
-        command.Options.Add(_bucket);
-        command.Options.Add(_prefix);
-    }
+    public Symbol[] All => [_bucket, _prefix];
 
     public KeyQuery Read(ParseResult parse) =>
         new(parse.GetRequiredValue(_bucket)) { Prefix = StrictText.Encode(parse.GetValue(_prefix) ?? "") };

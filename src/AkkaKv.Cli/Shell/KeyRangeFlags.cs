@@ -11,12 +11,7 @@ internal sealed class KeyRangeFlags
     private readonly Option<string?> _from = new("--from") { Description = "Only this key and those after it.", HelpName = "KEY" };
     private readonly Option<string?> _before = new("--before") { Description = "Only the keys before this one.", HelpName = "KEY" };
 
-    public void AddTo(Command command)
-    {
-        _query.AddTo(command);
-        command.Options.Add(_from);
-        command.Options.Add(_before);
-    }
+    public Symbol[] All => [.. _query.All, _from, _before];
 
     public KeyQuery Read(ParseResult parse) => _query.Read(parse) with
     {

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using AkkaKv.Api;
+using AkkaKv.Arguments;
 
 namespace AkkaKv.Cli.Shell;
 
@@ -8,18 +9,8 @@ internal sealed class MemberFlags
 {
     // Not --endpoint, because that option names the node to which the request goes.
     private readonly Option<string?> _peer = new("--peer") { Description = "Where the other nodes reach it.", HelpName = "HOST:PORT" };
-    private readonly Option<string> _http = new("--http")
-    {
-        Description = "Where clients reach it.",
-        HelpName = "URL",
-        DefaultValueFactory = _ => "",
-    };
-    private readonly Option<string> _zone = new("--zone")
-    {
-        Description = "Its failure zone.",
-        HelpName = "NAME",
-        DefaultValueFactory = _ => "",
-    };
+    private readonly Option<string> _http = CheckedOption.Value("--http", "URL", "Where clients reach it.", "");
+    private readonly Option<string> _zone = CheckedOption.Value("--zone", "NAME", "Its failure zone.", "");
     private readonly Option<double> _weight = new("--weight")
     {
         Description = "Its share of the data relative to the others.",
@@ -28,20 +19,10 @@ internal sealed class MemberFlags
 
     public Option<string?> Datacenter { get; } = new("--datacenter") { Description = "Its datacenter.", HelpName = "NAME" };
 
-    /// <summary>Adds only the options for the addresses.</summary>
-    public void AddAddressesTo(Command command)
-    {
-        command.Options.Add(_peer);
-        command.Options.Add(_http);
-    }
+    /// <summary>Only the options for the addresses.</summary>
+    public Symbol[] Addresses => [_peer, _http];
 
-    public void AddTo(Command command)
-    {
-        AddAddressesTo(command);
-        command.Options.Add(_zone);
-        command.Options.Add(Datacenter);
-        command.Options.Add(_weight);
-    }
+    public Symbol[] All => [.. Addresses, _zone, Datacenter, _weight];
 
     public ClusterMember ReadAddresses(ParseResult parse, string name, bool required)
     {

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Globalization;
 using AkkaKv.Api;
+using AkkaKv.Arguments;
 
 namespace AkkaKv.Cli.Shell;
 
@@ -11,23 +12,11 @@ internal sealed class QuorumFlags
     private readonly Option<int?> _r = NewR();
     private readonly Option<int?> _w = NewW();
 
-    private readonly Option<string?> _quorum = new("--quorum")
-    {
-        Description = "strict: only the key's owners count. sloppy: a healthy node may stand in for an owner that is down.",
-        HelpName = "strict|sloppy",
-    };
+    private readonly Option<string?> _quorum = CheckedOption.Choice<string?>(
+        "--quorum", "strict|sloppy", "strict: only the key's owners count. sloppy: a healthy node may stand in for an owner that is down.");
 
-    private readonly Option<TimeSpan?> _timeout = new("--timeout")
-    {
-        Description = "The request's deadline in the cluster, such as 500ms or 2s.",
-        HelpName = "DURATION",
-        CustomParser = DurationOption.Parse,
-    };
-
-    public QuorumFlags()
-    {
-        _quorum.AcceptOnlyFromAmong("strict", "sloppy");
-    }
+    private readonly Option<TimeSpan?> _timeout =
+        DurationOption.Of("--timeout", "The request's deadline in the cluster, such as 500ms or 2s.");
 
     public static Option<int?> NewN() => new("--n")
     {
@@ -39,23 +28,11 @@ internal sealed class QuorumFlags
 
     public static Option<int?> NewW() => Counting("--w", "W", "Acknowledgements a write waits for, or local, or each.");
 
-    public void AddTo(Command command)
-    {
-        command.Options.Add(_n);
-        command.Options.Add(_r);
-        command.Options.Add(_w);
-        command.Options.Add(_quorum);
-        command.Options.Add(_timeout);
-    }
+    public Symbol[] All => [_n, _r, _w, _quorum, _timeout];
 
     public RequestOptions Read(ParseResult parse)
     {
-        QuorumMode? mode = parse.GetValue(_quorum) switch
-        {
-            "strict" => QuorumMode.Strict,
-            "sloppy" => QuorumMode.Sloppy,
-            _ => null,
-        };
+        QuorumMode? mode = EnumText.TryParse(parse.GetValue(_quorum), out QuorumMode named) ? named : null;
         return new RequestOptions(parse.GetValue(_n), parse.GetValue(_r), parse.GetValue(_w), mode, parse.GetValue(_timeout));
     }
 

@@ -12,18 +12,14 @@ internal sealed class StoreCheckCommand(Terminal terminal, ConnectionFlags conne
     private readonly Argument<string> _directory = StoreCommand.DirectoryArgument();
     private readonly KeyFileOption _keyFile = new();
 
-    public Command Build()
+    public Command Build() => new Verb("check", "Verifies every checksum. Lists damaged places by file and offset, with exit code 10.", Run)
     {
-        var command = new Command("check", "Verifies every checksum. Lists damaged places by file and offset, with exit code 10.");
-        command.Arguments.Add(_directory);
-        command.Options.Add(_keyFile);
-        command.SetAction(Run);
-        return command;
-    }
+        _directory, _keyFile,
+    };
 
     private int Run(ParseResult parse)
     {
-        using StoppedStore store = StoreCommand.Open(parse.GetRequiredValue(_directory), _keyFile.Read(parse));
+        using StoppedStore store = StoppedStore.Open(parse.GetRequiredValue(_directory), _keyFile.Read(parse));
         StoreCheck check = store.Check();
         if (connection.IsJson(parse))
             JsonText.Print(terminal, check);

@@ -14,18 +14,12 @@ internal sealed class StoreDumpCommand(Terminal terminal)
     private readonly Argument<string> _directory = StoreCommand.DirectoryArgument();
     private readonly KeyFileOption _keyFile = new();
 
-    public Command Build()
-    {
-        var command = new Command("dump", "Writes every record of the log as JSON Lines, superseded ones included.");
-        command.Arguments.Add(_directory);
-        command.Options.Add(_keyFile);
-        command.SetAction((parse, cancellation) => Task.FromResult(Run(parse, cancellation)));
-        return command;
-    }
+    public Command Build() =>
+        new Verb("dump", "Writes every record of the log as JSON Lines, superseded ones included.", Run) { _directory, _keyFile };
 
     private int Run(ParseResult parse, CancellationToken cancellation)
     {
-        using StoppedStore store = StoreCommand.Open(parse.GetRequiredValue(_directory), _keyFile.Read(parse));
+        using StoppedStore store = StoppedStore.Open(parse.GetRequiredValue(_directory), _keyFile.Read(parse));
         int code = ExitCode.Ok;
         IEnumerable<StoredRecord> records = store.Records(damage =>
         {

@@ -1,7 +1,6 @@
 using System.CommandLine;
 using AkkaKv.Cli.Output;
 using AkkaKv.Cli.Shell;
-using AkkaKv.Storage.Disk;
 using AkkaKv.Storage.Encryption;
 using AkkaKv.Storage.Inspection;
 
@@ -73,19 +72,12 @@ internal sealed class StoreKeyCommand(Terminal terminal, ConnectionFlags connect
 
     private static void RequireOnly(EncryptionKey current, string directory)
     {
-        try
-        {
-            IReadOnlyList<ulong> needed = StoppedStore.KeysNeededIn(directory);
-            if (needed.Count == 0)
-                throw new UsageException($"{directory} is not encrypted. Give the directories of the nodes that read the key file");
-            string older = string.Join(" and ", needed.Where(id => id != current.Id).Select(EncryptionKey.TextOf));
-            if (older.Length > 0)
-                throw new UsageException($"{directory} still needs key {older}. Retry when its node has rewritten the data");
-        }
-        catch (StoreOpenException refused)
-        {
-            throw new UsageException(refused.Message);
-        }
+        IReadOnlyList<ulong> needed = StoppedStore.KeysNeededIn(directory);
+        if (needed.Count == 0)
+            throw new UsageException($"{directory} is not encrypted. Give the directories of the nodes that read the key file");
+        string older = string.Join(" and ", needed.Where(id => id != current.Id).Select(EncryptionKey.TextOf));
+        if (older.Length > 0)
+            throw new UsageException($"{directory} still needs key {older}. Retry when its node has rewritten the data");
     }
 
     private void Print(ParseResult parse, KeyRing keys)

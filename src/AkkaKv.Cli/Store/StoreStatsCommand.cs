@@ -12,17 +12,12 @@ internal sealed class StoreStatsCommand(Terminal terminal, ConnectionFlags conne
 {
     private readonly Argument<string> _directory = StoreCommand.DirectoryArgument();
 
-    public Command Build()
-    {
-        var command = new Command("stats", "Lists the keys, the live bytes and the superseded bytes of each file of the log.");
-        command.Arguments.Add(_directory);
-        command.SetAction(Run);
-        return command;
-    }
+    public Command Build() =>
+        new Verb("stats", "Lists the keys, the live bytes and the superseded bytes of each file of the log.", Run) { _directory };
 
     private int Run(ParseResult parse)
     {
-        using StoppedStore store = StoreCommand.Open(parse.GetRequiredValue(_directory));
+        using StoppedStore store = StoppedStore.Open(parse.GetRequiredValue(_directory));
         var damaged = new List<StoreDamage>();
         IReadOnlyList<StoreFileUse> files = store.Use(damaged.Add);
         if (connection.IsJson(parse))
