@@ -1,6 +1,5 @@
 using System.CommandLine;
 using AkkaKv.Api;
-using AkkaKv.Cli.Output;
 using AkkaKv.Cli.Shell;
 
 namespace AkkaKv.Cli.Commands;
@@ -25,12 +24,10 @@ internal sealed class DeleteCommand(Terminal terminal, ConnectionFlags connectio
         var key = _key.Read(parse);
         var options = _quorum.Read(parse);
         var context = await _context.ReadAsync(parse, cancellation);
-        bool json = connection.IsJson(parse);
         using var client = connection.Connect(parse);
         if (context is null)
         {
-            if (!(await client.HeadAsync(key, options, cancellation)).TryGetValue(out EntrySummary? head, out KvError? error))
-                return new ErrorPrinter(terminal, json).Print(error);
+            EntrySummary head = (await client.HeadAsync(key, options, cancellation)).Value;
             if (!head.Found)
             {
                 await terminal.Error.WriteLineAsync($"akkakv: {key} was not found, so there is nothing to delete");
@@ -38,9 +35,8 @@ internal sealed class DeleteCommand(Terminal terminal, ConnectionFlags connectio
             }
             context = head.Context;
         }
-        var result = await client.DeleteAsync(key, context, options, cancellation);
-        if (result.ValueOrDefault is { } receipt)
-            await _context.WriteAfterChangeAsync(parse, receipt.Context, terminal, cancellation);
-        return new WriteReport(terminal, json).PrintDelete(key, result);
+        WriteReceipt receipt = (await client.DeleteAsync(key, context, options, cancellation)).Value;
+        await _context.WriteAfterChangeAsync(parse, receipt.Context, terminal, cancellation);
+        return new WriteReport(terminal, connection.IsJson(parse)).PrintDelete(key, receipt);
     }
 }

@@ -50,8 +50,7 @@ internal sealed class GetCommand(Terminal terminal, ConnectionFlags connection)
             : await client.GetUnpagedAsync(key, options, cancellation);
         if (result.Error is { Code: KvErrorCode.CollectionTooLarge } && !connection.IsJson(parse))
             result = (_streamed = (await client.OpenAsync(key, "", options, cancellation)).Value).Entry;
-        if (!result.TryGetValue(out EntrySnapshot? entry, out KvError? error))
-            return new ErrorPrinter(terminal, connection.IsJson(parse)).Print(error);
+        EntrySnapshot entry = result.Value;
         await _context.WriteAsync(parse, entry.Context, terminal, cancellation);
         if (connection.IsJson(parse))
             return PrintJson(parse, entry);

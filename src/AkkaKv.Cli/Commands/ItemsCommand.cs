@@ -35,8 +35,7 @@ internal sealed class ItemsCommand(Terminal terminal, ConnectionFlags connection
     {
         (EntryKey key, PartQuery query) = (_key.Read(parse), Read(parse));
         using var client = connection.Connect(parse);
-        if (!(await client.GetPartAsync(key, query, _quorum.Read(parse), cancellation)).TryGetValue(out var part, out KvError? error))
-            return new ErrorPrinter(terminal, connection.IsJson(parse)).Print(error);
+        ValuePart part = (await client.GetPartAsync(key, query, _quorum.Read(parse), cancellation)).Value;
         string? missing = part.Kind < PartKind.Map ? $"collection{(query.Path.Length == 0 ? "" : $" at {query.Path}")}"
             : query is { Member: { } member, Limit: > 0 } && part.Items.Count == 0 ? $"member '{member}'" : null;
         if (connection.IsJson(parse))

@@ -50,13 +50,13 @@ internal sealed class PutCommand(Terminal terminal, ConnectionFlags connection)
             LastWriteWinsOf(parse));
         using var client = connection.Connect(parse);
         var options = _quorum.Read(parse);
-        var result = replace
-            ? await client.ReplaceAsync(key, put, options, cancellation)
-            : await client.PutAsync(key, put, options, cancellation);
-        if (result.ValueOrDefault is { } receipt)
-            await _context.WriteAfterChangeAsync(parse, receipt.Context, terminal, cancellation);
-        return new WriteReport(terminal, connection.IsJson(parse)).PrintPut(key, result);
+        WriteReceipt receipt = replace
+            ? (await client.ReplaceAsync(key, put, options, cancellation)).Value
+            : (await client.PutAsync(key, put, options, cancellation)).Value;
+        await _context.WriteAfterChangeAsync(parse, receipt.Context, terminal, cancellation);
+        return new WriteReport(terminal, connection.IsJson(parse)).PrintPut(key, receipt);
     }
+
     private bool? LastWriteWinsOf(ParseResult parse) => (parse.GetValue(_lww), parse.GetValue(_noLww)) switch
     {
         (true, true) => throw new UsageException("--lww and --no-lww contradict each other. Give only one of them"),

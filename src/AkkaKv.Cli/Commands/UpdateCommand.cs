@@ -46,10 +46,9 @@ internal sealed class UpdateCommand(Terminal terminal, ConnectionFlags connectio
         EntryKey key = _key.Read(parse);
         PutRequest put = PutOf(parse) with { Context = await _context.ReadAsync(parse, cancellation) };
         using var client = connection.Connect(parse);
-        KvResult<WriteReceipt> result = await client.PutAsync(key, put, _quorum.Read(parse), cancellation);
-        if (result.ValueOrDefault is { } receipt)
-            await _context.WriteAfterChangeAsync(parse, receipt.Context, terminal, cancellation);
-        return new WriteReport(terminal, connection.IsJson(parse)).PrintUpdate(key, result);
+        WriteReceipt receipt = (await client.PutAsync(key, put, _quorum.Read(parse), cancellation)).Value;
+        await _context.WriteAfterChangeAsync(parse, receipt.Context, terminal, cancellation);
+        return new WriteReport(terminal, connection.IsJson(parse)).PrintUpdate(key, receipt);
     }
 
     private PutRequest PutOf(ParseResult parse)

@@ -18,9 +18,7 @@ internal sealed class WhereCommand(Terminal terminal, ConnectionFlags connection
     {
         var key = _key.Read(parse);
         using var client = connection.Connect(parse);
-        var result = await client.Diagnostics.PlacementAsync(key, new RequestOptions(parse.GetValue(_n)), cancellation);
-        if (!result.TryGetValue(out PlacementInfo? placement, out KvError? error))
-            return new ErrorPrinter(terminal, connection.IsJson(parse)).Print(error);
+        PlacementInfo placement = (await client.Diagnostics.PlacementAsync(key, new(parse.GetValue(_n)), cancellation)).Value;
         if (connection.IsJson(parse))
             JsonText.Print(terminal, Json(placement));
         else

@@ -24,19 +24,14 @@ internal sealed class IdDecodeCommand(Terminal terminal, ConnectionFlags connect
         string text = parse.GetRequiredValue(_id);
         if (!long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out long id))
             throw new UsageException($"a Snowflake id must be a whole number from 0 to {long.MaxValue}; found '{text}'");
-        KvResult<SnowflakeInfo> result = _layout.AreGiven(parse)
-            ? Decode(id, _layout.Read(parse))
-            : await AskAsync(parse, id, cancellation);
-        if (!result.TryGetValue(out SnowflakeInfo? info, out KvError? error))
-            return new ErrorPrinter(terminal, connection.IsJson(parse)).Print(error);
-        Print(parse, info);
+        Print(parse, _layout.AreGiven(parse) ? Decode(id, _layout.Read(parse)) : await AskAsync(parse, id, cancellation));
         return ExitCode.Ok;
     }
 
-    private async Task<KvResult<SnowflakeInfo>> AskAsync(ParseResult parse, long id, CancellationToken cancellation)
+    private async Task<SnowflakeInfo> AskAsync(ParseResult parse, long id, CancellationToken cancellation)
     {
         using var client = connection.Connect(parse);
-        return await client.Ids.DecodeAsync(id, cancellation);
+        return (await client.Ids.DecodeAsync(id, cancellation)).Value;
     }
 
     private static SnowflakeInfo Decode(long id, SnowflakeLayout layout)

@@ -23,8 +23,7 @@ internal sealed class IdNextCommand(Terminal terminal, ConnectionFlags connectio
             throw new UsageException($"--count must be 1 to {IIdService.CountMax}; found {count}");
         IdScheme scheme = Enum.GetValues<IdScheme>().Single(one => EnumText.Of(one) == parse.GetRequiredValue(_scheme));
         using var client = connection.Connect(parse);
-        if (!(await client.Ids.NextAsync(scheme, count, cancellation)).TryGetValue(out IdBatch? batch, out KvError? error))
-            return new ErrorPrinter(terminal, connection.IsJson(parse)).Print(error);
+        IdBatch batch = (await client.Ids.NextAsync(scheme, count, cancellation)).Value;
         if (batch.Warning is { } warning)
             await terminal.Error.WriteLineAsync($"akkakv: {warning}");
         if (connection.IsJson(parse))
