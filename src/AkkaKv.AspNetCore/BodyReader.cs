@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.IO.Pipelines;
+using AkkaKv.Api;
 using AkkaKv.Api.Backups;
 using AkkaKv.Serving.Budget;
 using Microsoft.AspNetCore.Http.Features;

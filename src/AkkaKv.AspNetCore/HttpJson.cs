@@ -2,6 +2,7 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using AkkaKv.Api;
 using AkkaKv.Api.Backups;
+using AkkaKv.Api.Spelling;
 
 namespace AkkaKv.AspNetCore;
 

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using AkkaKv.Api;
 
 namespace AkkaKv.AspNetCore;
 

@@ -53,6 +53,6 @@ public sealed partial class AkkaKvClient
         Accept = method == HttpMethod.Get ? "application/json, */*;q=0.1" : null,
         RefusesStream = method == HttpMethod.Get,
         KeyHash = KeyRouting.HashOf(key),
-        RequiredHeader = HeaderNames.Siblings,
+        RequiredHeader = KvHeaders.Siblings,
     };
 }

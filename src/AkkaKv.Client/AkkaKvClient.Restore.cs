@@ -18,7 +18,7 @@ public sealed partial class AkkaKvClient
     {
         Attempt attempt = await _sender.SendAsync(ReadShape(HttpMethod.Get, key, options), cancellation).ConfigureAwait(false);
         KvResult<EntrySnapshot> read = AnswerReader.Read(attempt, KvReader.Get);
-        if (read.ValueOrDefault is { Siblings: [var only] } entry && attempt.Received?.Header(HeaderNames.Untyped) is not null)
+        if (read.ValueOrDefault is { Siblings: [var only] } entry && attempt.Received?.Header(KvHeaders.Untyped) is not null)
             return entry with { Siblings = [only with { ContentType = null }] };
         return read;
     }

@@ -284,7 +284,7 @@ public sealed partial class AkkaKvClient : IAkkaKvClient, IKeepsWriteOrder, IKey
         Body = ReadOnlyMemory<byte>.Empty,
         Context = context?.ToString(),
         KeyHash = KeyRouting.HashOf(key),
-        RequiredHeader = HeaderNames.Siblings,
+        RequiredHeader = KvHeaders.Siblings,
     }.InOrder(key, options.Order);
 
     private CallShape PutShape(EntryKey key, PutRequest put, RequestOptions? options, bool repeat)
@@ -304,7 +304,7 @@ public sealed partial class AkkaKvClient : IAkkaKvClient, IKeepsWriteOrder, IKey
             ExpiresAt = put.HasStoredExpiry ? put.ExpiresAt : null,
             WrittenAt = put.WrittenAt,
             KeyHash = KeyRouting.HashOf(key),
-            RequiredHeader = HeaderNames.Siblings,
+            RequiredHeader = KvHeaders.Siblings,
         };
     }
 

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization.Metadata;
+using AkkaKv.Api;
 
 namespace AkkaKv.AspNetCore.OpenApi;
 

@@ -10,18 +10,13 @@ namespace AkkaKv.Cli.Output;
 /// <summary>Writes JSON with names in camel case and unescaped text of any language.</summary>
 internal static class JsonText
 {
-    private static readonly JsonSerializerOptions Indented = new(JsonSerializerDefaults.Web)
-    {
-        WriteIndented = true,
-        Converters = { new DurationJson() },
-        Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
-    };
-
     private static readonly JsonSerializerOptions Single = new(JsonSerializerDefaults.Web)
     {
         Converters = { new DurationJson() },
         Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
     };
+
+    private static readonly JsonSerializerOptions Indented = new(Single) { WriteIndented = true };
 
     /// <summary>Prints a result to standard output. JSON escapes control characters itself.</summary>
     public static void Print<T>(Terminal terminal, T value) =>
@@ -34,14 +29,4 @@ internal static class JsonText
 
     /// <summary>One line.</summary>
     public static string LineOf<T>(T value) => JsonSerializer.Serialize(value, Single);
-}
-
-/// <summary>Durations as over HTTP: whole milliseconds with their unit, <c>"1500ms"</c>.</summary>
-internal sealed class DurationJson : JsonConverter<TimeSpan>
-{
-    public override TimeSpan Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
-        throw new NotSupportedException("This tool writes durations and reads none.");
-
-    public override void Write(Utf8JsonWriter writer, TimeSpan value, JsonSerializerOptions options) =>
-        writer.WriteStringValue(DurationText.Format(value));
 }

@@ -1,5 +1,5 @@
 using System.CommandLine;
-using System.Text;
+using AkkaKv.Api.Spelling;
 using AkkaKv.Cli.Output;
 using AkkaKv.Cli.Shell;
 using AkkaKv.Storage.Inspection;
@@ -9,8 +9,6 @@ namespace AkkaKv.Cli.Store;
 /// <summary><c>akkakv store dump</c>: every record as one line of JSON.</summary>
 internal sealed class StoreDumpCommand(Terminal terminal)
 {
-    private static readonly UTF8Encoding StrictUtf8 = new(encoderShouldEmitUTF8Identifier: false, throwOnInvalidBytes: true);
-
     private readonly Argument<string> _directory = StoreCommand.DirectoryArgument();
     private readonly KeyFileOption _keyFile = new();
 
@@ -38,7 +36,7 @@ internal sealed class StoreDumpCommand(Terminal terminal)
     // A key is any bytes; most are text.
     private static object FieldsOf(StoredRecord record)
     {
-        string? text = record.Key.IsEmpty ? null : TextOf(record.Key);
+        string? text = !record.Key.IsEmpty && StrictText.TryDecode(record.Key.Span, out string? decoded) ? decoded : null;
         return new
         {
             record.File,
@@ -49,17 +47,5 @@ internal sealed class StoreDumpCommand(Terminal terminal)
             KeyBase64 = text is null && !record.Key.IsEmpty ? Convert.ToBase64String(record.Key.Span) : null,
             Object = Convert.ToBase64String(record.Object.Span),
         };
-    }
-
-    private static string? TextOf(ReadOnlyMemory<byte> key)
-    {
-        try
-        {
-            return StrictUtf8.GetString(key.Span);
-        }
-        catch (DecoderFallbackException)
-        {
-            return null;
-        }
     }
 }

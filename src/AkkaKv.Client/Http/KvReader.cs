@@ -44,7 +44,7 @@ internal static class KvReader
 
     /// <summary>Gives a single value without a content type the one that its own response would have.</summary>
     public static EntrySnapshot WithHttpType(EntrySnapshot entry) => entry.Siblings is [{ ContentType: null } only]
-        ? entry with { Siblings = [only with { ContentType = "application/octet-stream" }] }
+        ? entry with { Siblings = [only with { ContentType = KvHeaders.UnnamedContentType }] }
         : entry;
 
     public static WriteReceipt Put(Received received) =>
@@ -115,8 +115,8 @@ internal static class KvReader
         Tag(received) ?? "",
         received.Body,
         received.ContentType,
-        Moment(received.Header(HeaderNames.WrittenAt)),
-        Moment(received.Header(HeaderNames.Expires)));
+        Moment(received.Header(KvHeaders.WrittenAt)),
+        Moment(received.Header(KvHeaders.Expires)));
 
     private static List<Sibling> Siblings(Received received)
     {
@@ -156,11 +156,11 @@ internal static class KvReader
     }
 
     private static CausalContext? Context(Received received) =>
-        CausalContext.TryParse(received.Header(HeaderNames.Context), out var context) ? context : null;
+        CausalContext.TryParse(received.Header(KvHeaders.Context), out var context) ? context : null;
 
     private static int? SiblingCount(Received received) =>
-        int.TryParse(received.Header(HeaderNames.Siblings), CultureInfo.InvariantCulture, out int count) ? count : null;
+        int.TryParse(received.Header(KvHeaders.Siblings), CultureInfo.InvariantCulture, out int count) ? count : null;
 
     private static QuorumReport? Quorum(Received received) =>
-        ParseQuorum(received.Header(HeaderNames.Quorum), received.Header(HeaderNames.Coordinator));
+        ParseQuorum(received.Header(KvHeaders.Quorum), received.Header(KvHeaders.Coordinator));
 }

@@ -116,15 +116,15 @@ internal sealed class HttpExchange(AkkaKvClientOptions options, TimeProvider tim
         if (shape.IfNoneMatch is { } tag)
             request.Headers.TryAddWithoutValidation("If-None-Match", tag);
         if (shape.Context is { } context)
-            request.Headers.TryAddWithoutValidation(HeaderNames.Context, context);
+            request.Headers.TryAddWithoutValidation(KvHeaders.Context, context);
         if (shape.ExpiresAt is { } expiry)
-            request.Headers.TryAddWithoutValidation(HeaderNames.Expires, $"{expiry:O}");
+            request.Headers.TryAddWithoutValidation(KvHeaders.Expires, $"{expiry:O}");
         if (shape.WrittenAt is { } written)
-            request.Headers.TryAddWithoutValidation(HeaderNames.OriginalTime, $"{written:O}");
+            request.Headers.TryAddWithoutValidation(KvHeaders.OriginalTime, $"{written:O}");
         if (shape.Accept is { } accept)
             request.Headers.TryAddWithoutValidation("Accept", accept);
         if (shape.RefusesStream)
-            request.Headers.TryAddWithoutValidation(HeaderNames.Stream, "false");
+            request.Headers.TryAddWithoutValidation(KvHeaders.Stream, "false");
         if (authorization is not null)
             request.Headers.TryAddWithoutValidation("Authorization", authorization);
         return request;

@@ -18,7 +18,7 @@ internal static class ProblemReader
             return error!;
 
         // The response to a HEAD has no body.
-        if (received.Header(HeaderNames.Problem) is { } header && new byte[header.Length] is var json
+        if (received.Header(KvHeaders.Problem) is { } header && new byte[header.Length] is var json
             && Convert.TryFromBase64String(header, json, out int length) && TryParse(json.AsMemory(0, length), received, isRead, out error))
             return error!;
         return ClientErrors.OfStatus(received.Endpoint, received.Status, isRead);

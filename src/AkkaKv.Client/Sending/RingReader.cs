@@ -1,6 +1,7 @@
 using System.Net;
 using System.Numerics;
 using System.Text.Json;
+using AkkaKv.Api;
 
 namespace AkkaKv.Client.Sending;
 
@@ -17,11 +18,11 @@ internal static class RingReader
 
     /// <summary>HEAD asks for the identity, and GET for the ring too.</summary>
     public static CallShape ShapeOf(HttpMethod method, TimeSpan timeout) =>
-        new(method, "/cluster/routing", IsRead: true, [HttpStatusCode.OK], timeout) { RequiredHeader = HeaderNames.Node };
+        new(method, "/cluster/routing", IsRead: true, [HttpStatusCode.OK], timeout) { RequiredHeader = KvHeaders.Node };
 
     /// <summary>Null after an error, such as the 404 of an earlier release.</summary>
     public static NodeIdentity? IdentityOf(Attempt attempt) => attempt is { Error: null, Received: { } received }
-        ? new NodeIdentity(received.Header(HeaderNames.Cluster) ?? "", received.Header(HeaderNames.Node)!)
+        ? new NodeIdentity(received.Header(KvHeaders.Cluster) ?? "", received.Header(KvHeaders.Node)!)
         : null;
 
     /// <summary>Null unless the response is a valid ring.</summary>

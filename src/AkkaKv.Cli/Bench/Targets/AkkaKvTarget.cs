@@ -12,8 +12,6 @@ namespace AkkaKv.Cli.Bench.Targets;
 /// </summary>
 internal sealed class AkkaKvTarget(BenchOptions options) : IBenchTarget
 {
-    public string Name => "akkakv";
-
     public IBenchSession Open(Uri endpoint) => new Session(endpoint, options);
 
     private sealed class Session : IBenchSession

@@ -11,8 +11,6 @@ internal sealed class EtcdGrpcTarget(BenchOptions options) : IBenchTarget
     private const byte EntriesTag = 0x12;
     private const int KeyAt = 2;
 
-    public string Name => "etcd";
-
     public IBenchSession Open(Uri endpoint) => new Session(endpoint, options);
 
     private sealed class Session(Uri endpoint, BenchOptions options) : IBenchSession

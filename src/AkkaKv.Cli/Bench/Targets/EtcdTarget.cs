@@ -6,8 +6,6 @@ namespace AkkaKv.Cli.Bench.Targets;
 /// <summary>etcd through its HTTP/JSON gateway (v3): keys and values in base64. Reads are linearizable unless asked otherwise.</summary>
 internal sealed class EtcdTarget(BenchOptions options) : IBenchTarget
 {
-    public string Name => "etcd";
-
     public IBenchSession Open(Uri endpoint) => new Session(endpoint, options);
 
     private sealed class Session : IBenchSession

@@ -29,8 +29,6 @@ internal readonly record struct Verdict(Finding Finding, int Consumed = 0, strin
 /// <summary>The protocol of a measured system.</summary>
 internal interface IBenchTarget
 {
-    string Name { get; }
-
     /// <summary>Makes the requests of one connection, which are reused for each operation.</summary>
     IBenchSession Open(Uri endpoint);
 

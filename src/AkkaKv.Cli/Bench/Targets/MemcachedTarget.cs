@@ -6,8 +6,6 @@ namespace AkkaKv.Cli.Bench.Targets;
 /// <summary>The text protocol of memcached: set and get.</summary>
 internal sealed class MemcachedTarget(BenchOptions options) : IBenchTarget
 {
-    public string Name => "memcached";
-
     public IBenchSession Open(Uri endpoint) => new Session(BenchKey.Value(options.ValueBytes, options.Seed));
 
     private sealed class Session(byte[] value) : IBenchSession

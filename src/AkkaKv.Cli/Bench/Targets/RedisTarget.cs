@@ -13,8 +13,6 @@ internal sealed class RedisTarget(BenchOptions options) : IBenchTarget
 {
     private const int LoginReplyBytesMax = 1024;
 
-    public string Name => "redis";
-
     public IBenchSession Open(Uri endpoint) => new Session(options);
 
     /// <summary>One WAIT covers all writes of a pipeline.</summary>

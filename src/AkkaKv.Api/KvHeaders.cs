@@ -1,4 +1,4 @@
-namespace AkkaKv.AspNetCore;
+namespace AkkaKv.Api;
 
 /// <summary>The names of AkkaKv's own headers. They are part of the public interface and never change.</summary>
 internal static class KvHeaders

@@ -1,8 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
-using AkkaKv.Api.Spelling;
 
-namespace AkkaKv.AspNetCore;
+namespace AkkaKv.Api.Spelling;
 
 /// <summary>Durations in JSON as everywhere in HTTP: <c>"1500ms"</c>.</summary>
 internal sealed class DurationJson : JsonConverter<TimeSpan>
