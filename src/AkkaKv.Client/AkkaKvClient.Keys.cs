@@ -1,5 +1,4 @@
 using System.Net;
-using System.Text.Json;
 using AkkaKv.Api;
 using AkkaKv.Api.Spelling;
 using AkkaKv.Client.Http;
@@ -16,9 +15,9 @@ public sealed partial class AkkaKvClient
         if ((query is { Sorted: true, Cursor: not 0 } ? RequestErrors.SortedCursor() : PathErrorOf(query.Bucket)) is { } error)
             return error;
         string order = query.Sorted ? "sorted=true" : $"cursor={CursorText.Format(query.Cursor)}";
-        return AnswerReader.Read(
+        return AnswerReader.ReadJson(
             await _sender.SendAsync(KeysCallOf(query, $"?{order}&limit={query.Limit}"), cancellationToken).ConfigureAwait(false),
-            received => KvReader.Keys(received, query.Bucket));
+            root => KvReader.Keys(root, query.Bucket));
     }
 
     /// <inheritdoc/>
@@ -28,12 +27,9 @@ public sealed partial class AkkaKvClient
         if (PathErrorOf(query.Bucket) is { } error)
             return error;
         CallShape shape = KeysCallOf(query, $"/count?cursor={CursorText.Format(query.Cursor)}");
-        return AnswerReader.Read(await _sender.SendAsync(shape, cancellationToken).ConfigureAwait(false), received =>
-        {
-            using var document = JsonDocument.Parse(received.Body);
-            ulong? next = KvReader.PageOf([], document.RootElement).NextCursor;
-            return KeyCount.Of(document.RootElement.GetProperty("counted").GetInt64(), query.Cursor, next);
-        });
+        return AnswerReader.ReadJson(
+            await _sender.SendAsync(shape, cancellationToken).ConfigureAwait(false),
+            root => KeyCount.Of(root.GetProperty("counted").GetInt64(), query.Cursor, KvReader.PageOf([], root).NextCursor));
     }
 
     private CallShape KeysCallOf(KeyQuery query, string route)

@@ -46,26 +46,19 @@ public sealed partial class AkkaKvClient
     }
 
     /// <summary>The cluster's limits, which any user may read; null if an earlier release or a proxy withholds them.</summary>
-    internal async Task<CopyLimits?> CopyLimitsAsync(CancellationToken cancellationToken) => AnswerReader.Read(
-        await _sender.SendAsync(RingReader.ShapeOf(HttpMethod.Get, _options.AttemptTimeout), cancellationToken).ConfigureAwait(false),
-        static received =>
-        {
-            using var body = JsonDocument.Parse(received.Body);
-            return body.RootElement.GetProperty("limits").Deserialize(OverviewJson.Default.CopyLimits)!;
-        }).ValueOrDefault;
+    internal async Task<CopyLimits?> CopyLimitsAsync(CancellationToken cancellationToken) => AnswerReader.ReadJson(
+        await RoutingAsync(cancellationToken).ConfigureAwait(false),
+        static root => root.GetProperty("limits").Deserialize(OverviewJson.Default.CopyLimits)!).ValueOrDefault;
 
     /// <summary>The URL and the name of a node that responds now, and its port for Redis clients if it has one.</summary>
     /// <exception cref="AkkaKvException">No node responds.</exception>
     internal async Task<Tuple<Uri, string, int?>> RedisPortAsync(CancellationToken cancellation)
     {
-        CallShape shape = RingReader.ShapeOf(HttpMethod.Get, _options.AttemptTimeout);
-        Attempt attempt = await _sender.SendAsync(shape, cancellation).ConfigureAwait(false);
-        return AnswerReader.Read(attempt, received =>
-        {
-            using var body = JsonDocument.Parse(received.Body);
-            bool hasPort = body.RootElement.TryGetProperty("redisPort", out JsonElement port) && port.ValueKind == JsonValueKind.Number;
-            return Tuple.Create(received.Endpoint, RingReader.IdentityOf(attempt)!.Name, hasPort ? port.GetInt32() : default(int?));
-        }).Value;
+        Attempt attempt = await RoutingAsync(cancellation).ConfigureAwait(false);
+        return AnswerReader.ReadJson(attempt, root => Tuple.Create(
+            attempt.Received!.Endpoint,
+            RingReader.IdentityOf(attempt)!.Name,
+            root.Find("redisPort", JsonValueKind.Number)?.GetInt32())).Value;
     }
 
     /// <summary>Sends a step of a backup to any node. No step changes data, so it is retried like a read.</summary>
@@ -85,6 +78,9 @@ public sealed partial class AkkaKvClient
             static received => JsonSerializer.Deserialize(received.Body.Span, OverviewJson.Default.BackupReceipt)
                 is { Checkpoints: not null } receipt ? receipt : throw new JsonException("it has no checkpoints"));
     }
+
+    private Task<Attempt> RoutingAsync(CancellationToken cancellation) =>
+        _sender.SendAsync(RingReader.ShapeOf(HttpMethod.Get, _options.AttemptTimeout), cancellation);
 
     private static EntrySummary SummaryOf(EntrySnapshot entry) => new(entry.Found, entry.Siblings.Count, entry.Context, entry.Quorum);
 }

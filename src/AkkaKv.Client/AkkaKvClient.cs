@@ -1,6 +1,5 @@
 using System.Net;
 using AkkaKv.Api;
-using AkkaKv.Api.Overview;
 using AkkaKv.Api.Spelling;
 using AkkaKv.Api.Strong;
 using AkkaKv.Api.Structures;
@@ -193,7 +192,7 @@ public sealed partial class AkkaKvClient : IAkkaKvClient, IKeepsWriteOrder, IKey
 
         // When a node fails at the end of the wait, the next one needs all of it again.
         var deadline = new Deadline(_options.Deadline + (2 * shape.AttemptTimeout), _time);
-        return AnswerReader.Read(await _sender.SendAsync(shape, deadline, cancellationToken).ConfigureAwait(false), EventReader.Page);
+        return AnswerReader.ReadJson(await _sender.SendAsync(shape, deadline, cancellationToken).ConfigureAwait(false), EventReader.Page);
     }
 
     // These names would change the path instead of reaching the node's check.
@@ -206,7 +205,7 @@ public sealed partial class AkkaKvClient : IAkkaKvClient, IKeepsWriteOrder, IKey
     {
         string target = $"/cluster/keys?cursor={cursor:x16}" + (bucket is null ? "" : "&bucket=" + Uri.EscapeDataString(bucket));
         var shape = new CallShape(HttpMethod.Get, target, IsRead: true, [HttpStatusCode.OK], _options.AttemptTimeout);
-        return AnswerReader.Read(await _sender.SendAsync(shape, cancellationToken).ConfigureAwait(false), ClusterReader.Keys);
+        return AnswerReader.ReadJson(await _sender.SendAsync(shape, cancellationToken).ConfigureAwait(false), ClusterReader.Keys);
     }
 
     /// <summary>The checkpoints of one node: each call is sent once, to this node only.</summary>
@@ -225,17 +224,6 @@ public sealed partial class AkkaKvClient : IAkkaKvClient, IKeepsWriteOrder, IKey
             (shape, cancellationToken) => _sender.OnceAsync(endpoint, shape, _sender.NewDeadline(), cancellationToken), attemptTimeout);
     }
 
-    /// <summary>The whole cluster. It has rates if the last call was less than 10 s ago.</summary>
-    internal ValueTask<KvResult<ClusterOverview>> OverviewAsync(CancellationToken cancellationToken) =>
-        new OverviewCalls(_sender).OverviewAsync(cancellationToken);
-
-    /// <summary>Begins or ends the drain of a member.</summary>
-    internal ValueTask<KvResult<ActionReceipt>> DrainAsync(string member, bool isDrained, CancellationToken cancellationToken) =>
-        new OverviewCalls(_sender).DrainAsync(member, isDrained, cancellationToken);
-
-    internal Task<KvResult<RefoundState>> RefoundAsync(Uri node, RefoundOrder? order, CancellationToken cancellationToken) =>
-        new OverviewCalls(_sender).RefoundAsync(node, order, cancellationToken);
-
     /// <summary>The version on a node's welcome page; null if it does not respond, or if a program has its own page there.</summary>
     internal async Task<string?> VersionOfAsync(Uri endpoint, CancellationToken cancellationToken)
     {
@@ -244,14 +232,13 @@ public sealed partial class AkkaKvClient : IAkkaKvClient, IKeepsWriteOrder, IKey
             Accept = "application/json",
         };
         Attempt attempt = await _sender.OnceAsync(endpoint, shape, _sender.NewDeadline(), cancellationToken).ConfigureAwait(false);
-        return AnswerReader.Read(attempt, ClusterReader.Version).ValueOrDefault;
+        return AnswerReader.ReadJson(attempt, ClusterReader.Version).ValueOrDefault;
     }
 
     /// <summary>The cluster's id, which any user may read; null if an earlier release or a proxy withholds it.</summary>
     internal async Task<string?> ClusterIdAsync(CancellationToken cancellationToken)
     {
-        CallShape shape = RingReader.ShapeOf(HttpMethod.Get, _options.AttemptTimeout);
-        Attempt attempt = await _sender.SendAsync(shape, cancellationToken).ConfigureAwait(false);
+        Attempt attempt = await RoutingAsync(cancellationToken).ConfigureAwait(false);
         return attempt.Received is { Status: HttpStatusCode.NotFound or HttpStatusCode.Forbidden }
             ? null
             : AnswerReader.Read(attempt, _ => RingReader.IdentityOf(attempt)!).Value.ClusterId;

@@ -14,7 +14,7 @@ internal sealed class AdminOverHttp(RequestSender sender, TimeSpan attemptTimeou
     private static readonly HttpStatusCode[] Ok = [HttpStatusCode.OK];
 
     public async ValueTask<KvResult<ClusterStatus>> StatusAsync(CancellationToken cancellationToken = default) =>
-        AnswerReader.Read(await ReadAsync("/cluster/changes", cancellationToken).ConfigureAwait(false), ChangeReader.Cluster);
+        AnswerReader.ReadJson(await ReadAsync("/cluster/changes", cancellationToken).ConfigureAwait(false), ChangeReader.Cluster);
 
     public ValueTask<KvResult<ChangeReceipt>> StageAsync(ClusterChange change, CancellationToken cancellationToken = default)
     {
@@ -33,7 +33,7 @@ internal sealed class AdminOverHttp(RequestSender sender, TimeSpan attemptTimeou
         Attempt attempt = await ReadAsync("/cluster/plan", cancellationToken).ConfigureAwait(false);
         return attempt is { Error: { } error, Received.Status: HttpStatusCode.Conflict }
             ? error with { Code = KvErrorCode.NoPlan }
-            : AnswerReader.Read(attempt, ChangeReader.Plan);
+            : AnswerReader.ReadJson(attempt, ChangeReader.Plan);
     }
 
     public ValueTask<KvResult<ChangeReceipt>> CommitAsync(long epoch, CancellationToken cancellationToken = default) =>
@@ -63,6 +63,6 @@ internal sealed class AdminOverHttp(RequestSender sender, TimeSpan attemptTimeou
         Attempt attempt = await sender.SendAsync(shape, new Deadline(ChangeTimeout, time), cancellationToken).ConfigureAwait(false);
         return attempt is { Error: { } error, Received.Status: HttpStatusCode.Conflict }
             ? error with { Code = KvErrorCode.ChangeRefused }
-            : AnswerReader.Read(attempt, ChangeReader.Receipt, isRead: false);
+            : AnswerReader.ReadJson(attempt, ChangeReader.Receipt, isRead: false);
     }
 }

@@ -11,6 +11,10 @@ internal static class AnswerReader
     public static KvResult<T> Read<T>(Attempt attempt, JsonTypeInfo<T> type, bool isRead) where T : class =>
         Read(attempt, received => JsonSerializer.Deserialize(received.Body.Span, type) ?? throw new JsonException("it is null"), isRead);
 
+    /// <summary>For a body of JSON. The result must not refer to the element.</summary>
+    public static KvResult<T> ReadJson<T>(Attempt attempt, Func<JsonElement, T> read, bool isRead = true)
+        where T : class => Read(attempt, received => received.ReadJson(read), isRead);
+
     public static KvResult<T> Read<T>(Attempt attempt, Func<Received, T> read, bool isRead = true)
         where T : class
     {

@@ -1,18 +1,16 @@
 using System.Text.Json;
 using AkkaKv.Api;
-using AkkaKv.Client.Sending;
 
 namespace AkkaKv.Client.Http;
 
 /// <summary>Reads responses about changes of the members, as tolerant as <see cref="ClusterReader"/>.</summary>
 internal static class ChangeReader
 {
-    public static ClusterStatus Cluster(Received received)
+    public static ClusterStatus Cluster(JsonElement root)
     {
-        using var document = JsonDocument.Parse(received.Body);
-        if (!document.RootElement.TryGetProperty("phase", out _))
+        if (!root.TryGetProperty("phase", out _))
             throw new FormatException("an answer about changes has a phase");
-        ClusterStatus status = Parse<ClusterStatus>(document.RootElement);
+        ClusterStatus status = Parse<ClusterStatus>(root);
         return status with
         {
             ClusterId = status.ClusterId ?? "",
@@ -25,10 +23,9 @@ internal static class ChangeReader
         };
     }
 
-    public static ChangePlanInfo Plan(Received received)
+    public static ChangePlanInfo Plan(JsonElement root)
     {
-        using var document = JsonDocument.Parse(received.Body);
-        ChangePlanInfo plan = Parse<ChangePlanInfo>(document.RootElement);
+        ChangePlanInfo plan = Parse<ChangePlanInfo>(root);
         return plan with
         {
             Staged = plan.Staged ?? [],
@@ -39,10 +36,9 @@ internal static class ChangeReader
         };
     }
 
-    public static ChangeReceipt Receipt(Received received)
+    public static ChangeReceipt Receipt(JsonElement root)
     {
-        using var document = JsonDocument.Parse(received.Body);
-        ChangeReceipt receipt = Parse<ChangeReceipt>(document.RootElement);
+        ChangeReceipt receipt = Parse<ChangeReceipt>(root);
         return receipt with { Detail = receipt.Detail ?? "" };
     }
 

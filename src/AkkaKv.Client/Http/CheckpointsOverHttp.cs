@@ -11,7 +11,7 @@ internal sealed class CheckpointsOverHttp(RequestSender sender, Uri endpoint, Ti
     private static readonly HttpStatusCode[] Ok = [HttpStatusCode.OK];
 
     public async ValueTask<KvResult<CheckpointInfo>> OpenCheckpointAsync(CancellationToken cancellationToken = default) =>
-        AnswerReader.Read(await SendAsync(HttpMethod.Post, "", cancellationToken).ConfigureAwait(false), InfoOf);
+        AnswerReader.ReadJson(await SendAsync(HttpMethod.Post, "", cancellationToken).ConfigureAwait(false), InfoOf);
 
     public async ValueTask<KvResult<byte[]>> ReadCheckpointAsync(
         string id, string file, long offset, CancellationToken cancellationToken = default)
@@ -22,19 +22,14 @@ internal sealed class CheckpointsOverHttp(RequestSender sender, Uri endpoint, Ti
     }
 
     public async ValueTask<KvResult<CheckpointInfo>> CloseCheckpointAsync(string id, CancellationToken cancellationToken = default) =>
-        AnswerReader.Read(
+        AnswerReader.ReadJson(
             await SendAsync(HttpMethod.Delete, "/" + Uri.EscapeDataString(id), cancellationToken).ConfigureAwait(false), InfoOf);
 
-    private static CheckpointInfo InfoOf(Received received)
-    {
-        using var document = JsonDocument.Parse(received.Body);
-        JsonElement root = document.RootElement;
-        return new CheckpointInfo(
-            root.GetProperty("id").ToString(),
-            root.GetProperty("node").ToString(),
-            root.GetProperty("keys").GetInt64(),
-            [.. root.GetProperty("files").EnumerateArray().Select(FileOf)]);
-    }
+    private static CheckpointInfo InfoOf(JsonElement root) => new(
+        root.GetProperty("id").ToString(),
+        root.GetProperty("node").ToString(),
+        root.GetProperty("keys").GetInt64(),
+        [.. root.GetProperty("files").EnumerateArray().Select(FileOf)]);
 
     private static CheckpointFile FileOf(JsonElement file) => new(
         file.GetProperty("name").ToString(),

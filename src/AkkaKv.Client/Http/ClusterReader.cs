@@ -8,60 +8,36 @@ namespace AkkaKv.Client.Http;
 /// <summary>Reads responses about the cluster. Missing properties get an empty value, and unknown ones are ignored.</summary>
 internal static class ClusterReader
 {
-    public static IReadOnlyList<MemberInfo> Members(Received received)
-    {
-        using var document = JsonDocument.Parse(received.Body);
-        return MemberList(
-            document.RootElement.ValueKind == JsonValueKind.Array ? document.RootElement : document.RootElement.GetProperty("members"));
-    }
+    public static IReadOnlyList<MemberInfo> Members(JsonElement root) =>
+        MemberList(root.ValueKind == JsonValueKind.Array ? root : root.GetProperty("members"));
 
     // Every property but the cursor is required: any other JSON must not look like the end of a scan.
-    public static KeyPage Keys(Received received)
-    {
-        using var document = JsonDocument.Parse(received.Body);
-        var root = document.RootElement;
-        return new KeyPage(
-            [.. root.GetProperty("keys").EnumerateArray()
-                .Select(key => new EntryKey(key.GetProperty("bucket").ToString(), key.GetProperty("keyBase64").GetBytesFromBase64()))],
-            root.TryGetProperty("nextCursor", out var next) ? ulong.Parse(next.ToString(), NumberStyles.AllowHexSpecifier, null) : null,
-            root.GetProperty("isComplete").GetBoolean(),
-            [.. root.GetProperty("missingOwners").EnumerateArray().Select(owner => owner.ToString())]);
-    }
+    public static KeyPage Keys(JsonElement root) => new(
+        [.. root.GetProperty("keys").EnumerateArray()
+            .Select(key => new EntryKey(key.GetProperty("bucket").ToString(), key.GetProperty("keyBase64").GetBytesFromBase64()))],
+        root.TryGetProperty("nextCursor", out var next) ? ulong.Parse(next.ToString(), NumberStyles.AllowHexSpecifier, null) : null,
+        root.GetProperty("isComplete").GetBoolean(),
+        [.. root.GetProperty("missingOwners").EnumerateArray().Select(owner => owner.ToString())]);
 
-    public static RingInfo Ring(Received received)
-    {
-        using var document = JsonDocument.Parse(received.Body);
-        var root = document.RootElement;
-        var owners = new List<IReadOnlyList<string>>();
-        foreach (var list in root.Items("owners"))
-            owners.Add([.. list.EnumerateArray().Select(owner => owner.GetString() ?? "")]);
-        var members = root.TryGetProperty("members", out var found) ? MemberList(found) : [];
-        return new RingInfo(root.Number("epoch"), (int)root.Number("partitions"), (int)root.Number("n"), owners, members);
-    }
+    public static RingInfo Ring(JsonElement root) => new(
+        root.Number("epoch"),
+        (int)root.Number("partitions"),
+        (int)root.Number("n"),
+        [.. root.Items("owners").Select(list => list.EnumerateArray().Select(owner => owner.GetString() ?? "").ToArray())],
+        MembersIn(root, "members"));
 
     /// <summary>Uses the caller's key, because the key in the response is only for display.</summary>
-    public static PlacementInfo Placement(Received received, EntryKey key)
-    {
-        using var document = JsonDocument.Parse(received.Body);
-        var root = document.RootElement;
-        return new PlacementInfo(
-            key,
-            Hash(root),
-            (int)root.Number("partition"),
-            root.TryGetProperty("owners", out var owners) ? MemberList(owners) : [],
-            root.TryGetProperty("fallbacks", out var fallbacks) ? MemberList(fallbacks) : []);
-    }
+    public static PlacementInfo Placement(JsonElement root, EntryKey key) => new(
+        key,
+        Hash(root),
+        (int)root.Number("partition"),
+        MembersIn(root, "owners"),
+        MembersIn(root, "fallbacks"));
 
-    public static string Version(Received received)
-    {
-        using var document = JsonDocument.Parse(received.Body);
-        return document.RootElement.Text("version") ?? throw new FormatException("a welcome page has a version");
-    }
+    public static string Version(JsonElement root) => root.Text("version") ?? throw new FormatException("a welcome page has a version");
 
-    public static NodeHealth Health(Received received)
+    public static NodeHealth Health(JsonElement root, Received received)
     {
-        using var document = JsonDocument.Parse(received.Body);
-        var root = document.RootElement;
         var store = new SortedDictionary<string, string>(StringComparer.Ordinal);
         foreach (var fact in root.Properties("store"))
             store[fact.Name] = fact.Value.ToString();
@@ -75,13 +51,11 @@ internal static class ClusterReader
     private static IReadOnlyList<string> Sentences(JsonElement root, string name) =>
         [.. root.Items(name).Select(sentence => sentence.ToString())];
 
-    public static IReadOnlyList<MemberInfo> MemberList(JsonElement list)
-    {
-        var members = new List<MemberInfo>();
-        foreach (var each in list.EnumerateArray())
-            members.Add(each.ValueKind == JsonValueKind.String ? Named(each.GetString()!) : Member(each));
-        return members;
-    }
+    public static IReadOnlyList<MemberInfo> MemberList(JsonElement list) =>
+        [.. list.EnumerateArray().Select(each => each.ValueKind == JsonValueKind.String ? Named(each.GetString()!) : Member(each))];
+
+    private static IReadOnlyList<MemberInfo> MembersIn(JsonElement root, string name) =>
+        root.TryGetProperty(name, out var list) ? MemberList(list) : [];
 
     private static MemberInfo Named(string name) => new(name, "", null, "", 1, Reachable: true, Self: false, 0);
 

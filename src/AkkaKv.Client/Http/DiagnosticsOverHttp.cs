@@ -1,4 +1,5 @@
 using System.Net;
+using System.Text.Json;
 using AkkaKv.Api;
 using AkkaKv.Client.Sending;
 
@@ -14,21 +15,20 @@ internal sealed class DiagnosticsOverHttp(
     private static readonly HttpStatusCode[] OkOrAccepted = [HttpStatusCode.OK, HttpStatusCode.Accepted];
     private static readonly HttpStatusCode[] ReadyOrNot = [HttpStatusCode.OK, HttpStatusCode.ServiceUnavailable];
 
-    public async ValueTask<KvResult<NodeHealth>> HealthAsync(CancellationToken cancellationToken = default) =>
-        AnswerReader.Read(
-            await SendAsync(HttpMethod.Get, "/ready", ReadyOrNot, cancellationToken).ConfigureAwait(false), ClusterReader.Health);
+    public async ValueTask<KvResult<NodeHealth>> HealthAsync(CancellationToken cancellationToken = default)
+    {
+        Attempt attempt = await SendAsync(HttpMethod.Get, "/ready", ReadyOrNot, cancellationToken).ConfigureAwait(false);
+        return AnswerReader.ReadJson(attempt, root => ClusterReader.Health(root, attempt.Received!));
+    }
 
-    public async ValueTask<KvResult<NodeReport>> ReportAsync(CancellationToken cancellationToken = default) =>
-        AnswerReader.Read(
-            await SendAsync(HttpMethod.Get, "/cluster/report", Ok, cancellationToken).ConfigureAwait(false), ReportReader.Report);
+    public ValueTask<KvResult<NodeReport>> ReportAsync(CancellationToken cancellationToken = default) =>
+        ReadAsync(HttpMethod.Get, "/cluster/report", Ok, ReportReader.Report, cancellationToken);
 
-    public async ValueTask<KvResult<IReadOnlyList<MemberInfo>>> MembersAsync(CancellationToken cancellationToken = default) =>
-        AnswerReader.Read(
-            await SendAsync(HttpMethod.Get, "/cluster/members", Ok, cancellationToken).ConfigureAwait(false), ClusterReader.Members);
+    public ValueTask<KvResult<IReadOnlyList<MemberInfo>>> MembersAsync(CancellationToken cancellationToken = default) =>
+        ReadAsync(HttpMethod.Get, "/cluster/members", Ok, ClusterReader.Members, cancellationToken);
 
-    public async ValueTask<KvResult<RingInfo>> RingAsync(CancellationToken cancellationToken = default) =>
-        AnswerReader.Read(
-            await SendAsync(HttpMethod.Get, "/cluster/ring", Ok, cancellationToken).ConfigureAwait(false), ClusterReader.Ring);
+    public ValueTask<KvResult<RingInfo>> RingAsync(CancellationToken cancellationToken = default) =>
+        ReadAsync(HttpMethod.Get, "/cluster/ring", Ok, ClusterReader.Ring, cancellationToken);
 
     public async ValueTask<KvResult<PlacementInfo>> PlacementAsync(
         EntryKey key, RequestOptions? options = null, CancellationToken cancellationToken = default)
@@ -36,20 +36,20 @@ internal sealed class DiagnosticsOverHttp(
         ArgumentNullException.ThrowIfNull(key);
         ArgumentNullException.ThrowIfNull(key.Bucket, nameof(key));
         string target = RequestPath.Of(key, "/placement", new RequestOptions(options?.N));
-        return AnswerReader.Read(
-            await SendAsync(HttpMethod.Get, target, Ok, cancellationToken).ConfigureAwait(false),
-            received => ClusterReader.Placement(received, key));
+        return await ReadAsync(HttpMethod.Get, target, Ok, root => ClusterReader.Placement(root, key), cancellationToken)
+            .ConfigureAwait(false);
     }
 
-    public async ValueTask<KvResult<RepairStatus>> RepairAsync(CancellationToken cancellationToken = default) =>
-        AnswerReader.Read(
-            await SendAsync(HttpMethod.Get, "/cluster/repair", OkOrAccepted, cancellationToken).ConfigureAwait(false), ReportReader.Repair);
+    public ValueTask<KvResult<RepairStatus>> RepairAsync(CancellationToken cancellationToken = default) =>
+        ReadAsync(HttpMethod.Get, "/cluster/repair", OkOrAccepted, ReportReader.Repair, cancellationToken);
 
     // A start is retried like a read, because a second one only joins the first.
-    public async ValueTask<KvResult<RepairStatus>> StartRepairAsync(CancellationToken cancellationToken = default) =>
-        AnswerReader.Read(
-            await SendAsync(HttpMethod.Post, "/cluster/repair", OkOrAccepted, cancellationToken).ConfigureAwait(false),
-            ReportReader.Repair);
+    public ValueTask<KvResult<RepairStatus>> StartRepairAsync(CancellationToken cancellationToken = default) =>
+        ReadAsync(HttpMethod.Post, "/cluster/repair", OkOrAccepted, ReportReader.Repair, cancellationToken);
+
+    private async ValueTask<KvResult<T>> ReadAsync<T>(
+        HttpMethod method, string target, HttpStatusCode[] accepted, Func<JsonElement, T> read, CancellationToken cancellationToken)
+        where T : class => AnswerReader.ReadJson(await SendAsync(method, target, accepted, cancellationToken).ConfigureAwait(false), read);
 
     private Task<Attempt> SendAsync(HttpMethod method, string target, HttpStatusCode[] accepted, CancellationToken cancellationToken) =>
         sendAsync(new CallShape(method, target, IsRead: true, accepted, attemptTimeout), cancellationToken);

@@ -1,21 +1,15 @@
 using System.Text.Json;
 using AkkaKv.Api;
-using AkkaKv.Client.Sending;
 
 namespace AkkaKv.Client.Http;
 
 /// <summary>Reads the response of a long poll.</summary>
 internal static class EventReader
 {
-    public static KeyEventPage Page(Received received)
-    {
-        using var document = JsonDocument.Parse(received.Body);
-        JsonElement root = document.RootElement;
-        return new KeyEventPage(
-            [.. root.GetProperty("events").EnumerateArray().Select(Event)],
-            root.GetProperty("cursor").ToString(),
-            [.. root.GetProperty("missingNodes").EnumerateArray().Select(static node => node.ToString())]);
-    }
+    public static KeyEventPage Page(JsonElement root) => new(
+        [.. root.GetProperty("events").EnumerateArray().Select(Event)],
+        root.GetProperty("cursor").ToString(),
+        [.. root.GetProperty("missingNodes").EnumerateArray().Select(static node => node.ToString())]);
 
     // The kind of a later release must not be skipped silently, so it counts as a loss.
     private static KeyEvent Event(JsonElement one)

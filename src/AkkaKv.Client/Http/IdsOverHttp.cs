@@ -17,20 +17,21 @@ internal sealed class IdsOverHttp(RequestSender sender, TimeSpan attemptTimeout)
         if (count is < 1 or > IIdService.CountMax)
             return RequestErrors.IdCount(count);
         string target = string.Create(CultureInfo.InvariantCulture, $"/ids/{EnumText.Of(scheme)}?count={count}");
-        return AnswerReader.Read(await SendAsync(target, cancellationToken).ConfigureAwait(false), Ids);
+        return AnswerReader.ReadJson(await SendAsync(target, cancellationToken).ConfigureAwait(false), Ids);
     }
 
     public async ValueTask<KvResult<SnowflakeInfo>> DecodeAsync(long id, CancellationToken cancellationToken = default)
     {
         string target = string.Create(CultureInfo.InvariantCulture, $"/ids/snowflake/{id}");
-        return AnswerReader.Read(await SendAsync(target, cancellationToken).ConfigureAwait(false), Decoded);
+        return AnswerReader.ReadJson(await SendAsync(target, cancellationToken).ConfigureAwait(false), Decoded);
     }
 
     public async ValueTask<KvResult<ClientLease>> LeaseWorkerAsync(Guid holder, long nowMillis, CancellationToken cancellationToken) =>
-        AnswerReader.Read(await PostAsync("lease", holder, "nowMillis", nowMillis, cancellationToken).ConfigureAwait(false), Lease);
+        AnswerReader.ReadJson(await PostAsync("lease", holder, "nowMillis", nowMillis, cancellationToken).ConfigureAwait(false), Lease);
 
     public async ValueTask<KvResult<ClientRelease>> ReleaseWorkerAsync(Guid holder, long lastMillis, CancellationToken cancellationToken) =>
-        AnswerReader.Read(await PostAsync("release", holder, "lastMillis", lastMillis, cancellationToken).ConfigureAwait(false), Release);
+        AnswerReader.ReadJson(
+            await PostAsync("release", holder, "lastMillis", lastMillis, cancellationToken).ConfigureAwait(false), Release);
 
     private async Task<Attempt> PostAsync(string action, Guid holder, string field, long millis, CancellationToken cancellationToken)
     {
@@ -50,20 +51,16 @@ internal sealed class IdsOverHttp(RequestSender sender, TimeSpan attemptTimeout)
     private Task<Attempt> SendAsync(string target, CancellationToken cancellationToken) =>
         sender.SendAsync(new CallShape(HttpMethod.Get, target, IsRead: true, Ok, attemptTimeout), cancellationToken);
 
-    private static IdBatch Ids(Received received)
+    private static IdBatch Ids(JsonElement root)
     {
-        using var document = JsonDocument.Parse(received.Body);
-        var root = document.RootElement;
         string? warning = root.TryGetProperty("warning", out var text) ? text.GetString() : null;
         return new IdBatch(
             [.. root.GetProperty("ids").EnumerateArray().Select(id => id.GetString() ?? throw new FormatException("an id is text"))],
             warning);
     }
 
-    private static ClientLease Lease(Received received)
+    private static ClientLease Lease(JsonElement root)
     {
-        using var document = JsonDocument.Parse(received.Body);
-        var root = document.RootElement;
         var layout = root.GetProperty("layout");
         return new ClientLease(
             root.GetProperty("worker").GetInt32(),
@@ -79,21 +76,12 @@ internal sealed class IdsOverHttp(RequestSender sender, TimeSpan attemptTimeout)
                 layout.GetProperty("sequenceStart").GetInt32()));
     }
 
-    private static ClientRelease Release(Received received)
-    {
-        using var document = JsonDocument.Parse(received.Body);
-        return new ClientRelease(document.RootElement.GetProperty("released").GetBoolean());
-    }
+    private static ClientRelease Release(JsonElement root) => new(root.GetProperty("released").GetBoolean());
 
-    private static SnowflakeInfo Decoded(Received received)
-    {
-        using var document = JsonDocument.Parse(received.Body);
-        var root = document.RootElement;
-        return new SnowflakeInfo(
-            long.Parse(root.GetProperty("id").GetString() ?? "", CultureInfo.InvariantCulture),
-            root.GetProperty("time").GetDateTimeOffset(),
-            root.GetProperty("datacenter").GetInt32(),
-            root.GetProperty("machine").GetInt32(),
-            root.GetProperty("sequence").GetInt32());
-    }
+    private static SnowflakeInfo Decoded(JsonElement root) => new(
+        long.Parse(root.GetProperty("id").GetString() ?? "", CultureInfo.InvariantCulture),
+        root.GetProperty("time").GetDateTimeOffset(),
+        root.GetProperty("datacenter").GetInt32(),
+        root.GetProperty("machine").GetInt32(),
+        root.GetProperty("sequence").GetInt32());
 }

@@ -14,7 +14,7 @@ internal static class KvReader
     public static EntrySnapshot Get(Received received) => received.Status switch
     {
         HttpStatusCode.OK => new EntrySnapshot([Single(received)], Context(received), Quorum(received)),
-        HttpStatusCode.MultipleChoices => new EntrySnapshot(Siblings(received), Context(received), Quorum(received)),
+        HttpStatusCode.MultipleChoices => new EntrySnapshot(received.ReadJson(Siblings), Context(received), Quorum(received)),
         _ => new EntrySnapshot([], Context(received), Quorum(received)),
     };
 
@@ -70,13 +70,12 @@ internal static class KvReader
     public static WriteReceipt Put(JsonElement result) =>
         new(result.Text("tag"), Context(result), result.GetProperty("siblingCount").GetInt32(), Quorum(result));
 
-    public static KeyList Keys(Received received, string bucket)
+    public static KeyList Keys(JsonElement root, string bucket)
     {
-        using var document = JsonDocument.Parse(received.Body);
-        EntryKey[] keys = [.. document.RootElement.GetProperty("keys").EnumerateArray().Select(each => each.Text("key") is { } name
+        EntryKey[] keys = [.. root.GetProperty("keys").EnumerateArray().Select(each => each.Text("key") is { } name
             ? EntryKey.FromText(bucket, name)
             : new EntryKey(bucket, each.GetProperty("keyBase64").GetBytesFromBase64()))];
-        return PageOf(keys, document.RootElement);
+        return PageOf(keys, root);
     }
 
     /// <summary>The keys with the cursor of a response.</summary>
@@ -118,19 +117,10 @@ internal static class KvReader
         Moment(received.Header(KvHeaders.WrittenAt)),
         Moment(received.Header(KvHeaders.Expires)));
 
-    private static List<Sibling> Siblings(Received received)
-    {
-        using var document = JsonDocument.Parse(received.Body);
-        var siblings = new List<Sibling>();
-        foreach (var each in document.RootElement.GetProperty("siblings").EnumerateArray())
-        {
-            // Earlier releases list tombstones as well, which are not values.
-            if (each.TryGetProperty("deleted", out var deleted) && deleted.ValueKind == JsonValueKind.True)
-                continue;
-            siblings.Add(SiblingOf(each, each.GetProperty("value").GetBytesFromBase64()));
-        }
-        return siblings;
-    }
+    // Earlier releases list tombstones as well, which are not values.
+    private static Sibling[] Siblings(JsonElement root) => [.. root.GetProperty("siblings").EnumerateArray()
+        .Where(static each => !each.Flag("deleted"))
+        .Select(static each => SiblingOf(each, each.GetProperty("value").GetBytesFromBase64()))];
 
     private static Sibling SiblingOf(JsonElement sibling, byte[] value) => new(
         sibling.GetProperty("tag").GetString() ?? "",

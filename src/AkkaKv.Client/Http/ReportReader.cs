@@ -8,30 +8,20 @@ namespace AkkaKv.Client.Http;
 /// <summary>Reads a node's report on hints, repair and health, as tolerant as <see cref="ClusterReader"/>.</summary>
 internal static class ReportReader
 {
-    public static NodeReport Report(Received received)
+    public static NodeReport Report(JsonElement root) => new(
+        ClusterReader.MemberList(root.GetProperty("members")),
+        [.. root.Items("hints").Select(Hints)],
+        root.TryGetProperty("tombstones", out var dead) ? Tombstones(dead) : new ReapInfo(0, []),
+        root.TryGetProperty("antiEntropy", out var comparing) ? Comparing(comparing) : new AntiEntropyInfo(0, TimeSpan.Zero, ""),
+        RepairIn(root),
+        root.Flag("isComplete"))
     {
-        using var document = JsonDocument.Parse(received.Body);
-        var root = document.RootElement;
-        return new NodeReport(
-            ClusterReader.MemberList(root.GetProperty("members")),
-            [.. root.Items("hints").Select(Hints)],
-            root.TryGetProperty("tombstones", out var dead) ? Tombstones(dead) : new ReapInfo(0, []),
-            root.TryGetProperty("antiEntropy", out var comparing) ? Comparing(comparing) : new AntiEntropyInfo(0, TimeSpan.Zero, ""),
-            RepairIn(root),
-            root.Flag("isComplete"))
-        {
-            Counters = CountersIn(root),
-        };
-    }
+        Counters = CountersIn(root),
+    };
 
-    public static RepairStatus Repair(Received received)
-    {
-        using var document = JsonDocument.Parse(received.Body);
-        var root = document.RootElement;
-        return EnumText.TryParse(root.Text("state"), out RepairState state)
-            ? new RepairStatus(state, RepairIn(root), root.Flag("joined"))
-            : throw new FormatException("an answer about a repair has its state");
-    }
+    public static RepairStatus Repair(JsonElement root) => EnumText.TryParse(root.Text("state"), out RepairState state)
+        ? new RepairStatus(state, RepairIn(root), root.Flag("joined"))
+        : throw new FormatException("an answer about a repair has its state");
 
     public static MemberHealth Health(JsonElement health) => new(
         EnumText.TryParse(health.Text("state"), out MemberState state) ? state : MemberState.Unknown,

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Http.Headers;
+using System.Text.Json;
 
 namespace AkkaKv.Client.Sending;
 
@@ -11,6 +12,12 @@ internal sealed record Received(Uri Endpoint, HttpStatusCode Status, HttpRespons
     public string? Header(string name) => TextOf(Message.Headers, name) ?? TextOf(Message.Content.Headers, name);
 
     public bool HasMediaType(string mediaType) => ContentType is { } type && type.StartsWith(mediaType, StringComparison.OrdinalIgnoreCase);
+
+    public T ReadJson<T>(Func<JsonElement, T> read)
+    {
+        using var document = JsonDocument.Parse(Body);
+        return read(document.RootElement);
+    }
 
     private static string? TextOf(HttpHeaders headers, string name) =>
         headers.NonValidated.TryGetValues(name, out HeaderStringValues values) ? values.ToString() : null;
