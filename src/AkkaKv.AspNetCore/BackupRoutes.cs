@@ -22,8 +22,8 @@ internal sealed class BackupRoutes(Lazy<IAkkaKvNode> node)
     public void Map(IEndpointRouteBuilder routes)
     {
         routes.MapMethods("/cluster/keys", [HttpMethods.Get], KeysAsync).WithMetadata(RoutePermissions.ByHandler);
-        routes.MapPlain("/cluster/floors", [HttpMethods.Post], RoutePermissions.Members, RaiseFloorsAsync);
-        routes.MapPlain("/cluster/backup", [HttpMethods.Post], OfCheckpoints, RelayAsync);
+        routes.MapOrder("/cluster/floors", RoutePermissions.Members, StrictJson.Bodies.FloorsOrder, RaiseFloorsAsync);
+        routes.MapOrder("/cluster/backup", OfCheckpoints, StrictJson.Bodies.BackupOrder, RelayAsync);
         routes.MapPlain(Checkpoints, [HttpMethods.Post], OfCheckpoints, OpenAsync);
         routes.MapPlain(Checkpoints + "/{id}", [HttpMethods.Delete], OfCheckpoints, CloseAsync);
         routes.MapPlain(Checkpoints + "/{id}/{file}/{offset:long:min(0)}", [HttpMethods.Get], OfCheckpoints, ReadAsync);
@@ -54,12 +54,11 @@ internal sealed class BackupRoutes(Lazy<IAkkaKvNode> node)
             : Problems.InvalidQuery("cursor", text, CursorText.Required, null);
     }
 
-    private async Task RaiseFloorsAsync(HttpContext context)
+    private async Task RaiseFloorsAsync(HttpContext context, FloorsOrder order)
     {
-        var (order, problem) = await OrderReader.ReadAsync(context, StrictJson.Bodies.FloorsOrder);
-        if (order is not { NowMillis: > 0 })
+        if (order.NowMillis <= 0)
         {
-            await ProblemWriter.WriteAsync(context, problem ?? Problems.OrderIncomplete("\"nowMillis\", the time of your clock"));
+            await ProblemWriter.WriteAsync(context, Problems.OrderIncomplete("\"nowMillis\", the time of your clock"));
             return;
         }
 
@@ -67,15 +66,14 @@ internal sealed class BackupRoutes(Lazy<IAkkaKvNode> node)
         KvResult<FloorsReceipt> result = node.Value is IFloorAdmin floors
             ? await floors.RaiseFloorsAsync(order, context.RequestAborted)
             : RequestErrors.ChangeRefused("The program has replaced its node by one without floors. Ask another member.");
-        await JsonReply.WriteAsync(context, result, static receipt => receipt, PlainJson.Bodies.FloorsReceipt);
+        await JsonReply.WriteAsync(context, result, PlainJson.Bodies.FloorsReceipt);
     }
 
-    private async Task RelayAsync(HttpContext context)
+    private async Task RelayAsync(HttpContext context, BackupOrder order)
     {
-        var (order, problem) = await OrderReader.ReadAsync(context, StrictJson.Bodies.BackupOrder);
-        if (order is not { Members: not null })
+        if (order.Members is null)
         {
-            await ProblemWriter.WriteAsync(context, problem ?? Problems.OrderIncomplete("\"action\" and \"members\""));
+            await ProblemWriter.WriteAsync(context, Problems.OrderIncomplete("\"action\" and \"members\""));
             return;
         }
 
@@ -84,7 +82,7 @@ internal sealed class BackupRoutes(Lazy<IAkkaKvNode> node)
         KvResult<BackupReceipt> result = node.Value is IBackupRelay relay
             ? await relay.SendAsync(order, context.RequestAborted)
             : RequestErrors.ChangeRefused("The program has replaced its node by one without backups. Ask another member.");
-        await JsonReply.WriteAsync(context, result, static receipt => receipt, PlainJson.Bodies.BackupReceipt);
+        await JsonReply.WriteAsync(context, result, PlainJson.Bodies.BackupReceipt);
     }
 
     private async Task OpenAsync(HttpContext context)
@@ -126,9 +124,7 @@ internal sealed class BackupRoutes(Lazy<IAkkaKvNode> node)
     private static string Part(HttpContext context, string name) => (string)context.Request.RouteValues[name]!;
 
     private static Task ReplyAsync(HttpContext context, KvResult<CheckpointInfo> result) =>
-        result.TryGetValue(out CheckpointInfo? info, out KvError? error)
-            ? JsonReply.WriteAsync(context, 200, info, PlainJson.Bodies.CheckpointInfo)
-            : ProblemWriter.WriteAsync(context, Problems.Of(error));
+        JsonReply.WriteAsync(context, result, PlainJson.Bodies.CheckpointInfo);
 }
 
 /// <summary>A page of a scan.</summary>

@@ -15,7 +15,7 @@ internal sealed class BucketRoutes(Lazy<IAkkaKvNode> node)
     }
 
     private static Task ReplyAsync(HttpContext context, KvResult<BucketReceipt> result) =>
-        JsonReply.WriteAsync(context, result, static receipt => receipt, PlainJson.Bodies.BucketReceipt);
+        JsonReply.WriteAsync(context, result, PlainJson.Bodies.BucketReceipt);
 
     private static ProblemDocument? RefuseBody(HttpContext context) =>
         RequestBodies.IsAnnounced(context.Request) ? Problems.UnexpectedBody() : null;
@@ -36,7 +36,7 @@ internal sealed class BucketRoutes(Lazy<IAkkaKvNode> node)
         }
 
         KvResult<BucketInfo> result = await node.Value.Buckets.GetAsync(bucket, context.RequestAborted);
-        await JsonReply.WriteAsync(context, result, static info => info, PlainJson.Bodies.BucketInfo);
+        await JsonReply.WriteAsync(context, result, PlainJson.Bodies.BucketInfo);
     }
 
     private async Task ConfigureAsync(HttpContext context)

@@ -8,16 +8,15 @@ internal sealed class ChangeRoutes(Lazy<IAkkaKvNode> node)
 {
     private static readonly string[] ReadMethods = [HttpMethods.Get, HttpMethods.Head];
     private static readonly string[] ChangesMethods = [HttpMethods.Get, HttpMethods.Head, HttpMethods.Post, HttpMethods.Delete];
-    private static readonly string[] PostMethods = [HttpMethods.Post];
 
     /// <summary>Adds the routes.</summary>
     public void Map(IEndpointRouteBuilder routes)
     {
         routes.MapPlain("/cluster/changes", ChangesMethods, RoutePermissions.Members, ChangesAsync);
         routes.MapPlain("/cluster/plan", ReadMethods, RoutePermissions.Members, PlanAsync);
-        routes.MapPlain("/cluster/commit", PostMethods, RoutePermissions.Members, CommitAsync);
-        routes.MapPlain("/cluster/abort", PostMethods, RoutePermissions.Members, AbortAsync);
-        routes.MapPlain("/cluster/without-majority", PostMethods, RoutePermissions.Members, SetRuleAsync);
+        routes.MapOrder("/cluster/commit", RoutePermissions.Members, StrictJson.Bodies.CommitOrder, CommitAsync);
+        routes.MapOrder("/cluster/abort", RoutePermissions.Members, StrictJson.Bodies.AbortOrder, AbortAsync);
+        routes.MapOrder("/cluster/without-majority", RoutePermissions.Members, StrictJson.Bodies.MajorityOrder, SetRuleAsync);
     }
 
     private static async Task AnswerAsync(HttpContext context, string audited, ValueTask<KvResult<ChangeReceipt>> change)
@@ -27,12 +26,13 @@ internal sealed class ChangeRoutes(Lazy<IAkkaKvNode> node)
             context, await change, static receipt => new OrderBody(Done: true, receipt.Detail, receipt.Epoch), PlainJson.Bodies.OrderBody);
     }
 
-    private Task ChangesAsync(HttpContext context)
-    {
-        if (HttpMethods.IsPost(context.Request.Method))
-            return StageAsync(context);
-        return HttpMethods.IsDelete(context.Request.Method) ? UnstageAsync(context) : StatusAsync(context);
-    }
+    private static Task RefuseAsync(HttpContext context, string required) =>
+        ProblemWriter.WriteAsync(context, Problems.OrderIncomplete(required));
+
+    private Task ChangesAsync(HttpContext context) =>
+        HttpMethods.IsPost(context.Request.Method) ? OrderReader.AnswerAsync(context, StrictJson.Bodies.ChangeOrder, StageAsync)
+        : HttpMethods.IsDelete(context.Request.Method) ? OrderReader.AnswerAsync(context, StrictJson.Bodies.ChangeOrder, UnstageAsync)
+        : StatusAsync(context);
 
     private async Task StatusAsync(HttpContext context)
     {
@@ -40,93 +40,50 @@ internal sealed class ChangeRoutes(Lazy<IAkkaKvNode> node)
         await JsonReply.WriteAsync(context, status, ChangesBody.Of, PlainJson.Bodies.ChangesBody);
     }
 
-    private async Task StageAsync(HttpContext context)
+    private Task StageAsync(HttpContext context, ChangeOrder order)
     {
-        var (order, problem) = await OrderReader.ReadAsync(context, StrictJson.Bodies.ChangeOrder);
-        problem ??= ProblemOf(order!);
-        ChangeKind kind = default;
-        if (problem is null && !EnumText.TryParse(order!.Kind, out kind))
-            problem = Problems.Of(RequestErrors.UnknownChangeKind(order.Kind!));
-        if (problem is not null)
-        {
-            await ProblemWriter.WriteAsync(context, problem);
-            return;
-        }
-
-        var change = new ClusterChange(kind, NodeOf(order!), order!.Member, order.Dead) { N = order.N, Datacenters = order.Datacenters };
-        await AnswerAsync(context, ChangeAuditText.Stage(change), node.Value.StageAsync(change, context.RequestAborted));
+        if (order.Kind is null)
+            return RefuseAsync(context, $"\"kind\", one of {string.Join(", ", EnumText.All<ChangeKind>())}");
+        if (MissingPartOf(order) is { } missing)
+            return RefuseAsync(context, missing);
+        if (!EnumText.TryParse(order.Kind, out ChangeKind kind))
+            return ProblemWriter.WriteAsync(context, Problems.Of(RequestErrors.UnknownChangeKind(order.Kind)));
+        var change = new ClusterChange(kind, NodeOf(order), order.Member, order.Dead) { N = order.N, Datacenters = order.Datacenters };
+        return AnswerAsync(context, ChangeAuditText.Stage(change), node.Value.StageAsync(change, context.RequestAborted));
     }
 
-    private async Task UnstageAsync(HttpContext context)
-    {
-        var (order, problem) = await OrderReader.ReadAsync(context, StrictJson.Bodies.ChangeOrder);
-        problem ??= ProblemOfParts(order!);
-        string? name = order is null ? null : NodeOf(order);
-        if (problem is not null)
-            await ProblemWriter.WriteAsync(context, problem);
-        else
-            await AnswerAsync(context, ChangeAuditText.Unstage(name!), node.Value.UnstageAsync(name!, context.RequestAborted));
-    }
+    private Task UnstageAsync(HttpContext context, ChangeOrder order) => MissingPartOf(order) is { } missing
+        ? RefuseAsync(context, missing)
+        : AnswerAsync(context, ChangeAuditText.Unstage(NodeOf(order)), node.Value.UnstageAsync(NodeOf(order), context.RequestAborted));
 
     private static string NodeOf(ChangeOrder order) => order.Node ?? order.Member?.Name ?? ClusterChange.AllNodes;
 
-    private static ProblemDocument? ProblemOf(ChangeOrder order) => order.Kind is null
-        ? Problems.OrderIncomplete($"\"kind\", one of {string.Join(", ", EnumText.All<ChangeKind>())}")
-        : ProblemOfParts(order);
-
-    private static ProblemDocument? ProblemOfParts(ChangeOrder order)
+    private static string? MissingPartOf(ChangeOrder order)
     {
         bool isWhole = order.Member is null or { Name: not null, Endpoint: not null, Http: not null, Zone: not null, StoreId: not null };
         if (!isWhole)
-            return Problems.OrderIncomplete("a \"member\" whose parts are texts: at least its \"name\"");
+            return "a \"member\" whose parts are texts: at least its \"name\"";
         bool isNamed = order.Node is not null || order.Kind == EnumText.Of(ChangeKind.Replicas)
             || (order.Member is not null && order.Kind != EnumText.Of(ChangeKind.Replace));
-        return isNamed ? null : Problems.OrderIncomplete("\"node\", the member that changes");
+        return isNamed ? null : "\"node\", the member that changes";
     }
 
-    private async Task PlanAsync(HttpContext context)
-    {
-        if ((await node.Value.PlanAsync(context.RequestAborted)).TryGetValue(out ChangePlanInfo? plan, out KvError? error))
-            await JsonReply.WriteAsync(context, 200, plan, PlainJson.Bodies.ChangePlanInfo);
-        else
-            await ProblemWriter.WriteAsync(context, Problems.Of(error));
-    }
+    private async Task PlanAsync(HttpContext context) =>
+        await JsonReply.WriteAsync(context, await node.Value.PlanAsync(context.RequestAborted), PlainJson.Bodies.ChangePlanInfo);
 
-    private async Task CommitAsync(HttpContext context)
-    {
-        var (order, problem) = await OrderReader.ReadAsync(context, StrictJson.Bodies.CommitOrder);
-        if (problem is null && order!.Epoch is null)
-            problem = Problems.OrderIncomplete("\"epoch\", the epoch of the plan that you have read (GET /cluster/plan)");
-        if (problem is not null)
-        {
-            await ProblemWriter.WriteAsync(context, problem);
-            return;
-        }
+    private Task CommitAsync(HttpContext context, CommitOrder order) => order.Epoch is { } epoch
+        ? AnswerAsync(context, ChangeAuditText.Commit(epoch), node.Value.CommitAsync(epoch, context.RequestAborted))
+        : RefuseAsync(context, "\"epoch\", the epoch of the plan that you have read (GET /cluster/plan)");
 
-        long epoch = order!.Epoch!.Value;
-        await AnswerAsync(context, ChangeAuditText.Commit(epoch), node.Value.CommitAsync(epoch, context.RequestAborted));
-    }
+    private Task AbortAsync(HttpContext context, AbortOrder order) => order.Dead is { } dead && !dead.Any(string.IsNullOrEmpty)
+        ? AnswerAsync(context, ChangeAuditText.Abort(dead), node.Value.AbortAsync(dead, context.RequestAborted))
+        : RefuseAsync(context, "in \"dead\" a list of members' names, which may be empty");
 
-    private async Task AbortAsync(HttpContext context)
+    private Task SetRuleAsync(HttpContext context, MajorityOrder order)
     {
-        var (order, problem) = await OrderReader.ReadAsync(context, StrictJson.Bodies.AbortOrder);
-        var dead = order?.Dead;
-        if (problem is null && dead?.All(name => !string.IsNullOrEmpty(name)) != true)
-            problem = Problems.OrderIncomplete("in \"dead\" a list of members' names, which may be empty");
-        if (problem is not null)
-            await ProblemWriter.WriteAsync(context, problem);
-        else
-            await AnswerAsync(context, ChangeAuditText.Abort(dead!), node.Value.AbortAsync(dead, context.RequestAborted));
-    }
-
-    private async Task SetRuleAsync(HttpContext context)
-    {
-        var (order, problem) = await OrderReader.ReadAsync(context, StrictJson.Bodies.MajorityOrder);
-        WithoutMajority? choice = EnumText.TryParse(order?.Rule, out WithoutMajority named) ? named : null;
-        if (problem is null && choice is null && order!.Rule != "default")
-            problem = Problems.OrderIncomplete("\"rule\", one of refuse, accept, default");
-        await (problem is not null
-            ? ProblemWriter.WriteAsync(context, problem)
-            : AnswerAsync(context, $"without majority: {order!.Rule}", node.Value.SetWithoutMajorityAsync(choice, context.RequestAborted)));
+        WithoutMajority? choice = EnumText.TryParse(order.Rule, out WithoutMajority named) ? named : null;
+        return choice is null && order.Rule != "default"
+            ? RefuseAsync(context, "\"rule\", one of refuse, accept, default")
+            : AnswerAsync(context, $"without majority: {order.Rule}", node.Value.SetWithoutMajorityAsync(choice, context.RequestAborted));
     }
 }

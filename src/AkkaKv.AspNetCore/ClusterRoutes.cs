@@ -60,13 +60,8 @@ internal sealed class ClusterRoutes(Lazy<IAkkaKvNode> node, Lazy<RequestGuard> g
         await JsonReply.WriteAsync(context, health.Ready ? 200 : 503, health, PlainJson.Bodies.NodeHealth);
     }
 
-    private async Task RingAsync(HttpContext context)
-    {
-        if ((await node.Value.RingAsync(context.RequestAborted)).TryGetValue(out RingInfo? ring, out KvError? error))
-            await JsonReply.WriteAsync(context, 200, ring, PlainJson.Bodies.RingInfo);
-        else
-            await ProblemWriter.WriteAsync(context, Problems.Of(error));
-    }
+    private async Task RingAsync(HttpContext context) =>
+        await JsonReply.WriteAsync(context, await node.Value.RingAsync(context.RequestAborted), PlainJson.Bodies.RingInfo);
 
     private Task WelcomeAsync(HttpContext context)
     {

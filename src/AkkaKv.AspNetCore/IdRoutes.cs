@@ -17,8 +17,8 @@ internal sealed class IdRoutes(Lazy<IAkkaKvNode> node)
     {
         routes.MapMethods("/ids/{scheme}", [HttpMethods.Get], NextAsync).WithMetadata(RoutePermissions.Of(Permissions.Ids));
         routes.MapPlain("/ids/snowflake/{id}", [HttpMethods.Get], RoutePermissions.Of(Permissions.Ids), DecodeAsync);
-        routes.MapPlain("/ids/workers/lease", [HttpMethods.Post], RoutePermissions.Of(Permissions.Ids), LeaseAsync);
-        routes.MapPlain("/ids/workers/release", [HttpMethods.Post], RoutePermissions.Of(Permissions.Ids), ReleaseAsync);
+        routes.MapOrder("/ids/workers/lease", RoutePermissions.Of(Permissions.Ids), StrictJson.Bodies.LeaseOrder, LeaseAsync);
+        routes.MapOrder("/ids/workers/release", RoutePermissions.Of(Permissions.Ids), StrictJson.Bodies.ReleaseOrder, ReleaseAsync);
     }
 
     private async Task NextAsync(HttpContext context)
@@ -35,9 +35,7 @@ internal sealed class IdRoutes(Lazy<IAkkaKvNode> node)
     private static Task WriteAsync(HttpContext context, IdScheme scheme, int count, KvResult<IdBatch> result)
     {
         context.Response.Headers.CacheControl = "no-store";
-        return result.TryGetValue(out IdBatch? batch, out KvError? error)
-            ? JsonReply.WriteAsync(context, 200, new IdsBody(scheme, count, batch.Ids, batch.Warning), PlainJson.Bodies.IdsBody)
-            : ProblemWriter.WriteAsync(context, Problems.Of(error));
+        return JsonReply.WriteAsync(context, result, batch => new(scheme, count, batch.Ids, batch.Warning), PlainJson.Bodies.IdsBody);
     }
 
     private async Task DecodeAsync(HttpContext context)
@@ -49,36 +47,20 @@ internal sealed class IdRoutes(Lazy<IAkkaKvNode> node)
             return;
         }
 
-        if ((await node.Value.Ids.DecodeAsync(id, context.RequestAborted)).TryGetValue(out SnowflakeInfo? info, out KvError? error))
-            await JsonReply.WriteAsync(context, 200, BodyOf(info), PlainJson.Bodies.SnowflakeBody);
-        else
-            await ProblemWriter.WriteAsync(context, Problems.Of(error));
+        KvResult<SnowflakeInfo> result = await node.Value.Ids.DecodeAsync(id, context.RequestAborted);
+        await JsonReply.WriteAsync(context, result, BodyOf, PlainJson.Bodies.SnowflakeBody);
     }
 
-    private async Task LeaseAsync(HttpContext context)
+    private async Task LeaseAsync(HttpContext context, LeaseOrder order)
     {
-        var (order, problem) = await OrderReader.ReadAsync(context, StrictJson.Bodies.LeaseOrder);
-        if (problem is not null)
-        {
-            await ProblemWriter.WriteAsync(context, problem);
-            return;
-        }
-
-        KvResult<ClientLease> result = await node.Value.Ids.LeaseWorkerAsync(order!.Holder, order.NowMillis, context.RequestAborted);
-        await JsonReply.WriteAsync(context, result, static body => body, PlainJson.Bodies.ClientLease);
+        KvResult<ClientLease> result = await node.Value.Ids.LeaseWorkerAsync(order.Holder, order.NowMillis, context.RequestAborted);
+        await JsonReply.WriteAsync(context, result, PlainJson.Bodies.ClientLease);
     }
 
-    private async Task ReleaseAsync(HttpContext context)
+    private async Task ReleaseAsync(HttpContext context, ReleaseOrder order)
     {
-        var (order, problem) = await OrderReader.ReadAsync(context, StrictJson.Bodies.ReleaseOrder);
-        if (problem is not null)
-        {
-            await ProblemWriter.WriteAsync(context, problem);
-            return;
-        }
-
-        KvResult<ClientRelease> result = await node.Value.Ids.ReleaseWorkerAsync(order!.Holder, order.LastMillis, context.RequestAborted);
-        await JsonReply.WriteAsync(context, result, static body => body, PlainJson.Bodies.ClientRelease);
+        KvResult<ClientRelease> result = await node.Value.Ids.ReleaseWorkerAsync(order.Holder, order.LastMillis, context.RequestAborted);
+        await JsonReply.WriteAsync(context, result, PlainJson.Bodies.ClientRelease);
     }
 
     private static SnowflakeBody BodyOf(SnowflakeInfo info) => new(
@@ -110,27 +92,16 @@ internal sealed class IdRoutes(Lazy<IAkkaKvNode> node)
     {
         string? suggestion = NearestName.Of(found, EnumText.All<IdScheme>());
         string allowed = string.Join(", ", EnumText.All<IdScheme>());
-        return new ProblemDocument
+        string detail = Problems.Sentence("The id scheme", found, $"one of {allowed}", suggestion);
+        return Problems.Refusal("unknown-scheme", "The id scheme does not exist", 404, detail) with
         {
-            Type = "urn:akkakv:problem:unknown-scheme",
-            Title = "The id scheme does not exist",
-            Status = 404,
-            Detail = $"The id scheme must be one of {allowed}; found \"{found}\"."
-                + (suggestion is null ? "" : $" Did you mean {suggestion}?"),
-            Outcome = EnumText.Of(KvOutcome.NotAttempted),
             Found = found,
             Allowed = allowed,
             Suggestion = suggestion,
         };
     }
 
-    private static ProblemDocument InvalidId(string found) => new()
-    {
-        Type = "urn:akkakv:problem:invalid-id",
-        Title = "The id is not valid",
-        Status = 400,
-        Detail = $"A Snowflake id must be a whole number from 0 to {long.MaxValue}, in decimal digits; found \"{found}\".",
-        Outcome = EnumText.Of(KvOutcome.NotAttempted),
-        Found = found,
-    };
+    private static ProblemDocument InvalidId(string found) => Problems.Refusal(
+        "invalid-id", "The id is not valid", 400,
+        $"A Snowflake id must be a whole number from 0 to {long.MaxValue}, in decimal digits; found \"{found}\".") with { Found = found };
 }

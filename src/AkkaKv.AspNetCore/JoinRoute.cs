@@ -8,24 +8,21 @@ namespace AkkaKv.AspNetCore;
 /// </summary>
 internal sealed class JoinRoute(Lazy<IAkkaKvNode> node)
 {
-    private static readonly string[] PostMethods = [HttpMethods.Post];
-
     /// <summary>Adds the route.</summary>
-    public void Map(IEndpointRouteBuilder routes) => routes.MapPlain("/cluster/join", PostMethods, RoutePermissions.Members, JoinAsync);
+    public void Map(IEndpointRouteBuilder routes) =>
+        routes.MapOrder("/cluster/join", RoutePermissions.Members, StrictJson.Bodies.JoinOrder, JoinAsync);
 
-    private async Task JoinAsync(HttpContext context)
+    private async Task JoinAsync(HttpContext context, JoinOrder order)
     {
-        var (order, problem) = await OrderReader.ReadAsync(context, StrictJson.Bodies.JoinOrder);
         ClusterFacts? facts = node.Value.Facts;
-        problem ??= facts is null ? NotReady() : ProblemOf(order!, facts);
-        if (problem is not null)
+        if ((facts is null ? NotReady() : ProblemOf(order, facts)) is { } problem)
         {
             await ProblemWriter.WriteAsync(context, problem);
             return;
         }
 
         if ((await node.Value.StatusAsync(context.RequestAborted)).TryGetValue(out ClusterStatus? status, out KvError? error))
-            await AdmitAsync(context, facts!, order!.Member!, status);
+            await AdmitAsync(context, facts!, order.Member!, status);
         else
             await ProblemWriter.WriteAsync(context, Problems.Of(error));
     }

@@ -13,13 +13,17 @@ internal static class JsonReply
         ? WriteAsync(context, StatusCodes.Status200OK, bodyOf(value), type)
         : ProblemWriter.WriteAsync(context, Problems.Of(error));
 
+    /// <summary>Writes a result's value, or the problem of its error.</summary>
+    public static Task WriteAsync<T>(HttpContext context, KvResult<T> result, JsonTypeInfo<T> type)
+        where T : class => WriteAsync(context, result, static value => value, type);
+
     public static Task WriteAsync<T>(HttpContext context, int status, T body, JsonTypeInfo<T> type) =>
         WriteAsync(context, status, JsonSerializer.SerializeToUtf8Bytes(body, type));
 
-    public static Task WriteAsync(HttpContext context, int status, byte[] bytes)
+    public static Task WriteAsync(HttpContext context, int status, byte[] bytes, string contentType = "application/json")
     {
         context.Response.StatusCode = status;
-        context.Response.ContentType = "application/json";
+        context.Response.ContentType = contentType;
         context.Response.ContentLength = bytes.Length;
         return HttpMethods.IsHead(context.Request.Method)
             ? Task.CompletedTask

@@ -28,13 +28,9 @@ internal sealed class KvReads(IKeyValueStore store, INodeDiagnostics diagnostics
     public async Task PlacementAsync(HttpContext context, EntryKey key, KvQuery query)
     {
         var result = await diagnostics.PlacementAsync(key, query.Options, context.RequestAborted);
-        if (!result.TryGetValue(out PlacementInfo? placement, out KvError? error))
-        {
-            await ProblemWriter.WriteAsync(context, Problems.Of(error));
-            return;
-        }
+        await JsonReply.WriteAsync(context, result, BodyOf, PlainJson.Bodies.PlacementBody);
 
-        var body = new PlacementBody(
+        PlacementBody BodyOf(PlacementInfo placement) => new(
             key.Bucket,
             key.NameText,
             Convert.ToBase64String(key.Name.Span),
@@ -42,7 +38,6 @@ internal sealed class KvReads(IKeyValueStore store, INodeDiagnostics diagnostics
             placement.Partition,
             placement.Owners,
             placement.Fallbacks);
-        await JsonReply.WriteAsync(context, 200, body, PlainJson.Bodies.PlacementBody);
     }
 
     [AsyncMethodBuilder(typeof(ReusingTaskBuilder))]

@@ -11,6 +11,14 @@ internal static class OrderReader
 {
     private const int BytesMax = 16 << 10;
 
+    /// <summary>Passes a valid body on, and refuses any other.</summary>
+    public static async Task AnswerAsync<T>(HttpContext context, JsonTypeInfo<T> type, Func<HttpContext, T, Task> answer)
+        where T : class
+    {
+        (T? order, ProblemDocument? problem) = await ReadAsync(context, type);
+        await (problem is null ? answer(context, order!) : ProblemWriter.WriteAsync(context, problem));
+    }
+
     /// <summary>Reads the body; an empty one is a request without any properties.</summary>
     public static async Task<(T? Order, ProblemDocument? Problem)> ReadAsync<T>(
         HttpContext context, JsonTypeInfo<T> type, int bytesMax = BytesMax)

@@ -60,7 +60,7 @@ internal sealed class OverviewRoutes(RouteServices shared)
         where T : class
     {
         context.Response.Headers.CacheControl = "no-store";
-        return JsonReply.WriteAsync(context, result, static body => body, type);
+        return JsonReply.WriteAsync(context, result, type);
     }
 
     private RouteGate GateOf(string kind, bool isForClients) =>

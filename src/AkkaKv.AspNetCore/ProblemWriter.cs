@@ -34,23 +34,12 @@ internal static class ProblemWriter
         byte[] body = Encode(problem);
         if (HttpMethods.IsHead(context.Request.Method) && problem.Status != 404 && body.Length <= HeaderProblemBytesMax)
             response.Headers[KvHeaders.Problem] = Convert.ToBase64String(body);
-        return WriteAsync(context, problem.Status, body);
+        return JsonReply.WriteAsync(context, problem.Status, body, ContentType);
     }
 
     /// <summary>Writes the response for a key without a value. Its bytes are made once, because misses are common.</summary>
     public static Task WriteNotFoundAsync(HttpContext context, bool deleted) =>
-        WriteAsync(context, 404, deleted ? WasDeleted : NeverWritten);
-
-    private static Task WriteAsync(HttpContext context, int status, byte[] body)
-    {
-        var response = context.Response;
-        response.StatusCode = status;
-        response.ContentType = ContentType;
-        response.ContentLength = body.Length;
-        return HttpMethods.IsHead(context.Request.Method)
-            ? Task.CompletedTask
-            : response.BodyWriter.WriteAsync(body, context.RequestAborted).AsTask();
-    }
+        JsonReply.WriteAsync(context, 404, deleted ? WasDeleted : NeverWritten, ContentType);
 
     private static byte[] Encode(ProblemDocument problem) =>
         JsonSerializer.SerializeToUtf8Bytes(problem, PlainJson.Bodies.ProblemDocument);

@@ -184,7 +184,7 @@ internal static class Problems
         _ => Refusal("malformed-request", "The request is malformed", status, "The request is not valid HTTP."),
     };
 
-    private static ProblemDocument Refusal(string slug, string title, int status, string detail) => new()
+    public static ProblemDocument Refusal(string slug, string title, int status, string detail) => new()
     {
         Type = TypePrefix + slug,
         Title = title,
@@ -193,7 +193,7 @@ internal static class Problems
         Outcome = EnumText.Of(KvOutcome.NotAttempted),
     };
 
-    private static string Sentence(string name, string found, string allowed, string? suggestion) =>
+    public static string Sentence(string name, string found, string allowed, string? suggestion) =>
         $"{name} must be {allowed}; found {(found.Length == 0 ? "nothing" : $"\"{found}\"")}."
         + (suggestion is null ? "" : $" Did you mean {suggestion}?");
 

@@ -39,13 +39,8 @@ internal sealed class ReportRoutes(Lazy<IAkkaKvNode> node)
             report.Members, report.Hints, report.Reaping, report.AntiEntropy, report.Repair, report.Counters, report.IsComplete),
         PlainJson.Bodies.ReportBody);
 
-    private async Task WriteReportAsync<T>(HttpContext context, Func<NodeReport, T> bodyOf, JsonTypeInfo<T> type)
-    {
-        if ((await node.Value.ReportAsync(context.RequestAborted)).TryGetValue(out NodeReport? report, out KvError? error))
-            await JsonReply.WriteAsync(context, 200, bodyOf(report), type);
-        else
-            await ProblemWriter.WriteAsync(context, Problems.Of(error));
-    }
+    private async Task WriteReportAsync<T>(HttpContext context, Func<NodeReport, T> bodyOf, JsonTypeInfo<T> type) =>
+        await JsonReply.WriteAsync(context, await node.Value.ReportAsync(context.RequestAborted), bodyOf, type);
 
     private async Task RepairAsync(HttpContext context)
     {

@@ -67,7 +67,7 @@ internal sealed class SecurityRoutes(Lazy<IAkkaKvNode> node)
         await Task.Yield();
         bool mayRollBack = status.Value.Formats is not { Capabilities.RestoredState: true };
         var result = await access.Admin.RestoreAsync(Caller.Of(context).Login!, saved, mayRollBack, Caller.SourceOf(context));
-        await JsonReply.WriteAsync(context, result, static restored => restored, AccessJson.Default.AccessRestored);
+        await JsonReply.WriteAsync(context, result, AccessJson.Default.AccessRestored);
     }
 
     private static async Task LoginAsync(HttpContext context, AccessControl access)
@@ -79,7 +79,7 @@ internal sealed class SecurityRoutes(Lazy<IAkkaKvNode> node)
     }
 
     private static Task ReplyAsync(HttpContext context, KvResult<AccessChanged> result) =>
-        JsonReply.WriteAsync(context, result, static changed => changed, AccessJson.Default.AccessChanged);
+        JsonReply.WriteAsync(context, result, AccessJson.Default.AccessChanged);
 
     private RequestDelegate Bounded(Func<HttpContext, AccessControl, Task> answer) => async context =>
     {
