@@ -1,62 +1,14 @@
 namespace AkkaKv.Simulation.Virtual;
 
-/// <summary>
-/// Scheduled events, by virtual time; events of the same moment in the order in which they were scheduled. A binary heap.
-/// </summary>
+/// <summary>Scheduled events, by virtual time; events of the same moment in the order in which they were scheduled.</summary>
 internal sealed class EventHeap
 {
-    private Entry[] _entries = new Entry[1024];
+    private readonly PriorityQueue<Action, (long Due, long Order)> _events = new();
     private long _nextOrder;
 
-    public int Count { get; private set; }
+    public void Add(long due, Action run) => _events.Enqueue(run, (due, _nextOrder++));
 
-    /// <summary>The time of the next event; there must be one.</summary>
-    public long NextDue => _entries[0].Due;
-
-    public void Add(long due, Action run)
-    {
-        if (Count == _entries.Length)
-            Array.Resize(ref _entries, 2 * Count);
-        var entry = new Entry(due, _nextOrder++, run);
-        int at = Count++;
-        while (at > 0)
-        {
-            int parent = (at - 1) / 2;
-            if (!entry.IsBefore(_entries[parent]))
-                break;
-            _entries[at] = _entries[parent];
-            at = parent;
-        }
-
-        _entries[at] = entry;
-    }
-
-    public Action Take()
-    {
-        Action first = _entries[0].Run;
-        Entry last = _entries[--Count];
-        _entries[Count] = default;
-        int at = 0;
-        while (true)
-        {
-            int child = (2 * at) + 1;
-            if (child >= Count)
-                break;
-            if (child + 1 < Count && _entries[child + 1].IsBefore(_entries[child]))
-                child++;
-            if (!_entries[child].IsBefore(last))
-                break;
-            _entries[at] = _entries[child];
-            at = child;
-        }
-
-        if (Count > 0)
-            _entries[at] = last;
-        return first;
-    }
-
-    private readonly record struct Entry(long Due, long Order, Action Run)
-    {
-        public bool IsBefore(in Entry other) => Due != other.Due ? Due < other.Due : Order < other.Order;
-    }
+    /// <summary>Removes the next event, unless there is none until <paramref name="latest"/>.</summary>
+    public (long Due, Action Run)? TakeDue(long latest) =>
+        _events.TryPeek(out _, out (long Due, long Order) next) && next.Due <= latest ? (next.Due, _events.Dequeue()) : null;
 }

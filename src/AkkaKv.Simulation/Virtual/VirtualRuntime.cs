@@ -43,10 +43,10 @@ internal sealed class VirtualRuntime(IVirtualWorld world)
     /// <returns>False when there is no event before the limit.</returns>
     public bool TryRunNext(long untilTicks = long.MaxValue)
     {
-        if (_events.Count == 0 || _events.NextDue > untilTicks)
+        if (_events.TakeDue(untilTicks) is not var (due, run))
             return false;
-        NowTicks = Math.Max(NowTicks, _events.NextDue);
-        _events.Take()();
+        NowTicks = Math.Max(NowTicks, due);
+        run();
         return true;
     }
 

@@ -121,7 +121,7 @@ internal sealed class ClientPool
             int writer = PayloadCodec.OperationOf(sibling.Value);
             operation.Shown.Add(writer);
             operation.ShownExpiries.Add(sibling.ExpiresAt?.ToUnixTimeMilliseconds() ?? 0);
-            _world.Observers.ValueShown(dot, writer);
+            _world.Observers.Notify(observer => observer.ValueShown(dot, writer));
         }
     }
 
@@ -131,7 +131,7 @@ internal sealed class ClientPool
         operation.Context = result.ValueOrDefault?.Context;
         operation.ReplacedAll = result.ValueOrDefault is { ReplacedAll: true };
         if (result.ValueOrDefault?.Tag is { } tag)
-            _world.Observers.ValueShown(ParseTag(tag), operation.Number);
+            _world.Observers.Notify(observer => observer.ValueShown(ParseTag(tag), operation.Number));
     }
 
     private void OnNodeDied(SimNode node)

@@ -53,7 +53,7 @@ internal sealed class IdSession(SimWorld world, IdShape shape, int number)
         {
             var told = (IdsResponse?)answer;
             if (told is { Refusal: null })
-                world.Observers.IdsReceived(node, place.Number, count, told.Ranges);
+                world.Observers.Notify(observer => observer.IdsReceived(node, place.Number, count, told.Ranges));
             else if (told is null && life is not null && node.Life == life && node.PausedUntil <= askedAt)
                 world.Fail("every request is answered by its deadline", $"{node.Id} did not answer a question for {count} ids, of {place}");
             answered(told);

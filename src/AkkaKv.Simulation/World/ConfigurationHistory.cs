@@ -73,13 +73,13 @@ internal sealed class ConfigurationHistory
         if (_known.TryAdd(configuration.Epoch, configuration))
             Add(configuration);
         else
-            _world.Observers.ConfigurationSeen(configuration);
+            _world.Observers.Notify(observer => observer.ConfigurationSeen(configuration));
     }
 
     private void Add(ClusterConfiguration configuration)
     {
         _world.Trace.Note(_world.Now, -1, "configuration " + ConfigurationText.Of(configuration));
-        _world.Observers.ConfigurationSeen(configuration);
+        _world.Observers.Notify(observer => observer.ConfigurationSeen(configuration));
         foreach (RingMember member in configuration.Members)
             _everMembers.Add(SimNode.IndexOf(member.Node));
         _world.LivingDead.Decided(configuration);

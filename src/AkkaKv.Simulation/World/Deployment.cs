@@ -88,7 +88,7 @@ internal sealed class Deployment(SimWorld world)
         if (Array.TrueForAll(world.Nodes, static other => !other.HoldsConfiguration))
         {
             world.Line.Restart();
-            world.Observers.ClusterRestarted();
+            world.Observers.Notify(observer => observer.ClusterRestarted());
             StartPlainly(node);
             return false;
         }

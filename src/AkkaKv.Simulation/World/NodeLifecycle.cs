@@ -111,7 +111,7 @@ internal sealed class NodeLifecycle : IActorHost
     public void Post(Address to, Message message, int operation, ulong content = 0)
     {
         foreach (IKeyRequest request in ((message as GatewayBatchRequest)?.Requests ?? [message]).OfType<IKeyRequest>())
-            World.Observers.RequestPosted(request);
+            World.Observers.Notify(observer => observer.RequestPosted(request));
         When(() => Receive(new Delivery(to, message, operation, content)));
     }
 

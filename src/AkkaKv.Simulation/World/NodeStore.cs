@@ -67,10 +67,10 @@ internal sealed class NodeStore
     public void Submit(int loop, Message message)
     {
         _staged |= message is StoreWriteRequest or StoreRemoveRequest or StoreReserveDotsRequest or FactWriteRequest;
-        if (message is StoreWriteRequest write)
-            World.Observers.WriteStaged(_life.Node, this, write.WithoutPatch());
+        if ((message as StoreWriteRequest)?.WithoutPatch() is { } write)
+            World.Observers.Notify(observer => observer.WriteStaged(_life.Node, this, write));
         else if (message is StoreRemoveRequest removal)
-            World.Observers.RemovalStaged(_life.Node, this, removal);
+            World.Observers.Notify(observer => observer.RemovalStaged(_life.Node, this, removal));
         else if (message is StoreReadRequest read)
             _reading.Add((read.ReplyTo, read.Ticket), read);
         _ports[loop].Submit(message, _send);
@@ -235,9 +235,9 @@ internal sealed class NodeStore
     private void Answer(Address to, Message message)
     {
         if (message is StoreReadResponse found && _reading.Remove((to, found.Ticket), out StoreReadRequest? read))
-            World.Observers.ReadAnswered(_life.Node, read, found);
+            World.Observers.Notify(observer => observer.ReadAnswered(_life.Node, read, found));
         else if (message is StoreWriteResponse done)
-            World.Observers.WriteAnswered(_life.Node, to, done);
+            World.Observers.Notify(observer => observer.WriteAnswered(_life.Node, to, done));
         _life.SendFromStore(to, message);
     }
 }

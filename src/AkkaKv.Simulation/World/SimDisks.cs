@@ -36,7 +36,7 @@ internal sealed class SimDisks(SimWorld world)
         node.Disk = Make(node.Index, node.Disks);
         world.Trace.Note(world.Now, node.Index, $"gets an empty disk, number {node.Disks}");
         world.Deployment.LostDisk(node);
-        world.Observers.DataLost(node);
+        world.Observers.Notify(observer => observer.DataLost(node));
     }
 
     /// <summary>
@@ -95,6 +95,6 @@ internal sealed class SimDisks(SimWorld world)
     public void LoseData(SimNode node)
     {
         Losses.Add(world.Now);
-        world.Observers.DataLost(node);
+        world.Observers.Notify(observer => observer.DataLost(node));
     }
 }

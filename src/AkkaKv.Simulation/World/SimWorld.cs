@@ -147,14 +147,14 @@ internal sealed class SimWorld
         {
             if (done())
                 return true;
-            if (_events.Count == 0 || _events.NextDue > deadline)
+            if (_events.TakeDue(deadline) is not var (due, run))
             {
                 Now = Math.Max(Now, deadline);
                 return done();
             }
 
-            Now = _events.NextDue;
-            _events.Take()();
+            Now = due;
+            run();
         }
 
         return false;
@@ -224,13 +224,13 @@ internal sealed class SimWorld
         node.RenewsActor = false;
         node.StoreId = life.Store.Log.Identity.VoterId;
         node.Life = life;
-        Observers.StoreOpened(node, life.Store);
+        Observers.Notify(observer => observer.StoreOpened(node, life.Store));
         if (node.IsRotten)
             Damaged.Find(node);
         ClusterConfiguration? configuration = Deployment.ConfigurationOf(node);
         Network.NodeStarts(node, configuration);
         Guard(node, () => life.Start(NodeTuning.Of(this, node, life.Loops, configuration)));
-        Observers.ProcessStarted(life);
+        Observers.Notify(observer => observer.ProcessStarted(life));
         Network.NodeUp(node);
     }
 
@@ -245,7 +245,7 @@ internal sealed class SimWorld
         else
             node.Disk.LoseProcess();
 
-        Observers.ProcessDied(node);
+        Observers.Notify(observer => observer.ProcessDied(node));
         Network.NodeDown(node, losesPower);
         NodeDied(node);
     }
