@@ -32,7 +32,7 @@ internal sealed class DatacenterChecker(SimWorld world) : IWorldObserver
         if (receipt?.Tag is not { } tag || !_writes.Remove(to, out IKeyRequest? put) || HasLostData)
             return;
         (var key, Dot dot) = (StoreKey.Of(put.Key.Bucket, put.Key.Name.Span), ClientPool.ParseTag(tag));
-        foreach (IGrouping<string?, SimNode> owners in OwnersOf(key).GroupBy(static owner => owner.Member.Datacenter))
+        foreach (IGrouping<string?, SimNode> owners in world.OwnersOf(key).GroupBy(static owner => owner.Member.Datacenter))
         {
             int copies = owners.Count(owner => SetAt(owner, key) is not { } held || held.Seen.CounterOf(dot.Writer) >= dot.Counter);
             if ((put.Options.W == Quorums.Each || owners.Key == process.Node.Member.Datacenter) && 2 * copies <= owners.Count())
@@ -46,7 +46,7 @@ internal sealed class DatacenterChecker(SimWorld world) : IWorldObserver
         if (removal.Space != StoreSpace.Objects || key.IsStrong || HasLostData || world.Ring.Buckets.IsRetired(key)
             || SetAt(node, key) is not { Values: [{ Content.IsTombstone: true }] } reaped)
             return;
-        foreach (SimNode far in OwnersOf(key).Where(owner => owner.Member.Datacenter != node.Member.Datacenter))
+        foreach (SimNode far in world.OwnersOf(key).Where(owner => owner.Member.Datacenter != node.Member.Datacenter))
         {
             if (SetAt(far, key) is { } held && reaped.Seen.Covers(held.Seen) && held.VisibleAt(ValueContent.LastMillis) > 0)
                 world.Fail(Tombstones, $"{node.Id} reaps {key}, whose value {far.Id} still holds");
@@ -55,7 +55,4 @@ internal sealed class DatacenterChecker(SimWorld world) : IWorldObserver
 
     private static SiblingSet? SetAt(SimNode node, StoreKey key) =>
         node.Life is { } life && SiblingSetCodec.TryDecode(life.Store.Look(key).Object, out SiblingSet set) ? set : null;
-
-    private IEnumerable<SimNode> OwnersOf(StoreKey key) =>
-        world.Ring.OwnersOf(world.Ring.PartitionOf(key)).Select(owner => world.Nodes[SimNode.IndexOf(owner)]);
 }

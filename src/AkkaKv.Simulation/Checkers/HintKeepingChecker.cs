@@ -40,7 +40,7 @@ internal sealed class HintKeepingChecker(SimWorld world) : IWorldObserver
         {
             // Several requests have the same ticket, and the response does not say which one it answers.
             if (asked.Count == 1)
-                Check(world.Nodes[SimNode.IndexOf(from.Node)], asked[0]);
+                Check(world.NodeOf(from.Node), asked[0]);
         }
     }
 
@@ -66,7 +66,7 @@ internal sealed class HintKeepingChecker(SimWorld world) : IWorldObserver
 
     private bool IsDelivered(HintStoreRequest hint, ObjectBundle set)
     {
-        if (world.Nodes[SimNode.IndexOf(hint.Target)].Life is not { } target)
+        if (world.NodeOf(hint.Target).Life is not { } target)
             return true;
         return target.Store.WholeSetOf(hint.Key) is { } held && held.Includes(set.Set)
             && set.Paged.All(head => held.Seen.Covers(head.Seen));

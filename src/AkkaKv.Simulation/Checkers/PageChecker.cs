@@ -39,7 +39,7 @@ internal sealed class PageChecker(SimWorld world) : IWorldObserver
         {
             if (world.Now >= deadline)
                 world.Fail(Freed, left);
-            world.RunUntil(static () => false, world.Now + (Second / 2));
+            world.Wait(Second / 2);
         }
 
         foreach (SimNode node in world.Members.Where(static node => node.IsUp))

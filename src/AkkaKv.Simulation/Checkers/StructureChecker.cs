@@ -24,7 +24,7 @@ internal sealed class StructureChecker(SimWorld world, EntryKey key, IReadOnlyLi
     public SiblingSet? AgreedObject()
     {
         NodeStore[] stores = [.. world.Ring.OwnersOf(world.Ring.PartitionOf(_stored), world.Ring.ReplicaCount)
-            .Select(owner => world.Nodes[SimNode.IndexOf(owner)].Life!.Store)];
+            .Select(owner => world.NodeOf(owner).Life!.Store)];
         ReadOnlyMemory<byte>[] found = Array.ConvertAll(stores, store => ObjectHead.Shared(store.Look(_stored).Object));
         if (!Array.TrueForAll(found, one => one.Span.SequenceEqual(found[0].Span)))
             return null;

@@ -30,8 +30,7 @@ internal static class CostMeasurement
         output.WriteLine("|---|---|---|---|---|---|---|---|---|---|---|");
         foreach (int nodes in options.Nodes)
         {
-            var shape = new MembershipShape(
-                options.Seed, nodes, 0.01) { CountsBytes = true, Options = options.Membership, AgeTicks = options.AgeTicks };
+            MembershipShape shape = options.ShapeOf(nodes, 0.01) with { CountsBytes = true };
             var ages = new Percentiles();
             var silences = new Percentiles();
             (double messages, double bytes) = Measure(shape, WarmUp, Length, world => Look(world, ages, silences));

@@ -29,4 +29,7 @@ internal sealed record MeasurementOptions
 
     /// <summary>The file for the diagram of cost and rounds; null for none.</summary>
     public string? Svg { get; init; }
+
+    public MembershipShape ShapeOf(int nodes, double loss, int run = 0) =>
+        new(Seed + (ulong)run, nodes, loss) { Options = Membership, AgeTicks = AgeTicks };
 }

@@ -1,6 +1,6 @@
 using System.CommandLine;
-using System.Globalization;
 using AkkaKv.Arguments;
+using AkkaKv.Simulation.Running;
 
 namespace AkkaKv.Simulation.Membership;
 
@@ -66,16 +66,6 @@ internal static class MembershipCommand
     private static MeasurementOptions WithSizes(MeasurementOptions options, int[] sizes) =>
         options with { Nodes = sizes, RoundsNodes = sizes, DetectionNodes = sizes };
 
-    private static int[]? SizesOf(string text)
-    {
-        string[] parts = text.Split(',');
-        var sizes = new int[parts.Length];
-        for (int i = 0; i < parts.Length; i++)
-        {
-            if (!int.TryParse(parts[i], NumberStyles.None, CultureInfo.InvariantCulture, out sizes[i]) || sizes[i] is < 2 or > 1_000)
-                return null;
-        }
-
-        return sizes;
-    }
+    private static int[]? SizesOf(string text) =>
+        CommandLine.NumbersOf(text) is { } sizes && Array.TrueForAll(sizes, static size => size is >= 2 and <= 1_000) ? sizes : null;
 }

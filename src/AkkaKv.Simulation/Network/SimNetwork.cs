@@ -111,7 +111,7 @@ internal sealed class SimNetwork : INodeNetwork
     private void Want(SimLink link)
     {
         if (!IsWanted(link))
-            Reset(link, notify: true);
+            Reset(link);
         else if (!link.IsConnected)
             Dial(link);
     }
@@ -146,7 +146,7 @@ internal sealed class SimNetwork : INodeNetwork
             // A node with a connection to the previous process learns from the first response that it is gone.
             SimLink back = Link(peer.Index, node.Index);
             if (back.IsConnected)
-                Reset(back, notify: true);
+                Reset(back);
             if (IsWantedOnceUp(back))
                 Dial(back);
         }
@@ -190,9 +190,6 @@ internal sealed class SimNetwork : INodeNetwork
                 ResetIfStill(link, connection);
         });
     }
-
-    /// <summary>Ends the connection; both sides learn it immediately.</summary>
-    public void Reset(SimLink link) => Reset(link, notify: true);
 
     public void Heal()
     {
@@ -277,10 +274,10 @@ internal sealed class SimNetwork : INodeNetwork
     private void ResetIfStill(SimLink link, int connection)
     {
         if (link.IsConnected && link.Connection == connection)
-            Reset(link, notify: true);
+            Reset(link);
     }
 
-    private void Reset(SimLink link, bool notify)
+    public void Reset(SimLink link, bool notify = true)
     {
         bool was = link.IsConnected;
         link.IsConnected = false;

@@ -51,7 +51,7 @@ internal sealed class ChangeDraw(SimWorld world, SimNetwork network, RandomSourc
     {
         foreach (RingMember member in seen.Everyone)
         {
-            if (NodeOf(member.Node).SeemsDead)
+            if (world.NodeOf(member.Node).SeemsDead)
                 return member.Node;
         }
 
@@ -98,7 +98,7 @@ internal sealed class ChangeDraw(SimWorld world, SimNetwork network, RandomSourc
         }
 
         RingMember member = seen.Members[random.Next(seen.Members.Count)];
-        bool isDead = NodeOf(member.Node).SeemsDead;
+        bool isDead = world.NodeOf(member.Node).SeemsDead;
         return random.Next(20) switch
         {
             < 8 => Join(seen),
@@ -155,6 +155,4 @@ internal sealed class ChangeDraw(SimWorld world, SimNetwork network, RandomSourc
 
         return configuration.Members.Any(member => member.Node == node);
     }
-
-    private SimNode NodeOf(NodeId node) => world.Nodes[SimNode.IndexOf(node)];
 }

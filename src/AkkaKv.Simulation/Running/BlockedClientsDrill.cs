@@ -38,7 +38,7 @@ internal sealed class BlockedClientsDrill(SimWorld world, Bank bank) : IWorldObs
 
         // Each node finds the primary first, because a client comes when its wait arrives there.
         Array.ForEach(nodes, node => Send(node, queue, isStream ? "xgroup create jobs workers 0 mkstream" : "lpop"));
-        world.RunUntil(static () => false, world.Now + (GapTicks / 4));
+        world.Wait(GapTicks / 4);
         _term = RegisterState.TermKeyOf(world.Ring.PartitionOf(queue.Stored), world.Shape.Partitions);
         world.Observers.Add(this);
         int[]?[] taken = new int[Clients][];
@@ -47,7 +47,7 @@ internal sealed class BlockedClientsDrill(SimWorld world, Bank bank) : IWorldObs
             var take = queue.CommandOf(isStream ? $"kv.xreadgroup workers worker-{client} > 1 0" : "lpop");
             RequestOptions options = bank.Options with { Timeout = null };
             bank.Transactions.RunBlocking(node, queue.Key, take, options, reply => taken[client] = Account.StatementOf(reply));
-            world.RunUntil(static () => false, world.Now + GapTicks);
+            world.Wait(GapTicks);
         }
 
         string[] additions = isStream ? ["xadd * job (1)", "xadd * job (2)", "xadd * job (3)"] : ["rpush (1) (2) (3)"];
@@ -60,9 +60,7 @@ internal sealed class BlockedClientsDrill(SimWorld world, Bank bank) : IWorldObs
 
     private void Send(SimNode node, Account queue, string command)
     {
-        OperationOutcome outcome = OperationOutcome.Pending;
-        bank.Send(node, queue, queue.CommandOf(command), (ended, _) => outcome = ended);
-        world.RunUntil(() => outcome != OperationOutcome.Pending, long.MaxValue);
+        var outcome = world.Await<OperationOutcome>(done => bank.Send(node, queue, queue.CommandOf(command), (ended, _) => done(ended)));
         _excuse ??= outcome == OperationOutcome.Ok ? null : "a write of the queue failed";
     }
 }

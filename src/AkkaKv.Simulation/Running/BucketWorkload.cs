@@ -60,7 +60,7 @@ internal sealed class BucketWorkload(SimWorld world, SimNetwork network, long du
         {
             if (tries == TriesMax)
                 world.Fail(Purged, $"{left} is still stored");
-            world.RunUntil(static () => false, world.Now + (Second / 2));
+            world.Wait(Second / 2);
         }
 
         // A cluster whose members have all lost their configurations is founded again.

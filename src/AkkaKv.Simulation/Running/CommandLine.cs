@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Globalization;
 using AkkaKv.Arguments;
 
 namespace AkkaKv.Simulation.Running;
@@ -28,6 +29,14 @@ internal static class CommandLine
     {
         var options = new SweepArguments();
         return options.Read(Parsed(Root(options, static _ => 0), arguments));
+    }
+
+    /// <summary>Reads whole numbers that are separated by commas; null for any other text.</summary>
+    public static int[]? NumbersOf(string text)
+    {
+        int[] numbers = Array.ConvertAll(
+            text.Split(','), static part => int.TryParse(part, NumberStyles.None, CultureInfo.InvariantCulture, out int one) ? one : -1);
+        return numbers.Contains(-1) ? null : numbers;
     }
 
     private static ParseResult Parsed(RootCommand root, IReadOnlyList<string> arguments)

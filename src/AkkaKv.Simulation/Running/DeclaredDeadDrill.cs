@@ -40,7 +40,7 @@ internal sealed class DeclaredDeadDrill(SimWorld world)
         Order(gone);
         if (!world.RunUntil(() => world.Line.Newest.Phase == TopologyPhase.Settled && !Belongs(gone), world.Now + LeavesTicksMax))
             world.Fail(SettledCluster.Promise, $"{LeavesTicksMax / Second} s after {gone.Id} was declared dead it still belonged");
-        world.RunUntil(static () => false, world.Now + (10 * Second));
+        world.Wait(10 * Second);
         _isOver = true;
         foreach (IdSession session in sessions)
             session.Stop();

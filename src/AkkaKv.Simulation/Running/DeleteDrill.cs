@@ -23,8 +23,7 @@ internal sealed class DeleteDrill(SimWorld world, SimNetwork network, Bank bank)
 
     public void Run()
     {
-        SimNode[] owners = [.. PrimaryOrder.Of(world.Ring, world.Ring.PartitionOf(_deleted.Stored))
-            .Select(owner => world.Nodes[SimNode.IndexOf(owner)])];
+        SimNode[] owners = world.CandidatesOf(_deleted.Stored);
         if (world.Ring.Formats < FormatLevel.ParallelCommits || owners is not [var primary, _, .., var behind]
             || !owners.All(Recoveries.IsRefilled))
             return;
@@ -45,22 +44,15 @@ internal sealed class DeleteDrill(SimWorld world, SimNetwork network, Bank bank)
     private BookingStep[]? Transact(SimNode node, StepVerb verb)
     {
         BookingStep[] steps = [new(_deleted, verb, number: 1), new(_kept, verb, number: 1)];
-        OperationOutcome? outcome = null;
-        bank.Transactions.Run(node, steps, new AttemptPlan(AttemptPath.Ordered), bank.Options, (ended, _) => outcome = ended);
-        world.RunUntil(() => outcome is not null, long.MaxValue);
+        OperationOutcome outcome = world.Await<OperationOutcome>(done =>
+            bank.Transactions.Run(node, steps, new AttemptPlan(AttemptPath.Ordered), bank.Options, (ended, _) => done(ended)));
         return outcome == OperationOutcome.Ok ? steps : null;
     }
 
-    private bool Delete(SimNode node)
-    {
-        bool? isDone = null;
-        world.Calls.Ask(
-            node,
-            node.Life?.GatewayOf(_deleted.Stored) ?? default,
-            to => new GatewayDeleteRequest(_deleted.Key, Context: null, bank.Options, to),
-            PatienceTicks,
-            reply => isDone = reply is PutResponse { Result.IsSuccess: true });
-        world.RunUntil(() => isDone is not null, long.MaxValue);
-        return isDone is true;
-    }
+    private bool Delete(SimNode node) => world.Await<bool>(done => world.Calls.Ask(
+        node,
+        _deleted.Stored,
+        to => new GatewayDeleteRequest(_deleted.Key, Context: null, bank.Options, to),
+        PatienceTicks,
+        reply => done(reply is PutResponse { Result.IsSuccess: true })));
 }

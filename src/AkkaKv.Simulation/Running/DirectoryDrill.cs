@@ -92,7 +92,7 @@ internal sealed class DirectoryDrill
     private void ResetOne()
     {
         var stored = StoreKey.Of(Deleted.Bucket, Deleted.Name.Span);
-        SimNode node = _random.Of<SimNode>(OwnersOf(stored));
+        SimNode node = _random.Of<SimNode>(World.OwnersOf(stored));
         Overwrite(Deleted);
         var snapshot = new DiskSnapshot(World, node);
         Work();
@@ -116,7 +116,7 @@ internal sealed class DirectoryDrill
         foreach (SimNode node in World.Nodes.OrderBy(_ => _random.NextUInt64()))
         {
             Work();
-            Wait(3 * Second);
+            World.Wait(3 * Second);
             snapshots.Add(new DiskSnapshot(World, node));
         }
 
@@ -127,8 +127,8 @@ internal sealed class DirectoryDrill
     private void LoseMost()
     {
         var register = StoreKey.Holding(StrongBucket, StrongKey);
-        SimNode[] owners = [.. OwnersOf(register).OrderBy(_ => _random.NextUInt64())];
-        Wait(3 * Second);
+        SimNode[] owners = [.. World.OwnersOf(register).OrderBy(_ => _random.NextUInt64())];
+        World.Wait(3 * Second);
         World.Crash(owners[0], losesPower: false);
 
         // Each restart begins a round. The survivor would pass a few of them without any floor.
@@ -181,13 +181,13 @@ internal sealed class DirectoryDrill
             World.Boot(node);
         for (int crashes = _random.Next(4); crashes > 0; crashes--)
         {
-            Wait(_random.Micros(1_000, 300_000));
+            World.Wait(_random.Micros(1_000, 300_000));
             SimNode node = _random.Of<SimNode>(World.Nodes);
             World.Crash(node, losesPower: true);
             World.Boot(node);
         }
 
-        Wait(2 * Second);
+        World.Wait(2 * Second);
         AwaitRecovery();
     }
 
@@ -237,18 +237,13 @@ internal sealed class DirectoryDrill
         return response is { Refusal: null };
     }
 
-    private SimNode[] OwnersOf(StoreKey key) =>
-        [.. World.Ring.OwnersOf(World.Ring.PartitionOf(key)).Select(owner => World.Nodes[SimNode.IndexOf(owner)])];
-
-    private void Wait(long ticks) => World.RunUntil(static () => false, World.Now + ticks);
-
     private void Repeat(string step, Func<bool> succeeds)
     {
         for (int tries = 1; World.Violation is null && !succeeds(); tries++)
         {
             if (tries == TriesMax)
                 World.Fail(KeepsData, $"{step} failed {TriesMax} times");
-            Wait(Second / 2);
+            World.Wait(Second / 2);
         }
     }
 }

@@ -50,7 +50,7 @@ internal sealed class DrillCluster : IKeyValueStore
     /// <summary>Starts the nodes that are down, and waits until all are connected.</summary>
     public void StartAll()
     {
-        World.RunUntil(static () => false, World.Now + (Second / 10));
+        World.Wait(Second / 10);
         foreach (SimNode node in World.Nodes)
         {
             node.Disk.CallsUntilPowerCut = 0;
@@ -58,7 +58,7 @@ internal sealed class DrillCluster : IKeyValueStore
         }
 
         World.RunUntil(() => _network.IsWhole, World.Now + (10 * Second));
-        World.RunUntil(static () => false, World.Now + (Second / 10));
+        World.Wait(Second / 10);
     }
 
     public KvResult<EntrySnapshot> Get(EntryKey key, RequestOptions? options = null) =>

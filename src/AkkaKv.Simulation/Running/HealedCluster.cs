@@ -93,7 +93,7 @@ internal sealed class HealedCluster(
     {
         Require(
             world.RunUntil(() => AllUp() && network.IsWhole, world.Now + (10 * Second)), "nodes and connections did not come back in 10 s");
-        world.RunUntil(static () => false, world.Now + (Second / 100));
+        world.Wait(Second / 100);
         Require(
             world.RunUntil(() => reachability.AllBelieve(world.Members), world.Now + (10 * Second)),
                 "10 s after healing somebody was still believed unreachable");
@@ -110,7 +110,7 @@ internal sealed class HealedCluster(
     private void Settle()
     {
         if (world.Shape.Changes)
-            world.RunUntil(static () => false, world.Now + (3 * Second));
+            world.Wait(3 * Second);
         new SettledCluster(world).Wait();
     }
 
@@ -122,7 +122,7 @@ internal sealed class HealedCluster(
         {
             if (world.Now >= deadline)
                 world.Fail(promise, $"{story} {RepairTicksMax / Second} s after healing");
-            world.RunUntil(static () => false, world.Now + (Second / 4));
+            world.Wait(Second / 4);
         }
     }
 
@@ -184,7 +184,7 @@ internal sealed class HealedCluster(
     // When most clocks have gone back since one owner freed a value, the other owners rightly keep it until it expires again.
     private bool HasPassed(DateTimeOffset time) => world.Members.Count(node => node.Clock.GetUtcNow() >= time) > world.Members.Count / 2;
 
-    private NodeStore StoreOf(NodeId node) => world.Nodes[SimNode.IndexOf(node)].Life!.Store;
+    private NodeStore StoreOf(NodeId node) => world.NodeOf(node).Life!.Store;
 
     private int LargestN(WorkloadKey key) => world.Shape.Resizes ? world.Ring.ReplicaCount : key.Replicas;
 
@@ -219,7 +219,7 @@ internal sealed class HealedCluster(
 
             // Coordinators leave out a node with a full disk for a second.
             bool wasFull = done?.Error?.Code == KvErrorCode.InsufficientStorage;
-            world.RunUntil(static () => false, world.Now + (wasFull ? Second / 2 : Second / 10));
+            world.Wait(wasFull ? Second / 2 : Second / 10);
         }
 
         Require(false, $"{asked} did not succeed in {TriesMax} tries: {asked?.Error?.Detail}");
@@ -267,7 +267,7 @@ internal sealed class HealedCluster(
     {
         long deadline = world.Now + RepairTicksMax;
         while (world.Violation is null && world.Now < deadline && FindStrays().Count > 0)
-            world.RunUntil(static () => false, world.Now + (Second / 4));
+            world.Wait(Second / 4);
     }
 
     private List<StrayObject> FindStrays()

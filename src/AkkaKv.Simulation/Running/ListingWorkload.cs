@@ -28,7 +28,7 @@ internal sealed class ListingWorkload(SimWorld world)
         var query = new IndexQuery((IndexView)_random.Next(3), _random.Between(1, 3)) { From = Bound(), Before = Bound() };
         world.Calls.Ask(
             node,
-            node.Life.GatewayOf(near),
+            near,
             replyTo => new GatewayScanRequest(near.Bucket, first, replyTo) { Query = query },
             TimeSpan.TicksPerSecond,
             static _ => { });

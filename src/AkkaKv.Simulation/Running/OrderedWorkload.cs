@@ -161,8 +161,7 @@ internal sealed class OrderedWorkload(SimWorld world, SimNetwork network, long d
 
     private void CutOneLink()
     {
-        NodeId[] candidates = PrimaryOrder.Of(world.Ring, world.Ring.PartitionOf(_log.Key));
-        SimNode[] owners = [.. candidates.Select(owner => world.Nodes[SimNode.IndexOf(owner)])];
+        SimNode[] owners = world.CandidatesOf(_log.Key);
 
         // With fewer members than N, the clients' quorum may be all of them.
         if (owners.Length <= (world.Ring.ReplicaCount / 2) + 1 || world.Shape.IsCrowded || !_random.Chance(0.25))
@@ -209,14 +208,12 @@ internal sealed class OrderedWorkload(SimWorld world, SimNetwork network, long d
     {
         for (int tries = 1; world.Violation is null; tries++)
         {
-            bool isDone = false;
-            calls.Run(command, () => isDone = true);
-            world.RunUntil(() => isDone, long.MaxValue);
+            world.Await<bool>(done => calls.Run(command, () => done(true)));
             if (calls.History[^1].Reply is not null || !calls.IsIntact || !CanOrder)
                 break;
             if (tries == triesMax)
                 world.Fail(Available, $"{calls.History[^1]} of {calls.Key} failed {tries} times: {calls.LastError?.Detail}");
-            world.RunUntil(static () => false, world.Now + _random.Micros(1_000, 500_000));
+            world.Wait(_random.Micros(1_000, 500_000));
         }
 
         return new OrderChecker(world, calls);

@@ -48,9 +48,7 @@ internal sealed class PipelineWorkload
 
     public void Check()
     {
-        bool isDone = false;
-        Send(AnyNode(), [.. Enumerable.Range(0, Keys).Select(static key => (key, false))], _ => isDone = true);
-        _world.RunUntil(() => isDone, long.MaxValue);
+        _world.Await<bool>(done => Send(AnyNode(), [.. Enumerable.Range(0, Keys).Select(static key => (key, false))], done));
         PipelineChecker.Check(_world, _history);
     }
 
@@ -80,8 +78,7 @@ internal sealed class PipelineWorkload
             WithoutContext = true,
         };
         var request = new GatewayRunRequest(OrderedCalls.Bucket, Array.ConvertAll(steps, CommandOf), options, default);
-        Address gateway = node.Life?.GatewayOf(request.Hashed!) ?? default;
-        _world.Calls.Ask(node, gateway, to => request with { ReplyTo = to }, PatienceTicks, reply =>
+        _world.Calls.Ask(node, request.Hashed!, to => request with { ReplyTo = to }, PatienceTicks, reply =>
         {
             string? excuse = Array.TrueForAll(_copies, static copies => copies.AreIntact) ? null : Excuses.LostMajority;
             if (reply is GatewayRunResponse response && _world.Excuses.Checks("pipelines", excuse))

@@ -27,7 +27,7 @@ internal sealed class ScanInspection(SimWorld world)
             {
                 if (++retries > RetriesMax)
                     world.Fail(Promise, $"the owners did not list the keys from {from:x16}");
-                world.RunUntil(static () => false, world.Now + (TimeSpan.TicksPerSecond / 2));
+                world.Wait(TimeSpan.TicksPerSecond / 2);
                 continue;
             }
 

@@ -42,7 +42,7 @@ internal sealed class SettledCluster(SimWorld world)
 
             foreach (SimNode node in world.Members)
                 Inquire(node);
-            world.RunUntil(static () => false, world.Now + Second);
+            world.Wait(Second);
         }
     }
 
@@ -63,7 +63,7 @@ internal sealed class SettledCluster(SimWorld world)
             return null;
         foreach (RingMember member in newest.Members)
         {
-            SimNode node = world.Nodes[SimNode.IndexOf(member.Node)];
+            SimNode node = world.NodeOf(member.Node);
             if (world.Line.EnteredBy(node)?.Epoch != newest.Epoch)
                 return $"{node.Id} has not entered epoch {newest.Epoch}";
             if (world.Shape.Changes && member.StoreId != node.StoreId)
@@ -83,5 +83,5 @@ internal sealed class SettledCluster(SimWorld world)
 
     // Without a majority of the recorded directories nothing can be decided.
     private bool CanDecide(IReadOnlyList<RingMember> voters) =>
-        voters.Count(member => world.Nodes[SimNode.IndexOf(member.Node)].StoreId == member.StoreId) > voters.Count / 2;
+        voters.Count(member => world.NodeOf(member.Node).StoreId == member.StoreId) > voters.Count / 2;
 }

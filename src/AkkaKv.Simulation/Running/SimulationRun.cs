@@ -195,7 +195,7 @@ public sealed class SimulationRun
             _world.RunUntil(() => _checkers.Reachability.AllBelieve(_world.Members), _world.Now + (10 * Second));
 
         // The gateways learn of the connections a moment later.
-        _world.RunUntil(static () => false, _world.Now + (Second / 100));
+        _world.Wait(Second / 100);
         foreach (ClientSession session in _sessions)
             session.Start();
 

@@ -1,5 +1,4 @@
 using AkkaKv.Core.Kernel;
-using AkkaKv.Core.Ring;
 using AkkaKv.Simulation.Network;
 using AkkaKv.Simulation.Workload;
 using AkkaKv.Simulation.World;
@@ -19,8 +18,7 @@ internal sealed class SplitRaces(SimWorld world, SimNetwork network, Bank bank, 
         _end = world.Now + ticks;
         Account text = _random.Of<Account>([.. bank.Accounts.Where(static one => one.Kind == AccountKind.Text)]);
         Account other = _random.Of<Account>([.. bank.Accounts.Except([text])]);
-        SimNode[] owners = [.. PrimaryOrder.Of(world.Ring, world.Ring.PartitionOf(text.Stored))
-            .Select(owner => world.Nodes[SimNode.IndexOf(owner)])];
+        SimNode[] owners = world.CandidatesOf(text.Stored);
         if (owners is not [var primary, var successor, _, ..] || bank.Excuse is not null || !_random.Chance(0.3))
             return;
         _minority.AddRange(world.Members.Except(owners).Where(_ => _random.Chance(0.7)).Prepend(primary));

@@ -81,7 +81,7 @@ internal sealed class StrongWorkload
         {
             if (_world.Now > deadline)
                 _world.Fail(Reaped, $"{calls.Register} is still stored after 120 s");
-            _world.RunUntil(static () => false, _world.Now + Second);
+            _world.Wait(Second);
         }
     }
 
@@ -93,16 +93,14 @@ internal sealed class StrongWorkload
         var acquire = new StrongStep(StepKind.Acquire, default) { Owner = "first", Lease = TimeSpan.FromSeconds(1) };
         if (!_world.Excuses.Checks("abandoned locks", _world.Shape.IsCrowded ? Excuses.Crowded : null) || Call(_abandoned, acquire) is null)
             return;
-        _world.RunUntil(static () => false, _world.Now + (Second * 101 / 100) + (Second / 10));
+        _world.Wait((Second * 101 / 100) + (Second / 10));
         if (Call(_abandoned, acquire with { Owner = "second" }) is { Succeeded: false })
             _world.Fail(Expires, "a lease of 1 s was still held after 1.11 s");
     }
 
     private StrongResult? Call(StrongCalls calls, StrongStep step, string? id = null)
     {
-        (bool isDone, StrongResult? result) = (false, null);
-        calls.Send(step, id, TriesMax, _random, found => (isDone, result) = (true, found));
-        _world.RunUntil(() => isDone, long.MaxValue);
+        StrongResult? result = _world.Await<StrongResult?>(done => calls.Send(step, id, TriesMax, _random, done));
         if (result is null && calls.IsIntact)
             _world.Fail(Available, $"a {step.Kind} of {calls.Register} failed {TriesMax} times");
         return result;

@@ -68,6 +68,6 @@ internal sealed class StructureWorkload
         var all = new RequestOptions(owners, owners, Mode: QuorumMode.Strict);
         if (!_world.Shape.RepairsItself)
             StructureSession.Ask(_world, _world.Members[0], key, replyTo => new GatewayGetRequest(key, all, replyTo), static _ => { });
-        _world.RunUntil(static () => false, _world.Now + (2 * TimeSpan.TicksPerSecond));
+        _world.Wait(2 * TimeSpan.TicksPerSecond);
     }
 }

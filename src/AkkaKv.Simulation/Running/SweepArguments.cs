@@ -46,7 +46,7 @@ internal sealed class SweepArguments
         text => NameOf<FormatScenario>(text));
 
     private readonly Option<int[]?> _without = CheckedOption.Of(
-        "--without", "I,J", "Leave out planned faults by their index.", "whole numbers separated by commas", IndexesOf);
+        "--without", "I,J", "Leave out planned faults by their index.", "whole numbers separated by commas", CommandLine.NumbersOf);
 
     private readonly Option<long> _workers = CheckedOption.Whole("--workers", "W", "Runs at a time.", 1, 256, Environment.ProcessorCount);
 
@@ -159,17 +159,4 @@ internal sealed class SweepArguments
     private static T? NameOf<T>(string text)
         where T : struct, Enum =>
         Enum.TryParse(text, ignoreCase: true, out T value) && !char.IsAsciiDigit(text[0]) && text[0] != '-' ? value : null;
-
-    private static int[]? IndexesOf(string text)
-    {
-        string[] parts = text.Split(',');
-        var indexes = new int[parts.Length];
-        for (int i = 0; i < parts.Length; i++)
-        {
-            if (!int.TryParse(parts[i], NumberStyles.None, CultureInfo.InvariantCulture, out indexes[i]))
-                return null;
-        }
-
-        return indexes;
-    }
 }

@@ -174,7 +174,7 @@ internal sealed class TransferWorkload(SimWorld world, SimNetwork network, long 
         _bank.Stores = _ => writesLeft--;
         _bank.Transact(node, [.. Reads(pair), (pair[0], StepVerb.Append), (pair[1], StepVerb.Append)], _ => writesLeft = 0);
         world.RunUntil(() => writesLeft <= 0, long.MaxValue);
-        Pause(_random.Micros(1, 2_000));
+        world.Wait(_random.Micros(1, 2_000));
         world.Crash(node, losesPower: false);
 
         // With fewer members than N, the clients' quorum may be all of them.
@@ -184,7 +184,7 @@ internal sealed class TransferWorkload(SimWorld world, SimNetwork network, long 
 
         // On a directory that the voters could not admit, a node listens for a newer configuration before it serves.
         if (node.IsUp && world.Line.Newest.KnowsOther(node.Id, node.StoreId))
-            Pause(new TopologyOptions().MemoryPatience.Ticks);
+            world.Wait(new TopologyOptions().MemoryPatience.Ticks);
         if (sweeps)
             AwaitSweep();
         ReadBoth(static () => { });
@@ -202,15 +202,14 @@ internal sealed class TransferWorkload(SimWorld world, SimNetwork network, long 
     {
         foreach (Account account in _bank.Accounts.Where(static one => one.Stored.IsStrong))
         {
-            SimNode[] remaining = [.. world.Ring.OwnersOf(world.Ring.PartitionOf(account.Stored))
-                .Select(owner => world.Nodes[SimNode.IndexOf(owner)]).Where(owner => owner != victim)];
+            SimNode[] remaining = Array.FindAll(world.OwnersOf(account.Stored), owner => owner != victim);
             if (!Array.TrueForAll(remaining, static owner => owner.Life is { DelaysOffers: true }))
                 continue;
             foreach (SimNode owner in remaining)
             {
                 world.Crash(owner, losesPower: false);
                 world.Boot(owner);
-                Pause(Second);
+                world.Wait(Second);
                 AwaitRecoveries();
             }
         }
@@ -229,7 +228,7 @@ internal sealed class TransferWorkload(SimWorld world, SimNetwork network, long 
         {
             if (tries == 30)
                 world.Fail(Swept, $"still stored after five minutes: {string.Join(", ", world.Members.SelectMany(LeftOn))}");
-            Pause(10 * Second);
+            world.Wait(10 * Second);
         }
 
         IEnumerable<string> LeftOn(SimNode node) =>
@@ -241,12 +240,10 @@ internal sealed class TransferWorkload(SimWorld world, SimNetwork network, long 
 
     private void Audit(long within)
     {
-        for (long deadline = world.Now + within; CanCommit; Pause(_random.Micros(1_000, 50_000)))
+        for (long deadline = world.Now + within; CanCommit; world.Wait(_random.Micros(1_000, 50_000)))
         {
-            Booking? audit = null;
             SimNode node = _random.Of<SimNode>([.. world.Members.Where(static one => one.IsUp)]);
-            _bank.Transact(node, Reads(Shuffled), done => audit = done);
-            world.RunUntil(() => audit is not null, long.MaxValue);
+            Booking? audit = world.Await<Booking>(done => _bank.Transact(node, Reads(Shuffled), done));
             if (world.Now > deadline && CanCommit)
                 world.Fail(Unblocked, $"no read of all accounts succeeded in {within / Second} s: {_bank.LastError?.Detail}");
 
@@ -255,6 +252,4 @@ internal sealed class TransferWorkload(SimWorld world, SimNetwork network, long 
                 return;
         }
     }
-
-    private void Pause(long ticks) => world.RunUntil(static () => false, world.Now + ticks);
 }

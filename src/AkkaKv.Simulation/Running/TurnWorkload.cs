@@ -41,7 +41,7 @@ internal sealed class TurnWorkload(SimWorld world) : IWorldObserver
     public void Check()
     {
         // The leases of dead nodes end.
-        world.RunUntil(static () => false, world.Now + (4 * Second));
+        world.Wait(4 * Second);
         world.Observers.Add(this);
         RequestOptions? options = DrawQuorum();
         List<KvResult<OperationResult>> results = [];
@@ -69,9 +69,8 @@ internal sealed class TurnWorkload(SimWorld world) : IWorldObserver
         var append = new CommandOperation([[.. "append"u8], Key.Name.ToArray(), [.. "x"u8]], IsResp3: false);
         for (int client = 0; client < clients && options is not null; client++)
         {
-            SimNode node = AnyNode;
-            Address gateway = node.Life?.GatewayOf(StoreKey.Of(Key.Bucket, Key.Name.Span)) ?? default;
-            world.Calls.Ask(node, gateway, to => new GatewayOperationRequest(Key, append, options, to), 6 * Second, reply =>
+            var stored = StoreKey.Of(Key.Bucket, Key.Name.Span);
+            world.Calls.Ask(AnyNode, stored, to => new GatewayOperationRequest(Key, append, options, to), 6 * Second, reply =>
                 done((reply as GatewayOperationResponse)?.Result ?? default));
         }
     }

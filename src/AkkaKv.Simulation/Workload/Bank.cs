@@ -227,7 +227,7 @@ internal sealed class Bank : IWorldObserver
     private FormatLevel LevelOf(SimNode node) => _world.Line.LevelOf(node);
 
     private void Ask(SimNode node, Account account, Func<Address, Message> request, Action<Message?> answered) =>
-        _world.Calls.Ask(node, node.Life?.GatewayOf(account.Stored) ?? default, request, PatienceTicks, answered);
+        _world.Calls.Ask(node, account.Stored, request, PatienceTicks, answered);
 
     private Booking Begin(string way, SimNode node, IEnumerable<(Account Account, StepVerb Verb)> steps)
     {

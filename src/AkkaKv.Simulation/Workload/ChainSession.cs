@@ -48,7 +48,7 @@ internal sealed class ChainSession(SimWorld world)
         var step = new StrongStep(StepKind.Put, key.Name) { Value = put.Value, ContentType = put.ContentType };
         world.Calls.Ask(
             node,
-            node.Life?.GatewayOf(StoreKey.Of(key.Bucket, key.Name.Span)) ?? default,
+            StoreKey.Of(key.Bucket, key.Name.Span),
             to => StrongNames.IsStrong(key.Bucket)
                 ? new GatewayStrongRequest(new StrongRequest(key.Bucket, [step]) { Timeout = options.Timeout }, to)
                 : new GatewayPutRequest(key, put, options, to),

@@ -137,7 +137,6 @@ internal sealed class OrderedCalls : IWorldObserver
         bool isUp = node.IsUp;
         _hasBypassedOrder |= isUp && _world.Line.LevelOf(node) < FormatLevel.OrderedWrites
             && (_world.Shape.Formats != FormatScenario.Newest || _world.Shape.RefusesByDefault);
-        Address gateway = node.Life?.GatewayOf(Key) ?? default;
-        _world.Calls.Ask(node, gateway, to => request(options, to), PatienceTicks, reply => answered(reply, isUp));
+        _world.Calls.Ask(node, Key, to => request(options, to), PatienceTicks, reply => answered(reply, isUp));
     }
 }

@@ -62,10 +62,9 @@ internal sealed class StrongCalls(SimWorld world, params byte[][] keys)
         void Attempt(bool wereRefused)
         {
             SimNode node = random.Of<SimNode>([.. random.Chance(0.2) && world.Deployed.Any() ? world.Deployed : world.Members]);
-            Address gateway = node.Life?.GatewayOf(Register) ?? default;
             bool isUp = node.IsUp;
             var ask = new GatewayStrongRequest(request, ReplyTo: default) { Operation = operation };
-            world.Calls.Ask(node, gateway, replyTo => ask with { ReplyTo = replyTo }, PatienceTicks + step.WaitTime.Ticks, reply =>
+            world.Calls.Ask(node, Register, replyTo => ask with { ReplyTo = replyTo }, PatienceTicks + step.WaitTime.Ticks, reply =>
             {
                 KvResult<StrongResult> result = (reply as RegisterResponse)?.Result ?? default;
                 bool isRefused = wereRefused && (!isUp || result.Error is { Outcome: KvOutcome.NotAttempted });

@@ -46,11 +46,8 @@ internal sealed class StructureSession(SimWorld world, List<StructureUpdate> all
 
     public bool IsOver { get; private set; }
 
-    public static void Ask(SimWorld world, SimNode node, EntryKey key, Func<Address, Message> request, Action<Message?> answered)
-    {
-        Address gateway = node.Life?.GatewayOf(StoreKey.Of(key.Bucket, key.Name.Span)) ?? new Address(node.Id, ActorRole.Gateway, 0);
-        world.Calls.Ask(node, gateway, request, PatienceTicks, answered);
-    }
+    public static void Ask(SimWorld world, SimNode node, EntryKey key, Func<Address, Message> request, Action<Message?> answered) =>
+        world.Calls.Ask(node, StoreKey.Of(key.Bucket, key.Name.Span), request, PatienceTicks, answered);
 
     public void Start()
     {

@@ -56,7 +56,7 @@ internal sealed class VoterCopies : IWorldObserver
     private void Update()
     {
         foreach (RingSnapshot ring in _world.Line.Rings.Skip(_owners.Count))
-            _owners.Add([.. ring.OwnersOf(ring.PartitionOf(_key)).Select(owner => _world.Nodes[SimNode.IndexOf(owner)])]);
+            _owners.Add([.. ring.OwnersOf(ring.PartitionOf(_key)).Select(_world.NodeOf)]);
         _wasMajorityLost |= _owners.Exists(owners => owners.Count(HasLostCopy) > owners.Length / 2);
         _catchingUp.RemoveWhere(Recoveries.HasCaughtUp);
     }

@@ -115,7 +115,7 @@ internal sealed class ConfigurationHistory
 
     /// <summary>The machines of the members, before or after the change.</summary>
     public IReadOnlyList<SimNode> MembersOf(ClusterConfiguration configuration) =>
-        [.. configuration.Everyone.Select(member => _world.Nodes[SimNode.IndexOf(member.Node)]).OrderBy(static node => node.Index)];
+        [.. configuration.Everyone.Select(member => _world.NodeOf(member.Node)).OrderBy(static node => node.Index)];
 
     /// <summary>
     /// The configuration that the running process of a node has entered; null when it has entered none.

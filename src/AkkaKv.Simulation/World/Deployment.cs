@@ -131,7 +131,7 @@ internal sealed class Deployment(SimWorld world)
         int remember = 0;
         foreach (RingMember member in members)
         {
-            SimNode other = world.Nodes[SimNode.IndexOf(member.Node)];
+            SimNode other = world.NodeOf(member.Node);
             bool isSound = !other.IsDead && !other.IsDoubted && !other.IsRotten;
             remember += other != node && isSound && other.StoreId != 0 && member.StoreId == other.StoreId ? 1 : 0;
         }

@@ -24,7 +24,7 @@ internal sealed class LivingDead(SimWorld world)
     {
         foreach (NodeId gone in configuration.Gone)
         {
-            SimNode node = world.Nodes[SimNode.IndexOf(gone)];
+            SimNode node = world.NodeOf(gone);
             _lastGone[node] = Math.Max(_lastGone.GetValueOrDefault(node), configuration.Epoch);
 
             // A lost machine has lost its disk: that is counted already, and the node returns empty.

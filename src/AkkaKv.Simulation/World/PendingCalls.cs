@@ -17,6 +17,10 @@ internal sealed class PendingCalls(SimWorld world)
     public void Ask(SimNode node, Func<Address, Message> question, Action<Message?> answered) =>
         Ask(node, new Address(node.Id, ActorRole.Topology, 0), question, PatienceTicks, answered);
 
+    /// <summary>Asks the gateway on the event loop of the key.</summary>
+    public void Ask(SimNode node, StoreKey key, Func<Address, Message> question, long patienceTicks, Action<Message?> answered) =>
+        Ask(node, node.Life?.GatewayOf(key) ?? default, question, patienceTicks, answered);
+
     /// <summary>
     /// Sends a request to any actor of a node; the continuation receives the response, or null after a timeout.
     /// </summary>

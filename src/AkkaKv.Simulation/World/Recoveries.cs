@@ -11,7 +11,7 @@ internal static class Recoveries
     public static void AwaitMembers(SimWorld world, Func<SimNode, bool> isReady, int secondsMax)
     {
         for (int seconds = 0; seconds < secondsMax && world.Violation is null && !world.Members.All(isReady); seconds++)
-            world.RunUntil(static () => false, world.Now + TimeSpan.TicksPerSecond);
+            world.Wait(TimeSpan.TicksPerSecond);
     }
 
     public static bool HasCaughtUp(SimNode node) => node.IsUp

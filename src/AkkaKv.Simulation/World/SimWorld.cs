@@ -137,6 +137,13 @@ internal sealed class SimWorld
 
     public void After(long delay, Action run) => At(Now + delay, run);
 
+    public SimNode NodeOf(NodeId node) => Nodes[SimNode.IndexOf(node)];
+
+    public SimNode[] OwnersOf(StoreKey key) => [.. Ring.OwnersOf(Ring.PartitionOf(key)).Select(NodeOf)];
+
+    /// <summary>The owners of the key, in the order in which they become its primary.</summary>
+    public SimNode[] CandidatesOf(StoreKey key) => [.. PrimaryOrder.Of(Ring, Ring.PartitionOf(key)).Select(NodeOf)];
+
     /// <summary>
     /// Runs events until the condition holds, virtual time reaches the deadline, or a promise is broken.
     /// </summary>
@@ -158,6 +165,17 @@ internal sealed class SimWorld
         }
 
         return false;
+    }
+
+    public void Wait(long ticks) => RunUntil(static () => false, Now + ticks);
+
+    /// <summary>Starts a call, and runs until it reports its result. Returns the default if a promise is broken first.</summary>
+    public T? Await<T>(Action<Action<T>> start)
+    {
+        (bool isDone, T? result) = (false, default(T));
+        start(found => (isDone, result) = (true, found));
+        RunUntil(() => isDone, long.MaxValue);
+        return result;
     }
 
     public void Fail(string promise, string story) => Violation ??= new Violation(promise, story);
