@@ -161,29 +161,26 @@ internal sealed class FaultInjector(SimWorld world, SimNetwork network, Func<Sim
         if (fault.Node == fault.Peer)
             return false;
         SimLink link = network.Link(fault.Node, fault.Peer);
-        switch (fault.Kind)
+        if (fault.Kind == FaultKind.Reset)
         {
-            case FaultKind.Reset: network.Reset(link); return true;
-            case FaultKind.Loss: link.Loss = 0.3; break;
-            case FaultKind.Duplicate: link.Duplicates = 0.3; break;
-            case FaultKind.Reorder: link.Reorders = true; break;
-            case FaultKind.SlowLink: link.Slowness = 30; break;
-            default: link.BytesPerMilli = 20; break;
+            network.Reset(link);
+            return true;
         }
 
-        world.After(fault.Duration, () => EndOf(link, fault.Kind));
+        SetDisturbed(link, fault.Kind, isOn: true);
+        world.After(fault.Duration, () => SetDisturbed(link, fault.Kind, isOn: false));
         return true;
     }
 
-    private static void EndOf(SimLink link, FaultKind kind)
+    private static void SetDisturbed(SimLink link, FaultKind kind, bool isOn)
     {
         switch (kind)
         {
-            case FaultKind.Loss: link.Loss = 0; break;
-            case FaultKind.Duplicate: link.Duplicates = 0; break;
-            case FaultKind.Reorder: link.Reorders = false; break;
-            case FaultKind.SlowLink: link.Slowness = 1; break;
-            default: link.BytesPerMilli = 0; break;
+            case FaultKind.Loss: link.Loss = isOn ? 0.3 : 0; break;
+            case FaultKind.Duplicate: link.Duplicates = isOn ? 0.3 : 0; break;
+            case FaultKind.Reorder: link.Reorders = isOn; break;
+            case FaultKind.SlowLink: link.Slowness = isOn ? 30 : 1; break;
+            default: link.BytesPerMilli = isOn ? 20 : 0; break;
         }
     }
 
@@ -318,9 +315,7 @@ internal sealed class FaultInjector(SimWorld world, SimNetwork network, Func<Sim
 
     private bool Rot(SimNode node, PlannedFault fault)
     {
-        int rotten = 0;
-        foreach (SimNode other in world.Nodes)
-            rotten += other.IsRotten ? 1 : 0;
+        int rotten = world.Nodes.Count(static other => other.IsRotten);
         // Its disk is replaced later: until then no member leaves.
         if (node.IsRotten || world.Disks.Losses.Count + rotten >= world.Shape.LostDisksMax || !MayForget(node)
             || world.Line.Newest.Staged.Count > 0)

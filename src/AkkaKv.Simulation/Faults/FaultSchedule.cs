@@ -33,82 +33,59 @@ internal static class FaultSchedule
 
         // Each fault that a member notices begins the grace again.
         int count = shape.Churns ? random.Between(2, 10) : random.Between(4, 30);
-        var faults = new List<PlannedFault>(count);
-        for (int i = 0; i < count; i++)
-        {
-            int node = random.Next(shape.Machines);
-            var fault = new PlannedFault(
-                i,
-                all[random.Next(themes)],
-                (long)(length * random.NextDouble()),
-                node,
-                (node + 1 + random.Next(Math.Max(1, shape.Machines - 1))) % shape.Machines,
-                random.Micros(2_000, 2_500_000),
-                random.NextUInt64());
-            if (kinds.Contains(fault.Kind))
-                faults.Add(fault);
-        }
-
+        List<PlannedFault> faults = [.. OfThemes(random, shape, length, all[..themes], count)];
         if (shape.IsLong)
-            AddLong(random, shape, length, kinds, count, faults);
+            faults.AddRange(OfLongAbsences(random, shape, length, count));
         if (shape.Ids is not null && kinds.Contains(FaultKind.ClockJump))
-            AddCorrections(random, shape, length, count + LongMax, faults);
-        AddForged(random, shape, length, kinds, faults);
+            faults.AddRange(OfCorrections(random, shape, length, count + LongMax));
+        faults.AddRange(OfForgeries(random, shape, length));
         if (shape.Datacenters is not null)
-            faults.AddRange(OfDatacenters(random, shape, length).Where(fault => kinds.Contains(fault.Kind)));
+            faults.AddRange(OfDatacenters(random, shape, length));
         if (shape.ChecksDirectories)
-            faults.AddRange(OfDirectories(random, shape, length).Where(fault => kinds.Contains(fault.Kind)));
-        return faults;
+            faults.AddRange(OfDirectories(random, shape, length));
+        return faults.FindAll(fault => kinds.Contains(fault.Kind));
     }
+
+    private static int PeerOf(RandomSource random, WorldShape shape, int node) =>
+        (node + 1 + random.Next(Math.Max(1, shape.Machines - 1))) % shape.Machines;
+
+    private static IEnumerable<PlannedFault> OfThemes(RandomSource random, WorldShape shape, long length, FaultKind[] themes, int count) =>
+        from index in Enumerable.Range(0, count)
+        let node = random.Next(shape.Machines)
+        select new PlannedFault(
+            index,
+            random.Of<FaultKind>(themes),
+            (long)(length * random.NextDouble()),
+            node,
+            PeerOf(random, shape, node),
+            random.Micros(2_000, 2_500_000),
+            random.NextUInt64());
 
     // Drawn last, and with an index of its own, so that the other faults of a seed stay as they were.
-    private static void AddForged(
-        RandomSource random, WorldShape shape, long length, IReadOnlyCollection<FaultKind> kinds, List<PlannedFault> faults)
-    {
-        int count = random.Chance(0.3) ? random.Between(1, 4) : 0;
-        for (int i = 0; i < count; i++)
-        {
-            int node = random.Next(shape.Machines);
-            int peer = (node + 1 + random.Next(Math.Max(1, shape.Machines - 1))) % shape.Machines;
-            long at = (long)(length * random.NextDouble());
-            var fault = new PlannedFault(ForgedIndex + i, FaultKind.ForgedMessage, at, node, peer, 0, random.NextUInt64());
-            if (kinds.Contains(fault.Kind))
-                faults.Add(fault);
-        }
-    }
+    private static IEnumerable<PlannedFault> OfForgeries(RandomSource random, WorldShape shape, long length) =>
+        from index in Enumerable.Range(ForgedIndex, random.Chance(0.3) ? random.Between(1, 4) : 0)
+        let node = random.Next(shape.Machines)
+        let peer = PeerOf(random, shape, node)
+        select new PlannedFault(index, FaultKind.ForgedMessage, (long)(length * random.NextDouble()), node, peer, 0, random.NextUInt64());
 
     // Id generators wait for a clock that went back a little: a request must come at that time.
-    private static void AddCorrections(RandomSource random, WorldShape shape, long length, int index, List<PlannedFault> faults)
-    {
-        int count = random.Between(0, 12);
-        for (int i = 0; i < count; i++)
-        {
-            // The two upper bits select the size of the jump: when neither is set it is a correction.
-            ulong number = random.NextUInt64() >> (random.Chance(0.8) ? 2 : 0);
-            faults.Add(new PlannedFault(
-                index + i, FaultKind.ClockJump, (long)(length * random.NextDouble()), random.Next(shape.Machines), 0, 0, number));
-        }
-    }
+    // The two upper bits of the number select the size of the jump: when neither is set it is a correction.
+    private static IEnumerable<PlannedFault> OfCorrections(RandomSource random, WorldShape shape, long length, int firstIndex) =>
+        from index in Enumerable.Range(firstIndex, random.Between(0, 12))
+        let number = random.NextUInt64() >> (random.Chance(0.8) ? 2 : 0)
+        select new PlannedFault(
+            index, FaultKind.ClockJump, (long)(length * random.NextDouble()), random.Next(shape.Machines), 0, 0, number);
 
     // 10 to 60 seconds, starting early: the affected nodes miss most of the run.
-    private static void AddLong(
-        RandomSource random, WorldShape shape, long length, IReadOnlyCollection<FaultKind> kinds, int index, List<PlannedFault> faults)
-    {
-        int count = random.Between(1, LongMax);
-        for (int i = 0; i < count; i++)
-        {
-            var fault = new PlannedFault(
-                index + i,
-                random.Of(FaultKind.LongPartition, FaultKind.LongPause, FaultKind.LongAbsence, FaultKind.LongWipe),
-                (long)(length * 0.3 * random.NextDouble()),
-                random.Next(shape.Machines),
-                0,
-                random.Between(10_000, shape.Churns ? 16_000 : 60_000) * TimeSpan.TicksPerMillisecond,
-                random.NextUInt64());
-            if (kinds.Contains(fault.Kind))
-                faults.Add(fault);
-        }
-    }
+    private static IEnumerable<PlannedFault> OfLongAbsences(RandomSource random, WorldShape shape, long length, int firstIndex) =>
+        Enumerable.Range(firstIndex, random.Between(1, LongMax)).Select(index => new PlannedFault(
+            index,
+            random.Of(FaultKind.LongPartition, FaultKind.LongPause, FaultKind.LongAbsence, FaultKind.LongWipe),
+            (long)(length * 0.3 * random.NextDouble()),
+            random.Next(shape.Machines),
+            Peer: 0,
+            random.Between(10_000, shape.Churns ? 16_000 : 60_000) * TimeSpan.TicksPerMillisecond,
+            random.NextUInt64()));
 
     // The first two nodes are the ticket servers.
     private static IEnumerable<PlannedFault> OfDirectories(RandomSource random, WorldShape shape, long length) =>
