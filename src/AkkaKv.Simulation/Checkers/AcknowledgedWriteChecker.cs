@@ -36,16 +36,6 @@ internal sealed class AcknowledgedWriteChecker : IRunChecker
             broken($"{write} is not in {read}");
     }
 
-    private static bool Survives(RunEvidence evidence, int write, IReadOnlySet<int> held)
-    {
-        if (held.Contains(write))
-            return true;
-        foreach (int newer in held)
-        {
-            if (evidence.Coverage.Covers(newer, write))
-                return true;
-        }
-
-        return false;
-    }
+    private static bool Survives(RunEvidence evidence, int write, IReadOnlySet<int> held) =>
+        held.Contains(write) || evidence.Coverage.AnyCovers(held, write);
 }

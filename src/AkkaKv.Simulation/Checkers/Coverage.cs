@@ -31,9 +31,7 @@ internal sealed class Coverage
     {
         _checker = checker;
         _history = history;
-        _dots = new List<(Dot, int)>[keys];
-        for (int key = 0; key < keys; key++)
-            _dots[key] = [];
+        _dots = [.. Enumerable.Range(0, keys).Select(static _ => new List<(Dot, int)>())];
         foreach ((Dot dot, MadeDot made) in checker.All)
         {
             if (history.Find(made.Operation) is not { } write)
@@ -63,6 +61,8 @@ internal sealed class Coverage
     }
 
     public bool Covers(int newer, int older) => Of(newer).Contains(older);
+
+    public bool AnyCovers(IEnumerable<int> newer, int older) => newer.Any(one => Covers(one, older));
 
     /// <summary>The writes that a client knows to be replaced by a write with the context of this operation.</summary>
     public IReadOnlySet<int> SeenByClient(Operation? source)
@@ -135,20 +135,10 @@ internal sealed class Coverage
         _history.Find(operation) is { Outcome: not OperationOutcome.NotAttempted } write
         && (write.Kind == OperationKind.Delete || (write.ExpiresAtMillis != 0 && write.ExpiresAtMillis <= atMillis));
 
-    private HashSet<int> SeenByReplica(Operation write)
-    {
-        var seen = new HashSet<int>();
-        if (_made.TryGetValue(write.Number, out (Dot Dot, MadeDot Made) own) && own.Made.Seen is not null)
-        {
-            foreach ((Dot dot, int operation) in _dots[write.Key.Index])
-            {
-                if (own.Made.Replaced(dot))
-                    seen.Add(operation);
-            }
-        }
-
-        return seen;
-    }
+    private HashSet<int> SeenByReplica(Operation write) =>
+        _made.TryGetValue(write.Number, out (Dot Dot, MadeDot Made) own)
+            ? [.. _dots[write.Key.Index].Where(one => own.Made.Replaced(one.Dot)).Select(static one => one.Operation)]
+            : [];
 
     private void Add(HashSet<int> seen, int write)
     {

@@ -234,13 +234,7 @@ internal sealed class DotChecker(SimWorld world) : IWorldObserver
             // context replaces.
             if (!Put.Content.IsTombstone || Put.Content.WrittenAtMillis != content.WrittenAtMillis || !set.Seen.Covers(Put.Context))
                 return false;
-            foreach (VersionedValue value in set.Values)
-            {
-                if (Put.Context.Covers(value.Dot))
-                    return false;
-            }
-
-            return true;
+            return !set.Values.ToArray().Any(value => Put.Context.Covers(value.Dot));
         }
     }
 }

@@ -52,7 +52,7 @@ internal sealed class ExpiryChecker : IRunChecker
                 || write.ExpiresAtMillis <= read.AnsweredAtMillis || read.Shown.Contains(candidate)
                 || evidence.Dots.Marked.Contains(candidate))
                 continue;
-            if (!IsCovered(evidence, candidate, read.Shown) && !IsCovered(evidence, candidate, hidden))
+            if (!evidence.Coverage.AnyCovers(read.Shown.Concat(hidden), candidate))
                 broken($"{read} hid {write} although its replicas reported it, and the clock of its node was {read.AnsweredAtMillis}");
         }
     }
@@ -65,16 +65,5 @@ internal sealed class ExpiryChecker : IRunChecker
                 && write.ExpiresAtMillis != value.Content.ExpiresAtMillis)
                 broken($"a replica holds {write} with the expiry {value.Content.ExpiresAtMillis}");
         }
-    }
-
-    private static bool IsCovered(RunEvidence evidence, int older, IReadOnlyList<int> newer)
-    {
-        foreach (int candidate in newer)
-        {
-            if (evidence.Coverage.Covers(candidate, older))
-                return true;
-        }
-
-        return false;
     }
 }

@@ -87,18 +87,8 @@ internal static class HistoryRules
             && old.ReplicaCount == now.ReplicaCount;
     }
 
-    private static bool AreAlike(IReadOnlyList<RingMember>? left, IReadOnlyList<RingMember>? right)
-    {
-        if (left is null || right is null)
-            return left is null && right is null;
-        if (left.Count != right.Count)
-            return false;
-        for (int i = 0; i < left.Count; i++)
-        {
-            if (left[i].Node != right[i].Node || left[i].Weight != right[i].Weight || left[i].Zone != right[i].Zone)
-                return false;
-        }
+    private static bool AreAlike(IReadOnlyList<RingMember>? left, IReadOnlyList<RingMember>? right) =>
+        left is null || right is null ? left is null && right is null : left.Select(ShareOf).SequenceEqual(right.Select(ShareOf));
 
-        return true;
-    }
+    private static (NodeId, double, string) ShareOf(RingMember member) => (member.Node, member.Weight, member.Zone);
 }

@@ -3,6 +3,9 @@ namespace AkkaKv.Simulation.Checkers;
 /// <summary>Whole numbers as sorted ranges that do not touch.</summary>
 internal sealed class IdRanges
 {
+    private static readonly Comparer<(long First, long Last)> ByLast =
+        Comparer<(long First, long Last)>.Create(static (left, right) => left.Last.CompareTo(right.Last));
+
     private readonly List<(long First, long Last)> _ranges = [];
 
     /// <summary>Adds numbers.</summary>
@@ -42,19 +45,6 @@ internal sealed class IdRanges
         return at < _ranges.Count && _ranges[at].First <= first && _ranges[at].Last >= last;
     }
 
-    private int FirstEndingAtOrAfter(long number)
-    {
-        int low = 0;
-        int high = _ranges.Count;
-        while (low < high)
-        {
-            int middle = (low + high) / 2;
-            if (_ranges[middle].Last < number)
-                low = middle + 1;
-            else
-                high = middle;
-        }
-
-        return low;
-    }
+    private int FirstEndingAtOrAfter(long number) =>
+        _ranges.BinarySearch((number, number), ByLast) is var at && at < 0 ? ~at : at;
 }

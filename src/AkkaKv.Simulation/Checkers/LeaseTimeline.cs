@@ -24,25 +24,15 @@ internal sealed class LeaseTimeline
     }
 
     /// <summary>Whether a directory was ever granted a number for a time.</summary>
-    public bool Covers(int worker, NodeId node, ulong storeId, long millis)
-    {
-        foreach (WorkerLease lease in _known.TryGetValue(worker, out List<WorkerLease>? holders) ? holders : [])
-        {
-            if (lease.Node == node && lease.StoreId == storeId && lease.FromMillis < millis && millis <= lease.UntilMillis)
-                return true;
-        }
-
-        return false;
-    }
+    public bool Covers(int worker, NodeId node, ulong storeId, long millis) =>
+        LeasesAt(worker, storeId, millis).Any(lease => lease.Node == node);
 
     /// <summary>Whether the members ever confirmed a process for a directory's number, or permitted every process.</summary>
     public bool IsConfirmed(int worker, ulong storeId, ulong process) =>
         _confirmed.Contains((worker, storeId, process)) || _confirmed.Contains((worker, storeId, 0));
 
     /// <summary>Whether a directory exchanged the number that it had at a time.</summary>
-    public bool IsGivenUp(int worker, ulong storeId, long millis) =>
-        _known.TryGetValue(worker, out List<WorkerLease>? holders) && holders.Exists(lease =>
-            lease.StoreId == storeId && lease.IsGivenUp && lease.FromMillis < millis && millis <= lease.UntilMillis);
+    public bool IsGivenUp(int worker, ulong storeId, long millis) => LeasesAt(worker, storeId, millis).Any(static lease => lease.IsGivenUp);
 
     /// <summary>The cluster lost all its disks and starts again.</summary>
     public void Clear()
@@ -50,6 +40,9 @@ internal sealed class LeaseTimeline
         _known.Clear();
         _confirmed.Clear();
     }
+
+    private IEnumerable<WorkerLease> LeasesAt(int worker, ulong storeId, long millis) =>
+        _known.GetValueOrDefault(worker, []).Where(one => one.StoreId == storeId && one.FromMillis < millis && millis <= one.UntilMillis);
 
     private string? WhyNot(WorkerLease lease)
     {

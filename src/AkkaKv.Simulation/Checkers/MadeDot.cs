@@ -9,13 +9,8 @@ namespace AkkaKv.Simulation.Checkers;
 /// <param name="AtMillis">The wall clock of the replica's node, Unix milliseconds.</param>
 internal sealed record MadeDot(int Operation, VersionVector? Seen, Dot[] Held, long AtMillis)
 {
-    public static MadeDot Of(int operation, SiblingSet set, long atMillis)
-    {
-        var held = new Dot[set.Count];
-        for (int i = 0; i < held.Length; i++)
-            held[i] = set.Values[i].Dot;
-        return new MadeDot(operation, set.Seen, held, atMillis);
-    }
+    public static MadeDot Of(int operation, SiblingSet set, long atMillis) =>
+        new(operation, set.Seen, Array.ConvertAll(set.Values.ToArray(), static value => value.Dot), atMillis);
 
     /// <summary>Whether the replica had seen another write and held its value no longer.</summary>
     public bool Replaced(Dot other) => Seen is not null && Seen.Covers(other) && Array.IndexOf(Held, other) < 0;

@@ -17,7 +17,8 @@ internal sealed class OverlapChecker : IRunChecker
 
     public void Check(RunEvidence evidence, Action<string> broken)
     {
-        foreach (List<Operation> operations in ByKey(evidence))
+        ILookup<int, Operation> byKey = evidence.History.Operations.ToLookup(static operation => operation.Key.Index);
+        foreach (List<Operation> operations in evidence.Keys.Select(key => byKey[key.Index].ToList()))
         {
             foreach (Operation read in operations)
             {
@@ -57,29 +58,11 @@ internal sealed class OverlapChecker : IRunChecker
             if (read.Kind != OperationKind.Get || read.Outcome != OperationOutcome.Ok)
                 continue;
             if (before is not null && read.InvokedAt > before.CompletedAt && read.Shown.Count > 0 && before.Shown.Count > 0
-                && Max(read.Shown) < Max(before.Shown))
+                && read.Shown.Max() < before.Shown.Max())
                 count++;
             before = read;
         }
 
         return count;
-    }
-
-    private static int Max(List<int> numbers)
-    {
-        int max = 0;
-        foreach (int number in numbers)
-            max = Math.Max(max, number);
-        return max;
-    }
-
-    private static List<Operation>[] ByKey(RunEvidence evidence)
-    {
-        var keys = new List<Operation>[evidence.Keys.Count];
-        for (int key = 0; key < keys.Length; key++)
-            keys[key] = [];
-        foreach (Operation operation in evidence.History.Operations)
-            keys[operation.Key.Index].Add(operation);
-        return keys;
     }
 }

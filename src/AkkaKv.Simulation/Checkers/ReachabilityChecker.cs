@@ -42,31 +42,12 @@ internal sealed class ReachabilityChecker(SimWorld world) : IWorldObserver
         _opinions[observer.Index] is { } opinion && opinion.Life == observer.Life && opinion.Snapshot.IsReachable(member.Id);
 
     /// <summary>Whether every node runs and sees every other as reachable, except the given one.</summary>
-    public bool AllBelieve(IReadOnlyList<SimNode> members, SimNode? except = null)
-    {
-        foreach (SimNode observer in members)
-        {
-            foreach (SimNode member in members)
-            {
-                if (observer != except && member != except && !Believes(observer, member))
-                    return false;
-            }
-        }
-
-        return true;
-    }
+    public bool AllBelieve(IReadOnlyList<SimNode> members, SimNode? except = null) =>
+        members.All(observer => observer == except || members.All(member => member == except || Believes(observer, member)));
 
     /// <summary>Whether no other node sees the given one as reachable.</summary>
-    public bool NoNodeBelieves(IReadOnlyList<SimNode> members, SimNode silent)
-    {
-        foreach (SimNode observer in members)
-        {
-            if (observer != silent && Believes(observer, silent))
-                return false;
-        }
-
-        return true;
-    }
+    public bool NoNodeBelieves(IReadOnlyList<SimNode> members, SimNode silent) =>
+        !members.Any(observer => observer != silent && Believes(observer, silent));
 
     private sealed record Opinion(NodeLifecycle Life, ReachabilitySnapshot Snapshot);
 }

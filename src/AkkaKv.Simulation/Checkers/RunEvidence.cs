@@ -11,7 +11,7 @@ internal sealed class RunEvidence
 {
     private readonly SimWorld _world;
     private readonly HashSet<int>[] _final;
-    private readonly List<(int Operation, long At)>[] _forgotten;
+    private readonly ILookup<int?, KeyValuePair<int, long>> _forgotten;
 
     public RunEvidence(SimWorld world, DotChecker dots, IReadOnlyList<WorkloadKey> keys, History history, FinalState final)
     {
@@ -23,19 +23,8 @@ internal sealed class RunEvidence
         FinalReads = final.Reads;
         Strays = final.Strays;
         Coverage = new Coverage(dots, keys.Count, history);
-        _final = new HashSet<int>[keys.Count];
-        _forgotten = new List<(int, long)>[keys.Count];
-        for (int key = 0; key < _final.Length; key++)
-        {
-            _final[key] = FinalOf(key);
-            _forgotten[key] = [];
-        }
-
-        foreach ((int operation, long at) in dots.AllForgotten)
-        {
-            if (history.Find(operation) is { } write)
-                _forgotten[write.Key.Index].Add((operation, at));
-        }
+        _final = [.. final.Objects.Select(objects => objects.SelectMany(OperationsIn).ToHashSet())];
+        _forgotten = dots.AllForgotten.ToLookup(one => history.Find(one.Key)?.Key.Index);
     }
 
     public IReadOnlyList<WorkloadKey> Keys { get; }
@@ -103,20 +92,11 @@ internal sealed class RunEvidence
     /// <summary>
     /// The operations of clients that succeeded, by session and key, in the order in which they finished.
     /// </summary>
-    public IEnumerable<List<Operation>> Timelines()
-    {
-        var timelines = new SortedDictionary<(int Session, int Key), List<Operation>>();
-        foreach (Operation operation in History.Operations)
-        {
-            if (operation.Session < 0 || operation.Outcome != OperationOutcome.Ok)
-                continue;
-            if (!timelines.TryGetValue((operation.Session, operation.Key.Index), out List<Operation>? timeline))
-                timelines.Add((operation.Session, operation.Key.Index), timeline = []);
-            timeline.Add(operation);
-        }
-
-        return timelines.Values;
-    }
+    public IEnumerable<List<Operation>> Timelines() => History.Operations
+        .Where(static operation => operation is { Session: >= 0, Outcome: OperationOutcome.Ok })
+        .GroupBy(static operation => (operation.Session, operation.Key.Index))
+        .OrderBy(static timeline => timeline.Key)
+        .Select(static timeline => timeline.ToList());
 
     /// <summary>
     /// Whether the read returned the write or what covers it, or a delete or expired value that does was reaped by
@@ -126,16 +106,8 @@ internal sealed class RunEvidence
         Coverage.SeenByClient(read).Contains(write) || IsForgotten(write, read.Key.Index, read.CompletedAt);
 
     /// <summary>Whether the write, or what covers it, was deleted or expired and a replica has reaped it.</summary>
-    public bool IsForgotten(int write, int key, long by)
-    {
-        foreach ((int operation, long at) in _forgotten[key])
-        {
-            if (at <= by && (operation == write || Coverage.Covers(operation, write)))
-                return true;
-        }
-
-        return false;
-    }
+    public bool IsForgotten(int write, int key, long by) =>
+        _forgotten[key].Any(one => one.Value <= by && (one.Key == write || Coverage.Covers(one.Key, write)));
 
     /// <summary>The number of disks lost in an interval.</summary>
     public int DisksLost(long from, long to) => DisksLost(_world, from, to);
@@ -153,13 +125,7 @@ internal sealed class RunEvidence
     public bool MustSurvive(Operation write, long to = long.MaxValue) => CopiesLost(write, to) is var lost
         && (lost == 0 || lost < _world.Line.CopiesKept(write.HasDefaultQuorum ? null : write.W, write.RingEpoch));
 
-    private static int DisksLost(SimWorld world, long from, long to)
-    {
-        int lost = 0;
-        foreach (long at in world.Disks.Losses)
-            lost += at >= from && at <= to ? 1 : 0;
-        return lost;
-    }
+    private static int DisksLost(SimWorld world, long from, long to) => world.Disks.Losses.Count(at => at >= from && at <= to);
 
     private int Damaged(Operation write, long to) => _world.Damaged.HowMany(write.Key.Store, write.InvokedAt, to);
 
@@ -169,14 +135,6 @@ internal sealed class RunEvidence
         var found = new List<int>(set.Count);
         foreach (VersionedValue value in set.Values)
             found.Add(value.Content.IsTombstone ? Dots.OperationOf(value.Dot) : PayloadCodec.OperationOf(value.Content.Payload));
-        return found;
-    }
-
-    private HashSet<int> FinalOf(int key)
-    {
-        var found = new HashSet<int>();
-        foreach (SiblingSet set in FinalObjects[key])
-            found.UnionWith(OperationsIn(set));
         return found;
     }
 }

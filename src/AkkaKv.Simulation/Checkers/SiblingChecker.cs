@@ -23,22 +23,11 @@ internal sealed class SiblingChecker : IRunChecker
                 }
             }
 
-            if (HasTwice(read.Shown))
+            if (read.Shown.Distinct().Count() < read.Shown.Count)
                 broken($"{read} returned one value twice");
         }
     }
 
     private static bool IsFirmlyCovered(RunEvidence evidence, int newer, int older) =>
         !evidence.Keys[evidence.History.Find(newer)!.Key.Index].IsLoose && evidence.Coverage.Covers(newer, older);
-
-    private static bool HasTwice(List<int> shown)
-    {
-        for (int i = 0; i < shown.Count; i++)
-        {
-            if (shown.IndexOf(shown[i]) != i)
-                return true;
-        }
-
-        return false;
-    }
 }

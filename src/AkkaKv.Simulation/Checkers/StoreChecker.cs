@@ -12,7 +12,7 @@ internal sealed class StoreChecker(SimWorld world) : IWorldObserver
 {
     private const string Promise = "a store holds what it acknowledged, through any crash, and serves nothing else";
 
-    private readonly Twin[] _twins = NewTwins(world.Shape.Machines);
+    private readonly Twin[] _twins = Array.ConvertAll(world.Nodes, static _ => new Twin());
     private readonly Dictionary<(Address, ulong), Place> _underWay = [];
 
     public void WriteStaged(SimNode node, NodeStore store, StoreWriteRequest write) =>
@@ -103,14 +103,6 @@ internal sealed class StoreChecker(SimWorld world) : IWorldObserver
             Promise,
             $"the store of {node.Id} answers {found.Outcome} with {found.Object.Length} bytes for {place} {when}, "
             + "which is not what it acknowledged last");
-
-    private static Twin[] NewTwins(int nodes)
-    {
-        var twins = new Twin[nodes];
-        for (int i = 0; i < nodes; i++)
-            twins[i] = new Twin();
-        return twins;
-    }
 
     private readonly record struct Place(StoreSpace Space, StoreKey Key)
     {

@@ -42,16 +42,7 @@ internal sealed class SimDisk(string directory, RandomSource random) : IStoreDis
 
     public long FreeBytes => Math.Max(0, CapacityBytes - UsedBytes);
 
-    public long UsedBytes
-    {
-        get
-        {
-            long used = 0;
-            foreach (SimFile file in _names.Values)
-                used += file.Length;
-            return used;
-        }
-    }
+    public long UsedBytes => _names.Values.Sum(static file => file.Length);
 
     public IEnumerable<KeyValuePair<string, SimFile>> Files => _names;
 

@@ -164,20 +164,8 @@ internal sealed class MeasuredCluster : IVirtualWorld
             node.EndLoading();
     }
 
-    private bool Agree()
-    {
-        foreach (StoreKey key in _keys)
-        {
-            ReadOnlyMemory<byte> held = _nodes[^1].Look(key);
-            foreach (MeasuredNode node in _nodes)
-            {
-                if (!node.Look(key).Span.SequenceEqual(held.Span))
-                    return false;
-            }
-        }
-
-        return true;
-    }
+    private bool Agree() =>
+        _keys.TrueForAll(key => Array.TrueForAll(_nodes, node => node.Look(key).Span.SequenceEqual(_nodes[^1].Look(key).Span)));
 
     private void Weigh(NodeId from, Address to, Message message)
     {

@@ -65,11 +65,6 @@ internal static class RoundsMeasurement
         throw new InvalidOperationException($"News did not reach all in {RoundsMax} rounds; shape {shape}");
     }
 
-    private static int Known(MembershipWorld world, int restarted)
-    {
-        int known = 0;
-        for (int node = 0; node < world.Shape.Nodes; node++)
-            known += world.IsAlive(node) && world.Ask(node)[restarted].Incarnation == 2 ? 1 : 0;
-        return known;
-    }
+    private static int Known(MembershipWorld world, int restarted) =>
+        Enumerable.Range(0, world.Shape.Nodes).Count(node => world.IsAlive(node) && world.Ask(node)[restarted].Incarnation == 2);
 }

@@ -45,19 +45,7 @@ internal sealed class SimNetwork : INodeNetwork
     public int UnderWay { get; private set; }
 
     /// <summary>Whether all running nodes that want each other are connected.</summary>
-    public bool IsWhole
-    {
-        get
-        {
-            foreach (SimLink link in _links)
-            {
-                if (link.From != link.To && !link.IsConnected && IsWanted(link))
-                    return false;
-            }
-
-            return true;
-        }
-    }
+    public bool IsWhole => !Array.Exists(_links, link => link.From != link.To && !link.IsConnected && IsWanted(link));
 
     public SimLink Link(int from, int to) => _links[(from * _world.Nodes.Length) + to];
 
@@ -125,13 +113,7 @@ internal sealed class SimNetwork : INodeNetwork
         ulong other = _wanted[to]?.ClusterId ?? 0;
         if (wanted.ClusterId != 0 && other != 0 && wanted.ClusterId != other)
             return false;
-        foreach (RingMember member in wanted.Others)
-        {
-            if (member.Node == _world.Nodes[to].Id)
-                return true;
-        }
-
-        return false;
+        return StagedChanges.Has(wanted.Others, _world.Nodes[to].Id);
     }
 
     public void NodeUp(SimNode node)
@@ -277,6 +259,7 @@ internal sealed class SimNetwork : INodeNetwork
             Reset(link);
     }
 
+    /// <summary>Ends the connection; with <paramref name="notify"/>, both sides learn it immediately.</summary>
     public void Reset(SimLink link, bool notify = true)
     {
         bool was = link.IsConnected;

@@ -47,16 +47,7 @@ internal sealed class ChangeDraw(SimWorld world, SimNetwork network, RandomSourc
     /// <summary>
     /// A member whose machine is or seems to be lost, and that no operator has declared dead; null when there is none.
     /// </summary>
-    public NodeId? DeadOf(ClusterConfiguration seen)
-    {
-        foreach (RingMember member in seen.Everyone)
-        {
-            if (world.NodeOf(member.Node).SeemsDead)
-                return member.Node;
-        }
-
-        return null;
-    }
+    public NodeId? DeadOf(ClusterConfiguration seen) => seen.Everyone.FirstOrDefault(member => world.NodeOf(member.Node).SeemsDead)?.Node;
 
     /// <summary>Stops the processes of nodes that have left, now or later; restarts some of them unchanged.</summary>
     public void Retire(ClusterConfiguration seen)
@@ -139,20 +130,8 @@ internal sealed class ChangeDraw(SimWorld world, SimNetwork network, RandomSourc
         return node.Member with { StoreId = random.Chance(0.5) ? node.StoreId : 0, Weight = random.Of(1, 1, 1, 0.5, 2) };
     }
 
-    private static bool IsNamed(ClusterConfiguration configuration, NodeId node)
-    {
-        foreach (RingMember member in configuration.Everyone)
-        {
-            if (member.Node == node)
-                return true;
-        }
-
-        foreach (StagedChange change in configuration.Staged)
-        {
-            if (change.Node == node || change.Member?.Node == node)
-                return true;
-        }
-
-        return configuration.Members.Any(member => member.Node == node);
-    }
+    private static bool IsNamed(ClusterConfiguration configuration, NodeId node) =>
+        StagedChanges.Has(configuration.Everyone, node)
+        || StagedChanges.Has(configuration.Members, node)
+        || configuration.Staged.Any(change => change.Node == node || change.Member?.Node == node);
 }

@@ -194,16 +194,8 @@ internal sealed class HealedCluster(
 
     private bool AllUp() => world.Deployed.All(static node => node.IsUp);
 
-    private bool IsQuiet()
-    {
-        foreach (SimNode node in world.Deployed)
-        {
-            if (node.Life is not { Requests: 0, Store.IsIdle: true })
-                return false;
-        }
-
-        return network.UnderWay == 0;
-    }
+    private bool IsQuiet() =>
+        network.UnderWay == 0 && world.Deployed.All(static node => node.Life is { Requests: 0, Store.IsIdle: true });
 
     private Operation Ask(WorkloadKey key, OperationKind kind, Operation? source)
     {

@@ -202,7 +202,7 @@ public sealed class SimulationRun
         // A little longer than the last operation, so that its replication ends undisturbed.
         long deadline = _world.Now + (60 * Second);
         int quiet = Math.Min(_options.Operations, WorkloadPlan.QuietOperations) * _sessions.Length;
-        _world.RunUntil(() => _history.Operations.Count >= quiet && AllOver(), deadline);
+        _world.RunUntil(() => _history.Operations.Count >= quiet && CountOf(OperationOutcome.Pending) == 0, deadline);
 
         // A new cluster begins at level 1, and stays there while a founder is away.
         if (_options.Founded)
@@ -249,16 +249,7 @@ public sealed class SimulationRun
         return _world.Violation is null;
     }
 
-    private bool AllOver()
-    {
-        foreach (Operation operation in _history.Operations)
-        {
-            if (operation.Outcome == OperationOutcome.Pending)
-                return false;
-        }
-
-        return true;
-    }
+    private int CountOf(OperationOutcome outcome) => _history.Operations.Count(operation => operation.Outcome == outcome);
 
     private void Require(bool condition, string promise, string story)
     {
@@ -268,19 +259,11 @@ public sealed class SimulationRun
 
     private RunResult ResultOf(long newThenOld, long sessionMisses)
     {
-        long ok = 0, not = 0, maybe = 0;
-        foreach (Operation operation in _history.Operations)
-        {
-            ok += operation.Outcome == OperationOutcome.Ok ? 1 : 0;
-            not += operation.Outcome == OperationOutcome.NotAttempted ? 1 : 0;
-            maybe += operation.Outcome == OperationOutcome.Indeterminate ? 1 : 0;
-        }
-
-        var counts = new RunCounts(_history.Operations.Count, ok, not, maybe, newThenOld, sessionMisses, _world.Disks.Losses.Count,
+        var counts = new RunCounts(
+            _history.Operations.Count, CountOf(OperationOutcome.Ok), CountOf(OperationOutcome.NotAttempted),
+            CountOf(OperationOutcome.Indeterminate), newThenOld, sessionMisses, _world.Disks.Losses.Count,
             _world.OrdersTaken, _world.Line.Changes, _world.LivingDead.Count, _world.Compactions, _world.KeyFiles?.Retired ?? 0);
-        var planned = new int[_schedule.Count];
-        for (int i = 0; i < planned.Length; i++)
-            planned[i] = _schedule[i].Index;
+        int[] planned = [.. _schedule.Select(static fault => fault.Index)];
         string[] transcript = _world.Violation is null ? [] : [.. _world.Trace.LastLines()];
         return new RunResult(
             _options, _world.Violation, _world.Shape.ToString(), _world.Trace.Hash, _world.Trace.Events, _world.Now, counts,

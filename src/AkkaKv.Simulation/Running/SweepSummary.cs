@@ -75,9 +75,7 @@ internal sealed class SweepSummary
 
     public string Line(TimeSpan elapsed)
     {
-        long faults = 0;
-        foreach (long count in _faults)
-            faults += count;
+        long faults = _faults.Sum();
         double seconds = Math.Max(elapsed.TotalSeconds, 0.001);
         return $"{_seeds} seeds, {_virtualSeconds / 3600:0.00} virtual hours, {faults} faults, {_operations} operations, {_failures} " +
             "violations; "

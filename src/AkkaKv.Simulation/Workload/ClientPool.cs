@@ -136,20 +136,9 @@ internal sealed class ClientPool
 
     private void OnNodeDied(SimNode node)
     {
-        List<Operation>? lost = null;
-        foreach ((Operation operation, NodeLifecycle life, _) in _pending.Values)
-        {
-            if (life.Node == node)
-                (lost ??= []).Add(operation);
-        }
-
-        if (lost is null)
-            return;
-
         // Sorted, because a dictionary has no deterministic order.
-        lost.Sort(static (left, right) => left.Number.CompareTo(right.Number));
-        foreach (Operation operation in lost)
-            GiveUp(operation);
+        foreach (var lost in _pending.Values.Where(one => one.Life.Node == node).OrderBy(static one => one.Operation.Number).ToList())
+            GiveUp(lost.Operation);
     }
 
     private void LosePatience(Operation operation)

@@ -102,12 +102,7 @@ internal sealed class ConfigurationHistory
     {
         _known.Clear();
         _entered.Clear();
-        RingTopology founding = _world.Founding;
-        RingMember[] members = [.. founding.Members.OrderBy(static member => member.Node)];
-        Newest = new ClusterConfiguration(1, 0, founding.Partitions, founding.ReplicaCount, members)
-        {
-            Datacenters = founding.Datacenters,
-        };
+        Newest = TopologyActor.FirstOf(_world.Founding);
         Members = MembersOf(Newest);
         Ring = RingSnapshot.Of(Newest.Ring);
         Rings.Add(Ring);

@@ -145,16 +145,7 @@ internal sealed class Deployment(SimWorld world)
         node.StartsWith = null;
     }
 
-    private bool AllFoundersBelong()
-    {
-        foreach (RingMember founder in world.Founding.Members)
-        {
-            if (!world.Members.Any(member => member.Id == founder.Node))
-                return false;
-        }
-
-        return true;
-    }
+    private bool AllFoundersBelong() => world.Founding.Members.All(founder => world.Members.Contains(world.NodeOf(founder.Node)));
 
     private void AskSomebody(SimNode node)
     {

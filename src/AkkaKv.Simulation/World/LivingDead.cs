@@ -66,13 +66,8 @@ internal sealed class LivingDead(SimWorld world)
 
     /// <summary>The number of such nodes at any time in an interval.</summary>
     /// <param name="index">The machine in question; −1 for all.</param>
-    public int HowMany(long from, long to, int index = -1)
-    {
-        int count = 0;
-        foreach (Term term in _terms)
-            count += term.From <= to && term.Until >= from && (index < 0 || term.Node.Index == index) ? 1 : 0;
-        return count;
-    }
+    public int HowMany(long from, long to, int index = -1) =>
+        _terms.Count(term => term.From <= to && term.Until >= from && (index < 0 || term.Node.Index == index));
 
     private sealed class Term(SimNode node, long epoch, long from)
     {
