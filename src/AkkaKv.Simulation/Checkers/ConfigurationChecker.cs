@@ -11,20 +11,17 @@ namespace AkkaKv.Simulation.Checkers;
 /// Checks the configurations that nodes take for decided, as they become known: one for each epoch, each may follow the one
 /// before, its rings are sound, and a change waits for all members.
 /// </summary>
-internal sealed class ConfigurationChecker : IWorldObserver
+internal sealed class ConfigurationChecker(SimWorld world) : IWorldObserver
 {
     public const string OneLine = "no two nodes ever hold different configurations of one epoch, and each follows the one before";
     public const string Barrier = "a change continues only when every member has entered its phase and done its work";
 
     private const int SkippedMax = 100;
 
-    private readonly SimWorld _world;
     private readonly SortedDictionary<long, ClusterConfiguration> _known = [];
     private readonly Dictionary<long, string> _texts = [];
     private readonly HashSet<(int Node, long Epoch)> _entered = [];
     private readonly HashSet<(int Node, long Epoch)> _done = [];
-
-    public ConfigurationChecker(SimWorld world) => _world = world;
 
     /// <summary>Every lease of a worker number that was ever agreed.</summary>
     public LeaseTimeline Leases { get; } = new();
@@ -46,19 +43,19 @@ internal sealed class ConfigurationChecker : IWorldObserver
         if (_texts.TryGetValue(configuration.Epoch, out string? known))
         {
             if (text != known)
-                _world.Fail(OneLine, $"epoch {configuration.Epoch} has two configurations: {known} and {text}");
+                world.Fail(OneLine, $"epoch {configuration.Epoch} has two configurations: {known} and {text}");
             return;
         }
 
         // Some epochs are skipped by the nodes that the checker sees, but never many in a row.
         if (_known.Count > 0 && configuration.Epoch - _known.Keys.Last() > SkippedMax)
-            _world.Fail(OneLine, $"epoch {configuration.Epoch} follows {_known.Keys.Last()}, and none between them was decided");
+            world.Fail(OneLine, $"epoch {configuration.Epoch} follows {_known.Keys.Last()}, and none between them was decided");
         _texts.Add(configuration.Epoch, text);
         _known.Add(configuration.Epoch, configuration);
         if (RingRules.WhyUnsound(configuration) is { } unsound)
-            _world.Fail(RingRules.Promise, unsound);
+            world.Fail(RingRules.Promise, unsound);
         if (Leases.WhyNot(configuration) is { } shared)
-            _world.Fail(LeaseTimeline.Promise, shared);
+            world.Fail(LeaseTimeline.Promise, shared);
         CheckPair(configuration.Epoch - 1);
         CheckPair(configuration.Epoch);
     }
@@ -79,7 +76,7 @@ internal sealed class ConfigurationChecker : IWorldObserver
             || !_known.TryGetValue(epoch + 1, out ClusterConfiguration? after))
             return;
         if (HistoryRules.WhyNot(before, after) is { } why)
-            _world.Fail(OneLine, $"{why}: {_texts[epoch]} and then {_texts[epoch + 1]}");
+            world.Fail(OneLine, $"{why}: {_texts[epoch]} and then {_texts[epoch + 1]}");
         if (HistoryRules.WaitsForAll(before, after))
             CheckBarrier(before, after);
     }
@@ -89,7 +86,7 @@ internal sealed class ConfigurationChecker : IWorldObserver
     // epoch of a ring is as good in the next: it is judged by the last epoch in which the change was under way.
     private void CheckComparison(SimNode node)
     {
-        if (_world.Line.EnteredBy(node) is not { } configuration)
+        if (world.Line.EnteredBy(node) is not { } configuration)
             return;
         ClusterConfiguration judge = configuration;
         if (configuration.Phase == TopologyPhase.Settled)
@@ -99,7 +96,7 @@ internal sealed class ConfigurationChecker : IWorldObserver
         {
             int index = SimNode.IndexOf(member.Node);
             if (!_entered.Any(entered => entered.Node == index && entered.Epoch >= needed))
-                _world.Fail(Barrier, $"{node.Id} compared in {_texts[configuration.Epoch]} although {member.Node} had not entered it");
+                world.Fail(Barrier, $"{node.Id} compared in {_texts[configuration.Epoch]} although {member.Node} had not entered it");
         }
     }
 
@@ -113,9 +110,9 @@ internal sealed class ConfigurationChecker : IWorldObserver
         {
             int index = SimNode.IndexOf(member.Node);
             if (!_entered.Any(entered => entered.Node == index && entered.Epoch >= before.WorkEpoch && entered.Epoch <= before.Epoch))
-                _world.Fail(Barrier, $"{_texts[after.Epoch]} was decided although {member.Node} had not entered {_texts[before.Epoch]}");
+                world.Fail(Barrier, $"{_texts[after.Epoch]} was decided although {member.Node} had not entered {_texts[before.Epoch]}");
             else if (before.HasWork && !_done.Contains((index, before.WorkEpoch)))
-                _world.Fail(
+                world.Fail(
                     Barrier, $"{_texts[after.Epoch]} was decided although {member.Node} had not done the work of {_texts[before.Epoch]}");
         }
     }

@@ -35,7 +35,7 @@ internal sealed class ChangeDraw(SimWorld world, SimNetwork network, RandomSourc
         SimNode[] candidates = [.. world.Members.Where(
             node => node is { IsUp: true, IsRotten: false, IsSilent: false } && world.Deployment.MayForget(node))];
         if (candidates.Length > 0)
-            SeemingDeath.Begin(world, network, candidates[random.Next(candidates.Length)], random);
+            new SeemingDeath(world, network, candidates[random.Next(candidates.Length)], random).Begin();
     }
 
     /// <summary>

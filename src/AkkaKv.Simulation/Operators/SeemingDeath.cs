@@ -11,57 +11,41 @@ namespace AkkaKv.Simulation.Operators;
 /// time, or when the others have continued to a certain phase without it: with the ring that it knew, while its old
 /// peers still accept its connections.
 /// </summary>
-internal sealed class SeemingDeath
+internal sealed class SeemingDeath(SimWorld world, SimNetwork network, SimNode node, RandomSource random)
 {
     private const long TickTicks = 100 * TimeSpan.TicksPerMillisecond;
 
-    private readonly SimWorld _world;
-    private readonly SimNetwork _network;
-    private readonly SimNode _node;
-    private readonly RandomSource _random;
-    private readonly Way _way;
-    private readonly int _awaitedStage;
-    private readonly long _latest;
+    private readonly Way _way = random.Of(Way.CutOff, Way.CutOff, Way.CutOff, Way.Asleep, Way.Asleep, Way.Down, Way.Mute, Way.Deaf);
+    private readonly int _awaitedStage = random.Of(0, 1, 2, 3, 3, 4, 4, 4);
+    private readonly long _latest = world.Now + random.Micros(1_000_000, 16_000_000);
     private bool _isEnding;
 
-    private SeemingDeath(SimWorld world, SimNetwork network, SimNode node, RandomSource random)
+    public void Begin()
     {
-        _world = world;
-        _network = network;
-        _node = node;
-        _random = random;
-        _way = random.Of(Way.CutOff, Way.CutOff, Way.CutOff, Way.Asleep, Way.Asleep, Way.Down, Way.Mute, Way.Deaf);
-        _awaitedStage = random.Of(0, 1, 2, 3, 3, 4, 4, 4);
-        _latest = world.Now + random.Micros(1_000_000, 16_000_000);
-    }
-
-    public static void Begin(SimWorld world, SimNetwork network, SimNode node, RandomSource random)
-    {
-        var death = new SeemingDeath(world, network, node, random);
         node.IsSilent = true;
         node.IsDoubted = true;
-        world.Trace.Note(world.Now, node.Index, $"seems to be dead: {death._way}");
-        if (death._way == Way.Down)
+        world.Trace.Note(world.Now, node.Index, $"seems to be dead: {_way}");
+        if (_way == Way.Down)
             world.Crash(node, losesPower: false);
-        death.Tick();
+        Tick();
     }
 
     // In short steps, so that it can end at any time.
     private void Tick()
     {
-        if (!_node.IsSilent)
+        if (!node.IsSilent)
             return;
-        if (!_isEnding && (_world.Now >= _latest || HaveOthersGoneOn))
+        if (!_isEnding && (world.Now >= _latest || HaveOthersGoneOn))
         {
             _isEnding = true;
-            _world.After(_random.Micros(100, 800_000), End);
+            world.After(random.Micros(100, 800_000), End);
         }
 
         Silence(2 * TickTicks);
-        _world.After(TickTicks, Tick);
+        world.After(TickTicks, Tick);
     }
 
-    private bool HaveOthersGoneOn => _world.LivingDead.Has(_node) && StageOf(_world.Line.Newest.Phase) >= _awaitedStage;
+    private bool HaveOthersGoneOn => world.LivingDead.Has(node) && StageOf(world.Line.Newest.Phase) >= _awaitedStage;
 
     // It was not declared dead while no change was in progress: then the change is over.
     private static int StageOf(TopologyPhase phase) => phase == TopologyPhase.Settled ? 4 : (int)phase;
@@ -69,25 +53,25 @@ internal sealed class SeemingDeath
     private void Silence(long ticks)
     {
         if (_way == Way.Asleep)
-            _node.PausedUntil = Math.Max(_node.PausedUntil, _world.Now + ticks);
-        foreach (SimNode peer in _world.Nodes)
+            node.PausedUntil = Math.Max(node.PausedUntil, world.Now + ticks);
+        foreach (SimNode peer in world.Nodes)
         {
-            if (peer == _node)
+            if (peer == node)
                 continue;
             if (_way is Way.CutOff or Way.Mute)
-                _network.Block(_network.Link(_node.Index, peer.Index), ticks);
+                network.Block(network.Link(node.Index, peer.Index), ticks);
             if (_way is Way.CutOff or Way.Deaf)
-                _network.Block(_network.Link(peer.Index, _node.Index), ticks);
+                network.Block(network.Link(peer.Index, node.Index), ticks);
         }
     }
 
     private void End()
     {
-        if (!_node.IsSilent)
+        if (!node.IsSilent)
             return;
-        _node.IsSilent = false;
-        _world.Trace.Note(_world.Now, _node.Index, "is not dead at all");
-        _world.Boot(_node);
+        node.IsSilent = false;
+        world.Trace.Note(world.Now, node.Index, "is not dead at all");
+        world.Boot(node);
     }
 
     private enum Way

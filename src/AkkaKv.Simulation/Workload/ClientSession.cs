@@ -7,43 +7,24 @@ using AkkaKv.Wire.Codec;
 namespace AkkaKv.Simulation.Workload;
 
 /// <summary>One client: one operation after another, at any node, with the contexts that it received.</summary>
-internal sealed class ClientSession
+internal sealed class ClientSession(SimWorld world, WorkloadPlan plan, ClientPool clients, History history, int number, int operations)
 {
-    private readonly SimWorld _world;
-    private readonly WorkloadPlan _plan;
-    private readonly ClientPool _clients;
-    private readonly History _history;
-    private readonly RandomSource _random;
-    private readonly Operation?[] _seen;
-    private readonly Operation?[] _seenBefore;
-    private readonly int _number;
-    private readonly int _operations;
+    private readonly RandomSource _random = world.Streams.Of("session", number);
+    private readonly Operation?[] _seen = new Operation?[plan.Keys.Count];
+    private readonly Operation?[] _seenBefore = new Operation?[plan.Keys.Count];
     private int _invoked;
     private int? _nodeOfBatch;
 
-    public ClientSession(SimWorld world, WorkloadPlan plan, ClientPool clients, History history, int number, int operations)
-    {
-        _world = world;
-        _plan = plan;
-        _clients = clients;
-        _history = history;
-        _number = number;
-        _operations = operations;
-        _random = world.Streams.Of("session", number);
-        _seen = new Operation?[plan.Keys.Count];
-        _seenBefore = new Operation?[plan.Keys.Count];
-    }
-
     public bool IsOver { get; private set; }
 
-    public void Start() => _world.After(_random.Micros(10, 2_000), RunQuiet);
+    public void Start() => world.After(_random.Micros(10, 2_000), RunQuiet);
 
     /// <summary>Continues after the fault-free start.</summary>
     public void StartBusy() => Think();
 
     private void RunQuiet()
     {
-        WorkloadKey key = _plan.Keys[_plan.Keys.Count - _plan.Sessions + _number];
+        WorkloadKey key = plan.Keys[plan.Keys.Count - plan.Sessions + number];
         OperationKind kind = _invoked == WorkloadPlan.QuietDelete ? OperationKind.Delete
             : _invoked % 2 == 0 ? OperationKind.Get : OperationKind.Put;
         int replicas = ReplicasOf(key);
@@ -54,23 +35,23 @@ internal sealed class ClientSession
         Operation? source = _invoked == WorkloadPlan.QuietDelete + 1 ? null : _seen[key.Index];
         Operation operation = Make(key, kind, (replicas, majority, w), strict: true, quiet: true, source: source);
         _invoked++;
-        _clients.Invoke(operation, 8, done =>
+        clients.Invoke(operation, 8, done =>
         {
             Remember(done);
             if (_invoked < WorkloadPlan.QuietOperations)
-                _world.After(_random.Micros(10, 1_000), RunQuiet);
+                world.After(_random.Micros(10, 1_000), RunQuiet);
         });
     }
 
     private void Think()
     {
-        if (_invoked >= _operations)
+        if (_invoked >= operations)
         {
             IsOver = true;
             return;
         }
 
-        _world.After((long)(_plan.ThinkTicks * 2 * _random.NextDouble()), _world.Shape.Batches ? RunBatch : RunOne);
+        world.After((long)(plan.ThinkTicks * 2 * _random.NextDouble()), world.Shape.Batches ? RunBatch : RunOne);
     }
 
     private void RunOne()
@@ -79,7 +60,7 @@ internal sealed class ClientSession
         Operation operation = DrawOperation(key);
         int filler = DrawFiller();
         _invoked++;
-        _clients.Invoke(operation, filler, done =>
+        clients.Invoke(operation, filler, done =>
         {
             Remember(done);
             Think();
@@ -95,7 +76,7 @@ internal sealed class ClientSession
         _invoked++;
         foreach (WorkloadKey key in keys)
         {
-            _clients.Add(DrawOperation(key), DrawFiller(), done =>
+            clients.Add(DrawOperation(key), DrawFiller(), done =>
             {
                 Remember(done);
                 if (--open == 0)
@@ -104,7 +85,7 @@ internal sealed class ClientSession
         }
 
         _nodeOfBatch = null;
-        _clients.Send();
+        clients.Send();
     }
 
     // Some values fill much of a segment; a few are sent in the class of large objects.
@@ -117,19 +98,19 @@ internal sealed class ClientSession
 
     private WorkloadKey DrawKey()
     {
-        int shared = _plan.Keys.Count - _plan.Sessions;
-        return _plan.Keys[_random.Chance(_plan.Hot) ? 0 : _random.Next(shared)];
+        int shared = plan.Keys.Count - plan.Sessions;
+        return plan.Keys[_random.Chance(plan.Hot) ? 0 : _random.Next(shared)];
     }
 
     private Operation DrawOperation(WorkloadKey key)
     {
         int n = ReplicasOf(key);
         (int N, int R, int W) quorum = DrawQuorum(key.Varies ? _random.Between(1, n) : n);
-        bool strict = _random.Chance(_plan.Strict);
-        if (_random.Chance(_plan.Reads))
+        bool strict = _random.Chance(plan.Strict);
+        if (_random.Chance(plan.Reads))
             return Make(key, OperationKind.Get, quorum, strict);
-        Operation? source = _random.Chance(_plan.Blind) ? null : _random.Chance(0.1) ? _seenBefore[key.Index] : _seen[key.Index];
-        bool delete = _random.Chance(_plan.Deletes);
+        Operation? source = _random.Chance(plan.Blind) ? null : _random.Chance(0.1) ? _seenBefore[key.Index] : _seen[key.Index];
+        bool delete = _random.Chance(plan.Deletes);
 
         // Writes that replace unread values use keys of their own, so that on other keys every loss is a fault.
         if (delete && source is null && !key.IsLoose)
@@ -139,11 +120,11 @@ internal sealed class ClientSession
     }
 
     // A request's N is at most the number of members, which this client knows approximately.
-    private int ReplicasOf(WorkloadKey key) => Math.Min(key.Replicas, _world.Ring.MembersInOrder.Count);
+    private int ReplicasOf(WorkloadKey key) => Math.Min(key.Replicas, world.Ring.MembersInOrder.Count);
 
     private (int N, int R, int W) DrawQuorum(int n)
     {
-        if (!_random.Chance(_plan.Overlapping))
+        if (!_random.Chance(plan.Overlapping))
             return (n, _random.Between(1, n), _random.Between(1, n));
         int r = _random.Chance(0.7) ? (n / 2) + 1 : _random.Between(1, n);
         int w = _random.Chance(0.7) ? n - r + 1 : _random.Between(n - r + 1, n);
@@ -155,13 +136,13 @@ internal sealed class ClientSession
         bool quiet = false, Operation? source = null, bool isLoose = false)
     {
         int node = _nodeOfBatch ?? DrawNode();
-        int? namedW = quiet ? null : DrawNamedW(key, _world.Nodes[node]);
-        bool isDefault = _world.Shape.Resizes && !quiet && namedW is null;
+        int? namedW = quiet ? null : DrawNamedW(key, world.Nodes[node]);
+        bool isDefault = world.Shape.Resizes && !quiet && namedW is null;
         quorum = namedW is not null ? (RingTopology.ReplicaCountMax, 1, 1) : isDefault ? (1, 1, 1) : quorum;
         return new Operation
         {
-            Number = _history.NextNumber,
-            Session = _number,
+            Number = history.NextNumber,
+            Session = number,
             Kind = kind,
             Key = key,
             Node = node,
@@ -170,22 +151,22 @@ internal sealed class ClientSession
             W = quorum.W,
             Strict = strict,
             Timeout = quiet ? TimeSpan.FromSeconds(2) : TimeSpan.FromMilliseconds(_random.Of(50, 200, 500, 2_000)),
-            InvokedAt = _world.Now,
+            InvokedAt = world.Now,
             IsQuiet = quiet,
-            RingEpoch = _world.Line.EnteredBy(_world.Nodes[node])?.RingEpoch ?? 0,
+            RingEpoch = world.Line.EnteredBy(world.Nodes[node])?.RingEpoch ?? 0,
             HasDefaultQuorum = isDefault,
             NamedW = namedW,
             Source = kind == OperationKind.Get ? null : source,
-            LastWriteWins = isLoose && _history.NextNumber % 2 == 0,
-            ReplacesOlder = isLoose && _history.NextNumber % 2 == 1,
+            LastWriteWins = isLoose && history.NextNumber % 2 == 0,
+            ReplacesOlder = isLoose && history.NextNumber % 2 == 1,
             ExpiresAtMillis = quiet || kind != OperationKind.Put ? 0 : DrawExpiry(node),
         };
     }
 
     // Only a member knows its datacenter.
     private int? DrawNamedW(WorkloadKey key, SimNode node) =>
-        _world.Shape.Datacenters is not null && key.Replicas == _world.Shape.Replicas && _random.Chance(0.6)
-        && _world.Ring.IsMember(node.Id) && _world.Line.EnteredBy(node)?.Ring.Members.Any(member => member.Node == node.Id) is true
+        world.Shape.Datacenters is not null && key.Replicas == world.Shape.Replicas && _random.Chance(0.6)
+        && world.Ring.IsMember(node.Id) && world.Line.EnteredBy(node)?.Ring.Members.Any(member => member.Node == node.Id) is true
             ? _random.Of(Quorums.Local, Quorums.Local, Quorums.Each)
             : null;
 
@@ -193,8 +174,8 @@ internal sealed class ClientSession
     // little.
     private int DrawNode()
     {
-        SimNode[] deployed = [.. _world.Deployed];
-        if (_world.Shape.DeclaresLiving && Array.FindAll(deployed, _world.LivingDead.Has) is { Length: > 0 } dead && _random.Chance(0.5))
+        SimNode[] deployed = [.. world.Deployed];
+        if (world.Shape.DeclaresLiving && Array.FindAll(deployed, world.LivingDead.Has) is { Length: > 0 } dead && _random.Chance(0.5))
             return dead[_random.Next(dead.Length)].Index;
         return deployed[_random.Next(deployed.Length)].Index;
     }
@@ -202,9 +183,9 @@ internal sealed class ClientSession
     // By the clock of the node that is asked: within the run, or beyond any clock jump.
     private long DrawExpiry(int node)
     {
-        if (!_random.Chance(_plan.Expiring))
+        if (!_random.Chance(plan.Expiring))
             return 0;
-        DateTimeOffset now = _world.Nodes[node].ClusterNow;
+        DateTimeOffset now = world.Nodes[node].ClusterNow;
         DateTimeOffset expiry = _random.Chance(0.8) ? now.AddTicks(_random.Micros(1_000, 4_000_000)) : now.AddDays(30);
         return expiry.ToUnixTimeMilliseconds();
     }
