@@ -78,7 +78,7 @@ public sealed class AcceptorActor(ulong storeId, IDecisionRules rules) : Actor
         work = new DecisionWork(request.Decision);
         work.Requests.Enqueue(request);
         _works.Add(request.Decision, work);
-        context.Send(StoreOf(context), new FactReadRequest(FactOf(request.Decision), TicketOf(work), context.Self));
+        context.SendToStore(new FactReadRequest(FactOf(request.Decision), TicketOf(work), context.Self));
     }
 
     private void OnRead(IActorContext context, FactReadResponse done)
@@ -123,7 +123,7 @@ public sealed class AcceptorActor(ulong storeId, IDecisionRules rules) : Actor
             {
                 work.Staged = step;
                 var write = new FactWriteRequest(FactOf(work.Decision), step.State.ToBytes(), TicketOf(work), context.Self);
-                context.Send(StoreOf(context), write);
+                context.SendToStore(write);
                 return;
             }
 
@@ -163,8 +163,6 @@ public sealed class AcceptorActor(ulong storeId, IDecisionRules rules) : Actor
         _tickets.Add(_nextTicket, work);
         return _nextTicket++;
     }
-
-    private static Address StoreOf(IActorContext context) => new(context.Self.Node, ActorRole.Store, 0);
 
     /// <param name="Value">Null for the first phase.</param>
     private readonly record struct VoteRequest(string Decision, ulong StoreId, Ballot Ballot, ReadOnlyMemory<byte>? Value, Address ReplyTo)

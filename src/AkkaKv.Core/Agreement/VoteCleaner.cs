@@ -18,7 +18,7 @@ internal sealed class VoteCleaner(string prefix)
     private string? _removing;
 
     /// <summary>Requests the names of the votes that earlier processes stored.</summary>
-    public void Start(IActorContext context) => context.Send(StoreOf(context), new FactListRequest(prefix, context.Self));
+    public void Start(IActorContext context) => context.SendToStore(new FactListRequest(prefix, context.Self));
 
     public void OnListed(FactListResponse listed)
     {
@@ -39,7 +39,7 @@ internal sealed class VoteCleaner(string prefix)
             if (rules.StageOf(decision) != DecisionStage.Closed)
                 continue;
             _removing = decision;
-            context.Send(StoreOf(context), new FactWriteRequest(prefix + decision, default, Ticket, context.Self));
+            context.SendToStore(new FactWriteRequest(prefix + decision, default, Ticket, context.Self));
             return;
         }
     }
@@ -53,6 +53,4 @@ internal sealed class VoteCleaner(string prefix)
         if (done.IsDone)
             Clean(context, rules);
     }
-
-    private static Address StoreOf(IActorContext context) => new(context.Self.Node, ActorRole.Store, 0);
 }

@@ -88,7 +88,7 @@ public sealed class ExpiryActor(TimeSpan interval, GatewayOptions gateway) : Act
         ulong last = Token.LastOf(PartitionOf(context), _ring.Partitions).Value;
         long known = Math.Max(_passedMillis, _presumedMillis), until = Math.Max(known, _reports.HorizonOf(context));
         var request = new StoreDueRequest(first, last, until, context.Self) { PassedMillis = known };
-        context.Send(new Address(context.Self.Node, ActorRole.Store, 0), request);
+        context.SendToStore(request);
     }
 
     // The majority's last time continues by the monotonic clock, because this node's wall clock may be wrong.

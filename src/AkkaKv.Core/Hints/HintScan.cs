@@ -84,7 +84,7 @@ internal sealed class HintScan(HintOptions options, HintPartition partition, Hin
         {
             _underWay++;
             var scan = new StoreScanRequest(first, partition.LastHash, cursor, 0, context.Self, StoreSpace.Hints);
-            context.Send(HintTable.StoreOf(context), scan);
+            context.SendToStore(scan);
             return;
         }
 

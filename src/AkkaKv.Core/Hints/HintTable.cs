@@ -38,7 +38,7 @@ internal sealed class HintTable : IRecordRules<HintRecord, HintChange>
     {
         ulong ticket = _records.TakeTicket();
         _reads.Add(ticket, done);
-        context.Send(StoreOf(context), new StoreReadRequest(key, ticket, context.Self, StoreSpace.Hints)
+        context.SendToStore(new StoreReadRequest(key, ticket, context.Self, StoreSpace.Hints)
         {
             ObjectBytesMax = recordBytesMax,
         });
@@ -163,6 +163,4 @@ internal sealed class HintTable : IRecordRules<HintRecord, HintChange>
     }
 
     private static ReadOnlyMemory<byte> Encode(HintRecord record) => record.IsEmpty ? default : HintCodec.Encode(record);
-
-    internal static Address StoreOf(IActorContext context) => new(context.Self.Node, ActorRole.Store, 0);
 }

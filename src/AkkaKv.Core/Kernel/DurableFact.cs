@@ -12,14 +12,14 @@ internal sealed class DurableFact(string name)
     public bool IsWriting { get; private set; }
 
     public void Read(IActorContext context) =>
-        context.Send(StoreOf(context), new FactReadRequest(name, ++_ticket, context.Self));
+        context.SendToStore(new FactReadRequest(name, ++_ticket, context.Self));
 
     public void Write(IActorContext context, ReadOnlyMemory<byte> value)
     {
         Invariant.Require(IsLoaded, "a fact is read before it is replaced", name);
         Invariant.Require(!IsWriting, "a fact is replaced one write at a time", name);
         IsWriting = true;
-        context.Send(StoreOf(context), new FactWriteRequest(name, value, ++_ticket, context.Self));
+        context.SendToStore(new FactWriteRequest(name, value, ++_ticket, context.Self));
     }
 
     public void OnRead(FactReadResponse done)
@@ -36,6 +36,4 @@ internal sealed class DurableFact(string name)
         IsWriting = false;
         return done.IsDone;
     }
-
-    private static Address StoreOf(IActorContext context) => new(context.Self.Node, ActorRole.Store, 0);
 }

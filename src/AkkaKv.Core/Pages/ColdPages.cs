@@ -54,7 +54,7 @@ internal sealed class ColdPages(IRecordReader store) : IRecordReader
     private sealed class PageRead(StoreKey page, HashSet<ulong> fetched, Address waiter, Message resume) : Actor
     {
         public override void Start(IActorContext context) =>
-            context.Send(PageWriter.StoreOf(context), new StoreReadRequest(page, 0, context.Self, StoreSpace.Pages));
+            context.SendToStore(new StoreReadRequest(page, 0, context.Self, StoreSpace.Pages));
 
         public override void Receive(IActorContext context, Message message)
         {

@@ -66,7 +66,7 @@ internal sealed class SpillCoordinator(ChangeList changes, ulong page, Address r
             // Removals must work on a full disk too.
             var write = new StoreWriteRequest(PageKeys.Of(changes.Source.Key, page), _bytes, page, context.Self, StoreSpace.Pages);
             bool frees = changes.IsDraining || changes.Newest.Tree.Bytes <= changes.Base.Tree.Bytes;
-            context.Send(PageWriter.StoreOf(context), write with { IsCopy = true, FreesSpace = frees });
+            context.SendToStore(write with { IsCopy = true, FreesSpace = frees });
         }
         else if (!SaveDue.TryLater(context, done.Outcome, ++_tries))
         {

@@ -43,8 +43,6 @@ internal sealed class PageWriter(PageStore pages, PageSource source)
     /// <summary>A full store has refused a page.</summary>
     public bool LacksSpace { get; private set; }
 
-    public static Address StoreOf(IActorContext context) => new(context.Self.Node, ActorRole.Store, 0);
-
     /// <returns>False when all nodes are saved.</returns>
     public bool TryBeginStep(IActorContext context, int pagesMax, params ReadOnlySpan<EntryTree> trees)
     {
@@ -95,7 +93,7 @@ internal sealed class PageWriter(PageStore pages, PageSource source)
         };
         (_stepBytes, WrittenBytes, _underWay) = (_stepBytes + write.Object.Length, WrittenBytes + write.Object.Length, _underWay + 1);
         _nodes.Add(node);
-        context.Send(StoreOf(context), write);
+        context.SendToStore(write);
         return true;
     }
 }

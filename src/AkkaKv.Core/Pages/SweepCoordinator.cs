@@ -117,7 +117,7 @@ internal sealed class SweepCoordinator(PageStore pages, StoreKey key, StoreKey? 
     private void List(IActorContext context, long cursor)
     {
         (ulong first, ulong last) = PageKeys.HashesOf(key);
-        context.Send(PageWriter.StoreOf(context), new StoreScanRequest(first, last, cursor, 0, context.Self, StoreSpace.Pages));
+        context.SendToStore(new StoreScanRequest(first, last, cursor, 0, context.Self, StoreSpace.Pages));
     }
 
     private void OnListed(IActorContext context, StoreScanResponse done)
@@ -154,7 +154,7 @@ internal sealed class SweepCoordinator(PageStore pages, StoreKey key, StoreKey? 
             // An anchor has a fixed number, so it may be in use again.
             if (IsAnchor(page))
                 continue;
-            context.Send(PageWriter.StoreOf(context), new StoreRemoveRequest(PageKeys.Of(key, page), page, context.Self, StoreSpace.Pages));
+            context.SendToStore(new StoreRemoveRequest(PageKeys.Of(key, page), page, context.Self, StoreSpace.Pages));
             _underWay++;
         }
 
@@ -204,7 +204,7 @@ internal sealed class PageListCoordinator(ulong firstHash, ulong lastHash, Addre
     public override void Receive(IActorContext context, Message message)
     {
         if (message is StoreScanRequest due)
-            context.Send(PageWriter.StoreOf(context), due);
+            context.SendToStore(due);
         if (message is not StoreScanResponse done)
             return;
         _keys.UnionWith(done.Keys.Select(PageKeys.OwnerOf));

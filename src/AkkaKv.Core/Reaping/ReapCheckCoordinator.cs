@@ -52,9 +52,8 @@ internal sealed class ReapCheckCoordinator(DeadKeysRequest request, Address reap
 
     private void ReadHints(IActorContext context)
     {
-        var store = new Address(reaper.Node, ActorRole.Store, 0);
         foreach ((int at, DeadKey dead) in request.Keys.Index())
-            context.Send(store, new StoreReadRequest(dead.Key, (ulong)at, context.Self, StoreSpace.Hints) { ObjectBytesMax = 1 });
+            context.SendToStore(new StoreReadRequest(dead.Key, (ulong)at, context.Self, StoreSpace.Hints) { ObjectBytesMax = 1 });
     }
 
     private void OnHintRead(IActorContext context, StoreReadResponse done)

@@ -94,9 +94,8 @@ internal sealed class ReapSweepCoordinator(ReapSweepPlan plan, ReapOptions optio
         }
 
         (_stage, _reads) = (Stage.Reading, Math.Min(_listed.Count, DeadKeysRequest.KeysMax));
-        var store = new Address(context.Self.Node, ActorRole.Store, 0);
         for (int at = 0; at < _reads; at++)
-            context.Send(store, new StoreReadRequest(_listed[at].Key, (ulong)at, context.Self));
+            context.SendToStore(new StoreReadRequest(_listed[at].Key, (ulong)at, context.Self));
     }
 
     private void OnRead(IActorContext context, DeadRecord dead, StoreReadResponse done)

@@ -175,5 +175,5 @@ internal sealed class DotAllocator
     }
 
     private static void Reserve(IActorContext context) =>
-        context.Send(new Address(context.Self.Node, ActorRole.Store, 0), new StoreReserveDotsRequest(context.Self));
+        context.SendToStore(new StoreReserveDotsRequest(context.Self));
 }

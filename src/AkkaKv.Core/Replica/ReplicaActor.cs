@@ -132,7 +132,7 @@ public sealed class ReplicaActor : Actor
         long bytesMax = _writes.Pages.IsOpen(read.Key) ? 0 : read.ObjectBytesMax;
         bool isUse = !read.WithoutValues;
         var request = new StoreReadRequest(read.Key, ticket, context.Self) { ObjectBytesMax = bytesMax, IsUse = isUse };
-        context.Send(new Address(context.Self.Node, ActorRole.Store, 0), request);
+        context.SendToStore(request);
     }
 
     private bool TryAnswerFromIndex(IActorContext context, ReplicaReadRequest read)

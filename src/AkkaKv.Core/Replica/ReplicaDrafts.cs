@@ -201,7 +201,7 @@ internal sealed class ReplicaDrafts(StagedRecords<SiblingSet, ReplicaChange> rec
             {
                 StoreKey page = PageKeys.Of(draft.Key, draft.Anchor);
                 var write = new StoreWriteRequest(page, draft.EncodeAnchor(), 0, context.Self, StoreSpace.Pages);
-                context.Send(PageWriter.StoreOf(context), write with { IsCopy = true, FreesSpace = draft.UsesReserve });
+                context.SendToStore(write with { IsCopy = true, FreesSpace = draft.UsesReserve });
             }
             else if (!SaveDue.TryLater(context, done.Outcome, ++_tries))
             {

@@ -41,7 +41,7 @@ internal sealed class ReplicaQueries(int partitions, Func<ulong> takeTicket)
         {
             ulong ticket = takeTicket();
             _reads.Add(ticket, one.Key);
-            context.Send(StoreOf(context), new StoreReadRequest(one.Key, ticket, context.Self));
+            context.SendToStore(new StoreReadRequest(one.Key, ticket, context.Self));
         }
     }
 
@@ -51,13 +51,11 @@ internal sealed class ReplicaQueries(int partitions, Func<ulong> takeTicket)
         IndexState state = done.Outcome == StoreOutcome.Done
             ? PageStore.Examine(context, key!, done.Object, set => IndexStates.Of(key!, set), IndexState.Damaged)
             : IndexState.Damaged;
-        context.Send(StoreOf(context), new StoreKeyDescribed(key!, state));
+        context.SendToStore(new StoreKeyDescribed(key!, state));
         while (_reads.Count == 0 && _waiting.TryDequeue(out ReplicaScanRequest? scan))
             Answer(context, scan, Unexamined, default);
     }
 
     private static void Answer(IActorContext context, ReplicaScanRequest scan, IndexPart part, Completeness completeness) => context.Send(
         scan.ReplyTo, new ReplicaScanResponse(scan.Ticket, ReplicaOutcome.Done, [], 0) { Part = part, Completeness = completeness });
-
-    private static Address StoreOf(IActorContext context) => new(context.Self.Node, ActorRole.Store, 0);
 }

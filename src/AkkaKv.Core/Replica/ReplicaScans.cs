@@ -69,8 +69,7 @@ internal sealed class ReplicaScans(int partitions)
     private void Continue(IActorContext context, ReplicaScanRequest scan, ulong ticket, long cursor)
     {
         _scans.Add(ticket, scan);
-        var store = new Address(context.Self.Node, ActorRole.Store, 0);
-        context.Send(store, new StoreScanRequest(scan.FirstHash, LastHashOf(context), cursor, ticket, context.Self));
+        context.SendToStore(new StoreScanRequest(scan.FirstHash, LastHashOf(context), cursor, ticket, context.Self));
     }
 
     private ulong LastHashOf(IActorContext context) => Token.LastOf((int)context.Self.Number, partitions).Value;

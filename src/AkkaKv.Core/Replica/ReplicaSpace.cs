@@ -102,7 +102,7 @@ internal sealed class ReplicaSpace(StagedRecords<SiblingSet, ReplicaChange> reco
         }
 
         life = life with { State = work.Durable is { } durable ? IndexStates.Of(work.Key, durable) : IndexState.Damaged };
-        context.Send(new Address(context.Self.Node, ActorRole.Store, 0), new StoreRecordExamined(work.Key, life));
+        context.SendToStore(new StoreRecordExamined(work.Key, life));
         Unwatched.OnExamined(context, work.Key, held, life.DueMillis);
         if (marked == held)
             Finish(context, change, isFreed: false);

@@ -55,7 +55,7 @@ internal sealed class StagedAccepts
         if (_postponed.Count == 0 || !_postponed.Remove(ticket, out List<StoreReadRequest>? reads))
             return;
         foreach (StoreReadRequest read in reads)
-            context.Send(new Address(context.Self.Node, ActorRole.Store, 0), read);
+            context.SendToStore(read);
     }
 
     /// <param name="isGranted">False for an accept that is answered alone.</param>

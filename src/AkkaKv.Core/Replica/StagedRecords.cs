@@ -96,7 +96,7 @@ internal sealed class StagedRecords<TRecord, TChange>(IRecordRules<TRecord, TCha
         if (!stored.IsEmpty)
             OnRead(context, new StoreReadResponse(ticket, StoreOutcome.Done, stored));
         else if (new StoreReadRequest(key, ticket, context.Self, space) is var read && Accepts?.TryPostpone(read) is not true)
-            context.Send(StoreOf(context), read);
+            context.SendToStore(read);
     }
 
     /// <summary>False when the store has all changes of the key.</summary>
@@ -186,7 +186,7 @@ internal sealed class StagedRecords<TRecord, TChange>(IRecordRules<TRecord, TCha
         work.WritesUnderWay++;
         ulong ticket = TakeTicket();
         _writes.Add(ticket, write);
-        context.Send(StoreOf(context), bytes.IsEmpty
+        context.SendToStore(bytes.IsEmpty
             ? new StoreRemoveRequest(work.Key, ticket, context.Self, space)
             : new StoreWriteRequest(work.Key, bytes, ticket, context.Self, space)
             {
@@ -279,8 +279,6 @@ internal sealed class StagedRecords<TRecord, TChange>(IRecordRules<TRecord, TCha
     }
 
     private Func<ReadOnlyMemory<byte>> EncoderOf(TRecord record) => () => rules.Encode(record);
-
-    private static Address StoreOf(IActorContext context) => new(context.Self.Node, ActorRole.Store, 0);
 }
 
 /// <summary>The work under way for one key.</summary>

@@ -25,7 +25,7 @@ internal sealed class AbandonedDecision(TimeSpan patience)
         if (!current.Formats.Capabilities.ClosedDecisions)
             return;
         string vote = AcceptorActor.FactOf(ConfigurationDecisions.NameOf(current.Epoch + 1));
-        context.Send(new Address(context.Self.Node, ActorRole.Store, 0), new FactReadRequest(vote, (ulong)current.Epoch, context.Self));
+        context.SendToStore(new FactReadRequest(vote, (ulong)current.Epoch, context.Self));
     }
 
     /// <returns>A successor that changes nothing, whose proposal closes the decision one way or the other; null to wait.</returns>

@@ -51,9 +51,7 @@ internal sealed class ConfigurationStore(ClusterConfiguration first, bool isDura
             return;
         _isUnderWay = true;
         _ticket++;
-        context.Send(
-            new Address(context.Self.Node, ActorRole.Store, 0),
-            new FactWriteRequest(FactName, ConfigurationCodec.Encode(_writing), _ticket, context.Self));
+        context.SendToStore(new FactWriteRequest(FactName, ConfigurationCodec.Encode(_writing), _ticket, context.Self));
     }
 
     /// <returns>True when <see cref="Current"/> has changed or has become durable.</returns>

@@ -48,7 +48,7 @@ internal sealed class ClearTask(ClearDependencies means) : IEpochTask
     {
         _isDue = !means.IsLate;
         if (means.IsLate)
-            context.Send(TransferSourceActor.StoreOf(context), new FactReadRequest(ClearedFact, means.Calls.Ask(OnNoteRead), context.Self));
+            context.SendToStore(new FactReadRequest(ClearedFact, means.Calls.Ask(OnNoteRead), context.Self));
     }
 
     public void OnAllEntered(IActorContext context)
@@ -226,7 +226,7 @@ internal sealed class ClearTask(ClearDependencies means) : IEpochTask
         var writer = new ByteWriter(8);
         writer.UInt64((ulong)means.Epoch);
         ulong ticket = means.Calls.Ask(OnNoted);
-        context.Send(TransferSourceActor.StoreOf(context), new FactWriteRequest(ClearedFact, writer.Written, ticket, context.Self));
+        context.SendToStore(new FactWriteRequest(ClearedFact, writer.Written, ticket, context.Self));
     }
 
     private void OnNoted(IActorContext context, Message answer)

@@ -95,12 +95,11 @@ internal sealed class ClearingStep(ClearStepRequest step, PartitionRange range, 
     {
         if (_read == _keys.Count)
             return End(context);
-        context.Send(TransferSourceActor.StoreOf(context), new StoreReadRequest(_keys[_read++], ticket, context.Self));
+        context.SendToStore(new StoreReadRequest(_keys[_read++], ticket, context.Self));
         return false;
     }
 
-    private void Scan(IActorContext context, long scanCursor) => context.Send(
-        TransferSourceActor.StoreOf(context),
+    private void Scan(IActorContext context, long scanCursor) => context.SendToStore(
         new StoreScanRequest(range.HashAt(step.Cursor), range.Last, scanCursor, ticket, context.Self));
 
     private bool End(IActorContext context)

@@ -71,7 +71,7 @@ internal sealed class FetchTask : IEpochTask
         foreach (int partition in _copied)
         {
             var removal = new FactWriteRequest(CopyRecord.FactOf(partition), default, 0, context.Self);
-            context.Send(TransferSourceActor.StoreOf(context), removal);
+            context.SendToStore(removal);
         }
     }
 

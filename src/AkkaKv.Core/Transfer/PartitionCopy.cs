@@ -50,7 +50,7 @@ internal sealed class PartitionCopy(PartitionFetch fetch, CopyDependencies means
     public void Begin(IActorContext context)
     {
         ulong ticket = means.Calls.Ask(OnFact);
-        context.Send(TransferSourceActor.StoreOf(context), new FactReadRequest(CopyRecord.FactOf(fetch.Partition), ticket, context.Self));
+        context.SendToStore(new FactReadRequest(CopyRecord.FactOf(fetch.Partition), ticket, context.Self));
     }
 
     private void OnFact(IActorContext context, Message answer)
@@ -191,9 +191,7 @@ internal sealed class PartitionCopy(PartitionFetch fetch, CopyDependencies means
     {
         var record = new CopyRecord(means.Epoch, _source!.Value, _next < 0 ? 0 : _next, _next < 0);
         ulong ticket = means.Calls.Ask(OnNoted);
-        context.Send(
-            TransferSourceActor.StoreOf(context),
-            new FactWriteRequest(CopyRecord.FactOf(fetch.Partition), record.Encode(), ticket, context.Self));
+        context.SendToStore(new FactWriteRequest(CopyRecord.FactOf(fetch.Partition), record.Encode(), ticket, context.Self));
     }
 
     private void OnNoted(IActorContext context, Message answer)

@@ -70,7 +70,7 @@ internal sealed class SourcePull(TransferPullRequest pull, PartitionRange range,
                 return End(context, range.CursorOf(key));
             if (Keys >= TransferBatch.KeysMax)
                 return SkipHash(context);
-            context.Send(TransferSourceActor.StoreOf(context), new StoreReadRequest(key, ticket, context.Self));
+            context.SendToStore(new StoreReadRequest(key, ticket, context.Self));
             return false;
         }
 
@@ -94,8 +94,7 @@ internal sealed class SourcePull(TransferPullRequest pull, PartitionRange range,
         _bytes += bytes;
     }
 
-    private void Scan(IActorContext context) => context.Send(
-        TransferSourceActor.StoreOf(context),
+    private void Scan(IActorContext context) => context.SendToStore(
         new StoreScanRequest(range.HashAt(pull.Cursor), range.Last, _scanCursor, ticket, context.Self));
 
     private bool End(IActorContext context, long next)

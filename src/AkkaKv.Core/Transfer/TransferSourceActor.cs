@@ -27,8 +27,6 @@ public sealed class TransferSourceActor(TransferOptions options, int partitions)
         }
     }
 
-    internal static Address StoreOf(IActorContext context) => new(context.Self.Node, ActorRole.Store, 0);
-
     private void OnPull(IActorContext context, TransferPullRequest pull)
     {
         PartitionRange range = RangeOf(context);

@@ -83,8 +83,7 @@ internal sealed class TreeScan(TreeScanPlan plan, TreeOptions options, TreeTicke
             Pause(context);
     }
 
-    private void ScanPart(IActorContext context) => context.Send(
-        TreeTickets.StoreOf(context),
+    private void ScanPart(IActorContext context) => context.SendToStore(
         new StoreScanRequest(plan.FirstHash, plan.LastHash, NextCursor, tickets.For(this, null), context.Self));
 
     private void ReadSlice(IActorContext context)
@@ -95,7 +94,7 @@ internal sealed class TreeScan(TreeScanPlan plan, TreeOptions options, TreeTicke
         for (; slice > 0; slice--)
         {
             StoreKey key = _waiting.Dequeue();
-            context.Send(TreeTickets.StoreOf(context), new StoreReadRequest(key, tickets.For(this, key), context.Self));
+            context.SendToStore(new StoreReadRequest(key, tickets.For(this, key), context.Self));
         }
     }
 
@@ -117,8 +116,6 @@ internal sealed class TreeTickets
     private ulong _next = Mark;
 
     public static bool Has(ulong ticket) => ticket >= Mark;
-
-    public static Address StoreOf(IActorContext context) => new(context.Self.Node, ActorRole.Store, 0);
 
     public ulong For(TreeScan scan, StoreKey? key)
     {

@@ -23,13 +23,12 @@ internal sealed class ReapInquiry(ReapCheckRequest check, bool owns, TimeSpan gr
     /// <summary>Sends two reads for each key. Tickets of objects have an even offset from the first, tickets of hints an odd one.</summary>
     public void Start(IActorContext context, ulong firstTicket)
     {
-        var store = new Address(context.Self.Node, ActorRole.Store, 0);
         for (int i = 0; i < check.Keys.Count; i++)
         {
             ulong ticket = firstTicket + (2 * (ulong)i);
             _open += 2;
-            context.Send(store, new StoreReadRequest(check.Keys[i].Key, ticket, context.Self));
-            context.Send(store, new StoreReadRequest(check.Keys[i].Key, ticket + 1, context.Self, StoreSpace.Hints));
+            context.SendToStore(new StoreReadRequest(check.Keys[i].Key, ticket, context.Self));
+            context.SendToStore(new StoreReadRequest(check.Keys[i].Key, ticket + 1, context.Self, StoreSpace.Hints));
         }
     }
 

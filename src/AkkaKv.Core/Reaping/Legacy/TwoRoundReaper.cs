@@ -82,8 +82,6 @@ internal sealed class TwoRoundReaper(ReapOptions options, ReapView view, ReapAct
 
     private static int PartitionOf(IActorContext context) => (int)context.Self.Number;
 
-    private static Address StoreOf(IActorContext context) => new(context.Self.Node, ActorRole.Store, 0);
-
     private bool IsFirstOwner(IActorContext context) => Ring.OwnersOf(PartitionOf(context))[0] == context.Self.Node;
 
     private void OnNews(IActorContext context, Message news)
@@ -131,7 +129,7 @@ internal sealed class TwoRoundReaper(ReapOptions options, ReapView view, ReapAct
 
         // Frequent sweeps must not read every record. At a lower level expired keys have no markers, so the store takes them for live.
         bool onlyDead = _sweep!.ShortGrace is not null && Ring.Capabilities.ExpiryMarkers;
-        context.Send(StoreOf(context), new StoreScanRequest(first, last, cursor, 0, context.Self) { OnlyDead = onlyDead });
+        context.SendToStore(new StoreScanRequest(first, last, cursor, 0, context.Self) { OnlyDead = onlyDead });
     }
 
     private void OnScanned(IActorContext context, StoreScanResponse done)
@@ -159,7 +157,7 @@ internal sealed class TwoRoundReaper(ReapOptions options, ReapView view, ReapAct
     {
         _readingKey = key;
         _reading = _nextTicket++;
-        context.Send(StoreOf(context), new StoreReadRequest(key, _reading, context.Self));
+        context.SendToStore(new StoreReadRequest(key, _reading, context.Self));
     }
 
     private void OnStoreReadDone(IActorContext context, StoreReadResponse done)
