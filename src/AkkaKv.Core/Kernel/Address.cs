@@ -1,3 +1,5 @@
+using AkkaKv.Api;
+
 namespace AkkaKv.Core.Kernel;
 
 /// <summary>The kind of an actor: the first part of its path. The numbers are on the wire: never reuse one.</summary>
@@ -102,39 +104,6 @@ public readonly record struct Address(NodeId Node, ActorRole Role, ulong Number)
 {
     public override string ToString() => $"{Node.Name}/{RoleText(Role)}/{Number}";
 
-    private static string RoleText(ActorRole role) => role switch
-    {
-        ActorRole.Store => "store",
-        ActorRole.Replica => "replica",
-        ActorRole.Relay => "relay",
-        ActorRole.EventLog => "event-log",
-        ActorRole.EventFeed => "event-feed",
-        ActorRole.PeerCalls => "peer-calls",
-        ActorRole.Pages => "pages",
-        ActorRole.Recovery => "recovery",
-        ActorRole.Directories => "directories",
-        ActorRole.Order => "order",
-        ActorRole.Runs => "runs",
-        ActorRole.Batches => "batches",
-        ActorRole.Transactions => "transactions",
-        ActorRole.Request => "request",
-        ActorRole.Gateway => "gateway",
-        ActorRole.Membership => "membership",
-        ActorRole.RingManager => "ring",
-        ActorRole.Caller => "caller",
-        ActorRole.Hints => "hints",
-        ActorRole.AntiEntropy => "anti-entropy",
-        ActorRole.Buckets => "buckets",
-        ActorRole.Purge => "purge",
-        ActorRole.Reaper => "reaper",
-        ActorRole.Reaping => "reaping",
-        ActorRole.Expiry => "expiry",
-        ActorRole.Agreement => "agreement",
-        ActorRole.Topology => "topology",
-        ActorRole.Transfer => "transfer",
-        ActorRole.TransferSource => "transfer-source",
-        ActorRole.Network => "network",
-        ActorRole.Ids => "ids",
-        _ => "role-" + (byte)role,
-    };
+    private static string RoleText(ActorRole role) =>
+        role == ActorRole.RingManager ? "ring" : Enum.IsDefined(role) ? EnumText.Of(role) : "role-" + (byte)role;
 }

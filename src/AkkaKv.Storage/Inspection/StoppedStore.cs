@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using AkkaKv.Api;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Storage.Compaction;
 using AkkaKv.Storage.Disk;
@@ -192,25 +193,8 @@ public sealed class StoppedStore : IDisposable
     private StoreDamage Alteration(LogFileName name, uint offset) =>
         new(PathOf(name.ToString()), offset, "the record fails its authentication");
 
-    private static string TextOf(RecordType type) => type switch
-    {
-        RecordType.Put => "put",
-        RecordType.DotsReserved => "dots-reserved",
-        RecordType.Opened => "opened",
-        RecordType.Closed => "closed",
-        RecordType.Sealed => "sealed",
-        RecordType.Mark => "mark",
-        RecordType.HintPut => "hint-put",
-        RecordType.Removed => "removed",
-        RecordType.HintRemoved => "hint-removed",
-        RecordType.Fact => "fact",
-        RecordType.EncryptedPut => "encrypted-put",
-        RecordType.EncryptedHintPut => "encrypted-hint-put",
-        RecordType.PagePut => "page-put",
-        RecordType.PageRemoved => "page-removed",
-        RecordType.EncryptedPagePut => "encrypted-page-put",
-        _ => $"type-{(byte)type}",
-    };
+    private static string TextOf(RecordType type) =>
+        type is > RecordType.None and <= RecordTypes.Newest ? EnumText.Of(type) : $"type-{(byte)type}";
 
     // Files that a compacted one has replaced are no part of the log.
     private IReadOnlyList<LogFileName> FindFiles()
