@@ -14,8 +14,6 @@ public static class DirectoryCodec
 {
     private const byte Version = 1;
 
-    private delegate T ItemReader<out T>(ref ByteReader reader);
-
     public static ReadOnlyMemory<byte> Encode(DirectoryRecord record)
     {
         var writer = new ByteWriter(512);
@@ -61,9 +59,9 @@ public static class DirectoryCodec
         if (reader.Byte() != Version)
             return null;
         var table = new DirectoryTable(
-            ReadList(ref reader, reader.Left, ReadMark),
-            ReadList(ref reader, reader.Left, ReadClaim),
-            new CopyLoss(reader.VarInt(), ReadNumber(ref reader), ReadList(ref reader, Token.PartitionsMax, ReadPartition)));
+            reader.List(reader.Left, ReadMark),
+            reader.List(reader.Left, ReadClaim),
+            new CopyLoss(reader.VarInt(), ReadNumber(ref reader), reader.List(Token.PartitionsMax, ReadPartition)));
         return reader.IsComplete && table.Loss.Floors.IsValid ? table : null;
     }
 
@@ -100,7 +98,7 @@ public static class DirectoryCodec
         reader.UInt64(),
         ReadNumber(ref reader),
         ReadNumber(ref reader),
-        ReadList(ref reader, DirectoryMark.OpeningsMax, ReadOpening))
+        reader.List(DirectoryMark.OpeningsMax, ReadOpening))
     {
         IdMillis = ReadNumber(ref reader),
     };
@@ -124,12 +122,4 @@ public static class DirectoryCodec
     private static NodeId ReadNode(ref ByteReader reader) => new(reader.Text(ConfigurationCodec.TextBytesMax));
 
     private static long ReadNumber(ref ByteReader reader) => (long)Math.Min(reader.VarInt(), long.MaxValue);
-
-    private static List<T> ReadList<T>(ref ByteReader reader, int countMax, ItemReader<T> read)
-    {
-        var items = new List<T>();
-        for (int left = reader.Count(countMax); left > 0 && !reader.Failed; left--)
-            items.Add(read(ref reader));
-        return items;
-    }
 }

@@ -5,6 +5,8 @@ using AkkaKv.Api.Spelling;
 
 namespace AkkaKv.Core.Kernel;
 
+internal delegate T ItemReader<out T>(ref ByteReader reader);
+
 /// <summary>
 /// Reads bytes written by <see cref="ByteWriter"/>. Never throws: a read past the end, or a varint that is not in its
 /// shortest form, sets <see cref="Failed"/> permanently and returns zeros. Check <see cref="Failed"/> once at the end.
@@ -72,6 +74,15 @@ public struct ByteReader
 
     /// <summary>A varint length, then that many bytes. Returns a view, not a copy.</summary>
     public ReadOnlyMemory<byte> Block(int max) => Take(Count(max));
+
+    /// <summary>Reads a count of at most <paramref name="max"/>, and then that many items. Stops at the first failed read.</summary>
+    internal List<T> List<T>(int max, ItemReader<T> read)
+    {
+        var items = new List<T>();
+        for (int left = Count(max); left > 0 && !Failed; left--)
+            items.Add(read(ref this));
+        return items;
+    }
 
     public ReadOnlyMemory<byte> Take(int count)
     {

@@ -35,18 +35,17 @@ internal static class BucketCodec
     public static BucketCatalog Read(ref ByteReader reader)
     {
         (long epoch, ulong changeId) = ((long)reader.VarInt(), reader.UInt64());
-        var entries = new List<BucketEntry>();
-        for (int left = reader.Count(2 * BucketRules.BucketsMax); left > 0 && !reader.Failed; left--)
-        {
-            (string name, long generation, int former) = (reader.Text(EntryKey.BucketCharsMax), (long)reader.VarInt(), reader.Byte());
-            entries.Add(new BucketEntry(name, generation, reader.Byte() == 0 ? null : ReadSettings(ref reader), former));
-        }
-
-        return new BucketCatalog(epoch, changeId, [.. entries]);
+        return new BucketCatalog(epoch, changeId, [.. reader.List(2 * BucketRules.BucketsMax, ReadEntry)]);
     }
 
     public static BucketCatalog ReadRule(ref ByteReader reader, BucketCatalog read) =>
         new(read.Epoch, read.ChangeId, read.Entries) { MajorityRule = (MajorityRule)reader.Byte() };
+
+    private static BucketEntry ReadEntry(ref ByteReader reader)
+    {
+        (string name, long generation, int former) = (reader.Text(EntryKey.BucketCharsMax), (long)reader.VarInt(), reader.Byte());
+        return new BucketEntry(name, generation, reader.Byte() == 0 ? null : ReadSettings(ref reader), former);
+    }
 
     // A lifetime past the limit is read as none, so the configuration is refused as not canonical.
     private static BucketSettings ReadSettings(ref ByteReader reader) => new()

@@ -160,12 +160,8 @@ public static class ConfigurationCodec
         bool isTakenBack = reader.Byte() != 0;
         RingMember[] members = ReadMembers(ref reader);
         RingMember[]? next = reader.Byte() == 0 ? null : ReadMembers(ref reader);
-        var gone = new List<NodeId>();
-        for (int left = reader.Count(2 * RingTopology.MembersMax); left > 0 && !reader.Failed; left--)
-            gone.Add(new NodeId(reader.Text(TextBytesMax)));
-        var staged = new List<StagedChange>();
-        for (int left = reader.Count(StagedMax); left > 0 && !reader.Failed; left--)
-            staged.Add(ReadChange(ref reader));
+        List<NodeId> gone = reader.List(2 * RingTopology.MembersMax, ReadNode);
+        List<StagedChange> staged = reader.List(StagedMax, ReadChange);
         return new ClusterConfiguration(epoch, clusterId, partitions, replicaCount, members)
         {
             Phase = phase,
@@ -218,10 +214,8 @@ public static class ConfigurationCodec
 
     private static RingMember[] ReadMoved(ref ByteReader reader, IReadOnlyList<RingMember> members)
     {
-        var moved = new HashSet<string>(StringComparer.Ordinal);
-        for (int left = reader.Count(RingTopology.MembersMax); left > 0 && !reader.Failed; left--)
-            moved.Add(reader.Text(TextBytesMax));
-        return [.. members.Select(member => member with { IsMoved = moved.Contains(member.Node.Name) })];
+        HashSet<NodeId> moved = [.. reader.List(RingTopology.MembersMax, ReadNode)];
+        return [.. members.Select(member => member with { IsMoved = moved.Contains(member.Node) })];
     }
 
     private static RingMember[]? ReadMovedNext(ref ByteReader reader, IReadOnlyList<RingMember>? next)
@@ -260,7 +254,7 @@ public static class ConfigurationCodec
         for (int left = reader.Count(WorkerLeases.LeasesMax); left > 0 && !reader.Failed; left--)
         {
             int worker = reader.Count(WorkerLeases.CountMax);
-            var node = new NodeId(reader.Text(TextBytesMax));
+            NodeId node = ReadNode(ref reader);
             var lease = new WorkerLease(worker, node, reader.UInt64(), (long)reader.VarInt(), (long)reader.VarInt());
             leases.Add(withProcesses ? lease with { Process = reader.UInt64(), IsGivenUp = reader.Byte() != 0 } : lease);
         }
@@ -275,13 +269,9 @@ public static class ConfigurationCodec
             WriteMember(ref writer, member);
     }
 
-    private static RingMember[] ReadMembers(ref ByteReader reader)
-    {
-        var members = new List<RingMember>();
-        for (int left = reader.Count(RingTopology.MembersMax); left > 0 && !reader.Failed; left--)
-            members.Add(ReadMember(ref reader));
-        return [.. members];
-    }
+    private static RingMember[] ReadMembers(ref ByteReader reader) => [.. reader.List(RingTopology.MembersMax, ReadMember)];
+
+    private static NodeId ReadNode(ref ByteReader reader) => new(reader.Text(TextBytesMax));
 
     private static void WriteMember(ref ByteWriter writer, RingMember member)
     {
@@ -296,7 +286,7 @@ public static class ConfigurationCodec
 
     private static RingMember ReadMember(ref ByteReader reader)
     {
-        var node = new NodeId(reader.Text(TextBytesMax));
+        NodeId node = ReadNode(ref reader);
         double weight = BitConverter.UInt64BitsToDouble(reader.UInt64());
         string zone = reader.Text(TextBytesMax);
         string endpoint = reader.Text(TextBytesMax);
@@ -320,7 +310,7 @@ public static class ConfigurationCodec
     private static StagedChange ReadChange(ref ByteReader reader)
     {
         var kind = (ChangeKind)reader.Byte();
-        var node = new NodeId(reader.Text(TextBytesMax));
+        NodeId node = ReadNode(ref reader);
         bool isDead = reader.Byte() != 0;
         RingMember? member = reader.Byte() == 0 ? null : ReadMember(ref reader);
         int? replicas = kind == ChangeKind.Replicas ? reader.Count(RingTopology.ReplicaCountMax) : null;
