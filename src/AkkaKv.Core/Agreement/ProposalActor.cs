@@ -190,13 +190,7 @@ public sealed class ProposalActor : Actor
 
     private Reason About(Func<IReadOnlyList<string>, Reason> reasonOf, Func<int, bool> isOne)
     {
-        var names = new List<string>();
-        for (int i = 0; i < _heard.Length; i++)
-        {
-            if (isOne(i))
-                names.Add(_tally.Voters[i].Node.Name);
-        }
-
+        List<string> names = [.. _tally.Voters.Where((_, i) => isOne(i)).Select(static voter => voter.Node.Name)];
         return names.Count == 0 ? Reason.None : reasonOf(names);
     }
 

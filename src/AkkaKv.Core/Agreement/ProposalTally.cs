@@ -148,11 +148,5 @@ public sealed class ProposalTally
         return -1;
     }
 
-    private int Count(VoteOutcome outcome)
-    {
-        int count = 0;
-        foreach (VoteOutcome? vote in _votes)
-            count += vote == outcome ? 1 : 0;
-        return count;
-    }
+    private int Count(VoteOutcome outcome) => _votes.Count(vote => vote == outcome);
 }

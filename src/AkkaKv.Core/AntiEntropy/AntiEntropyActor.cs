@@ -100,10 +100,7 @@ public sealed class AntiEntropyActor(AntiEntropyOptions options, TreeShape shape
 
     private void OnReachability(IActorContext context, ReachabilitySnapshot snapshot)
     {
-        var members = new SortedSet<NodeId>();
-        foreach (PairState state in _schedule.Pairs)
-            members.Add(state.Pair.Peer);
-        foreach (NodeId peer in members)
+        foreach (NodeId peer in _schedule.Pairs.Select(static state => state.Pair.Peer).Distinct().Order())
         {
             if (_reachability is { } before && IsInTouch(context, peer, before) && !IsInTouch(context, peer, snapshot))
                 _lost.Add(peer);
@@ -258,10 +255,7 @@ public sealed class AntiEntropyActor(AntiEntropyOptions options, TreeShape shape
     // A tree does not show damage to a record that was not read since.
     private void DiscardTrees(IActorContext context)
     {
-        var partitions = new SortedSet<int>();
-        foreach (PairState state in _schedule.Pairs)
-            partitions.Add(state.Pair.Partition);
-        foreach (int partition in partitions)
+        foreach (int partition in _schedule.Pairs.Select(static state => state.Pair.Partition).Distinct().Order())
             context.Send(new Address(context.Self.Node, ActorRole.Replica, (ulong)partition), new TreeDiscard());
     }
 

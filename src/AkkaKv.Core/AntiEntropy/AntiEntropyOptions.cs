@@ -4,13 +4,7 @@ namespace AkkaKv.Core.AntiEntropy;
 public readonly record struct DailyWindow(TimeOnly From, TimeOnly To)
 {
     /// <summary>True at that wall-clock time.</summary>
-    public bool Contains(DateTimeOffset now)
-    {
-        TimeOnly time = TimeOnly.FromTimeSpan(now.UtcDateTime.TimeOfDay);
-        if (From == To)
-            return true;
-        return From < To ? time >= From && time < To : time >= From || time < To;
-    }
+    public bool Contains(DateTimeOffset now) => From == To || TimeOnly.FromDateTime(now.UtcDateTime).IsBetween(From, To);
 }
 
 /// <summary>The frequency and the bounds of comparisons between replicas.</summary>

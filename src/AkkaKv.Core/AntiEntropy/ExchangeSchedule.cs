@@ -71,13 +71,7 @@ internal sealed class ExchangeSchedule(TimeSpan interval)
     /// <summary>A peer that was unreachable has returned.</summary>
     public void Return(NodeId peer, RandomSource random)
     {
-        var back = new List<PairState>();
-        foreach (PairState state in Pairs)
-        {
-            if (state.Pair.Peer == peer && !state.IsUrgent)
-                back.Add(state);
-        }
-
+        List<PairState> back = Pairs.FindAll(state => state.Pair.Peer == peer && !state.IsUrgent);
         foreach (PairState state in Shuffled(back, random))
         {
             state.IsUrgent = true;

@@ -24,17 +24,8 @@ internal sealed class HintLocations(int partition, RingSnapshot ring)
     {
         if (IsOwner(target))
             return [target];
-        var destinations = new List<NodeId>();
-        if (ring.HasInEitherHalf(target))
-            destinations.Add(target);
-        destinations.AddRange(ring.OwnersOf(partition).Span);
-        foreach (NodeId owner in ring.Second?.OwnersOf(partition) ?? default)
-        {
-            if (!destinations.Contains(owner))
-                destinations.Add(owner);
-        }
-
-        return [.. destinations];
+        NodeId[] owners = JointOwners.Of(ring, partition).Except(target);
+        return ring.HasInEitherHalf(target) ? [target, .. owners] : owners;
     }
 
     /// <summary>
@@ -45,31 +36,16 @@ internal sealed class HintLocations(int partition, RingSnapshot ring)
     {
         if (ring.Second is not null || ring.IsMember(self))
             return [];
-        var successors = new List<NodeId>();
-        foreach (NodeId member in ring.OwnersOf(partition).Span)
-            Add(successors, member, target, known);
-        foreach (RingMember member in ring.MembersInOrder)
-            Add(successors, member.Node, target, known);
-        return successors;
+        IEnumerable<NodeId> members = ring.OwnersOf(partition).Union(ring.MembersInOrder.Select(static member => member.Node));
+        return [.. members.Where(member => member != target && known.IsReachable(member))];
     }
 
     /// <summary>
     /// The reachable owners, which get what is handed over as well. Two nodes that leave may choose the same successor, and what
     /// was on two disks must not end on one.
     /// </summary>
-    public IReadOnlyList<NodeId> OwnersAmong(ReachabilitySnapshot known, NodeId but)
-    {
-        var owners = new List<NodeId>();
-        foreach (NodeId owner in ring.OwnersOf(partition).Span)
-            Add(owners, owner, but, known);
-        return owners;
-    }
-
-    private static void Add(List<NodeId> successors, NodeId member, NodeId target, ReachabilitySnapshot known)
-    {
-        if (member != target && known.IsReachable(member) && !successors.Contains(member))
-            successors.Add(member);
-    }
+    public IReadOnlyList<NodeId> OwnersAmong(ReachabilitySnapshot known, NodeId but) =>
+        [.. ring.OwnersOf(partition).Where(owner => owner != but && known.IsReachable(owner))];
 
     /// <summary>Whether the node owns the partition in one half of the ring.</summary>
     public bool IsOwner(NodeId node) => ring.OwnsInEitherHalf(node, partition);

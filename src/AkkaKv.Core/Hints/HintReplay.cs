@@ -117,18 +117,7 @@ internal sealed class HintReplay(HintOptions options, HintLedger ledger, HintTab
     }
 
     // All destinations must be reachable. Otherwise one would get an object again and again because another is down.
-    private bool IsReachable(HintQueue queue)
-    {
-        if (_reachability is not { } known)
-            return false;
-        foreach (NodeId destination in DestinationsOf(queue))
-        {
-            if (!known.IsReachable(destination))
-                return false;
-        }
-
-        return true;
-    }
+    private bool IsReachable(HintQueue queue) => _reachability is { } known && Array.TrueForAll(DestinationsOf(queue), known.IsReachable);
 
     private NodeId[] DestinationsOf(HintQueue queue)
     {

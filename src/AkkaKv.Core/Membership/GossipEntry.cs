@@ -1,4 +1,3 @@
-using System.Numerics;
 using System.Text;
 using AkkaKv.Core.Kernel;
 
@@ -29,7 +28,7 @@ public readonly record struct GossipEntry(uint Member, ulong Incarnation, ulong 
     public bool IsBelievable => Incarnation is > 0 and <= IncarnationMax && Counter is > 0 and <= CounterMax;
 
     /// <summary>Size on the wire in bytes: the hash, then two varints.</summary>
-    public int WireBytes => 4 + VarIntBytes(Incarnation) + VarIntBytes(Counter);
+    public int WireBytes => 4 + ByteWriter.SizeOf(Incarnation) + ByteWriter.SizeOf(Counter);
 
     /// <summary>The incarnation that replaces this one.</summary>
     public ulong NextIncarnation => Incarnation >= IncarnationMax ? 1 : Incarnation + 1;
@@ -50,6 +49,4 @@ public readonly record struct GossipEntry(uint Member, ulong Incarnation, ulong 
         uint distance = unchecked(one - other);
         return distance == HalfOfIncarnations ? one > other : distance < HalfOfIncarnations;
     }
-
-    private static int VarIntBytes(ulong value) => Math.Max(1, (BitOperations.Log2(value | 1) + 7) / 7);
 }

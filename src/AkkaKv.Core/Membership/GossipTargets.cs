@@ -16,19 +16,8 @@ internal sealed class GossipTargets
     public GossipTargets(IReadOnlyList<MemberOpinion?> opinions, MembershipOptions options)
     {
         _options = options;
-        var peers = new List<MemberOpinion>(opinions.Count);
-        var seeds = new List<MemberOpinion>();
-        foreach (MemberOpinion? opinion in opinions)
-        {
-            if (opinion is null)
-                continue;
-            peers.Add(opinion);
-            if (options.Seeds.Count == 0 || options.Seeds.Contains(opinion.Node))
-                seeds.Add(opinion);
-        }
-
-        _peers = [.. peers];
-        _seeds = [.. seeds];
+        _peers = [.. opinions.OfType<MemberOpinion>()];
+        _seeds = Array.FindAll(_peers, peer => options.Seeds.Count == 0 || options.Seeds.Contains(peer.Node));
     }
 
     /// <returns>Distinct members; valid until the next call.</returns>

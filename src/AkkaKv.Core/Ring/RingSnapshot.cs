@@ -186,17 +186,7 @@ public sealed class RingSnapshot
     public int PrimariesOf(NodeId node) => _indexes.TryGetValue(node, out int index) ? _primaries[index] : 0;
 
     /// <summary>The partitions that the node owns by default, ascending. Walks the whole ring.</summary>
-    public IReadOnlyList<int> PartitionsOf(NodeId node)
-    {
-        var partitions = new List<int>(ReplicasOf(node));
-        for (int partition = 0; partition < Partitions; partition++)
-        {
-            if (Owns(node, partition))
-                partitions.Add(partition);
-        }
-
-        return partitions;
-    }
+    public IReadOnlyList<int> PartitionsOf(NodeId node) => [.. Enumerable.Range(0, Partitions).Where(partition => Owns(node, partition))];
 
     // The half of this ring whose members have the same places: places depend on names, weights, zones and datacenters.
     private RingSnapshot? WithSamePlaces(RingTopology topology, RingMember[] members)
@@ -204,7 +194,7 @@ public sealed class RingSnapshot
         bool isSame = topology.Partitions == Partitions
             && topology.ReplicaCount == ReplicaCount
             && topology.Datacenters == Topology.Datacenters
-            && members.AsSpan().SequenceEqual(MembersInOrder.ToArray(), SamePlace.Instance);
+            && RingMember.HaveSamePlaces(members, MembersInOrder);
         return isSame ? this : Second?.WithSamePlaces(topology, members);
     }
 
@@ -234,15 +224,4 @@ public sealed class RingSnapshot
 
     private static void RequireCount(int n) =>
         Invariant.Require(n is >= 1 and <= RingTopology.ReplicaCountMax, "a preference list has 1 to 15 nodes", n);
-
-    private sealed class SamePlace : IEqualityComparer<RingMember>
-    {
-        public static readonly SamePlace Instance = new();
-
-        public bool Equals(RingMember? left, RingMember? right) =>
-            (left!.Node, left.Zone, left.Place) == (right!.Node, right.Zone, right.Place) && left.Weight.Equals(right.Weight)
-            && left.Datacenter == right.Datacenter;
-
-        public int GetHashCode(RingMember member) => member.Weight.GetHashCode();
-    }
 }

@@ -39,6 +39,13 @@ public sealed record RingMember(NodeId Node, double Weight = 1, string Zone = ""
 
     /// <summary>The id of its data directory, by which it votes; 0 while unknown.</summary>
     public ulong StoreId { get; init; }
+
+    /// <summary>Whether the lists agree, member by member, in all that the placement of partitions depends on.</summary>
+    internal static bool HaveSamePlaces(IReadOnlyList<RingMember> left, IReadOnlyList<RingMember> right) =>
+        left.Select(PlacementOf).SequenceEqual(right.Select(PlacementOf));
+
+    private static (NodeId, double, string, string, string?) PlacementOf(RingMember member) =>
+        (member.Node, member.Weight, member.Zone, member.Place, member.Datacenter);
 }
 
 /// <summary>

@@ -109,21 +109,8 @@ public static class ConfigurationRules
         ConfigurationCodec.Encode(left).Span.SequenceEqual(ConfigurationCodec.Encode(right).Span);
 
     /// <summary>Whether both lists give the same ring: equal names, weights, zones and places.</summary>
-    public static bool AreAlike(IReadOnlyList<RingMember>? left, IReadOnlyList<RingMember>? right)
-    {
-        if (left is null || right is null)
-            return left is null && right is null;
-        if (left.Count != right.Count)
-            return false;
-        for (int i = 0; i < left.Count; i++)
-        {
-            if (left[i].Node != right[i].Node || left[i].Weight != right[i].Weight || left[i].Zone != right[i].Zone
-                || left[i].Place != right[i].Place || left[i].Datacenter != right[i].Datacenter)
-                return false;
-        }
-
-        return true;
-    }
+    public static bool AreAlike(IReadOnlyList<RingMember>? left, IReadOnlyList<RingMember>? right) =>
+        left is null || right is null ? left is null && right is null : RingMember.HaveSamePlaces(left, right);
 
     // Successors with the same ring, except founding.
     private static Reason? WhyNotBeside(ClusterConfiguration before, ClusterConfiguration after)
@@ -176,30 +163,15 @@ public static class ConfigurationRules
 
     private static bool IsFounding(ClusterConfiguration before, ClusterConfiguration after)
     {
-        if (after.ClusterId == 0 || !AreAlike(before.Members, after.Members))
+        if (after.ClusterId == 0 || !AreAlike(before.Members, after.Members) || after.Members.Any(static member => member.StoreId == 0))
             return false;
-        foreach (RingMember member in after.Members)
-        {
-            if (member.StoreId == 0)
-                return false;
-        }
-
         ClusterConfiguration founded = before.Following() with { ClusterId = after.ClusterId, Members = after.Members };
         return AreEqual(FormatRules.FoundedAt(founded, after.Formats.Required), after);
     }
 
     private static bool IsSameRing(ClusterConfiguration before, ClusterConfiguration after) => before.RingEpoch == after.RingEpoch;
 
-    private static bool IsWithin(IReadOnlyList<NodeId> few, IReadOnlyList<NodeId> many)
-    {
-        foreach (NodeId node in few)
-        {
-            if (!many.Contains(node))
-                return false;
-        }
-
-        return true;
-    }
+    private static bool IsWithin(IReadOnlyList<NodeId> few, IReadOnlyList<NodeId> many) => few.All(many.Contains);
 
     private static void AddTextProblems(IReadOnlyList<RingMember> members, List<Reason> problems)
     {

@@ -8,16 +8,8 @@ namespace AkkaKv.Core.Topology;
 internal static class DriverRules
 {
     /// <summary>The first reachable member by name that is not declared dead; null when there is none.</summary>
-    public static NodeId? DriverOf(ClusterConfiguration configuration, Func<NodeId, bool> isReachable)
-    {
-        foreach (RingMember member in configuration.Members)
-        {
-            if (!configuration.Gone.Contains(member.Node) && isReachable(member.Node))
-                return member.Node;
-        }
-
-        return null;
-    }
+    public static NodeId? DriverOf(ClusterConfiguration configuration, Func<NodeId, bool> isReachable) =>
+        configuration.Members.FirstOrDefault(member => !configuration.Gone.Contains(member.Node) && isReachable(member.Node))?.Node;
 
     /// <summary>The configuration to propose now; null when the driver must wait.</summary>
     public static ClusterConfiguration? NextOf(

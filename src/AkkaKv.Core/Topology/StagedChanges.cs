@@ -158,12 +158,8 @@ public static class StagedChanges
             return StagingReasons.NoAddress(before.Node.Name);
         if (moved.Endpoint == before.Endpoint && (moved.Http.Length == 0 || moved.Http == before.Http))
             return StagingReasons.SameAddress(before.Node.Name, before.Endpoint);
-        foreach (RingMember other in members)
-        {
-            if (other.Node != before.Node && other.Endpoint == moved.Endpoint)
-                return StagingReasons.AddressTaken(other.Node.Name, moved.Endpoint, before.Node.Name);
-        }
-
+        if (members.FirstOrDefault(one => one.Node != before.Node && one.Endpoint == moved.Endpoint) is { } other)
+            return StagingReasons.AddressTaken(other.Node.Name, moved.Endpoint, before.Node.Name);
         return ProblemOfMember(moved);
     }
 

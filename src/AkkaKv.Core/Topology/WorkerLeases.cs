@@ -60,29 +60,11 @@ public sealed record WorkerLeases(int Count, string Layout, long FloorMillis, IR
     public const long MillisMax = 253_402_300_799_999;
 
     /// <summary>The lease of a directory that ends last, so a manually assigned one first; null when there is none.</summary>
-    public WorkerLease? Of(NodeId node, ulong storeId)
-    {
-        WorkerLease? found = null;
-        foreach (WorkerLease lease in Leases)
-        {
-            if (lease.IsOf(node, storeId) && (found is null || lease.UntilMillis > found.UntilMillis))
-                found = lease;
-        }
-
-        return found;
-    }
+    public WorkerLease? Of(NodeId node, ulong storeId) =>
+        Leases.Where(lease => lease.IsOf(node, storeId)).MaxBy(static lease => lease.UntilMillis);
 
     /// <summary>The newest lease of a number; null when it was never leased or was removed.</summary>
-    public WorkerLease? Of(int worker)
-    {
-        foreach (WorkerLease lease in Leases)
-        {
-            if (lease.Worker == worker)
-                return lease;
-        }
-
-        return null;
-    }
+    public WorkerLease? Of(int worker) => Leases.FirstOrDefault(lease => lease.Worker == worker);
 }
 
 /// <summary>A node's need for a worker number.</summary>

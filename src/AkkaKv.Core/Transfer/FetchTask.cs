@@ -99,24 +99,14 @@ internal sealed class FetchTask : IEpochTask
     {
         if (!_allEntered || _copying > 0 || _compare.HasBegun || IsDone)
             return;
-        var pairs = new List<ExchangePair>();
-        foreach (PartitionFetch fetch in _plan)
-        {
-            foreach (NodeId owner in fetch.Sources)
-                pairs.Add(new ExchangePair(fetch.Partition, owner));
-        }
-
+        ExchangePair[] pairs = [.. _plan.SelectMany(fetch => fetch.Sources.Select(owner => new ExchangePair(fetch.Partition, owner)))];
         _compare.Begin(context, pairs, isPushOnly: false);
     }
 
     private Reason WaitingAt(TimeSpan now)
     {
-        foreach (PartitionCopy copy in _copies)
-        {
-            if (!copy.Waiting.IsNone)
-                return copy.WaitingAt(now);
-        }
-
+        if (_copies.Find(static copy => !copy.Waiting.IsNone) is { } stalled)
+            return stalled.WaitingAt(now);
         if (_copying == 0 && !_allEntered)
             return TransferReasons.MembersEntering(_means.Epoch);
         return _compare.HasBegun ? _compare.WaitingAt(now) : Reason.None;

@@ -121,13 +121,7 @@ internal sealed class PartitionCopy(PartitionFetch fetch, CopyDependencies means
     {
         if (batch.NextCursor >= 0 && (batch.NextCursor <= _cursor || !_range.Has(batch.NextCursor)))
             return false;
-        foreach (TransferredObject moved in batch.Objects)
-        {
-            if (moved.Key.Hash < _range.First || moved.Key.Hash > _range.Last)
-                return false;
-        }
-
-        return true;
+        return batch.Objects.All(moved => moved.Key.Hash >= _range.First && moved.Key.Hash <= _range.Last);
     }
 
     private void Take(IActorContext context, TransferBatch batch)

@@ -20,7 +20,7 @@ internal sealed record PartitionFetch(int Partition, bool MustCopy, IReadOnlyLis
         var plan = new List<PartitionFetch>();
         for (int partition = 0; partition < after.Partitions; partition++)
         {
-            if (after.Owns(self, partition) && !IsSame(before.OwnersOf(partition), after.OwnersOf(partition)))
+            if (after.Owns(self, partition) && !before.OwnersOf(partition).Span.SequenceEqual(after.OwnersOf(partition).Span))
                 plan.Add(Of(self, partition, before, after, gone));
         }
 
@@ -29,33 +29,11 @@ internal sealed record PartitionFetch(int Partition, bool MustCopy, IReadOnlyLis
 
     private static PartitionFetch Of(NodeId self, int partition, RingSnapshot before, RingSnapshot after, IReadOnlyList<NodeId> gone)
     {
-        var sources = new List<NodeId>();
-        var leaving = new List<NodeId>();
-        foreach (NodeId owner in before.OwnersOf(partition))
-        {
-            if (owner == self || gone.Contains(owner))
-                continue;
-            sources.Add(owner);
-            if (!after.Owns(owner, partition))
-                leaving.Add(owner);
-        }
-
+        List<NodeId> sources = [.. before.OwnersOf(partition).Where(owner => owner != self && !gone.Contains(owner))];
+        List<NodeId> leaving = sources.FindAll(source => !after.Owns(source, partition));
         return new PartitionFetch(partition, !before.Owns(self, partition), sources, leaving)
         {
             Far = sources.FindAll(source => !before.AreNear(self, source)),
         };
-    }
-
-    private static bool IsSame(PreferenceList left, PreferenceList right)
-    {
-        if (left.Count != right.Count)
-            return false;
-        for (int rank = 0; rank < left.Count; rank++)
-        {
-            if (left[rank] != right[rank])
-                return false;
-        }
-
-        return true;
     }
 }

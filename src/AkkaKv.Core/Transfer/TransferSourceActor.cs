@@ -52,13 +52,8 @@ public sealed class TransferSourceActor(TransferOptions options, int partitions)
     // A node that pulls again waits no longer for the older response.
     private void Forget(Address puller)
     {
-        foreach ((ulong ticket, SourcePull pull) in _pulls)
-        {
-            if (pull.Puller != puller)
-                continue;
-            _pulls.Remove(ticket);
-            return;
-        }
+        if (_pulls.Values.FirstOrDefault(pull => pull.Puller == puller) is { } earlier)
+            _pulls.Remove(earlier.Ticket);
     }
 
     private void OnClearStep(IActorContext context, ClearStepRequest step)

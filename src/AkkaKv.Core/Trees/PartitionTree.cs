@@ -118,12 +118,8 @@ internal sealed class PartitionTree(TreeOptions options, TreeShape shape, Action
             return TreeState.OtherShape;
         if (ask.Level < 0 || ask.Level >= shape.Levels || ask.Groups.Count is < 1 or > TreeNodesRequest.GroupsMax)
             return TreeState.Refused;
-        foreach (int group in ask.Groups)
-        {
-            if (group < 0 || group >= shape.GroupsOf(ask.Level))
-                return TreeState.Refused;
-        }
-
+        if (ask.Groups.Any(group => group < 0 || group >= shape.GroupsOf(ask.Level)))
+            return TreeState.Refused;
         return IsKnown ? TreeState.Ready : TreeState.Rebuilding;
     }
 
@@ -197,11 +193,8 @@ internal sealed class PartitionTree(TreeOptions options, TreeShape shape, Action
             return TreeState.OtherShape;
         if (ask.Of.Count is < 1 or > TreeKeysRequest.LeavesMax || ask.Cursor < 0)
             return TreeState.Refused;
-        foreach (int leaf in ask.Of)
-        {
-            if (leaf < 0 || leaf >= shape.Leaves)
-                return TreeState.Refused;
-        }
+        if (ask.Of.Any(leaf => leaf < 0 || leaf >= shape.Leaves))
+            return TreeState.Refused;
 
         bool taken = _reservedBy is { } holder && holder != ask.ReplyTo && context.Now < _reservedUntil;
         return taken || _listings >= options.ListingsMax ? TreeState.Busy : TreeState.Ready;
