@@ -1,3 +1,5 @@
+using System.Runtime.InteropServices;
+
 namespace AkkaKv.Node.Inboxes;
 
 /// <summary>
@@ -7,9 +9,12 @@ namespace AkkaKv.Node.Inboxes;
 /// <param name="wake">Wakes the loop after <see cref="TryPark"/>; called from any thread.</param>
 internal sealed class Inbox(int messagesMax, Action wake)
 {
+    // A list that grew beyond this size in a burst does not keep its array.
+    private const int KeptMax = 16 * 1024;
+
     private readonly Lock _gate = new();
-    private DeliveryBatch _filling = new();
-    private DeliveryBatch _spare = new();
+    private List<Delivery> _filling = [];
+    private List<Delivery> _spare = [];
     private volatile int _waiting;
     private bool _parked;
     private bool _closed;
@@ -21,24 +26,24 @@ internal sealed class Inbox(int messagesMax, Action wake)
     /// <returns>False when the inbox is full or closed.</returns>
     public bool TryPost(in Delivery delivery) => Post(delivery, messagesMax);
 
-    /// <summary>Posts as many messages as there is room for, in order, under one lock.</summary>
-    /// <returns>The number of messages posted.</returns>
-    public int Post(ReadOnlySpan<Delivery> deliveries)
+    /// <summary>Posts as many messages as there is room for, in order, under one lock. Empties the batch.</summary>
+    /// <returns>The number of messages dropped.</returns>
+    public int Post(List<Delivery> batch)
     {
-        int room;
+        int dropped;
         bool wakes;
         lock (_gate)
         {
-            if (_closed)
-                return 0;
-            room = Math.Clamp(messagesMax - _filling.Count, 0, deliveries.Length);
-            _filling.AddRange(deliveries[..room]);
+            int room = _closed ? 0 : Math.Clamp(messagesMax - _filling.Count, 0, batch.Count);
+            _filling.AddRange(CollectionsMarshal.AsSpan(batch)[..room]);
+            dropped = batch.Count - room;
             wakes = NotePostLocked();
         }
 
         if (wakes)
             wake();
-        return room;
+        Empty(batch);
+        return dropped;
     }
 
     /// <summary>Posts a completion, regardless of the limit.</summary>
@@ -52,11 +57,11 @@ internal sealed class Inbox(int messagesMax, Action wake)
     public bool PostPastBound(in Delivery delivery) => Post(delivery, int.MaxValue);
 
     /// <summary>Takes all entries. The batch belongs to the caller until <see cref="GiveBack"/>.</summary>
-    public DeliveryBatch Take()
+    public List<Delivery> Take()
     {
         lock (_gate)
         {
-            DeliveryBatch taken = _filling;
+            List<Delivery> taken = _filling;
             _filling = _spare;
             _waiting = 0;
             return taken;
@@ -64,9 +69,9 @@ internal sealed class Inbox(int messagesMax, Action wake)
     }
 
     /// <summary>Returns an emptied batch for reuse.</summary>
-    public void GiveBack(DeliveryBatch batch)
+    public void GiveBack(List<Delivery> batch)
     {
-        batch.Clear();
+        Empty(batch);
         _spare = batch;
     }
 
@@ -97,6 +102,13 @@ internal sealed class Inbox(int messagesMax, Action wake)
 
         if (wakes)
             wake();
+    }
+
+    private static void Empty(List<Delivery> batch)
+    {
+        batch.Clear();
+        if (batch.Capacity > KeptMax)
+            batch.TrimExcess();
     }
 
     private bool Post(in Delivery delivery, int countMax)

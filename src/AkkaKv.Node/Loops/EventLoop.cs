@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using System.Runtime.InteropServices;
 using Akka.Dispatch;
 using AkkaKv.Core.Hosting;
 using AkkaKv.Core.Kernel;
@@ -30,8 +31,8 @@ internal sealed class EventLoop : IActorHost
     private readonly LoopWorld _world;
     private readonly ActorTable _actors;
     private readonly LoopTracer _tracer;
-    private readonly DeliveryQueue _local = new();
-    private readonly DeliveryBatch[] _toLoops;
+    private readonly Queue<Delivery> _local = new();
+    private readonly List<Delivery>[] _toLoops;
     private readonly PeerTurn _peers;
     private readonly RequestBatcher _requests;
     private readonly LoopPace _pace = new();
@@ -40,7 +41,7 @@ internal sealed class EventLoop : IActorHost
     private readonly Thread _thread;
     private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    private DeliveryBatch? _taken;
+    private List<Delivery>? _taken;
     private int _takenAt;
     private volatile bool _stopping;
 
@@ -52,9 +53,7 @@ internal sealed class EventLoop : IActorHost
         Random = new RandomSource(seed);
         Poller = new LoopPoller(options.LoopsPollSockets ? Epoll.TryOpen() : null);
         Inbox = new Inbox(options.InboxMessagesMax, Poller.Wake);
-        _toLoops = new DeliveryBatch[options.Loops];
-        for (int i = 0; i < _toLoops.Length; i++)
-            _toLoops[i] = new DeliveryBatch();
+        _toLoops = [.. Enumerable.Range(0, options.Loops).Select(static _ => new List<Delivery>())];
         _peers = new PeerTurn(world.Peers);
         _requests = new RequestBatcher(batch => Dispatch(new Delivery(ActorRole.Gateway, (ulong)index, batch)));
         _actors = new ActorTable(options.Self, index, ActorNumbers.From(Random, options.Loops), Timers, this);
@@ -259,9 +258,9 @@ internal sealed class EventLoop : IActorHost
     // The actor system outlives the loop and waits for its actors to stop: a mailbox that is scheduled here must still run.
     private void RunMailboxesElsewhere()
     {
-        for (DeliveryBatch? left = _taken ?? Inbox.Take(); left is not null; left = Inbox.HasMail ? Inbox.Take() : null)
+        for (List<Delivery>? left = _taken ?? Inbox.Take(); left is not null; left = Inbox.HasMail ? Inbox.Take() : null)
         {
-            foreach (ref readonly Delivery delivery in left.Items[(left == _taken ? _takenAt : 0)..])
+            foreach (Delivery delivery in left.Skip(left == _taken ? _takenAt : 0))
             {
                 if (delivery is { IsCompletion: true, Completion: IRunnable mailbox })
                     ThreadPool.UnsafeQueueUserWorkItem(static run => run.Run(), mailbox, preferLocal: false);
@@ -305,11 +304,12 @@ internal sealed class EventLoop : IActorHost
         if (_taken is null)
             return 0;
         (int start, int end) = (_takenAt, Math.Min(_taken.Count, _takenAt + _options.TurnMessagesMax));
-        (_store as StoreService)?.Reader.Prefetch(_taken.Items[_takenAt..end], static one => one.Key, withObjects: true);
+        ReadOnlySpan<Delivery> batch = CollectionsMarshal.AsSpan(_taken);
+        (_store as StoreService)?.Reader.Prefetch(batch[start..end], static one => one.Key, withObjects: true);
         for (; _takenAt < end; _takenAt++)
         {
-            if (!_requests.TryAdd(_taken.Items[_takenAt]))
-                Dispatch(_taken.Items[_takenAt]);
+            if (!_requests.TryAdd(batch[_takenAt]))
+                Dispatch(batch[_takenAt]);
         }
 
         _requests.Flush();
@@ -376,11 +376,8 @@ internal sealed class EventLoop : IActorHost
     {
         for (int loop = 0; loop < _toLoops.Length; loop++)
         {
-            DeliveryBatch batch = _toLoops[loop];
-            if (batch.Count == 0)
-                continue;
-            Counters.DroppedInboxFull += batch.Count - _world.Loops[loop].Inbox.Post(batch.Items);
-            batch.Clear();
+            if (_toLoops[loop].Count > 0)
+                Counters.DroppedInboxFull += _world.Loops[loop].Inbox.Post(_toLoops[loop]);
         }
     }
 }

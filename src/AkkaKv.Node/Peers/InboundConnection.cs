@@ -23,7 +23,7 @@ internal sealed class InboundConnection(
     private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly Liveness _life = new(options.PingInterval);
     private readonly string _from = socket.RemoteEndPoint?.ToString() ?? "an unknown address";
-    private readonly DeliveryBatch[] _groups = MakeGroups(options.Loops);
+    private readonly List<Delivery>[] _groups = [.. Enumerable.Range(0, options.Loops).Select(static _ => new List<Delivery>())];
     private readonly SocketConnection _plain = new(socket);
     private volatile bool _hasAgreed;
     private NodeId _peer;
@@ -237,14 +237,6 @@ internal sealed class InboundConnection(
             _groups[loop].Add(new Delivery(received.Role, received.Number, received.Message));
         else
             listener.PostOutsideLoops(received);
-    }
-
-    private static DeliveryBatch[] MakeGroups(int loops)
-    {
-        var groups = new DeliveryBatch[loops];
-        for (int i = 0; i < loops; i++)
-            groups[i] = new DeliveryBatch();
-        return groups;
     }
 
     private static byte[] MakeSignOfLife()

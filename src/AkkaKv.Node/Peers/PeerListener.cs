@@ -180,14 +180,14 @@ internal sealed class PeerListener(
         }
     }
 
-    public void Post(int loop, DeliveryBatch group)
+    public void Post(int loop, List<Delivery> group)
     {
         if (group.Count == 0)
             return;
-        int taken = inboxes.Loops[loop].Post(group.Items);
-        Interlocked.Add(ref Counters.Messages, taken);
-        Interlocked.Add(ref Counters.DroppedInboxFull, group.Count - taken);
-        group.Clear();
+        int count = group.Count;
+        int dropped = inboxes.Loops[loop].Post(group);
+        Interlocked.Add(ref Counters.Messages, count - dropped);
+        Interlocked.Add(ref Counters.DroppedInboxFull, dropped);
     }
 
     /// <summary>
