@@ -21,10 +21,7 @@ internal sealed class PeerListener(
 
     private readonly Socket _socket = new(options.Listen.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
     private readonly Lock _gate = new();
-    private readonly HashSet<InboundConnection> _all = [];
-
-    // Connections without a completed handshake, the oldest first.
-    private readonly List<InboundConnection> _agreeing = [];
+    private readonly AcceptedConnections<InboundConnection> _accepted = new(options.InboundConnectionsMax, options.HandshakesMax);
     private readonly Dictionary<(NodeId Peer, MessageClass Group), InboundConnection> _current = [];
     private readonly RepetitionLimiter _repetitions = new(linesMax: 1, kindsMax: 128, clock);
     private readonly DropLog _drops = new(hooks.Log, clock);
@@ -72,13 +69,9 @@ internal sealed class PeerListener(
     /// <summary>Closes everything. Completes when nothing more will be posted.</summary>
     public async ValueTask DisposeAsync()
     {
-        InboundConnection[] open;
         lock (_gate)
-        {
             _isClosed = true;
-            open = [.. _all];
-        }
-
+        InboundConnection[] open = _accepted.ToArray();
         _socket.Dispose();
         foreach (InboundConnection connection in open)
             connection.Close();
@@ -99,11 +92,7 @@ internal sealed class PeerListener(
     }
 
     /// <summary>The connection is about to be welcomed, so it no longer counts as a handshake.</summary>
-    public void Welcomes(InboundConnection connection)
-    {
-        lock (_gate)
-            _agreeing.Remove(connection);
-    }
+    public void Welcomes(InboundConnection connection) => _accepted.EndHandshake(connection);
 
     /// <summary>
     /// Makes this the only connection of its peer and class. The former one is closed, and has posted its last message
@@ -167,8 +156,7 @@ internal sealed class PeerListener(
     {
         lock (_gate)
         {
-            _all.Remove(connection);
-            _agreeing.Remove(connection);
+            _accepted.Remove(connection);
             foreach (var (key, current) in _current)
             {
                 if (current != connection)
@@ -275,21 +263,10 @@ internal sealed class PeerListener(
         }
 
         bool isAdmitted;
+        InboundConnection? displaced = null;
         lock (_gate)
-        {
-            if (_agreeing is [var oldest, ..] && (_agreeing.Count >= options.HandshakesMax || _all.Count >= options.InboundConnectionsMax))
-            {
-                // Its place is free at once, because a peer may dial before the connection has ended.
-                oldest.Close();
-                _agreeing.RemoveAt(0);
-                _all.Remove(oldest);
-            }
-
-            isAdmitted = !_isClosed && _all.Count < options.InboundConnectionsMax && _all.Add(connection);
-            if (isAdmitted)
-                _agreeing.Add(connection);
-        }
-
+            isAdmitted = !_isClosed && _accepted.TryAdd(connection, out displaced);
+        displaced?.Close();
         if (isAdmitted)
         {
             _ = connection.RunAsync();
@@ -312,7 +289,8 @@ internal sealed class PeerListener(
         {
             while (await timer.WaitForNextTickAsync(stop))
             {
-                CloseOverdue();
+                foreach (InboundConnection connection in _accepted.ToArray())
+                    connection.Tick();
                 _drops.Report(Interlocked.Read(ref Counters.DroppedInboxFull), dropped =>
                     $"Dropped messages of peers: {dropped}. This node has more to do than its inboxes hold. Their requests time out, and "
                         + "comparisons bring what it missed. Give it more processors, or the cluster more nodes.");
@@ -321,15 +299,6 @@ internal sealed class PeerListener(
         catch (OperationCanceledException)
         {
             // The node stops.
-        }
-    }
-
-    private void CloseOverdue()
-    {
-        lock (_gate)
-        {
-            foreach (InboundConnection connection in _all)
-                connection.Tick();
         }
     }
 }

@@ -1,12 +1,13 @@
 using Akka.Event;
+using AkkaKv.Node.Connections;
 using DotNetty.Buffers;
 using DotNetty.Transport.Channels;
 
 namespace AkkaKv.Node.Remoting;
 
 /// <summary>
-/// Limits the connections that Akka.Remote accepts. At a limit it closes the oldest one without a completed handshake, so that silent
-/// strangers keep no member out. It is the first handler of the listening channel, and all its connections run on that channel's thread.
+/// Limits the connections that Akka.Remote accepts. It is the first handler of the listening channel, and all its connections run on that
+/// channel's thread.
 /// </summary>
 internal sealed class ConnectionLimiter(int connectionsMax, int handshakesMax, ILoggingAdapter log) : ChannelHandlerAdapter
 {
@@ -17,46 +18,35 @@ internal sealed class ConnectionLimiter(int connectionsMax, int handshakesMax, I
     // of a member some time. A full backlog of 4,096 connections still drains before that member's timeout.
     private static readonly TimeSpan EvictionPause = TimeSpan.FromMilliseconds(2);
 
-    private readonly List<IChannel> _all = [];
-
-    // The oldest first.
-    private readonly List<IChannel> _handshakes = [];
+    private readonly AcceptedConnections<IChannel> _accepted = new(connectionsMax, handshakesMax);
 
     public override void ChannelRead(IChannelHandlerContext context, object message)
     {
         var accepted = (IChannel)message;
-        ForgetClosed();
-        if (_handshakes is [var oldest, ..] && (_handshakes.Count >= handshakesMax || _all.Count >= connectionsMax))
+        foreach (IChannel closed in _accepted.ToArray().Where(static connection => !connection.Open))
+            _accepted.Remove(closed);
+        if (!_accepted.TryAdd(accepted, out IChannel? displaced))
         {
-            _ = oldest.CloseAsync();
-            ForgetClosed();
-            IChannelConfiguration listening = context.Channel.Configuration;
-            listening.AutoRead = false;
-            _ = context.Executor.Schedule(() => listening.AutoRead = true, EvictionPause);
-        }
-
-        if (_all.Count >= connectionsMax)
-        {
-            log.Warning($"Refused a connection, because {_all.Count} actor systems are connected. Raise the limit of open files "
+            log.Warning($"Refused a connection, because {connectionsMax} actor systems are connected. Raise the limit of open files "
                 + "(ulimit -n), or akka.remote.dot-netty.tcp.connections-max.");
             accepted.Unsafe.CloseForcibly();
             return;
         }
 
-        _all.Add(accepted);
-        _handshakes.Add(accepted);
-        accepted.Pipeline.AddFirst(new HandshakeObserver(_handshakes));
+        if (displaced is not null)
+        {
+            _ = displaced.CloseAsync();
+            IChannelConfiguration listening = context.Channel.Configuration;
+            listening.AutoRead = false;
+            _ = context.Executor.Schedule(() => listening.AutoRead = true, EvictionPause);
+        }
+
+        accepted.Pipeline.AddFirst(new HandshakeObserver(_accepted));
         context.FireChannelRead(accepted);
     }
 
-    private void ForgetClosed()
-    {
-        _all.RemoveAll(static connection => !connection.Open);
-        _handshakes.RemoveAll(static connection => !connection.Open);
-    }
-
     /// <summary>Akka.Remote first writes to a connection when it answers the handshake.</summary>
-    private sealed class HandshakeObserver(List<IChannel> handshakes) : ChannelHandlerAdapter
+    private sealed class HandshakeObserver(AcceptedConnections<IChannel> accepted) : ChannelHandlerAdapter
     {
         private int _bytes;
 
@@ -70,7 +60,7 @@ internal sealed class ConnectionLimiter(int connectionsMax, int handshakesMax, I
 
         public override Task WriteAsync(IChannelHandlerContext context, object message)
         {
-            if (handshakes.Remove(context.Channel))
+            if (accepted.EndHandshake(context.Channel))
                 context.Channel.Pipeline.Remove(this);
             return context.WriteAsync(message);
         }

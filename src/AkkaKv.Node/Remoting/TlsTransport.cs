@@ -26,7 +26,7 @@ internal sealed class TlsTransport : Transport
     private static readonly TimeSpan AcceptPause = TimeSpan.FromSeconds(1);
 
     private readonly NodeTls _tls;
-    private readonly AcceptedConnections _accepted;
+    private readonly AcceptedConnections<SocketConnection> _accepted;
     private readonly ILoggingAdapter _log;
     private readonly TimeSpan _timeout;
     private readonly CancellationTokenSource _stop = new();
@@ -45,7 +45,7 @@ internal sealed class TlsTransport : Transport
         _log = Logging.GetLogger(system, GetType());
         _tls = AkkaKvTlsSetup.Of(system)?.Start(system)
             ?? throw new ConfigurationException($"Akka.Remote has no certificates. Add an {nameof(AkkaKvTlsSetup)} to the actor system.");
-        _accepted = new AcceptedConnections(
+        _accepted = new AcceptedConnections<SocketConnection>(
             config.GetInt("connections-max", NodeBudget.OfProcess.AkkaConnections),
             config.GetInt("handshakes-max", NodeBudget.OfProcess.Handshakes));
     }
@@ -130,7 +130,7 @@ internal sealed class TlsTransport : Transport
     {
         var plain = new SocketConnection(socket);
         Address remote = AddressOf($"{plain.Address}", ((IPEndPoint)socket.RemoteEndPoint!).Port);
-        if (!_accepted.TryAdd(plain))
+        if (!_accepted.TryAdd(plain, out SocketConnection? displaced))
         {
             _tls.Refuse(new(Accepted.Protocol, plain.Address), null, "Other actor systems use all connections. Raise the limit of open "
                 + "files (ulimit -n), or akka.remote.dot-netty.tcp.connections-max.");
@@ -138,6 +138,7 @@ internal sealed class TlsTransport : Transport
             return;
         }
 
+        displaced?.Close();
         Run(async () =>
         {
             try
@@ -146,7 +147,7 @@ internal sealed class TlsTransport : Transport
                 {
                     // Not earlier: it would throw for a socket that was displaced, which would then be neither counted nor audited.
                     socket.NoDelay = true;
-                    _accepted.MarkAuthenticated(plain);
+                    _accepted.EndHandshake(plain);
                     remoting.Notify(new InboundAssociation(association));
                 });
             }
