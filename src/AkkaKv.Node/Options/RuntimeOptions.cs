@@ -123,15 +123,6 @@ public sealed record RuntimeOptions
         return Math.Max(1, PeerBytesOutstandingMax * sixteenths / 16);
     }
 
-    /// <summary>The first message of this node on a connection.</summary>
-    /// <param name="process">The number of this process.</param>
-    /// <param name="protocolMin">The oldest protocol version that the cluster's format level allows.</param>
-    internal Hello HelloTo(string peer, MessageClass group, ulong clusterId, ulong process, int protocolMin) =>
-        new(protocolMin, Hello.ProtocolVersion, Cluster, Self.Name, peer, RingPartitions, group, clusterId)
-        {
-            Process = process,
-        };
-
     /// <summary>Checks the options.</summary>
     /// <exception cref="InvariantException">Names the option.</exception>
     public void Validate()

@@ -18,7 +18,7 @@ internal static class HandshakeExchange
     /// <summary>Reads one handshake. Later bytes stay in the buffer.</summary>
     /// <exception cref="Wire.WireFormatException">The bytes are not a handshake, or the other side closed the connection.</exception>
     public static async Task<T> ReceiveAsync<T>(
-        IConnection connection, ReceiveBuffer buffer, HandshakeReader<T> read, CancellationToken cancellation)
+        IConnection connection, ReceiveBuffer buffer, Func<ReadOnlySpan<byte>, T> read, CancellationToken cancellation)
     {
         int needed;
         while (!HandshakeCodec.TryFind(buffer.Unread, out needed))
@@ -35,6 +35,3 @@ internal static class HandshakeExchange
         return words;
     }
 }
-
-/// <summary>Reads the handshake of one side.</summary>
-internal delegate T HandshakeReader<out T>(ReadOnlySpan<byte> handshake);

@@ -107,8 +107,7 @@ internal sealed class InboundConnection(
         var tls = connection as TlsConnection;
         if (tls is not null && tls.Node != other.Node)
             throw tls.Refuse(NodeTls.WrongNode(tls.Node!, other.Node));
-        Hello own = options.HelloTo(other.Node, other.Class, listener.ClusterId, listener.Process, listener.ProtocolMin);
-        HelloAnswer answer = own.RefusalOf(other) is { } mismatch ? new(own, mismatch) : listener.AnswerTo(other, own);
+        HelloAnswer answer = listener.AnswerTo(other);
         string? refusal = answer.Refusal;
         if (refusal is null)
             listener.Welcomes(this);

@@ -76,7 +76,7 @@ internal sealed class PeerDialler(
     // Returns the protocol version that both support, and the number of the peer's process.
     private async Task<(int Version, ulong Process)> AgreeAsync(IConnection connection, ReceiveBuffer buffer, CancellationToken deadline)
     {
-        Hello own = options.HelloTo(link.Node.Name, group, peers.ClusterId, peers.Process, peers.ProtocolMin);
+        Hello own = peers.HelloTo(link.Node.Name, group, options);
         await HandshakeExchange.SendAsync(connection, output => HandshakeCodec.Write(own, output), deadline);
         HelloAnswer answer = await HandshakeExchange.ReceiveAsync(connection, buffer, HandshakeCodec.ReadAnswer, deadline);
         peers.Met(answer.Hello.ClusterId);

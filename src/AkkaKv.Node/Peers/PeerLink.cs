@@ -23,6 +23,7 @@ internal sealed class PeerLink(PeerEndpoint endpoint, int index, RuntimeHooks ho
     private readonly bool[] _inbound = new bool[Classes];
     private readonly CancellationTokenSource _closed = new();
     private bool _isClosed;
+    private bool _isConnected;
     private readonly DropLog _drops = new(hooks.Log, clock);
     private readonly string?[] _troubles = new string?[Classes];
     private readonly string?[] _reported = new string?[Classes];
@@ -80,9 +81,8 @@ internal sealed class PeerLink(PeerEndpoint endpoint, int index, RuntimeHooks ho
         {
             if (_isClosed)
                 return;
-            bool wasConnected = IsConnectedLocked();
             _isClosed = true;
-            TellLocked(wasConnected);
+            TellLocked();
         }
 
         _closed.Cancel();
@@ -121,12 +121,11 @@ internal sealed class PeerLink(PeerEndpoint endpoint, int index, RuntimeHooks ho
     {
         lock (_gate)
         {
-            bool wasConnected = IsConnectedLocked();
             _troubles[(int)group] = _reported[(int)group] = null;
             Volatile.Write(ref _senders[(int)group], sender);
             _processes[(int)group] = process;
             _version = (int)sender.Version;
-            TellLocked(wasConnected);
+            TellLocked();
         }
     }
 
@@ -134,10 +133,9 @@ internal sealed class PeerLink(PeerEndpoint endpoint, int index, RuntimeHooks ho
     {
         lock (_gate)
         {
-            bool wasConnected = IsConnectedLocked();
             Volatile.Write(ref _senders[(int)group], null);
             _processes[(int)group] = 0;
-            TellLocked(wasConnected);
+            TellLocked();
         }
     }
 
@@ -146,9 +144,8 @@ internal sealed class PeerLink(PeerEndpoint endpoint, int index, RuntimeHooks ho
     {
         lock (_gate)
         {
-            bool wasConnected = IsConnectedLocked();
             _inbound[(int)group] = true;
-            TellLocked(wasConnected);
+            TellLocked();
         }
 
         EndBackoff();
@@ -158,9 +155,8 @@ internal sealed class PeerLink(PeerEndpoint endpoint, int index, RuntimeHooks ho
     {
         lock (_gate)
         {
-            bool wasConnected = IsConnectedLocked();
             _inbound[(int)group] = false;
-            TellLocked(wasConnected);
+            TellLocked();
         }
     }
 
@@ -196,23 +192,24 @@ internal sealed class PeerLink(PeerEndpoint endpoint, int index, RuntimeHooks ho
             return new PeerStatus(
                 Node,
                 $"{Endpoint.Host}:{Endpoint.Port}",
-                IsConnectedLocked(),
+                _isConnected,
                 trouble,
                 Counters.Snapshot(),
                 Interlocked.Read(ref Counters.ConnectionsFailed));
         }
     }
 
-    private void TellLocked(bool wasConnected)
+    private void TellLocked()
     {
-        bool isConnected = IsConnectedLocked();
-        if (isConnected && !wasConnected)
+        bool wasConnected = _isConnected;
+        _isConnected = !_isClosed && Array.TrueForAll(_senders, sender => sender is not null) && Array.TrueForAll(_inbound, isUp => isUp);
+        if (_isConnected && !wasConnected)
         {
             string text = $"Connected to {Node} at {Endpoint.Host}:{Endpoint.Port}.";
             hooks.Log(new NodeEvent(NodeEventId.PeerConnected, NodeEventLevel.Information, text));
             hooks.PeerConnected(Node);
         }
-        else if (wasConnected && !isConnected)
+        else if (wasConnected && !_isConnected)
         {
             if (!_isClosed)
                 hooks.Log(new NodeEvent(NodeEventId.PeerUnreachable, NodeEventLevel.Information, $"Disconnected from {Node}."));
@@ -222,7 +219,4 @@ internal sealed class PeerLink(PeerEndpoint endpoint, int index, RuntimeHooks ho
 
     private void EndBackoff() =>
         Interlocked.Exchange(ref _dialNow, new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously)).TrySetResult();
-
-    private bool IsConnectedLocked() => !_isClosed
-        && Array.TrueForAll(_senders, sender => sender is not null) && Array.TrueForAll(_inbound, isOpen => isOpen);
 }

@@ -35,15 +35,6 @@ internal sealed class PeerListener(
 
     public NodeTls? Tls => hooks.Tls;
 
-    /// <summary>0 while unknown.</summary>
-    public ulong ClusterId => peers.ClusterId;
-
-    /// <summary>The number of this process.</summary>
-    public ulong Process => peers.Process;
-
-    /// <inheritdoc cref="PeerTable.ProtocolMin"/>
-    public int ProtocolMin => peers.ProtocolMin;
-
     public IPEndPoint Bind()
     {
         // .NET lets a restarted node listen on its port although old connections remain. Requesting this with the
@@ -78,9 +69,12 @@ internal sealed class PeerListener(
         await Task.WhenAll(open.Select(connection => connection.Ended));
     }
 
-    /// <summary>Welcomes or refuses a node with a valid handshake.</summary>
-    public HelloAnswer AnswerTo(Hello other, Hello own)
+    /// <summary>Welcomes or refuses a node.</summary>
+    public HelloAnswer AnswerTo(Hello other)
     {
+        Hello own = peers.HelloTo(other.Node, other.Class, options);
+        if (own.RefusalOf(other) is { } mismatch)
+            return new(own, mismatch);
         if (peers.Find(new NodeId(other.Node)) is not { } link)
             return new(own, UnknownPeers.RefusalOf(other.Node, options.Cluster, options.Self.Name)) { IsUnknownNode = true };
 

@@ -111,16 +111,11 @@ internal sealed class PeerNetwork : IAsyncDisposable
     {
         if (wanted.ClusterId != 0)
             _table.ClusterId = wanted.ClusterId;
-        var gone = new List<PeerLink>();
+        PeerLink[] gone;
         lock (_gate)
         {
             var names = wanted.Others.Select(member => member.Node.Name).ToHashSet(StringComparer.Ordinal);
-            foreach (PeerLink link in _links.Values)
-            {
-                if (!names.Contains(link.Node.Name))
-                    gone.Add(link);
-            }
-
+            gone = [.. _links.Values.Where(link => !names.Contains(link.Node.Name))];
             foreach (PeerLink link in gone)
                 _links.Remove(link.Node.Name);
             List<PeerLink> made = MakeOrMoveLocked(wanted.Others);

@@ -2,7 +2,9 @@ using System.Collections.Frozen;
 using System.Collections.Immutable;
 using AkkaKv.Api;
 using AkkaKv.Core.Kernel;
+using AkkaKv.Node.Options;
 using AkkaKv.Wire.Codec;
+using AkkaKv.Wire.Handshake;
 
 namespace AkkaKv.Node.Peers;
 
@@ -19,7 +21,6 @@ internal sealed class PeerTable
     // For each peer: whether its last answer was that this node is no member.
     private readonly Dictionary<string, bool> _disowns = new(StringComparer.Ordinal);
     private bool _isRemoved;
-    private ulong _clusterId;
     private ulong _successorId;
 
     /// <summary>By name.</summary>
@@ -31,8 +32,8 @@ internal sealed class PeerTable
     /// <summary>0 while unknown.</summary>
     public ulong ClusterId
     {
-        get => Volatile.Read(ref _clusterId);
-        set => Volatile.Write(ref _clusterId, value);
+        get => Volatile.Read(ref field);
+        set => Volatile.Write(ref field, value);
     }
 
     /// <summary>The oldest protocol version that peers may speak. It rises with the cluster's format level.</summary>
@@ -44,6 +45,13 @@ internal sealed class PeerTable
 
     /// <summary>The cluster was founded again without this node. It connects to no peer, so former members form no quorum.</summary>
     public bool IsShutOut => ClusterLineage.Succeeds(Volatile.Read(ref _successorId), ClusterId);
+
+    /// <summary>The first message of this node on a connection.</summary>
+    public Hello HelloTo(string peer, MessageClass group, RuntimeOptions options) =>
+        new(ProtocolMin, Hello.ProtocolVersion, options.Cluster, options.Self.Name, peer, options.RingPartitions, group, ClusterId)
+        {
+            Process = Process,
+        };
 
     /// <summary>Takes the cluster id of a node that has answered at a member's address.</summary>
     public void Met(ulong clusterId)
