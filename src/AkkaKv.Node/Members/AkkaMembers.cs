@@ -43,14 +43,8 @@ internal sealed class AkkaMembers(Cluster cluster)
     public IReadOnlyDictionary<IActorRef, NodeId> NodesOf(IEnumerable<IActorRef> actors)
     {
         IReadOnlyDictionary<Akka.Actor.Address, NodeId> reachable = Reachable();
-        var nodes = new Dictionary<IActorRef, NodeId>();
-        foreach (IActorRef actor in actors)
-        {
-            if (reachable.TryGetValue(AddressOf(actor), out NodeId node))
-                nodes[actor] = node;
-        }
-
-        return nodes;
+        return actors.Where(actor => reachable.ContainsKey(AddressOf(actor)))
+            .ToDictionary(actor => actor, actor => reachable[AddressOf(actor)]);
     }
 
     // The reference of a local actor does not contain its address.

@@ -53,15 +53,6 @@ public sealed record NodeCounters(
         Interlocked.Read(ref inbound.AcceptsFailed),
         SumOfActors(loops));
 
-    private static long[] SumOfActors(IReadOnlyList<EventLoop> loops)
-    {
-        var sums = new long[loops[0].Counters.OfActors.Length];
-        foreach (EventLoop loop in loops)
-        {
-            for (int kind = 0; kind < sums.Length; kind++)
-                sums[kind] += Volatile.Read(ref loop.Counters.OfActors[kind]);
-        }
-
-        return sums;
-    }
+    private static long[] SumOfActors(IReadOnlyList<EventLoop> loops) =>
+        [.. loops[0].Counters.OfActors.Select((_, kind) => loops.Sum(loop => Volatile.Read(ref loop.Counters.OfActors[kind])))];
 }

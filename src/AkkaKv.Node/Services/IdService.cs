@@ -23,7 +23,7 @@ internal sealed class IdService(
             return new(RequestErrors.IdCount(count));
         return scheme switch
         {
-            IdScheme.UuidV4 => MakeAsync(count, () => Texts(count, static _ => Guid.NewGuid().ToString()), cancellationToken),
+            IdScheme.UuidV4 => MakeAsync(count, () => Texts(count, Guid.NewGuid).ToArray(), cancellationToken),
             IdScheme.UuidV7 => MakeAsync(count, () => Sorted(count), cancellationToken),
             IdScheme.Snowflake => AskAsync(IdAddresses.Snowflake(self), count, cancellationToken),
             IdScheme.Ticket => AskAsync(IdAddresses.TicketGateway(self), count, cancellationToken),
@@ -85,19 +85,13 @@ internal sealed class IdService(
         return ids;
     }
 
-    private static string[] Texts(int count, Func<int, string> make)
-    {
-        string[] texts = new string[count];
-        for (int i = 0; i < count; i++)
-            texts[i] = make(i);
-        return texts;
-    }
+    private static IEnumerable<string> Texts(int count, Func<Guid> make) => Enumerable.Range(0, count).Select(_ => make().ToString());
 
     // Ids of one millisecond come in no order, so sort them.
     private string[] Sorted(int count)
     {
         DateTimeOffset now = clock.GetUtcNow();
-        string[] texts = Texts(count, _ => Guid.CreateVersion7(now).ToString());
+        string[] texts = [.. Texts(count, () => Guid.CreateVersion7(now))];
         Array.Sort(texts, StringComparer.Ordinal);
         return texts;
     }

@@ -12,7 +12,8 @@ internal static class StoreFacts
     public static IReadOnlyDictionary<string, string> Of(
         StoreStatus status, StoreIdentity identity, int keysWithTooManySiblings = 0, long? backupAgeSeconds = null)
     {
-        var facts = new SortedDictionary<string, string>(StringComparer.Ordinal)
+        // A fact without a value is left out.
+        var facts = new Dictionary<string, string?>(StringComparer.Ordinal)
         {
             ["kind"] = status.Kind,
             ["directory"] = identity.Directory,
@@ -37,8 +38,7 @@ internal static class StoreFacts
         {
             facts["freeBytes"] = Number(disk.FreeBytes);
             facts["isFull"] = disk.Shortage is null ? "0" : "1";
-            if (disk.Shortage is { } shortage)
-                facts[NodeHealth.InsufficientStorage] = shortage;
+            facts[NodeHealth.InsufficientStorage] = disk.Shortage;
         }
 
         if (status is { Backlog: { } backlog, Disk.FreeBytes: var freeBytes })
@@ -51,8 +51,7 @@ internal static class StoreFacts
         {
             facts["scrubs"] = Number(scrub.Scrubs);
             facts["damagedFiles"] = Number(scrub.DamagedFiles);
-            if (DamagedLog.FolderIn(identity.Directory) is { } folder)
-                facts[NodeHealth.DamagedLog] = folder;
+            facts[NodeHealth.DamagedLog] = DamagedLog.FolderIn(identity.Directory);
         }
 
         if (status.Encryption is { } encryption)
@@ -65,14 +64,13 @@ internal static class StoreFacts
             facts["backupAgeSeconds"] = Number(age);
         if (status.CutBytes > 0)
             facts["cutBytes"] = Number(status.CutBytes);
-        if (status.PrepareFault is { } fault)
-            facts["prepareFault"] = fault;
-        if (identity.RenewedBecause is { } renewed)
-            facts["actorRenewedBecause"] = renewed;
-        return facts;
+        facts["prepareFault"] = status.PrepareFault;
+        facts["actorRenewedBecause"] = identity.RenewedBecause;
+        var known = facts.Where(static fact => fact.Value is not null).ToDictionary(static fact => fact.Key, static fact => fact.Value!);
+        return new SortedDictionary<string, string>(known, StringComparer.Ordinal);
     }
 
-    private static void AddBacklog(SortedDictionary<string, string> facts, BacklogStatus backlog, long freeBytes)
+    private static void AddBacklog(Dictionary<string, string?> facts, BacklogStatus backlog, long freeBytes)
     {
         long growth = (long)backlog.BytesPerSecond;
         facts["backlogKeys"] = Number(backlog.Keys);
@@ -81,21 +79,19 @@ internal static class StoreFacts
         facts["isBacklogFailing"] = backlog.Fault is null ? "0" : "1";
         if (growth > 0)
             facts["backlogSecondsLeft"] = Number(Math.Max(0, freeBytes) / growth);
-        if (backlog.Fault is { } fault)
-            facts["backlogFault"] = fault;
+        facts["backlogFault"] = backlog.Fault;
     }
 
-    private static void AddMemory(SortedDictionary<string, string> facts, MemorySpaceStatus memory)
+    private static void AddMemory(Dictionary<string, string?> facts, MemorySpaceStatus memory)
     {
         facts["memoryBytes"] = Number(memory.UsedBytes);
         facts["memoryBytesMax"] = Number(memory.BytesMax);
         facts["isMemoryLow"] = memory.Warning is null ? "0" : "1";
         facts["isMemoryFull"] = memory.IsFull ? "1" : "0";
-        if (memory.Warning is { } warning)
-            facts["memoryWarning"] = warning;
+        facts["memoryWarning"] = memory.Warning;
     }
 
-    private static void AddCompaction(SortedDictionary<string, string> facts, CompactionStatus compaction)
+    private static void AddCompaction(Dictionary<string, string?> facts, CompactionStatus compaction)
     {
         facts["compaction"] = compaction.State;
         facts["isCompacting"] = compaction.Percent is null ? "0" : "1";
@@ -105,18 +101,16 @@ internal static class StoreFacts
         facts["compactions"] = Number(compaction.Runs);
         facts["compactionBytesCopied"] = Number(compaction.BytesCopied);
         facts["compactionBytesFreed"] = Number(compaction.BytesFreed);
-        if (compaction.Fault is { } failure)
-            facts["compactionFault"] = failure;
+        facts["compactionFault"] = compaction.Fault;
     }
 
-    private static void AddEncryption(SortedDictionary<string, string> facts, EncryptionStatus encryption)
+    private static void AddEncryption(Dictionary<string, string?> facts, EncryptionStatus encryption)
     {
         facts["encryptionKey"] = encryption.CurrentKey;
         facts["encryptionOlderKeys"] = Number(encryption.OlderKeys.Count);
         facts["encryptionBytesLeft"] = Number(encryption.BytesLeft);
         facts["isEncryptionFailing"] = encryption.Fault is null ? "0" : "1";
-        if (encryption.Fault is { } fault)
-            facts["encryptionFault"] = fault;
+        facts["encryptionFault"] = encryption.Fault;
     }
 
     private static string Number(long value) => value.ToString(CultureInfo.InvariantCulture);

@@ -7,27 +7,13 @@ using Microsoft.Extensions.Logging;
 namespace AkkaKv.Node.Settings;
 
 /// <summary>Makes the typed options from settings whose single values are valid, and checks settings that depend on each other.</summary>
-internal sealed class OptionsBuilder
+/// <param name="isEmbedded">The node is part of another program, which has the web server.</param>
+internal sealed class OptionsBuilder(IReadOnlyDictionary<string, SettingValue> values, List<string> errors, bool isEmbedded)
 {
-    private readonly IReadOnlyDictionary<string, SettingValue> values;
-    private readonly List<string> errors;
-    private readonly bool isEmbedded;
-    private readonly MemberPattern? pattern;
-
-    private OptionsBuilder(IReadOnlyDictionary<string, SettingValue> values, List<string> errors, bool isEmbedded)
-    {
-        this.values = values;
-        this.errors = errors;
-        this.isEmbedded = isEmbedded;
-        pattern = MemberPattern.Of(values);
-    }
+    private readonly MemberPattern? pattern = MemberPattern.Of(values);
 
     /// <summary>Makes the options, and adds errors for settings that contradict each other.</summary>
-    /// <param name="isEmbedded">The node is part of another program, which has the web server.</param>
-    public static NodeSettings Build(IReadOnlyDictionary<string, SettingValue> values, List<string> errors, bool isEmbedded) =>
-        new OptionsBuilder(values, errors, isEmbedded).Build();
-
-    private NodeSettings Build()
+    public NodeSettings Build()
     {
         var cluster = new ClusterOptions
         {
@@ -253,19 +239,11 @@ internal sealed class OptionsBuilder
 
     private static WithoutMajority? ChoiceOf(string? text) => text is null ? null : Enum.Parse<WithoutMajority>(text, ignoreCase: true);
 
-    private Dictionary<string, Dictionary<string, SettingValue>> Groups(string prefix)
-    {
-        var groups = new Dictionary<string, Dictionary<string, SettingValue>>(StringComparer.Ordinal);
-        foreach (var value in values.Values.Where(value => value.Name.StartsWith(prefix, StringComparison.Ordinal)))
-        {
-            var parts = value.Name[prefix.Length..].Split(':');
-            if (!groups.TryGetValue(parts[0], out var group))
-                groups[parts[0]] = group = new Dictionary<string, SettingValue>(StringComparer.Ordinal);
-            group[parts[1]] = value;
-        }
-
-        return groups;
-    }
+    // A name is the prefix, the name of its group, a colon and the name of the part.
+    private Dictionary<string, Dictionary<string, SettingValue>> Groups(string prefix) => values.Values
+        .Where(value => value.Name.StartsWith(prefix, StringComparison.Ordinal))
+        .GroupBy(value => value.Name[prefix.Length..].Split(':')[0])
+        .ToDictionary(group => group.Key, group => group.ToDictionary(value => value.Name.Split(':')[^1]));
 
     private static int? Part(Dictionary<string, SettingValue> parts, string name) =>
         parts.TryGetValue(name, out var value) ? Quorums.Parse(value.Text) : null;

@@ -48,7 +48,7 @@ public static class OptionsReader
             values[member.Name] = member;
         if (errors.Count == 0)
             errors.AddRange(MemberPattern.Faults(values, isEmbedded));
-        var options = errors.Count == 0 ? OptionsBuilder.Build(values, errors, isEmbedded) : null;
+        var options = errors.Count == 0 ? new OptionsBuilder(values, errors, isEmbedded).Build() : null;
         notes.AddRange(errors.Count == 0 ? OrderWarnings.Of(options!) : []);
         return new OptionsResult(errors.Count == 0 ? options : null, Ordered(values), errors) { Notes = notes };
     }
@@ -82,13 +82,8 @@ public static class OptionsReader
             values[known.Name] = value;
     }
 
-    private static IEnumerable<SettingValue> OfHighestSource(List<SettingValue> members)
-    {
-        if (members.Count == 0)
-            return [];
-        var highest = members.Max(member => member.Origin.Source);
-        return members.Where(member => member.Origin.Source == highest);
-    }
+    private static IEnumerable<SettingValue> OfHighestSource(List<SettingValue> members) =>
+        members.GroupBy(member => member.Origin.Source).MaxBy(source => source.Key) ?? Enumerable.Empty<SettingValue>();
 
     private static string Unknown(SettingValue setting)
     {
@@ -121,14 +116,5 @@ public static class OptionsReader
     private static List<SettingValue> Ordered(Dictionary<string, SettingValue> values) =>
         [.. values.Values.OrderBy(Place).ThenBy(value => value.Name, StringComparer.Ordinal)];
 
-    private static int Place(SettingValue value)
-    {
-        for (var index = 0; index < SettingsCatalog.All.Count; index++)
-        {
-            if (SettingsCatalog.All[index].Name == value.Name)
-                return index;
-        }
-
-        return SettingsCatalog.All.Count;
-    }
+    private static int Place(SettingValue value) => SettingsCatalog.All.TakeWhile(known => known.Name != value.Name).Count();
 }

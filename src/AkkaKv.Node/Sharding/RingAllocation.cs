@@ -32,26 +32,19 @@ internal sealed class RingAllocation(
     public Task<IImmutableSet<string>> Rebalance(
         IImmutableDictionary<IActorRef, IImmutableList<string>> currentShardAllocations, IImmutableSet<string> rebalanceInProgress)
     {
-        var moves = ImmutableSortedSet.CreateBuilder<string>(StringComparer.Ordinal);
         IReadOnlyDictionary<IActorRef, NodeId> nodes = nodesOf(currentShardAllocations.Keys);
 
         // Every region and proxy must confirm a hand-off, and the shard's requests wait until then.
         if (nodes.Count < currentShardAllocations.Count || !areAllReachable())
             return Task.FromResult<IImmutableSet<string>>(ImmutableHashSet<string>.Empty);
         Dictionary<NodeId, IActorRef> regions = RegionsOf(nodes);
-        foreach ((IActorRef region, IImmutableList<string> shards) in currentShardAllocations)
-        {
-            NodeId node = nodes[region];
-            foreach (string shard in shards)
-            {
-                if (moves.Count + rebalanceInProgress.Count >= MovesMax)
-                    return Task.FromResult<IImmutableSet<string>>(moves.ToImmutable());
-                if (!rebalanceInProgress.Contains(shard) && placement.NodeOf(shard, regions.ContainsKey) is { } named && named != node)
-                    moves.Add(shard);
-            }
-        }
+        IEnumerable<string> moves = currentShardAllocations
+            .SelectMany(held => held.Value.Where(shard => BelongsElsewhere(shard, nodes[held.Key])))
+            .Where(shard => !rebalanceInProgress.Contains(shard))
+            .Take(MovesMax - rebalanceInProgress.Count);
+        return Task.FromResult<IImmutableSet<string>>(moves.ToImmutableSortedSet(StringComparer.Ordinal));
 
-        return Task.FromResult<IImmutableSet<string>>(moves.ToImmutable());
+        bool BelongsElsewhere(string shard, NodeId node) => placement.NodeOf(shard, regions.ContainsKey) is { } named && named != node;
     }
 
     // After a restart of a member, the region of its former incarnation may still be listed.

@@ -15,34 +15,14 @@ internal sealed class ShardPlacement(Func<RingSnapshot?> ring)
             : null;
 
     /// <summary>The partitions whose shards belong on a node.</summary>
-    public IReadOnlyList<int> PartitionsOf(NodeId node, Func<NodeId, bool> canTake)
-    {
-        var partitions = new List<int>();
-        if (ring() is not { } known)
-            return partitions;
-        for (int partition = 0; partition < known.Partitions; partition++)
-        {
-            if (NodeOf(known, PartitionShards.FirstPartitionOf(partition, known.Partitions), canTake) == node)
-                partitions.Add(partition);
-        }
+    public IReadOnlyList<int> PartitionsOf(NodeId node, Func<NodeId, bool> canTake) => ring() is { } known
+        ? [.. Enumerable.Range(0, known.Partitions)
+            .Where(partition => NodeOf(known, PartitionShards.FirstPartitionOf(partition, known.Partitions), canTake) == node)]
+        : [];
 
-        return partitions;
-    }
+    private static NodeId? NodeOf(RingSnapshot ring, int partition, Func<NodeId, bool> canTake) =>
+        FirstOf(ring.OwnersOf(partition), canTake) ?? FirstOf(ring.FallbacksOf(partition, ring.OwnersPerPartition), canTake);
 
-    private static NodeId? NodeOf(RingSnapshot ring, int partition, Func<NodeId, bool> canTake)
-    {
-        foreach (NodeId owner in ring.OwnersOf(partition))
-        {
-            if (canTake(owner))
-                return owner;
-        }
-
-        foreach (NodeId fallback in ring.FallbacksOf(partition, ring.OwnersPerPartition))
-        {
-            if (canTake(fallback))
-                return fallback;
-        }
-
-        return null;
-    }
+    private static NodeId? FirstOf(PreferenceList nodes, Func<NodeId, bool> canTake) =>
+        nodes.Where(canTake).Select(static node => (NodeId?)node).FirstOrDefault();
 }
