@@ -27,8 +27,8 @@ internal sealed class OverviewBuilder(
 
     public async Task<KvResult<ClusterOverview>> BuildAsync()
     {
-        var topology = new Address(Options.Self, ActorRole.Topology, 0);
-        if (await gateways.AskAsync<TopologyViewResponse>(topology, static to => new TopologyViewRequest(to), default) is not { } view)
+        var view = await gateways.AskAsync<TopologyViewResponse>(ActorRole.Topology, static to => new TopologyViewRequest(to), default);
+        if (view is null)
             return gateways.Busy();
 
         // The view arrives on an event loop.

@@ -15,11 +15,10 @@ internal sealed class RefoundService(GatewayCalls calls, NodePlan node, TimeProv
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan WriteTimeout = TimeSpan.FromSeconds(5);
 
-    private Address Topology => new(node.Actors.Self, ActorRole.Topology, 0);
-
     public async Task<KvResult<RefoundState>> StateAsync(CancellationToken cancellationToken)
     {
-        var view = await calls.AskAsync<TopologyViewResponse>(Topology, static to => new TopologyViewRequest(to), cancellationToken);
+        var view = await calls.AskAsync<TopologyViewResponse>(
+            ActorRole.Topology, static to => new TopologyViewRequest(to), cancellationToken);
         if (view is null)
             return calls.Busy();
 
@@ -49,9 +48,9 @@ internal sealed class RefoundService(GatewayCalls calls, NodePlan node, TimeProv
         KvResult<RefoundState> state = await StateAsync(cancellationToken);
         if (!state.IsSuccess || state.Value.ClusterId == id)
             return state;
-        var response = await calls.AskAsync<TopologyChangeResponse>(Topology, to => new RefoundRequest(next, to), cancellationToken);
-        if (response is not { IsDone: true })
-            return response is null ? calls.Busy() : RequestErrors.ChangeRefused(response.Detail.Text);
+        var done = await calls.AskAsync<TopologyChangeResponse>(ActorRole.Topology, to => new RefoundRequest(next, to), cancellationToken);
+        if (done is not { IsDone: true })
+            return done is null ? calls.Busy() : RequestErrors.ChangeRefused(done.Detail.Text);
         string text = $"An operator founds the cluster again as {id}, from {string.Join(", ", NamesOf(next))}.";
         node.Log(new NodeEvent(NodeEventId.TopologyChanged, NodeEventLevel.Warning, text));
         for (long began = clock.GetTimestamp(); clock.GetElapsedTime(began) < WriteTimeout;)

@@ -50,7 +50,7 @@ public sealed class KvNode : NodeService, IObservedNode, ILocalNode, IBackupRela
     private readonly Lazy<ClusterObserver> _observer;
 
     private KvNode(KvNodePlan plan, NodeStore store, NodeRuntime runtime, IReadOnlyList<ActorPlan> actors, TimeProvider clock)
-        : base(plan.Node, store, runtime, actors, new EventLog(runtime, plan.Runtime.Self, runtime.PostAlways), clock)
+        : base(plan.Node, store, runtime, new EventLog(runtime, plan.Runtime.Self, runtime.PostAlways), clock)
     {
         Self = plan.Runtime.Self;
         Partitions = plan.Node.Actors.Topology.Partitions;

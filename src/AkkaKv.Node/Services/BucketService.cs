@@ -17,7 +17,7 @@ internal sealed class BucketService(NodeService node, GatewayCalls calls, NodeId
     public async ValueTask<KvResult<IReadOnlyList<BucketInfo>>> ListAsync(CancellationToken cancellationToken)
     {
         if (!(await Counter.UsageAsync(bucket: null, cancellationToken)).TryGetValue(out var usage, out KvError? error)
-            || !(await ConfigurationAsync(cancellationToken)).TryGetValue(out ClusterConfiguration? known, out error))
+            || !(await calls.ConfigurationAsync(cancellationToken)).TryGetValue(out ClusterConfiguration? known, out error))
             return error;
 
         // The reply has arrived on an event loop.
@@ -32,7 +32,7 @@ internal sealed class BucketService(NodeService node, GatewayCalls calls, NodeId
     {
         if (RefusalOf(bucket) is { } invalid)
             return invalid;
-        if (!(await ConfigurationAsync(cancellationToken)).TryGetValue(out ClusterConfiguration? known, out KvError? error))
+        if (!(await calls.ConfigurationAsync(cancellationToken)).TryGetValue(out ClusterConfiguration? known, out KvError? error))
             return error;
 
         // An operator needs the settings most when their quorum cannot be reached.
@@ -47,7 +47,7 @@ internal sealed class BucketService(NodeService node, GatewayCalls calls, NodeId
     {
         if (RefusalOf(bucket) is { } invalid)
             return invalid;
-        if (!(await ConfigurationAsync(cancellationToken)).TryGetValue(out ClusterConfiguration? known, out KvError? error))
+        if (!(await calls.ConfigurationAsync(cancellationToken)).TryGetValue(out ClusterConfiguration? known, out KvError? error))
             return error;
         if (own.DefaultsOf(bucket).N is not null && (Quorums.IsByDatacenter(settings?.R) || Quorums.IsByDatacenter(settings?.W)))
             return RequestErrors.LocalWithOwnN();
@@ -75,7 +75,7 @@ internal sealed class BucketService(NodeService node, GatewayCalls calls, NodeId
         var edit = new BucketEdit([], Empties: false) { MajorityRule = rule };
         if (!(await EditAsync(edit, RequestOptions.Default, cancellation)).TryGetValue(out BucketReceipt? done, out KvError? error))
             return error;
-        if (!(await ConfigurationAsync(cancellation)).TryGetValue(out ClusterConfiguration? known, out error))
+        if (!(await calls.ConfigurationAsync(cancellation)).TryGetValue(out ClusterConfiguration? known, out error))
             return error with { Outcome = KvOutcome.Indeterminate };
         string overridden = own.With(known.Buckets).WithoutMajorityOf(bucket: "") is { } actual && actual != choice
             ? $" On {self}, Cluster:WithoutMajority={EnumText.Of(actual)} overrides it."
@@ -123,7 +123,7 @@ internal sealed class BucketService(NodeService node, GatewayCalls calls, NodeId
     private async ValueTask<KvResult<BucketReceipt>> EmptyAsync(
         IReadOnlyList<string> buckets, RequestOptions options, CancellationToken cancellation)
     {
-        if (!(await ConfigurationAsync(cancellation)).TryGetValue(out ClusterConfiguration? known, out KvError? error))
+        if (!(await calls.ConfigurationAsync(cancellation)).TryGetValue(out ClusterConfiguration? known, out KvError? error))
             return error;
         if (QuorumRules.Check(options, own.QuorumOf(buckets[0], options, known.ReplicaCount), known.Members.Count) is { } invalid)
             return invalid;
@@ -138,20 +138,13 @@ internal sealed class BucketService(NodeService node, GatewayCalls calls, NodeId
 
     private async ValueTask<KvResult<BucketReceipt>> EditAsync(BucketEdit edit, RequestOptions clients, CancellationToken cancellation)
     {
-        var actor = new Address(self, ActorRole.Buckets, 0);
-        return await calls.AskAsync<BucketEditResponse>(actor, to => new BucketEditRequest(edit, clients, to), cancellation) switch
+        return await calls.AskAsync<BucketEditResponse>(
+            ActorRole.Buckets, to => new BucketEditRequest(edit, clients, to), cancellation) switch
         {
             null => calls.Busy() with { Outcome = KvOutcome.Indeterminate },
             { Outcome: BucketEditOutcome.Done } done => new BucketReceipt(done.Unconfirmed),
             { Outcome: BucketEditOutcome.Refused } refused => RequestErrors.ChangeRefused(refused.Problem.Text),
             var unknown => new KvError(KvErrorCode.QuorumNotReached, unknown.Problem.Text, KvOutcome.Indeterminate, Retryable: true),
         };
-    }
-
-    private async ValueTask<KvResult<ClusterConfiguration>> ConfigurationAsync(CancellationToken cancellation)
-    {
-        var topology = new Address(self, ActorRole.Topology, 0);
-        var known = await calls.AskAsync<ConfigurationResponse>(topology, static to => new ConfigurationRequest(to), cancellation);
-        return known is null ? calls.Busy() : known.Configuration;
     }
 }

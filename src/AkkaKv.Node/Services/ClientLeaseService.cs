@@ -16,7 +16,7 @@ internal sealed class ClientLeaseService(
     /// <summary>The numbers of one reservation. Each takes an epoch, but the members lose its numbers permanently.</summary>
     private readonly int _reservationSize = Math.Clamp((options.Layout.WorkerMax + 1) / 16, 1, 64);
 
-    private readonly ClientLeaseStore _store = new(strong, calls, self, options, clock);
+    private readonly ClientLeaseStore _store = new(strong, calls, options, clock);
     private readonly Lock _lock = new();
     private Task<TopologyChangeResponse?>? _reserving;
 
@@ -66,9 +66,7 @@ internal sealed class ClientLeaseService(
         lock (_lock)
         {
             reserving = _reserving = _reserving is { IsCompleted: false } running ? running : calls.AskAsync<TopologyChangeResponse>(
-                new Address(self, ActorRole.Topology, 0),
-                replyTo => new ReserveWorkersRequest(total, replyTo),
-                CancellationToken.None).AsTask();
+                ActorRole.Topology, replyTo => new ReserveWorkersRequest(total, replyTo), CancellationToken.None).AsTask();
         }
 
         return await reserving.WaitAsync(cancellationToken) switch

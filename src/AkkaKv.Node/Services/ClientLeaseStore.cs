@@ -2,14 +2,13 @@ using AkkaKv.Api;
 using AkkaKv.Api.Reasons;
 using AkkaKv.Core.Directories;
 using AkkaKv.Core.Ids;
-using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Ring;
 using AkkaKv.Core.Topology;
 
 namespace AkkaKv.Node.Services;
 
 /// <summary>Changes the table of the clients' leases by compare-and-set. The changes that arrive during a write share the next.</summary>
-internal sealed class ClientLeaseStore(StrongService strong, GatewayCalls calls, NodeId self, IdOptions options, TimeProvider clock)
+internal sealed class ClientLeaseStore(StrongService strong, GatewayCalls calls, IdOptions options, TimeProvider clock)
 {
     /// <summary>All holders may wait at the same time, each with a repeated request.</summary>
     private const int WaitingMax = 2 * ClientWorkers.CountMax;
@@ -72,14 +71,12 @@ internal sealed class ClientLeaseStore(StrongService strong, GatewayCalls calls,
 
     private async Task<KvResult<ClusterConfiguration>> ConfigurationAsync()
     {
-        var response = await calls.AskAsync<ConfigurationResponse>(
-            new Address(self, ActorRole.Topology, 0), static replyTo => new ConfigurationRequest(replyTo), CancellationToken.None);
-        if (response is null)
-            return calls.Busy();
-        if (response.Configuration.Workers is not { } workers)
+        if (!(await calls.ConfigurationAsync(CancellationToken.None)).TryGetValue(out ClusterConfiguration? known, out KvError? error))
+            return error;
+        if (known.Workers is not { } workers)
             return ClientLeaseErrors.Refused(WorkerReasons.NoLayout());
         string own = options.Layout.ToString();
-        return workers.Layout == own ? response.Configuration : ClientLeaseErrors.Refused(WorkerReasons.OwnLayout(workers.Layout, own));
+        return workers.Layout == own ? known : ClientLeaseErrors.Refused(WorkerReasons.OwnLayout(workers.Layout, own));
     }
 
     private async Task<CopyLoss?> LossAsync()

@@ -82,7 +82,9 @@ internal sealed class CommandService(
     public async ValueTask<KvResult<CommandReply>> RunAsync(EntryKey key, byte[][] command, bool isResp3, RequestOptions options)
     {
         var operation = new CommandOperation(command, isResp3);
-        GatewayOperationResponse done = await AskAsync(key, operation, ForEvents(options));
+        using RequestSpan? span = RequestSpan.IsWanted ? RequestSpan.Start("command", key) : null;
+        GatewayOperationResponse done = await SendAsync(key, operation, ForEvents(options));
+        span?.End(done.Result);
         Observe(key, operation, done.Result, done.Receipt, options.Connection);
         return done.Result.ValueOrDefault is { } result ? new CommandReply(result.Reply, result.SiblingsReplaced) : done.Result.Error!;
     }
@@ -208,17 +210,6 @@ internal sealed class CommandService(
 
         traffic.Keys?.Add(key, result.Change == KeyEventKind.Delete ? 0
             : operation.Overwrites ? operation.Parts.Skip(2).Max(static part => part.Length) : null);
-    }
-
-    private ValueTask<GatewayOperationResponse> AskAsync(EntryKey key, CommandOperation operation, RequestOptions options) =>
-        RequestSpan.IsWanted ? TracedSendAsync(key, operation, options) : SendAsync(key, operation, options);
-
-    private async ValueTask<GatewayOperationResponse> TracedSendAsync(EntryKey key, CommandOperation operation, RequestOptions options)
-    {
-        using var span = RequestSpan.Start("command", key);
-        GatewayOperationResponse done = await SendAsync(key, operation, options);
-        span.End(done.Result);
-        return done;
     }
 
     private async ValueTask<GatewayOperationResponse> SendAsync(EntryKey key, CommandOperation operation, RequestOptions options)

@@ -5,6 +5,7 @@ using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Hosting;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Ring;
+using AkkaKv.Core.Topology;
 using AkkaKv.Node.Callers;
 using AkkaKv.Node.Events;
 
@@ -54,9 +55,13 @@ internal sealed class GatewayCalls(INodeRuntime runtime, NodeId self, int partit
 
     /// <summary>What the node knows of its directory and of lost copies; null when it is busy or has stopped.</summary>
     public async ValueTask<DirectoryStatusResponse?> DirectoryAsync() => ChecksDirectory
-        ? await AskAsync<DirectoryStatusResponse>(
-            new Address(self, ActorRole.Directories, 0), static to => new DirectoryStatusRequest(to), CancellationToken.None)
+        ? await AskAsync<DirectoryStatusResponse>(ActorRole.Directories, static to => new DirectoryStatusRequest(to), default)
         : new(DirectoryStage.Current, IsAdmitting: true, [], CopyLoss.None);
+
+    public async ValueTask<KvResult<ClusterConfiguration>> ConfigurationAsync(CancellationToken cancellation) =>
+        await AskAsync<ConfigurationResponse>(ActorRole.Topology, static to => new ConfigurationRequest(to), cancellation) is { } known
+            ? known.Configuration
+            : Busy();
 
     /// <inheritdoc cref="Listings.AskIndex"/>
     public async Task<KvResult<Listing>> ListAsync(string? bucket, ulong hash, IndexQuery query, CancellationToken cancellation)
@@ -69,6 +74,10 @@ internal sealed class GatewayCalls(INodeRuntime runtime, NodeId self, int partit
     /// <summary>Sends a request; null when the node is busy or has stopped.</summary>
     public ValueTask<TReply?> AskAsync<TReply>(Func<Address, Message> make, CancellationToken cancellationToken, int loop = 0)
         where TReply : Message => AskAsync<TReply>(Of(loop), make, cancellationToken);
+
+    /// <summary>The same for the node's only actor of a role.</summary>
+    public ValueTask<TReply?> AskAsync<TReply>(ActorRole role, Func<Address, Message> make, CancellationToken cancellationToken)
+        where TReply : Message => AskAsync<TReply>(new Address(self, role, 0), make, cancellationToken);
 
     /// <summary>The same for another actor of the node.</summary>
     public async ValueTask<TReply?> AskAsync<TReply>(Address to, Func<Address, Message> make, CancellationToken cancellationToken)

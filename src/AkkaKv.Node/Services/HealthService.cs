@@ -97,7 +97,7 @@ internal sealed class HealthService(
     }
 
     private async Task<int> CountRecoveringAsync() => plan.Actors.Votes && await gateway.AskAsync<RecoveryStatusResponse>(
-        new Address(_self, ActorRole.Recovery, 0), static to => new RecoveryStatusRequest(to), default) is { } status
+        ActorRole.Recovery, static to => new RecoveryStatusRequest(to), default) is { } status
             ? status.PartitionsLeft
             : 0;
 
@@ -111,9 +111,8 @@ internal sealed class HealthService(
                 + "It needs all other owners for that: bring back the members that are away.");
         }
 
-        var refill = new Address(_self, ActorRole.AntiEntropy, 0);
         if (plan.Actors.Votes
-            && await gateway.AskAsync<RefillStatusResponse>(refill, static to => new RefillStatusRequest(to), default)
+            && await gateway.AskAsync<RefillStatusResponse>(ActorRole.AntiEntropy, static to => new RefillStatusRequest(to), default)
                 is { PartitionsLeft: > 0 and var lacking })
         {
             warnings.Add($"This node may lack keys of {lacking} partitions, and is comparing them with all other owners. "

@@ -4,7 +4,6 @@ using AkkaKv.Api.Structures;
 using AkkaKv.Core.Coordination;
 using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Kernel;
-using AkkaKv.Core.Node;
 using AkkaKv.Core.Ring;
 using AkkaKv.Node.Callers;
 using AkkaKv.Node.Events;
@@ -38,9 +37,7 @@ public abstract class NodeService : IAkkaKvNode, IKeepsWriteOrder, IBucketCounte
     private readonly BucketService _buckets;
 
     /// <param name="plan">The plan of the node after its store was opened.</param>
-    /// <param name="actors">The actors of the node.</param>
-    private protected NodeService(
-        NodePlan plan, NodeStore store, INodeRuntime runtime, IReadOnlyList<ActorPlan> actors, EventLog events, TimeProvider clock)
+    private protected NodeService(NodePlan plan, NodeStore store, INodeRuntime runtime, EventLog events, TimeProvider clock)
     {
         _plan = plan;
         NodeId self = plan.Actors.Self;
@@ -50,14 +47,14 @@ public abstract class NodeService : IAkkaKvNode, IKeepsWriteOrder, IBucketCounte
         Invariant.Require(plan.Actors.Gateway.Gateways == plan.Loops, "every loop has one gateway", plan.Actors.Gateway.Gateways);
         Invariant.Require(
             plan.Actors.Topology.Partitions == store.Partitions, "the store is cut by the ring's partitions", store.Partitions);
-        _topology = new TopologyService(runtime, self, clock, isThere: actors.Any(actor => actor.Role == ActorRole.Topology))
-        {
-            Guarantees = () => RingOfTransactions is { } ring ? new GuaranteeReport(plan, ring) : null,
-        };
         Events = events;
         _gateway = new GatewayCalls(runtime, self, store.Partitions, plan.Loops)
         {
             ChecksDirectory = plan.Actors.Directories is not null,
+        };
+        _topology = new TopologyService(_gateway, self, clock)
+        {
+            Guarantees = () => RingOfTransactions is { } ring ? new GuaranteeReport(plan, ring) : null,
         };
         _reports = new ReportService(runtime, plan, _store, _gateway, clock);
         Traffic = new TrafficMeter(clock);

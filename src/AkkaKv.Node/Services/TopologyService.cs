@@ -2,14 +2,11 @@ using AkkaKv.Api;
 using AkkaKv.Api.Reasons;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Topology;
-using AkkaKv.Node.Callers;
-using AkkaKv.Node.Events;
 
 namespace AkkaKv.Node.Services;
 
 /// <summary>Changes of the members: requests to the topology actor, each with a timeout.</summary>
-/// <param name="isThere">False when the node was built without that actor; then every call fails at once.</param>
-internal sealed class TopologyService(INodeRuntime runtime, NodeId self, TimeProvider clock, bool isThere) : IClusterAdmin
+internal sealed class TopologyService(GatewayCalls calls, NodeId self, TimeProvider clock)
 {
     /// <summary>A status takes one turn of a loop; a node that needs longer is overloaded.</summary>
     private static readonly TimeSpan StatusTimeout = TimeSpan.FromSeconds(2);
@@ -107,16 +104,9 @@ internal sealed class TopologyService(INodeRuntime runtime, NodeId self, TimePro
     {
         using var deadline = new CancellationTokenSource(timeout, clock);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, deadline.Token);
-        var to = new Address(self, ActorRole.Topology, 0);
-        if (!isThere || !runtime.TryAsk(to, make, static (make, replyTo) => make(replyTo), either.Token, out ValueTask<Message> response))
-            return null;
         try
         {
-            return (TResponse)await response;
-        }
-        catch (NodeStoppedException)
-        {
-            return null;
+            return await calls.AskAsync<TResponse>(ActorRole.Topology, make, either.Token);
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
