@@ -5,7 +5,7 @@ using AkkaKv.Node.Tracing;
 namespace AkkaKv.Node.Callers;
 
 /// <summary>The callers that wait for a reply, by number. Bounded; safe for several threads.</summary>
-internal sealed class CallTable
+internal sealed class CallTable(int callsMax, bool runAsynchronously, ulong seed)
 {
     /// <summary>The low bits of a call's number are its slot.</summary>
     public const int SlotsMax = 1 << SlotBits;
@@ -13,21 +13,13 @@ internal sealed class CallTable
     private const int SlotBits = 24;
 
     private readonly Lock _gate = new();
-    private readonly PendingCall?[] _calls;
+    private readonly PendingCall?[] _calls = new PendingCall[callsMax];
     private readonly Stack<PendingCall> _free = new();
-    private readonly bool _runAsynchronously;
-    private ulong _nextGeneration;
+
+    // Starts at a random number above zero, so that a late reply to a request of an earlier process matches no caller.
+    private ulong _nextGeneration = (new RandomSource(seed).NextUInt64() >> (SlotBits + 1)) + 1;
     private int _made;
     private bool _closed;
-
-    public CallTable(int callsMax, bool runAsynchronously, ulong seed)
-    {
-        _calls = new PendingCall[callsMax];
-        _runAsynchronously = runAsynchronously;
-
-        // Starts at a random number above zero, so that a late reply to a request of an earlier process matches no caller.
-        _nextGeneration = (new RandomSource(seed).NextUInt64() >> (SlotBits + 1)) + 1;
-    }
 
     /// <summary>Callers waiting now.</summary>
     public int Waiting
@@ -49,7 +41,7 @@ internal sealed class CallTable
                 return null;
             if (!_free.TryPop(out PendingCall? call))
             {
-                call = new PendingCall(this, _made, _runAsynchronously);
+                call = new PendingCall(this, _made, runAsynchronously);
                 _calls[_made++] = call;
             }
 

@@ -170,9 +170,8 @@ public sealed class AkkaKvExtension : IExtension
         try
         {
             KvNode node = Node = await StartNodeAsync(open);
-            NodeActors actors = await NodeActors.StartAsync(
-                _system, node, _api, options.Settings, MemberRules.OfProgram(options.Settings.Akka), log, Gateway);
-            Region = actors.Region ?? ActorRefs.Nobody;
+            Region = await NodeActors.StartAsync(
+                _system, node, _api, options.Settings, MemberRules.OfProgram(options.Settings.Akka), log, Gateway) ?? ActorRefs.Nobody;
             await node.KnowsRingAsync();
             _api.Open(node);
             _started.TrySetResult();

@@ -16,26 +16,22 @@ namespace AkkaKv.Node.Hosting;
 /// A node's Akka actors in an actor system: the gateway, and in an Akka cluster the shard region, the receptionist's service and
 /// the member events. The node itself runs without them.
 /// </summary>
-internal sealed class NodeActors
+internal static class NodeActors
 {
     private static readonly TimeSpan RegionStopTimeout = TimeSpan.FromSeconds(3);
-
-    private NodeActors(IActorRef? region) => Region = region;
-
-    /// <summary>The shard region; null outside of an Akka cluster, and if the settings disable it.</summary>
-    public IActorRef? Region { get; }
 
     /// <summary>Starts the actors of a running node.</summary>
     /// <param name="gateway">The gateway, if it has been started; null starts it.</param>
     /// <param name="api">The node's API, which also responds before the node is ready and after it has stopped.</param>
-    public static async Task<NodeActors> StartAsync(
+    /// <returns>The shard region; null outside of an Akka cluster, and if the settings disable it.</returns>
+    public static async Task<IActorRef?> StartAsync(
         ActorSystem system, KvNode node, IAkkaKvNode api, NodeSettings settings, MemberRules rules, Action<NodeEvent> log,
         IActorRef? gateway = null)
     {
         LoopDispatchers.Register(system, node.Loops);
         gateway ??= StartGateway(system, api, settings);
         if (system.Settings.ProviderClass?.Contains("Cluster", StringComparison.Ordinal) != true)
-            return new NodeActors(null);
+            return null;
         AkkaSettings akka = settings.Akka;
         var members = new AkkaMembers(Akka.Cluster.Cluster.Get(system));
         IActorRef? region = akka.Sharding
@@ -58,7 +54,7 @@ internal sealed class NodeActors
         var admin = new AuditedAdmin(api, "member event");
         if (rules.Mode != MemberEventMode.Ignore)
             system.ActorOf(Props.Create(() => new MemberEventActor(admin, api, members, rules, log)), MemberEventActor.ActorName);
-        return new NodeActors(region);
+        return region;
     }
 
     /// <summary>Starts the gateway alone: before its node runs it answers "not ready".</summary>

@@ -5,16 +5,10 @@ using AkkaKv.Storage;
 namespace AkkaKv.Node.Loops;
 
 /// <summary>Connects a loop to the store: the service behind the store's address.</summary>
-internal sealed class StoreService : ILoopService
+internal sealed class StoreService(INodeStore store, LoopPort loop) : ILoopService
 {
-    private readonly IStorePort _port;
-    private readonly Action<Address, Message> _send;
-
-    public StoreService(INodeStore store, LoopPort loop)
-    {
-        _send = loop.Send;
-        _port = store.OpenPort(loop.Loop, loop.PostCompletion);
-    }
+    private readonly IStorePort _port = store.OpenPort(loop.Loop, loop.PostCompletion);
+    private readonly Action<Address, Message> _send = loop.Send;
 
     /// <summary>Sees each fact before it is written.</summary>
     public Action<FactWriteRequest>? WritingFact { get; init; }

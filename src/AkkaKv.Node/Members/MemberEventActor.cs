@@ -11,31 +11,19 @@ namespace AkkaKv.Node.Members;
 /// Follows the members of the Akka cluster and proposes changes of AkkaKv's topology: a new member joins, and
 /// a removed member leaves. Every node remembers the changes until the topology shows them; the leader makes them.
 /// </summary>
-internal sealed class MemberEventActor : UntypedActor, IWithTimers
+internal sealed class MemberEventActor(
+    IClusterAdmin api, INodeDiagnostics diagnostics, AkkaMembers members, MemberRules rules, Action<NodeEvent> log)
+    : UntypedActor, IWithTimers
 {
     public const string ActorName = "akkakv-members";
 
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(2);
 
-    private readonly IClusterAdmin _api;
-    private readonly INodeDiagnostics _diagnostics;
-    private readonly AkkaMembers _members;
-    private readonly MemberRules _rules;
-    private readonly Action<NodeEvent> _log;
     private readonly Cluster _cluster = Cluster.Get(Context.System);
     private readonly SortedDictionary<string, PendingMemberChange> _pending = new(StringComparer.Ordinal);
     private readonly HashSet<Member> _unnamed = [];
     private bool _isChanging;
     private string _lastLogged = "";
-
-    public MemberEventActor(IClusterAdmin api, INodeDiagnostics diagnostics, AkkaMembers members, MemberRules rules, Action<NodeEvent> log)
-    {
-        _api = api;
-        _diagnostics = diagnostics;
-        _members = members;
-        _rules = rules;
-        _log = log;
-    }
 
     public ITimerScheduler Timers { get; set; } = null!;
 
@@ -44,7 +32,7 @@ internal sealed class MemberEventActor : UntypedActor, IWithTimers
     protected override void PreStart()
     {
         _cluster.Subscribe(Self, ClusterEvent.SubscriptionInitialStateMode.InitialStateAsEvents, typeof(ClusterEvent.IMemberEvent));
-        Timers.StartPeriodicTimer(MembersTick.Instance, MembersTick.Instance, Pause);
+        Timers.StartPeriodicTimer(nameof(MembersTick), new MembersTick(), Pause);
     }
 
     protected override void PostStop() => _cluster.Unsubscribe(Self);
@@ -64,7 +52,7 @@ internal sealed class MemberEventActor : UntypedActor, IWithTimers
 
     private void OnUp(Member member)
     {
-        if (_members.NameOf(member) is { } node)
+        if (members.NameOf(member) is { } node)
             Add(new PendingMemberChange(node.Name, member.Address, IsThere: true, IsDead: false, Now));
         else
             _unnamed.Add(member);
@@ -73,15 +61,15 @@ internal sealed class MemberEventActor : UntypedActor, IWithTimers
     private void OnRemoved(ClusterEvent.MemberRemoved gone)
     {
         _unnamed.Remove(gone.Member);
-        if (_members.NameOf(gone.Member) is { } node)
+        if (members.NameOf(gone.Member) is { } node)
             Add(new PendingMemberChange(node.Name, gone.Member.Address, IsThere: false, gone.PreviousStatus == MemberStatus.Down, Now));
     }
 
     private void OnTick()
     {
         if (_unnamed.Count > 0)
-            _members.AskNames(Context.System);
-        foreach (Member member in _unnamed.Where(member => _members.NameOf(member) is not null).ToArray())
+            members.AskNames(Context.System);
+        foreach (Member member in _unnamed.Where(member => members.NameOf(member) is not null).ToArray())
         {
             _unnamed.Remove(member);
             OnUp(member);
@@ -106,8 +94,8 @@ internal sealed class MemberEventActor : UntypedActor, IWithTimers
     }
 
     private async Task<ChangesMade> MakeAsync(ActorSystem system, PendingMemberChange[] changes, MemberOrder order, TimeSpan now) =>
-        (await _diagnostics.RingAsync()).ValueOrDefault is { } ring
-            ? await MemberChanges.MakeAsync(_api, ring, changes, order, _rules, now, change => DescribeAsync(system, change))
+        (await diagnostics.RingAsync()).ValueOrDefault is { } ring
+            ? await MemberChanges.MakeAsync(api, ring, changes, order, rules, now, change => DescribeAsync(system, change))
             : new ChangesMade([], "");
 
     private static async Task<ClusterMember?> DescribeAsync(ActorSystem system, PendingMemberChange change) =>
@@ -117,10 +105,10 @@ internal sealed class MemberEventActor : UntypedActor, IWithTimers
 
     // The members that are up and reachable, ordered by address, because Akka chooses its leader by this order.
     private MemberOrder Order() => new(
-        _members.NameOf(_cluster.SelfMember)?.Name,
+        members.NameOf(_cluster.SelfMember)?.Name,
         [.. _cluster.State.Members.Except(_cluster.State.Unreachable)
             .Where(member => member.Status == MemberStatus.Up)
-            .Select(_members.NameOf).OfType<NodeId>().Select(node => node.Name)]);
+            .Select(members.NameOf).OfType<NodeId>().Select(node => node.Name)]);
 
     // A change stays if another event has replaced it meanwhile.
     private void OnMade(ChangesMade made)
@@ -134,12 +122,9 @@ internal sealed class MemberEventActor : UntypedActor, IWithTimers
 
         NodeEventLevel level = made.IsWarning ? NodeEventLevel.Warning : NodeEventLevel.Information;
         if (made.Detail.Length > 0 && made.Detail != _lastLogged)
-            _log(new NodeEvent(NodeEventId.MemberChange, level, made.Detail));
+            log(new NodeEvent(NodeEventId.MemberChange, level, made.Detail));
         _lastLogged = made.Detail;
     }
 
-    private sealed class MembersTick : INoSerializationVerificationNeeded, IDeadLetterSuppression
-    {
-        public static MembersTick Instance { get; } = new();
-    }
+    private sealed record MembersTick : INoSerializationVerificationNeeded, IDeadLetterSuppression;
 }

@@ -10,7 +10,7 @@ namespace AkkaKv.Node.Services;
 /// after it has closed.
 /// </summary>
 internal sealed class StartingNodeService
-    : IAkkaKvNode, IKeepsWriteOrder, IBucketCounter, IFloorAdmin, IBackupRelay, IObservedNode, ILocalNode
+    : IAkkaKvNode, IKeepsWriteOrder, IBucketCounter, IFloorAdmin, IBackupRelay, IObservedNode, ILocalNode, IIdService
 {
     private volatile string node = "this node";
     private volatile KvLimits limits = new();
@@ -25,7 +25,8 @@ internal sealed class StartingNodeService
 
     public ClusterFacts? Facts => facts;
 
-    public IIdService Ids => inner?.Ids ?? new StartingIds(() => inner?.Ids, NotReady);
+    /// <summary>A caller may keep the result from before the node was open.</summary>
+    public IIdService Ids => inner?.Ids ?? this;
 
     public IBucketAdmin Buckets => inner?.Buckets ?? new RefusingBucketAdmin(NotReady());
 
@@ -171,6 +172,18 @@ internal sealed class StartingNodeService
 
     public ValueTask<KvResult<CheckpointInfo>> CloseCheckpointAsync(string id, CancellationToken cancellationToken) =>
         inner?.CloseCheckpointAsync(id, cancellationToken) ?? new(NotReady());
+
+    public ValueTask<KvResult<IdBatch>> NextAsync(IdScheme scheme, int count, CancellationToken cancellationToken) =>
+        inner?.Ids.NextAsync(scheme, count, cancellationToken) ?? new(NotReady());
+
+    public ValueTask<KvResult<SnowflakeInfo>> DecodeAsync(long id, CancellationToken cancellationToken) =>
+        inner?.Ids.DecodeAsync(id, cancellationToken) ?? new(NotReady());
+
+    public ValueTask<KvResult<ClientLease>> LeaseWorkerAsync(Guid holder, long nowMillis, CancellationToken cancellationToken) =>
+        inner?.Ids.LeaseWorkerAsync(holder, nowMillis, cancellationToken) ?? new(NotReady());
+
+    public ValueTask<KvResult<ClientRelease>> ReleaseWorkerAsync(Guid holder, long lastMillis, CancellationToken cancellationToken) =>
+        inner?.Ids.ReleaseWorkerAsync(holder, lastMillis, cancellationToken) ?? new(NotReady());
 
     private string Reason => failure ?? (waiting() is { Length: > 0 } why ? why : reason);
 

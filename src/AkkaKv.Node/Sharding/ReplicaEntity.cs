@@ -11,32 +11,21 @@ namespace AkkaKv.Node.Sharding;
 /// While shards move, an entity may be on a node that is not an owner. It still answers, because its gateway forwards the write to an
 /// owner, as it does for any client.
 /// </remarks>
-internal sealed class ReplicaEntity : UntypedActor
+internal sealed class ReplicaEntity(KvRequestHandler handler, EntityTable entities, int? partition) : UntypedActor
 {
-    private readonly KvRequestHandler _handler;
-    private readonly EntityTable _entities;
-    private readonly int? _partition;
-
-    public ReplicaEntity(KvRequestHandler handler, EntityTable entities, int? partition)
-    {
-        _handler = handler;
-        _entities = entities;
-        _partition = partition;
-    }
-
     protected override void PreStart() => Note(isHere: true);
 
     protected override void PostStop() => Note(isHere: false);
 
     protected override void OnReceive(object message)
     {
-        if (!_handler.TryAnswer(message, Sender, Self))
+        if (!handler.TryAnswer(message, Sender, Self))
             Unhandled(message);
     }
 
     private void Note(bool isHere)
     {
-        if (_partition is { } partition)
-            _entities.Set(partition, isHere);
+        if (partition is { } known)
+            entities.Set(known, isHere);
     }
 }

@@ -27,7 +27,7 @@ internal sealed class ShardStarter(
 
     public ITimerScheduler Timers { get; set; } = null!;
 
-    protected override void PreStart() => Timers.StartPeriodicTimer(StartTick.Instance, StartTick.Instance, TimeSpan.Zero, Interval);
+    protected override void PreStart() => Timers.StartPeriodicTimer(nameof(StartTick), new StartTick(), TimeSpan.Zero, Interval);
 
     protected override void OnReceive(object message)
     {
@@ -68,10 +68,7 @@ internal sealed class ShardStarter(
         }
     }
 
-    private sealed class StartTick : INotInfluenceReceiveTimeout, INoSerializationVerificationNeeded, IDeadLetterSuppression
-    {
-        public static StartTick Instance { get; } = new();
-    }
+    private sealed record StartTick : INotInfluenceReceiveTimeout, INoSerializationVerificationNeeded, IDeadLetterSuppression;
 }
 
 /// <summary>The partitions whose entity is on this node. Entities write it; any thread may read it.</summary>

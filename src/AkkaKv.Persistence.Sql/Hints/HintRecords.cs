@@ -4,21 +4,15 @@ using AkkaKv.Core.Kernel;
 namespace AkkaKv.Persistence.Sql.Hints;
 
 /// <summary>The records of one partition that the database has acknowledged, in memory.</summary>
-internal sealed class HintRecords
+/// <param name="recovered">The records that a journal held.</param>
+internal sealed class HintRecords(Dictionary<StoreKey, ReadOnlyMemory<byte>> recovered)
 {
-    private readonly Dictionary<StoreKey, ReadOnlyMemory<byte>> _records;
-
-    /// <summary>Takes the records that a journal held.</summary>
-    public HintRecords(Dictionary<StoreKey, ReadOnlyMemory<byte>> recovered)
-    {
-        _records = recovered;
-        Bytes = recovered.Sum(static record => BytesOf(record.Key, record.Value));
-    }
+    private readonly Dictionary<StoreKey, ReadOnlyMemory<byte>> _records = recovered;
 
     public int Count => _records.Count;
 
     /// <summary>The bytes of all keys and records.</summary>
-    public long Bytes { get; private set; }
+    public long Bytes { get; private set; } = recovered.Sum(static record => BytesOf(record.Key, record.Value));
 
     /// <summary>Every record, for a snapshot.</summary>
     public IReadOnlyCollection<HintEdit> All => [.. _records.Select(static record => new HintEdit(record.Key, record.Value))];

@@ -97,7 +97,7 @@ internal sealed class SqlHintStoreActor(SqlHintStore hints, Action<Exception> fa
         if (answer.Failure is { } reason)
         {
             hints.Outage.Begin(HintOutage.AllPartitions, reason);
-            Timers.StartSingleTimer(AskTick.Instance, AskTick.Instance, Pause);
+            Timers.StartSingleTimer(nameof(AskTick), new AskTick(), Pause);
         }
         else if (answer.IsMarked)
         {
@@ -113,8 +113,5 @@ internal sealed class SqlHintStoreActor(SqlHintStore hints, Action<Exception> fa
     /// <param name="Failure">Null when the database answered.</param>
     private sealed record DatabaseAnswer(bool IsMarked, string? Failure) : IDeadLetterSuppression;
 
-    private sealed class AskTick : IDeadLetterSuppression
-    {
-        public static AskTick Instance { get; } = new();
-    }
+    private sealed record AskTick : IDeadLetterSuppression;
 }
