@@ -23,7 +23,7 @@ internal sealed class ClusterChannels
         peers.Serve(ListCall, 2, call => own.NamesOf(KindOf(call)).Where(name => call.Count == 2 || Glob.Matches(call[2], name)));
         peers.Serve(CountCall, 2, call => call.Parts.Skip(2).Select(name => Request.Digits(own.CountOf(new Topic(name, KindOf(call))))));
         peers.Serve(ReceiversCall, 3, call => [Request.Digits(own.CountReceivers(new Topic(call[2], KindOf(call))))]);
-        peers.Serve(ShardCall, 3, call => [Request.Digits(own.DeliverToShard(call[1], call[2]))]);
+        peers.Serve(ShardCall, 3, call => [Request.Digits(own.Deliver(TopicKind.Shard, call[1], call[2]))]);
         peers.Serve(BatchCall, 4, call => DeliverAll(own, call));
     }
 

@@ -137,23 +137,21 @@ internal sealed class Subscriptions
 
     /// <summary>Delivers the message of a PUBLISH or of an SPUBLISH.</summary>
     /// <exception cref="RedisException">The channel is too long.</exception>
-    public int Deliver(TopicKind kind, byte[] channel, byte[] message) =>
-        kind == TopicKind.Shard ? DeliverToShard(channel, message) : Deliver(channel, message);
+    public int Deliver(TopicKind kind, byte[] channel, byte[] message)
+    {
+        if (kind != TopicKind.Shard)
+            return Deliver(channel, message);
+        RequireChannel(channel);
+        (Reply name, Reply body) = (Reply.Bulk(channel), Reply.Bulk(message));
+        lock (_lock)
+            return Push(new Topic(channel, kind), new EntryKey(Bucket, channel), "smessage", name, body);
+    }
 
     /// <exception cref="RedisException">The channel is too long.</exception>
     public static void RequireChannel(byte[] channel)
     {
         if (channel.Length > ChannelBytesMax)
             throw RedisException.Refused($"a channel must have at most {ChannelBytesMax} bytes; found {channel.Length}");
-    }
-
-    /// <exception cref="RedisException">The channel is too long.</exception>
-    public int DeliverToShard(byte[] channel, byte[] message)
-    {
-        RequireChannel(channel);
-        (Reply name, Reply body) = (Reply.Bulk(channel), Reply.Bulk(message));
-        lock (_lock)
-            return Push(new Topic(channel, TopicKind.Shard), new EntryKey(Bucket, channel), "smessage", name, body);
     }
 
     /// <returns>The number of subscriptions that got the message.</returns>

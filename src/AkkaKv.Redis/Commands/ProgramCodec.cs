@@ -1,5 +1,3 @@
-using System.Buffers;
-using System.Buffers.Text;
 using System.Net;
 using System.Text;
 using AkkaKv.Api.Security;
@@ -31,7 +29,6 @@ internal enum ProgramKind : byte
 internal static class ProgramCodec
 {
     private const int HeadBytes = 4;
-    private const int LineBytesMax = 16;
 
     /// <returns>Empty when it is too large, or when the client has no user any more.</returns>
     public static ReadOnlyMemory<byte> Encode(RedisClient client, ProgramKind kind, IReadOnlyList<Request> requests)
@@ -41,13 +38,13 @@ internal static class ProgramCodec
         // Only this node can track the keys that a script reads.
         if (bytes > AttemptOptions.ProgramBytesMax || client.Tracking?.Scripts.Count > 0 || client.Login.Principal is not { } user)
             return default;
-        var output = new ArrayBufferWriter<byte>((int)bytes);
-        output.Write([(byte)kind, (byte)client.Database, (byte)(client.Resp.IsThree ? 3 : 2), (byte)(client.Login.IsRequired ? 1 : 0)]);
+        var output = new RespWriter((int)bytes);
+        output.Append([(byte)kind, (byte)client.Database, (byte)(client.Resp.IsThree ? 3 : 2), (byte)(client.Login.IsRequired ? 1 : 0)]);
         if (client.Login.IsRequired)
-            Write(output, LoginOf(user, client.Login.Source.Address));
+            output.Bulks(LoginOf(user, client.Login.Source.Address));
         foreach (Request request in requests)
-            Write(output, request);
-        return output.WrittenMemory;
+            output.Bulks(request.Parts);
+        return output.Written;
     }
 
     /// <summary>Gives a client without a connection the state of the program's own.</summary>
@@ -98,33 +95,13 @@ internal static class ProgramCodec
     // An absent strong key has an empty version, which must differ from no watch.
     private static byte[] WatchOf(UsedKey used) => used.Watched is null ? [] : Bytes($"={used.Watched}");
 
-    private static Request LoginOf(Principal user, IPAddress? address) => new(
+    private static byte[][] LoginOf(Principal user, IPAddress? address) =>
     [
         Bytes(user.Name), address?.GetAddressBytes() ?? [],
         .. user.Grants.SelectMany(static one => new[] { Request.Digits((int)one.Permissions), Bytes(one.Bucket), Bytes(one.Prefix) }),
-    ]);
+    ];
 
     private static byte[] Bytes(string? text) => Encoding.UTF8.GetBytes(text ?? "");
 
     private static string? TextOrNull(byte[] bytes) => bytes is [] ? null : Encoding.UTF8.GetString(bytes);
-
-    private static void Write(ArrayBufferWriter<byte> output, Request request)
-    {
-        WriteLine(output, '*', request.Count);
-        foreach (byte[] part in request.Parts)
-        {
-            WriteLine(output, '$', part.Length);
-            output.Write(part);
-            output.Write("\r\n"u8);
-        }
-    }
-
-    private static void WriteLine(ArrayBufferWriter<byte> output, char type, int number)
-    {
-        Span<byte> line = output.GetSpan(LineBytesMax);
-        line[0] = (byte)type;
-        _ = Utf8Formatter.TryFormat(number, line[1..], out int digits);
-        "\r\n"u8.CopyTo(line[(1 + digits)..]);
-        output.Advance(digits + 3);
-    }
 }
