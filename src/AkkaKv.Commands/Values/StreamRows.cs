@@ -22,9 +22,6 @@ internal sealed class StreamRows(KeyState key)
 {
     private const int IdDigits = 32;
 
-    // A smaller stream may be written as an update in JSON, which cannot express a trim.
-    private const int UpdatedBytesMax = 16 << 10;
-
     private Collection _members = key.As(CollectionType.Stream);
     private bool _isChanged;
 
@@ -128,7 +125,7 @@ internal sealed class StreamRows(KeyState key)
 
     // A capped stream loses a block of entries for each block that it gets. Removing them one by one would double the cost of XADD.
     private bool IsTrimmedUnread(int count) => count > 0 && key.Work.TrimsUnread
-        && (PieceSteps.IsLong(_members, count) || (count >= StreamTrim.BlockEntries && key.Read?.Size > UpdatedBytesMax));
+        && (PieceSteps.IsLong(_members, count) || (count >= StreamTrim.BlockEntries && key.Read?.Size > WorkLimits.UpdatedBytesMax));
 
     private int RankOf(string name) => _members.RankOf(BytesOf(name));
 

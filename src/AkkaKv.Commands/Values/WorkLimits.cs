@@ -6,6 +6,12 @@ namespace AkkaKv.Commands.Values;
 /// </param>
 internal sealed record WorkLimits(int DenseBytesMax)
 {
+    /// <summary>
+    /// A collection up to this size may be written as an update in JSON. A larger one is written as its changes, also where an update
+    /// could not express them, such as the trim of a stream.
+    /// </summary>
+    public const int UpdatedBytesMax = 16 << 10;
+
     /// <summary>Below format level 3, and away from the data. The limit of a value is the only bound there.</summary>
     public static WorkLimits OfValues { get; } = new(int.MaxValue);
 

@@ -16,9 +16,6 @@ internal sealed class CommandRun(IReadOnlyList<Sibling>? found, long nowMillis, 
     // A command may add two operations to the update. A longer one would be written as a whole value, which does not merge.
     private const int StructuredCommandsMax = 63;
 
-    // A larger collection is written as its changes also where an update in JSON could not express them.
-    private const int WholeBytesMax = 16 << 10;
-
     private readonly List<(Reply Reply, bool HasChanged)> _replies = new(capacity: 1);
     private readonly KeyState _reusedState = new(read: null, nowMillis, valueBytesMax) { HasLargeStructures = true, Draw = random.Draw };
     private IReadOnlyList<Sibling>? _found = found;
@@ -135,7 +132,7 @@ internal sealed class CommandRun(IReadOnlyList<Sibling>? found, long nowMillis, 
             return default;
         bool mayUpdate = value.IsStructured && _found?.Count == (_state.Read is null ? 0 : 1);
         IReadOnlyList<Change>? changes = value.Addition is { } piece ? [piece]
-            : isTyped && value.IsStructured && Math.Max(value.Size, _state.Read?.Size ?? 0) > WholeBytesMax
+            : isTyped && value.IsStructured && Math.Max(value.Size, _state.Read?.Size ?? 0) > WorkLimits.UpdatedBytesMax
             ? value.ChangesFrom(_state.Read, wasWritten)
             : mayUpdate ? value.ChangesFrom(_state.Read, wasWritten, valueBytesMax) : null;
         return changes is not null
