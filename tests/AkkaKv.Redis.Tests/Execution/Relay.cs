@@ -6,11 +6,14 @@ using AkkaKv.Serving.Legacy;
 namespace AkkaKv.Redis.Tests.Execution;
 
 /// <summary>One node is the primary of all slots.</summary>
-internal sealed class Relay(string self, Func<RedisNode> primary) : INodePeers, ILegacyRelay
+internal sealed class Relay(string self, Func<RedisNode> primary) : INodePeers, ILegacyRelay, ICommandHost
 {
     public string Self => self;
 
     public IReadOnlyList<string> ReachablePeers { get; init; } = [];
+
+    /// <summary>Null for a store without primaries.</summary>
+    public ICommandStore Commands { get; init; } = null!;
 
     ILegacyRelay INodePeers.Relay => this;
 
