@@ -75,7 +75,7 @@ public sealed class MutantTests(ITestOutputHelper output)
         ["strong: counts a vote without its pages"] = 14,
         ["shows old values too"] = 14,
         ["watch: hides the overflow of a log"] = 12,
-        ["ordered: takes no detour"] = 12,
+        ["ordered: takes no detour"] = 35,
         ["scenario: acknowledges what its full memory refused"] = 12,
         ["strong: commits with a majority of one ring only"] = 12,
         ["strong: ignores ids"] = 12,

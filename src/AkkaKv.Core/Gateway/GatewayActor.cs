@@ -43,6 +43,7 @@ public sealed class GatewayActor : Actor
     public override void Start(IActorContext context)
     {
         NodeId self = context.Self.Node;
+        context.Shared.Add(Adoption);
         context.Send(new Address(self, ActorRole.RingManager, 0), new RingSubscribe(context.Self));
         context.Send(new Address(self, ActorRole.Membership, 0), new SubscribeReachability(context.Self));
         context.Send(new Address(self, ActorRole.Membership, 0), new SubscribePeerClocks(context.Self));

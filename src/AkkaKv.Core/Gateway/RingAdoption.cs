@@ -10,6 +10,7 @@ namespace AkkaKv.Core.Gateway;
 /// A gateway's ring. Counts the requests in flight under it and under older rings, keeps the requests that wait for a newer
 /// one, and confirms a ring as soon as no request of an older ring is in flight.
 /// </summary>
+/// <remarks>The transactions of its event loop share it, because their steps do not pass the gateway.</remarks>
 /// <param name="waitersMax">The maximum number of waiting requests. Further ones get no response and end at their deadline.</param>
 internal sealed class RingAdoption(int waitersMax)
 {

@@ -1,4 +1,5 @@
 using AkkaKv.Api;
+using AkkaKv.Core.Coordination;
 using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Holds;
 using AkkaKv.Core.Kernel;
@@ -33,7 +34,7 @@ internal delegate void KeyAnswer(IActorContext context, KeyCallEnded call);
 internal delegate void RecordAnswer(IActorContext context, DecisionRecord? record, KvError? error);
 
 /// <summary>Sends the operations of transactions to their primaries. Each call ends exactly once, in a later handler.</summary>
-internal sealed class KeyCalls(GatewayOptions gateway, LoopPartitions partitions, RouteTable routes)
+internal sealed class KeyCalls(GatewayOptions gateway, LoopPartitions partitions, RouteTable routes, RingAdoption adoption)
 {
     /// <summary>The calls of a batch that are open together. A large transaction must not fill the queues of the primaries.</summary>
     public const int WindowMax = 256;
@@ -75,7 +76,7 @@ internal sealed class KeyCalls(GatewayOptions gateway, LoopPartitions partitions
     /// <summary>Those of this event loop's commands.</summary>
     public RouteTable Routes => routes;
 
-    public StepSender Sender { get; } = new(gateway, partitions, routes);
+    public StepSender Sender { get; } = new(gateway, partitions, routes, adoption);
 
     public bool NeedsTicks => _byAge.Count > 0;
 
@@ -217,8 +218,11 @@ internal sealed class KeyCalls(GatewayOptions gateway, LoopPartitions partitions
                 Send(context, batch, batch.Next - 1, call);
         }
 
-        if (batch.Open == 0 && _batches.Remove(batch.Number))
-            batch.Done?.Invoke(context);
+        if (batch.Open > 0 || !_batches.Remove(batch.Number))
+            return;
+        if (batch.CountedIn is { } epoch)
+            context.Send(context.Self with { Role = ActorRole.Gateway }, new RequestEnded(RequestKind.Forward, Latency: null, epoch));
+        batch.Done?.Invoke(context);
     }
 
     private void Send(IActorContext context, Batch batch, int at, in KeyCall call)
@@ -257,10 +261,22 @@ internal sealed class KeyCalls(GatewayOptions gateway, LoopPartitions partitions
         batch.Calls[at] = new OpenCall(call, sent);
         if (sent.Way == StepWay.Single)
             _single.Send(context, call, batch.TicketOf(at));
+        if (sent.Way == StepWay.Unrouted || sent.IsWide)
+            Count(batch);
         if (sent.Way != StepWay.Unrouted)
             return;
         _unrouted.Add((batch.TicketOf(at), PartitionOf(call.Key)));
         routes.AreStepsWaiting = true;
+    }
+
+    // A polite stop waits for the gateway's requests, and so does the next ring. A majority follows the primary's ring, but a larger W
+    // was chosen for the N of this one.
+    private void Count(Batch batch)
+    {
+        if (batch.CountedIn is not null)
+            return;
+        batch.CountedIn = adoption.Ring!.Epoch;
+        adoption.Begin();
     }
 
     private void Fail(IActorContext context, Batch batch, int at, KvError error)
@@ -297,6 +313,9 @@ internal sealed class KeyCalls(GatewayOptions gateway, LoopPartitions partitions
         public Action<IActorContext>? Done { get; init; }
 
         public ulong Number { get; set; }
+
+        /// <summary>The epoch in which it counts as a request of the gateway; null when it does not.</summary>
+        public long? CountedIn { get; set; }
 
         public int Next { get; set; }
 

@@ -24,10 +24,11 @@ internal enum StepWay : byte
 }
 
 /// <param name="Route">That of its batch; null for a primary on this event loop.</param>
-internal readonly record struct SentStep(StepWay Way, PrimaryRoute? Route, TimeSpan At, TimeSpan Deadline);
+/// <param name="IsWide">It needs more votes than a majority.</param>
+internal readonly record struct SentStep(StepWay Way, PrimaryRoute? Route, TimeSpan At, TimeSpan Deadline, bool IsWide = false);
 
 /// <summary>Brings steps to their primaries. Those of one handler for one event loop share a message. See ADR 103.</summary>
-internal sealed class StepSender(GatewayOptions gateway, LoopPartitions partitions, RouteTable routes)
+internal sealed class StepSender(GatewayOptions gateway, LoopPartitions partitions, RouteTable routes, RingAdoption adoption)
 {
     private const int SharingBytesMax = 16 << 10;
 
@@ -45,10 +46,11 @@ internal sealed class StepSender(GatewayOptions gateway, LoopPartitions partitio
         if (QuorumOf(context, call) is not { } quorum)
             return default;
         (TimeSpan now, TimeSpan until) = (context.Now, deadline ?? context.Now + quorum.Timeout);
+        bool isWide = Math.Max(quorum.R, quorum.W) > (quorum.N / 2) + 1;
         if (mayBeOwn && PrimaryOf(call.Key) is { } primary && OwnRequestOf(context, primary, call, quorum, until, ticket) is { } own)
         {
             _steps.Add(context.Self with { Role = ActorRole.Batches }, own);
-            return new SentStep(StepWay.InBatch, Route: null, now, until);
+            return new SentStep(StepWay.InBatch, Route: null, now, until, isWide);
         }
 
         if (!routes.Ring.Capabilities.ParallelCommits || (quorum.Named.W == Quorums.Each && !routes.Ring.Capabilities.AllStepsInBatches))
@@ -60,7 +62,7 @@ internal sealed class StepSender(GatewayOptions gateway, LoopPartitions partitio
         if (route.Way.Via is not null)
             return default;
         Post(context, route, RequestOf(context, (route.Way, route.Term), call, quorum, until + route.ClockOffsetAt(now), ticket));
-        return new SentStep(StepWay.InBatch, route, now, until);
+        return new SentStep(StepWay.InBatch, route, now, until, isWide);
     }
 
     /// <inheritdoc cref="OrderedCall.DatacenterRefusalOf"/>
@@ -132,7 +134,8 @@ internal sealed class StepSender(GatewayOptions gateway, LoopPartitions partitio
     /// <returns>Null when the gateway must choose the owner of a register, or refuse the step.</returns>
     private Quorum? QuorumOf(IActorContext context, in KeyCall call)
     {
-        if (!routes.IsKnown || (call.Key.IsStrong && call.To is not { IsAtPrimary: true }))
+        if (!routes.IsKnown || adoption is not { Ring: not null, IsRemoved: false, IsOutdated: false }
+            || (call.Key.IsStrong && call.To is not { IsAtPrimary: true }))
             return null;
         (RingSnapshot ring, string bucket, RequestOptions options) = (routes.Ring, call.Name.Bucket, call.Options);
         ref var last = ref call.Step.IsOnRecord ? ref _lastOfRecord : ref _last;

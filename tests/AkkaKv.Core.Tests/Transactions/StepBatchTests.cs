@@ -97,6 +97,53 @@ public sealed class StepBatchTests
         _world.Heal().ShouldBeEmpty();
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_node_that_was_removed_or_has_an_old_directory_refuses_transactions(bool isRemoved)
+    {
+        new TestTransaction(_world, Primary, "db0", number: 1).Execute("incr k").ShouldBe("1");
+        _world.Post(new Address(Primary, ActorRole.Gateway, 0), isRemoved ? new RemovalChanged(true) : new DirectoryOutdated());
+
+        KvError? error = new TestTransaction(_world, Primary, "db0", number: 2).Start(TransactionAction.Execute, "incr k").Error;
+
+        (error?.Detail).ShouldBe((isRemoved ? NodeErrors.HasLeft() : NodeErrors.OutdatedDirectory()).Detail);
+        _world.Run(Stranger, "get k").ShouldBe("1");
+    }
+
+    [Theory]
+    [InlineData(3, false)]
+    [InlineData(2, true)]
+    public void A_node_confirms_the_next_ring_only_after_its_steps_with_a_wide_quorum(int w, bool confirmsAtOnce)
+    {
+        new TestTransaction(_world, Stranger, "db0", number: 1).Execute("incr k").ShouldBe("1");
+        _programs.Delays = (_, _, message) => message is StepsRequest;
+        TestTransaction waiting = new TestTransaction(_world, Stranger, "db0", number: 2) { Options = new(W: w) }.Start(TransactionAction.Execute, "incr k");
+
+        _world.Adopt(_world.Topology with { Epoch = 3, Formats = FormatLevels.Newest });
+        HasConfirmed().ShouldBe(confirmsAtOnce);
+        _programs.Release();
+
+        (waiting.Finish(), HasConfirmed()).ShouldBe(("2", true));
+
+        bool HasConfirmed() => _world.Trace.Exists(sent => sent.From.Node == Stranger && sent.Message is RingAdoptedByAll { Epoch: 3 });
+    }
+
+    [Fact]
+    public void A_polite_stop_waits_for_a_step_that_has_no_route_yet()
+    {
+        _programs.Delays = (_, _, message) => message is RouteResponse;
+        TestTransaction waiting = new TestTransaction(_world, Stranger, "db0", number: 1).Start(TransactionAction.Run, "get k");
+        UnderWay().ShouldBe(1);
+
+        _programs.Release();
+        waiting.Finish();
+
+        UnderWay().ShouldBe(0);
+
+        int UnderWay() => _world.Wait<GatewayDrainResponse>(_world.Ask(Stranger, to => new GatewayDrainRequest(to))).UnderWay;
+    }
+
     [Fact]
     public void A_step_whose_search_is_never_answered_ends_and_is_not_sent_later()
     {
