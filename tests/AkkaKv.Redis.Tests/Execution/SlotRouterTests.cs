@@ -67,15 +67,15 @@ public sealed class SlotRouterTests
             nameof(ICommandStore.Orders) => true,
             nameof(ICommandStore.Relays) => relays,
             nameof(ICommandStore.Repeats) => false,
-            nameof(ICommandStore.RunAsync) => Refuse(error),
+            nameof(ICommandStore.RunAsync) => new ValueTask<KvResult<CommandReply>>(Refuse(error)),
             _ => throw new NotSupportedException(method.Name),
         };
         return NodeOf(new Relay("entry", () => _slotNode) { Commands = core });
     }
 
-    private object Refuse(KvError error)
+    private KvResult<CommandReply> Refuse(KvError error)
     {
         _refusals++;
-        return new ValueTask<KvResult<CommandReply>>(error);
+        return error;
     }
 }
