@@ -41,7 +41,7 @@ internal sealed class DistantCluster : IWorldObserver
     /// <summary>The messages between datacenters so far.</summary>
     public List<Message> Far { get; } = [];
 
-    /// <summary>The operations that were sent to primaries so far, one by one.</summary>
+    /// <summary>The operations that were sent to primaries so far, alone or as steps in batches.</summary>
     public List<OrderRequest> Ordered { get; } = [];
 
     /// <summary>The time of the last call, in round trips between datacenters.</summary>
@@ -53,6 +53,8 @@ internal sealed class DistantCluster : IWorldObserver
             Far.Add(message);
         if (message is OrderRequest request)
             Ordered.Add(request);
+        if (message is StepsRequest batch)
+            Ordered.AddRange(batch.Steps);
     }
 
     public void Pass(double seconds) => World.RunUntil(static () => false, World.Now + (long)(seconds * TimeSpan.TicksPerSecond));

@@ -91,6 +91,8 @@ internal sealed class RouteTable
 
     public ReachabilitySnapshot Reachability { get; private set; } = null!;
 
+    public IReadOnlySet<NodeId> Reachable => Reachability.Reachable;
+
     public bool IsKnown => Ring is not null && Reachability is not null;
 
     /// <summary>The transactions of this event loop need each <see cref="RouteResponse"/> too.</summary>

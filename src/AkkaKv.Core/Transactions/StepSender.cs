@@ -68,7 +68,7 @@ internal sealed class StepSender(GatewayOptions gateway, LoopPartitions partitio
     /// <inheritdoc cref="OrderedCall.DatacenterRefusalOf"/>
     public KvError? DatacenterRefusalOf(IActorContext context, in KeyCall call) =>
         !call.Key.IsStrong && QuorumOf(context, call) is { Named.W: Quorums.Each } quorum
-            ? OrderedCall.DatacenterRefusalOf(new RequestPlan(call.Key, quorum, routes.Ring, routes.Reachability.Reachable)
+            ? OrderedCall.DatacenterRefusalOf(new RequestPlan(call.Key, quorum, routes.Ring, routes.Reachable)
             {
                 Seal = _seal,
                 ReplyTo = context.Self,
