@@ -73,10 +73,11 @@ internal sealed class SettledCluster(SimWorld world)
         return MayRaiseFormats(newest) && newest.Formats.Active < world.Shape.LastFormats ? "the format level has not risen" : null;
     }
 
-    // The only node that learned the decision has lost its directory, and so have most voters. No protocol can find it again.
+    // The nodes that learned the later decisions have lost their directories, and so have most voters. No protocol can find them again.
     private bool IsForgotten(ClusterConfiguration newest) =>
-        !world.Shape.Changes && world.Line.Deciders.All(static voter => voter.StoreId != 0) && !CanDecide(world.Line.Deciders)
-        && world.Members.All(node => world.Line.EnteredBy(node)?.Epoch == newest.Epoch - 1);
+        !world.Shape.Changes && world.Line.EnteredBy(world.Members[0]) is { } kept && kept.Epoch < newest.Epoch
+        && kept.Members.All(static voter => voter.StoreId != 0) && !CanDecide(kept.Members)
+        && world.Members.All(node => world.Line.EnteredBy(node)?.Epoch == kept.Epoch);
 
     private bool MayRaiseFormats(ClusterConfiguration newest) =>
         world.Shape.Formats != FormatScenario.Held && newest.Staged.Count == 0 && CanDecide(newest.Members);
