@@ -43,6 +43,9 @@ internal sealed class ProgramOrigin(KeyCalls calls, Settlements settlements, Act
         });
     }
 
+    /// <summary>Its executor may still commit it, but it does not run here.</summary>
+    public void OnAborted(ulong number) => _sent.GetValueOrDefault(number)?.IsAborted = true;
+
     public void OnConsent(IActorContext context, ConsentRequest request)
     {
         bool isGiven = _sent.TryGetValue(request.Ticket, out Sent? sent) && (sent.Consent ??= request).Decision == request.Decision;
@@ -61,8 +64,8 @@ internal sealed class ProgramOrigin(KeyCalls calls, Settlements settlements, Act
         {
             case ProgramState.Done: sent.Succeed(context, response.Result); break;
             case ProgramState.Conflict: sent.Fail(context, TransactionErrors.Conflict); break;
-            case ProgramState.Declined: runHere(context, sent.Request); break;
-            case ProgramState.Misrouted: calls.Routes.Forget(sent.Route); runHere(context, sent.Request); break;
+            case ProgramState.Declined: TakeBack(context, sent); break;
+            case ProgramState.Misrouted: calls.Routes.Forget(sent.Route); TakeBack(context, sent); break;
             default: Recover(context, sent); break;
         }
     }
@@ -95,6 +98,15 @@ internal sealed class ProgramOrigin(KeyCalls calls, Settlements settlements, Act
         else if (sent.Request.Attempt.Program!.HasOneKey)
             sent.Fail(context, TransactionErrors.Undecided());
         else
+            TakeBack(context, sent);
+    }
+
+    // No further request would come for an aborted attempt, so it would keep its keys.
+    private void TakeBack(IActorContext context, Sent sent)
+    {
+        if (sent.IsAborted)
+            sent.Fail(context, TransactionErrors.Conflict);
+        else
             runHere(context, sent.Request);
     }
 
@@ -117,6 +129,8 @@ internal sealed class ProgramOrigin(KeyCalls calls, Settlements settlements, Act
         public TimeSpan HeardAt { get; set; }
 
         public ConsentRequest? Consent { get; set; }
+
+        public bool IsAborted { get; set; }
 
         public void Succeed(IActorContext context, ReadOnlyMemory<byte> result) =>
             context.Send(Request.ReplyTo, new TransactionResponse(Error: null) { Result = result });

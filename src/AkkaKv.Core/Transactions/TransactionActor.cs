@@ -38,7 +38,7 @@ internal sealed class TransactionActor(GatewayOptions gateway, LoopPartitions lo
             case RouteResponse found: _calls.OnRoute(context, found); break;
             case TransactionRequest { Action: TransactionAction.Begin } request: _origin.Begin(context, request); break;
             case TransactionRequest request: _groups.OnRequest(context, request); break;
-            case TransactionAborted aborted: _groups.OnAborted(context, aborted.Number); break;
+            case TransactionAborted aborted: _origin.OnAborted(aborted.Number); _groups.OnAborted(context, aborted.Number); break;
             case ProgramRequest program: _executor.OnRequest(context, program); break;
             case NextProgramsRequest next: _executor.OnHost(context, next); break;
             case OutboxDue: _executor.Flush(context); break;

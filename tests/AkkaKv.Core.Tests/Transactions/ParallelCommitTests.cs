@@ -45,6 +45,26 @@ public sealed class ParallelCommitTests
     }
 
     [Fact]
+    public void An_attempt_that_is_aborted_while_another_node_has_it_takes_no_key_afterwards()
+    {
+        _programs.Run(Other, Both).ShouldBe("2,2");
+        _programs.Delays = (_, _, message) => message is ProgramRequest;
+        List<string?> ended = [];
+        _programs.Attempt(Other, Both, isRepeated: false, ended.Add);
+        _world.Run();
+        ulong number = _world.Trace.Select(sent => sent.Message).OfType<TransactionRequest>().Last().Attempt.Number;
+        var origin = new Address(Other, ActorRole.Transactions, 0);
+        _world.Trace.Clear();
+
+        _world.Post(origin, new TransactionAborted(number));
+        _world.Post(origin, new ProgramResponse(number, ProgramState.Declined, Result: default, _world.Now));
+        _world.Advance(TimeSpan.FromSeconds(1));
+
+        ended.ShouldBe([null]);
+        _world.Trace.Where(sent => sent.Message is StepsRequest).ShouldBeEmpty();
+    }
+
+    [Fact]
     public void Commands_on_the_keys_of_the_executor_take_no_step_whatever_their_size()
     {
         _programs.Run(Primary, $"hset h large {new string('x', 5000)}");
