@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using AkkaKv.Api;
 using AkkaKv.Cli.Shell;
-using AkkaKv.Cli.Tests.Access;
 using AkkaKv.Cli.Tests.Shell;
 using AkkaKv.Fakes;
 
@@ -14,12 +13,13 @@ public sealed class UnknownOutcomeTests
     [InlineData("text/plain")]
     public async Task An_import_repeats_a_write_of_unknown_outcome_while_an_owner_is_away(string type)
     {
-        using var shell = new AccessShell();
-        await shell.RunAsync($"put k v {shell.Cluster}");
-        string file = shell.Work.Write(
+        using var store = new FakeStore();
+        using var work = new ScratchDirectory();
+        (await CliRun.AgainstAsync(store, "put", "k", "v")).Code.ShouldBe(ExitCode.Ok);
+        string file = work.Write(
             "list.jsonl", $$"""{"bucket":"default","key":"k","siblings":[{"value":"[1]","contentType":"{{type}}"}]}""");
         int sent = 0;
-        shell.Store.Before = request => request switch
+        store.Before = request => request switch
         {
             _ when request.Path.StartsWith("/cluster", StringComparison.Ordinal) => new FakeAnswer(403, []),
             { Method: "PUT" } => ++sent == 1 ? FakeAnswer.Problem(503, "quorum-not-reached", "indeterminate", retryable: false) : null,
@@ -28,7 +28,7 @@ public sealed class UnknownOutcomeTests
             _ => null,
         };
 
-        CliRun run = await CliRun.RunAsync(["import", file, .. shell.Cluster.Split(' ')]);
+        CliRun run = await CliRun.AgainstAsync(store, "import", file);
 
         run.Code.ShouldBe(ExitCode.Ok, run.Error);
         sent.ShouldBe(2);
@@ -40,20 +40,21 @@ public sealed class UnknownOutcomeTests
     [InlineData(2, "west", "d", 3)]
     public async Task An_import_lowers_W_only_for_a_key_whose_owner_is_away(int r, string siteOfC, string away, int w)
     {
-        using var shell = new AccessShell();
+        using var store = new FakeStore();
+        using var work = new ScratchDirectory();
         IEnumerable<string> members = "a b c d".Split(' ').Select(name => $$"""
-            {"name":"{{name}}","endpoint":"","httpEndpoint":"{{shell.Store.Url}}","zone":"a","weight":1,"self":false,"partitions":1,
+            {"name":"{{name}}","endpoint":"","httpEndpoint":"{{store.Url}}","zone":"a","weight":1,"self":false,"partitions":1,
              "datacenter":"{{(name == "c" ? siteOfC : "east")}}","reachable":{{(name == away ? "false" : "true")}}}
             """);
         string ring = $$"""
             {"epoch":1,"partitions":2,"n":3,"owners":[["a","b","c"],["a","b","c"]],"members":[{{string.Join(',', members)}}]}
             """;
-        string file = shell.Work.Write("keys.jsonl", """
+        string file = work.Write("keys.jsonl", """
             {"bucket":"default","key":"stalled","siblings":[{"value":"1"}]}
             {"bucket":"default","key":"healthy","siblings":[{"value":"1"}]}
             """);
         var healthy = new ConcurrentQueue<string>();
-        shell.Store.Before = request =>
+        store.Before = request =>
         {
             if (request.Method == "HEAD")
                 return new FakeAnswer(404, [], FakeAnswer.Siblings(0), ("X-AkkaKv-Quorum", $"n=3 r={r} got={r} overlapping=true"));
@@ -69,7 +70,7 @@ public sealed class UnknownOutcomeTests
             return healthy.Count == 1 ? Failure("overloaded") : null;
         };
 
-        CliRun run = await CliRun.RunAsync(["import", file, .. shell.Cluster.Split(' ')]);
+        CliRun run = await CliRun.AgainstAsync(store, "import", file);
 
         run.Code.ShouldBe(ExitCode.Ok, run.Error);
         healthy.Select(query => query.Contains($"w={w}", StringComparison.Ordinal)).ShouldBe([true, true]);
