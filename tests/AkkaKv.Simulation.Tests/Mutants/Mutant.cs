@@ -79,6 +79,8 @@ public sealed record Mutant(string Name, string Promise, WorldSeams Seams)
         InDatacenters(OfActor("counts the votes of each without their datacenters", DatacenterChecker.Copies, ActorRole.Order, () => new ChangesInput(
             static (_, message) => message is OrderRequest order ? order with { W = 1, NeedsEachDatacenter = false } : message)) with { Ordered = true }),
         InDatacenters(new("reaps a tombstone during a cut", DatacenterChecker.Tombstones,
+            Reaping(options => options with { Grace = TimeSpan.Zero }, members => new ReapsAlone(members))), FaultKind.DatacenterCut),
+        InDatacenters(new("reaps without asking the members behind a cut", ReapChecker.Promise,
             Reaping(options => options with { Grace = TimeSpan.Zero }, members => new AsksNoOtherMember(members))), FaultKind.DatacenterCut),
         OfActor("overwrites with hints", Overlap, ActorRole.Replica, () => new OverwritesWithHints()),
         OfActor("forgets hints", "a hint that a node acknowledged is kept", ActorRole.Hints, () => new ForgetsHints()),
@@ -237,11 +239,17 @@ public sealed record Mutant(string Name, string Promise, WorldSeams Seams)
     private static WorldSeams Reaping(Func<ReapOptions, ReapOptions> change, Func<NodeId[], Mutation> make) => new()
     {
         ActorPlans = options =>
-        [
-            .. NodeBuilder.Of(options with { Reaping = change(options.Reaping) }).Select(plan => plan.Role == ActorRole.Reaper
-                ? plan with { Make = () => new MutantActor(plan.Make(), make([.. options.Topology.Members.Select(member => member.Node)])) }
-                : plan),
-        ],
+        {
+            NodeId[] members = [.. options.Topology.Members.Select(member => member.Node)];
+
+            // From format level 4 on, the reaper spawns the actors that ask and answer.
+            return
+            [
+                .. NodeBuilder.Of(options with { Reaping = change(options.Reaping) }).Select(plan => plan.Role == ActorRole.Reaper
+                    ? plan with { Make = () => new MutantActor(plan.Make(), make(members), ofSpawned: _ => make(members)) }
+                    : plan),
+            ];
+        },
     };
 
     private static IReadOnlyList<ActorPlan> PassingOnUnasked(NodeOptions options)
