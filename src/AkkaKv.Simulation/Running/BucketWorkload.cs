@@ -63,10 +63,13 @@ internal sealed class BucketWorkload(SimWorld world, SimNetwork network, long du
             world.Wait(Second / 2);
         }
 
-        // A cluster whose members have all lost their configurations is founded again.
-        foreach (EmptyingChecker bucket in _buckets.Where(one => world.Ring.Buckets.GenerationOf(one.Bucket) > 0 || IsIntact))
+        foreach (EmptyingChecker bucket in _buckets.Where(one => IsIntact || IsLastEmptyingKnown(one.Bucket)))
             Array.ForEach(Keys, key => CheckAtEnd(bucket, key));
     }
+
+    // An emptying is lost with the directories of all members that knew it. If no directory is left, the cluster is founded again.
+    private bool IsLastEmptyingKnown(string bucket) => world.Ring.Buckets.GenerationOf(bucket) is > 0 and var last
+        && world.Members.Any(node => world.Line.EnteredBy(node)?.Buckets.GenerationOf(bucket) == last);
 
     private void RunRound(EmptyingChecker bucket)
     {
