@@ -63,15 +63,12 @@ internal static class Settling
         errors.Take(20).ShouldBeEmpty();
     }
 
-    /// <summary>
-    /// Reads from each owner's own replica only, and checks that the owners agree. No read may repair anything: the
-    /// stores must have as many records as before.
-    /// </summary>
+    /// <summary>Reads from each owner's own replica only, and checks that the owners agree. No read may repair anything.</summary>
     public static async Task OwnersAgreeWithoutReadsAsync(ProcessCluster cluster, SteadyLoad load)
     {
         var owners = await OwnersAsync(cluster);
         var errors = new ConcurrentQueue<string>();
-        string before = await RecordsAsync(cluster);
+        string before = await RepairsAsync(cluster);
         await ForEachAsync(load.Keys, async key =>
         {
             foreach (string name in owners[SpreadKeys.PartitionOf(SteadyLoad.Bucket, key.Name)])
@@ -85,7 +82,7 @@ internal static class Settling
             }
         });
         errors.Take(20).ShouldBeEmpty();
-        (await RecordsAsync(cluster)).ShouldBe(before, "a read that repairs nothing writes nothing");
+        (await RepairsAsync(cluster)).ShouldBe(before, "the hints have left nothing to repair");
     }
 
     /// <summary>The owners of each partition.</summary>
@@ -102,11 +99,11 @@ internal static class Settling
             errors.Enqueue($"{node}: {error}");
     }
 
-    private static async Task<string> RecordsAsync(ProcessCluster cluster)
+    // The records of a store would not do: up to a second after its last write, a node notes the state of its directory.
+    private static async Task<string> RepairsAsync(ProcessCluster cluster)
     {
-        var counts = new List<long>();
-        foreach (var node in cluster.Nodes)
-            counts.Add(await FactAsync(node, "records"));
-        return string.Join(' ', counts);
+        KvAnswer[] scrapes = await Task.WhenAll(cluster.Nodes.Select(node => node.Http.GetAsync("/metrics", accept: null)));
+        return string.Join(' ', scrapes.Select(scrape =>
+            scrape.Text.Split('\n').Single(line => line.StartsWith("akkakv_read_repairs_total", StringComparison.Ordinal)).Split(' ')[1]));
     }
 }
