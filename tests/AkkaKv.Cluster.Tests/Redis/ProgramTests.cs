@@ -156,7 +156,7 @@ public sealed class ProgramTests(ITestOutputHelper output)
         using var client = new RawClient(cluster.Nodes[0].ClientPort());
         await Wait.UntilAsync("the cluster writes", () => client.Ask("mset a 1 b 2 c 3") == "+OK");
         await using (var stat = ChildProcess.Start(["stdbuf", "-oL", "redis-cli", "--stat", "-p", $"{cluster.Nodes[0].ClientPort()}"], cluster.Work.Path))
-            (await stat.WaitForTextAsync("\n3 ")).ShouldMatch(@"\n3 +[\d.]+M +2 +0 +\d+ \(\+\d+\) +2");
+            (await stat.WaitForTextAsync("\n3 ")).ShouldMatch(@"\n3 +[\d.]+[KM] +2 +0 +\d+ \(\+\d+\) +2");
 
         await LimitRatesAsync(cluster);
         foreach ((string program, string script) in new[] { ("/usr/bin/python3", "programs.py"), ("node", "programs.js") })
