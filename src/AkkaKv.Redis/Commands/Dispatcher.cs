@@ -144,7 +144,12 @@ internal sealed class Dispatcher(RedisClient client)
         // The wait of a blocked command is not for the slow log or the metrics.
         if (client.IsBlocked)
             (startedAt, client.IsBlocked, client.IsWaiting) = (client.Node.Clock.GetTimestamp(), false, false);
-        await ReplyAsync(request, client.Node.Router.Hold(alone, lease, hadEffect), startedAt);
+        Reply reply = client.Node.Router.Hold(alone, lease, hadEffect);
+        await ReplyAsync(request, reply, startedAt);
+
+        // A read may be refused after all its work. Only sending shows that its client has left, which spares that work for its next reads.
+        if (reply.IsError && (OnlyReads(request) || request.Name == "exec"))
+            await FlushAsync();
         if (client.HeldMessages is null)
             return;
         await _replies.FlushAsync();

@@ -1,3 +1,4 @@
+using System.IO.Pipelines;
 using System.Text;
 using AkkaKv.Api;
 using AkkaKv.AspNetCore.Tests;
@@ -179,6 +180,27 @@ public sealed class AdmissionTests
         reads.ShouldBe(expected);
     }
 
+    [Fact]
+    public async Task A_refused_read_shows_that_its_client_has_left()
+    {
+        await _primary.Router.RunAsync(OperationOf("setrange large 899999 x"));
+        int ofOne = await CountCallsAsync(reads: 1);
+
+        ofOne.ShouldBePositive();
+        (await CountCallsAsync(reads: 5)).ShouldBe(ofOne);
+
+        async Task<int> CountCallsAsync(int reads)
+        {
+            (int calls, var toClient) = (0, new Pipe());
+            _store.Before = _ => Task.FromResult(Interlocked.Increment(ref calls));
+            await toClient.Reader.CompleteAsync();
+            var connection = new DefaultConnectionContext { Transport = new Transport(new Pipe().Reader, toClient.Writer) };
+            using var client = new RedisClient(1, _primary, connection);
+            await ClientProtocol.Redis.DispatcherOf(client)([.. Enumerable.Repeat(new Request(PartsOf("mget large large large")), reads)]);
+            return calls;
+        }
+    }
+
     private static RedisNode NodeOf(FakeAkkaKv store, Relay relay) => new(store, relay, new RequestGate(store), new FrozenClock(), null);
 
     private static KeyOperation OperationOf(string command, int keys = 1, string bucket = "db0")
@@ -191,6 +213,8 @@ public sealed class AdmissionTests
     private static byte[][] PartsOf(string command) => [.. command.Split(' ').Select(Encoding.ASCII.GetBytes)];
 
     private static string TextOf(Reply reply) => Encoding.ASCII.GetString(reply.Bytes.Span).TrimEnd();
+
+    private sealed record Transport(PipeReader Input, PipeWriter Output) : IDuplexPipe;
 
     private sealed class FrozenClock : TimeProvider
     {
