@@ -14,9 +14,16 @@ internal sealed class PageCache(long bytesMax)
     // The paths from the root in a source, a target and its index, and some earlier versions of these.
     private const int ScannedParentsMax = 32;
 
-    private readonly Queue<(EntryNode Node, long Bytes)> _loaded = new();
+    // Requests wait meanwhile.
+    private const int AgedPerStepMax = 4096;
+
+    private static readonly TimeSpan Period = TimeSpan.FromMinutes(1);
+
+    private readonly Queue<(EntryNode Node, long Bytes, int Period)> _loaded = new();
     private readonly Queue<EntryNode> _scannedLeaves = new();
     private readonly Queue<EntryNode> _scannedParents = new();
+    private int _period;
+    private TimeSpan _periodEnd;
 
     public long Bytes { get; private set; }
 
@@ -38,22 +45,35 @@ internal sealed class PageCache(long bytesMax)
         long bytes = node.Height == 0
             ? node.Bytes + ((long)node.Count * EntryBytes)
             : node.Children.Length * (ChildBytes + (3L * node.LastBytes));
-        for (Bytes += bytes; Bytes > bytesMax && _loaded.TryDequeue(out (EntryNode Node, long Bytes) oldest);)
-        {
-            if (oldest.Node.WasUsed)
-            {
-                oldest.Node.WasUsed = false;
-                _loaded.Enqueue(oldest);
-                continue;
-            }
+        for (Bytes += bytes; Bytes > bytesMax && _loaded.Count > 0;)
+            MoveHand(added: node);
+        _loaded.Enqueue((node, bytes, _period));
+    }
 
-            // A node that was unloaded when it was saved is in the queue already.
-            if (oldest.Node != node)
-                oldest.Node.Unload();
-            Bytes -= oldest.Bytes;
+    /// <summary>Unloads pages that were not used for a whole period, also while there is room.</summary>
+    /// <remarks>The cache cannot tell that a page's value was replaced, so such pages would fill it, however little data is live.</remarks>
+    public void Age(TimeSpan now)
+    {
+        if (now >= _periodEnd)
+            (_period, _periodEnd) = (_period + 1, now + Period);
+        for (int step = 0; step < AgedPerStepMax && _loaded.TryPeek(out var oldest) && oldest.Period < _period - 1; step++)
+            MoveHand(added: null);
+    }
+
+    private void MoveHand(EntryNode? added)
+    {
+        (EntryNode oldest, long bytes, _) = _loaded.Dequeue();
+        if (oldest.WasUsed)
+        {
+            oldest.WasUsed = false;
+            _loaded.Enqueue((oldest, bytes, _period));
+            return;
         }
 
-        _loaded.Enqueue((node, bytes));
+        // A node that was unloaded when it was saved is in the queue already.
+        if (oldest != added)
+            oldest.Unload();
+        Bytes -= bytes;
     }
 }
 

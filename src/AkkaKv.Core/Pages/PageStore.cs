@@ -117,6 +117,9 @@ public sealed class PageStore(IRecordReader store, PageOptions options)
         return true;
     });
 
+    /// <inheritdoc cref="PageCache.Age"/>
+    internal void AgeCache(TimeSpan now) => _cache.Age(now);
+
     /// <summary>The drafts of a key whose pages are kept.</summary>
     internal IEnumerable<DraftTree> DraftsOf(StoreKey key) =>
         Unfinished.Count == 0 ? [] : Unfinished.OfType<DraftTree>().Where(draft => draft.Key.Equals(key));

@@ -99,6 +99,8 @@ internal sealed class PageUpkeep(PageOptions options, Func<IActorContext, StoreK
                 foldsLeft -= TryFold(context, changes) ? 1 : 0;
         }
 
+        // This timer runs whenever pages are replaced, so the cache needs none of its own.
+        PageStore.Of(context).AgeCache(context.Now);
         SweepNext(context);
         if (_long.Count + _sweeps.Count > 0)
             StartTimer(context);

@@ -40,6 +40,10 @@ internal sealed class VirtualProcess : IActorHost
     /// <summary>The number of actors with a role.</summary>
     public int CountOf(ActorRole role) => _loops.Sum(loop => loop.CountOf(role));
 
+    /// <summary>What the actors of each loop share.</summary>
+    public IEnumerable<T> Shared<T>()
+        where T : class => _loops.Select(static loop => loop.Shared.Find<T>()).OfType<T>();
+
     /// <summary>The number of timers that the actors of a role have started.</summary>
     public int TimersOf(ActorRole role) => _actors.Timers.CountOf(owner => ((ActorCell)owner).Self.Role == role);
 

@@ -119,6 +119,8 @@ internal sealed class TestWorld : IVirtualWorld
     /// <summary>The owners of a key in the order in which they try to be its primary.</summary>
     public NodeId[] CandidatesOf(EntryKey key) => PrimaryOrder.Of(OwnersOf(key));
 
+    public long PageMemoryOf(NodeId node) => _processes[node].Shared<Core.Pages.PageStore>().Sum(static pages => pages.MemoryBytes);
+
     public void Post(Address to, Message message) => Enqueue(to, to, message);
 
     public void Disconnect(NodeId a, NodeId b)

@@ -229,6 +229,24 @@ public sealed partial class PagedValueTests(ITestOutputHelper output)
         entries.In(entries.All).Max(_ => pages.MemoryBytes).ShouldBeLessThan(64 << 10);
     }
 
+    [Fact]
+    public void The_pages_of_replaced_values_do_not_fill_the_cache()
+    {
+        long early = PeakOfFiveMinutes();
+        PeakOfFiveMinutes();
+
+        early.ShouldBeGreaterThan(100_000);
+        PeakOfFiveMinutes().ShouldBeLessThan(early * 5 / 4);
+
+        long PeakOfFiveMinutes() => Enumerable.Range(0, 20).Max(_ =>
+        {
+            Run("del k");
+            Fill(600, "rpush", "element#");
+            Run("lpos k element599").ShouldBe("599");
+            return Owners.Sum(_world.PageMemoryOf);
+        });
+    }
+
     // A fixture is never overwritten: a new format gets a new file.
     [Fact]
     public void The_first_format_of_heads_change_lists_pages_and_hints_opens()

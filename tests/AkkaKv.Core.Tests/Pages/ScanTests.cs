@@ -46,6 +46,23 @@ public sealed class ScanTests
     }
 
     [Fact]
+    public void Pages_that_are_read_stay_decoded_while_the_others_age()
+    {
+        _ = _tree.ToArray([_tree.All]);
+        (long all, int reads) = (_pages.MemoryBytes, _stored.Reads);
+
+        for (int seconds = 0; seconds < 600; seconds += 30)
+        {
+            _ = _tree.ToArray([new RankRange(0, 100)]);
+            _pages.AgeCache(TimeSpan.FromSeconds(seconds));
+        }
+
+        _stored.Reads.ShouldBe(reads);
+        _pages.MemoryBytes.ShouldBeInRange(1, all / 5);
+        _tree.ToArray([_tree.All]).Length.ShouldBe(_tree.Count);
+    }
+
+    [Fact]
     public void Leaves_that_are_cut_or_out_of_order_are_refused()
     {
         byte[] joined = JoinedLeaves.Encode(_tree, new RankRange(0, 300), _pages.SourceOf(Key)).ToArray();
@@ -66,8 +83,11 @@ public sealed class ScanTests
     {
         public Dictionary<StoreKey, byte[]> ByKey { get; } = [];
 
+        public int Reads { get; private set; }
+
         public StoreOutcome Read(StoreKey key, StoreSpace space, out ReadOnlyMemory<byte> stored)
         {
+            Reads++;
             stored = ByKey[key];
             return StoreOutcome.Done;
         }
