@@ -2,14 +2,18 @@
 
 import contextlib
 import io
+import pathlib
 import pickle
 import random
+import tempfile
 import unittest
 
 from product import growth, report, rules
 from product.bounds import Lease, MergedCounter
+from product.files import sizes_in
 from product.ledger import Condition, Ledger
 from product.model import OPEN_WRITES_MAX, READ, Model
+from product.pace import Pace
 from product.recorder import Recorder
 from product.timeline import Timeline
 
@@ -184,10 +188,23 @@ class Excuses(unittest.TestCase):
         self.assertEqual(201, timeline.arrived_before(261))
 
 
+class Schedule(unittest.TestCase):
+    def test_a_real_hour_has_real_minutes(self):
+        self.assertEqual(3600 + 55 * 60, Pace(3600).clock_of(1, 55))
+
+    def test_a_short_hour_leaves_eight_minutes_from_its_last_fault_to_the_next(self):
+        for pace in map(Pace, [1200, 1500, 2400]):
+            self.assertAlmostEqual(480, pace.clock_of(1, 5) - pace.clock_of(0, 55))
+
+    def test_the_steps_of_a_very_short_hour_keep_their_order(self):
+        self.assertTrue(0 < Pace(120).clock_of(0, 1) < Pace(120).clock_of(0, 55) < Pace(120).clock_of(1, 1))
+
+
 class Verdict(unittest.TestCase):
     def samples(self, **third_hour):
-        usual = {"node": "n", "has_compacted": True, "memory": 100, "descriptors": 100, "files": 100}
-        return [{**usual, "clock": 0, "memory": 10}, {**usual, "clock": 1}, {**usual, "clock": 2, **third_hour}]
+        usual = {"node": "n", "has_compacted": True, "memory": 100, "descriptors": 100, "files": 100, "spare": 0}
+        hours = [{**usual, "memory": 10}, usual, {**usual, **third_hour}]
+        return [{"clock": at + share, "deadKeys": dead, **hour} for at, hour in enumerate(hours) for share, dead in [(0, 100), (0.9, 49)]]
 
     def problems(self, samples, whole_hours=3):
         return growth.problems_of(growth.medians_of(samples, hour_seconds=1), ["n"], whole_hours)
@@ -208,6 +225,23 @@ class Verdict(unittest.TestCase):
             self.assertEqual([], self.problems(self.samples(**{measure: 109})))
             self.assertIn("1.11 times", self.problems(self.samples(**{measure: 111}))[0])
             self.assertIn("0.89 times", self.problems(self.samples(**{measure: 89}))[0])
+
+    def test_the_segment_that_is_made_ahead_is_no_growth(self):
+        self.assertEqual([], self.problems(self.samples(files=164, spare=64)))
+        self.assertIn("1.11 times", self.problems(self.samples(files=175, spare=64))[0])
+
+    def test_only_a_segment_without_records_is_spare(self):
+        empty, used = b"h" * 64 + bytes(936), b"h" * 64 + b"record".ljust(936, b"\0")
+        files = {"segment-1.log": used, "segment-2.log": empty, "segment-3.new": empty[:500], "segment-1.index": empty[:100]}
+        with tempfile.TemporaryDirectory() as directory:
+            for name, content in files.items():
+                pathlib.Path(directory, name).write_bytes(content)
+            self.assertEqual({"files": 2600, "spare": 1500}, sizes_in(pathlib.Path(directory)))
+
+    def test_an_hour_that_reaps_too_little_is_found(self):
+        self.assertEqual([], growth.hours_without_reaping(self.samples(), 1, "n", 3))
+        self.assertEqual([3], growth.hours_without_reaping(self.samples(deadKeys=50), 1, "n", 3))
+        self.assertFalse(self.judge(self.samples(deadKeys=50)))
 
     def test_an_unfinished_hour_is_not_compared(self):
         self.assertEqual([], self.problems(self.samples(memory=200), whole_hours=2))

@@ -11,7 +11,8 @@ which reads all data back. DIR then has soak.png, the logs, and ledger.sqlite wi
 
 Exit code 1: in any part so far, a reply was wrong, the audit or a trial restore missed a write, an id was repeated, a process crashed,
 a request failed or took 10 s without a fault, or the cluster did not recover. Or, in a whole hour after the second, the median of a
-node's memory, descriptors or files after a compaction differs from that of the second by more than a tenth.
+node's memory, descriptors or files after a compaction differs from that of the second by more than a tenth. Or an hour after the first
+reaped less than half of the dead keys, which hours under 1,200 s are too short for.
 Further arguments, such as --Store:SegmentBytes=4194304, go to the nodes.
 """
 

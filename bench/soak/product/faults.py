@@ -9,6 +9,7 @@ from typing import NamedTuple
 
 from . import firewall
 from .cluster import AFTERMATH_SECONDS, OUTDATED_FOLDER, Cluster, Stuck
+from .pace import Pace
 from .processes import Process
 
 ABSENCE_MINUTES = 12
@@ -24,8 +25,8 @@ class Step(NamedTuple):
 
 
 class Faults:
-    def __init__(self, cluster: Cluster, minute_seconds: float, back_up: Callable[[], None]) -> None:
-        self.cluster, self.recorder, self.minute_seconds, self.back_up = cluster, cluster.recorder, minute_seconds, back_up
+    def __init__(self, cluster: Cluster, pace: Pace, back_up: Callable[[], None]) -> None:
+        self.cluster, self.recorder, self.pace, self.back_up = cluster, cluster.recorder, pace, back_up
         self.snapshot = cluster.directory / "snapshot"
 
     def schedule(self) -> list[Step]:
@@ -82,7 +83,7 @@ class Faults:
 
     def cut(self, one_side: list[Process], other_side: list[Process]) -> None:
         with self._fault("cut"), firewall.cut(one_side, other_side):
-            self.cluster.sleep(random.uniform(6, max(10, self.minute_seconds / 2)))
+            self.cluster.sleep(random.uniform(6, max(10, self.pace.minute_seconds / 2)))
 
     def stay_away(self, node: Process) -> None:
         """For longer than dead keys are kept. No request may fail between the detection and the return."""
@@ -91,7 +92,7 @@ class Faults:
             node.end()
             cluster.serving = [other for other in cluster.founders if other is not node]
             cluster.sleep(DETECTION_SECONDS)
-        cluster.sleep(ABSENCE_MINUTES * self.minute_seconds)
+        cluster.sleep(ABSENCE_MINUTES * self.pace.minute_seconds)
         with self._fault("absence"):
             cluster.start(node)
             self._await_ready(node)

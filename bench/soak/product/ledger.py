@@ -24,6 +24,7 @@ class Condition(enum.StrEnum):
     CRASH = "no crash"
     FAILED_REQUEST = "no request fails without a fault"
     GROWTH = "memory, descriptors and files after a compaction are within a tenth of the second hour's"
+    REAPING = "dead keys are reaped in each hour after the first"
     INCOMPLETE = "every workload ran, and the cluster recovered from every fault"
 
 

@@ -1,12 +1,12 @@
 """Samples what each node uses, and the latency of each workload."""
 
 import contextlib
-import pathlib
 import threading
 
 import psutil
 
 from .cluster import Cluster
+from .files import sizes_in
 from .processes import Process
 
 SAMPLE_SECONDS = 5
@@ -44,7 +44,7 @@ class Monitor:
         has_compacted = store["isCompacting"] == "0" and facts["compactions"] > self._compactions.get(pid, 0)
         if has_compacted:
             self._compactions[pid] = facts["compactions"]
-        used = {"memory": process.memory_info().rss, "descriptors": process.num_fds(), "files": _bytes_in(node.directory)}
+        used = {"memory": process.memory_info().rss, "descriptors": process.num_fds(), **sizes_in(node.directory)}
         self.recorder.ledger.append("sample", clock=self.recorder.clock(), node=node.name, has_compacted=has_compacted, **used, **facts)
 
     def _sample_latencies(self) -> None:
@@ -53,13 +53,3 @@ class Monitor:
             seconds.sort()
             figures = {"median": seconds[len(seconds) // 2], "p99": seconds[len(seconds) * 99 // 100], "requests": len(seconds)}
             self.recorder.ledger.append("latency", clock=clock, workload=workload, **figures)
-
-
-def _bytes_in(directory: pathlib.Path) -> int:
-    total = 0
-    # The node and the faults delete files meanwhile.
-    with contextlib.suppress(FileNotFoundError):
-        for path in directory.rglob("*"):
-            with contextlib.suppress(FileNotFoundError):
-                total += path.stat().st_size
-    return total

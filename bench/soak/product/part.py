@@ -10,6 +10,7 @@ from .faults import Faults
 from .ledger import Condition
 from .load import Load
 from .monitor import Monitor
+from .pace import Pace
 from .recorder import SUCCEEDED
 from .trial_restore import back_up_and_restore
 
@@ -46,7 +47,7 @@ def _run(cluster: Cluster, options: argparse.Namespace, hour_seconds: float, cle
         recorder.tell("the load has begun")
         cluster.sleep(WARM_UP_SECONDS)
     _plant(plants.UNDER_LOAD, options.plant, cluster, load)
-    _follow(Faults(cluster, hour_seconds / 60, lambda: back_up_and_restore(cluster, load)), end)
+    _follow(Faults(cluster, Pace(hour_seconds), lambda: back_up_and_restore(cluster, load)), end)
     load.ask_to_stop()
     load.join()
     monitor.stop()
@@ -67,7 +68,7 @@ def _follow(faults: Faults, end: float) -> None:
     while True:
         done: int = recorder.ledger.load("steps", 0)
         hour, step = done // len(schedule), schedule[done % len(schedule)]
-        due = max((60 * hour + step.minute) * faults.minute_seconds, recorder.clock() + CALM_SECONDS_MIN)
+        due = max(faults.pace.clock_of(hour, step.minute), recorder.clock() + CALM_SECONDS_MIN)
         cluster.sleep(min(due, end) - recorder.clock())
         if due >= end:
             return

@@ -1,4 +1,4 @@
-"""Draws memory, files, descriptors and latency over time."""
+"""Draws memory, files, descriptors, dead keys and latency over time."""
 
 import collections
 import itertools
@@ -17,11 +17,12 @@ PANELS = [
     ("memory", "resident memory, MiB", MIB),
     ("files", "files, MiB\n(dots: after a compaction)", MIB),
     ("descriptors", "descriptors", 1),
+    ("deadKeys", "dead keys", 1),
 ]
 
 
 def draw(ledger: Ledger, nodes: list[str], path: pathlib.Path) -> None:
-    figure = Figure(figsize=(11, 9), layout="constrained")
+    figure = Figure(figsize=(11, 10), layout="constrained")
     *panels, latency = axes = figure.subplots(len(PANELS) + 1, sharex=True)
     samples = ledger.rows("sample")
     for panel, (measure, label, unit) in zip(panels, PANELS, strict=True):

@@ -10,6 +10,7 @@ from .ledger import Condition, Ledger
 
 PROBLEMS_SHOWN = 10
 MIB = 1 << 20
+HOURS_NEEDED = {Condition.REAPING: growth.BASELINE_HOUR, Condition.GROWTH: growth.BASELINE_HOUR + 1}
 
 
 def print_figures(ledger: Ledger, hour_seconds: float, directory: pathlib.Path) -> None:
@@ -42,14 +43,17 @@ def judge(ledger: Ledger, hour_seconds: float, nodes: list[str]) -> bool:
     for finding in ledger.rows("finding"):
         problems[Condition[finding["condition"]]].append(finding["text"])
     whole_hours = int(ledger.load("clock", 0) // hour_seconds)
-    problems[Condition.GROWTH] = growth.problems_of(growth.medians_of(ledger.rows("sample"), hour_seconds), nodes, whole_hours)
+    samples = ledger.rows("sample")
+    problems[Condition.GROWTH] = growth.problems_of(growth.medians_of(samples, hour_seconds), nodes, whole_hours)
+    for hour in growth.hours_without_reaping(samples, hour_seconds, nodes[0], whole_hours):
+        problems[Condition.REAPING].append(f"the dead keys of {nodes[0]} never fell to half in hour {hour}")
     parts = ledger.rows("part")
     if not parts or not parts[-1]["has_ended"]:
         problems[Condition.INCOMPLETE].append("the last part has not ended with its audit; continue the soak")
     print()
     for condition, found in problems.items():
-        if condition is Condition.GROWTH and whole_hours <= growth.BASELINE_HOUR:
-            print(f"{'open':6}  {condition}: this needs a third hour")
+        if whole_hours < HOURS_NEEDED.get(condition, 0):
+            print(f"{'open':6}  {condition}: this needs {HOURS_NEEDED[condition]} hours")
             continue
         print(f"{'FAILED' if found else 'ok':6}  {condition}", *(f"          {one}" for one in found[:PROBLEMS_SHOWN]), sep="\n")
         if len(found) > PROBLEMS_SHOWN:
