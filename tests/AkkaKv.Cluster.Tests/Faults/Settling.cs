@@ -68,7 +68,7 @@ internal static class Settling
     {
         var owners = await OwnersAsync(cluster);
         var errors = new ConcurrentQueue<string>();
-        string before = await RepairsAsync(cluster);
+        long[] before = await RepairsAsync(cluster);
         await ForEachAsync(load.Keys, async key =>
         {
             foreach (string name in owners[SpreadKeys.PartitionOf(SteadyLoad.Bucket, key.Name)])
@@ -85,6 +85,11 @@ internal static class Settling
         (await RepairsAsync(cluster)).ShouldBe(before, "the hints have left nothing to repair");
     }
 
+    /// <summary>The replicas that the reads of each node have repaired.</summary>
+    /// <remarks>The records of a store would not do: up to a second after its last write, a node notes its directory's state.</remarks>
+    public static Task<long[]> RepairsAsync(ProcessCluster cluster) =>
+        Task.WhenAll(cluster.Nodes.Select(async node => (await node.MetricAsync("akkakv_read_repairs_total")).Single()));
+
     /// <summary>The owners of each partition.</summary>
     public static async Task<IReadOnlyList<IReadOnlyList<string>>> OwnersAsync(ProcessCluster cluster)
     {
@@ -97,13 +102,5 @@ internal static class Settling
     {
         foreach (string error in ledger.ErrorsOfRead(key, values).Concat(ledger.ErrorsOfEnd(key, values)))
             errors.Enqueue($"{node}: {error}");
-    }
-
-    // The records of a store would not do: up to a second after its last write, a node notes the state of its directory.
-    private static async Task<string> RepairsAsync(ProcessCluster cluster)
-    {
-        KvAnswer[] scrapes = await Task.WhenAll(cluster.Nodes.Select(node => node.Http.GetAsync("/metrics", accept: null)));
-        return string.Join(' ', scrapes.Select(scrape =>
-            scrape.Text.Split('\n').Single(line => line.StartsWith("akkakv_read_repairs_total", StringComparison.Ordinal)).Split(' ')[1]));
     }
 }

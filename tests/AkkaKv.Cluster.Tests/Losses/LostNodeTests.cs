@@ -1,4 +1,5 @@
 using System.Globalization;
+using AkkaKv.Cluster.Tests.Faults;
 using AkkaKv.Cluster.Tests.Http;
 using AkkaKv.Cluster.Tests.Processes;
 using Xunit.Abstractions;
@@ -81,8 +82,7 @@ public sealed class LostNodeTests(ITestOutputHelper output)
         await ReadAllAsync(cluster.Nodes[0], "one is known to hang");
         await Wait.UntilAsync("node-3 has the keys that it missed", async () =>
         {
-            // A read repairs after it has answered: when a whole round of reads writes nothing to the stores, all keys
-            // are repaired.
+            // A read repairs after it has answered: when a whole round of reads repairs nothing, all keys are repaired.
             await ReadAllAsync(cluster.Nodes[2], "one is known to hang");
             return await RepairsAreOverAsync(cluster);
         });
@@ -101,19 +101,10 @@ public sealed class LostNodeTests(ITestOutputHelper output)
 
     private static async Task<bool> RepairsAreOverAsync(ProcessCluster cluster)
     {
-        string before = await RecordsAsync(cluster);
+        long[] before = await Settling.RepairsAsync(cluster);
         for (int number = 0; number < Keys; number++)
             (await cluster.Nodes[number % 3].Http.GetAsync(PathOf(number) + "?r=3")).Status.ShouldBe(200);
-        return await RecordsAsync(cluster) == before;
-    }
-
-    /// <summary>The number of records that each store has written so far.</summary>
-    private static async Task<string> RecordsAsync(ProcessCluster cluster)
-    {
-        var counts = new List<string>();
-        foreach (var node in cluster.Nodes)
-            counts.Add((await node.Http.GetAsync("/ready")).Json.GetProperty("store").GetProperty("records").GetString()!);
-        return string.Join(' ', counts);
+        return (await Settling.RepairsAsync(cluster)).SequenceEqual(before);
     }
 
     private static async Task<int> KeysHeldAsync(NodeProcess node)

@@ -1,3 +1,4 @@
+using System.Globalization;
 using AkkaKv.Cluster.Tests.Http;
 
 namespace AkkaKv.Cluster.Tests.Processes;
@@ -72,6 +73,14 @@ internal sealed class NodeProcess(
 
     public Task WaitFoundedAsync() => Wait.UntilAsync("the cluster is founded", async () =>
         (await Http.GetAsync("/cluster/changes")).Json.GetProperty("clusterId").GetString() is { Length: > 0 });
+
+    /// <summary>The values in /metrics of the series that begin with the name, and whose labels contain the text.</summary>
+    public async Task<long[]> MetricAsync(string metric, string label = "") =>
+    [
+        .. (await Http.GetAsync("/metrics", accept: null)).Text.Split('\n')
+            .Where(line => line.StartsWith(metric, StringComparison.Ordinal) && line.Contains(label, StringComparison.Ordinal))
+            .Select(line => long.Parse(line.Split(' ')[1], CultureInfo.InvariantCulture)),
+    ];
 
     /// <summary>Kills the process without warning; unlike a power failure, the system's memory survives.</summary>
     public async Task KillAsync()

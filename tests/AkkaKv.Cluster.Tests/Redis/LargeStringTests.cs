@@ -124,9 +124,7 @@ public sealed class LargeStringTests(ITestOutputHelper output)
     }
 
     private static Task<long[]> LogBytesAsync(ProcessCluster cluster) =>
-        Task.WhenAll(cluster.Nodes.Select(async node => (await node.Http.GetAsync("/metrics", accept: null)).Text.Split('\n')
-            .Where(line => line.StartsWith("akkakv_store_log_bytes", StringComparison.Ordinal))
-            .Sum(line => long.Parse(line.Split(' ')[1], CultureInfo.InvariantCulture))));
+        Task.WhenAll(cluster.Nodes.Select(async node => (await node.MetricAsync("akkakv_store_log_bytes")).Single()));
 
     // The slowest owner, and the saving of pages, may still be writing.
     private static async Task<long[]> SettledLogBytesAsync(ProcessCluster cluster)

@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
 using Akka.Actor;
@@ -63,10 +62,7 @@ public sealed class ManInTheMiddleTests(ITestOutputHelper output)
         await cluster.Nodes[0].Life.WaitForTextAsync(reason);
     }
 
-    private static async Task<long> RefusalsOfAsync(NodeProcess node) => (await node.Http.GetAsync("/metrics", accept: null))
-        .Text.Split('\n')
-        .Where(line => line.Contains("access_refusals", StringComparison.Ordinal) && line.Contains("\"peer\"", StringComparison.Ordinal))
-        .Sum(line => long.Parse(line.Split(' ')[1], CultureInfo.InvariantCulture));
+    private static async Task<long> RefusalsOfAsync(NodeProcess node) => (await node.MetricAsync("akkakv_access_refusals", "\"peer\"")).Sum();
 
     private static async Task TerminateAsync(Stream victim, string path, bool isServer)
     {
