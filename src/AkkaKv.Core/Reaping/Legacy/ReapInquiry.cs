@@ -8,7 +8,8 @@ using AkkaKv.Core.Versions;
 namespace AkkaKv.Core.Reaping.Legacy;
 
 /// <summary>A check at the member that was asked: looks up each key among its objects and its hints.</summary>
-internal sealed class ReapInquiry(ReapCheckRequest check, bool owns, TimeSpan grace)
+/// <param name="passedMillis">Values that have expired by this time may become markers; 0 for none.</param>
+internal sealed class ReapInquiry(ReapCheckRequest check, bool owns, TimeSpan grace, long passedMillis)
 {
     private readonly ReapVerdict[] _verdicts = new ReapVerdict[check.Keys.Count];
     private int _open;
@@ -66,9 +67,19 @@ internal sealed class ReapInquiry(ReapCheckRequest check, bool owns, TimeSpan gr
             return ReapVerdict.Differs;
         if (done.Object.IsEmpty)
             return owns ? ReapVerdict.Differs : ReapVerdict.Agreed;
+        FreeExpired(context, key.Key, done.Object);
         return TwoRoundRules.VersionOf(done.Object) == key.Version
             ? PageStore.Examine(context, key.Key, done.Object, set => OfSet(context, key, set), ReapVerdict.Differs)
             : ReapVerdict.Differs;
+    }
+
+    // An expired key whose entry has moved to the disk is never due again, so its bytes would differ for good from the others' markers.
+    private void FreeExpired(IActorContext context, StoreKey key, ReadOnlyMemory<byte> stored)
+    {
+        if (passedMillis <= 0 || key.IsStrong || context.Store.DeadOf(key) is null)
+            return;
+        if (PageStore.Examine(context, key, stored, set => set.WithExpiryMarkers(passedMillis) != set, unreadable: false))
+            context.Send(context.Self with { Role = ActorRole.Replica }, new ReplicaExpireRequest(key, passedMillis, context.Self));
     }
 
     private ReapVerdict OfSet(IActorContext context, DeadKey key, SiblingSet set)

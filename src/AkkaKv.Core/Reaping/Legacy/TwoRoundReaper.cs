@@ -72,6 +72,7 @@ internal sealed class TwoRoundReaper(ReapOptions options, ReapView view, ReapAct
             case StoreReadResponse done: OnStoreReadDone(context, done); break;
             case ReapCheckRequest check: OnCheck(context, check); break;
             case ReplicaMergeResponse done: OnFloorRaised(context, done); break;
+            case ReplicaExpireResponse done: context.Count(Counter.KeysExpired, done.IsFreed ? 1 : 0); break;
             case ReapCheckResponse done: OnCheckDone(context, done); break;
             case RoundTimeout timeout: OnRoundTimeout(context, timeout.Round); break;
             case ReapForget forget: OnForget(context, forget.Key); break;
@@ -272,7 +273,10 @@ internal sealed class TwoRoundReaper(ReapOptions options, ReapView view, ReapAct
             return;
         }
 
-        var inquiry = new ReapInquiry(check, Ring.Owns(context.Self.Node, PartitionOf(context)), options.Grace);
+        // A request that began before an expiry may still prolong the value. The short grace is above its deadline.
+        long passed = Ring.Capabilities.ExpiryMarkers ? context.Clock.PassedByMajority(context.WallNow, context.Now) : 0;
+        passed = Math.Max(0, passed - (long)options.ShortGrace.TotalMilliseconds);
+        var inquiry = new ReapInquiry(check, Ring.Owns(context.Self.Node, PartitionOf(context)), options.Grace, passed);
         ulong first = _nextTicket;
         _nextTicket += 2 * (ulong)check.Keys.Count;
         _inquiries.Add(first, inquiry);
