@@ -80,9 +80,7 @@ public sealed class ExpiryActor(TimeSpan interval, GatewayOptions gateway) : Act
             return;
         }
 
-        // A request that began before the expiry may still prolong the value.
-        long passed = _ring.Capabilities.ExpiryMarkers ? context.Clock.PassedByMajority(context.WallNow, context.Now) : 0;
-        _passedMillis = Math.Max(0, passed - (long)gateway.Timeout.TotalMilliseconds);
+        _passedMillis = MarkerTime.PassedMillis(context, _ring, gateway.Timeout);
         Presume(context);
         ulong first = Token.FirstOf(PartitionOf(context), _ring.Partitions).Value;
         ulong last = Token.LastOf(PartitionOf(context), _ring.Partitions).Value;

@@ -1,4 +1,5 @@
 using AkkaKv.Api.Reasons;
+using AkkaKv.Core.Expiry;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Membership;
 using AkkaKv.Core.Pages;
@@ -273,9 +274,7 @@ internal sealed class TwoRoundReaper(ReapOptions options, ReapView view, ReapAct
             return;
         }
 
-        // A request that began before an expiry may still prolong the value. The short grace is above its deadline.
-        long passed = Ring.Capabilities.ExpiryMarkers ? context.Clock.PassedByMajority(context.WallNow, context.Now) : 0;
-        passed = Math.Max(0, passed - (long)options.ShortGrace.TotalMilliseconds);
+        long passed = MarkerTime.PassedMillis(context, Ring, options.ShortGrace);
         var inquiry = new ReapInquiry(check, Ring.Owns(context.Self.Node, PartitionOf(context)), options.Grace, passed);
         ulong first = _nextTicket;
         _nextTicket += 2 * (ulong)check.Keys.Count;
