@@ -1,5 +1,4 @@
 using AkkaKv.Api.Reasons;
-using AkkaKv.Core.Expiry;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Membership;
 using AkkaKv.Core.Pages;

@@ -1,7 +1,7 @@
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Ring;
 
-namespace AkkaKv.Core.Expiry;
+namespace AkkaKv.Core.Reaping;
 
 /// <summary>Decides which expired values may become markers.</summary>
 internal static class MarkerTime
