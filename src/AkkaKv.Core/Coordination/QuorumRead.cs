@@ -309,7 +309,7 @@ public sealed class QuorumRead(RequestPlan plan, ReadPolicy policy) : KeyQuorum
         context.Count(Counter.QuorumFailures);
         Quorum quorum = Plan.Quorum;
         return QuorumErrors.ReadFailed(
-            new QuorumFacts(quorum.R, Plan.Owners.Count, Tally.Got, obstacle, quorum.Timeout, Plan.NamesWhere(isMissing)),
+            new QuorumFacts(quorum.R, Plan.Owners.Count, Tally.Counted, obstacle, quorum.Timeout, Plan.NamesWhere(isMissing)),
             Tally.SawCorruption);
     }
 

@@ -147,6 +147,7 @@ public sealed record GatewayOptions
         late, ReadsAskAllOneIn, read.ObjectBytesMax, read.WithoutValues, read.WithoutContext, read.WithoutValues ? 0 : DigestAboveBytes)
     {
         ForCommands = read.ForCommands,
+        OwnersMin = read.OwnersMin,
         Part = read.Part,
         ProvesAbsence = Votes,
     };

@@ -148,9 +148,11 @@ public sealed class UnorderedCoordinator(OrderedCall call, int valueBytesMax, Ti
     {
         (_stage, _reads) = (Stage.Reading, _reads + 1);
         CommandQuery? atOwner = !IsShared && call.Operation is CommandOperation { Overwrites: false } command ? QueryOf(command) : null;
+        int owners = RunsAnyCommand ? OwnersToMeet(context) : 0;
         RequestOptions read = OptionsOf(context) with
         {
-            R = RepliesToRead() ?? call.Request.Options.R,
+            R = RepliesToRead(owners) ?? call.Request.Options.R,
+            OwnersMin = owners,
             WithoutContext = false,
             WithoutValues = !IsShared && (call.Operation is WriteOperation || call.Operation.Overwrites),
             ForCommands = atOwner is null,
@@ -162,16 +164,22 @@ public sealed class UnorderedCoordinator(OrderedCall call, int valueBytesMax, Ti
         context.Send(Plan.Gateway, new GatewayGetRequest(call.Request.Key, read, context.Self, Plan.Key));
     }
 
-    // The previous turn may have been another node's, so the read must meet its write even if R + W <= N.
-    // After a refused update, it must also meet the owner that has refused.
-    private int? RepliesToRead()
+    // The previous turn may have been another node's, so the read must meet its write even if R + W <= N. With fewer than W reachable
+    // owners, that write may be on any one of them. After a refused update, the read must also meet the owner that has refused.
+    private int OwnersToMeet(IActorContext context)
     {
-        bool readsAll = _reads > 1 || call.Operation is UnorderedHold { ReadsAllOwners: true };
-        int meeting = Math.Min(Plan.ReachableOwners, readsAll ? Plan.Quorum.N : Plan.Quorum.N - Plan.Quorum.W + 1);
-        return MayBeAlone && Plan.Shortage(Plan.Quorum.R) is not null ? Plan.ReachableOwners
-            : RunsAnyCommand && meeting > Plan.Quorum.R ? meeting
-            : null;
+        int reachable = ReachableOwners(context);
+        bool readsAll = reachable < Plan.Quorum.W || _reads > 1 || call.Operation is UnorderedHold { ReadsAllOwners: true };
+        return Math.Min(reachable, readsAll ? Plan.Quorum.N : Plan.Quorum.N - Plan.Quorum.W + 1);
     }
+
+    private int? RepliesToRead(int owners) =>
+        MayBeAlone && Plan.Shortage(Plan.Quorum.R) is not null ? Math.Max(owners, Plan.ReachableOwners)
+        : owners > Plan.Quorum.R ? owners
+        : null;
+
+    // The plan is older than the wait for the turn.
+    private int ReachableOwners(IActorContext context) => TurnOwners.Of(context).InOrder(Plan).Count();
 
     private void ReadAlone(IActorContext context)
     {
@@ -239,7 +247,11 @@ public sealed class UnorderedCoordinator(OrderedCall call, int valueBytesMax, Ti
             return;
         }
 
-        RequestOptions options = OptionsOf(context) with { Yields = ChangesKey && call.Need != OrderNeed.None };
+        RequestOptions options = OptionsOf(context) with
+        {
+            Yields = ChangesKey && call.Need != OrderNeed.None,
+            Mode = NeedsOwners(context) ? QuorumMode.Strict : call.Request.Options.Mode,
+        };
         (_stage, _put, EntryKey key) = (Stage.Writing, put, call.Request.Key);
         context.Count(Counter.UnorderedWrites);
         if (put is not null)
@@ -249,6 +261,10 @@ public sealed class UnorderedCoordinator(OrderedCall call, int valueBytesMax, Ti
         else // A delete without a context would remove what others have written since the read.
             OnWritten(context, new WriteReceipt(Tag: null, Context: null, Siblings: 0, Quorum: null));
     }
+
+    // The next turn's read does not find a hint, so no fallback replaces an owner that is only late. One of W is an owner in any case.
+    private bool NeedsOwners(IActorContext context) => RunsAnyCommand && Plan.Quorum is { W: > 1, Named.IsByDatacenter: false }
+        && ReachableOwners(context) >= Plan.Quorum.W && Plan.With(Plan.Quorum with { Strict = true }).WriteShortage() is null;
 
     private void OnWriteFailed(IActorContext context, KvError error)
     {

@@ -2,6 +2,7 @@ using AkkaKv.Api;
 using AkkaKv.Core.Coordination;
 using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Replica;
 using AkkaKv.Core.Ring;
 using AkkaKv.Core.Tests.Harness;
 using AkkaKv.Core.Tests.Ordering;
@@ -28,6 +29,44 @@ public sealed class UnorderedTurnTests
 
         calls.Select(_world.Finish).ToArray().ShouldBe(Enumerable.Range(1, 50).Select(length => $"{length}"), ignoreOrder: true);
         _world.Counted[Counter.UnorderedWrites].ShouldBe(5);
+    }
+
+    [Fact]
+    public void No_fallback_replaces_a_late_owner_that_alone_has_the_previous_write()
+    {
+        (NodeId[] owners, RequestOptions one) = (_world.OwnersOf(Key), new(N: 2, R: 1, W: 1));
+        _world.Finish(Start(owners[0], "append k x", one)).ShouldBe("1");
+        _world.Loses = (_, _, message) => message is ReplicaMergeRequest;
+        _world.Finish(Start(owners[1], "append k x", one)).ShouldBe("2");
+
+        FinishAfterDelay((from, message) => from.Node == owners[1] && message is ReplicaReadResponse, one).ShouldBe("3");
+    }
+
+    [Fact]
+    public void With_fewer_than_W_owners_a_turn_reads_all_of_them()
+    {
+        (NodeId[] owners, RequestOptions all) = (_world.OwnersOf(Key), new(N: 4, R: 1, W: 4));
+        _world.Split([owners[2]]);
+
+        FinishAfterDelay((from, message) => from.Node == owners[1] && message is ReplicaReadResponse, all).ShouldBe("1");
+    }
+
+    [Fact]
+    public void A_turn_lasts_until_W_owners_have_its_write() =>
+        FinishAfterDelay((_, message) => message is ReplicaMergeRequest, new(N: 4, R: 3, W: 2)).ShouldBe("1");
+
+    [Fact]
+    public void A_silent_owner_refuses_commands_only_until_it_counts_as_unreachable()
+    {
+        (NodeId[] owners, RequestOptions one) = (_world.OwnersOf(Key), new(N: 2, R: 1, W: 1));
+        _world.Loses = (from, _, message) => from.Node == owners[1] && message is ReplicaReadResponse;
+        KvError error = _world.Wait<GatewayOperationResponse>(Start(owners[0], "append k x", one)).Result.Error.ShouldNotBeNull();
+        (error.Outcome, error.Got).ShouldBe((KvOutcome.NotAttempted, 1));
+
+        _world.Split([owners[1]]);
+
+        _world.Finish(Start(owners[0], "append k x", one)).ShouldBe("1");
+        _world.Finish(Start(owners[0], "append k x", new(N: 2, R: 2, W: 2))).ShouldBe("2");
     }
 
     [Fact]
@@ -133,6 +172,25 @@ public sealed class UnorderedTurnTests
         _world.Trace.Select(sent => sent.Message).OfType<GetResponse>().First().Result.Error!.Code.ShouldBe(KvErrorCode.ObjectTooLarge);
         var effects = new LargeEffects();
         (effects.TryEnter(128 << 20), effects.TryEnter(1)).ShouldBe((true, false));
+    }
+
+    // The first owner appends, and must not reply while the late messages are under way.
+    private string FinishAfterDelay(Func<Address, Message, bool> isLate, RequestOptions options)
+    {
+        List<(Address To, Message Message)> late = [];
+        _world.Loses = (from, to, message) =>
+        {
+            if (isLate(from, message))
+                late.Add((to, message));
+            return isLate(from, message);
+        };
+        ulong call = Start(_world.OwnersOf(Key)[0], "append k x", options);
+        _world.Advance(TimeSpan.FromMilliseconds(600));
+        _world.Reply<GatewayOperationResponse>(call).ShouldBeNull();
+
+        _world.Loses = (_, _, _) => false;
+        late.ForEach(one => _world.Post(one.To, one.Message));
+        return _world.Finish(call);
     }
 
     private bool IsHeld(Address holder) => _world.Wait<UnorderedCheckResponse>(_world.Ask(holder, to => new UnorderedCheckRequest(to))).IsHeld;

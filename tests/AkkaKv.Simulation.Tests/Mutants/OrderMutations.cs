@@ -30,6 +30,8 @@ internal static class OrderMutants
                 context.Send(context.Self, turn with { Verb = TurnVerb.Release });
             return message;
         })),
+        Of("reads one owner in a turn", TurnWorkload.Exclusive, ActorRole.Gateway, () => new ChangesInput(static (_, message) =>
+            message is GatewayGetRequest { Key.NameText: "turns" } get ? get with { Options = get.Options with { R = 1 } } : message)),
         Of("never ends a turn", TurnWorkload.Free, ActorRole.Gateway, () => new ChangesInput(static (_, message) =>
             message is TurnRequest { Verb: TurnVerb.Release } || message.GetType().Name == "TurnsDue" ? null : message)),
         Of("takes no detour", OrderedWorkload.Available, ActorRole.Order, () => new ChangesInput(static (_, message) =>
