@@ -6,7 +6,8 @@ namespace AkkaKv.Core.Coordination;
 internal readonly struct ReadEvidence(RequestPlan plan, ReadTally tally, ReadPolicy policy)
 {
     // A fallback replaces an owner, except the last one and those that the read insists on.
-    private QuorumHalf Owners => QuorumHalf.OfFirst(plan.Owners.Count, Math.Max(tally.OwnersMin, plan.Quorum.R - (tally.Got - tally.Owners)));
+    private QuorumHalf Owners =>
+        QuorumHalf.OfFirst(plan.Owners.Count, Math.Max(tally.OwnersMin, plan.Quorum.R - (tally.Got - tally.Owners)));
 
     // The further owners of a larger N lack the keys that were written with the ring's N.
     private QuorumHalf RingOwners => policy.ProvesAbsence && plan.Owners.Count > plan.RingOwners
