@@ -56,6 +56,7 @@ public sealed class AntiEntropyActor(AntiEntropyOptions options, TreeShape shape
             case ExchangePause pause: With(context, pause.Exchange, exchange => exchange.Resume(context, pause)); break;
             case ExchangeSilence silence: With(context, silence.Exchange, exchange => exchange.LookForSilence(context)); break;
             case ExchangeTick: OnTick(context); break;
+            case ExchangeRetry: TickIn(context, TimeSpan.Zero); break;
             case RingChanged changed: OnRing(context, changed.Ring); OnRefill(context, changed); break;
             case DirectoryChecked or CompareResponse or RefillRequest or RefillStatusRequest: OnRefill(context, message); break;
             case FactReadResponse or FactWriteResponse or RefillWriteDue: OnRefill(context, message); break;
@@ -201,11 +202,21 @@ public sealed class AntiEntropyActor(AntiEntropyOptions options, TreeShape shape
         {
             context.Count(Counter.ExchangesFailed, exchange.Step == ExchangeStep.Failed ? 1 : 0);
             _lastFailure = Reason.Join(ComparisonReasons.ComparingAgain(state.Pair.Partition, state.Pair.Peer.Name), exchange.WaitingFor);
-            PutOff(context, state, context.Now + (options.RetryDelay * (1 + context.Random.NextDouble())));
+            TimeSpan delay = options.RetryDelay * (1 + context.Random.NextDouble());
+            if (exchange.Step == ExchangeStep.PutOff && state.Failures > 0)
+                RetryBetweenTicks(context, state, delay);
+            PutOff(context, state, context.Now + delay);
         }
 
         EndRepair(context);
         TickIn(context, Pause);
+    }
+
+    // A pair is usually taken at a tick, which hides its random delay. So two nodes with the same ticks would collide at every try.
+    private static void RetryBetweenTicks(IActorContext context, PairState state, TimeSpan delay)
+    {
+        state.IsUrgent |= state is { Run: null, IsInRepair: false };
+        context.StartTimer(delay, new ExchangeRetry());
     }
 
     private void Finish(IActorContext context, PairState state, Exchange exchange)

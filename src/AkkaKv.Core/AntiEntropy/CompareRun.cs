@@ -91,6 +91,7 @@ internal sealed class CompareRun
     public void PutOff(IActorContext context, PairState state, TimeSpan notBefore, Reason why)
     {
         state.NotBefore = notBefore;
+        state.Failures++;
         _waiting.Enqueue(state);
         Report(context, [], why);
     }

@@ -364,3 +364,6 @@ internal sealed record ExchangeSilence(uint Exchange) : Message;
 
 /// <summary>Timer: looks for the next pair.</summary>
 internal sealed record ExchangeTick : Message;
+
+/// <summary>Timer: the delay of a pair that was put off is over.</summary>
+internal sealed record ExchangeRetry : Message;

@@ -25,7 +25,7 @@ internal sealed class PairState(ExchangePair pair)
     /// <summary>An exchange has met a damaged record on either side, and so may have missed a write.</summary>
     public bool HasMetDamage { get; set; }
 
-    /// <summary>Its peer has returned, so it is compared before the others.</summary>
+    /// <summary>Its peer has returned, or it has collided repeatedly, so it is compared before the others.</summary>
     public bool IsUrgent { get; set; }
 
     /// <summary>A repair on command waits for it.</summary>

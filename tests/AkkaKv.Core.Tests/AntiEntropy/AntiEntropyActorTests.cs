@@ -94,6 +94,36 @@ public sealed class AntiEntropyActorTests
         peer.SinceFinished!.Value.ShouldBeLessThan(TimeSpan.FromMinutes(1));
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Two_nodes_that_begin_at_the_same_instant_do_not_collide_forever(bool onCommand)
+    {
+        var cluster = new ExchangeWorld(onCommand ? ExchangeWorld.OnCommand : new() { Interval = TimeSpan.FromMinutes(1) }, partitions: 1);
+        cluster.Set(0, ExchangeWorld.SetOf(1, 1), 1);
+        List<(Address To, Message Message)> underWay = [];
+        cluster.World.Loses = (from, to, message) =>
+        {
+            bool isDelayed = from.Node != to.Node && message is TreeKeysRequest;
+            if (isDelayed)
+                underWay.Add((to, message));
+            return isDelayed;
+        };
+        for (int node = 1; onCommand && node <= 2; node++)
+            cluster.StartRepair(node);
+
+        // A listing reaches the peer at the end of its step, when that one may have reserved its replica.
+        for (int step = 0; step < 4000; step++)
+        {
+            cluster.World.Advance(TimeSpan.FromMilliseconds(50));
+            underWay.ForEach(one => cluster.World.Post(one.To, one.Message));
+            underWay.Clear();
+        }
+
+        cluster.Sent<TreeKeysResponse>().ShouldContain(keys => keys.State == TreeState.Busy);
+        cluster.Content(2, 0).ShouldBe(cluster.Content(1, 0));
+    }
+
     [Fact]
     public void A_peer_that_returns_is_compared_first_and_an_unreachable_one_not_at_all()
     {
