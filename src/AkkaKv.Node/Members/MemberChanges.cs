@@ -36,7 +36,9 @@ internal static class MemberChanges
             bool hasStopped = isOverdue && LeaveRules.IsUnreachable(ring, change.Name);
             if (NeededFor(change, info, hasStopped) is { } needed)
             {
-                if (rules.LeavesOnCommand && needed is { Change.Kind: ChangeKind.Leave, TakenBack: false })
+                // Akka's cluster may form after an operator has staged a leave, which is no return of that member.
+                if (rules.LeavesOnCommand && needed.Change.Kind == ChangeKind.Leave
+                    && (!needed.TakenBack || (change.IsFirstSight && !needed.Change.Dead)))
                     done.Add(change);
                 else if (leads && (needed.TakenBack || MayStage(needed.Change, info, ring, isOverdue)))
                     log.Add(await StageAsync(api, change, needed, describe));

@@ -22,6 +22,7 @@ internal sealed class MemberEventActor(
     private readonly Cluster _cluster = Cluster.Get(Context.System);
     private readonly SortedDictionary<string, PendingMemberChange> _pending = new(StringComparer.Ordinal);
     private readonly HashSet<Member> _unnamed = [];
+    private readonly HashSet<string> _removed = new(StringComparer.Ordinal);
     private bool _isChanging;
     private string _lastLogged = "";
 
@@ -52,10 +53,15 @@ internal sealed class MemberEventActor(
 
     private void OnUp(Member member)
     {
-        if (members.NameOf(member) is { } node)
-            Add(new PendingMemberChange(node.Name, member.Address, IsThere: true, IsDead: false, Now));
-        else
+        if (members.NameOf(member) is not { } node)
+        {
             _unnamed.Add(member);
+            return;
+        }
+
+        // A node does not see its own removal.
+        bool isFirstSight = !_removed.Remove(node.Name) && member.Address != _cluster.SelfAddress;
+        Add(new PendingMemberChange(node.Name, member.Address, IsThere: true, IsDead: false, Now) { IsFirstSight = isFirstSight });
     }
 
     private void OnRemoved(ClusterEvent.MemberRemoved gone)
@@ -81,6 +87,8 @@ internal sealed class MemberEventActor(
     private void Add(PendingMemberChange change)
     {
         _pending[change.Name] = change;
+        if (!change.IsThere)
+            _removed.Add(change.Name);
         Change();
     }
 

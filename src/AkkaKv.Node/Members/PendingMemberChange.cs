@@ -11,7 +11,11 @@ namespace AkkaKv.Node.Members;
 /// <param name="IsThere">The member is up; false when it was removed.</param>
 /// <param name="IsDead">The member was downed: it did not leave by itself.</param>
 /// <param name="Since">When the event arrived, on this node's monotonic clock.</param>
-internal sealed record PendingMemberChange(string Name, Akka.Actor.Address Address, bool IsThere, bool IsDead, TimeSpan Since);
+internal sealed record PendingMemberChange(string Name, Akka.Actor.Address Address, bool IsThere, bool IsDead, TimeSpan Since)
+{
+    /// <summary>Another member is up, and this node has not seen it removed before.</summary>
+    public bool IsFirstSight { get; init; }
+}
 
 /// <summary>The changes that member events may make.</summary>
 /// <param name="LeaveAfter">The time for which a member must have been away before its leave is committed without an operator.</param>

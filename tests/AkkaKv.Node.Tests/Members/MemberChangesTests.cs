@@ -133,6 +133,23 @@ public sealed class MemberChangesTests
         orders.ShouldBeEmpty();
     }
 
+    [Theory]
+    [InlineData(true, true, false, 0)]
+    [InlineData(true, true, true, 1)]
+    [InlineData(true, false, false, 1)]
+    [InlineData(false, true, false, 1)]
+    public async Task A_server_takes_back_a_leave_only_after_a_return(bool isServer, bool isFirstSight, bool dead, int takenBack)
+    {
+        var orders = new List<string>();
+        FakeAkkaKv node = NodeOf(orders, Of(["a", "b"], new ClusterChange(ChangeKind.Leave, "b", Dead: dead)));
+        MemberRules rules = Stage with { IsServer = isServer };
+
+        ChangesMade made = await MemberChanges.MakeAsync(
+            node, RingOf(), [Up with { IsFirstSight = isFirstSight }], new("a", ["a", "b"]), rules, TimeSpan.Zero, Describe);
+
+        (orders.Count, made.Done.Count).ShouldBe((takenBack, 1 - takenBack));
+    }
+
     [Fact]
     public async Task The_first_node_in_order_that_belongs_makes_the_changes()
     {
