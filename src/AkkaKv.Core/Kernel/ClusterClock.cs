@@ -39,6 +39,9 @@ public sealed class ClusterClock
 
     internal ClockHistory History { get; } = ClockHistory.Empty;
 
+    /// <summary>A member is unreachable, or has not told its time since it has returned.</summary>
+    internal bool LacksMembers { get; init; }
+
     // The monotonic times between which the process has run without a pause.
     private (TimeSpan Since, TimeSpan Until) Awake { get; init; }
 
@@ -71,6 +74,7 @@ public sealed class ClusterClock
     internal ClusterClock After(ClusterClock previous, DateTimeOffset wall, TimeSpan now) =>
         new(this, previous.History.With([.. _reachable, ReadingOf(wall, now), ReadingOf(At(wall, now), now)], now))
         {
+            LacksMembers = LacksMembers,
             Awake = (now - previous.Awake.Until < PauseMin ? previous.Awake.Since : now, now),
         };
 

@@ -8,7 +8,11 @@ internal readonly struct RecentTimes(ClockHistory? history, TimeSpan now)
     // Two nodes read a clock, each with an error, and the history joins near readings.
     private const long ErrorMillisMax = 4 * ClusterClock.ToleranceMillis;
 
-    public static RecentTimes Of(IActorContext context) => new(context.Clock.History, context.Now);
+    /// <summary>The present clock of a member is unknown, so any time may be recent.</summary>
+    public bool IsPartial { get; init; }
+
+    public static RecentTimes Of(IActorContext context) =>
+        new(context.Clock.History, context.Now) { IsPartial = context.Clock.LacksMembers };
 
     /// <summary>True when a node may have read these Unix milliseconds within a span before now.</summary>
     public bool Include(long millis, TimeSpan span)

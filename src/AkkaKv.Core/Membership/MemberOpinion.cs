@@ -30,6 +30,9 @@ internal sealed class MemberOpinion(NodeId node, PhiOptions options)
     /// <summary>The same from its last quick response, for the <see cref="ClusterClock"/>.</summary>
     public long? ClockReading { get; set; }
 
+    /// <summary>False when the member may have restarted since its <see cref="ClockReading"/>.</summary>
+    public bool IsClockCurrent { get; set; }
+
     public bool IsConnected => _connected;
 
     public bool IsReachable => State == MemberState.Reachable;
@@ -57,7 +60,7 @@ internal sealed class MemberOpinion(NodeId node, PhiOptions options)
 
     public bool Disconnected()
     {
-        _connected = false;
+        _connected = IsClockCurrent = false;
         return Settle();
     }
 

@@ -211,7 +211,8 @@ public sealed class MembershipActor : Actor
         {
             _clocks.Take(context, opinion, skew, _opinions);
             opinion.RoundTrip = context.Now - TimeSpan.FromMicroseconds(delta.SentAtMicros);
-            opinion.ClockReading = WallClockSkew.ReadingOf(context.Now, delta) ?? opinion.ClockReading;
+            if (WallClockSkew.ReadingOf(context.Now, delta) is { } reading)
+                (opinion.ClockReading, opinion.IsClockCurrent) = (reading, true);
             SetClock(context);
         }
 
@@ -302,8 +303,12 @@ public sealed class MembershipActor : Actor
 
     private void SetClock(IActorContext context)
     {
-        if (_options.SetsClusterClock)
-            SetClock(context, new ClusterClock(Readings(reachable: true), Readings(reachable: false), _members.Length, context.Now));
+        if (!_options.SetsClusterClock)
+            return;
+        SetClock(context, new ClusterClock(Readings(reachable: true), Readings(reachable: false), _members.Length, context.Now)
+        {
+            LacksMembers = _opinions.Any(static opinion => opinion is { WasPushedReachable: false } or { IsClockCurrent: false }),
+        });
 
         IEnumerable<long> Readings(bool reachable) => _opinions
             .Where(opinion => opinion?.ClockReading is not null && opinion.WasPushedReachable == reachable)

@@ -80,7 +80,7 @@ public sealed record StructuredWrite(ValueContent Content, VersionVector Context
         {
             DotView root = RootPath.IsEmpty ? new DotView(held.Entries) : new DotView(held.Entries).Under(RootPath);
             var draft = new Draft(root, Dot, NowMillis, WrittenBytesMax) { IsClockAhead = IsClockAhead, NextPosition = FirstPosition };
-            draft.ForgetsIds = draft.Summary.Live == 0 || draft.Summary.BookkeepingBytes > UpdatedBytesMax / ShareOfOldIds;
+            draft.ForgetsIds = ForgetsIds(draft.Summary);
             (draft.Recent, draft.LongNameBytesMax, draft.DenseBytesMax) = (Recent, LongNameBytesMax, DenseBytesMax);
             draft.PositionDot = PositionDot;
             using JsonDocument? update = Changes is null && Content.ContentType == ContentTypes.Update ? Parse() : null;
@@ -145,6 +145,11 @@ public sealed record StructuredWrite(ValueContent Content, VersionVector Context
         draft.NeedsIdSpace = HasTooManyIds(draft);
         return operations;
     }
+
+    // A member that is not heard may have restarted with another clock, and its new ids may arrive before its time does.
+    private bool ForgetsIds(in RangeSummary summary) => Recent.IsPartial
+        ? summary.BookkeepingBytes > UpdatedBytesMax / 2
+        : summary.Live == 0 || summary.BookkeepingBytes > UpdatedBytesMax / ShareOfOldIds;
 
     private bool HasTooManyIds(Draft draft) => draft.Root[Part.UpdateIds].Summary.BookkeepingBytes > UpdatedBytesMax / 2;
 

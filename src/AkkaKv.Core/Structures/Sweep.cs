@@ -19,7 +19,7 @@ internal sealed class Sweep
         if (draft.Summary.Has(EntryKinds.UpdateId) && UpdateIds.RepeatedIn(draft.Root) is { Count: > 0 } repeated)
         {
             // Until its id is forgotten, each sweep searches all that was written since the update.
-            draft.ForgetsIds |= !draft.IsRead && draft.Root.Count > Slots.WalkedEntriesMax;
+            draft.ForgetsIds |= !draft.IsRead && !draft.Recent.IsPartial && draft.Root.Count > Slots.WalkedEntriesMax;
             long since = repeated.Min(static copy => copy.Content.WrittenAtMillis);
             Undo(draft, draft.Root, [.. repeated.Select(static copy => copy.Dot)], (in summary) => summary.ChangedAtMillis >= since);
             draft.Commit();

@@ -41,6 +41,21 @@ public sealed class LeapTests
     }
 
     [Fact]
+    public void While_a_clock_is_unknown_ids_go_only_when_their_space_is_needed()
+    {
+        var owner = new Owner(1) { BytesMax = 2000 };
+        owner.Adjust = write => write with { Recent = default(RecentTimes) with { IsPartial = true } };
+        Update update = new Update { Id = "unseen" }.Increment("/n");
+        owner.Run(update);
+        owner.Now += Year;
+        owner.Run(new Update().Set("/other", 1));
+        owner.Run(update).ShouldBe("[1]");
+
+        for (int id = 0; id < 100; id++, owner.Now += TimeSpan.MillisecondsPerHour)
+            owner.Run(new Update { Id = $"{id}" }.Increment("/n")).ShouldBe($"[{id + 2}]");
+    }
+
+    [Fact]
     public void A_reset_outlasts_a_leap()
     {
         (Owner a, Owner b, _) = Owner.Three();
