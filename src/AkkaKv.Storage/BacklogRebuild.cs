@@ -41,7 +41,7 @@ internal sealed class BacklogRebuild(StoreOptions options, SegmentTable segments
         for (int loop = 0; loop < indexes.Length; loop++)
         {
             indexes[loop].UseBacklogs(disk, loop, options.Backlog, _memoryBytesMax / indexes.Length);
-            indexes[loop].Of(StoreSpace.Objects).Backlog!.File.NotePassed(_expiredMillis);
+            indexes[loop].Of(StoreSpace.Objects).Backlog!.NotePassed(_expiredMillis);
         }
     }
 

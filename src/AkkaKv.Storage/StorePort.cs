@@ -206,7 +206,7 @@ internal sealed class StorePort(
     {
         var found = new List<StoreKey>();
         long bytes = index.Of(StoreSpace.Objects).TakeDue(due, found);
-        index.Of(StoreSpace.Objects).Backlog?.File.NotePassed(due.PassedMillis);
+        index.Of(StoreSpace.Objects).Backlog?.NotePassed(due.PassedMillis);
         Spill(_underWay == 0 ? IdleSpillSteps : 0);
         return new StoreDueResponse(found, bytes, memory.IsShort || !backend.HasSpace(freesSpace: false));
     }

@@ -80,6 +80,8 @@ internal sealed class StoreReader(
         Loaded = index.Of(StoreSpace.Objects).Prefetch(hashes, numbers) + (withObjects ? index.Cache.Prefetch(numbers) : 0);
     }
 
+    public bool CanQueryAt(long nowMillis) => index.Of(StoreSpace.Objects).Backlog?.MayHaveValueAt(nowMillis) is not true;
+
     public IndexPart Query(string bucket, ulong firstHash, IndexQuery query) =>
         index.Of(StoreSpace.Objects).Query(bucket, firstHash, query);
 

@@ -19,7 +19,7 @@ public sealed record Listing(IReadOnlyList<IndexedKey> Keys)
     /// <summary>The buckets that must be counted key by key.</summary>
     public IReadOnlyList<string> Disputed { get; init; } = [];
 
-    /// <summary>It is no answer, because an owner runs an earlier release or has too many buckets. A listing by hash works.</summary>
+    /// <summary>It is no answer, because an owner has sent a plain scan or has too many buckets. A listing by hash works.</summary>
     public bool IsUnavailable { get; init; }
 
     /// <summary>Joins the listings by name of all partitions. It ends where the shortest one does, so it has no gap.</summary>

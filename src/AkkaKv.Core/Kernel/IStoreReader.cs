@@ -50,6 +50,9 @@ public interface IStoreReader : IRecordReader
     /// <summary>True while the store is so far from its limits that only a fault of the disk would fail a write of this size.</summary>
     bool HasRoomFor(int bytes) => false;
 
+    /// <summary>False when <see cref="Query"/> may miss a value at this time, because the store has seen it expire later.</summary>
+    bool CanQueryAt(long nowMillis) => true;
+
     /// <summary>Lists or counts the objects of one partition. It reads no record.</summary>
     /// <param name="bucket">As the keys have it; empty for all buckets.</param>
     /// <param name="firstHash">A hash of the partition. <see cref="IndexView.ByHash"/> begins there.</param>

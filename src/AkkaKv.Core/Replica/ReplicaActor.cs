@@ -186,7 +186,9 @@ public sealed class ReplicaActor : Actor
         _acceptor.OnLookup(key: null);
         if (_fence.Refuses(context, scan))
             return;
-        if (scan.Query is not null)
+
+        // If the cluster's time has gone back, a plain scan names the keys, and reads decide which have a value.
+        if (scan.Query is { } query && context.Store.CanQueryAt(query.NowMillis))
             _queries.Begin(context, scan, Completeness);
         else
             _scans.Begin(context, scan, _writes.TakeTicket());

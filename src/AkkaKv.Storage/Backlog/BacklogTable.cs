@@ -1,3 +1,5 @@
+using AkkaKv.Core.Kernel;
+
 namespace AkkaKv.Storage.Backlog;
 
 /// <summary>The part of an index that is on the disk, in the order of the hashes. Used by one thread. See ADR 118.</summary>
@@ -20,6 +22,11 @@ internal sealed class BacklogTable(BacklogFile file, BacklogOptions options)
     private long _count;
     private long _recordBytes;
 
+    // The objects that may be dead only because their values have expired, and a time by which all of these have.
+    private long _expiredValues;
+    private long _lastExpiryMillis;
+    private long _passedMillisMax;
+
     public BacklogFile File => file;
 
     /// <summary>Safe to read from any thread, as are <see cref="DiskBytes"/> and <see cref="Fault"/>.</summary>
@@ -38,6 +45,23 @@ internal sealed class BacklogTable(BacklogFile file, BacklogOptions options)
 
     public bool Fits(int keyBytes) => BacklogFile.BlockHeaderBytes + BacklogEntry.HeaderBytes + keyBytes <= options.BlockBytes;
 
+    /// <inheritdoc cref="BacklogFile.NotePassed"/>
+    public void NotePassed(long millis)
+    {
+        _passedMillisMax = Math.Max(_passedMillisMax, millis);
+        file.NotePassed(millis);
+    }
+
+    /// <summary>Takes the state of an object that is being added. The index knows the last expiry only of a plain value.</summary>
+    public void NoteExpiry(in IndexState state)
+    {
+        if (ValuesIn(state.Presence) > 0)
+            _lastExpiryMillis = Math.Max(_lastExpiryMillis, state.Presence == Presence.Plain ? state.ExpiresAtMillis : _passedMillisMax);
+    }
+
+    /// <summary>False when a reader with this time finds a value in no entry.</summary>
+    public bool MayHaveValueAt(long millis) => millis < _lastExpiryMillis;
+
     public WaitingRecord? Find(ReadOnlySpan<byte> key, ulong hash) =>
         _count > 0 && (_buffer.Find(key, hash) ?? FindInFile(key, hash)) is { IsRemoval: false } entry ? entry.Record : null;
 
@@ -48,6 +72,8 @@ internal sealed class BacklogTable(BacklogFile file, BacklogOptions options)
         _buffer.Put(BacklogEntry.Of(key, hash, after ?? default) with { Shadows = before is not null });
         Volatile.Write(ref _count, _count + (after is null ? 0 : 1) - (before is null ? 0 : 1));
         Volatile.Write(ref _recordBytes, _recordBytes + (after?.Bytes ?? 0) - (before?.Bytes ?? 0));
+        _expiredValues += ValuesIn(after?.Presence) - ValuesIn(before?.Presence);
+        _lastExpiryMillis = _expiredValues == 0 ? 0 : _lastExpiryMillis;
         if (_count == 0)
             Clear();
         else if (_buffer.Count >= options.BufferKeys && Fault is null)
@@ -72,6 +98,8 @@ internal sealed class BacklogTable(BacklogFile file, BacklogOptions options)
         if (_buffer.Count >= options.BufferKeys)
             Guard(Flush);
     }
+
+    private static int ValuesIn(Presence? presence) => presence is Presence.Plain or Presence.Structured or Presence.Unsure ? 1 : 0;
 
     private BacklogEntry? FindInFile(ReadOnlySpan<byte> key, ulong hash)
     {

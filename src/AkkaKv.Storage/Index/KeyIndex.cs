@@ -210,6 +210,7 @@ internal sealed class KeyIndex
         if (!Backlog!.Fits(key.Length) || (Counts is not null && !StateOf(number).IsKnown))
             return;
         ulong hash = StoreKey.HashOf(key) & _hashMask;
+        Backlog.NoteExpiry(StateOf(number));
         ChangeBacklog(key, hash, before: null, WaitingOf(number));
         Release(number, hash);
     }

@@ -54,6 +54,16 @@ public sealed class ListingTests
         Shown(Ask("b", new(IndexView.ByHash, 9) { From = "c"u8.ToArray() })).ShouldBe("b/c?");
     }
 
+    [Fact]
+    public void After_the_time_has_gone_back_keys_are_listed_by_hash_and_read()
+    {
+        _world.Stores[_world.Nodes[2]].KeysPerScan = 100;
+        _world.Stores[_world.Nodes[2]].FirstQueryMillis = long.MaxValue;
+
+        Ask("b", new(IndexView.Sums, 1)).IsUnavailable.ShouldBeTrue();
+        Shown(Ask("b", new(IndexView.ByHash, 9) { From = "c"u8.ToArray() })).ShouldBe("b/c?");
+    }
+
     private static string Shown(Listing listing) => string.Join(' ', listing.Keys.Select(one => $"{one.Key}{(one.HasValue ? "" : "?")}"));
 
     private static EntryKey KeyOf(string path) => EntryKey.FromText(path[..^2], path[^1..]);

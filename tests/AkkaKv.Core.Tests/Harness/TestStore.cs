@@ -23,6 +23,9 @@ internal sealed class TestStore(TestWorld world, NodeId node, ulong actorId) : I
     /// <summary>Whether writes and removals wait for <see cref="Release"/>.</summary>
     public bool Holds { get; set; }
 
+    /// <summary>The index cannot answer a query with an earlier time.</summary>
+    public long FirstQueryMillis { get; set; }
+
     /// <summary>The outcome of writes and removals.</summary>
     public StoreOutcome WriteOutcome { get; set; } = StoreOutcome.Done;
 
@@ -139,6 +142,8 @@ internal sealed class TestStore(TestWorld world, NodeId node, ulong actorId) : I
         _lives.GetValueOrDefault(key) is { IsReplaceable: true, State.Version: var version } && version == VersionOf(key) ? version : null;
 
     public bool HasRoomFor(int bytes) => WriteOutcome == StoreOutcome.Done && !IsFull;
+
+    public bool CanQueryAt(long nowMillis) => nowMillis >= FirstQueryMillis;
 
     public IndexPart Query(string bucket, ulong firstHash, IndexQuery query)
     {

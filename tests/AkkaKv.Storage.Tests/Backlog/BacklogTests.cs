@@ -95,6 +95,33 @@ public sealed class BacklogTests
     }
 
     [Fact]
+    public void The_index_cannot_answer_for_an_earlier_time_while_an_expired_value_is_on_the_disk()
+    {
+        var driver = new StoreDriver(new FakeDisk(), Small, loops: 1);
+        IStoreReader reader = driver.ReaderOf("expired");
+        driver.AskForDueKeys(passedMillis: 5_000);
+        Delete(driver, 0, 100);
+        KeysOnDiskAfter(driver, 65).ShouldBe(200);
+        reader.CanQueryAt(1).ShouldBeTrue();
+
+        driver.StagePaged("expired", pages: 1);
+        driver.Commit();
+        driver.AskForDueKeys(passedMillis: 2_000);
+        KeysOnDiskAfter(driver, 65).ShouldBe(201);
+        (reader.CanQueryAt(4_999), reader.CanQueryAt(5_000)).ShouldBe((false, true));
+
+        driver.Stage("expired", Tombstone(777));
+        driver.Commit();
+        reader.CanQueryAt(1).ShouldBeTrue();
+
+        // The clocks were ahead once, which does not matter for a plain value.
+        driver.Stage("plain", SiblingSet.Empty.Put(VersionVector.Empty, new Dot(1, 1), new ValueContent("v"u8.ToArray(), null, 1, 1_000)), nowMillis: 2_000);
+        driver.Commit();
+        KeysOnDiskAfter(driver, 65).ShouldBe(202);
+        (reader.CanQueryAt(999), reader.CanQueryAt(1_000)).ShouldBe((false, true));
+    }
+
+    [Fact]
     public void Writes_removals_and_compactions_reach_the_keys_on_the_disk()
     {
         var driver = new StoreDriver(new FakeDisk(), Small);

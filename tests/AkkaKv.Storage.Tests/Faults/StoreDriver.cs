@@ -93,11 +93,11 @@ public sealed class StoreDriver : IDisposable
 
     /// <summary>Stages a set as a replica does.</summary>
     /// <param name="kept">The payload that the stored object has; empty for none.</param>
-    public ulong Stage(string key, SiblingSet set, ReadOnlyMemory<byte> kept = default)
+    public ulong Stage(string key, SiblingSet set, ReadOnlyMemory<byte> kept = default, long nowMillis = 0)
     {
         var write = new StoreWriteRequest(Key(key), kept.IsEmpty ? SiblingSetCodec.Encode(set) : KeptPayload.Encode(set, kept), ++_ticket, Asker)
         {
-            Life = new(0, IsDead: set.VisibleAt(0) == 0) { State = IndexStates.Of(Key(key), set) },
+            Life = new(0, IsDead: set.VisibleAt(nowMillis) == 0) { State = IndexStates.Of(Key(key), set) },
             Whole = kept.IsEmpty ? null : () => SiblingSetCodec.Encode(set),
         };
         _ports[LoopOf(write.Key.Hash)].Submit(write, Receive);
@@ -105,7 +105,8 @@ public sealed class StoreDriver : IDisposable
     }
 
     /// <summary>Looks for expired keys, as each partition does every few seconds.</summary>
-    public void AskForDueKeys() => Array.ForEach(_ports, port => port.Submit(new StoreDueRequest(0, ulong.MaxValue, 0, Asker), Receive));
+    public void AskForDueKeys(long passedMillis = 0) =>
+        Array.ForEach(_ports, port => port.Submit(new StoreDueRequest(0, ulong.MaxValue, 0, Asker) { PassedMillis = passedMillis }, Receive));
 
     public IStoreReader ReaderOf(string key) => _ports[LoopOf(Key(key).Hash)].Reader;
 
