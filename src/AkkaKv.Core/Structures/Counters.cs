@@ -121,7 +121,7 @@ internal static class Counters
     }
 
     private static bool IsOld(Draft draft, long resetAtMillis) => draft.NowMillis - resetAtMillis > ResetLifetimeMillis
-        && !draft.Recent.Include(resetAtMillis, TimeSpan.FromMilliseconds(ResetLifetimeMillis));
+        && !draft.Recent.IsPartial && !draft.Recent.Include(resetAtMillis, TimeSpan.FromMilliseconds(ResetLifetimeMillis));
 
     private static void AddCopy(Draft draft, DotView copies, ulong first, long amount)
     {

@@ -70,6 +70,8 @@ public sealed record StructuredWrite(ValueContent Content, VersionVector Context
     /// <summary>For a value that an update leaves without an expiry, in Unix milliseconds; 0 for none.</summary>
     internal long DefaultExpiryMillis { get; init; }
 
+    private int IdBytesMax => UpdatedBytesMax / 2;
+
     /// <summary>True when a write needs this class instead of <see cref="SiblingSet.Put"/>.</summary>
     public static bool Concerns(SiblingSet held, ValueContent content) => held.HasPaths || ContentTypes.IsStructured(content.ContentType);
 
@@ -148,17 +150,17 @@ public sealed record StructuredWrite(ValueContent Content, VersionVector Context
 
     // A member that is not heard may have restarted with another clock, and its new ids may arrive before its time does.
     private bool ForgetsIds(in RangeSummary summary) => Recent.IsPartial
-        ? summary.BookkeepingBytes > UpdatedBytesMax / 2
+        ? summary.BookkeepingBytes > IdBytesMax
         : summary.Live == 0 || summary.BookkeepingBytes > UpdatedBytesMax / ShareOfOldIds;
 
-    private bool HasTooManyIds(Draft draft) => draft.Root[Part.UpdateIds].Summary.BookkeepingBytes > UpdatedBytesMax / 2;
+    private bool HasTooManyIds(Draft draft) => draft.Root[Part.UpdateIds].Summary.BookkeepingBytes > IdBytesMax;
 
     private WriteEffect RunUpdate(SiblingSet held, Draft draft, JsonElement operations)
     {
         RangeSummary before = draft.Summary;
         VersionedValue? earlier = draft.IsRepetition ? UpdateIds.LatestOf(draft.Root[Part.UpdateIds][draft.UpdateId.Span]) : null;
         if (draft.NeedsIdSpace && earlier is null && HasTooManyIds(draft))
-            throw new RefusedException(UpdateErrors.TooManyIds(UpdatedBytesMax / 2));
+            throw new RefusedException(UpdateErrors.TooManyIds(IdBytesMax));
         SiblingSet plain = VisiblePlainOf(held);
         Func<VersionedValue, bool> isSeen = SeenIn(held);
         RedisTypeGuard? guard = KeepsRedisTypes && earlier is null

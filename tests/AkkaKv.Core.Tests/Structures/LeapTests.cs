@@ -55,8 +55,10 @@ public sealed class LeapTests
             owner.Run(new Update { Id = $"{id}" }.Increment("/n")).ShouldBe($"[{id + 2}]");
     }
 
-    [Fact]
-    public void A_reset_outlasts_a_leap()
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_reset_outlasts_a_leap(bool isClockKnown)
     {
         (Owner a, Owner b, _) = Owner.Three();
         a.Run(new Update().Increment("/n", 100));
@@ -65,14 +67,15 @@ public sealed class LeapTests
         a.Run(new Update().Increment("/n"));
 
         b.Now += Year;
-        WriteAfterLeap(b);
+        WriteAfterLeap(b, isClockKnown);
 
         Owner.Sync(a, b).ShouldBe("{'n':{'$counter':1},'other':1}");
     }
 
-    private static void WriteAfterLeap(Owner owner)
+    private static void WriteAfterLeap(Owner owner, bool isClockKnown = true)
     {
-        var recent = new RecentTimes(ClockHistory.Empty.With([Owner.Start, owner.Now], default), default);
+        ClockHistory history = ClockHistory.Empty.With(isClockKnown ? [Owner.Start, owner.Now] : [owner.Now], default);
+        var recent = new RecentTimes(history, default) { IsPartial = !isClockKnown };
         owner.Adjust = write => write with { Recent = recent };
         owner.Run(new Update().Set("/other", 1));
     }
