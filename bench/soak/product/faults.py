@@ -122,6 +122,8 @@ class Faults:
                 self.cluster.start(node)
             self.cluster.wait_until(has_noticed, f"{node.name} to notice that its disk is old")
             self.cluster.await_recovery()
+            # The node has accepted connections before it noticed, and has then started again by itself.
+            node.on_started()
             self.cluster.command("repair", "--node", node.name)
             for folder in node.directory.glob(f"{OUTDATED_FOLDER}*"):
                 self.cluster.discard(folder)

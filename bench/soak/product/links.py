@@ -50,7 +50,7 @@ class Link:
         self.destination, self.recorder, self.workload = destination, recorder, workload
         self.server: Process | None = None
         self._socket: socket.socket | None = None
-        self._pid: int | None = None
+        self._incarnation = 0
         self._moves_at = 0.0
         self._failed_at: Process | None = None
 
@@ -83,12 +83,14 @@ class Link:
 
     def _connect(self) -> socket.socket:
         servers = self.destination.servers()
-        # The socket to a process that has been replaced would fail long after the fault.
-        if self._socket and self.server and self.server in servers and self.server.pid == self._pid and time.time() < self._moves_at:
+        # The socket to a server that has started again would fail long after the fault.
+        is_current = self.server and self.server in servers and self.server.incarnation == self._incarnation
+        if self._socket and is_current and time.time() < self._moves_at:
             return self._socket
         self.close()
         self.server = random.choice([server for server in servers if server is not self._failed_at] or servers)
-        self._pid, self._moves_at, self._failed_at = self.server.pid, time.time() + STAY_SECONDS * random.uniform(0.5, 1.5), None
+        self._incarnation, self._failed_at = self.server.incarnation, None
+        self._moves_at = time.time() + STAY_SECONDS * random.uniform(0.5, 1.5)
         self._socket = socket.create_connection((HOST, self.server.port + self.port_offset), TIMEOUT_SECONDS)
         self._socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
         if self.destination.tls:

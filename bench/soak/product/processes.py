@@ -18,6 +18,7 @@ class Process:
         self.name, self.port = name, port
         self.directory, self.log = directory / name, directory / f"{name}.log"
         self.is_expected_to_run = False
+        self.incarnation = 0
         self._child: subprocess.Popen[bytes] | None = None
 
     @property
@@ -41,6 +42,11 @@ class Process:
                 [*prefix, *command], stdin=subprocess.DEVNULL, stdout=log, stderr=log, env=environment, cwd=self.log.parent, process_group=0
             )
         self.is_expected_to_run = True
+        self.on_started()
+
+    def on_started(self) -> None:
+        """All earlier connections are dead. The pid cannot tell that, because a node may start again within its process."""
+        self.incarnation += 1
 
     def send(self, number: signal.Signals) -> None:
         if self._child:
