@@ -17,11 +17,8 @@ run_stage() {
     dependencies) .ci/dependencies ;;
     quick-tests) run_tests Quick AkkaKv.sln ;;
     packages) install_from_debian unzip && run_checks .ci/packages --no-build ;;
-    compat) install_from_debian curl && run_checks .ci/compat --last api upgrade ;;
-    full-compat)
-      install_from_debian curl ip:iproute2 && run_checks .ci/compat --last samples journal &&
-        run_checks .ci/compat --earlier api upgrade journal
-      ;;
+    compat) install_from_debian curl && run_checks .ci/compat api upgrade ;;
+    full-compat) install_from_debian curl ip:iproute2 && run_checks .ci/compat samples journal ;;
     ci-tests) run_tier Ci ;;
     site) run_checks check_site ;;
     introductions) install_from_debian curl redis-cli:redis-tools && run_checks .ci/introductions ;;

@@ -2,7 +2,7 @@
 """Soaks five nodes with TLS, logins and heaps of 512 MiB under all kinds of load and faults, and checks every reply.
 
     sudo apt install nftables iproute2 python3-hiredis python3-psutil python3-matplotlib
-    dotnet build AkkaKv.sln -c Release && .ci/compat --last api       # the second command builds the last release
+    dotnet build AkkaKv.sln -c Release && .ci/compat api       # the second command builds the last release
     sudo bench/soak/whole_product.py DIR --previous artifacts/releases/COMMIT/server/AkkaKv.Server.dll --minutes 60
 
 Each run is one part, and continues the soak in DIR, also after a kill of this script, but not after a power cut. The nodes begin with the
