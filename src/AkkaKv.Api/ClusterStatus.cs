@@ -73,8 +73,6 @@ public sealed record FormatStatus(int Level, int Required, bool CanRollBack, str
 {
     /// <summary>The highest level that the answering node's release reads; null from releases whose highest is 2.</summary>
     public int? Newest { get; init; }
-
-    internal Capabilities Capabilities => new(Level);
 }
 
 /// <summary>The members of the cluster and the progress of a change, as the answering node knows them.</summary>

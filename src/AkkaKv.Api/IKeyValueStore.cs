@@ -92,9 +92,6 @@ public sealed record KvLimits(int KeyBytesMax = 1024, int ValueBytesMax = 1 << 2
     /// <summary>The timeout of a request without its own.</summary>
     public TimeSpan RequestTimeout { get; init; } = TimeSpan.FromSeconds(2);
 
-    /// <summary>The limits below format level 3; null when they are the same.</summary>
-    internal KvLimits? BeforeUpgrade { get; init; }
-
-    /// <summary>Bounds the pieces in which large values are read or split. It does not rise with the format level.</summary>
-    internal int PageBytesMax => (BeforeUpgrade ?? this).ValueBytesMax;
+    /// <summary>Bounds the pieces in which large values are read or split. It does not rise with the node's memory.</summary>
+    internal int PageBytesMax { get => field == 0 ? ValueBytesMax : field; init; }
 }

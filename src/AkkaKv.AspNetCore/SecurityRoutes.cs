@@ -56,17 +56,13 @@ internal sealed class SecurityRoutes(Lazy<IAkkaKvNode> node)
     private async Task RestoreAsync(HttpContext context, AccessControl access)
     {
         (ReadOnlyMemory<byte> saved, ProblemDocument? problem) = await OrderReader.ReadBytesAsync(context, RestoredBytesMax);
-        KvResult<ClusterStatus> status = await node.Value.StatusAsync(context.RequestAborted);
-        if ((problem ?? (status.Error is { } error ? Problems.Of(error) : null)) is { } refusal)
+        if (problem is not null)
         {
-            await ProblemWriter.WriteAsync(context, refusal);
+            await ProblemWriter.WriteAsync(context, problem);
             return;
         }
 
-        // The status has arrived on an event loop.
-        await Task.Yield();
-        bool mayRollBack = status.Value.Formats is not { Capabilities.RestoredState: true };
-        var result = await access.Admin.RestoreAsync(Caller.Of(context).Login!, saved, mayRollBack, Caller.SourceOf(context));
+        var result = await access.Admin.RestoreAsync(Caller.Of(context).Login!, saved, Caller.SourceOf(context));
         await JsonReply.WriteAsync(context, result, AccessJson.Default.AccessRestored);
     }
 

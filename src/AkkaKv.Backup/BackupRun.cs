@@ -68,9 +68,8 @@ internal sealed class BackupRun(IBackupCluster cluster, BackupOptions options, P
             (status, RingInfo later) = await SettledClusterAsync(stop);
             if (later.Epoch != ring.Epoch)
                 throw MembersChange();
-            int format = status.Formats is { Capabilities.ParallelCommits: true } ? BackupFolder.SettlingFormat : BackupFolder.FirstFormat;
             CheckpointInfo[] checkpoints = Array.ConvertAll(nodes, static node => node.Checkpoint!);
-            var manifest = new BackupManifest(format, startedAt, status.ClusterId, checkpoints, without);
+            var manifest = new BackupManifest(BackupFolder.SettlingFormat, startedAt, status.ClusterId, checkpoints, without);
             string folder = Path.Combine(new LocalDisk(directory).Directory, BackupFolder.NameOf(startedAt));
             return await WriteAsync(new BackupFolder(folder, manifest, Instant: obstacle is null), nodes, stop);
         }

@@ -26,7 +26,6 @@ public sealed class DrawTests
     public void The_draw_adds_nothing_that_a_flag_rules_out()
     {
         Drawn("--changes never").ShouldAllBe(run => !run.Resize && run.Changes == Occurrence.Never);
-        Drawn("--formats held").ShouldAllBe(run => !run.Ordered && !run.Transfers && !run.Pages && !run.Expiry && !run.Resize);
     }
 
     [Theory]

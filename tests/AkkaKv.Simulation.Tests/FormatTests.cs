@@ -17,8 +17,8 @@ public sealed class FormatTests
 
     [Theory]
     [InlineData(FormatScenario.Previous, 12)]
-    [InlineData(FormatScenario.Earlier, 4)]
-    [InlineData(FormatScenario.Third, 4)]
+    [InlineData(FormatScenario.Upgrade, 4)]
+    [InlineData(FormatScenario.Held, 4)]
     public void Ordered_writes_and_transfers_stay_right_on_and_from_older_levels(FormatScenario scenario, int seeds) => ParallelEnumerable
         .Range(1, seeds)
         .Select(seed => new SimulationOptions((ulong)seed, 3, 40) { Ordered = seed % 2 == 0, Transfers = seed % 2 == 1 })

@@ -36,7 +36,7 @@ public sealed class OrderTests
     [InlineData(4734, "two of three members lied to the third, which no quorum survives")]
     [InlineData(5166, "the status of a member's lost directory kept it from contradicting a forged configuration")]
     public void A_seed_with_expiry_that_has_failed_passes(int seed, string fault) =>
-        SimulationRun.Of(OptionsOf(seed, nodes: 3) with { Ids = Occurrence.Never, Expiry = true }).Violation.ShouldBeNull(fault);
+        SimulationRun.Of(OptionsOf(seed, nodes: 3) with { Ids = Occurrence.Never }).Violation.ShouldBeNull(fault);
 
     private static SimulationOptions OptionsOf(int seed, int nodes) => new((ulong)seed, nodes, Operations: 20) { Ordered = true };
 }

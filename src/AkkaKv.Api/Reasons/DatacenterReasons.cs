@@ -13,8 +13,6 @@ internal static class DatacenterReasons
 
     public static Reason PlainN(string layout) => new($"The cluster has datacenters. Name the replicas of each, as in {layout}.");
 
-    public static Reason OldFormats() => new($"Datacenters need format level 3. Upgrade all members, and remove Cluster:FormatLevelMax.");
-
     public static Reason FewMembers(string datacenter, long replicas, long members) => new(
         $"The datacenter {datacenter} has {replicas} replicas but {members} members. The other datacenters hold the rest where they can.");
 

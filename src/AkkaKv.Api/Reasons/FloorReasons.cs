@@ -3,8 +3,6 @@ namespace AkkaKv.Api.Reasons;
 /// <summary>Why the floors of versions, tokens and ids do not rise.</summary>
 internal static class FloorReasons
 {
-    public static Reason OlderFormats() => new($"The cluster still writes the formats of an older release. See 'akkakv cluster status'.");
-
     public static Reason WrongStep() => new($"The floors of versions and ids may only rise, in a decision of their own.");
 
     public static Reason OutOfRange() => new($"The floors of versions and ids are negative, or would leave too few numbers.");

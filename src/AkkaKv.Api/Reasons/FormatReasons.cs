@@ -7,10 +7,6 @@ internal static class FormatReasons
 
     public static Reason NotReported(string node) => new($"{node} has not reported which level it allows.");
 
-    public static Reason OlderRelease(string node) => new($"{node} runs an older release.");
-
-    public static Reason HeldBack(string node, long level) => new($"{node} allows only level {level} (Cluster:FormatLevelMax).");
-
     public static Reason OlderOrHeldBack(string node, long level) =>
         new($"{node} allows only level {level} (an older release, or Cluster:FormatLevelMax).");
 

@@ -15,10 +15,6 @@ internal static class ReplicaCountReasons
 
     public static Reason Malformed() => new($"A change of N applies to the whole cluster, and must be staged or in progress.");
 
-    public static Reason OldFormats() => new(
-        $"N can change once the cluster has format level 2. Upgrade all members, remove Cluster:FormatLevelMax, and commit or abort "
-        + $"the staged changes.");
-
     public static Reason FewMembers(long n, long members) =>
         new($"N = {n} needs {n} members, but there would be {members}. Stage more joins, or a smaller N.");
 

@@ -1,6 +1,6 @@
 namespace AkkaKv.Api.Structures;
 
-/// <summary>The limits of a structured value once all members store it in pages. Sizes include the metadata of each entry.</summary>
+/// <summary>The limits of a structured value. Sizes include the metadata of each entry.</summary>
 internal static class StructureLimits
 {
     public const long BytesMax = 512 << 20;
@@ -8,11 +8,8 @@ internal static class StructureLimits
     /// <summary>An element, a member or a field is one entry, and a counter is two.</summary>
     public const int EntriesMax = 4_000_000;
 
-    /// <summary>A member, or the name of a field, in the client's bytes. From format level 4.</summary>
+    /// <summary>A member, or the name of a field, in the client's bytes.</summary>
     public const int NameBytesMax = 16 << 20;
-
-    /// <summary>The same at format level 3.</summary>
-    public const int EarlierNameBytesMax = 1 << 20;
 
     /// <summary>The part that one request may copy or compare as a whole, because that keeps an event loop.</summary>
     public const long WalkedBytesMax = 16 << 20;

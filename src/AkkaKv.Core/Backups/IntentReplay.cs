@@ -68,7 +68,7 @@ internal sealed class IntentReplay(StoreKey key, Intent intent, BucketCatalog bu
         var content = new ValueContent(put?.Value ?? default, put?.ContentType, now, expiresAt, IsTombstone: put is null);
         var write = new ReplicaPutRequest(key, set.Seen, content, LastWriteWins: false, Ticket: 0, default) { Changes = changes };
         var ballot = new Dot(OrderBallot.Writer, OrderBallot.LatestOf(set.Seen) + 1);
-        WriteEffect effect = PutRules.EffectOf(set, set.WithoutHidden(now), write, ballot, now, Unlimited.At(FormatLevels.Newest));
+        WriteEffect effect = PutRules.EffectOf(set, set.WithoutHidden(now), write, ballot, now, Unlimited);
         return effect.Refusal is null ? effect.Set : throw new FormatException(key.ToString());
     }
 

@@ -53,8 +53,8 @@ public sealed class BucketEditCoordinator(BucketEditRequest request, GatewayOpti
         (_stepBegan, _ownEpoch, _absentMax) = (context.Now, configuration.Epoch, AbsenceRules.AbsentMax(request, configuration, options));
         _behind.UnionWith(configuration.Everyone.Select(static member => member.Node));
         string[] away = [.. _behind.Where(node => !reachable.Contains(node)).Select(static node => node.Name)];
-        if (!configuration.Formats.Capabilities.ManagedBuckets)
-            End(context, BucketEditOutcome.Refused, FloorReasons.OlderFormats());
+        if (configuration.ClusterId == 0)
+            End(context, BucketEditOutcome.Refused, ChangeReasons.NotFounded());
         else if (_decidedIn == 0 && away.Length > _absentMax)
             End(context, BucketEditOutcome.Refused, BucketReasons.Silent(away));
         else

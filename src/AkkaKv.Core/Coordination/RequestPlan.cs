@@ -76,11 +76,9 @@ public sealed class RequestPlan
     internal int RingOwners => _ring.OwnersPerPartition;
 
     /// <summary>What another node needs to plan the request for another N; null when its N cannot change.</summary>
-    /// <remarks>All members of a cluster with datacenters read the names, whatever its level is.</remarks>
-    internal NamedQuorum? Named => Quorum.Defaults is not null && (_ring.HasFarLinks
-        || (Quorum.Named.IsByDatacenter ? _ring.Capabilities.Datacenters : _ring.Capabilities.ChangesOfN)) ? Quorum.Named : null;
+    internal NamedQuorum? Named => Quorum.Defaults is not null ? Quorum.Named : null;
 
-    internal bool MayOverlapSyncs => Targets.Count > 1 && _ring.Capabilities.OverlappingSyncs;
+    internal bool MayOverlapSyncs => Targets.Count > 1;
 
     /// <summary>Nodes without disk space for the write. They are treated as unreachable.</summary>
     public IReadOnlySet<NodeId> Full { get; init; } = FrozenSet<NodeId>.Empty;

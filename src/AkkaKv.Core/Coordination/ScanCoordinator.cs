@@ -118,7 +118,7 @@ public sealed class ScanCoordinator : Actor
             _witnesses = _witnesses.WithAnswer(rank).WithClaim(rank, done.Completeness);
         }
 
-        if (done.Outcome == ReplicaOutcome.OlderRing && _plan.Ring.Capabilities.ManagedBuckets)
+        if (done.Outcome == ReplicaOutcome.OlderRing)
             _newerRingAt = _owners[rank];
         if (_awaited == 0 && _newerRingAt is { } node)
             context.Send(_plan.Gateway, new RingNewer(_plan.Ring.Revision, node, context.Self));

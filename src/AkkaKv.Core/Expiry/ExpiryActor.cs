@@ -80,7 +80,7 @@ public sealed class ExpiryActor(TimeSpan interval, GatewayOptions gateway) : Act
             return;
         }
 
-        _passedMillis = MarkerTime.PassedMillis(context, _ring, gateway.Timeout);
+        _passedMillis = MarkerTime.PassedMillis(context, gateway.Timeout);
         Presume(context);
         ulong first = Token.FirstOf(PartitionOf(context), _ring.Partitions).Value;
         ulong last = Token.LastOf(PartitionOf(context), _ring.Partitions).Value;

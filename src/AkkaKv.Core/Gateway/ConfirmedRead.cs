@@ -48,7 +48,7 @@ internal sealed class ConfirmedRead(GatewayGetRequest get, RequestPlan plan) : A
             case GatewayOperationResponse { Result.Error.Code: KvErrorCode.NotEnoughReplicas }: Refuse(context); break;
             case GatewayOperationResponse { Result.Error: { } error }: End(context, new GetResponse(error)); break;
             case GatewayOperationResponse barrier: OnBarrier(context, barrier.Result.Value.Seen.CounterOf(OrderBallot.Writer)); break;
-            case GetResponse { Result.IsSuccess: true } read when plan.Ring.Capabilities.BarrierBallots: OnRead(context, read); break;
+            case GetResponse { Result.IsSuccess: true } read: OnRead(context, read); break;
             case GetResponse read: End(context, read); break;
             default: break; // Reply to a different request; ignore.
         }

@@ -114,7 +114,7 @@ public sealed class GatewayActor : Actor
     {
         StrongRequest request = _offers.IsDraining ? strong.Request.WaitingAtMost(TimeSpan.Zero) : strong.Request;
         request = DefaultExpiry.AddTo(request, Options.Agreed, context.ClusterNow);
-        KvError? error = StrongChecks.Check(request, _planner.WriteLimits) ?? _planner.NotServing() ?? _planner.Shed(context)
+        KvError? error = StrongChecks.Check(request, Options.Limits) ?? _planner.NotServing() ?? _planner.Shed(context)
             ?? _planner.CheckClock(context, request.Steps.Max(static step => step.ExpiresAt));
         if (error is not null)
         {
@@ -147,7 +147,7 @@ public sealed class GatewayActor : Actor
     private void OnPut(IActorContext context, GatewayPutRequest put)
     {
         put = DefaultExpiry.AddTo(ClientWrites.WithNewItemVersion(put), Options.Agreed, context);
-        if ((RequestChecks.CheckPut(put.Put, _planner.WriteLimits, context.ClusterNow)
+        if ((RequestChecks.CheckPut(put.Put, Options.Limits, context.ClusterNow)
             ?? _planner.CheckClock(context, put.Put.ExpiresAt)) is { } fault)
         {
             context.Send(put.ReplyTo, new PutResponse(fault));

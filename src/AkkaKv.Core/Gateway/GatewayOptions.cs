@@ -17,10 +17,6 @@ public sealed record GatewayOptions
 
     public KvLimits Limits { get; init; } = new();
 
-    /// <summary>The limits of a write. Members of an earlier release may have no room for a larger one.</summary>
-    public KvLimits LimitsAt(RingSnapshot? ring) =>
-        ring is { Capabilities.LargeValues: false } ? Limits.BeforeUpgrade ?? Limits : Limits;
-
     public QuorumDefaults Quorum { get; init; } = new();
 
     /// <summary>The defaults of single buckets, by bucket name.</summary>

@@ -27,9 +27,7 @@ internal static class RemovalPolicy
     public static (WriteOperation Operation, RequestPlan Plan)? OrderOf(
         GatewayOptions settings, IKeyRequest request, RequestPlan plain, WriteContent write, bool hasRead)
     {
-        Capabilities capabilities = plain.Ring.Capabilities;
-        bool mayOrder = write.Context.IsEmpty && !hasRead ? capabilities.OrderedRemovals : capabilities.OrderedRemovalsWithContext;
-        if (!settings.Votes || !mayOrder || !PrefersPrimary(request.Key.Bucket, write.Value, hasRead))
+        if (!settings.Votes || !plain.Ring.HasPrimaries || !PrefersPrimary(request.Key.Bucket, write.Value, hasRead))
             return null;
         (RequestPlan plan, Quorum chosen) = (plain, plain.Quorum);
         if (chosen.N != plain.Ring.ReplicaCount)

@@ -30,8 +30,6 @@ internal sealed class RequestPlanner(GatewayOptions options)
     /// <summary>Valid only when <see cref="NotReady"/> has no error.</summary>
     public RingSnapshot Ring => Adoption.Ring!;
 
-    public KvLimits WriteLimits => Options.LimitsAt(Adoption.Ring);
-
     public bool HasRoom => Adoption.UnderWay < Options.RequestsMax;
 
     public RingSnapshot? RingIfOpen => NotReady() is null && HasRoom ? Ring : null;

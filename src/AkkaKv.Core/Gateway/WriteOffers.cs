@@ -14,9 +14,8 @@ internal sealed class WriteOffers
     /// <param name="ring">Null while the gateway takes no request.</param>
     public static void Accept(IActorContext context, GatewayOfferRequest offer, RingSnapshot? ring)
     {
-        if (ring is null)
-            return;
-        context.Send(offer.ReplyTo, new GatewayOfferResponse(offer.Ticket, ring.Capabilities.OfferClocks ? context.Now : default));
+        if (ring is not null)
+            context.Send(offer.ReplyTo, new GatewayOfferResponse(offer.Ticket, context.Now));
     }
 
     /// <summary>A node that stops soon lets the other owners accept first. It may be the only one, so it still accepts.</summary>

@@ -27,9 +27,7 @@ public sealed record HintStoreRequest(NodeId Target, StoreKey Key, ReadOnlyMemor
 
     /// <summary>This hint for one of the N owners of a write.</summary>
     internal HintStoreRequest Under(RingSnapshot ring, int n) =>
-        ring.Capabilities.HintsOfLargerN && !ring.OwnsInEitherHalf(Target, ring.PartitionOf(Key))
-            ? this with { LargerN = n }
-            : this;
+        ring.OwnsInEitherHalf(Target, ring.PartitionOf(Key)) ? this : this with { LargerN = n };
 }
 
 /// <summary>

@@ -12,7 +12,6 @@ using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Membership;
 using AkkaKv.Core.Ordering;
 using AkkaKv.Core.Reaping;
-using AkkaKv.Core.Reaping.Legacy;
 using AkkaKv.Core.Recovery;
 using AkkaKv.Core.Replica;
 using AkkaKv.Core.Ring;
@@ -79,8 +78,7 @@ public sealed record NodeOptions(NodeId Self, RingTopology Topology, GatewayOpti
     public GatewayOptions CompleteGateway() => Gateway with
     {
         Votes = Votes,
-        ExpectsOrder = TopologyOptions.FormatsMax.Capabilities().Primaries
-            && Configuration is not { ClusterId: not 0, Formats.Required: FormatLevel.Baseline },
+        ExpectsOrder = true,
     };
 }
 
@@ -129,7 +127,7 @@ public static class NodeBuilder
         for (int partition = 0; partition < options.Topology.Partitions; partition++)
             plans.Add(HintsOf(options, partition));
         for (int partition = 0; partition < options.Topology.Partitions; partition++)
-            plans.Add(new ActorPlan(ActorRole.Reaper, (ulong)partition, () => TwoRoundReaper.WithSuccessor(options.Reaping, isSettled)));
+            plans.Add(new ActorPlan(ActorRole.Reaper, (ulong)partition, () => new ReapActor(options.Reaping, isSettled)));
         for (int partition = 0; partition < options.Topology.Partitions; partition++)
             plans.Add(new ActorPlan(
                 ActorRole.TransferSource, (ulong)partition, () => new TransferSourceActor(options.Transfer, options.Topology.Partitions)));
@@ -185,7 +183,7 @@ public static class NodeBuilder
             var replica = new ReplicaActor(options.Replica, trees)
             {
                 Completeness = initial,
-                MakeView = (request, self) => new ViewCoordinator(request, self, options.Replica.ShareBytesMax),
+                MakeView = (request, self) => new ViewCoordinator(request, self, options.Replica.StepBytesMax),
             };
             loop.Add(partition, replica.Acceptor);
             return replica;

@@ -33,9 +33,7 @@ internal sealed class InheritedKeys(PartitionView view)
     {
         if (_proven.Term == term && (_proven.Filter & IntentFilter.BitOf(key)) != 0)
             return true;
-        // An earlier release takes no read of a promise.
-        if (view.Ring.Capabilities.IntentFilters)
-            AskIfDue(context, term);
+        AskIfDue(context, term);
         return false;
     }
 
@@ -45,11 +43,7 @@ internal sealed class InheritedKeys(PartitionView view)
         own.Seen.IsEmpty && !key.IsSystem && _proven.Term == term && _proven.HasAllKeys;
 
     /// <summary>A write of an absent key has needed a read. Repair brings the missing keys soon, so later ones may not.</summary>
-    public void AskForKeys(IActorContext context, ulong term)
-    {
-        if (view.Ring.Capabilities.KeyDigests)
-            AskIfDue(context, term);
-    }
+    public void AskForKeys(IActorContext context, ulong term) => AskIfDue(context, term);
 
     /// <summary>Takes the promises of an election, and the answers to its own questions. It ignores other votes.</summary>
     public void OnVote(OrderVoteResponse vote, bool isPromise)

@@ -39,9 +39,7 @@ internal sealed class LoopPartitions(int partitions, int loop, int loops)
     public void Stage(IActorContext context, AcceptsRequest request)
     {
         bool hasOthers = false;
-        BatchVote? vote = request is { IsPart: false, Accepts: [var first, _, ..] } && Of(first.Key).Acceptor is { VotesOnBatches: true }
-            ? new BatchVote(request)
-            : null;
+        BatchVote? vote = request is { IsPart: false, Accepts.Length: > 1 } ? new BatchVote(request) : null;
         context.Store.Prefetch<Accept>(request.Accepts, static accept => accept.Key);
         foreach (ref readonly Accept accept in request.Accepts.AsSpan())
         {

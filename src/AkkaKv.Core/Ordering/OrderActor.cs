@@ -212,7 +212,7 @@ internal sealed class OrderActor : Actor
     {
         if (poll is { Term: 0, Via: null })
             _election.OnCandidate(context, poll.ReplyTo.Node);
-        NodeId? preferred = _view.Ring.Capabilities.DelayedBids ? _view.Candidates[0] : null;
+        NodeId preferred = _view.Candidates[0];
         context.Send(
             context.Self with { Role = ActorRole.Replica }, poll with { Reachable = _view.Reachability.Reachable, Preferred = preferred });
     }

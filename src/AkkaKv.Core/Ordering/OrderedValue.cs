@@ -58,7 +58,7 @@ internal sealed record OrderedValue(PartitionView View, Election Election, Order
 
     public override bool HasGrown => Growth.AddsData(AtStart, Set);
 
-    public override bool NeedsRead => View.Ring.Capabilities.OwnCopyReads && !IsCurrent;
+    public override bool NeedsRead => !IsCurrent;
 
     /// <summary>It follows all committed writes of its key.</summary>
     public bool IsCurrent => OrderBallot.TermOf(Set.Ballot) == Election.Term || View.Inherited.IsNew(Key, Set, Election.Term);
@@ -131,7 +131,7 @@ internal sealed record OrderedValue(PartitionView View, Election Election, Order
         if (commands is [] or [{ Overwrites: true }] || StructuredValue.ExistsAt(Set, NowMillis))
             return commands;
         StoredValue? value = StoredValue.Of(ClientView.SiblingsOf(Set, NowMillis, withoutValues: false, forCommands: true));
-        if (value is not null && View.Ring.Capabilities.LargeValues && commands.All(IsEdit) && IsEditOfLongString(value))
+        if (value is not null && commands.All(IsEdit) && IsEditOfLongString(value))
         {
             return value.ExpiresAt is { } end
                 ? [Holds.Intent.NeedsString, .. commands, new(Request.Of("pexpireat", [], Request.Digits(end)).Parts, IsResp3: false)]

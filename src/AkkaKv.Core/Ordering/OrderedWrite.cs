@@ -39,7 +39,7 @@ internal sealed class OrderedWrite
     private bool MayAppear => _accepts.MayAppear && !IsRetired;
 
     private bool MayUseReserve => Round is { Kind: VoteKind.Accept, Refusal: RegisterOutcome.DiskFull, UsesReserve: false }
-        && _view.Ring.Capabilities.DiskReserve && !_draft.NeedsSpace;
+        && !_draft.NeedsSpace;
 
     // The bucket was emptied. The operations come again, and then run in its new generation.
     private bool IsRetired => _view.Ring.Buckets.IsRetired(_queue.Key);

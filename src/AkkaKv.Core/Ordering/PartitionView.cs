@@ -20,10 +20,10 @@ internal sealed class PartitionView(GatewayOptions gateway, ReplicaOptions repli
 
     public GatewayOptions Gateway => gateway;
 
-    public ReplicaOptions Replica { get; private set; } = replica;
+    public ReplicaOptions Replica => replica;
 
     /// <summary>Those of the ring's format level.</summary>
-    public KvLimits Limits => gateway.LimitsAt(Ring);
+    public KvLimits Limits => gateway.Limits;
 
     /// <summary>This node's voter, only to be read.</summary>
     public OrderAcceptor Acceptor { get; set; } = null!;
@@ -71,7 +71,6 @@ internal sealed class PartitionView(GatewayOptions gateway, ReplicaOptions repli
         if (!IsKnown)
             return;
         HolderLinks.Of(context).Reachable = reachability.Reachable;
-        Replica = Replica.At(ring.Formats);
         HasLargerBuckets = gateway.Buckets.Any(bucket => bucket.Value.N > ring.ReplicaCount);
         Owners = JointOwners.Of(ring, (int)context.Self.Number);
         All = (uint)((1UL << Owners.Count) - 1);

@@ -99,14 +99,12 @@ internal sealed class ProposerLocator(PartitionView view)
         _search.OnTick(context);
     }
 
-    // A member of an earlier release passes nothing on.
-    private NodeId? FirstNodeOf(PrimaryResponse found) =>
-        found.Route.Via is null ? found.Primary : view.Ring.Capabilities.StrongDetours ? found.Route.Via : null;
+    private static NodeId? FirstNodeOf(PrimaryResponse found) => found.Route.Via ?? found.Primary;
 
     private void SearchIfDue(IActorContext context)
     {
         // Strong writes do not confirm a term, but a search does. Behind a cut link, an unconfirmed primary would get a rival.
-        bool keepsTerm = view.Unreachable != 0 && _isFound && !_search.IsRunning && view.Ring.Capabilities.StrongDetours;
+        bool keepsTerm = view.Unreachable != 0 && _isFound && !_search.IsRunning;
         if (context.Now - _searchedAt < (keepsTerm ? OrderAcceptor.FollowTime / 4 : ReviewPeriod))
             return;
         _searchedAt = context.Now;

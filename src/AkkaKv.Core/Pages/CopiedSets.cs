@@ -20,7 +20,7 @@ public static class CopiedSets
     {
         var content = new ValueContent(json, ContentTypes.Structured, WrittenAtMillis: 0);
         var write = new StructuredWrite(content, VersionVector.Empty, ReplacesAll: true, new Dot(1, 1), NowMillis: 0);
-        write = write with { WrittenBytesMax = int.MaxValue, LongNameBytesMax = StructureLimits.NameBytesMax };
+        write = write with { WrittenBytesMax = int.MaxValue };
         WriteEffect effect = write.ApplyTo(SiblingSet.Empty);
         return effect.Refusal is { } refusal ? refusal : effect.Set;
     }

@@ -19,9 +19,6 @@ public sealed class PageStore(IRecordReader store, PageOptions options)
 
     internal PageOptions Options => options;
 
-    /// <summary>All members read a <see cref="PayloadEdit"/>.</summary>
-    internal bool MayEditPayloads { get; set; }
-
     internal OpenValues Values { get; } = new(options.CacheBytes / 2);
 
     internal ColdPages Cold { get; } = new(store);
@@ -223,7 +220,7 @@ public sealed class PageStore(IRecordReader store, PageOptions options)
     // The first test spares the usual overwrite the search for the options.
     private static ReadOnlyMemory<byte> KeptIn(IActorContext context, SiblingSet from, SiblingSet set) =>
         from.Count > 0 && !KeptPayload.OnlyOf(set, aboveBytes: 0).IsEmpty && Of(context) is var pages
-            ? KeptPayload.Between(from, set, pages.Options.Shape.InlineBytesMax, editBytesMax: pages.MayEditPayloads ? int.MaxValue : 0)
+            ? KeptPayload.Between(from, set, pages.Options.Shape.InlineBytesMax, editBytesMax: int.MaxValue)
             : default;
 
     // An opening that has met a cold page is kept for the next attempt.

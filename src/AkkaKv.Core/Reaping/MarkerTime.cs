@@ -1,5 +1,4 @@
 using AkkaKv.Core.Kernel;
-using AkkaKv.Core.Ring;
 
 namespace AkkaKv.Core.Reaping;
 
@@ -8,9 +7,9 @@ internal static class MarkerTime
 {
     /// <summary>Values that have expired by this time may; 0 for none.</summary>
     /// <param name="deadline">At least that of a request, because one that began before the expiry may still prolong the value.</param>
-    public static long PassedMillis(IActorContext context, RingSnapshot ring, TimeSpan deadline)
+    public static long PassedMillis(IActorContext context, TimeSpan deadline)
     {
-        long passed = ring.Capabilities.ExpiryMarkers ? context.Clock.PassedByMajority(context.WallNow, context.Now) : 0;
+        long passed = context.Clock.PassedByMajority(context.WallNow, context.Now);
         return Math.Max(0, passed - (long)deadline.TotalMilliseconds);
     }
 }

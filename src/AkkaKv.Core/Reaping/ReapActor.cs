@@ -11,17 +11,19 @@ namespace AkkaKv.Core.Reaping;
 /// It asks all members, not only the owners, because a fallback may hold a hint and a request may have used a larger N. So no key is
 /// removed while a member is unreachable, and a value that the member brings back always meets its tombstone.
 /// </remarks>
-internal sealed class ReapActor(ReapOptions options, ReapView view) : Actor
+/// <param name="isSettled">False when the newest configuration that the node knows has a change in progress.</param>
+internal sealed class ReapActor(ReapOptions options, bool isSettled) : Actor
 {
     private static readonly TimeSpan AwakePauseMin = TimeSpan.FromSeconds(1);
 
+    private readonly ReapView _view = new(isSettled);
     private readonly ReapPace _pace = new(options.BacklogKeysPerSecond);
     private readonly RequestBound _checks = new(ReapOptions.ChecksMax);
     private IReadOnlyList<ReapWait> _refused = [];
     private TimerId? _timer;
     private bool _isSweeping;
 
-    private TimeSpan Grace => view.IsShortOfSpace ? options.ShortGrace : options.Grace;
+    private TimeSpan Grace => _view.IsShortOfSpace ? options.ShortGrace : options.Grace;
 
     public override void Start(IActorContext context)
     {
@@ -49,8 +51,8 @@ internal sealed class ReapActor(ReapOptions options, ReapView view) : Actor
 
     private void OnNews(IActorContext context, Message news)
     {
-        view.Take(news, context.Now);
-        if (view.Ring is null)
+        _view.Take(news, context.Now);
+        if (_view.Ring is null)
             return;
         if (_timer is null)
             OnAwake(context);
@@ -62,13 +64,13 @@ internal sealed class ReapActor(ReapOptions options, ReapView view) : Actor
     {
         if (_timer is { } earlier)
             context.CancelTimer(earlier);
-        _timer = context.StartTimer(options.IntervalOf(view.IsShortOfSpace) * share, new SweepDue());
+        _timer = context.StartTimer(options.IntervalOf(_view.IsShortOfSpace) * share, new SweepDue());
     }
 
     private void OnAwake(IActorContext context)
     {
         TimeSpan pause = options.ShortGrace / 4 > AwakePauseMin ? options.ShortGrace / 4 : AwakePauseMin;
-        view.ExpectCall(context.Now, latest: context.Now + (2 * pause));
+        _view.ExpectCall(context.Now, latest: context.Now + (2 * pause));
         context.StartTimer(pause, new Awake());
     }
 
@@ -78,44 +80,44 @@ internal sealed class ReapActor(ReapOptions options, ReapView view) : Actor
         SweepLater(context, share: 1);
         DeadCount dead = CountDead(context);
         _pace.Observe(dead.Deaths, context.Now);
-        TimeSpan forEarlierOwners = view.IsShortOfSpace ? TimeSpan.Zero : 2 * RankOf(context) * options.SweepInterval;
+        TimeSpan forEarlierOwners = _view.IsShortOfSpace ? TimeSpan.Zero : 2 * RankOf(context) * options.SweepInterval;
         TimeSpan wait = Grace + options.AnswerTimeout + forEarlierOwners;
-        bool isStable = view.IsStableFor(wait, context.Now);
-        if (_isSweeping || dead.Keys == 0 || !(isStable || view is { WasAlone: true, Obstacle: null }))
+        bool isStable = _view.IsStableFor(wait, context.Now);
+        if (_isSweeping || dead.Keys == 0 || !(isStable || _view is { WasAlone: true, Obstacle: null }))
             return;
         _isSweeping = true;
-        var plan = new ReapSweepPlan(context.Self, view.Ring!, Grace + options.AnswerTimeout, wait) { IsAfterSoleStart = !isStable };
-        context.Spawn(ActorRole.Reaping, new ReapSweepCoordinator(plan, options, view, _pace));
+        var plan = new ReapSweepPlan(context.Self, _view.Ring!, Grace + options.AnswerTimeout, wait) { IsAfterSoleStart = !isStable };
+        context.Spawn(ActorRole.Reaping, new ReapSweepCoordinator(plan, options, _view, _pace));
     }
 
     private void OnRequest(IActorContext context, DeadKeysRequest request)
     {
         // Without a response the sender removes nothing.
         if (AreHere(context, request.Keys) && _checks.TryEnter())
-            context.Spawn(ActorRole.Reaping, new ReapCheckCoordinator(request, context.Self, view, _checks));
+            context.Spawn(ActorRole.Reaping, new ReapCheckCoordinator(request, context.Self, _view, _checks));
     }
 
     private void OnAgreed(IActorContext context, DeadKeysAgreed agreed)
     {
         _pace.OnAgreed(_isSweeping ? agreed.Keys.Count : 0);
         Address replica = context.Self with { Role = ActorRole.Replica };
-        foreach ((StoreKey key, ulong version) in view.IsSettled && AreHere(context, agreed.Keys) ? agreed.Keys : [])
+        foreach ((StoreKey key, ulong version) in _view.IsSettled && AreHere(context, agreed.Keys) ? agreed.Keys : [])
         {
             if (context.Store.VersionOf(key) == version)
-                context.Send(replica, new ReplicaForgetRequest(key, version, context.Self) { IsVersionHash = true });
+                context.Send(replica, new ReplicaForgetRequest(key, version, context.Self));
         }
     }
 
     private bool AreHere(IActorContext context, IReadOnlyList<DeadKey> keys) =>
-        view.Ring is { } ring && keys.Count > 0 && keys.All(one => ring.PartitionOf(one.Key) == PartitionOf(context));
+        _view.Ring is { } ring && keys.Count > 0 && keys.All(one => ring.PartitionOf(one.Key) == PartitionOf(context));
 
     // Only the first reachable owner reports, so that the sum over the members counts each key once.
     private ReapStatusResponse Status(IActorContext context)
     {
-        bool reports = view.Ring!.OwnersOf(PartitionOf(context)).FirstOrDefault(view.Reaches) == context.Self.Node;
+        bool reports = _view.Ring!.OwnersOf(PartitionOf(context)).FirstOrDefault(_view.Reaches) == context.Self.Node;
         int dead = reports ? int.CreateSaturating(CountDead(context).Keys) : 0;
-        if (!view.IsSettled || (dead > 0 && view.Obstacle is not null))
-            return new(PartitionOf(context), dead, [new ReapWait(view.Obstacle!, dead)]);
+        if (!_view.IsSettled || (dead > 0 && _view.Obstacle is not null))
+            return new(PartitionOf(context), dead, [new ReapWait(_view.Obstacle!, dead)]);
         (var waits, int left) = (new ReapWaits(), dead);
         foreach ((string reason, int keys) in _refused.Append(new ReapWait(ReapReasons.Grace, dead)).TakeWhile(_ => left > 0))
         {
@@ -127,10 +129,10 @@ internal sealed class ReapActor(ReapOptions options, ReapView view) : Actor
     }
 
     private DeadCount CountDead(IActorContext context) =>
-        context.Store.CountDead(Token.FirstOf(PartitionOf(context), view.Ring!.Partitions).Value);
+        context.Store.CountDead(Token.FirstOf(PartitionOf(context), _view.Ring!.Partitions).Value);
 
     private int RankOf(IActorContext context) =>
-        view.Ring!.OwnersOf(PartitionOf(context)).TakeWhile(owner => owner != context.Self.Node).Count();
+        _view.Ring!.OwnersOf(PartitionOf(context)).TakeWhile(owner => owner != context.Self.Node).Count();
 
     private sealed record SweepDue : Message;
 

@@ -77,7 +77,7 @@ internal sealed class ReapCheckCoordinator(DeadKeysRequest request, Address reap
     private void Answer(IActorContext context, Func<int, ReapVerdict> verdictOf)
     {
         ReapVerdict[] verdicts = [.. Enumerable.Range(0, request.Keys.Count).Select(verdictOf)];
-        context.Send(request.ReplyTo, new ReapCheckResponse(request.Round, reaper.Node, View: 0, verdicts));
+        context.Send(request.ReplyTo, new ReapCheckResponse(request.Round, reaper.Node, verdicts));
         checks.Leave();
         context.Stop();
     }

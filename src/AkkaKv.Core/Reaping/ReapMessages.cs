@@ -39,8 +39,7 @@ public sealed record DeadKeysRequest(ulong Round, IReadOnlyList<DeadKey> Keys, T
 public sealed record DeadKeysAgreed(IReadOnlyList<DeadKey> Keys) : Message;
 
 /// <param name="Verdicts">One for each key of the request, in its order.</param>
-/// <param name="View">0, except in the response to a <see cref="Legacy.ReapCheckRequest"/>.</param>
-public sealed record ReapCheckResponse(ulong Round, NodeId Member, ulong View, IReadOnlyList<ReapVerdict> Verdicts) : Message;
+public sealed record ReapCheckResponse(ulong Round, NodeId Member, IReadOnlyList<ReapVerdict> Verdicts) : Message;
 
 /// <summary>Whether the node's store needs the space of its dead keys, so that <see cref="ReapOptions.ShortGrace"/> applies.</summary>
 public sealed record SpaceChanged(bool IsShort) : Message;

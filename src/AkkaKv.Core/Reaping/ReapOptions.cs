@@ -7,24 +7,14 @@ namespace AkkaKv.Core.Reaping;
 /// </param>
 /// <param name="SweepInterval">Time between two sweeps of a partition for dead keys. Default one minute.</param>
 /// <param name="BatchKeysMax">The usual number of dead keys in one request to the members. Default 64, a few kilobytes.</param>
-/// <param name="AgreedMax">
-/// Below format level 4: the most dead keys of one partition in their grace period; more wait for the next sweep. Default 65,536.
-/// </param>
-public sealed record ReapOptions(TimeSpan Grace, TimeSpan SweepInterval, int BatchKeysMax = 64, int AgreedMax = 65_536)
+public sealed record ReapOptions(TimeSpan Grace, TimeSpan SweepInterval, int BatchKeysMax = 64)
 {
     /// <summary>
     /// Maximum number of concurrent checks of a partition; further ones agree to nothing.
     /// </summary>
     public const int ChecksMax = 8;
 
-    public static ReapOptions Default { get; } = new(TimeSpan.FromMinutes(5), TimeSpan.FromMinutes(1))
-    {
-        BelowLevel4 = new(TimeSpan.FromDays(1), TimeSpan.FromHours(1)),
-        IdLifetimeMax = TimeSpan.FromDays(1),
-    };
-
-    /// <summary>The options of a cluster at a lower format level; null for the same.</summary>
-    public ReapOptions? BelowLevel4 { get; init; }
+    public static ReapOptions Default { get; } = new(TimeSpan.FromMinutes(5), TimeSpan.FromMinutes(1)) { IdLifetimeMax = TimeSpan.FromDays(1) };
 
     /// <summary>How fast the sweeps of all partitions remove a backlog on idle nodes. Busy ones keep an eighth of it.</summary>
     public double BacklogKeysPerSecond { get; init; } = 4000;
@@ -40,11 +30,11 @@ public sealed record ReapOptions(TimeSpan Grace, TimeSpan SweepInterval, int Bat
 
     /// <summary>An operator who has lengthened the short grace does not want any key to go sooner.</summary>
     internal static TimeSpan DefaultGraceOf(TimeSpan shortGrace) =>
-        new(Math.Clamp(shortGrace.Ticks, Default.Grace.Ticks, Default.BelowLevel4!.Grace.Ticks));
+        new(Math.Clamp(shortGrace.Ticks, Default.Grace.Ticks, TimeSpan.TicksPerDay));
 
     /// <summary>Each sweep passes all dead keys, so a longer grace needs rarer ones.</summary>
     internal static TimeSpan DefaultIntervalOf(TimeSpan grace) =>
-        new(Math.Clamp(grace.Ticks / 5, Default.SweepInterval.Ticks, Default.BelowLevel4!.SweepInterval.Ticks));
+        new(Math.Clamp(grace.Ticks / 5, Default.SweepInterval.Ticks, TimeSpan.TicksPerHour));
 
     internal TimeSpan IntervalOf(bool isShortOfSpace) => isShortOfSpace && ShortGrace / 4 < SweepInterval ? ShortGrace / 4 : SweepInterval;
 }

@@ -13,9 +13,6 @@ internal sealed class ReapRound(ulong number, IReadOnlyList<DeadKey> keys, NodeI
 
     public bool IsComplete => Array.TrueForAll(_responses, static one => one is not null);
 
-    /// <summary>In the order of the members.</summary>
-    public IEnumerable<ReapCheckResponse> Responses => _responses.OfType<ReapCheckResponse>();
-
     /// <summary>Adds a response. Ignores one of a non-member, a second one, and one of the wrong length.</summary>
     public void Add(ReapCheckResponse done)
     {

@@ -127,10 +127,10 @@ internal sealed class KeyWrites(RegisterRequest call, long version, int valueByt
     private static DotView RootOf(RegisterContent content, ReadOnlyMemory<byte> name) =>
         content.AllowsTree ? content.Tree.RootOf(name) : new DotView(EntryTree.Empty);
 
-    // Only commands edit, and members read chunks from format level 3. A value that keeps its bytes keeps its form.
+    // Only commands edit. A value that keeps its bytes keeps its form.
     private bool IsEdit(KeyEntry old, ReadOnlyMemory<byte> payload) => payload.Equals(old.Value.Payload)
         ? old.IsChunked
-        : payload.Length > 2 * KeyTree.ChunkBytes && call is { LongNameBytesMax: > 0, Operation: not null }
+        : payload.Length > 2 * KeyTree.ChunkBytes && call.Operation is not null
             && PayloadEdit.TryFind(old.Value.Payload, payload, int.MaxValue, out _);
 
     // A hash without fields is no key of Redis, so no client would ever delete it.
@@ -193,7 +193,6 @@ internal sealed class KeyWrites(RegisterRequest call, long version, int valueByt
             KeepsRedisTypes = RedisDatabases.Contains(call.Request.Bucket),
             DefaultExpiryMillis = call.DefaultExpiryMillis,
             AllowsLarge = content.AllowsTree,
-            LongNameBytesMax = call.LongNameBytesMax,
             UpdatedBytesMax = valueBytesMax,
             WrittenBytesMax = WrittenBytesMaxOf(valueBytesMax),
             DenseBytesMax = call.Work.DenseBytesMax,

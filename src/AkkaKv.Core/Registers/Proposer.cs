@@ -9,7 +9,7 @@ using AkkaKv.Core.Ring;
 namespace AkkaKv.Core.Registers;
 
 /// <summary>The proposals of one replica: one for each register that has requests.</summary>
-internal sealed class Proposer(int requestsMax, Func<Capabilities, int> valueBytesMaxAt, int partitions)
+internal sealed class Proposer(int requestsMax, int valueBytesMax, int structureBytesMax, int partitions)
 {
     // The registers with locks that a node times; about 50 MB.
     private const int TimedRegistersMax = 131_072;
@@ -44,11 +44,11 @@ internal sealed class Proposer(int requestsMax, Func<Capabilities, int> valueByt
     /// <summary>New with each process, ring, floor and lost record. The votes and rounds of an earlier one do not count.</summary>
     public ulong Incarnation { get; private set; }
 
-    private HoldTable Holds => field ??= new(requestsMax, valueBytesMaxAt(FormatLevels.Newest.Capabilities()));
+    private HoldTable Holds => field ??= new(requestsMax, valueBytesMax);
 
     private RequestBound Bound => field ??= new(requestsMax);
 
-    private WorkLimits Work => field ??= WorkLimits.OfPrimary(KeyWrites.WrittenBytesMaxOf(Math.Max(1 << 20, valueBytesMaxAt(default))));
+    private WorkLimits Work => field ??= WorkLimits.OfPrimary(KeyWrites.WrittenBytesMaxOf(Math.Max(1 << 20, structureBytesMax)));
 
     public void Receive(IActorContext context, Message message)
     {
@@ -117,13 +117,10 @@ internal sealed class Proposer(int requestsMax, Func<Capabilities, int> valueByt
             call = call with { NowMillis = now };
         if (Ring?.Buckets.DefaultExpiryOf(call.Key, call.NowMillis) is > 0 and long end)
             call = call with { DefaultExpiryMillis = end };
-        Capabilities capabilities = Ring?.Capabilities ?? default;
-        call = capabilities.LargeValues
-            ? call with { Work = Work, LongNameBytesMax = capabilities.LongNameBytesMax }
-            : call with { LongNameBytesMax = 0, AllowsUploads = false };
+        call = call with { Work = Work };
         if (!_proposals.TryGetValue(call.Key, out Proposal? proposal))
         {
-            var batch = new RequestBatch(this, call.Key, Bound, valueBytesMaxAt(capabilities));
+            var batch = new RequestBatch(this, call.Key, Bound, valueBytesMax);
             _proposals.Add(call.Key, proposal = new Proposal(this, call.Key, batch));
         }
 

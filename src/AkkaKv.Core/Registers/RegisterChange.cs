@@ -59,7 +59,7 @@ internal sealed class RegisterChange(RegisterContent content, RegisterRequest ca
 
     // In any other request its bytes are an invalid update.
     private static UploadStep? UploadStepOf(RegisterRequest call) =>
-        call is { AllowsUploads: true, TransactionBallot: null, Request.Steps: [{ IfVersion: null, FencingToken: null } only] }
+        call is { TransactionBallot: null, Request.Steps: [{ IfVersion: null, FencingToken: null } only] }
         && UploadStep.VerbOf(only.ContentType, only.Value) is not null
             ? UploadStep.Decode(new ValueContent(only.Value, only.ContentType, 0))
             : null;

@@ -18,14 +18,8 @@ public sealed record RegisterRequest(StoreKey Key, StrongRequest Request, long N
     /// <summary>The expiry that the bucket gives to updates and commands, in Unix milliseconds; 0 for none.</summary>
     internal long DefaultExpiryMillis { get; init; }
 
-    /// <summary>The proposer lowers it to that of the format level.</summary>
-    internal int LongNameBytesMax { get; init; } = StructureLimits.NameBytesMax;
-
     /// <summary>Set by the proposer.</summary>
     internal WorkLimits Work { get; init; } = WorkLimits.OfValues;
-
-    /// <summary>The proposer clears it below format level 3.</summary>
-    internal bool AllowsUploads { get; init; } = true;
 
     /// <summary>Null for a plain request. For a transaction, the only step names the register.</summary>
     /// <remarks>

@@ -33,8 +33,8 @@ internal sealed class RequestBatch(Proposer proposer, StoreKey key, RequestBound
     public bool YieldsWholly => _requests.TrueForAll(static pending => pending.Call.Yields);
 
     /// <summary>A later step confirms what these requests read.</summary>
-    public bool NeedsOnlyOwnCopy => proposer.Ring!.Capabilities.OwnCopyReads
-        && _requests.TrueForAll(static one => one.Call.Operation is ReadAccess { Mode: AccessMode.OwnCopy });
+    public bool NeedsOnlyOwnCopy =>
+        _requests.TrueForAll(static one => one.Call.Operation is ReadAccess { Mode: AccessMode.OwnCopy });
 
     /// <summary>The number of requests of the latest <see cref="Run"/>.</summary>
     public int Count { get; private set; }
@@ -72,9 +72,7 @@ internal sealed class RequestBatch(Proposer proposer, StoreKey key, RequestBound
             {
                 // A batch of reads takes no ballots, and the next write must cover the dots of a draft that begins here.
                 long version = (long)ballot + 1 + (ReferenceEquals(content, start) ? 0 : Count);
-                RegisterRequest call = proposer.Ring!.Capabilities.OwnCopyReads
-                    ? pending.Call with { NeedsRound = !holdsRound || !ReferenceEquals(content, start) }
-                    : pending.Call;
+                RegisterRequest call = pending.Call with { NeedsRound = !holdsRound || !ReferenceEquals(content, start) };
                 (pending.Result, content) = RegisterValue.Access(context, content, call, version, locks, valueBytesMax);
                 continue;
             }

@@ -25,7 +25,7 @@ internal sealed class IncomingObjects(ReplicaPages pages, StagedRecords<SiblingS
     {
         (SiblingSet held, isExact) = (work.Staged!, true);
         if (SiblingSetCodec.TryDecode(bytes, out SiblingSet whole))
-            return pages.MayPage || held.IsPaged ? Store.Paged(work.Key, whole) : whole;
+            return Store.Paged(work.Key, whole);
         if (ObjectHead.TryDecode(bytes, out ObjectHead head))
             return Resolve(context, work, change, head, sender, out isExact);
         records.Refuse(context, change, ReplicaOutcome.Corrupt);

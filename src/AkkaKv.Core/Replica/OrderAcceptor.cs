@@ -47,9 +47,6 @@ internal sealed class OrderAcceptor(
 
     public ulong Promised => _promised;
 
-    /// <summary>All primaries understand a <see cref="BatchVote"/>.</summary>
-    public bool VotesOnBatches => fence.Capabilities.BatchVotes;
-
     public void Start(IActorContext context) =>
         (_staged, _pageStore, _self) = (records.Accepts = StagedAccepts.Of(context), PageStore.Of(context), context.Self);
 
@@ -214,9 +211,7 @@ internal sealed class OrderAcceptor(
         _hasOrderedKeys && Completeness != Completeness.Refilling ? IntentFilter.Of(context.Store, promise.Hash) : 0;
 
     private ulong KeyDigestOf(IActorContext context, StoreKey promise) =>
-        _hasOrderedKeys && Completeness == Completeness.Complete && fence.Capabilities.KeyDigests
-            ? KeyDigest.Of(context.Store, promise.Hash)
-            : KeyDigest.Unknown;
+        _hasOrderedKeys && Completeness == Completeness.Complete ? KeyDigest.Of(context.Store, promise.Hash) : KeyDigest.Unknown;
 
     // If the ring has changed during the write, a new owner may have copied the record without this vote.
     private RegisterOutcome VerdictOf(ReplicaOutcome outcome, ulong term, long epoch) =>

@@ -60,8 +60,8 @@ internal sealed class PagedRecords(ReplicaPages pages, PageUpkeep upkeep)
         // A fetch that outlived a removal could bring back a value whose tombstone is gone.
         if (bytes.IsEmpty)
             pages.CatchUps.Cancel(context, work.Key);
-        set = pages.MayPage ? Store.Paged(work.Key, set) : set;
-        bytes = pages.MayPage && PatchRules.PatchOf(context, Store, work, set, bytes) is { IsEmpty: false } patch ? patch
+        set = Store.Paged(work.Key, set);
+        bytes = PatchRules.PatchOf(context, Store, work, set, bytes) is { IsEmpty: false } patch ? patch
             : !set.IsPaged && ObjectHead.NeedsPages(bytes) ? SiblingSetCodec.Encode(set) : bytes;
         if (!set.IsPaged && Store.Values.Find(work.Key) is null)
             return (set, bytes);

@@ -32,7 +32,7 @@ internal static class PatchRules
             return default;
 
         // Each patch repeats the edits before it. At this size they have together cost as much as one whole write.
-        int bytesMax = pages.MayEditPayloads ? (int)Math.Sqrt(2.0 * payload.Length * Math.Max(editBytes, EditBytesMin)) : 0;
+        int bytesMax = (int)Math.Sqrt(2.0 * payload.Length * Math.Max(editBytes, EditBytesMin));
 
         // The store may have completed a write whose response is still on its way, so it is asked only while none is under way.
         if (work.WritesUnderWay > 0)

@@ -11,10 +11,10 @@ internal static class PutRules
 {
     /// <param name="hasUploads">Without them, a large copy arrives as an outline and updates.</param>
     /// <returns>Null for a write that takes the replica's own dot.</returns>
-    public static Dot? CopyDotOf(IActorContext context, SiblingSet staged, ReplicaPutRequest put, bool hasUploads) =>
+    public static Dot? CopyDotOf(IActorContext context, SiblingSet staged, ReplicaPutRequest put) =>
         put is { CopiedAtMillis: > 0, Content.ContentType: ContentTypes.Structured }
             ? CopyDots.Next(context, staged.Seen.Join(put.Context), put.CopiedAtMillis)
-            : !hasUploads && IsPiece(put) ? CopyDots.NextPiece(context, put.Context) : null;
+            : null;
 
     /// <summary>True for a piece of a copy that another copy has replaced, and for a repeated piece.</summary>
     public static bool IsLatePiece(SiblingSet staged, ReplicaPutRequest put) =>
@@ -37,15 +37,14 @@ internal static class PutRules
     /// <summary>The set after a write that <see cref="RefusalOf"/> has not refused.</summary>
     /// <param name="visible">The replica's set without tombstones and expired values.</param>
     /// <param name="nowMillis">The wall clock, Unix milliseconds.</param>
-    /// <param name="mayPage">All members read paged values, as they do wherever writes are ordered.</param>
     public static WriteEffect EffectOf(
         SiblingSet staged, SiblingSet visible, ReplicaPutRequest put, Dot dot, long nowMillis, ReplicaOptions options,
-        RecentTimes recent = default, bool mayPage = true)
+        RecentTimes recent = default)
     {
         bool replacesAll = ReplacesAll(visible, put);
         if (put.Content.IsTombstone && !replacesAll && MissesRenewal(visible, put.Context, put.IsClockAhead ? 0 : nowMillis))
             return new WriteEffect(staged, 0, Refusal: UpdateErrors.Renewed());
-        WriteEffect effect = VisibleEffectOf(staged, visible, put, dot, nowMillis, options, recent, mayPage);
+        WriteEffect effect = VisibleEffectOf(staged, visible, put, dot, nowMillis, options, recent);
         if (effect.Refusal is not null)
             return effect;
         if (dot.Writer == OrderBallot.Writer)
@@ -72,7 +71,7 @@ internal static class PutRules
 
     private static WriteEffect VisibleEffectOf(
         SiblingSet staged, SiblingSet visible, ReplicaPutRequest put, Dot dot, long nowMillis, ReplicaOptions options,
-        RecentTimes recent, bool mayPage)
+        RecentTimes recent)
     {
         bool replacesAll = ReplacesAll(visible, put);
         if (StructuredWrite.Concerns(staged, put.Content))
@@ -81,11 +80,9 @@ internal static class PutRules
             {
                 Changes = put.Changes,
                 PositionDot = put.PositionDot,
-                MarksRenewals = options.MarksRenewals,
                 KeepsRedisTypes = put.Changes is null && RedisDatabases.Contains(put.Key.Bucket),
                 DefaultExpiryMillis = put.DefaultExpiryMillis,
-                AllowsLarge = mayPage,
-                LongNameBytesMax = options.LongNameBytesMax,
+                AllowsLarge = true,
                 DenseBytesMax = options.Work.DenseBytesMax,
                 IsClockAhead = put.IsClockAhead,
                 Recent = recent,

@@ -202,7 +202,7 @@ public sealed record ReplicaMergeResponse(ulong Ticket, ReplicaOutcome Outcome) 
     /// <summary>The merged object includes all that the replica held. Fallbacks and replicas of earlier releases never say so.</summary>
     public bool HeldNothingElse { get; init; }
 
-    /// <summary>The replica has a prolonged value that the sender lacks. Only format level 4 has such values.</summary>
+    /// <summary>The replica has a prolonged value that the sender lacks.</summary>
     public bool KeepsRenewal { get; init; }
 }
 
@@ -210,7 +210,7 @@ public sealed record ReplicaMergeResponse(ulong Ticket, ReplicaOutcome Outcome) 
 /// Removes a key whose object is still the one that the members agreed to remove; sent only within a node. Answered by
 /// <see cref="ReplicaForgetResponse"/>.
 /// </summary>
-/// <param name="Version">Hash of the encoded object, <see cref="StableHash"/>.</param>
+/// <param name="Version">Its <see cref="Trees.VersionHash"/>.</param>
 public sealed record ReplicaForgetRequest(StoreKey Key, ulong Version, Address ReplyTo) : Message
 {
     /// <summary>
@@ -219,12 +219,9 @@ public sealed record ReplicaForgetRequest(StoreKey Key, ulong Version, Address R
     /// </summary>
     public long? ClearStamp { get; init; }
 
-    /// <summary>The version is a <see cref="Trees.VersionHash"/> instead.</summary>
-    public bool IsVersionHash { get; init; }
-
     internal bool NamesDead(SiblingSet set, long nowMillis) =>
         set is { Count: > 0, Intent.IsEmpty: true } && !Structures.StructuredValue.HasAnyValue(set, nowMillis)
-        && Version == (IsVersionHash ? Trees.VersionHash.Of(set) : StableHash.Of(SiblingSetCodec.Encode(set).Span));
+        && Version == Trees.VersionHash.Of(set);
 }
 
 /// <param name="IsForgotten">

@@ -1,7 +1,5 @@
-using AkkaKv.Api;
 using AkkaKv.Commands.Values;
 using AkkaKv.Core.Pages;
-using AkkaKv.Core.Ring;
 using AkkaKv.Core.Trees;
 
 namespace AkkaKv.Core.Replica;
@@ -22,12 +20,13 @@ public sealed record ReplicaOptions(int SiblingsMax = 100, int UnderWayMax = 16_
     /// </summary>
     public int ClearingKeysMax { get; init; } = 65_536;
 
-    /// <summary>
-    /// The same for the values that this replica made: <see cref="ObjectBounds"/>. Default: for the usual largest value, 1 MiB.
-    /// </summary>
-    public int ShareBytesMax { get; init; } = ObjectBounds.ShareOf(1 << 20);
+    /// <summary>The largest value. Default 1 MiB.</summary>
+    public int ValueBytesMax { get; init; } = 1 << 20;
 
-    /// <summary>The size, with its metadata, past which an update may not enlarge a structured value. Default 1 MiB.</summary>
+    /// <summary>The same for all values of a key that this replica made: <see cref="ObjectBounds"/>.</summary>
+    public int ShareBytesMax { get => field == 0 ? ObjectBounds.ShareOf(ValueBytesMax) : field; init; }
+
+    /// <summary>The largest piece of an upload, and the size of a structured value that needs no pages. Default 1 MiB.</summary>
     public int StructureBytesMax { get; init; } = 1 << 20;
 
     /// <summary>Damaged records that a partition remembers, to try again those that could not be healed.</summary>
@@ -48,30 +47,11 @@ public sealed record ReplicaOptions(int SiblingsMax = 100, int UnderWayMax = 16_
     /// <summary>The settings of large structured values.</summary>
     public PageOptions Pages { get; init; } = new();
 
-    /// <summary>The largest value from format level 3; null when it stays at <see cref="StructureBytesMax"/>.</summary>
-    public int? RaisedValueBytesMax { get; init; }
-
-    /// <summary>Set by <see cref="At"/>.</summary>
-    internal int LongNameBytesMax { get; private init; }
-
-    /// <summary>Set by <see cref="At"/>.</summary>
-    internal bool MarksRenewals { get; private init; }
-
     /// <summary>The write has committed.</summary>
     internal bool IsReplay { get; init; }
 
-    /// <summary>Set by <see cref="At"/>.</summary>
-    internal WorkLimits Work { get => IsReplay ? WorkLimits.OfReplay : field; private init; } = WorkLimits.OfValues;
+    /// <summary>What one step may copy or change, because that keeps an event loop.</summary>
+    internal int StepBytesMax => ObjectBounds.ShareOf(StructureBytesMax);
 
-    /// <summary>The bounds once the cluster has reached a format level.</summary>
-    internal ReplicaOptions At(FormatLevel level) => level.Capabilities().LongNameBytesMax <= LongNameBytesMax ? this : this with
-    {
-        LongNameBytesMax = level.Capabilities().LongNameBytesMax,
-        MarksRenewals = level.Capabilities().RenewalMarks,
-        Work = WorkLimits.OfPrimary(ObjectBounds.ShareOf(StructureBytesMax)),
-        ShareBytesMax = RaisedValueBytesMax is { } raised ? ObjectBounds.ShareOf(raised) : ShareBytesMax,
-    };
-
-    internal int ValueBytesMaxAt(Capabilities capabilities) =>
-        capabilities.LargeValues && RaisedValueBytesMax is { } raised ? raised : StructureBytesMax;
+    internal WorkLimits Work => IsReplay ? WorkLimits.OfReplay : field ??= WorkLimits.OfPrimary(StepBytesMax);
 }

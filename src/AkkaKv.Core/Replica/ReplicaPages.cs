@@ -28,11 +28,6 @@ internal sealed class ReplicaPages
         Incoming = new IncomingObjects(this, records);
     }
 
-    /// <summary>All members read paged objects.</summary>
-    public bool MayPage => Formats.Capabilities().Pages;
-
-    public FormatLevel Formats { get; private set; }
-
     public PagedRecords Records { get; }
 
     public DeferredChanges Deferred { get; }
@@ -49,12 +44,11 @@ internal sealed class ReplicaPages
 
     public void Adopt(IActorContext context, RingSnapshot ring)
     {
-        (int partition, Formats) = ((int)context.Self.Number, ring.Formats);
+        int partition = (int)context.Self.Number;
         (ulong first, ulong last) = (Token.FirstOf(partition, ring.Partitions).Value, Token.LastOf(partition, ring.Partitions).Value);
         if (!_hasRing && context.Shared.Store is { HasPages: true })
             context.Spawn(ActorRole.Pages, new PageListCoordinator(first, last, context.Self));
         (_hasRing, Drafts.Ring) = (true, ring);
-        Store.MayEditPayloads |= ring.Capabilities.LargeValues;
         CatchUps.Adopt(context, ring);
     }
 
@@ -114,7 +108,7 @@ internal sealed class ReplicaPages
 
     /// <summary>A client's write for the other owners. Only an update changes the expiry of a plain value.</summary>
     public ReadOnlyMemory<byte> EncodeChange(IActorContext context, SiblingSet from, SiblingSet set, ReplicaPutRequest put) =>
-        MayPage && put.Content.ContentType == ContentTypes.Update && !set.HasPaths
+        put.Content.ContentType == ContentTypes.Update && !set.HasPaths
             ? PageStore.EncodeChange(context, from, set)
             : ObjectHead.EncodeChange(from, set);
 

@@ -15,10 +15,6 @@ internal sealed class ReplicaPuts(
     OrderAcceptor order,
     RingFence fence)
 {
-    private ReplicaOptions _options = options;
-
-    private ReplicaOptions Options => _options = _options.At(pages.Formats);
-
     /// <summary>Takes a client's write, which waits while there are no dots.</summary>
     public void Take(IActorContext context, ReplicaPutRequest put)
     {
@@ -55,7 +51,7 @@ internal sealed class ReplicaPuts(
         }
 
         Dot? early = dots.PeekEarly(staged, put);
-        Dot dot = early ?? PutRules.CopyDotOf(context, staged, put, pages.MayPage) ?? dots.Peek();
+        Dot dot = early ?? PutRules.CopyDotOf(context, staged, put) ?? dots.Peek();
         if (PutRules.RefusalOf(staged, put, dot) is { } refusal)
         {
             Refuse(context, put, refusal);
@@ -73,7 +69,7 @@ internal sealed class ReplicaPuts(
         WriteEffect? effect = staged.IsPaged
             ? pages.Deferred.EffectOf(
                 context, work, change, Later(staged, visible, put.In(fence.Buckets), dot, now, RecentTimes.Of(context)))
-            : PutRules.EffectOf(staged, visible, put.In(fence.Buckets), dot, now, Options, RecentTimes.Of(context), pages.MayPage);
+            : PutRules.EffectOf(staged, visible, put.In(fence.Buckets), dot, now, options, RecentTimes.Of(context));
         if (effect is not var (changed, siblings, results, error))
             return;
         if (error is not null)
@@ -83,9 +79,9 @@ internal sealed class ReplicaPuts(
             return;
         }
 
-        bool tooMany = siblings > Options.SiblingsMax || (siblings > 1 && changed.BytesOf(dot.Writer) > Options.ShareBytesMax);
+        bool tooMany = siblings > options.SiblingsMax || (siblings > 1 && changed.BytesOf(dot.Writer) > options.ShareBytesMax);
         ReadOnlyMemory<byte> encoded = tooMany ? default : pages.EncodeChange(context, staged, changed, put);
-        if (tooMany || (siblings > 1 && encoded.Length > Options.ObjectBytesMax))
+        if (tooMany || (siblings > 1 && encoded.Length > options.ObjectBytesMax))
         {
             Refuse(context, put, ReplicaOutcome.TooManySiblings, visible.WithoutEntries().Count + (visible.HasPaths ? 1 : 0));
             return;
@@ -130,7 +126,7 @@ internal sealed class ReplicaPuts(
 
     // A method of its own, so that small values allocate no closure.
     private Func<WriteEffect> Later(SiblingSet staged, SiblingSet visible, ReplicaPutRequest put, Dot dot, long now, RecentTimes recent) =>
-        () => PutRules.EffectOf(staged, visible, put, dot, now, Options, recent, pages.MayPage);
+        () => PutRules.EffectOf(staged, visible, put, dot, now, options, recent);
 
     private void Refuse(IActorContext context, ReplicaPutRequest put, ReplicaOutcome outcome, int siblings = 0)
     {

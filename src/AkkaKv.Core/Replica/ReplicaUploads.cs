@@ -36,7 +36,7 @@ internal sealed class ReplicaUploads(
     /// <returns>False for a write that is no step of an upload.</returns>
     public bool TryTake(IActorContext context, ReplicaPutRequest put)
     {
-        if (!pages.MayPage || UploadStep.Decode(put.Content) is not { } step)
+        if (UploadStep.Decode(put.Content) is not { } step)
             return false;
         Upload? upload = Find(put.Key, step.Id);
         upload?.UsedAt = context.Now;
@@ -147,7 +147,7 @@ internal sealed class ReplicaUploads(
         VersionVector seen = PageStore.Of(context).TryRead(context, put.Key)?.Seen ?? VersionVector.Empty;
         Dot first = CopyDots.Next(context, seen, CopyDots.MillisOf(context));
         var tree = new UnfinishedTree(StoreKey.OfStored(put.Key.Bytes.ToArray())) { MemoryBytes = Upload.OverheadBytes };
-        _open.Add(new Upload(step.Id, first, tree, options.At(pages.Formats)) { UsedAt = context.Now });
+        _open.Add(new Upload(step.Id, first, tree, options) { UsedAt = context.Now });
         PageStore.Of(context).Unfinished.Add(tree);
         StartTimer(context);
         Respond(context, put, ReplicaOutcome.Done);
@@ -197,7 +197,7 @@ internal sealed class ReplicaUploads(
     // The uploads of an event loop share room for the largest object and some steps.
     private bool HasMemory(IActorContext context, ReplicaPutRequest step) =>
         PageStore.Of(context).Unfinished.Sum(static tree => tree.MemoryBytes) + step.Content.Payload.Length
-        <= options.ObjectBytesMax + (3L * options.ShareBytesMax);
+        <= options.ObjectBytesMax + (3L * options.StepBytesMax);
 
     private void StartTimer(IActorContext context)
     {

@@ -2,33 +2,37 @@ using AkkaKv.Api;
 
 namespace AkkaKv.Core.Ring;
 
-/// <summary>The formats of messages and objects that the members may write. Each level includes the lower ones. See ADR 83.</summary>
+/// <summary>The label of a cluster that says which programs may join it and open its directories. See ADR 83.</summary>
+/// <remarks>The protocol behaves as level 4 under every lower label, because no earlier release is connected then.</remarks>
 public enum FormatLevel : byte
 {
-    /// <summary>Reported by a release without levels.</summary>
+    /// <summary>Not known yet.</summary>
     None = 0,
 
-    /// <summary>The formats of peer protocol 6.</summary>
+    /// <summary>The label of a cluster that is not founded, and of the first releases.</summary>
     Baseline = 1,
 
-    /// <summary>The messages and objects of ordered writes.</summary>
+    /// <summary>The label of the release that added ordered writes.</summary>
     OrderedWrites = 2,
 
-    /// <summary>The messages and objects of peer protocol 8.</summary>
+    /// <summary>The label of the release that added parallel commits.</summary>
     ParallelCommits = 3,
 
     /// <summary>The messages and objects of peer protocol 9.</summary>
     PromptReaping = 4,
+
+    /// <summary>The messages and objects of peer protocol 10. No member runs a command in a turn, past its primary.</summary>
+    OneProtocol = 5,
 }
 
 /// <summary>The format levels of this release.</summary>
 public static class FormatLevels
 {
     /// <summary>The highest level that it reads.</summary>
-    public const FormatLevel Newest = FormatLevel.PromptReaping;
+    public const FormatLevel Newest = FormatLevel.OneProtocol;
 
-    /// <summary>The highest level that the previous release reads.</summary>
-    public const FormatLevel Previous = FormatLevel.ParallelCommits;
+    /// <summary>The highest level that the previous release reads, and the only one at which both may run together.</summary>
+    public const FormatLevel Previous = FormatLevel.PromptReaping;
 
     internal static Capabilities Capabilities(this FormatLevel level) => new((int)level);
 }

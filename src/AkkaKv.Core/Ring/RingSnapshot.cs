@@ -79,7 +79,7 @@ public sealed class RingSnapshot
 
     internal Capabilities Capabilities => Formats.Capabilities();
 
-    internal bool HasPrimaries => Capabilities.Primaries;
+    internal bool HasPrimaries => Topology.IsFounded;
 
     /// <summary>Q.</summary>
     public int Partitions => Topology.Partitions;

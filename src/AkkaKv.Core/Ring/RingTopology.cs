@@ -72,8 +72,11 @@ public sealed record RingTopology(long Epoch, int Partitions, int ReplicaCount, 
     /// <summary>That of the second half. It counts only with a <see cref="SecondReplicaCount"/>.</summary>
     public DatacenterLayout? SecondDatacenters { get; init; }
 
-    /// <summary>The formats that requests of this ring may write. A higher level begins a new epoch.</summary>
-    public FormatLevel Formats { get; init; } = FormatLevel.Baseline;
+    /// <summary>The active format level. A higher one begins a new epoch.</summary>
+    public FormatLevel Formats { get; init; } = FormatLevels.Newest;
+
+    /// <summary>All founders have met. The founding begins a new epoch.</summary>
+    public bool IsFounded { get; init; } = true;
 
     /// <summary>New rounds and terms lie above these. Higher floors begin a new epoch, which ends the running ones.</summary>
     public NumberFloors Floors { get; init; } = NumberFloors.None;

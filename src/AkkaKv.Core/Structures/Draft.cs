@@ -51,11 +51,8 @@ internal sealed class Draft(DotView root, Dot dot, long nowMillis, long addedByt
     /// <summary>The clock is far ahead of every other member's: nothing counts as expired, and no expiry may depend on it.</summary>
     public bool IsClockAhead { get; init; }
 
-    /// <inheritdoc cref="StructuredWrite.LongNameBytesMax"/>
-    public int LongNameBytesMax { get; set; }
-
     // The longest name in Base64, and the names above it.
-    private int PathBytesMax => Math.Max(LongNameBytesMax / 2 * 3, SiblingSetCodec.ShortPathBytesMax);
+    private static int PathBytesMax => StructureLimits.NameBytesMax / 2 * 3;
 
     /// <inheritdoc cref="StructuredWrite.DenseBytesMax"/>
     public long DenseBytesMax { get; set; } = long.MaxValue;
@@ -185,17 +182,17 @@ internal sealed class Draft(DotView root, Dot dot, long nowMillis, long addedByt
     }
 
     // One name of a path may be long. Positions in lists may not, because they grow without a client's bytes.
-    private void RequireLongName(ReadOnlySpan<byte> path)
+    private static void RequireLongName(ReadOnlySpan<byte> path)
     {
         ReadOnlySpan<byte> longest = default;
         var slot = new EntryPath(path);
-        while (LongNameBytesMax > 0 && slot.TryDescend())
+        while (slot.TryDescend())
             longest = slot.Container != Part.List && slot.Name.Length > longest.Length ? slot.Name : longest;
         int bytes = path.Length > PathBytesMax ? path.Length
-            : longest.Length > LongNameBytesMax ? BinaryText.Decode(longest).Length
+            : longest.Length > StructureLimits.NameBytesMax ? BinaryText.Decode(longest).Length
             : longest.Length;
-        if (LongNameBytesMax > 0 && bytes > LongNameBytesMax)
-            throw new RefusedException(UpdateErrors.NameTooLong(LongNameBytesMax));
+        if (bytes > StructureLimits.NameBytesMax)
+            throw new RefusedException(UpdateErrors.NameTooLong(StructureLimits.NameBytesMax));
         if (path.Length - longest.Length > ShortPathBytesMax)
             throw new RefusedException(UpdateErrors.PathTooLong(ShortPathBytesMax));
     }

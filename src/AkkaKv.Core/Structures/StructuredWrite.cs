@@ -43,9 +43,6 @@ public sealed record StructuredWrite(ValueContent Content, VersionVector Context
     /// <summary>All members store large values in pages, so the <see cref="StructureLimits"/> take the place of these sizes.</summary>
     internal bool AllowsLarge { get; init; }
 
-    /// <summary>The longest name that all members read; 0 while they read only short paths.</summary>
-    internal int LongNameBytesMax { get; init; }
-
     /// <summary>The path of the value's slot. The keys of a register share one tree.</summary>
     internal ReadOnlyMemory<byte> RootPath { get; init; }
 
@@ -54,9 +51,6 @@ public sealed record StructuredWrite(ValueContent Content, VersionVector Context
 
     /// <summary>Takes the place of the dot in the positions of lists, and is as unique; null for none.</summary>
     internal Dot? PositionDot { get; init; }
-
-    /// <summary>All members read <see cref="ValueContent.IsRenewed"/>.</summary>
-    internal bool MarksRenewals { get; init; }
 
     /// <summary>The key has no siblings, so an update cannot keep a plain value beside its own.</summary>
     internal bool HasOneValue { get; init; }
@@ -83,7 +77,7 @@ public sealed record StructuredWrite(ValueContent Content, VersionVector Context
             DotView root = RootPath.IsEmpty ? new DotView(held.Entries) : new DotView(held.Entries).Under(RootPath);
             var draft = new Draft(root, Dot, NowMillis, WrittenBytesMax) { IsClockAhead = IsClockAhead, NextPosition = FirstPosition };
             draft.ForgetsIds = ForgetsIds(draft.Summary);
-            (draft.Recent, draft.LongNameBytesMax, draft.DenseBytesMax) = (Recent, LongNameBytesMax, DenseBytesMax);
+            (draft.Recent, draft.DenseBytesMax) = (Recent, DenseBytesMax);
             draft.PositionDot = PositionDot;
             using JsonDocument? update = Changes is null && Content.ContentType == ContentTypes.Update ? Parse() : null;
             JsonElement operations = update is null ? default : BeginUpdate(draft, update.RootElement);
@@ -224,7 +218,7 @@ public sealed record StructuredWrite(ValueContent Content, VersionVector Context
             throw new RefusedException(UpdateErrors.ExpiryOfSiblings(plain.Count));
         return ReplacesAll
             ? throw new RefusedException(UpdateErrors.ExpiryWithoutRead())
-            : new VersionedValue(Dot, value.Content with { ExpiresAtMillis = atMillis, IsRenewed = MarksRenewals });
+            : new VersionedValue(Dot, value.Content with { ExpiresAtMillis = atMillis, IsRenewed = true });
     }
 
     // A write that has only removed leaves a tombstone. So no merge is empty, and a key without a value can be reaped.

@@ -22,7 +22,7 @@ internal sealed class AbandonedDecision(TimeSpan patience)
     /// <summary>Reads this node's vote on the next epoch.</summary>
     public static void Look(IActorContext context, ClusterConfiguration current)
     {
-        if (!current.Formats.Capabilities.ClosedDecisions)
+        if (current.ClusterId == 0)
             return;
         string vote = AcceptorActor.FactOf(ConfigurationDecisions.NameOf(current.Epoch + 1));
         context.SendToStore(new FactReadRequest(vote, (ulong)current.Epoch, context.Self));

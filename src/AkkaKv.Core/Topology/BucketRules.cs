@@ -28,8 +28,6 @@ internal static class BucketRules
     /// <summary>Possible in any phase. As with a lease, the ring keeps its epoch and the nodes' work continues.</summary>
     public static ConfigurationStep Change(ClusterConfiguration before, BucketEdit edit, ulong changeId, long enteredByAll)
     {
-        if (!(edit.MajorityRule is null ? before.Formats.Capabilities.ManagedBuckets : before.Formats.Capabilities.MajorityRule))
-            return ConfigurationStep.Refused(FloorReasons.OlderFormats());
         var entries = new SortedDictionary<string, BucketEntry>(StringComparer.Ordinal);
         foreach (BucketEntry entry in before.Buckets.Entries)
             entries[entry.Name] = enteredByAll >= before.Buckets.Epoch ? entry with { FormerQuorum = 0 } : entry;
@@ -67,15 +65,10 @@ internal static class BucketRules
     public static Reason? ProblemOf(ClusterConfiguration configuration)
     {
         BucketCatalog catalog = configuration.Buckets;
-        if (catalog.MajorityRule > (configuration.Formats.Required.Capabilities().MajorityRule ? MajorityRule.Accept : MajorityRule.None))
+        if (catalog.MajorityRule > MajorityRule.Accept)
             return BucketReasons.Malformed();
         if (catalog.Equals(BucketCatalog.Empty) || catalog.Equals(BucketCatalog.OfNewCluster))
             return null;
-        if (!configuration.Formats.Capabilities.ManagedBuckets)
-            return FloorReasons.OlderFormats();
-        if (!configuration.Formats.Capabilities.Datacenters
-            && catalog.Entries.Any(static entry => Quorums.IsByDatacenter(entry.Settings?.R) || Quorums.IsByDatacenter(entry.Settings?.W)))
-            return DatacenterReasons.OldFormats();
         if (catalog.Entries.Count(static entry => entry.Generation > 0) > BucketsMax)
             return BucketReasons.TooManyEmptied(BucketsMax);
         if (catalog.Entries.Count(static entry => entry.Settings is not null || entry.Generation == 0) > BucketsMax)

@@ -143,5 +143,6 @@ public sealed record ClusterConfiguration(long Epoch, ulong ClusterId, int Parti
         new(RingEpoch, Partitions, replicaCount, members)
         {
             Formats = Formats.Active, OwnersEpoch = OwnersEpoch, Floors = Floors, Buckets = Buckets, Datacenters = Datacenters,
+            IsFounded = ClusterId != 0,
         };
 }

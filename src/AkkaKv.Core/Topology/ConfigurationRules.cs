@@ -166,7 +166,12 @@ public static class ConfigurationRules
         if (after.ClusterId == 0 || !AreAlike(before.Members, after.Members) || after.Members.Any(static member => member.StoreId == 0))
             return false;
         ClusterConfiguration founded = before.Following() with { ClusterId = after.ClusterId, Members = after.Members };
-        return AreEqual(FormatRules.FoundedAt(founded, after.Formats.Required), after);
+        if (!IsSameRing(before, after))
+            return AreEqual(FormatRules.FoundedAt(founded, after.Formats.Required), after);
+
+        // A voter may have stored the founding of an earlier release, which only required its level. That value must be decided.
+        founded = founded with { Buckets = after.Buckets.Equals(BucketCatalog.OfNewCluster) ? after.Buckets : founded.Buckets };
+        return AreEqual(FormatRules.Requiring(founded, after.Formats.Required), after);
     }
 
     private static bool IsSameRing(ClusterConfiguration before, ClusterConfiguration after) => before.RingEpoch == after.RingEpoch;

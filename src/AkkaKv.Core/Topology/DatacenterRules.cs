@@ -24,19 +24,11 @@ internal static class DatacenterRules
     public static Reason? ProblemOf(ClusterConfiguration configuration)
     {
         (DatacenterLayout? present, DatacenterLayout? wanted) = (configuration.Datacenters, WantedIn(configuration));
-
-        // Only this release can be a founder of a cluster with datacenters, so such a cluster needs no level.
-        if (present is null && !configuration.Formats.Capabilities.Datacenters)
-            return DatacenterReasons.OldFormats();
         if (present is not null && present.N != configuration.ReplicaCount)
             return ReplicaCountReasons.Malformed();
         if (ReplicaCountRules.WantedIn(configuration) != wanted?.N)
             return DatacenterReasons.PlainN(present?.ToString() ?? "east=3,west=2");
-        if (wanted is null)
-            return null;
-        return wanted == present ? DatacenterReasons.Same($"{wanted}")
-            : !configuration.Formats.Capabilities.Datacenters ? DatacenterReasons.OldFormats()
-            : null;
+        return wanted is not null && wanted == present ? DatacenterReasons.Same($"{wanted}") : null;
     }
 
     /// <summary>None when ordered and strong keys survive the loss of any one datacenter, or when there is only one.</summary>
@@ -67,7 +59,7 @@ internal static class DatacenterRules
     /// <summary>The change that removes the datacenters without a survivor, so that the default quorums can be reached again.</summary>
     public static StagedChange[] AfterLoss(RingTopology ring, IReadOnlyList<RingMember> survivors) =>
         ring.Datacenters?.Where(name => survivors.Any(one => one.Datacenter == name)) is { } rest
-        && rest != ring.Datacenters && rest.N <= survivors.Count && ring.Formats.Capabilities().Datacenters
+        && rest != ring.Datacenters && rest.N <= survivors.Count
             ? [StagedChange.OfDatacenters(rest)]
             : [];
 }

@@ -79,7 +79,7 @@ internal static class DriverRules
     }
 
     // A member at a later epoch prevents founding: this node may have lost its disk and must fetch that epoch instead.
-    // So does one whose level is in doubt: a cluster that is founded at level 1 would never get the defaults of a new one.
+    // So does one whose level is in doubt, because the cluster is founded at the level that all allow.
     private static bool CanFound(ClusterConfiguration configuration, MemberStatuses statuses) =>
         configuration.Members.All(
             member => statuses.CurrentOf(member.Node) is { } status && status.Epoch == configuration.Epoch && status.StoreId != 0);

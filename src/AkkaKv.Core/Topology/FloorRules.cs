@@ -14,9 +14,7 @@ internal static class FloorRules
     {
         if (!FormatRules.IsQuiet(before))
             return ConfigurationStep.Refused(FormatReasons.MembersChange());
-        return before.Formats is { Capabilities.RestoredState: true, IsRising: false }
-            ? ConfigurationStep.To(FormatRules.Activate(before) with { Floors = before.Floors.Merge(floors) })
-            : ConfigurationStep.Refused(FloorReasons.OlderFormats());
+        return ConfigurationStep.To(FormatRules.WithNewRing(before) with { Floors = before.Floors.Merge(floors) });
     }
 
     /// <summary>Why a successor with other floors may not follow; null when it may.</summary>

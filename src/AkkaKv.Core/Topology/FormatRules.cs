@@ -35,15 +35,24 @@ internal static class FormatRules
             ? configuration with { Formats = configuration.Formats with { Required = level } }
             : configuration;
 
-    /// <summary>The founding decision for founders that all allow this level, with the defaults that they all know.</summary>
-    public static ClusterConfiguration FoundedAt(ClusterConfiguration founded, FormatLevel level) =>
-        Requiring(level.Capabilities().MajorityRule ? founded with { Buckets = BucketCatalog.OfNewCluster } : founded, level);
+    /// <summary>The founding decision for founders that all allow this level.</summary>
+    /// <remarks>The level is active at once, because earlier releases refuse the directory of a founder from its first opening.</remarks>
+    public static ClusterConfiguration FoundedAt(ClusterConfiguration founded, FormatLevel level) => founded with
+    {
+        RingEpoch = founded.Epoch,
+        Formats = new ClusterFormats(level, level, founded.Epoch, founded.OwnersEpoch),
+        Buckets = BucketCatalog.OfNewCluster,
+    };
 
     /// <summary>Activates the required level with a new ring, so that replicas refuse requests planned at the lower level.</summary>
-    public static ClusterConfiguration Activate(ClusterConfiguration before) => before.Following() with
+    public static ClusterConfiguration Activate(ClusterConfiguration before) =>
+        WithNewRing(before with { Formats = before.Formats with { Active = before.Formats.Required } });
+
+    /// <summary>The next epoch, with a new ring of the same owners.</summary>
+    public static ClusterConfiguration WithNewRing(ClusterConfiguration before) => before.Following() with
     {
         RingEpoch = before.Epoch + 1,
-        Formats = new ClusterFormats(before.Formats.Required, before.Formats.Required, before.Epoch + 1, before.OwnersEpoch),
+        Formats = before.Formats with { ActiveSince = before.Epoch + 1, OwnersEpoch = before.OwnersEpoch },
     };
 
     /// <summary>Whether a successor with other formats is one of the two steps.</summary>
@@ -55,8 +64,8 @@ internal static class FormatRules
         (FormatLevel required, FormatLevel active, long since, long owners) = configuration.Formats;
         if (active < FormatLevel.Baseline || required < active || required > FormatLevels.Newest)
             return false;
-        return active == FormatLevel.Baseline
-            ? since == 0 && owners == 0
+        return since == 0
+            ? active == FormatLevel.Baseline && owners == 0
             : owners >= 1 && owners < since && since <= configuration.RingEpoch;
     }
 
@@ -75,8 +84,6 @@ internal static class FormatRules
     private static Reason WhyNotAllowed(NodeId node, MemberStatuses statuses) => statuses.FormatsOf(node) switch
     {
         null => FormatReasons.NotReported(node.Name),
-        FormatLevel.None => FormatReasons.OlderRelease(node.Name),
-        FormatLevel.Baseline => FormatReasons.HeldBack(node.Name, (long)FormatLevel.Baseline),
         < FormatLevels.Newest and { } level => FormatReasons.OlderOrHeldBack(node.Name, (long)level),
         _ => Reason.None,
     };

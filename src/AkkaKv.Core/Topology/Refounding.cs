@@ -43,7 +43,7 @@ public static class Refounding
         var settled = new ClusterConfiguration(epoch, ClusterLineage.Next(old.ClusterId, hash), ring.Partitions, ring.ReplicaCount, members)
         {
             RingEpoch = epoch,
-            Formats = FormatRules.Requiring(old, FormatLevel.OrderedWrites).Formats, // Older releases cannot read floors.
+            Formats = old.Formats,
             Workers = old.Workers,
             Buckets = old.Buckets,
             Datacenters = ring.Datacenters,

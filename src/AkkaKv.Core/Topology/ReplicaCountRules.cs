@@ -24,10 +24,9 @@ internal static class ReplicaCountRules
             return DatacenterRules.ProblemOf(configuration);
         return WantedIn(configuration) switch
         {
-            null => null,
             int n and (< 1 or > RingTopology.ReplicaCountMax) => RingReasons.ReplicaCount(RingTopology.ReplicaCountMax, n),
             int n when n == configuration.ReplicaCount => ReplicaCountReasons.Same(n),
-            _ => configuration.Formats.Capabilities.ChangesOfN ? null : ReplicaCountReasons.OldFormats(),
+            _ => null,
         };
     }
 

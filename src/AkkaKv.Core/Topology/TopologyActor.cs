@@ -132,7 +132,7 @@ public sealed class TopologyActor : Actor
         // A node that was away must learn at once whether a bucket was emptied.
         RingMember? back = Everyone.FirstOrDefault(
             member => member.Node != context.Self.Node && reachable.IsReachable(member.Node) && !_statuses.IsReachable(member.Node));
-        if (back is not null && Current.Formats.Capabilities.ManagedBuckets)
+        if (back is not null)
             _polls.SendDigest(context, EpochPolls.At(back.Node));
         _statuses.Take(reachable, Everyone, context.Now);
         if (Current.Formats.Active < _options.FormatsMax && IsDriver(context) && Everyone.All(member => reachable.IsReachable(member.Node)))

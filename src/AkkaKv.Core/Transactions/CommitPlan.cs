@@ -10,14 +10,13 @@ internal sealed class CommitPlan
 {
     public CommitPlan(Participant[] written, bool hasReads, TransactionAttempt attempt, KeyCalls calls)
     {
-        RepliesEarly = calls.Capabilities.ParallelCommits;
-        WideQuorum = RepliesEarly ? WideQuorumOf(written, attempt.Options, calls.Gateway, calls.Routes.Ring) : null;
+        WideQuorum = WideQuorumOf(written, attempt.Options, calls.Gateway, calls.Routes.Ring);
 
         // Recovery decides a staged commit with a majority, which would not keep a wider promise:
         // 1. The far site has the staged record and both intents, and the client has its reply.
         // 2. Recovery commits. The far site misses that, and gets the application of one key.
         // 3. The near site is destroyed. The far one finds an intent missing, and discards the other.
-        bool mayStage = RepliesEarly && WideQuorum is null && AreInOneBucket(written);
+        bool mayStage = WideQuorum is null && AreInOneBucket(written);
 
         // Any write refuses a pinned intent, so a repeated attempt does without. Otherwise renewals of a lock could starve it.
         IsPinned = mayStage && !attempt.IsRepeated && !hasReads
@@ -29,9 +28,6 @@ internal sealed class CommitPlan
         EarlyIntents = IsStaged ? Array.FindAll(written, static one => one.NeedsRead) : LocksFirst ? [] : written;
         LateIntents = IsStaged ? Array.FindAll(written, static one => !one.NeedsRead) : [];
     }
-
-    /// <summary>False below format level 3: the backup of an older release would miss a change that is still an intent.</summary>
-    public bool RepliesEarly { get; }
 
     /// <summary>A W above a majority that satisfies all written keys. The record needs it too, because an absent one means abort.</summary>
     public int? WideQuorum { get; }

@@ -80,8 +80,6 @@ internal sealed class KeyCalls(GatewayOptions gateway, LoopPartitions partitions
 
     public bool NeedsTicks => _byAge.Count > 0;
 
-    public Capabilities Capabilities => routes.IsKnown ? routes.Ring.Capabilities : default;
-
     /// <summary>How long an outcome is pursued. A new primary is elected long before, so the client learns it.</summary>
     public static TimeSpan PatienceOf(TimeSpan timeout) => 7 * timeout;
 
@@ -236,7 +234,7 @@ internal sealed class KeyCalls(GatewayOptions gateway, LoopPartitions partitions
     // The step has certainly not run.
     private void OnTurnedBack(IActorContext context, Batch batch, int at)
     {
-        bool staysInBatches = Capabilities.AllStepsInBatches && !batch.Calls[at].Call.Key.IsStrong;
+        bool staysInBatches = !batch.Calls[at].Call.Key.IsStrong;
         if (staysInBatches && batch.Calls[at].Sent.Route is { } route)
             routes.Forget(route);
         SendAgain(context, batch, at, staysInBatches ? Resend.ByRoute : Resend.Single);

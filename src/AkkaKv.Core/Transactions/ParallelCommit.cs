@@ -234,7 +234,7 @@ internal sealed class ParallelCommit(TransactionId id, TransactionAttempt attemp
 
     private void Acknowledge(IActorContext context)
     {
-        if (_isAcknowledged || !_plan!.RepliesEarly)
+        if (_isAcknowledged)
             return;
         _isAcknowledged = true;
         Committed(context);

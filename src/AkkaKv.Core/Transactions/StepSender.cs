@@ -53,9 +53,6 @@ internal sealed class StepSender(GatewayOptions gateway, LoopPartitions partitio
             return new SentStep(StepWay.InBatch, Route: null, now, until, isWide);
         }
 
-        if (!routes.Ring.Capabilities.ParallelCommits || (quorum.Named.W == Quorums.Each && !routes.Ring.Capabilities.AllStepsInBatches))
-            return default;
-
         // A register needs no primary, so it does not wait for one.
         if (routes.Find(context, call.Key, until, isRead: false) is not { } route)
             return call.Key.IsStrong ? default : new SentStep(StepWay.Unrouted, Route: null, now, until);

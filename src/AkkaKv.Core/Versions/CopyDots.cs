@@ -20,11 +20,6 @@ internal static class CopyDots
     /// <summary>The time of a copy that arrives now. It is never 0, which marks other writes.</summary>
     public static long MillisOf(IActorContext context) => Math.Max(1, context.ClusterNow.ToUnixTimeMilliseconds());
 
-    /// <summary>The dot of an update that continues a copy. It ignores the clock, so a late piece stays below the next copy.</summary>
-    /// <param name="earlier">Covers the earlier pieces.</param>
-    public static Dot NextPiece(IActorContext context, VersionVector earlier) =>
-        new(Writer, earlier.CounterOf(Writer) + 1 + (context.Random.NextUInt64() % PieceStepMax));
-
     /// <summary>The first dot of a new copy.</summary>
     /// <param name="seen">The copy follows all that this vector covers, whatever the clock says.</param>
     /// <param name="copiedAtMillis">When the first node received it. A stalled owner applies it much later.</param>

@@ -1,6 +1,5 @@
 using AkkaKv.Api;
 using AkkaKv.Core.Kernel;
-using AkkaKv.Core.Legacy;
 using AkkaKv.Core.Membership;
 using AkkaKv.Core.Ring;
 using AkkaKv.Core.Topology;
@@ -130,10 +129,7 @@ public sealed class EventFeedActor : Actor
         ulong ticket = context.Random.NextUInt64();
         (LogPosition from, TimeSpan timeout) = (source.Buffer?.End ?? default, _options.PullWait + _options.ResponseTimeout);
         (source.Ticket, source.Timer) = (ticket, context.StartTimer(timeout, new EventPullFailed(ticket)));
-        if (source.Node == context.Self.Node || _ring!.Capabilities.PeerCalls)
-            context.Send(new Address(source.Node, ActorRole.EventLog, 0), new EventPullRequest(from, ticket, context.Self));
-        else
-            context.Send(context.Self with { Role = ActorRole.Relay }, new RelayedPull(source.Node, from.Log, from.Next, ticket, timeout));
+        context.Send(new Address(source.Node, ActorRole.EventLog, 0), new EventPullRequest(from, ticket, context.Self));
     }
 
     private void EndPull(IActorContext context, EventSource source, bool isMissing)

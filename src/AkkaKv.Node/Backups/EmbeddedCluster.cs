@@ -35,8 +35,7 @@ internal sealed class EmbeddedCluster(IAkkaKvNode node, IBackupRelay relay, IFlo
 
     public async Task<KvResult<AccessRestored>> RestoreUsersAsync(byte[] document, CancellationToken cancellation)
     {
-        bool mayRollBack = (await node.StatusAsync(cancellation)).Value.Formats is not { Capabilities.RestoredState: true };
-        return await ((AccessControl)node.Access!).Admin.RestoreAsync(caller: null, document, mayRollBack, new("node", null));
+        return await ((AccessControl)node.Access!).Admin.RestoreAsync(caller: null, document, new("node", null));
     }
 
     public ValueTask<KvResult<FloorsReceipt>> RaiseFloorsAsync(FloorsOrder order, CancellationToken cancellationToken) =>

@@ -85,8 +85,6 @@ internal sealed class RefoundService(GatewayCalls calls, NodePlan node, TimeProv
         if (copies.Count(left => left > 0 && left < ring.OwnersPerPartition) is > 0 and var reduced)
             yield return $"{reduced} of {copies.Length} partitions lose the acknowledged writes and deletes that only the lost disks had.";
         yield return "Strong keys, users and revocations may return to an earlier state. A lock may have two holders for one lease.";
-        if (next.Formats.Required > old.Formats.Required)
-            yield return $"The format level rises to {(int)next.Formats.Required}, so a rollback to a release without it is impossible.";
         if (old.Next is not null || old.Staged.Count > 0)
             yield return "The staged or running change of the members is dropped.";
         if (next.Everyone.Count < next.ReplicaCount)

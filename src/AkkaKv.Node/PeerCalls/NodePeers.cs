@@ -32,7 +32,7 @@ internal sealed class NodePeers(
 
     public Capabilities Capabilities => newestRing()?.Capabilities ?? default;
 
-    public bool MayUpgradeSoon => !Capabilities.Primaries && options.TopologyOptions.FormatsMax.Capabilities().Primaries && !HasOlderPeer();
+    public bool MayUpgradeSoon => newestRing() is not { HasPrimaries: true } && !HasOlderPeer();
 
     public Func<bool> HasOlderPeer { get; init; } = static () => false;
 

@@ -127,10 +127,8 @@ internal sealed class StrongService(INodeRuntime runtime, GatewayCalls gateways,
         return result;
     }
 
-    // An earlier release adds no default lifetime, and would take a repetition of the request for another one with the same id.
     private Task<KvResult<StrongResult>> TransactAsync(StrongRequest request, RingSnapshot ring) =>
-        TransactionOf(ring.Capabilities.DefaultExpiryOfRegisters ? DefaultExpiry.AddTo(request, ring.Buckets, ClusterNow()) : request)
-            .RunAsync(Limits, ring.Formats, clock);
+        TransactionOf(DefaultExpiry.AddTo(request, ring.Buckets, ClusterNow())).RunAsync(Limits, ring.Formats, clock);
 
     private StrongTransaction TransactionOf(StrongRequest request) => new(runtime, gateways, new RegisterParts(request));
 

@@ -45,8 +45,6 @@ internal static class DatacenterSettings
         (ClusterOptions cluster, DatacenterLayout? layout) = (settings.Cluster, settings.Cluster.Datacenters);
         if (layout is not null && layout.N != cluster.N)
             yield return $"Cluster:N must be the sum of {LayoutName}, {layout.N}; found {cluster.N}. Remove Cluster:N.";
-        if (layout is not null && !cluster.CapabilitiesMax.Datacenters)
-            yield return $"{LayoutName} needs format level 3; found Cluster:FormatLevelMax {cluster.FormatLevelMax}. Remove one of them.";
         foreach ((string name, BucketOptions bucket) in settings.Buckets)
         {
             if (bucket.N is not null && (Quorums.IsByDatacenter(bucket.R) || Quorums.IsByDatacenter(bucket.W)))

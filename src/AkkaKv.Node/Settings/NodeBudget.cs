@@ -20,7 +20,7 @@ public sealed record NodeBudget(long MemoryBytes, long Files)
     /// <summary>The fewest open files with which a server runs.</summary>
     public const int FilesMin = 192;
 
-    /// <summary>The automatic limit of a value on the smallest node, and below format level 3.</summary>
+    /// <summary>The automatic limit of a value on the smallest node.</summary>
     internal const int ValueBytesMin = 1 << 20;
 
     private const int FilesOfIdleNode = 112;
@@ -54,9 +54,6 @@ public sealed record NodeBudget(long MemoryBytes, long Files)
 
     /// <summary>Bytes of decoded pages of large collections, and of their changes that are not in pages yet.</summary>
     internal long PageBytes => Math.Min(512L << 20, MemoryBytes / 8);
-
-    /// <summary>Dead keys whose grace runs at a time. Each takes about 100 bytes.</summary>
-    internal long KeysInGrace => MemoryBytes / 1024;
 
     /// <summary>Bytes of hints that a database keeps. The node has them all in memory as well.</summary>
     public long DatabaseHintBytes => Math.Min(1L << 30, MemoryBytes / 16);

@@ -76,8 +76,6 @@ public sealed record ClusterOptions
     /// <summary>The highest format level to which this node lets the cluster rise; null for the newest.</summary>
     public int? FormatLevelMax { get; init; }
 
-    internal Capabilities CapabilitiesMax => new(FormatLevelMax ?? int.MaxValue);
-
     /// <summary>Divides N among the datacenters of a new cluster; null for none.</summary>
     public DatacenterLayout? Datacenters { get; init; }
 }
@@ -213,10 +211,11 @@ public sealed record LimitsOptions
 
     public required int ValueBytesMax { get; init; }
 
-    /// <summary>No setting has chosen <see cref="ValueBytesMax"/>, so it applies only from format level 3.</summary>
+    /// <summary>No setting has chosen <see cref="ValueBytesMax"/>.</summary>
     internal bool IsValueBytesAuto { get; init; }
 
-    internal int ValueBytesBeforeUpgrade => IsValueBytesAuto ? Math.Min(ValueBytesMax, NodeBudget.ValueBytesMin) : ValueBytesMax;
+    /// <inheritdoc cref="KvLimits.PageBytesMax"/>
+    internal int PageBytesMax => IsValueBytesAuto ? Math.Min(ValueBytesMax, NodeBudget.ValueBytesMin) : ValueBytesMax;
 
     public required int SiblingsWarn { get; init; }
 

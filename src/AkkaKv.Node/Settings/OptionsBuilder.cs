@@ -212,7 +212,6 @@ internal sealed class OptionsBuilder(IReadOnlyDictionary<string, SettingValue> v
         TombstoneGrace = TombstoneGrace(),
         TombstoneSweepInterval = SecondsIfSet("Tombstones:SweepIntervalSeconds") ?? ReapOptions.DefaultIntervalOf(TombstoneGrace()),
         HasDefaultGrace = SecondsIfSet("Tombstones:GraceSeconds") is null,
-        HasDefaultSweepInterval = SecondsIfSet("Tombstones:SweepIntervalSeconds") is null,
         LowSpaceGrace = Seconds("Tombstones:LowSpaceGraceSeconds"),
         AllowShortGrace = bool.Parse(values["Tombstones:AllowShortGrace"].Text),
     };

@@ -141,10 +141,10 @@ internal static class OptionsChecks
 
     private static IEnumerable<string> Tombstones(UpkeepOptions upkeep)
     {
-        if (upkeep.HintLifetime is { } lifetime && lifetime >= upkeep.ReapingBelowLevel4.Grace)
+        if (upkeep.HintLifetime is { } lifetime && lifetime >= upkeep.RetentionMax)
         {
             yield return $"Hints:LifetimeSeconds must be less than Tombstones:GraceSeconds; found {lifetime.TotalSeconds} and "
-                + $"{upkeep.ReapingBelowLevel4.Grace.TotalSeconds}. "
+                + $"{upkeep.RetentionMax.TotalSeconds}. "
                 + "An older hint could bring back a deleted key after its tombstone was removed. Lower the first or "
                 + "raise the second.";
         }

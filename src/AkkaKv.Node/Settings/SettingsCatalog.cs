@@ -38,7 +38,7 @@ internal static class SettingsCatalog
             "Acknowledgements that a write waits for. With 1, commands run without a majority, unless WithoutMajority is refuse."),
         new(ContextSecret, null, SettingRule.Secret,
             "Seals the context tokens; the same on every member. Set it where clients are not trusted.") { Secret = true },
-        new("Cluster:FormatLevelMax", null, SettingRule.Whole(1, (int)FormatLevels.Newest),
+        new("Cluster:FormatLevelMax", null, SettingRule.Whole((int)FormatLevels.Previous, (int)FormatLevels.Newest),
             "Keeps the cluster's format level from rising above this one, so that a rollback stays possible. One member suffices."),
         new("Cluster:Members:*:Name", null, SettingRule.Name, "A member's name, unique in the cluster."),
         new("Cluster:Members:*:Endpoint", null, SettingRule.HostPort, "Where the other nodes reach it."),

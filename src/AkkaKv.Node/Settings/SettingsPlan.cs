@@ -139,18 +139,15 @@ internal static class SettingsPlan
         Encoding.UTF8.GetBytes(cluster.ContextSecret ?? "context of cluster " + cluster.Name);
 
     /// <summary>The limits that clients of the node have to keep.</summary>
-    public static KvLimits LimitsOf(NodeSettings settings)
-    {
-        var limits = new KvLimits(settings.Limits.KeyBytesMax, settings.Limits.ValueBytesMax, settings.Limits.SiblingsMax)
+    public static KvLimits LimitsOf(NodeSettings settings) =>
+        new(settings.Limits.KeyBytesMax, settings.Limits.ValueBytesMax, settings.Limits.SiblingsMax)
         {
             RequestsInFlightMax = settings.Limits.RequestsInFlightMax,
             RequestBytesInFlightMax = settings.Limits.RequestBytesInFlightMax,
             ResponseBytesInFlightMax = settings.Limits.ResponseBytesInFlightMax,
             RequestTimeout = TimeSpan.FromMilliseconds(settings.Limits.RequestTimeoutMillis),
+            PageBytesMax = settings.Limits.PageBytesMax,
         };
-        int before = settings.Limits.ValueBytesBeforeUpgrade;
-        return before == limits.ValueBytesMax ? limits : limits with { BeforeUpgrade = limits with { ValueBytesMax = before } };
-    }
 
     /// <summary>The facts that a joining node must match.</summary>
     public static ClusterFacts FactsOf(NodeSettings settings) => new(
@@ -201,10 +198,9 @@ internal static class SettingsPlan
     private static ReplicaOptions ReplicaOf(LimitsOptions limits, LocalNodeOptions node, int loops) => new(limits.SiblingsMax)
     {
         ElectsEarly = (node.RedisListen ?? node.MemcachedListen) is not null,
-        StructureBytesMax = limits.ValueBytesBeforeUpgrade,
-        RaisedValueBytesMax = limits.ValueBytesMax,
+        StructureBytesMax = limits.PageBytesMax,
+        ValueBytesMax = limits.ValueBytesMax,
         Pages = new PageOptions { CacheBytes = NodeBudget.OfProcess.PageBytes / loops },
-        ShareBytesMax = ObjectBounds.ShareOf(limits.ValueBytesBeforeUpgrade),
         ObjectBytesMax = Math.Max((limits.ValueBytesMax * 2) + (64 << 10), NodeBudget.OfProcess.ObjectBytes),
     };
 

@@ -46,12 +46,8 @@ public sealed record UpkeepOptions
 
     internal bool HasDefaultGrace { get; init; }
 
-    internal bool HasDefaultSweepInterval { get; init; }
-
-    /// <summary>Without a setting, a cluster at a lower format level keeps the times of its release.</summary>
-    internal ReapOptions ReapingBelowLevel4 => new(
-        HasDefaultGrace ? ReapOptions.Default.BelowLevel4!.Grace : TombstoneGrace,
-        HasDefaultSweepInterval ? ReapOptions.Default.BelowLevel4!.SweepInterval : TombstoneSweepInterval);
+    /// <summary>The bound on the lifetimes of hints and of a dead key's request ids: the grace that an operator has set, or a day.</summary>
+    internal TimeSpan RetentionMax => HasDefaultGrace ? ReapOptions.Default.IdLifetimeMax : TombstoneGrace;
 }
 
 /// <summary>The export of metrics, in addition to <c>/metrics</c>.</summary>

@@ -34,11 +34,7 @@ internal static class UpkeepPlan
             Grace = upkeep.TombstoneGrace,
             ShortGrace = upkeep.LowSpaceGrace,
             SweepInterval = upkeep.TombstoneSweepInterval,
-            IdLifetimeMax = upkeep.ReapingBelowLevel4.Grace,
-            BelowLevel4 = upkeep.ReapingBelowLevel4 with
-            {
-                AgreedMax = (int)Math.Clamp(NodeBudget.OfProcess.KeysInGrace / actors.Topology.Partitions, 1, actors.Reaping.AgreedMax),
-            },
+            IdLifetimeMax = upkeep.RetentionMax,
         },
     };
 

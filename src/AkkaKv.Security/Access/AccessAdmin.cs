@@ -118,9 +118,8 @@ public sealed class AccessAdmin
     /// <summary>Adds the revocations of a backup. A new cluster also takes its users, roles and tokens.</summary>
     /// <param name="caller">A login of the same <see cref="AccessControl"/>; null for the program in which the node runs.</param>
     /// <param name="backup">The value of the users' key in the backup.</param>
-    /// <param name="mayRollBack">A member may run a release that cannot read restored users.</param>
     public async Task<KvResult<AccessRestored>> RestoreAsync(
-        ILogin? caller, ReadOnlyMemory<byte> backup, bool mayRollBack, RequestSource source)
+        ILogin? caller, ReadOnlyMemory<byte> backup, RequestSource source)
     {
         var request = new AuditEvent(source, caller?.Principal?.Name, "restore", "");
         if (!DocumentRestore.Read(backup.Span).TryGetValue(out AccessDocument? saved, out KvError? unread))
@@ -131,7 +130,7 @@ public sealed class AccessAdmin
         {
             if (!user.Has(Permissions.Users))
                 return AccessErrors.Forbidden(user, Permissions.Users);
-            whyKept = DocumentRestore.WhyKept(document, saved, mayRollBack);
+            whyKept = DocumentRestore.WhyKept(document, saved);
             return (whyKept is null ? document.WithUsersOf(saved) : document).WithRevocationsOf(saved);
         });
         string detail = whyKept is null

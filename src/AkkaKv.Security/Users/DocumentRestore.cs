@@ -31,13 +31,13 @@ internal static class DocumentRestore
     }
 
     /// <summary>Why the cluster keeps its users, roles and tokens; null when it takes those of the backup.</summary>
-    public static string? WhyKept(AccessDocument present, AccessDocument saved, bool mayRollBack) => present switch
+    public static string? WhyKept(AccessDocument present, AccessDocument saved) => present switch
     {
         _ when present.Id == saved.Id || present.Cluster == saved.Cluster => "they are at least as new as the backup",
         { RestoredFrom: not null } => "it has taken those of a backup before",
         { Users.Count: 0 } => "it has not created its first administrator yet",
         { Users.Count: > 1 } => "it has more users than its first administrator",
-        _ => mayRollBack ? "it still writes the formats of an older release" : null,
+        _ => null,
     };
 
     public static AccessDocument WithRevocationsOf(this AccessDocument present, AccessDocument saved) =>

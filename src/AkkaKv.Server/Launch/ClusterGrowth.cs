@@ -23,10 +23,6 @@ internal sealed class ClusterGrowth(HttpClient http, IReadOnlyList<PlannedNode> 
     {
         if (await new JoinClient(http).ChangesOfAsync(_member, cancellation) is not { } status)
             return $"{_member} has not reported its members. With logins, nodes need --certs to join.";
-
-        // The format level does not rise while a join is staged.
-        if (status.N < replicas && status is { Next: null, Formats.Capabilities.ChangesOfN: false })
-            return $"N can change once the cluster has format level 2. {status.Formats.Waiting}";
         if (!_hasStarted)
             startJoiners();
         (_hasStarted, IsMoving) = (true, status.Next is not null);

@@ -11,6 +11,8 @@ internal sealed class FormatChecker(SimWorld world) : IWorldObserver
     public const string Allowed = "a format level is required only after every member has allowed it";
     public const string Stored = "a format level is active only after every member's directory refuses older programs";
 
+    private const long FoundingEpoch = 2;
+
     private readonly Dictionary<NodeId, FormatLevel> _haveAllowed = [];
     private readonly Dictionary<ulong, FormatLevel> _requiredByDirectory = [];
     private ClusterFormats _checked = ClusterFormats.Baseline;
@@ -40,7 +42,10 @@ internal sealed class FormatChecker(SimWorld world) : IWorldObserver
         {
             if (formats.Required > _checked.Required && _haveAllowed.GetValueOrDefault(member.Node) < formats.Required)
                 world.Fail(Allowed, $"epoch {epoch} requires {formats.Required}, which no process of {member.Node} allowed");
-            if (formats.Active > _checked.Active && _requiredByDirectory.GetValueOrDefault(member.StoreId) < formats.Active)
+
+            // Older programs refuse the directory of a founder from its first opening.
+            if (formats.Active > _checked.Active && formats.ActiveSince > FoundingEpoch
+                && _requiredByDirectory.GetValueOrDefault(member.StoreId) < formats.Active)
                 world.Fail(Stored, $"epoch {epoch} writes {formats.Active}, but an older program opens the directory of {member.Node}");
         }
 

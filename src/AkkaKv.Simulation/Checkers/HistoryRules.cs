@@ -20,13 +20,14 @@ internal static class HistoryRules
             return "N changes only at the end of a change that was staged with it";
         if (before.ClusterId != 0 && after.ClusterId != before.ClusterId)
             return "a cluster keeps its id";
-        if (before.ClusterId == 0 && (after.ClusterId == 0 || !IsSameRing(before, after)))
+        if (before.ClusterId == 0 && (after.ClusterId == 0 || !IsSameRing(before with { Formats = after.Formats }, after)))
             return "the first step founds the cluster and changes nothing else";
         if (after.Formats.Required < before.Formats.Required || after.Formats.Active < before.Formats.Active)
             return "a format level never falls";
 
         // A member that only moves to another address changes no owner, and still takes the cluster through all phases.
-        bool movesRing = !IsSameRing(before, after) || (before.Phase != after.Phase && after.Phase != TopologyPhase.Settled);
+        bool movesRing = before.ClusterId == 0 || !IsSameRing(before, after)
+            || (before.Phase != after.Phase && after.Phase != TopologyPhase.Settled);
         if (after.RingEpoch != (movesRing ? after.Epoch : before.RingEpoch))
             return "the ring's epoch changes exactly when the ring does";
         if (after.WorkEpoch != (IsOnlyOfLeases(before, after) ? before.WorkEpoch : after.Epoch))

@@ -24,7 +24,7 @@ internal sealed class DeleteDrill(SimWorld world, SimNetwork network, Bank bank)
     public void Run()
     {
         SimNode[] owners = world.CandidatesOf(_deleted.Stored);
-        if (world.Ring.Formats < FormatLevel.ParallelCommits || owners is not [var primary, _, .., var behind]
+        if (!world.Ring.Topology.IsFounded || owners is not [var primary, _, .., var behind]
             || !owners.All(Recoveries.IsRefilled))
             return;
 

@@ -47,7 +47,7 @@ internal sealed class OrderedWorkload(SimWorld world, SimNetwork network, long d
 
     private OrderedCalls[] All => [_log, _swapped, _register, _queue, _counter, _hash];
 
-    private bool CanOrder => world.Members.Count > world.Ring.ReplicaCount / 2 && world.Ring.Formats >= FormatLevel.OrderedWrites;
+    private bool CanOrder => world.Members.Count > world.Ring.ReplicaCount / 2 && world.Ring.Topology.IsFounded;
 
     public void Start()
     {

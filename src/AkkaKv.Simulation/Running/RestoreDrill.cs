@@ -40,8 +40,7 @@ internal sealed class RestoreDrill(SimWorld world)
     {
         if (world.Violation is not null)
             return;
-        if (world.Shape.Formats != FormatScenario.Held)
-            _ordered = [.. Commands.Select(static one => (new Account(0, KeyOf(one.Key), default), one.Write, one.Read))];
+        _ordered = [.. Commands.Select(static one => (new Account(0, KeyOf(one.Key), default), one.Write, one.Read))];
         var source = new DrillCluster(_random.NextUInt64(), _random.Between(3, 4), Reshape);
         byte[][] expected = Fill(source);
         string[] replies = ReadAll(source);
@@ -64,9 +63,9 @@ internal sealed class RestoreDrill(SimWorld world)
 
     private static EntryKey KeyOf(string name) => EntryKey.FromText("restore", name);
 
-    private WorldShape Reshape(WorldShape shape) => _ordered.Length == 0 ? shape : shape with
+    private WorldShape Reshape(WorldShape shape) => shape with
     {
-        Formats = world.Shape.Formats is FormatScenario.Second or FormatScenario.Third ? world.Shape.Formats : FormatScenario.Newest,
+        Formats = world.Shape.Formats == FormatScenario.Held ? FormatScenario.Held : FormatScenario.Newest,
         Strong = true,
         Refuses = true,
         HasTinyPages = true,

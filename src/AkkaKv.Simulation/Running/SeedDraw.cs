@@ -29,11 +29,8 @@ internal sealed record SeedDraw
 
     private static FormatScenario FormatsOf(int percentile) => percentile switch
     {
-        < 4 => FormatScenario.Held,
-        < 9 => FormatScenario.Second,
-        < 15 => FormatScenario.Third,
+        < 10 => FormatScenario.Held,
         < 18 => FormatScenario.Upgrade,
-        < 22 => FormatScenario.Earlier,
         < 30 => FormatScenario.Previous,
         _ => FormatScenario.Newest,
     };
@@ -50,8 +47,7 @@ internal sealed record SeedDraw
         };
         foreach (RunFlag flag in RunFlag.All)
         {
-            bool isDrawn = streams.Of("draw" + (flag.FormerName ?? flag.Name)).Chance(flag.Chance);
-            if (isDrawn && !(flag.NeedsOrder && run.Formats == FormatScenario.Held))
+            if (streams.Of("draw" + (flag.FormerName ?? flag.Name)).Chance(flag.Chance))
                 run = flag.With(run, true);
         }
 

@@ -79,8 +79,7 @@ internal sealed class SettledCluster(SimWorld world)
         && kept.Members.All(static voter => voter.StoreId != 0) && !CanDecide(kept.Members)
         && world.Members.All(node => world.Line.EnteredBy(node)?.Epoch == kept.Epoch);
 
-    private bool MayRaiseFormats(ClusterConfiguration newest) =>
-        world.Shape.Formats != FormatScenario.Held && newest.Staged.Count == 0 && CanDecide(newest.Members);
+    private bool MayRaiseFormats(ClusterConfiguration newest) => newest.Staged.Count == 0 && CanDecide(newest.Members);
 
     // Without a majority of the recorded directories nothing can be decided.
     private bool CanDecide(IReadOnlyList<RingMember> voters) =>

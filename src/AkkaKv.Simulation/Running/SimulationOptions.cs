@@ -32,9 +32,6 @@ public sealed record SimulationOptions(ulong Seed, int Nodes = 5, int Operations
     /// <summary>Whether further clients use strong keys and a lock.</summary>
     public bool Strong { get; init; }
 
-    /// <summary>Whether values expire by the cluster's time, and are freed before they are reaped.</summary>
-    public bool Expiry { get; init; }
-
     /// <summary>Further clients move money between keys, in transactions.</summary>
     public bool Transfers { get; init; }
 
@@ -111,7 +108,7 @@ public sealed record SimulationOptions(ulong Seed, int Nodes = 5, int Operations
                 command += $" --changes {Changes.ToString().ToLowerInvariant()}";
             if (Ids != Occurrence.Sometimes)
                 command += $" --ids {Ids.ToString().ToLowerInvariant()}";
-            if (Formats != FormatScenario.Held)
+            if (Formats != FormatScenario.Newest)
                 command += $" --formats {Formats.ToString().ToLowerInvariant()}";
             if (Loops is not null)
                 command += $" --loops {Loops}";

@@ -48,9 +48,6 @@ public sealed class SimulationRun
         drawn = options.Churn ? drawn.WithChurn() : drawn;
         drawn = options.Resets ? drawn.WithResets() : drawn;
         WorldShape shape = seams.Shape(options.Resize ? drawn.WithResizing() : drawn);
-
-        // From this level on, the reaper relies on the expiry to find dead keys.
-        shape = shape with { FreesExpired = shape.FreesExpired || shape.LastFormats >= FormatLevel.PromptReaping };
         _world = new SimWorld(streams, shape, seams);
         _network = new SimNetwork(_world);
         _world.Network = _network;
@@ -101,14 +98,13 @@ public sealed class SimulationRun
             HasTinyPages = options.Pages,
             Lists = options.Listings,
             Batches = options.Batches,
-            FreesExpired = options.Expiry,
+            FreesExpired = true,
             RefusesByDefault = options is { Refuse: true, Founded: true, Formats: FormatScenario.Newest } && streams.Of("rule").Chance(0.5),
             HasOwnN = options is { OwnN: true, Refuse: true, Formats: FormatScenario.Newest, Resize: false, Datacenters: false },
             HasLargerN = options.Changes == Occurrence.Never && streams.Of("larger").Chance(0.5),
             Ids = IdShape.Draw(streams.Of("ids"), shape, options.Resets ? Occurrence.Always : options.Ids),
             Strong = options.Strong || options.Transfers || options.Ordered,
-            Formats = (options.Ordered || options.Transfers || options.Pages || options.Expiry) && options.Formats == FormatScenario.Held
-                ? FormatScenario.Newest : options.Formats,
+            Formats = options.Formats,
         };
     }
 
@@ -204,9 +200,9 @@ public sealed class SimulationRun
         int quiet = Math.Min(_options.Operations, WorkloadPlan.QuietOperations) * _sessions.Length;
         _world.RunUntil(() => _history.Operations.Count >= quiet && CountOf(OperationOutcome.Pending) == 0, deadline);
 
-        // A new cluster begins at level 1, and stays there while a founder is away.
+        // A new cluster orders nothing while a founder is away.
         if (_options.Founded)
-            _world.RunUntil(() => _world.Members.All(node => _world.Line.LevelOf(node) >= _world.Shape.FirstFormats), deadline);
+            _world.RunUntil(() => _world.Members.All(_world.Line.KnowsFounding), deadline);
         return _world.Violation is null;
     }
 

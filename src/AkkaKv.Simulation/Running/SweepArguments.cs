@@ -41,8 +41,8 @@ internal sealed class SweepArguments
     private readonly Option<FormatScenario?> _formats = CheckedOption.Of<FormatScenario?>(
         "--formats",
         "WHICH",
-        "The format level: held at 1, the second, the third, the newest, or an upgrade under faults from 1, from 2 or from the previous.",
-        "held, second, third, newest, upgrade, earlier or previous",
+        "The format level: the newest, held at the previous, or a rise under faults from the previous or from 1.",
+        "newest, held, previous or upgrade",
         text => NameOf<FormatScenario>(text));
 
     private readonly Option<int[]?> _without = CheckedOption.Of(

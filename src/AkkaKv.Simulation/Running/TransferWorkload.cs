@@ -35,7 +35,7 @@ internal sealed class TransferWorkload(SimWorld world, SimNetwork network, long 
     public StrongCounts Counts => new(_bank.History.Count(static one => one.CommittedAt is not null), 1, _bank.Excuse is null ? 1 : 0);
 
     private bool CanCommit => world.Violation is null && _bank.Excuse is null && world.Members.Count > world.Ring.ReplicaCount / 2
-        && world.Ring.Formats >= FormatLevel.OrderedWrites;
+        && world.Ring.Topology.IsFounded;
 
     // Clients also ask nodes that have not joined yet, or have left.
     private SimNode AnyNode => _random.Of<SimNode>([.. _random.Chance(0.1) && world.Deployed.Any() ? world.Deployed : world.Members]);

@@ -60,7 +60,7 @@ internal sealed class TurnWorkload(SimWorld world) : IWorldObserver
     }
 
     private RequestOptions? DrawQuorum() =>
-        world.Ring is { Formats: >= FormatLevel.ParallelCommits, ReplicaCount: > 1 } ring && ring.ReplicaCount - 1 is var n
+        world.Ring is { Topology.IsFounded: true, ReplicaCount: > 1 } ring && ring.ReplicaCount - 1 is var n
             ? new(n, _random.Between(1, n), _random.Between(1, n))
             : null;
 

@@ -42,8 +42,7 @@ internal sealed class WatchWorkload : IWorldObserver
 
     public void Check()
     {
-        // Below this level the pulls need the relay, which is not simulated.
-        if (_world.Excuses.Checks("runs with watches", _world.Ring.Formats >= FormatLevel.OrderedWrites ? null : Excuses.NoOrder))
+        if (_world.Excuses.Checks("runs with watches", _world.Ring.Topology.IsFounded ? null : Excuses.NoOrder))
         {
             _world.RunUntil(() => Array.TrueForAll(_watchers, static one => one.Checker.IsComplete), _world.Now + (120 * Second));
             Array.ForEach(_watchers, static one => one.Checker.CheckComplete());

@@ -116,7 +116,7 @@ internal sealed class Bank : IWorldObserver
     public void Run(SimNode node, Account account, StepVerb verb, Action done)
     {
         bool isLinearizable = Refuses || account.Stored.IsStrong;
-        if (LevelOf(node) < FormatLevel.OrderedWrites || (!isLinearizable && verb == StepVerb.Read))
+        if (!_world.Line.KnowsFounding(node) || (!isLinearizable && verb == StepVerb.Read))
             Transact(node, [(account, verb)], _ => done());
         else if (!Refuses || account.Stored.IsStrong || _random.Chance(0.3))
             RunAlone(node, account, verb, done);
@@ -129,7 +129,7 @@ internal sealed class Bank : IWorldObserver
     /// <summary>A pipeline, whose commands are bookings of their own, or an MGET. Where neither is promised, a transaction.</summary>
     public void Pipe(SimNode node, (Account Account, StepVerb Verb)[] steps, bool isAtomic, Action done)
     {
-        if (LevelOf(node) < FormatLevel.OrderedWrites || !(Refuses || isAtomic) || steps.Any(static one => one.Account.Stored.IsStrong))
+        if (!_world.Line.KnowsFounding(node) || !(Refuses || isAtomic) || steps.Any(static one => one.Account.Stored.IsStrong))
         {
             Transact(node, steps, _ => done());
             return;
@@ -158,7 +158,7 @@ internal sealed class Bank : IWorldObserver
     // As a read whose reply is too large for a primary. Below this level it only proves that there is a majority.
     private void ReadLarge(SimNode node, Account account, Action done)
     {
-        if (LevelOf(node) < FormatLevel.ParallelCommits)
+        if (!_world.Line.KnowsFounding(node))
         {
             RunAlone(node, account, StepVerb.Read, done);
             return;
@@ -223,8 +223,6 @@ internal sealed class Bank : IWorldObserver
         GetResponse { Result.ValueOrDefault: { } read } => [.. read.Siblings.SelectMany(static one => Account.StatementOf(one.Value))],
         _ => null,
     };
-
-    private FormatLevel LevelOf(SimNode node) => _world.Line.LevelOf(node);
 
     private void Ask(SimNode node, Account account, Func<Address, Message> request, Action<Message?> answered) =>
         _world.Calls.Ask(node, account.Stored, request, PatienceTicks, answered);

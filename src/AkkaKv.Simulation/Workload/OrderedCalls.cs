@@ -135,8 +135,7 @@ internal sealed class OrderedCalls : IWorldObserver
         if (_world.Shape.Datacenters is not null && Through is null && _random.Chance(0.3))
             options = options with { W = Quorums.Each };
         bool isUp = node.IsUp;
-        _hasBypassedOrder |= isUp && _world.Line.LevelOf(node) < FormatLevel.OrderedWrites
-            && (_world.Shape.Formats != FormatScenario.Newest || _world.Shape.RefusesByDefault);
+        _hasBypassedOrder |= isUp && !_world.Line.KnowsFounding(node) && (!_world.Shape.Refuses || _world.Shape.RefusesByDefault);
         _world.Calls.Ask(node, Key, to => request(options, to), PatienceTicks, reply => answered(reply, isUp));
     }
 }

@@ -32,12 +32,9 @@ internal sealed class StrongSession(SimWorld world, StrongCalls calls, bool isLo
             world.After((_random.Chance(0.5) ? 0 : period - (world.Now % period)) + _random.Micros(10, 20_000), isLock ? UseLock : UseKeys);
     }
 
-    // Until the format level has risen, the nodes refuse commands and waits.
-    private bool UsesNewest(double share) => world.Shape.Formats != FormatScenario.Held && _random.Chance(share);
-
     private void UseKeys()
     {
-        if (calls.Keys.Count == 1 && UsesNewest(0.3))
+        if (calls.Keys.Count == 1 && _random.Chance(0.3))
             RunCommand();
         else
             RunStep();
@@ -87,7 +84,7 @@ internal sealed class StrongSession(SimWorld world, StrongCalls calls, bool isLo
             _holds = result is { Succeeded: true } && !isGone;
             _acquisitions += isGone ? 1 : 0;
             var wait = new StrongStep(StepKind.Inspect, default) { Owner = step.Owner, WaitTime = step.Lease / 2 };
-            if (step.Waits && !_holds && UsesNewest(0.7))
+            if (step.Waits && !_holds && _random.Chance(0.7))
                 calls.Send(wait, id: null, tries: 1, _random, _ => Continue());
             else
                 Continue();

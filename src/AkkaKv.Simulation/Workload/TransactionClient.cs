@@ -30,7 +30,7 @@ internal sealed class TransactionClient(SimWorld world)
         {
             OnlyReads = onlyReads,
             IsScript = true,
-            UsesPieces = !onlyReads && world.Shape.HasTinyPages && world.Ring.Formats >= FormatLevel.ParallelCommits && _drafts.Chance(0.2),
+            UsesPieces = !onlyReads && world.Shape.HasTinyPages && _drafts.Chance(0.2),
             HasOwnOptions = _random.Chance(0.4),
         };
         return Policy.First(traits, KeysOf(steps));

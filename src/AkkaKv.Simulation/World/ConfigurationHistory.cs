@@ -118,8 +118,8 @@ internal sealed class ConfigurationHistory
     public ClusterConfiguration? EnteredBy(SimNode node) =>
         _latest[node.Index] is { } latest && latest.Life == node.Life ? latest.Configuration : null;
 
-    /// <summary>The format level that the running process of a node writes.</summary>
-    public FormatLevel LevelOf(SimNode node) => EnteredBy(node)?.Formats.Active ?? FormatLevel.None;
+    /// <summary>The running process of a node has entered an epoch after the founding.</summary>
+    public bool KnowsFounding(SimNode node) => EnteredBy(node) is { ClusterId: not 0 };
 
     /// <summary>It left because an operator declared it dead, so no change waited for it to clear anything.</summary>
     public bool WasDeclaredDead(SimNode node) => _declaredDead.Contains(node.Index);

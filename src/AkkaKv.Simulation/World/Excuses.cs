@@ -8,7 +8,7 @@ public sealed class Excuses
     internal const string LostMajority = "a majority of the copies was lost";
     internal const string LostCopies = "too many copies were lost";
     internal const string Unordered = "a write was accepted without an order";
-    internal const string NoOrder = "too few members, or format level 1";
+    internal const string NoOrder = "too few members, or no founding";
     internal const string Crowded = "tiny queues refuse requests";
 
     private readonly Dictionary<(string Subject, string? Excuse), long> _counts = [];

@@ -105,15 +105,12 @@ internal sealed record WorldShape
     public FormatLevel FirstFormats => Formats switch
     {
         FormatScenario.Newest => FormatLevels.Newest,
-        FormatScenario.Previous => FormatLevels.Previous,
-        FormatScenario.Second or FormatScenario.Earlier => FormatLevel.OrderedWrites,
-        FormatScenario.Third => FormatLevel.ParallelCommits,
-        _ => FormatLevel.Baseline,
+        FormatScenario.Upgrade => FormatLevel.Baseline,
+        _ => FormatLevels.Previous,
     };
 
     /// <summary>The level that all processes allow in the end.</summary>
-    public FormatLevel LastFormats =>
-        Formats is FormatScenario.Held or FormatScenario.Second or FormatScenario.Third ? FirstFormats : FormatLevels.Newest;
+    public FormatLevel LastFormats => Formats == FormatScenario.Held ? FirstFormats : FormatLevels.Newest;
 
     /// <summary>Values expire by the cluster's time, and markers replace them.</summary>
     public bool FreesExpired { get; init; }
@@ -233,7 +230,6 @@ internal sealed record WorldShape
         Resizes = true,
         Replicas = Math.Min(Replicas, Nodes),
         Strong = true,
-        Formats = Formats == FormatScenario.Held ? FormatScenario.Newest : Formats,
     };
 
     /// <summary>

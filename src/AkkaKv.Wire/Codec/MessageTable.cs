@@ -11,7 +11,6 @@ using AkkaKv.Core.Membership;
 using AkkaKv.Core.Ordering;
 using AkkaKv.Core.Pages;
 using AkkaKv.Core.Reaping;
-using AkkaKv.Core.Reaping.Legacy;
 using AkkaKv.Core.Registers;
 using AkkaKv.Core.Replica;
 using AkkaKv.Core.Runs;
@@ -135,9 +134,7 @@ internal static class MessageTable
         // Reaping.
         Of<DeadKeysRequest>(since: 9, ActorRole.Reaper).AnsweredBy<ReapCheckResponse>(),
         Of<DeadKeysAgreed>(since: 9, ActorRole.Reaper),
-        Of<ReapCheckRequest>(since: 1, ActorRole.Reaper).AnsweredBy<ReapCheckResponse>(),
-        Of<ReapCheckResponse>(since: 1, ActorRole.Reaper, ActorRole.Reaping),
-        Of<ReapForget>(since: 1, ActorRole.Reaper).KeyedBy(forget => forget.Key.Key),
+        Of<ReapCheckResponse>(since: 1, ActorRole.Reaping),
 
         // Trees and transfers are always bulk, because no client waits for them.
         Of<TreeNodesRequest>(since: 1, ActorRole.Replica).AnsweredBy<TreeNodesResponse>().On(MessageClass.Bulk),

@@ -21,14 +21,14 @@ internal static class ReapMessages
 
     [Converts]
     public static V1.ReapCheckResponse ToProto(ReapCheckResponse done) =>
-        new() { Round = done.Round, View = done.View, Verdicts = { done.Verdicts.Select(static verdict => (uint)verdict) } };
+        new() { Round = done.Round, Verdicts = { done.Verdicts.Select(static verdict => (uint)verdict) } };
 
     /// <summary>The member that answers is the one at the other end of the connection, whatever it may say of itself.</summary>
     [Converts]
     public static ReapCheckResponse FromProto(V1.ReapCheckResponse done, NodeId sender)
     {
         Fields.Require(done.Verdicts.Count <= DeadKeysRequest.KeysMax, "a check has at most 1024 answers", done.Verdicts.Count);
-        return new ReapCheckResponse(done.Round, sender, done.View, [.. done.Verdicts.Select(VerdictOf)]);
+        return new ReapCheckResponse(done.Round, sender, [.. done.Verdicts.Select(VerdictOf)]);
     }
 
     // A verdict of a newer release is not an agreement.

@@ -30,7 +30,7 @@ public sealed record Hello(
     /// The newest protocol version of this release: 2 knows changes of the members, 3 scans, 4 calls between facades, 5 structured values,
     /// 6 strong buckets, 7 format levels and ordered writes, 8 format level 3, 9 format level 4.
     /// </summary>
-    public const int ProtocolVersion = 9;
+    public const int ProtocolVersion = 10;
 
     /// <summary>The oldest that it speaks, so that a cluster can be upgraded node by node.</summary>
     public const int ProtocolVersionMin = 1;
@@ -38,7 +38,8 @@ public sealed record Hello(
     /// <summary>The oldest version that a node accepts once its cluster requires this format level.</summary>
     public static int ProtocolMinOf(FormatLevel required) => required switch
     {
-        >= FormatLevel.PromptReaping => WireCodec.VersionOfPromptReaping,
+        >= FormatLevel.OneProtocol => ProtocolVersion,
+        FormatLevel.PromptReaping => WireCodec.VersionOfPromptReaping,
         FormatLevel.ParallelCommits => WireCodec.VersionOfParallelCommits,
         FormatLevel.OrderedWrites => WireCodec.VersionOfOrderedWrites,
         _ => ProtocolVersionMin,

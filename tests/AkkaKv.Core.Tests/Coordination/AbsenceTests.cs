@@ -68,7 +68,7 @@ public sealed class AbsenceTests
     public void A_command_builds_on_the_value_that_only_the_third_has()
     {
         WriteAndWipeTwo();
-        _world.Adopt(_world.Topology with { Epoch = 2, Formats = FormatLevel.OrderedWrites });
+        _world.Adopt(_world.Topology with { Epoch = 2 });
         _world.Advance(TimeSpan.FromSeconds(1));
         var increment = new CommandOperation([[.. "incr"u8], [.. "key"u8]], IsResp3: false);
         ulong call = _world.Ask(_owners[0], caller => new GatewayOperationRequest(Key, increment, RequestOptions.Default, caller));

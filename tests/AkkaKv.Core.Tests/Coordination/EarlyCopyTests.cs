@@ -61,7 +61,7 @@ public sealed class EarlyCopyTests
         {
             Own.Session++;
             _world.Restart(Node);
-            _world.Adopt(_world.Topology with { Epoch = 2, Formats = FormatLevel.OrderedWrites }, Node);
+            _world.Adopt(_world.Topology with { Epoch = 2 }, Node);
             Replace($"{crash}");
         }
 

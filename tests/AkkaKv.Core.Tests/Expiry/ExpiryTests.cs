@@ -26,7 +26,7 @@ public sealed class ExpiryTests
     public ExpiryTests()
     {
         _world.ClockOf = node => Now.AddSeconds(_skews[Array.IndexOf(Nodes, node)]);
-        _world.Adopt(_world.Topology with { Epoch = 2, Formats = FormatLevel.OrderedWrites });
+        _world.Adopt(_world.Topology with { Epoch = 2 });
         Pass(10);
     }
 
@@ -188,7 +188,7 @@ public sealed class ExpiryTests
         Strong(StepKind.Delete, "{t}a").Error.ShouldBeNull();
         _world.Run(Nodes[0], "srem k a").ShouldBe("1");
         Array.ForEach(Nodes, _world.Restart);
-        _world.Adopt(_world.Topology with { Epoch = 2, Formats = FormatLevel.OrderedWrites });
+        _world.Adopt(_world.Topology with { Epoch = 2 });
         Pass(3);
         _world.Run(Nodes[0], "del k").ShouldBe("1");
     }

@@ -18,7 +18,7 @@ public sealed class HistoryTests
     public HistoryTests()
     {
         _world.ClockOf = _ => DateTimeOffset.UnixEpoch.AddYears(60) + _world.Now;
-        _world.Adopt(_world.Topology with { Epoch = 2, Formats = FormatLevels.Newest });
+        _world.Adopt(_world.Topology with { Epoch = 2 });
         _world.Advance(TimeSpan.FromSeconds(10));
     }
 

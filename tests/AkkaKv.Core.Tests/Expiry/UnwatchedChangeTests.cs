@@ -16,7 +16,7 @@ public sealed class UnwatchedChangeTests
     public UnwatchedChangeTests()
     {
         _world.ClockOf = _ => DateTimeOffset.UnixEpoch.AddYears(60) + _world.Now;
-        _world.Adopt(_world.Topology with { Epoch = 2, Formats = FormatLevel.OrderedWrites });
+        _world.Adopt(_world.Topology with { Epoch = 2 });
         _world.Advance(TimeSpan.FromSeconds(10));
     }
 

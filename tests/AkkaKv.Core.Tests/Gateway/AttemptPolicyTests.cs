@@ -9,7 +9,6 @@ public sealed class AttemptPolicyTests
     [Theory]
     [InlineData("{y}b", FormatLevel.ParallelCommits, true)]
     [InlineData("{x}b", FormatLevel.ParallelCommits, false)]
-    [InlineData("{y}b", FormatLevel.OrderedWrites, false)]
     public void Only_a_transaction_on_several_registers_goes_to_a_primary(string second, FormatLevel formats, bool isForwarded) =>
         new AttemptPolicy(OrderNeed.Required, OrderNeed.Required, formats)
             .First(default, [EntryKey.FromText("strong:b", "{x}a"), EntryKey.FromText("strong:b", second)]).MayForward.ShouldBe(isForwarded);
@@ -18,8 +17,6 @@ public sealed class AttemptPolicyTests
     private static readonly AttemptPolicy Refusing = new(OrderNeed.Required, OrderNeed.Required, FormatLevels.Newest);
 
     [Theory]
-    [InlineData(OrderNeed.None, OrderNeed.None, FormatLevel.OrderedWrites, "Relayed Relayed")]
-    [InlineData(OrderNeed.Optional, OrderNeed.Optional, FormatLevel.OrderedWrites, "Ordered Relayed")]
     [InlineData(OrderNeed.None, OrderNeed.None, FormatLevels.Newest, "Unordered Unordered")]
     [InlineData(OrderNeed.Optional, OrderNeed.Optional, FormatLevels.Newest, "Ordered WithoutMajority")]
     [InlineData(OrderNeed.Optional, OrderNeed.Required, FormatLevels.Newest, "Ordered Ordered")]

@@ -129,13 +129,10 @@ public sealed class RemovalTests
     }
 
     [Theory]
-    [InlineData(FormatLevel.ParallelCommits, false)]
-    [InlineData(FormatLevel.ParallelCommits, true)]
-    [InlineData(FormatLevel.PromptReaping, false)]
-    [InlineData(FormatLevel.PromptReaping, true)]
-    public void A_pop_never_ignores_a_push_that_its_context_covers(FormatLevel formats, bool isOwnerBack)
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_pop_never_ignores_a_push_that_its_context_covers(bool isOwnerBack)
     {
-        _world = Of(nodes: 5, formats: formats);
         (NodeId primary, NodeId lone) = (_world.CandidatesOf(Plain)[0], _world.CandidatesOf(Plain)[2]);
         ResultsOf(Send(primary, """[{"op":"push","path":"","values":[1]}]"""));
         _world.Split(lone, _world.Nodes.Except(_world.OwnersOf(Plain)).First());

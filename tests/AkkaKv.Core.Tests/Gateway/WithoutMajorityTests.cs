@@ -34,8 +34,7 @@ public sealed class WithoutMajorityTests
         RingTopology topology = new TestWorld().Topology;
 
         At(FormatLevels.Newest).ShouldBe(new(writes, reads));
-        At(FormatLevel.OrderedWrites).ShouldBe(quorum.Overlapping ? new(writes, reads) : OrderPolicy.Unordered);
-        At(FormatLevel.Baseline).ShouldBe(OrderPolicy.Unordered);
+        At(FormatLevel.Baseline).ShouldBe(new(writes, reads));
 
         OrderPolicy At(FormatLevel level) => OrderPolicy.Of(settings, RingSnapshot.Of(topology with { Formats = level }), "db0", quorum);
     }

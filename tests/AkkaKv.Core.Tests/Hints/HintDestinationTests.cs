@@ -57,14 +57,12 @@ public sealed class HintDestinationTests
         hints.Held(hints.Other, keys[1]).Includes(HintWorld.Set(1, 2)).ShouldBeTrue();
     }
 
-    [Theory]
-    [InlineData(FormatLevel.PromptReaping, 1)]
-    [InlineData(FormatLevel.ParallelCommits, 0)]
-    public void A_further_owner_gets_the_new_key_that_a_write_has_counted_for_it(FormatLevel level, int copies)
+    [Fact]
+    public void A_further_owner_gets_the_new_key_that_a_write_has_counted_for_it()
     {
         var hints = new HintWorld(Quick, nodes: 5);
         TestWorld world = hints.World;
-        world.Adopt(world.Topology with { Epoch = 2, Formats = level });
+        world.Adopt(world.Topology with { Epoch = 2 });
         PreferenceList owners = world.Ring.OwnersOf(world.Ring.PartitionOf(HintWorld.Key("k")), 4);
         NodeId[] others = [.. world.Nodes.Where(node => node != owners[3])];
         Array.ForEach(others, node => world.Disconnect(node, owners[3]));
@@ -73,7 +71,7 @@ public sealed class HintDestinationTests
         Array.ForEach(others, node => world.Connect(node, owners[3]));
         world.Advance(TimeSpan.FromMinutes(1));
 
-        hints.Held(owners[3], "k").Count.ShouldBe(copies, "an earlier release cannot read the mark");
+        hints.Held(owners[3], "k").Count.ShouldBe(1);
         others.SelectMany(node => hints.Backlogs(node)).ShouldBeEmpty();
     }
 

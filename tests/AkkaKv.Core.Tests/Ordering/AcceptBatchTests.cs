@@ -71,12 +71,10 @@ public sealed class AcceptBatchTests
     }
 
     [Theory]
-    [InlineData(FormatLevel.ParallelCommits, false, 3)]
-    [InlineData(FormatLevel.PromptReaping, false, 1)]
-    [InlineData(FormatLevel.PromptReaping, true, 2)]
-    public void From_format_level_4_a_batch_without_an_exception_has_one_vote(FormatLevel level, bool isOneKeyBehind, int votes)
+    [InlineData(false, 1)]
+    [InlineData(true, 2)]
+    public void A_batch_without_an_exception_has_one_vote(bool isOneKeyBehind, int votes)
     {
-        _world.Adopt(_world.Topology with { Epoch = 3, Formats = level });
         _world.Loses = (_, to, message) => isOneKeyBehind && to.Node == _owners[1] && message is AcceptsRequest;
         _world.RunAll(_owners[0], "set i 0");
         _world.Loses = (_, to, message) => to.Node == _owners[2] && message is AcceptsRequest;

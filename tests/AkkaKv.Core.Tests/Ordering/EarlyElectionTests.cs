@@ -14,7 +14,7 @@ public sealed class EarlyElectionTests
 
     public EarlyElectionTests()
     {
-        _world.Adopt(_world.Topology with { Epoch = 2, Formats = FormatLevels.Newest });
+        _world.Adopt(_world.Topology with { Epoch = 2 });
         _world.Advance(TimeSpan.FromSeconds(3));
     }
 

@@ -10,7 +10,7 @@ public sealed class FullStoreTests
 
     private readonly TestWorld _world = OrderWorld.Of(3);
 
-    public FullStoreTests() => _world.Adopt(_world.Topology with { Epoch = 3, Formats = FormatLevels.Newest });
+    public FullStoreTests() => _world.Adopt(_world.Topology with { Epoch = 3 });
 
     private NodeId[] Owners => _world.CandidatesOf(OrderWorld.Key);
 

@@ -15,12 +15,10 @@ public sealed class InheritedIntentTests
 {
     private static readonly StoreKey Stored = StoreKey.Of("db0", "k"u8);
 
-    [Theory]
-    [InlineData(FormatLevel.OrderedWrites)]
-    [InlineData(FormatLevels.Newest)]
-    public void A_SET_at_a_new_primary_waits_for_an_intent_that_only_other_owners_have(FormatLevel formats)
+    [Fact]
+    public void A_SET_at_a_new_primary_waits_for_an_intent_that_only_other_owners_have()
     {
-        TestWorld world = OrderWorld.Of(nodes: 3, formats: formats);
+        TestWorld world = OrderWorld.Of(nodes: 3);
         NodeId[] owners = LeaveIntentBehind(world);
 
         ulong set = world.Start(owners[1], OrderWorld.CommandOf("set k 7"));
@@ -34,7 +32,7 @@ public sealed class InheritedIntentTests
     [Fact]
     public void Only_keys_that_may_have_an_intent_are_read_before_a_SET_and_only_until_it_is_settled()
     {
-        TestWorld world = OrderWorld.Of(nodes: 3, formats: FormatLevels.Newest);
+        TestWorld world = OrderWorld.Of(nodes: 3);
         NodeId primary = LeaveIntentBehind(world)[1];
         ILookup<bool, StoreKey> sharesBit = Enumerable.Range(0, 5000).Select(at => StoreKey.Of("db0", EntryKey.FromText("db0", $"n{at}").Name.Span))
             .Where(key => world.Ring.PartitionOf(key) == world.Ring.PartitionOf(Stored))

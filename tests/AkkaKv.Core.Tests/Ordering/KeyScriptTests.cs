@@ -26,7 +26,7 @@ public sealed class KeyScriptTests
     {
         _options.Scripts.Runner = Interpret;
         _world = new TestWorld(3, gateway: _options, votes: true);
-        _world.Adopt(_world.Topology with { Epoch = 2, Formats = FormatLevel.PromptReaping });
+        _world.Adopt(_world.Topology with { Epoch = 2 });
         _world.Advance(TimeSpan.FromSeconds(1));
         _world.RunAll(Other, "incr k");
         _world.RunAll(Other, "incr k").ShouldBe(["2"]);

@@ -16,11 +16,11 @@ internal static class OrderWorld
 
     public static EntryKey Key { get; } = EntryKey.FromText("db0", "k");
 
-    public static TestWorld Of(int nodes, WithoutMajority? choice = null, FormatLevel formats = FormatLevel.OrderedWrites, int loops = 1)
+    public static TestWorld Of(int nodes, WithoutMajority? choice = null, FormatLevel formats = FormatLevels.Newest, int loops = 1)
     {
         var gateway = new GatewayOptions { ContextSecret = "test"u8.ToArray(), Places = [], WithoutMajority = choice, Gateways = loops };
         var world = new TestWorld(nodes, gateway: gateway, votes: true);
-        world.Adopt(world.Topology with { Epoch = 2, Formats = formats });
+        world.Adopt(world.Topology with { Epoch = 2, Formats = formats, IsFounded = formats != FormatLevel.Baseline });
         world.Advance(TimeSpan.FromSeconds(1));
         world.Trace.Clear();
         return world;

@@ -17,7 +17,7 @@ public sealed class QuietPartitionTests(ITestOutputHelper output)
     private static readonly TimeSpan Minute = TimeSpan.FromMinutes(1);
 
     private readonly List<(Address To, Message Message)> _delayed = [];
-    private TestWorld _world = OrderWorld.Of(nodes: 5, formats: FormatLevels.Newest);
+    private TestWorld _world = OrderWorld.Of(nodes: 5);
     private int _lastKey;
 
     private NodeId[] Owners => _world.CandidatesOf(OrderWorld.Key);
@@ -31,7 +31,7 @@ public sealed class QuietPartitionTests(ITestOutputHelper output)
     [InlineData(5, 3)]
     public void After_a_quiet_minute_a_new_key_takes_one_round_trip_at_the_primary_and_two_elsewhere(int nodes, int loops)
     {
-        _world = OrderWorld.Of(nodes, formats: FormatLevels.Newest, loops: loops);
+        _world = OrderWorld.Of(nodes, loops: loops);
         foreach (NodeId node in _world.Nodes)
         {
             _world.RunAll(node, "incr k");
@@ -55,7 +55,7 @@ public sealed class QuietPartitionTests(ITestOutputHelper output)
     public void After_an_early_election_only_the_first_write_of_another_node_searches()
     {
         _world = new TestWorld(nodes: 5, replica: new ReplicaOptions { ElectsEarly = true }, votes: true);
-        _world.Adopt(_world.Topology with { Epoch = 2, Formats = FormatLevels.Newest });
+        _world.Adopt(_world.Topology with { Epoch = 2 });
         _world.Advance(Minute);
 
         new[] { Owners[0], Other, Other }.Select(node => RoundTripsOf(node, $"incr {NewKey()}", "1")).ToArray().ShouldBe([1, 3, 2]);
@@ -142,16 +142,6 @@ public sealed class QuietPartitionTests(ITestOutputHelper output)
         ReadsFirst(Owners[0], "incr k").ShouldBeTrue();
     }
 
-    [Fact]
-    public void Members_of_the_previous_level_get_no_digest_and_their_new_keys_are_read_first()
-    {
-        _world = OrderWorld.Of(nodes: 3, formats: FormatLevels.Previous);
-
-        ReadsFirst(Owners[0], "incr k").ShouldBeTrue();
-
-        _world.Trace.Select(sent => sent.Message).OfType<OrderVoteResponse>().ShouldAllBe(vote => vote.Keys == 0);
-    }
-
     [Theory]
     [InlineData("append k b", "2", "ab")]
     [InlineData("set k b nx", "", "a")]
@@ -194,7 +184,7 @@ public sealed class QuietPartitionTests(ITestOutputHelper output)
     [Fact]
     public void After_one_lost_write_the_other_quiet_routes_to_that_node_are_searched_first()
     {
-        _world = OrderWorld.Of(nodes: 3, formats: FormatLevels.Newest);
+        _world = OrderWorld.Of(nodes: 3);
         string elsewhere = Enumerable.Range(0, 100).Select(at => $"e{at}").First(name => PartitionOf(name) != PartitionOf("k"));
         _world.RunAll(Owners[1], "set k 0", $"set {elsewhere} 0");
         _world.Advance(Minute);

@@ -13,32 +13,10 @@ public sealed partial class PagedValueTests
 {
     private NodeId[] RingOwners => [.. _world.Ring.OwnersOf(_world.Ring.PartitionOf(Stored))];
 
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public void A_late_piece_of_a_failed_copy_leaves_the_next_copy_intact(bool hasNextCopy)
+    [Fact]
+    public void A_copy_that_a_stalled_owner_applies_late_loses_to_the_next_copy()
     {
-        _world = OrderWorld.Of(3, formats: (FormatLevel)1);
-        CausalContext? first = Send(RingOwners[0], CopyOf("[]"), w: 3).Value.Context;
-        _world.Split(RingOwners[0]);
-        _world.WallNow += TimeSpan.FromSeconds(1);
-        CausalContext? second = Send(RingOwners[1], CopyOf("[]")).Value.Context;
-        Put(RingOwners[1], PushOf("2", Send(RingOwners[1], PushOf("1", second)).Value.Context));
-        _world.WallNow += TimeSpan.FromSeconds(1);
-        if (hasNextCopy)
-            _world.Heal();
-
-        Send(RingOwners[0], PushOf("1", first), w: 1);
-
-        _world.Heal().ShouldBe(["[1,2]"]);
-    }
-
-    [Theory]
-    [InlineData(1)]
-    [InlineData(2)]
-    public void A_copy_that_a_stalled_owner_applies_late_loses_to_the_next_copy(int level)
-    {
-        _world = OrderWorld.Of(3, formats: (FormatLevel)level);
+        _world = OrderWorld.Of(3);
         (Address To, Message Put)? late = null;
         _world.Loses = (_, to, message) => message is GatewayForwardedPutRequest && (late = (to, message)) is not null;
         Send(RingOwners[1], CopyOf("[1]")).Error.ShouldNotBeNull();
@@ -55,23 +33,6 @@ public sealed partial class PagedValueTests
     }
 
     [Fact]
-    public void The_copy_of_a_full_list_fits_at_format_level_1()
-    {
-        string items = string.Join(',', Enumerable.Repeat("1", 1000));
-
-        PiecesThatFit(static put => put).ShouldBe(PiecesThatFit(static put => put with { WrittenAt = null }));
-
-        int PiecesThatFit(Func<PutRequest, PutRequest> adapt)
-        {
-            _world = OrderWorld.Of(3, formats: (FormatLevel)1);
-            int pieces = 0;
-            for (var last = Send(RingOwners[0], adapt(CopyOf("[]"))); last.IsSuccess; pieces++)
-                last = Send(RingOwners[0], adapt(PushOf(items, last.Value.Context)));
-            return pieces;
-        }
-    }
-
-    [Fact]
     public void Uploaded_plain_siblings_survive_a_structured_copy_that_has_not_seen_them()
     {
         _world.Split(Owners[2]);
@@ -84,12 +45,6 @@ public sealed partial class PagedValueTests
 
         _world.Heal().ShouldBe(["a", "b", "[1]"], ignoreOrder: true);
     }
-
-    private static PutRequest PushOf(string items, CausalContext? context) =>
-        new(Encoding.UTF8.GetBytes($$"""[{"op":"push","path":"","values":[{{items}}]}]"""), ContentTypes.Update, context)
-        {
-            WrittenAt = DateTimeOffset.UnixEpoch.AddDays(1),
-        };
 
     private KvResult<WriteReceipt> Send(NodeId node, PutRequest put, int w = 2) =>
         _world.Wait<PutResponse>(_world.Ask(node, caller => new GatewayPutRequest(OrderWorld.Key, put, new(W: w), caller))).Result;

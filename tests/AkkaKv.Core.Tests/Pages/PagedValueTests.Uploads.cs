@@ -64,7 +64,7 @@ public sealed partial class PagedValueTests
             Array.ForEach(_world.Nodes, _world.Restart);
         else if (cause == "refusal")
             ErrorOf(PieceOf(UploadCommit.Number, "no JSON"))!.Code.ShouldBe(KvErrorCode.InvalidUpdate);
-        _world.Adopt(_world.Topology with { Epoch = 3, Formats = Core.Ring.FormatLevel.OrderedWrites });
+        _world.Adopt(_world.Topology with { Epoch = 3 });
         _world.Advance(TimeSpan.FromSeconds(cause == "silence" ? 70 : 15));
 
         ErrorOf(UploadCommit)!.Detail.ShouldContain("earlier pieces");

@@ -293,7 +293,7 @@ public sealed partial class PagedValueTests(ITestOutputHelper output)
     private static TestWorld Activate(TestWorld world)
     {
         Array.ForEach(world.Nodes, node => world.Stores[node].KeysPerScan = 1 << 20);
-        world.Adopt(world.Topology with { Epoch = 2, Formats = FormatLevel.OrderedWrites });
+        world.Adopt(world.Topology with { Epoch = 2 });
         world.Advance(TimeSpan.FromSeconds(1));
         return world;
     }

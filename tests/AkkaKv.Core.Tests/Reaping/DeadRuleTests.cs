@@ -1,5 +1,4 @@
 using AkkaKv.Core.Reaping;
-using AkkaKv.Core.Reaping.Legacy;
 using AkkaKv.Core.Versions;
 
 namespace AkkaKv.Core.Tests.Reaping;
@@ -24,18 +23,13 @@ public sealed class DeadRuleTests
     {
         SiblingSet set = SetOf(Value(Now.ToUnixTimeMilliseconds() + expiresInMillis), Tombstone());
         DeadRule.IsDead(set, Now, Grace).ShouldBe(isDead);
-        TwoRoundRules.IsMortal(set).ShouldBeTrue();
     }
 
     [Fact]
-    public void A_value_without_expiry_is_immortal() => TwoRoundRules.IsMortal(SetOf(Value(0))).ShouldBeFalse();
+    public void A_value_without_expiry_is_not_dead() => DeadRule.IsDead(SetOf(Value(0)), Now, Grace).ShouldBeFalse();
 
     [Fact]
-    public void An_empty_set_is_neither_dead_nor_mortal()
-    {
-        DeadRule.IsDead(SiblingSet.Empty, Now, Grace).ShouldBeFalse();
-        TwoRoundRules.IsMortal(SiblingSet.Empty).ShouldBeFalse();
-    }
+    public void An_empty_set_is_not_dead() => DeadRule.IsDead(SiblingSet.Empty, Now, Grace).ShouldBeFalse();
 
     internal static ValueContent Tombstone() => new(default, null, 0, IsTombstone: true);
 

@@ -167,7 +167,7 @@ public sealed class ReapActorTests
     private static TestWorld Start(int nodes)
     {
         var world = new TestWorld(nodes, n: Math.Min(nodes, 3), reaping: Options);
-        world.Adopt(world.Topology with { Epoch = 2, Formats = FormatLevels.Newest });
+        world.Adopt(world.Topology with { Epoch = 2 });
         world.Advance(TimeSpan.FromSeconds(30));
         return world;
     }
@@ -175,7 +175,7 @@ public sealed class ReapActorTests
     private void Restart(NodeId node)
     {
         _world.Restart(node);
-        _world.Adopt(_world.Topology with { Epoch = 2, Formats = FormatLevels.Newest }, node);
+        _world.Adopt(_world.Topology with { Epoch = 2 }, node);
     }
 
     private Address Reaper(NodeId node) => new(node, ActorRole.Reaper, (ulong)_world.Ring.PartitionOf(Stored));

@@ -1,6 +1,5 @@
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Reaping;
-using AkkaKv.Core.Reaping.Legacy;
 
 namespace AkkaKv.Core.Tests.Reaping;
 
@@ -13,9 +12,9 @@ public sealed class ReapRoundTests
     public void The_combined_verdict_is_the_worst_of_any_member()
     {
         var round = new ReapRound(1, Keys, Members);
-        round.Add(Done(Members[0], 1, ReapVerdict.Agreed, ReapVerdict.Agreed));
+        round.Add(Done(Members[0], ReapVerdict.Agreed, ReapVerdict.Agreed));
         round.VerdictOf(0).ShouldBe(ReapVerdict.Unsure, "one has not answered");
-        round.Add(Done(Members[1], 1, ReapVerdict.Agreed, ReapVerdict.Hinted));
+        round.Add(Done(Members[1], ReapVerdict.Agreed, ReapVerdict.Hinted));
         round.IsComplete.ShouldBeTrue();
         round.VerdictOf(0).ShouldBe(ReapVerdict.Agreed);
         round.VerdictOf(1).ShouldBe(ReapVerdict.Hinted);
@@ -25,32 +24,15 @@ public sealed class ReapRoundTests
     public void Responses_of_non_members_duplicates_and_wrong_lengths_are_ignored()
     {
         var round = new ReapRound(1, Keys, Members);
-        round.Add(Done(Members[0], 1, ReapVerdict.Agreed, ReapVerdict.Differs));
-        round.Add(Done(Members[0], 1, ReapVerdict.Agreed, ReapVerdict.Agreed));
-        round.Add(Done(new NodeId("node-9"), 1, ReapVerdict.Agreed, ReapVerdict.Agreed));
-        round.Add(Done(Members[1], 1, ReapVerdict.Agreed));
+        round.Add(Done(Members[0], ReapVerdict.Agreed, ReapVerdict.Differs));
+        round.Add(Done(Members[0], ReapVerdict.Agreed, ReapVerdict.Agreed));
+        round.Add(Done(new NodeId("node-9"), ReapVerdict.Agreed, ReapVerdict.Agreed));
+        round.Add(Done(Members[1], ReapVerdict.Agreed));
         round.IsComplete.ShouldBeFalse();
-        round.Add(Done(Members[1], 1, ReapVerdict.Agreed, ReapVerdict.Agreed));
+        round.Add(Done(Members[1], ReapVerdict.Agreed, ReapVerdict.Agreed));
         round.IsComplete.ShouldBeTrue();
         round.VerdictOf(1).ShouldBe(ReapVerdict.Differs);
     }
 
-    [Fact]
-    public void The_combined_view_depends_on_each_view_and_not_on_the_order_of_responses()
-    {
-        ulong first = Views((0, 1), (1, 2));
-        Views((1, 2), (0, 1)).ShouldBe(first);
-        Views((0, 1), (1, 3)).ShouldNotBe(first);
-        Views((0, 2), (1, 1)).ShouldNotBe(first);
-    }
-
-    private static ulong Views(params (int Member, ulong View)[] answers)
-    {
-        var round = new ReapRound(1, Keys, Members);
-        foreach ((int member, ulong view) in answers)
-            round.Add(Done(Members[member], view, ReapVerdict.Agreed, ReapVerdict.Agreed));
-        return AgreedKeys.ViewsOf(round);
-    }
-
-    private static ReapCheckResponse Done(NodeId member, ulong view, params ReapVerdict[] verdicts) => new(1, member, view, verdicts);
+    private static ReapCheckResponse Done(NodeId member, params ReapVerdict[] verdicts) => new(1, member, verdicts);
 }

@@ -10,7 +10,7 @@ public sealed class PatchedRecordTests
     [Fact]
     public void A_record_that_is_found_damaged_during_a_patch_is_written_whole()
     {
-        TestWorld world = OrderWorld.Of(nodes: 3, formats: FormatLevels.Newest);
+        TestWorld world = OrderWorld.Of(nodes: 3);
         NodeId[] owners = world.CandidatesOf(OrderWorld.Key);
         world.Run(owners[0], $"set k {new string('v', 100_000)}").ShouldBe("OK");
         world.Stores[owners[2]].Holds = true;

@@ -20,11 +20,11 @@ public sealed class AtomicReadTests
     [InlineData(3, GatewayRunRequest.AtomicCommandsMax, false, 2)]
     public void Several_keys_are_read_in_two_round_trips_without_a_write(int nodes, int count, bool isNewTerm, int roundTrips)
     {
-        TestWorld world = OrderWorld.Of(nodes, formats: FormatLevels.Newest);
+        TestWorld world = OrderWorld.Of(nodes);
         string[] keys = [.. Enumerable.Range(0, count).Select(at => $"k{at}")];
         Array.ForEach(keys[1..], key => world.RunAll(world.Nodes[0], $"set {key} {key}"));
         Array.ForEach(isNewTerm ? world.Nodes : [], world.Restart);
-        world.Adopt(world.Topology with { Epoch = 2, Formats = FormatLevels.Newest });
+        world.Adopt(world.Topology with { Epoch = 2 });
         world.Advance(TimeSpan.FromSeconds(3));
         foreach (NodeId node in world.Nodes)
         {
@@ -50,7 +50,7 @@ public sealed class AtomicReadTests
     {
         for (int slow = 0; slow < 5; slow++)
         {
-            TestWorld world = OrderWorld.Of(nodes: 5, formats: FormatLevels.Newest);
+            TestWorld world = OrderWorld.Of(nodes: 5);
             NodeId[] owners = world.CandidatesOf(OrderWorld.Key);
             string other = Enumerable.Range(0, 100).Select(at => $"y{at}").First(key => world.CandidatesOf(EntryKey.FromText("db0", key))[0] != owners[0]);
             NodeId reader = world.Nodes.Except(owners).First(), late = world.Nodes[slow];
@@ -71,7 +71,7 @@ public sealed class AtomicReadTests
     [Fact]
     public void A_deposed_primary_does_not_answer()
     {
-        TestWorld world = OrderWorld.Of(nodes: 3, formats: FormatLevels.Newest);
+        TestWorld world = OrderWorld.Of(nodes: 3);
         NodeId[] owners = world.CandidatesOf(OrderWorld.Key);
         world.RunAll(owners[0], "set k 0", "set y 0");
         Depose(world, owners);

@@ -104,7 +104,7 @@ public sealed class RunTests
     public void After_a_restart_of_the_primary_a_pipeline_keeps_its_order()
     {
         _world.Restart(PrimaryOf("a"));
-        _world.Adopt(_world.Topology with { Epoch = 2, Formats = FormatLevel.OrderedWrites }, PrimaryOf("a"));
+        _world.Adopt(_world.Topology with { Epoch = 2 }, PrimaryOf("a"));
 
         _world.RunAll(Client, "append a 1", $"get {_b}", "append a 2", "get a").ShouldBe(["2", "0", "3", "012"]);
         _world.Counted[Counter.ReorderedRuns].ShouldBe(0);

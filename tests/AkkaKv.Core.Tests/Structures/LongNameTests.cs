@@ -30,18 +30,17 @@ public sealed class LongNameTests
     }
 
     [Fact]
-    public void Long_members_need_level_3_and_survive_a_restart_and_a_catch_up_in_pages_of_their_own_size()
+    public void Long_members_survive_a_restart_and_a_catch_up_in_pages_of_their_own_size()
     {
         TestWorld world = OrderWorld.Of(3);
         NodeId[] owners = world.CandidatesOf(OrderWorld.Key);
         string[] jobs = [.. Enumerable.Range(10, 24).Select(number => $"{number}".PadLeft(100_000, 'j'))];
-        world.Run(owners[0], $"zadd k 1 {jobs[0][..5000]}").ShouldBe("NotAttempted");
-        world.Adopt(world.Topology with { Epoch = 3, Formats = FormatLevel.ParallelCommits });
+        world.Adopt(world.Topology with { Epoch = 3 });
         world.Split(owners[2]);
         Array.ForEach(jobs, job => world.Run(owners[0], $"zadd k 1 {job}").ShouldBe("1"));
         world.Advance(TimeSpan.FromSeconds(5));
         world.Restart(owners[1]);
-        world.Adopt(world.Topology with { Epoch = 3, Formats = FormatLevel.ParallelCommits }, owners[1]);
+        world.Adopt(world.Topology with { Epoch = 3 }, owners[1]);
 
         world.Split(owners[0]);
         world.Connect(owners[1], owners[2]);
@@ -52,17 +51,12 @@ public sealed class LongNameTests
         Array.ForEach(jobs, job => world.Run(owners[2], "zpopmin k").Replace(job, "job", StringComparison.Ordinal).ShouldBe("job 1"));
     }
 
-    [Theory]
-    [InlineData(FormatLevel.ParallelCommits, "NotAttempted")]
-    [InlineData(FormatLevel.PromptReaping, "1")]
-    public void A_member_above_a_mebibyte_needs_level_4(FormatLevel level, string reply)
+    [Fact]
+    public void A_member_may_exceed_a_mebibyte()
     {
         TestWorld world = OrderWorld.Of(3);
-        world.Adopt(world.Topology with { Epoch = 3, Formats = FormatLevel.ParallelCommits });
-        world.Run(world.Nodes[0], $"sadd k {new string('j', 1 << 20)}").ShouldBe("1");
-        world.Adopt(world.Topology with { Epoch = 4, Formats = level });
 
-        world.Run(world.Nodes[0], $"sadd k {new string('j', 2 << 20)}").ShouldBe(reply);
+        world.Run(world.Nodes[0], $"sadd k {new string('j', 2 << 20)}").ShouldBe("1");
     }
 
     [Fact]
@@ -112,8 +106,8 @@ public sealed class LongNameTests
     [Fact]
     public void The_raised_limit_of_a_write_is_for_large_members_and_not_for_more()
     {
-        var world = new TestWorld(replica: new() { RaisedValueBytesMax = 16 << 20 }, votes: true);
-        world.Adopt(world.Topology with { Epoch = 2, Formats = FormatLevel.ParallelCommits });
+        var world = new TestWorld(replica: new() { ValueBytesMax = 16 << 20 }, votes: true);
+        world.Adopt(world.Topology with { Epoch = 2 });
         world.Advance(TimeSpan.FromSeconds(1));
 
         (Add(70_000, bytes: 60), Add(7, bytes: 600_000)).ShouldBe(("NotAttempted", "7"));

@@ -60,7 +60,6 @@ internal sealed class PagedKey(PageShape shape, ulong writer = OrderBallot.Write
         {
             Changes = changes,
             AllowsLarge = true,
-            LongNameBytesMax = 1 << 20,
         }.ApplyTo(Set);
         Set = effect.Set.IsPaged || effect.Set.Entries.Bytes <= shape.InlineBytesMax ? effect.Set : effect.Set.With(effect.Set.Entries.CopyTo(Pages));
         _ = Set.Entries.Index; // As a replica does before it stores the pages.

@@ -2,7 +2,6 @@ using System.Text.Json.Nodes;
 using AkkaKv.Api;
 using AkkaKv.Api.Structures;
 using AkkaKv.Core.Reaping;
-using AkkaKv.Core.Reaping.Legacy;
 using AkkaKv.Core.Structures;
 using AkkaKv.Core.Versions;
 
@@ -393,5 +392,5 @@ public sealed class StructuredWriteTests
 
     private static bool IsDead(Owner owner) =>
         DeadRule.IsDead(owner.Set, DateTimeOffset.FromUnixTimeMilliseconds(owner.Now + 2), TimeSpan.Zero)
-        && TwoRoundRules.IsMortal(owner.Set) && !StructuredValue.HasAnyValue(owner.Set, owner.Now);
+        && !StructuredValue.ExistsAt(owner.Set, ValueContent.LastMillis) && !StructuredValue.HasAnyValue(owner.Set, owner.Now);
 }

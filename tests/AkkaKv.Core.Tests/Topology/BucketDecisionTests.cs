@@ -35,17 +35,15 @@ public sealed class BucketDecisionTests
     }
 
     [Fact]
-    public void Only_a_cluster_that_is_founded_at_level_4_records_its_refusal()
+    public void The_rule_can_be_chosen_under_the_label_of_an_earlier_release()
     {
-        var older = new TopologyWorld(1, formats: FormatLevel.ParallelCommits);
-        older.Advance(TimeSpan.FromSeconds(5));
-        ClusterConfiguration old = older.View(Named(1)).Configuration;
-        ClusterConfiguration upgraded = FormatRules.Activate(FormatRules.Requiring(old.Following(), FormatLevels.Newest));
+        ClusterConfiguration old = Current with { Formats = ClusterFormats.Baseline, Buckets = BucketCatalog.Empty };
         var refuse = new BucketEdit([], Empties: false) { MajorityRule = MajorityRule.Refuse };
 
-        (Current.Buckets.MajorityRule, upgraded.Buckets.MajorityRule).ShouldBe((MajorityRule.Default, MajorityRule.None));
-        BucketRules.Change(old, refuse, changeId: 1, enteredByAll: 0).Configuration.ShouldBeNull();
-        After(After(upgraded, refuse), Emptying).Buckets.MajorityRule.ShouldBe(MajorityRule.Refuse);
+        ClusterConfiguration chosen = After(After(old, refuse), Emptying);
+
+        (Current.Buckets.MajorityRule, chosen.Buckets.MajorityRule).ShouldBe((MajorityRule.Default, MajorityRule.Refuse));
+        ConfigurationRules.Problems(chosen).ShouldBeEmpty();
     }
 
     [Fact]

@@ -48,8 +48,8 @@ public sealed class DatacenterRulesTests
     public void A_malformed_layout_is_refused(string text) => DatacenterLayout.Of(text).ShouldBeNull();
 
     [Fact]
-    public void Datacenters_wait_for_format_level_3() =>
-        ConfigurationSteps.Commit(WithWest("east=3,west=2") with { Formats = ClusterFormats.Baseline }).Problem.Text.ShouldContain("level 3");
+    public void Datacenters_do_not_wait_for_the_format_level() =>
+        ConfigurationSteps.Commit(WithWest("east=3,west=2") with { Formats = ClusterFormats.Baseline }).Configuration.ShouldNotBeNull();
 
     [Fact]
     public void The_stored_form_stays_readable()

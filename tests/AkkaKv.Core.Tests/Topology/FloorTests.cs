@@ -36,8 +36,14 @@ public sealed class FloorTests
     }
 
     [Fact]
-    public void A_cluster_that_may_roll_back_stores_no_floors() =>
-        Raise(Founded(FormatLevel.Baseline), Floors).Detail.Text.ShouldContain("older release");
+    public void The_floors_rise_under_the_label_of_an_earlier_release()
+    {
+        TopologyWorld world = Founded(FormatLevel.Baseline);
+
+        Raise(world, Floors).IsDone.ShouldBeTrue();
+
+        (world.History.Values.Last().Floors, world.History.Values.Last().Formats.Active).ShouldBe((Floors, FormatLevel.Baseline));
+    }
 
     [Fact]
     public void Versions_of_old_and_new_keys_continue_above_the_floor()

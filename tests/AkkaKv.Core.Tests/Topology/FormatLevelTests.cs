@@ -18,21 +18,19 @@ public sealed class FormatLevelTests
 
         world.Advance(new TopologyOptions().PollInterval * 0.9);
 
-        world.Alive.Select(world.RingOf).ShouldAllBe(ring => ring.Formats == FormatLevels.Newest && ring.Epoch == 3 && ring.OwnersEpoch == 1);
+        world.Alive.Select(world.RingOf).ShouldAllBe(ring => ring.Formats == FormatLevels.Newest && ring.Epoch == 2 && ring.OwnersEpoch == 1);
         world.Wanted.Values.ShouldAllBe(wanted => wanted.Formats == FormatLevels.Newest);
     }
 
     [Fact]
-    public void One_member_keeps_the_level_and_the_encoding_that_older_releases_read()
+    public void The_label_of_the_first_releases_rises_to_the_newest_in_one_step()
     {
         TopologyWorld world = Founded(FormatLevel.Baseline);
 
         Upgrade(world, 1, 2);
 
-        EncodingOn(world, 1).ShouldBe(1);
-        world.View(Named(2)).FormatsWaiting.Text.ShouldBe("node-3 allows only level 1 (Cluster:FormatLevelMax).");
+        world.View(Named(2)).FormatsWaiting.Text.ShouldBe("node-3 allows only level 1 (an older release, or Cluster:FormatLevelMax).");
         Upgrade(world, 3);
-        EncodingOn(world, 1).ShouldBe(4);
         world.RingOf(Named(3)).Formats.ShouldBe(FormatLevels.Newest);
     }
 
@@ -44,7 +42,7 @@ public sealed class FormatLevelTests
         Upgrade(world, 1, 2);
 
         world.History.Values.Last().Formats.Required.ShouldBe(FormatLevels.Previous);
-        world.View(Named(2)).FormatsWaiting.Text.ShouldBe("node-3 allows only level 3 (an older release, or Cluster:FormatLevelMax).");
+        world.View(Named(2)).FormatsWaiting.Text.ShouldBe("node-3 allows only level 4 (an older release, or Cluster:FormatLevelMax).");
         Upgrade(world, 3);
         world.Alive.Select(world.RingOf).ShouldAllBe(ring => ring.Formats == FormatLevels.Newest && ring.OwnersEpoch == 1);
     }
@@ -58,7 +56,7 @@ public sealed class FormatLevelTests
         world.Crash(Named(2));
         Upgrade(world, 3);
 
-        world.History.Values.Last().Formats.ShouldBe(ClusterFormats.Baseline);
+        world.History.Values.Last().Formats.Required.ShouldBe(FormatLevel.Baseline);
     }
 
     [Fact]
@@ -83,7 +81,7 @@ public sealed class FormatLevelTests
 
         Upgrade(world, 1, 2, 3);
 
-        world.History.Values.Last().Formats.ShouldBe(ClusterFormats.Baseline);
+        world.History.Values.Last().Formats.Required.ShouldBe(FormatLevel.Baseline);
         world.View(Named(1)).FormatsWaiting.Text.ShouldContain("staged");
     }
 
@@ -115,6 +113,19 @@ public sealed class FormatLevelTests
         ConfigurationCodec.TryDecode(ConfigurationCodec.Encode(unknown), out _).ShouldBeFalse();
     }
 
+    [Theory]
+    [InlineData(FormatLevel.Baseline, false)]
+    [InlineData(FormatLevel.PromptReaping, true)]
+    public void The_founding_that_a_voter_of_an_earlier_release_has_accepted_can_be_decided(FormatLevel level, bool hasRule)
+    {
+        ClusterConfiguration first = TopologyActor.FirstOf(new TopologyWorld(1).Settings);
+        ClusterConfiguration founded = ConfigurationSteps.Found(first, 7, static _ => 9);
+
+        founded = FormatRules.Requiring(hasRule ? founded with { Buckets = BucketCatalog.OfNewCluster } : founded, level);
+
+        ConfigurationRules.WhyNot(first, founded).ShouldBeNull();
+    }
+
     [Fact]
     public void The_stored_form_of_a_configuration_with_levels_stays_readable()
     {
@@ -143,6 +154,4 @@ public sealed class FormatLevelTests
             world.Advance(ManyPolls);
         }
     }
-
-    private static int EncodingOn(TopologyWorld world, int node) => world.DiskOf(Named(node)).Facts["topology"].Span[0];
 }

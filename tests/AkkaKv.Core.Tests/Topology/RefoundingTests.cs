@@ -31,12 +31,10 @@ public sealed class RefoundingTests
         Give(plan, 1).ShouldContain("does not list node-1");
     }
 
-    [Theory]
-    [InlineData(FormatLevel.ParallelCommits, MajorityRule.None)]
-    [InlineData(FormatLevel.PromptReaping, MajorityRule.Default)]
-    public void A_plan_keeps_the_rule_for_commands_without_a_majority(FormatLevel foundedAt, MajorityRule rule)
+    [Fact]
+    public void A_plan_keeps_the_rule_for_commands_without_a_majority()
     {
-        var world = new TopologyWorld(seed: 1, nodes: 3, formats: foundedAt);
+        var world = new TopologyWorld(seed: 1, nodes: 3);
         world.Advance(TimeSpan.FromSeconds(10));
         world.Crash(Named(1));
         world.Crash(Named(2));
@@ -44,7 +42,7 @@ public sealed class RefoundingTests
 
         ConfigurationStep plan = Refounding.Plan(world.View(Named(3)), world.WallOf(Named(3)).ToUnixTimeMilliseconds());
 
-        plan.Configuration.ShouldNotBeNull(plan.Problem.Text).Buckets.MajorityRule.ShouldBe(rule);
+        plan.Configuration.ShouldNotBeNull(plan.Problem.Text).Buckets.MajorityRule.ShouldBe(MajorityRule.Default);
     }
 
     [Fact]
@@ -122,7 +120,7 @@ public sealed class RefoundingTests
     {
         ConfigurationStep step = Plan(survivors[0]);
         ClusterConfiguration plan = step.Configuration.ShouldNotBeNull(step.Problem.Text);
-        plan.Formats.Required.ShouldBe(FormatLevel.OrderedWrites);
+        plan.Formats.Required.ShouldBe(FormatLevels.Newest);
         foreach (int node in survivors)
         {
             Give(plan, node).ShouldBeEmpty();

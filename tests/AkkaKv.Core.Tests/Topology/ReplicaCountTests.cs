@@ -58,7 +58,7 @@ public sealed class ReplicaCountTests
         Stage(Pair, 1).Problem.Text.ShouldContain("N is 1 already");
         Stage(Staged, 3).Problem.Text.ShouldContain("Another change of N");
         Stage(Committed, 3).Problem.Text.ShouldContain("in progress");
-        Stage(Pair with { Formats = ClusterFormats.Baseline }, 2).Problem.Text.ShouldContain("format level 2");
+        Stage(Pair with { Formats = ClusterFormats.Baseline }, 2).Configuration.ShouldNotBeNull();
         ConfigurationSteps.Commit(Stage(Pair, 3).Configuration!).Problem.Text.ShouldContain("needs 3 members");
     }
 

@@ -24,8 +24,8 @@ internal sealed class TopologyWorld : IVirtualWorld
     private NodeLifecycle? _copy;
 
     /// <param name="workers">The number of worker numbers; 0 for a cluster without ids.</param>
-    /// <param name="formats">The level that the nodes allow. At the baseline, no epoch is spent on formats.</param>
-    public TopologyWorld(ulong seed, int nodes = 3, double losses = 0, int workers = 0, FormatLevel formats = FormatLevel.Baseline)
+    /// <param name="formats">The level that the nodes allow.</param>
+    public TopologyWorld(ulong seed, int nodes = 3, double losses = 0, int workers = 0, FormatLevel formats = FormatLevels.Newest)
     {
         _runtime = new VirtualRuntime(this);
         _options = new TopologyOptions

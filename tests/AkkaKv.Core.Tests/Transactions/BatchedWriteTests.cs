@@ -14,7 +14,7 @@ public sealed class BatchedWriteTests
 {
     private const string Both = "incr k;incr b";
 
-    private readonly TestWorld _world = OrderWorld.Of(nodes: 3, formats: FormatLevels.Newest);
+    private readonly TestWorld _world = OrderWorld.Of(nodes: 3);
     private readonly TestPrograms _programs;
     private readonly NodeId[] _owners;
 
@@ -137,7 +137,7 @@ public sealed class BatchedWriteTests
         _programs.Delays = (from, to, message) => from.Node != to.Node && message is AcceptsResponse;
         List<string> result = _programs.Start(_owners[0], Both);
 
-        _world.Adopt(_world.Topology with { Epoch = 3, Formats = FormatLevels.Newest });
+        _world.Adopt(_world.Topology with { Epoch = 3 });
         _programs.Delays = (_, _, _) => false;
         _programs.Release();
 

@@ -13,13 +13,12 @@ public sealed class CutLinkTests
     private const int Scripts = 40;
 
     [Theory]
-    [InlineData(FormatLevel.PromptReaping, true, Scripts)]
-    [InlineData(FormatLevel.PromptReaping, false, Scripts)]
-    [InlineData(FormatLevel.ParallelCommits, false, 0)]
-    public void From_level_4_a_busy_client_in_the_other_site_does_not_starve_a_script(FormatLevel formats, bool isNearPrimary, int commits)
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_busy_client_in_the_other_site_does_not_starve_a_script(bool isNearPrimary)
     {
         var world = new TestWorld(nodes: 5, n: 5, votes: true);
-        world.Adopt(world.Topology with { Epoch = 2, Formats = formats });
+        world.Adopt(world.Topology with { Epoch = 2 });
         world.Advance(TimeSpan.FromSeconds(1));
         NodeId[] owners = world.CandidatesOf(EntryKey.FromText(Bucket, "k"));
         (NodeId slow, NodeId busy) = isNearPrimary ? (owners[1], owners[2]) : (owners[2], owners[1]);
@@ -42,8 +41,8 @@ public sealed class CutLinkTests
             other.Finish();
         }
 
-        committed.ShouldBe(commits);
-        Begin(owners[4]).Execute("get k").ShouldBe($"{2 + Scripts + commits}");
+        committed.ShouldBe(Scripts);
+        Begin(owners[4]).Execute("get k").ShouldBe($"{2 + Scripts + Scripts}");
 
         TestTransaction Begin(NodeId node) => new(world, node, Bucket, ++number);
     }

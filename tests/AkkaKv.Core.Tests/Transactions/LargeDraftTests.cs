@@ -133,7 +133,7 @@ public sealed class LargeDraftTests
 
     private TestTransaction Fill(string bucket)
     {
-        (_world, _bucket) = (OrderWorld.Of(3, formats: FormatLevels.Newest), bucket);
+        (_world, _bucket) = (OrderWorld.Of(3), bucket);
         Begin(Owners[0]).Commit("zadd k 0 m7", $"zadd old {string.Join(' ', Enumerable.Range(0, Members).Select(at => $"{ScoreOf(at)} m{at}"))}");
         TestTransaction rename = Begin(Owners[0]);
         Repeat(rename, "kv.pace k");
@@ -164,7 +164,7 @@ public sealed class LargeDraftTests
     private void Restart(NodeId node)
     {
         _world.Restart(node);
-        _world.Adopt(_world.Topology with { Epoch = 2, Formats = FormatLevels.Newest }, node);
+        _world.Adopt(_world.Topology with { Epoch = 2 }, node);
     }
 
     private bool HasPagesOfTarget(NodeId node) => _world.Stores[node].KeysIn(StoreSpace.Pages).Any(page => PageKeys.OwnerOf(page).Name.Length == 1);

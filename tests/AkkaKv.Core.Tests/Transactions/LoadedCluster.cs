@@ -41,7 +41,7 @@ internal sealed class LoadedCluster
 
     public List<string> Replies { get; } = [];
 
-    private RingTopology Topology => _world.Topology with { Epoch = 2, Formats = FormatLevels.Newest };
+    private RingTopology Topology => _world.Topology with { Epoch = 2 };
 
     public void AddClient(NodeId node) => _clients.Add(new Client(node));
 

@@ -299,7 +299,7 @@ public sealed class ParallelCommitTests
 
     private void Found(int nodes)
     {
-        _world = OrderWorld.Of(nodes, formats: FormatLevels.Newest);
+        _world = OrderWorld.Of(nodes);
         _programs = new TestPrograms(_world);
         foreach (NodeId node in _world.Nodes)
             _world.RunAll(node, [.. Enumerable.Range(0, 40).Select(at => $"set route{at} 1")]);

@@ -15,7 +15,7 @@ public sealed class StepBatchTests
 {
     private static readonly string[] Keys = [.. Enumerable.Range(0, 20).Select(at => $"key{at}")];
 
-    private readonly TestWorld _world = OrderWorld.Of(nodes: 5, formats: FormatLevels.Newest);
+    private readonly TestWorld _world = OrderWorld.Of(nodes: 5);
     private readonly TestPrograms _programs;
 
     public StepBatchTests() => _programs = new TestPrograms(_world);
@@ -60,7 +60,7 @@ public sealed class StepBatchTests
     {
         new TestTransaction(_world, Stranger, "db0", number: 1).Commit("incr k").ShouldBe("1");
         _world.Restart(Primary);
-        _world.Adopt(_world.Topology with { Epoch = 2, Formats = FormatLevels.Newest }, Primary);
+        _world.Adopt(_world.Topology with { Epoch = 2 }, Primary);
         _world.Advance(TimeSpan.FromSeconds(3));
         _world.Trace.Clear();
 
@@ -120,7 +120,7 @@ public sealed class StepBatchTests
         _programs.Delays = (_, _, message) => message is StepsRequest;
         TestTransaction waiting = new TestTransaction(_world, Stranger, "db0", number: 2) { Options = new(W: w) }.Start(TransactionAction.Execute, "incr k");
 
-        _world.Adopt(_world.Topology with { Epoch = 3, Formats = FormatLevels.Newest });
+        _world.Adopt(_world.Topology with { Epoch = 3 });
         HasConfirmed().ShouldBe(confirmsAtOnce);
         _programs.Release();
 

@@ -15,7 +15,7 @@ public sealed class TransactionCostTests
     [InlineData(100)]
     public void A_transaction_writes_each_key_twice_and_its_messages_do_not_grow_with_its_keys(int keys)
     {
-        TestWorld world = OrderWorld.Of(nodes: 3, formats: FormatLevels.Newest);
+        TestWorld world = OrderWorld.Of(nodes: 3);
         (var programs, NodeId primary) = (new TestPrograms(world), world.CandidatesOf(OrderWorld.Key)[0]);
         string script = string.Join(';', Enumerable.Range(0, keys).Select(at => $"!set key{at} value"));
         programs.Run(primary, script);

@@ -329,7 +329,7 @@ public sealed class TransactionTests
     private void AdoptDefaultLifetime()
     {
         var entry = new BucketEntry(_bucket, Settings: new BucketSettings { DefaultTtl = TimeSpan.FromHours(1) });
-        _world.Adopt(_world.Topology with { Epoch = 3, Formats = FormatLevel.OrderedWrites, Buckets = new BucketCatalog(3, 1, [entry]) });
+        _world.Adopt(_world.Topology with { Epoch = 3, Buckets = new BucketCatalog(3, 1, [entry]) });
         _world.Advance(TimeSpan.FromSeconds(1));
     }
 

@@ -16,7 +16,7 @@ public sealed class WideQuorumTests
 {
     private const string Both = "incr k;incr b";
 
-    private readonly TestWorld _world = OrderWorld.Of(nodes: 3, formats: FormatLevels.Newest);
+    private readonly TestWorld _world = OrderWorld.Of(nodes: 3);
     private readonly TestPrograms _programs;
 
     public WideQuorumTests()
@@ -24,7 +24,6 @@ public sealed class WideQuorumTests
         _world.Adopt(_world.Topology with
         {
             Epoch = 3,
-            Formats = FormatLevels.Newest,
             Datacenters = DatacenterLayout.Of("east=2,west=1"),
             Members = [.. _world.Nodes.Select(node => new RingMember(node) { Datacenter = node == West ? "west" : "east" })],
         });
@@ -79,15 +78,12 @@ public sealed class WideQuorumTests
         _world.Trace.Exists(sent => TestTransaction.VerbSentBy(sent.Message) == TransactionVerb.RemoveRecord).ShouldBe(isRemoved);
     }
 
-    [Theory]
-    [InlineData(FormatLevels.Newest, true)]
-    [InlineData(FormatLevel.ParallelCommits, false)]
-    public void A_batch_asks_for_each_datacenter_only_once_all_members_read_that(FormatLevel formats, bool asks)
+    [Fact]
+    public void A_batch_asks_for_each_datacenter()
     {
         _world.Adopt(_world.Topology with
         {
             Epoch = 4,
-            Formats = formats,
             Datacenters = DatacenterLayout.Of("east=2,west=1"),
             Members = [.. _world.Nodes.Select(node => new RingMember(node) { Datacenter = node == West ? "west" : "east" })],
         });
@@ -95,7 +91,7 @@ public sealed class WideQuorumTests
         new TestTransaction(_world, Other, "db0", number: 1) { Options = new(W: Quorums.Each) }.Commit("incr k", "incr b").ShouldBe("2,2");
 
         _world.Trace.Where(sent => sent.From.Node != sent.To.Node).Select(sent => sent.Message).OfType<StepsRequest>()
-            .Any(batch => batch.Steps[0].NeedsEachDatacenter).ShouldBe(asks);
+            .Any(batch => batch.Steps[0].NeedsEachDatacenter).ShouldBeTrue();
     }
 
     [Fact]

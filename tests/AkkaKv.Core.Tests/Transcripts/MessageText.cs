@@ -8,7 +8,6 @@ using AkkaKv.Core.Hints;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Membership;
 using AkkaKv.Core.Reaping;
-using AkkaKv.Core.Reaping.Legacy;
 using AkkaKv.Core.Replica;
 using AkkaKv.Core.Ring;
 using AkkaKv.Core.Topology;
@@ -47,9 +46,9 @@ internal static class MessageText
         ReplicaPutResponse done => done.Outcome == ReplicaOutcome.Done ? $"durable here as {Dot(done.Dot)}; now {Set(done.Object)}" : $"not done: {done.Outcome}",
         ReplicaMergeRequest merge => $"merge {Set(merge.Object)}",
         ReplicaMergeResponse done => done.Outcome == ReplicaOutcome.Done ? "durable here" : $"not done: {done.Outcome}",
-        ReapCheckRequest check => $"dead here: {string.Join(", ", check.Keys.Select(key => key.Key))}; there, too?",
+        DeadKeysRequest check => $"dead here: {string.Join(", ", check.Keys.Select(key => key.Key))}; there, too?",
         ReapCheckResponse done => string.Join(", ", done.Verdicts.Select(Verdict)),
-        ReapForget forget => $"all agreed twice: forget {forget.Key.Key}",
+        DeadKeysAgreed agreed => $"all have agreed: forget {string.Join(", ", agreed.Keys.Select(key => key.Key))}",
         ReplicaForgetRequest => "forget it, if it is still the same",
         ReplicaForgetResponse done => done.IsForgotten ? "forgotten" : "not forgotten: it is not the same",
         StoreReadRequest => null,

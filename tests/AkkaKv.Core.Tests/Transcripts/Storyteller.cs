@@ -85,7 +85,7 @@ internal sealed class Storyteller
 
     private void FoundForScripts(int nodes)
     {
-        _programs = new TestPrograms(_world = OrderWorld.Of(nodes, formats: FormatLevels.Newest));
+        _programs = new TestPrograms(_world = OrderWorld.Of(nodes));
         Array.ForEach(_world.Nodes, node => _programs.Run(node, "set k 0;set b 0"));
         _world.Trace.Clear();
     }
@@ -99,7 +99,7 @@ internal sealed class Storyteller
 
     // The actors of all partitions receive the same messages; show only the gateway's.
     private static bool IsTwin(Address to) =>
-        to.Role is ActorRole.Hints or ActorRole.Reaper or ActorRole.AntiEntropy or ActorRole.Transfer or ActorRole.Topology
+        to.Role is ActorRole.Hints or ActorRole.Reaper or ActorRole.Reaping or ActorRole.AntiEntropy or ActorRole.Transfer or ActorRole.Topology
             or ActorRole.Buckets or ActorRole.Purge;
 
     private void Carry(string[] words)
@@ -209,7 +209,7 @@ internal sealed class Storyteller
     // Messages that the test posts come from a client or from the host of the node.
     private string Sender(Address from, Address to)
     {
-        if (from != to || to.Role == ActorRole.Reaper)
+        if (from != to || to.Role is ActorRole.Reaper or ActorRole.Reaping)
             return Name(from);
         return to.Role is ActorRole.Gateway or ActorRole.Hints ? "client" : $"{to.Node} host";
     }

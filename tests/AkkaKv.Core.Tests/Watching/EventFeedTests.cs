@@ -1,7 +1,6 @@
 using System.Text;
 using AkkaKv.Api;
 using AkkaKv.Core.Kernel;
-using AkkaKv.Core.Legacy;
 using AkkaKv.Core.Ring;
 using AkkaKv.Core.Tests.Harness;
 using AkkaKv.Core.Topology;
@@ -24,7 +23,7 @@ public sealed class EventFeedTests
     public EventFeedTests()
     {
         SetPeers(_world.Nodes);
-        Adopt(2, FormatLevel.OrderedWrites);
+        _world.Adopt(_world.Topology with { Epoch = 2, OwnersEpoch = 1 });
     }
 
     [Fact]
@@ -129,31 +128,6 @@ public sealed class EventFeedTests
     }
 
     [Fact]
-    public void A_watch_continues_without_a_loss_when_the_pulls_leave_the_relay()
-    {
-        Adopt(3, FormatLevel.Baseline);
-        int relayed = 0;
-        _world.Loses = (from, _, message) =>
-        {
-            if (message is not RelayedPull pull)
-                return false;
-            relayed++;
-            _world.Post(new Address(pull.Node, ActorRole.EventLog, 0), new EventPullRequest(new(pull.Log, pull.Next), pull.Ticket, from));
-            return true;
-        };
-        WatchCursor cursor = Poll(null).Cursor!;
-        Write(1, "before");
-        relayed.ShouldBe(5);
-
-        Adopt(4, FormatLevel.OrderedWrites);
-        Write(1, "during");
-        Write(1, "after");
-
-        NamesOf(Poll(cursor)).ShouldBe(["before", "during", "after"]);
-        relayed.ShouldBe(5);
-    }
-
-    [Fact]
     public void A_cursor_may_have_its_members_in_any_order_but_no_character_changed()
     {
         WatchCursor cursor = Poll(null).Cursor!;
@@ -168,9 +142,6 @@ public sealed class EventFeedTests
     private static KeyWritten WriteOf(string name) => new(new KeyEvent(KeyEventKind.Put, EntryKey.FromText("b", name)));
 
     private Address LogOf(int node) => new(_world.Nodes[node], ActorRole.EventLog, 0);
-
-    private void Adopt(long epoch, FormatLevel formats) =>
-        _world.Adopt(_world.Topology with { Epoch = epoch, OwnersEpoch = 1, Formats = formats });
 
     private void SetPeers(NodeId[] nodes)
     {

@@ -21,8 +21,7 @@ public sealed class DocumentRestoreTests
     {
         Saved.RestoredFrom.ShouldBe("older");
         Encoding.UTF8.GetString(Fresh.WithRevocationsOf(Saved).Encode()).ShouldNotContain("restoredFrom");
-        DocumentRestore.WhyKept(Fresh, Saved, mayRollBack: true).ShouldNotBeNull();
-        DocumentRestore.WhyKept(Fresh, Saved, mayRollBack: false).ShouldBeNull();
+        DocumentRestore.WhyKept(Fresh, Saved).ShouldBeNull();
     }
 
     [Fact]

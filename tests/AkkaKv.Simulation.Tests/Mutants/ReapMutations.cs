@@ -1,7 +1,6 @@
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Membership;
 using AkkaKv.Core.Reaping;
-using AkkaKv.Core.Reaping.Legacy;
 using AkkaKv.Core.Replica;
 
 namespace AkkaKv.Simulation.Tests.Mutants;
@@ -10,7 +9,7 @@ namespace AkkaKv.Simulation.Tests.Mutants;
 internal sealed class AgreesToEverything : Mutation
 {
     public override Message? Out(IActorContext context, Address to, Message message) => message is ReapCheckResponse done
-        ? done with { View = 1, Verdicts = [.. done.Verdicts.Select(_ => ReapVerdict.Agreed)] }
+        ? done with { Verdicts = [.. done.Verdicts.Select(_ => ReapVerdict.Agreed)] }
         : message;
 }
 
@@ -25,15 +24,9 @@ internal class AsksNoOtherMember(IReadOnlyList<NodeId> members) : Mutation
 
     public override Message? Out(IActorContext context, Address to, Message message)
     {
-        ReapCheckResponse? forged = message switch
-        {
-            DeadKeysRequest check => new(check.Round, to.Node, View: 0, new ReapVerdict[check.Keys.Count]),
-            ReapCheckRequest check => new(check.Round, to.Node, View: 1, new ReapVerdict[check.Keys.Count]),
-            _ => null,
-        };
-        if (forged is null || to.Node == context.Self.Node)
+        if (message is not DeadKeysRequest check || to.Node == context.Self.Node)
             return message;
-        context.Send(context.Self, forged);
+        context.Send(context.Self, new ReapCheckResponse(check.Round, to.Node, new ReapVerdict[check.Keys.Count]));
         return null;
     }
 }
@@ -46,7 +39,7 @@ internal sealed class ReapsAlone(IReadOnlyList<NodeId> members) : AsksNoOtherMem
         if (message is not DeadKeysAgreed agreed)
             return base.Out(context, to, message);
         foreach ((StoreKey key, ulong version) in to.Node == context.Self.Node ? agreed.Keys : [])
-            context.Send(to with { Role = ActorRole.Replica }, new ReplicaForgetRequest(key, version, to) { IsVersionHash = true });
+            context.Send(to with { Role = ActorRole.Replica }, new ReplicaForgetRequest(key, version, to));
         return null;
     }
 }

@@ -54,23 +54,14 @@ internal static class TransactionMutants
         Of("never sweeps", TransferWorkload.Swept, Dropping<IntentDue>, ActorRole.Transactions),
         Of("reads past an intent", TransferWorkload.Whole, () => new ReadsPastIntents(), ActorRole.Transactions),
         Of("deletes past the primary", DeleteDrill.Gone, () => new ChangesInput(DeleteUnordered), ActorRole.Runs),
-        WithOwnN(Of("takes turns for its own N although it refuses", TransactionChecker.Serial, () => new ChangesInput(StayAtLevel3))),
     ];
 
     private static Mutant Of(string name, string promise, Func<Mutation> make, ActorRole role = ActorRole.Gateway) =>
         new($"transfers: {name}", promise, Mutant.Changing(role, make) with { Shape = static shape => shape with { Replicas = 3 } })
         {
             Changes = Occurrence.Never,
-            Scenario = options => options with { Transfers = true, Roomy = true, Founded = true, NoRestore = true, Expiry = promise == TransferWorkload.Swept, Operations = 20, Ids = Occurrence.Never },
+            Scenario = options => options with { Transfers = true, Roomy = true, Founded = true, NoRestore = true, Operations = 20, Ids = Occurrence.Never },
         };
-
-    private static Mutant WithOwnN(Mutant mutant) =>
-        mutant with { Scenario = options => mutant.Scenario(options) with { Refuse = true, OwnN = true, Formats = FormatScenario.Newest } };
-
-    private static Message StayAtLevel3(IActorContext context, Message message) =>
-        message is RingChanged { Ring: { Formats: > FormatLevel.ParallelCommits } ring }
-            ? new RingChanged(RingSnapshot.Of(ring.Topology with { Formats = FormatLevel.ParallelCommits }, ring))
-            : message;
 
     private static Message? DeleteUnordered(IActorContext context, Message message)
     {

@@ -14,7 +14,6 @@ using AkkaKv.Core.Operations;
 using AkkaKv.Core.Ordering;
 using AkkaKv.Core.Pages;
 using AkkaKv.Core.Reaping;
-using AkkaKv.Core.Reaping.Legacy;
 using AkkaKv.Core.Registers;
 using AkkaKv.Core.Replica;
 using AkkaKv.Core.Ring;
@@ -74,9 +73,7 @@ internal sealed class MessageGenerator(ulong seed)
         g => new GatewayOfferRequest(g.Random.NextUInt64(), g.Reply()),
         g => new GatewayOfferResponse(g.Random.NextUInt64(), new TimeSpan(g.Random.Next(int.MaxValue))),
         g => new HintStoreRequest(new NodeId(g.Name()), g.Key(), g.Bytes(3000), g.Random.NextUInt64(), g.Reply()) { IsHandedOver = g.Flip(), LargerN = g.Random.Next(6) },
-        g => new ReapCheckRequest(g.Random.NextUInt64(), [.. Enumerable.Range(0, g.Random.Next(9)).Select(_ => new DeadKey(g.Key(), g.Random.NextUInt64()))], g.Reply()),
-        g => new ReapCheckResponse(g.Random.NextUInt64(), Sender, g.Random.NextUInt64(), [.. Enumerable.Range(0, g.Random.Next(9)).Select(_ => (ReapVerdict)g.Random.Next(5))]),
-        g => new ReapForget(new DeadKey(g.Key(), g.Random.NextUInt64())),
+        g => new ReapCheckResponse(g.Random.NextUInt64(), Sender, [.. Enumerable.Range(0, g.Random.Next(9)).Select(_ => (ReapVerdict)g.Random.Next(5))]),
         g => new DeadKeysAgreed([.. Enumerable.Range(0, g.Random.Next(9)).Select(_ => new DeadKey(g.Key(), g.Random.NextUInt64()))]),
         g => new DeadKeysRequest(
             g.Random.NextUInt64(), [new DeadKey(g.Key(), g.Random.NextUInt64())], TimeSpan.FromSeconds(g.Random.Next(900)),
