@@ -37,7 +37,7 @@ public enum ChangeKind : byte
 /// </param>
 /// <param name="Dead">Leave and replace only: the node will never answer again, so nothing is fetched from it.</param>
 [method: JsonConstructor]
-public sealed partial record ClusterChange(ChangeKind Kind, string Node, ClusterMember? Member = null, bool Dead = false)
+public sealed record ClusterChange(ChangeKind Kind, string Node, ClusterMember? Member = null, bool Dead = false)
 {
     /// <summary>The <see cref="Node"/> of a change of N, by which it is unstaged. No member can have this name.</summary>
     public const string AllNodes = "*";

@@ -8,7 +8,7 @@ public interface IAkkaKvClient : IKeyValueStore, IStrongStore, IKeyLister, IKeyW
     IIdService Ids { get; }
 
     /// <summary>Lists, configures and empties buckets. Akka's cluster client refuses these calls.</summary>
-    IBucketAdmin Buckets => RefusingBucketAdmin.Unsupported;
+    IBucketAdmin Buckets { get; }
 
     /// <summary>Reads a key without its values: its context and the number of siblings.</summary>
     async ValueTask<KvResult<EntrySummary>> HeadAsync(
@@ -18,7 +18,7 @@ public interface IAkkaKvClient : IKeyValueStore, IStrongStore, IKeyLister, IKeyW
             ? new EntrySummary(read.Found, read.Siblings.Count, read.Context, read.Quorum)
             : error;
 
-    /// <summary>Writes with <see cref="WriteOrder.Replace"/>, and with the context of a read for nodes that ignore the order.</summary>
+    /// <summary>Writes with <see cref="WriteOrder.Replace"/>, and with the context of a read in case the write cannot be ordered.</summary>
     async ValueTask<KvResult<WriteReceipt>> ReplaceAsync(
         EntryKey key, PutRequest put, RequestOptions? options = null, CancellationToken cancellationToken = default)
     {

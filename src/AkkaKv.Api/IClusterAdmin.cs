@@ -39,6 +39,5 @@ public interface IClusterAdmin
     /// <summary>Chooses what commands of Redis and memcached do without a majority. It takes effect at once, without a commit.</summary>
     /// <param name="choice">Null for the rule of a new cluster, which refuses unless a setting or a W of 1 says otherwise.</param>
     /// <param name="cancellationToken">Stops the wait.</param>
-    ValueTask<KvResult<ChangeReceipt>> SetWithoutMajorityAsync(WithoutMajority? choice, CancellationToken cancellationToken = default) =>
-        new(RequestErrors.ChangeRefused("This client cannot change that rule. Use AkkaKvClient, or the node in this process."));
+    ValueTask<KvResult<ChangeReceipt>> SetWithoutMajorityAsync(WithoutMajority? choice, CancellationToken cancellationToken = default);
 }

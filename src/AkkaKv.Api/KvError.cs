@@ -154,7 +154,7 @@ public sealed record KvError(
     /// <summary>The client's endpoint does not know the route. Such an error has the code of an invalid request.</summary>
     internal bool LacksRoute { get; init; }
 
-    /// <summary>No protocol carries it, so the reader of a message restores it by <see cref="Legacy.ErrorTexts"/>.</summary>
+    /// <summary>No protocol carries it, so the reader of a message restores it by <see cref="ErrorCauses"/>.</summary>
     internal KvErrorCause Cause { get; init; }
 
     /// <summary>True when only other credentials or grants can help.</summary>

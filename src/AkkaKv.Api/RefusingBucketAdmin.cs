@@ -3,9 +3,6 @@ namespace AkkaKv.Api;
 /// <summary>Fails every call, for a client or a node that cannot manage buckets.</summary>
 internal sealed class RefusingBucketAdmin(KvError error) : IBucketAdmin
 {
-    public static RefusingBucketAdmin Unsupported { get; } =
-        new(RequestErrors.ChangeRefused("This client cannot manage buckets. Use AkkaKvClient, or the node in this process."));
-
     public ValueTask<KvResult<IReadOnlyList<BucketInfo>>> ListAsync(CancellationToken cancellationToken) => new(error);
 
     public ValueTask<KvResult<BucketInfo>> GetAsync(string bucket, CancellationToken cancellationToken) => new(error);

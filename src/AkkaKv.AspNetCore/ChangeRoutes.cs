@@ -84,6 +84,6 @@ internal sealed class ChangeRoutes(Lazy<IAkkaKvNode> node)
         WithoutMajority? choice = EnumText.TryParse(order.Rule, out WithoutMajority named) ? named : null;
         return choice is null && order.Rule != "default"
             ? RefuseAsync(context, "\"rule\", one of refuse, accept, default")
-            : AnswerAsync(context, $"without majority: {order.Rule}", node.Value.SetWithoutMajorityAsync(choice, context.RequestAborted));
+            : AnswerAsync(context, ChangeAuditText.Rule(choice), node.Value.SetWithoutMajorityAsync(choice, context.RequestAborted));
     }
 }

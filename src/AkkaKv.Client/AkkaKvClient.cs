@@ -17,7 +17,7 @@ namespace AkkaKv.Client;
 /// sent is repeated only if it cannot take effect twice (see <see cref="AkkaKvClientOptions.RetryIndeterminate"/>).
 /// Refused requests and unreachable clusters do not throw: the result has the error.
 /// </remarks>
-public sealed partial class AkkaKvClient : IAkkaKvClient, IKeepsWriteOrder, IKeyScanner, IDisposable
+public sealed partial class AkkaKvClient : IAkkaKvClient, IKeyScanner, IDisposable
 {
     private static readonly HttpStatusCode[] WriteAnswers = [HttpStatusCode.NoContent, HttpStatusCode.OK, HttpStatusCode.Created];
     private static readonly HttpStatusCode[] StrongAnswers = [HttpStatusCode.OK, HttpStatusCode.PreconditionFailed];

@@ -12,8 +12,13 @@ public sealed partial class AkkaKvClusterClient
 
     private static readonly CallShape Query = CallShape.Repeatable(null) with { Queues = true };
 
+    private static readonly RefusingBucketAdmin NoBuckets =
+        new(RequestErrors.ChangeRefused("This client cannot manage buckets. Use AkkaKvClient, or the node in this process."));
+
     /// <inheritdoc/>
     public IIdService Ids => this;
+
+    IBucketAdmin IAkkaKvClient.Buckets => NoBuckets;
 
     async ValueTask<KvResult<EntrySnapshot>> IKeyValueStore.GetAsync(
         EntryKey key, RequestOptions? options, CancellationToken cancellationToken)
@@ -62,13 +67,7 @@ public sealed partial class AkkaKvClusterClient
         var list = new KvListKeys(query) { ResultBytesMax = Limits.ValueBytesMax };
         var response = await _exchange.SendAsync<KvKeysResponse>(
             list, shape, static one => one.Error, static error => new(null, error), cancellationToken);
-        return response.Page is { } page && !Fits(page)
-            ? new KvError(KvErrorCode.InvalidMetadata, "The node has ignored the order or the range of the listing. Upgrade the node.")
-            : ResultOf(response.Page, response.Error);
-
-        // An earlier release ignores the fields that it does not know.
-        bool Fits(KeyList page) => page.Keys.All(key => query.Includes(key.Name.Span)) && (!query.Sorted || (page.NextCursor is null
-            && page.Keys.Zip(page.Keys.Skip(1)).All(static pair => pair.First.Name.Span.SequenceCompareTo(pair.Second.Name.Span) < 0)));
+        return ResultOf(response.Page, response.Error);
     }
 
     /// <inheritdoc/>

@@ -20,7 +20,7 @@ namespace AkkaKv.ClusterClient;
 /// for ids, is sent again when no response arrives; a write is sent once, and a write without a response is reported as
 /// indeterminate. What a node refuses before it does anything is sent again, after a pause.
 /// </remarks>
-public sealed partial class AkkaKvClusterClient : IAkkaKvClient, IKeepsWriteOrder, IIdService, IDisposable
+public sealed partial class AkkaKvClusterClient : IAkkaKvClient, IIdService, IDisposable
 {
     private readonly ReceptionistLink _link;
     private readonly GatewayExchange _exchange;

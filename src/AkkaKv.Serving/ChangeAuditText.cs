@@ -14,4 +14,6 @@ internal static class ChangeAuditText
     public static string Commit(long epoch) => $"commit plan {epoch}";
 
     public static string Abort(IEnumerable<string> dead) => $"abort, dead [{string.Join(' ', dead)}]";
+
+    public static string Rule(WithoutMajority? choice) => $"without majority: {(choice is { } one ? EnumText.Of(one) : "default")}";
 }

@@ -26,7 +26,6 @@ public sealed class ProjectArrowTests
                 "AkkaKv.Backup", "AkkaKv.Wire"],
         ["AkkaKv.Persistence"] = ["AkkaKv.Api"],
         ["AkkaKv.Persistence.Sql"] = ["AkkaKv.Core", "AkkaKv.Node", "AkkaKv.Storage"],
-        ["AkkaKv.Host.AkkaNet"] = ["AkkaKv.Api", "AkkaKv.ClusterClient", "AkkaKv.Node"],
         ["AkkaKv.Management"] = ["AkkaKv.Api", "AkkaKv.Node", "AkkaKv.Security"],
         ["AkkaKv.Testing"] = ["AkkaKv.Api", "AkkaKv.Core", "AkkaKv.Node", "AkkaKv.Serving", "AkkaKv.Storage", "AkkaKv.Wire"],
         ["AkkaKv.EntityFrameworkCore"] = ["AkkaKv.Api", "AkkaKv.Extensions"],
@@ -85,7 +84,7 @@ public sealed class ProjectArrowTests
         string[] users =
         [
             "AkkaKv.Node", "AkkaKv.Persistence.Sql", "AkkaKv.ClusterClient", "AkkaKv.Coordination", "AkkaKv.Management",
-            "AkkaKv.Host.AkkaNet", "AkkaKv.Persistence",
+            "AkkaKv.Persistence",
         ];
         foreach (string path in SourceTree.CSharpFiles("src").Where(path => !users.Any(project => IsIn(path, project))))
             SourceTree.Lines(path).ShouldNotContain(line => line.StartsWith("using Akka.", StringComparison.Ordinal), path);

@@ -22,6 +22,8 @@ internal sealed class FakeAkkaKv : IAkkaKvNode
 
     public IIdService Ids { get; init; } = new FakeIds();
 
+    public IBucketAdmin Buckets { get; } = new RefusingBucketAdmin(RequestErrors.ChangeRefused("The fake has no buckets."));
+
     public IAccessControl? Access { get; set; }
 
     /// <summary>What every request is answered with, when set.</summary>
@@ -189,6 +191,9 @@ internal sealed class FakeAkkaKv : IAkkaKvNode
 
     public ValueTask<KvResult<ChangeReceipt>> AbortAsync(IReadOnlyList<string>? dead, CancellationToken cancellationToken) =>
         new(Order("abort " + string.Join(',', dead ?? [])));
+
+    public ValueTask<KvResult<ChangeReceipt>> SetWithoutMajorityAsync(WithoutMajority? choice, CancellationToken cancellationToken) =>
+        new(Order($"without majority {choice}"));
 
     public ValueTask<KvResult<NodeHealth>> HealthAsync(CancellationToken cancellationToken) => new(Health);
 

@@ -4,7 +4,7 @@ using AkkaKv.Architecture.Tests;
 
 namespace AkkaKv.Tests.Shared;
 
-/// <summary>The lists in tests/Released, which only grow: a release adds its names with <c>AKKAKV_RECORD_RELEASE=1</c>.</summary>
+/// <summary>The lists in tests/Released: a release adds its names with <c>AKKAKV_RECORD_RELEASE=1</c>.</summary>
 internal static class ReleasedNames
 {
     public static string[] Of(string list) => File.ReadAllLines(PathOf(list));
@@ -15,7 +15,7 @@ internal static class ReleasedNames
         if (Environment.GetEnvironmentVariable("AKKAKV_RECORD_RELEASE") == "1")
             File.WriteAllLines(PathOf(list), Of(list).Union(found).Order(StringComparer.Ordinal));
         Of(list).ShouldNotBeEmpty();
-        Of(list).Except(found).ShouldBeEmpty($"Users rely on these lines of tests/Released/{list}.txt. Keep them, as obsolete if need be.");
+        Of(list).Except(found).ShouldBeEmpty($"Users rely on these lines of tests/Released/{list}.txt. Keep them, or give the upgrade step in the changelog.");
     }
 
     /// <summary>Commands, arguments, options, their aliases and their fixed choices.</summary>

@@ -17,8 +17,7 @@ internal sealed class TypedBucket<T>(IAkkaKvClient client, string name, BucketOp
     public string Name => name;
 
     // An ordered or strong write replaces all values without one.
-    private bool NeedsContext =>
-        (_replacing.Order == WriteOrder.Concurrent || client is not IKeepsWriteOrder) && !StrongNames.IsStrong(name);
+    private bool NeedsContext => _replacing.Order == WriteOrder.Concurrent && !StrongNames.IsStrong(name);
 
     public async ValueTask<T?> GetAsync(string key, CancellationToken cancellationToken = default) =>
         (await GetEntryAsync(key, cancellationToken).ConfigureAwait(false)).Value;
@@ -95,10 +94,9 @@ internal sealed class TypedBucket<T>(IAkkaKvClient client, string name, BucketOp
 
     public ValueTask DeleteManyAsync(IEnumerable<string> keys, CancellationToken cancellationToken = default)
     {
-        // Without the contexts, a node that ignores the order would leave the values that its own replica has missed.
         var write = new BatchWrite<BatchDelete>(client, _replacing, static (key, context) => new(key, context), client.DeleteManyAsync)
         {
-            ReadsContexts = !StrongNames.IsStrong(name),
+            ReadsContexts = NeedsContext,
         };
         return write.RunAsync([.. keys.Select(KeyOf).Distinct()], cancellationToken);
     }

@@ -1,6 +1,5 @@
 using System.Text.Json;
 using AkkaKv.Api;
-using AkkaKv.Api.Legacy;
 
 namespace AkkaKv.Client.Sending;
 

@@ -1,6 +1,5 @@
 using System.Runtime.Serialization;
 using AkkaKv.Api;
-using AkkaKv.Api.Legacy;
 using AkkaKv.Api.Structures;
 using Google.Protobuf;
 

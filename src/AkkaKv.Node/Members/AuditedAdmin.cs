@@ -31,6 +31,9 @@ internal sealed class AuditedAdmin(IAkkaKvNode api, string cause) : IClusterAdmi
         IReadOnlyList<string>? dead = null, CancellationToken cancellationToken = default) =>
         AuditAsync(ChangeAuditText.Abort(dead ?? []), api.AbortAsync(dead, cancellationToken));
 
+    public ValueTask<KvResult<ChangeReceipt>> SetWithoutMajorityAsync(WithoutMajority? choice, CancellationToken cancellationToken) =>
+        AuditAsync(ChangeAuditText.Rule(choice), api.SetWithoutMajorityAsync(choice, cancellationToken));
+
     // A failed or cancelled change may still take effect, so it is audited too. Its retries are not, because they come every second.
     private async ValueTask<KvResult<ChangeReceipt>> AuditAsync(string change, ValueTask<KvResult<ChangeReceipt>> call)
     {

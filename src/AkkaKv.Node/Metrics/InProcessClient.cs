@@ -8,7 +8,7 @@ namespace AkkaKv.Node.Metrics;
 
 /// <summary>Measures a program's calls to its own node. The protocols use the node directly, so no request counts twice.</summary>
 /// <param name="through">Makes the calls; null for the node itself.</param>
-internal sealed class InProcessClient(IAkkaKvNode node, IAkkaKvClient? through = null) : IAkkaKvClient, IKeepsWriteOrder
+internal sealed class InProcessClient(IAkkaKvNode node, IAkkaKvClient? through = null) : IAkkaKvClient
 {
     private readonly IAkkaKvClient _calls = through ?? node;
     private readonly RequestMetrics _requests = RequestGate.Of(node).Metrics;

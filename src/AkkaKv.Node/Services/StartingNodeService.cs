@@ -10,7 +10,7 @@ namespace AkkaKv.Node.Services;
 /// after it has closed.
 /// </summary>
 internal sealed class StartingNodeService
-    : IAkkaKvNode, IKeepsWriteOrder, IBucketCounter, IFloorAdmin, IBackupRelay, IObservedNode, ILocalNode, IIdService
+    : IAkkaKvNode, IBucketCounter, IFloorAdmin, IBackupRelay, IObservedNode, ILocalNode, IIdService
 {
     private volatile string node = "this node";
     private volatile KvLimits limits = new();

@@ -8,7 +8,7 @@ namespace AkkaKv.Node.Services;
 /// <param name="hasEnded">True when the node has stopped or failed, so that waiting cannot help.</param>
 #pragma warning disable CA1001 // The semaphore has no wait handle, so there is nothing to dispose of.
 internal sealed class WaitingClient(Func<IAkkaKvClient> node, Func<bool> hasEnded)
-    : IAkkaKvClient, IKeepsWriteOrder, IIdService, IBucketAdmin
+    : IAkkaKvClient, IIdService, IBucketAdmin
 #pragma warning restore CA1001
 {
     /// <summary>Enough to fill the batches of the disk, and half of a node's default limit, which its other protocols share.</summary>

@@ -8,7 +8,7 @@ namespace AkkaKv.Node.Settings;
 /// <param name="Errors">The errors, each as text.</param>
 public sealed record OptionsResult(NodeSettings? Options, IReadOnlyList<SettingValue> Settings, IReadOnlyList<string> Errors)
 {
-    /// <summary>Notes about settings that were not read on purpose, or that weaken a guarantee.</summary>
+    /// <summary>Notes about settings that weaken a guarantee.</summary>
     public IReadOnlyList<string> Notes { get; init; } = [];
 }
 
@@ -37,19 +37,15 @@ public static class OptionsReader
         }
 
         var members = new List<SettingValue>();
-        var notes = new List<string>();
         foreach (var setting in found)
-        {
-            if (!ObsoleteSettings.TryTake(setting, notes, errors))
-                Take(setting, values, members, errors, isEmbedded);
-        }
+            Take(setting, values, members, errors, isEmbedded);
 
         foreach (var member in OfHighestSource(members))
             values[member.Name] = member;
         if (errors.Count == 0)
             errors.AddRange(MemberPattern.Faults(values, isEmbedded));
         var options = errors.Count == 0 ? new OptionsBuilder(values, errors, isEmbedded).Build() : null;
-        notes.AddRange(errors.Count == 0 ? OrderWarnings.Of(options!) : []);
+        string[] notes = errors.Count == 0 ? [.. OrderWarnings.Of(options!)] : [];
         return new OptionsResult(errors.Count == 0 ? options : null, Ordered(values), errors) { Notes = notes };
     }
 

@@ -105,7 +105,6 @@ public sealed class CommandLine
         Read(_command.Data, "Node:DataDirectory");
         Read(_command.Certs, TlsSettings.DirectoryName);
         Read(_command.Join, "Node:Join");
-        Read(_command.Host, ObsoleteSettings.Host);
         Read(_command.Insecure, SecuritySettings.Insecure);
         Read(_command.Bootstrap, "Node:Bootstrap");
         Read(_command.LeaveOnStop, "Node:LeaveOnStop");

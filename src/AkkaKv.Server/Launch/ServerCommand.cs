@@ -72,9 +72,6 @@ internal sealed class ServerCommand
 
     public Option<bool> Changed { get; } = CheckedOption.Flag("--changed", "Print only the settings that differ from their defaults.");
 
-    /// <summary>Removed; its error says what to do.</summary>
-    public Option<string?> Host { get; } = CheckedOption.Text(ObsoleteSettings.HostOption, "HOST", "Obsolete.");
-
     public Option<string[]?> Set { get; } = new(SetName) { Description = "Any setting.", HelpName = "Section:Name=VALUE" };
 
     /// <summary>Whether the parsed command is <c>config show</c>.</summary>
@@ -90,7 +87,6 @@ internal sealed class ServerCommand
         }
 
         Set.Hidden = true;
-        Host.Hidden = true;
         ExitWithParent.Hidden = true;
         var config = new Command("config", "Show the configuration.");
         show.Options.Add(Changed);
@@ -105,7 +101,7 @@ internal sealed class ServerCommand
     [
         Nodes, HttpPort, PeerPort, RedisPort, SentinelPort, MemcachedPort, Restart,
         Node, Member, Data, Bootstrap, Join, LeaveOnStop, RepairDamaged,
-        Datacenters, Certs, Insecure, Config, ExitWithParent, Set, Host,
+        Datacenters, Certs, Insecure, Config, ExitWithParent, Set,
     ];
 
     private static Option<long> ClientPort(string name, string protocol) => CheckedOption.Whole(

@@ -1,6 +1,5 @@
 using System.Text;
 using AkkaKv.Api;
-using AkkaKv.Api.Legacy;
 using AkkaKv.Core.Coordination;
 using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Kernel;

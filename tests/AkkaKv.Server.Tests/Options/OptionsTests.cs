@@ -74,27 +74,11 @@ public sealed partial class OptionsTests : IDisposable
     [InlineData("--Buckets:carts:RR=1", "Did you mean Buckets:carts:")]
     [InlineData("--nod=x", "--nod is not an option. Did you mean --node?")]
     [InlineData("--Store=log", "--Store is not an option.")]
+    [InlineData("--host=akka", "--host is not an option.")]
+    [InlineData("--Node:Host=native", "Unknown setting Node:Host")]
     [InlineData("start", "\"start\" is not a command.")]
     public void What_is_unknown_is_an_error_that_names_the_nearest(string flag, string error) =>
         Read(flag).Errors.ShouldHaveSingleItem().ShouldContain(error);
-
-    [Theory]
-    [InlineData("--host=akka", "(flag --host)", "stop all of them, then start all of them with it")]
-    [InlineData("--Node:Host=akka", "(flag --Node:Host)", "stop all of them, then start all of them with it")]
-    [InlineData("--Node:Host=native", "(flag --Node:Host)", "works with nodes of the former host native")]
-    public void The_obsolete_choice_of_a_host_is_accepted_with_the_steps_of_the_upgrade(string flag, string place, string step)
-    {
-        OptionsResult result = Read(flag);
-        result.Errors.ShouldBeEmpty();
-        string warning = result.Notes.ShouldHaveSingleItem();
-        warning.ShouldStartWith("Warning: Node:Host is obsolete");
-        warning.ShouldContain(place + ". Remove it.");
-        warning.ShouldContain(step);
-    }
-
-    [Fact]
-    public void An_address_as_the_host_is_refused() =>
-        Read("--host=0.0.0.0").Errors.ShouldHaveSingleItem().ShouldStartWith("Node:Host must be native or akka");
 
     [Fact]
     public void What_is_unknown_is_found_in_every_source_and_all_of_it_at_once()

@@ -51,11 +51,7 @@ public sealed class ReleasedNameTests
     private static bool IsAccepted(string line)
     {
         string[] parts = line.Split('=', 2);
-        if (SettingsCatalog.Find(parts[0].Replace('*', '0')) is { } known)
-            return parts.Length == 1 || known.Definition.Rule.Holds(parts[1]);
-        var errors = new List<string>();
-        return ObsoleteSettings.TryTake(new(parts[0], parts[^1], SettingOrigin.Default), [], errors)
-            && (parts.Length == 1 || errors.Count == 0);
+        return SettingsCatalog.Find(parts[0].Replace('*', '0')) is { } known && (parts.Length == 1 || known.Definition.Rule.Holds(parts[1]));
     }
 
     // All errors have the same body, which is among the schemas.

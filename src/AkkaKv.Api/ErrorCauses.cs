@@ -1,8 +1,8 @@
-namespace AkkaKv.Api.Legacy;
+namespace AkkaKv.Api;
 
 /// <summary>Finds the cause of an error that a node has sent. Only the readers of messages call it.</summary>
-/// <remarks>No released protocol has a field for the cause, so these sentences are a part of them, and must not change.</remarks>
-internal static class ErrorTexts
+/// <remarks>No protocol has a field for the cause, so these sentences are a part of the protocols, and must not change.</remarks>
+internal static class ErrorCauses
 {
     public static KvError WithCause(this KvError received) => received with { Cause = CauseOf(received) };
 
