@@ -122,7 +122,7 @@ public sealed record ClusterStatus(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? SplitRisk { get; init; }
 
-    /// <summary>What commands do without a majority on the answering node: refuse, accept or default. Null from older releases.</summary>
+    /// <summary>What commands do without a majority on the answering node: refuse, accept or default.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? MajorityRule { get; init; }
 

@@ -5,8 +5,7 @@ namespace AkkaKv.Api;
 /// <param name="Value">The bytes as they were written.</param>
 /// <param name="ContentType">The type of the bytes as the writer named it; null when the writer named none.</param>
 /// <param name="WrittenAt">
-/// The wall clock of the node that made the write. Merges never use it. Null when it is unknown: a node of an
-/// older release does not send it with a single value.
+/// The wall clock of the node that made the write. Merges never use it. Null when it is unknown.
 /// </param>
 /// <param name="ExpiresAt">When the value stops being visible; null is never.</param>
 public sealed record Sibling(

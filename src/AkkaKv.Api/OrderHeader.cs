@@ -5,6 +5,6 @@ internal static class OrderHeader
 {
     public const string Name = "X-AkkaKv-Order";
 
-    /// <summary>No key has this ETag. As If-None-Match, it makes a node that ignores the order replace what it reads.</summary>
+    /// <summary>No key has this ETag. The client of the last release adds it to a replacing write, as If-None-Match.</summary>
     public const string NoTag = "\"none\"";
 }

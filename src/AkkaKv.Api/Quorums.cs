@@ -3,7 +3,7 @@ using System.Globalization;
 namespace AkkaKv.Api;
 
 /// <summary>Values of R and W that count by datacenter, for a request or a bucket. See docs/operating/datacenters.md.</summary>
-/// <remarks>A cluster without datacenters counts as one. A node of an earlier release refuses these values.</remarks>
+/// <remarks>A cluster without datacenters counts as one.</remarks>
 public static class Quorums
 {
     /// <summary>A majority of the key's owners in the datacenter of the node that takes the request.</summary>

@@ -9,8 +9,8 @@ namespace AkkaKv.Backup;
 
 /// <summary>Makes one backup of a running cluster. See ADR 47 and ADR 106.</summary>
 /// <remarks>
-/// Each node first opens a checkpoint by itself. That waits for slow nodes without holding any write, and is all that older releases can
-/// do. A cut then replaces these checkpoints by some of one instant.
+/// Each node first opens a checkpoint by itself. That waits for slow nodes without holding any write. A cut then replaces
+/// these checkpoints by some of one instant.
 /// </remarks>
 internal sealed class BackupRun(IBackupCluster cluster, BackupOptions options, ProgressLine progress)
 {

@@ -74,13 +74,9 @@ internal sealed class StateRestore(IBackupCluster cluster, ClusterCopy copy, Pro
         return Preview is not null;
     }
 
-    // A user who may only write keys, and a cluster that cannot take the users yet, still get the keys.
-    private bool WarnOrFail(string lack, KvError error) => error.Code switch
-    {
-        KvErrorCode.Forbidden => Warn(lack, error.Detail),
-        KvErrorCode.InvalidMetadata => Warn(lack, $"The cluster may run an older release: {error.Detail}"),
-        _ => throw Failure("users", error),
-    };
+    // A user who may only write keys still gets the keys.
+    private bool WarnOrFail(string lack, KvError error) =>
+        error.Code == KvErrorCode.Forbidden ? Warn(lack, error.Detail) : throw Failure("users", error);
 
     private static AkkaKvException Failure(string part, KvError error) =>
         new(error with { Detail = $"{error.Detail} No key was written. --skip {part} leaves this step out." });

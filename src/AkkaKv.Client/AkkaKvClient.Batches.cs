@@ -12,6 +12,9 @@ public sealed partial class AkkaKvClient
 {
     private const int CombinedValueBytesMax = 8 << 10;
 
+    // A batch is never repeated.
+    private bool CombinesWrites => !_options.RetryIndeterminate;
+
     /// <inheritdoc/>
     public async ValueTask<IReadOnlyList<KvResult<EntrySnapshot>>> GetManyAsync(
         IReadOnlyList<EntryKey> keys, RequestOptions? options = null, CancellationToken cancellationToken = default) =>
@@ -25,7 +28,7 @@ public sealed partial class AkkaKvClient
         IReadOnlyList<BatchPut> puts, RequestOptions? options = null, CancellationToken cancellationToken = default) =>
         (Batch.RefusalOf(puts) ?? OrderErrors.RefusalOf(options)) is { } refusal
             ? Batch.Refused<WriteReceipt>(puts.Count, refusal)
-            : await BatchOf("put", options, puts.Select(put => EntryOf(put, options?.Order)), KvReader.Put)
+            : await BatchOf("put", options, puts.Select(EntryOf), KvReader.Put)
                 .RunAsync(index => PutAsync(puts[index].Key, puts[index].Put, options, cancellationToken), cancellationToken)
                 .ConfigureAwait(false);
 
@@ -34,7 +37,7 @@ public sealed partial class AkkaKvClient
         IReadOnlyList<BatchDelete> deletes, RequestOptions? options = null, CancellationToken cancellationToken = default) =>
         (Batch.RefusalOf(deletes) ?? OrderErrors.RefusalOf(options)) is { } refusal
             ? Batch.Refused<WriteReceipt>(deletes.Count, refusal)
-            : await BatchOf("delete", options, deletes.Select(delete => BatchEntries.Of(delete, options?.Order)), KvReader.Put)
+            : await BatchOf("delete", options, deletes.Select(delete => BatchEntries.Of(delete.Key, delete.Context)), KvReader.Put)
                 .RunAsync(index => DeleteAsync(deletes[index].Key, deletes[index].Context, options, cancellationToken), cancellationToken)
                 .ConfigureAwait(false);
 
@@ -52,7 +55,7 @@ public sealed partial class AkkaKvClient
             PutShape(call.Key, call.Put, options, RepeatsUnknown(call.Key) && Update.MayRepeat(call.Put)).InOrder(call.Key, options.Order),
         KvReader.Put,
         BatchShape,
-        (call, options) => Combines(options) && Combines(call.Put, options.Order) ? EntryOf(call, options.Order) : null,
+        (call, _) => CombinesWrites && Combines(call.Put) ? EntryOf(call) : null,
         KvReader.Put);
 
     private KeyOperation<BatchDelete, WriteReceipt> DeleteOperation() => new(
@@ -60,18 +63,14 @@ public sealed partial class AkkaKvClient
         (call, options) => DeleteShape(call.Key, call.Context, options),
         KvReader.Put,
         BatchShape,
-        (call, options) => Combines(options) ? BatchEntries.Of(call, options.Order) : null,
+        (call, _) => CombinesWrites ? BatchEntries.Of(call.Key, call.Context) : null,
         static result => KvReader.Put(result) with { Tag = null });
 
-    // A batch is never repeated, and has no condition for a node that ignores the order.
-    private bool Combines(RequestOptions write) => !_options.RetryIndeterminate && write.Order != WriteOrder.IfUnchanged;
-
     // A header loses the spaces around it, and copied values must all go to one node.
-    private static bool Combines(PutRequest put, WriteOrder order) => put is { Value.Length: <= CombinedValueBytesMax, WrittenAt: null }
-        && put.ContentType is not ("" or [' ', ..] or [.., ' ']) && !ContentTypes.IsStructured(put.ContentType)
-        && (order == WriteOrder.Concurrent || put is { Context: null, LastWriteWins: not false });
+    private static bool Combines(PutRequest put) => put is { Value.Length: <= CombinedValueBytesMax, WrittenAt: null }
+        && put.ContentType is not ("" or [' ', ..] or [.., ' ']) && !ContentTypes.IsStructured(put.ContentType);
 
-    private byte[]? EntryOf(BatchPut put, WriteOrder? order) => BatchEntries.Of(put, order, _time.GetUtcNow(), Limits.ValueBytesMax);
+    private byte[]? EntryOf(BatchPut put) => BatchEntries.Of(put, _time.GetUtcNow(), Limits.ValueBytesMax);
 
     private BatchCall<T> BatchOf<T>(string operation, RequestOptions? options, IEnumerable<byte[]?> entries, Func<JsonElement, T> read)
         where T : class => new(_sender, _options, BatchShape(operation, options ?? RequestOptions.Default), [.. entries], read);

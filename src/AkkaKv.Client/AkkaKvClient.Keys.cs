@@ -34,7 +34,6 @@ public sealed partial class AkkaKvClient
 
     private CallShape KeysCallOf(KeyQuery query, string route)
     {
-        // An earlier release refuses the parameters that it does not know.
         string target = $"/keys/{Uri.EscapeDataString(query.Bucket)}{route}&prefix={RequestPath.Encode(query.Prefix.Span)}"
             + (query.From.IsEmpty ? "" : $"&from={RequestPath.Encode(query.From.Span)}")
             + (query.Before.IsEmpty ? "" : $"&before={RequestPath.Encode(query.Before.Span)}");

@@ -45,7 +45,7 @@ public sealed partial class AkkaKvClient
             isRead: false);
     }
 
-    /// <summary>The cluster's limits, which any user may read; null if an earlier release or a proxy withholds them.</summary>
+    /// <summary>The cluster's limits, which any user may read; null if a proxy withholds them.</summary>
     internal async Task<CopyLimits?> CopyLimitsAsync(CancellationToken cancellationToken) => AnswerReader.ReadJson(
         await RoutingAsync(cancellationToken).ConfigureAwait(false),
         static root => root.GetProperty("limits").Deserialize(OverviewJson.Default.CopyLimits)!).ValueOrDefault;
@@ -71,8 +71,6 @@ public sealed partial class AkkaKvClient
             MayHedge = false,
         };
         Attempt attempt = await _sender.SendAsync(shape, new Deadline(AllMembersTimeout, _time), cancellationToken).ConfigureAwait(false);
-        if (attempt is { Received.Status: HttpStatusCode.NotFound, Error.Code: not KvErrorCode.NoCheckpoint })
-            return new KvError(KvErrorCode.NoCheckpoint, $"The node at {attempt.Received.Endpoint} runs an older release. Upgrade it.");
         return AnswerReader.Read(
             attempt,
             static received => JsonSerializer.Deserialize(received.Body.Span, OverviewJson.Default.BackupReceipt)

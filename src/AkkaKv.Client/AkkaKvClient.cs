@@ -125,7 +125,7 @@ public sealed partial class AkkaKvClient : IAkkaKvClient, IKeyScanner, IDisposab
     }
 
     /// <summary>
-    /// Writes with <see cref="WriteOrder.Replace"/>, and with the context of a read for nodes that ignore the order. With
+    /// Writes with <see cref="WriteOrder.Replace"/>, and with the context of a read in case the write cannot be ordered. With
     /// <see cref="AkkaKvClientOptions.RetryIndeterminate"/>, it repeats both after an unknown outcome, so the value may be written twice.
     /// </summary>
     /// <remarks>Without an order, the first write may have reached only a node that the second read misses, and stay a sibling.</remarks>
@@ -235,7 +235,7 @@ public sealed partial class AkkaKvClient : IAkkaKvClient, IKeyScanner, IDisposab
         return AnswerReader.ReadJson(attempt, ClusterReader.Version).ValueOrDefault;
     }
 
-    /// <summary>The cluster's id, which any user may read; null if an earlier release or a proxy withholds it.</summary>
+    /// <summary>The cluster's id, which any user may read; null if a proxy withholds it.</summary>
     internal async Task<string?> ClusterIdAsync(CancellationToken cancellationToken)
     {
         Attempt attempt = await RoutingAsync(cancellationToken).ConfigureAwait(false);

@@ -88,17 +88,6 @@ public sealed class AkkaKvClientTests : IDisposable
     }
 
     [Fact]
-    public async Task A_tombstone_that_an_earlier_build_lists_is_no_value()
-    {
-        _store.Before = _ => FakeAnswer.Json(
-            300, """{"siblings":[{"tag":"t1","value":"","deleted":true},{"tag":"t2","value":"bmV3","deleted":false}]}""", FakeAnswer.Siblings(2));
-
-        var get = await _client.GetAsync(EntryKey.FromText("default", "k"), Plain, CancellationToken.None);
-
-        get.Value.Siblings.ShouldHaveSingleItem().Tag.ShouldBe("t2");
-    }
-
-    [Fact]
     public async Task Replace_leaves_one_value_whatever_was_there()
     {
         var key = EntryKey.FromText("default", "replaced");

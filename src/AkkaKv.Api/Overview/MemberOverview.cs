@@ -31,12 +31,12 @@ internal sealed record MemberLoad(
 /// <summary>A store in memory has no free bytes.</summary>
 internal sealed record MemberDisk(long Keys, long LiveBytes, long LogBytes, long? FreeBytes)
 {
-    /// <summary>With the next two, the parts of <see cref="Keys"/>. An older release reports none of them.</summary>
-    public long? UserKeys { get; init; }
+    /// <summary>With the next two, the parts of <see cref="Keys"/>.</summary>
+    public long UserKeys { get; init; }
 
-    public long? DeadKeys { get; init; }
+    public long DeadKeys { get; init; }
 
-    public long? InternalKeys { get; init; }
+    public long InternalKeys { get; init; }
 }
 
 /// <summary>The state names the work or the reason for waiting. Only work has a percentage.</summary>

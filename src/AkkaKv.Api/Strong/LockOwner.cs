@@ -97,7 +97,7 @@ internal sealed class LockOwner(IStrongBucket bucket, string name, LockOptions o
         }
     }
 
-    /// <returns>False when the node has not waited, because it is of an earlier release, busy or stopping.</returns>
+    /// <returns>False when the node has not waited, because it is busy or stopping.</returns>
     private async Task<bool> WaitForTurnAsync(TimeSpan? left, CancellationToken cancellation)
     {
         // The place in the queue may be a quarter old. The wait and its margin end before the rest.

@@ -46,7 +46,7 @@ internal static class PartErrors
         + "it. Discard what was read, and begin again.");
 
     public static KvError Unsupported() =>
-        new(KvErrorCode.NotReady, "A node runs a release that cannot read a part of a value. Upgrade all nodes, or read the whole value.");
+        new(KvErrorCode.NotReady, "The store has not returned the requested part of the value. Read the whole value.");
 
     private static KvError Invalid(string text) => new(KvErrorCode.InvalidUpdate, text);
 

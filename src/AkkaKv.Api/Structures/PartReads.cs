@@ -88,7 +88,7 @@ public static class PartReads
         return value.EntryWith(json.WrittenMemory);
     }
 
-    // An older node, and a program's own implementation of the store, ignore the query.
+    // A program's own implementation of the store may ignore the query.
     internal static async ValueTask<KvResult<EntrySnapshot>> ReadAsync(
         IKeyValueStore store, EntryKey key, PartQuery query, RequestOptions? options, CancellationToken cancellation)
     {

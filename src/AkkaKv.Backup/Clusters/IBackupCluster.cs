@@ -21,7 +21,7 @@ internal interface IBackupCluster : IBackupRelay, IFloorAdmin
     /// <summary>The cluster's id. If it is hidden from this user, a text that no later run matches.</summary>
     Task<string> IdentityAsync(CancellationToken cancellation);
 
-    /// <returns>Null when an older release or a proxy withholds them.</returns>
+    /// <returns>Null when a proxy withholds them.</returns>
     Task<CopyLimits?> LimitsAsync(CancellationToken cancellation);
 
     /// <summary>A read in which a value that was stored without a content type has none.</summary>

@@ -24,7 +24,7 @@ internal static class KeyPages
             if (page.IsComplete)
             {
                 foreach (string owner in page.MissingOwners.Where(reported.Add))
-                    progress.Announce($"{owner} lists no keys: it is down, slow or of an older release. The other owners are enough");
+                    progress.Announce($"{owner} lists no keys: it is down or slow. The other owners are enough");
                 (cursor, attempts) = (page.NextCursor, 0);
                 yield return page;
                 continue;
@@ -32,7 +32,7 @@ internal static class KeyPages
 
             if (++attempts == AttemptsMax)
             {
-                string detail = $"Keys may be missing, because {owners} did not list theirs. Start these nodes, or upgrade them.";
+                string detail = $"Keys may be missing, because {owners} did not list theirs. Start these nodes.";
                 throw new AkkaKvException(new KvError(KvErrorCode.QuorumNotReached, detail, Retryable: true));
             }
 

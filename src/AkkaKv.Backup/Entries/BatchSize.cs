@@ -2,7 +2,7 @@ using AkkaKv.Api;
 
 namespace AkkaKv.Backup.Entries;
 
-/// <summary>Learns how large a batch may be: the cluster does not report its limit, and an older release or a proxy takes none.</summary>
+/// <summary>Learns how large a batch may be: the cluster does not report its limit, and a proxy may have a lower one.</summary>
 internal sealed class BatchSize
 {
     // The names, the times and a context.

@@ -16,7 +16,6 @@ internal sealed class EntryCheck(IKeyValueStore? store, CopyLimits? limits, Prog
 
     // Only the keys whose pieces were refused. The other checks are repeated instead, so many refusals need no memory.
     private readonly HashSet<EntryKey> _refused = [];
-    private int _probedBytes;
     private bool _hasRun;
 
     /// <summary>The entries of <see cref="RunAsync"/> so far.</summary>
@@ -103,23 +102,10 @@ internal sealed class EntryCheck(IKeyValueStore? store, CopyLimits? limits, Prog
             return damage;
         }
 
-        if (!await TakesPieceAsync(entry.Key, largest, cancellation))
+        if (_limits is not null && largest > CopyLimits.PieceBytesOf(_limits.ValueBytesMax))
             return $"One of its items takes {Shown.Count(largest)} bytes as JSON. Raise Limits:ValueBytesMax on every node.";
         if (isFirst)
             _refused.Remove(entry.Key);
         return null;
-    }
-
-    // An older release does not report its limit. It refuses an update of zeros in any case, and the error shows why.
-    private async Task<bool> TakesPieceAsync(EntryKey key, int bytes, CancellationToken cancellation)
-    {
-        if (_limits is not null)
-            return bytes <= CopyLimits.PieceBytesOf(_limits.ValueBytesMax);
-        if (store is null || bytes <= _probedBytes)
-            return true;
-        var probe = new PutRequest(new byte[bytes], ContentTypes.Update) { WrittenAt = DateTimeOffset.UnixEpoch };
-        KvErrorCode? code = (await store.PutAsync(key, probe, null, cancellation)).Error?.Code;
-        _probedBytes = code == KvErrorCode.InvalidUpdate ? bytes : _probedBytes;
-        return code != KvErrorCode.ValueTooLarge;
     }
 }

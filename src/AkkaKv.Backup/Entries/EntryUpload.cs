@@ -19,7 +19,6 @@ internal sealed class EntryUpload(IKeyValueStore store, OwnerReads reads, WriteQ
     private readonly ulong _id = (ulong)Random.Shared.NextInt64();
     private int _steps;
 
-    /// <returns><see cref="KvErrorCode.InvalidUpdate"/> when the key's owner has an older release or a lower format level.</returns>
     public async Task<KvError?> BeginAsync(CancellationToken cancellation) =>
         (await SendAsync(new UploadStep(UploadVerb.Begin, _id, 0), cancellation)).Error;
 

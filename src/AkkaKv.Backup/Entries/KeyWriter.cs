@@ -28,9 +28,6 @@ internal sealed class KeyWriter(IAkkaKvClient store, OwnerReads reads, ProgressL
     private bool _hasReadPieces;
     private bool _lacksToken;
 
-    // Without an upload, the key has had some of its writes.
-    private bool _isPartial;
-
     private EntryKey Key => _entry.Key;
 
     /// <exception cref="AkkaKvException">The cluster stayed unavailable, or denied the access.</exception>
@@ -57,12 +54,19 @@ internal sealed class KeyWriter(IAkkaKvClient store, OwnerReads reads, ProgressL
 
     private async Task<KvError?> ReplaceAsync()
     {
-        // One write is atomic by itself, and a strong key has no siblings.
-        if (_entry is { Values: [_], Pieces: null } || (StrongNames.IsStrong(Key.Bucket) && _entry.Values.Count > 1))
-            return await PutAllAsync();
+        // A strong key has no siblings, so it gets the one that was written last.
+        if (StrongNames.IsStrong(Key.Bucket) && _entry.Values.Count > 1)
+        {
+            PutRequest last = _entry.Pieces is null ? _entry.Values.OrderBy(static value => value.WrittenAt).Last() : _entry.Structure!;
+            _entry = _entry with { Values = [last] };
+        }
+
+        // One write is atomic by itself.
+        if (_entry is { Values: [var only], Pieces: null })
+            return await PutAsync(only);
         var upload = new EntryUpload(store, reads, _quorum, progress, _entry);
         if (await upload.BeginAsync(stop) is { } refusal)
-            return refusal.Code == KvErrorCode.InvalidUpdate ? await PutAllAsync() : refusal;
+            return refusal;
         _hasReadPieces = _entry.Pieces is not null;
         KvResult<WriteReceipt> committed = await upload.CompleteAsync(stop);
         _isLive = committed.ValueOrDefault?.Siblings > 0;
@@ -70,10 +74,10 @@ internal sealed class KeyWriter(IAkkaKvClient store, OwnerReads reads, ProgressL
     }
 
     // The cluster's clock decides what has expired, so a wrong clock here deletes nothing.
-    private async Task<KvError?> PutAllAsync()
+    private async Task<KvError?> PutAsync(PutRequest value)
     {
         // The token is first, because its write has the present time.
-        if (_entry.FencingToken != 0 && !_lacksToken && await FenceAsync() is { } unfenced)
+        if (_entry.FencingToken != 0 && !_lacksToken && await FenceAsync(value) is { } unfenced)
             return unfenced;
         if (!(await reads.HeadAsync(Key, stop)).TryGetValue(out EntrySummary? present, out KvError? unread))
             return unread;
@@ -81,45 +85,26 @@ internal sealed class KeyWriter(IAkkaKvClient store, OwnerReads reads, ProgressL
         {
             // If the sequence advances after this read, the context fails.
             KvResult<EntrySnapshot> read = await reads.GetAsync(Key, stop);
-            _isLive = read.ValueOrDefault?.Siblings is [var only] && Sequences.IsAhead(only.Value, _entry.Values[0].Value);
+            _isLive = read.ValueOrDefault?.Siblings is [var only] && Sequences.IsAhead(only.Value, value.Value);
             if (_isLive || !read.IsSuccess)
                 return read.Error;
         }
 
-        // The oldest is first, for a node that gives each value its own time: an older release, or one whose clock is behind.
-        (var order, bool hasOutline) = (new SiblingOrder(), false);
-        foreach (PutRequest value in _entry.Values.OrderBy(static value => value.WrittenAt))
-        {
-            KvResult<WriteReceipt> write = await store.PutAsync(Key, _entry.PutOf(value, present.Context), _quorum.Options, stop);
-            if ((write.Error ?? order.Add(value, write.Value)) is { Cause: not KvErrorCause.Expired } error)
-                return error;
-            (_isLive, _isPartial) = (_isLive || write.IsSuccess, _isPartial || write.IsSuccess);
-            hasOutline |= write.ValueOrDefault?.Siblings > 0 && _entry.Pieces is not null && value.ContentType == ContentTypes.Structured;
-        }
-
-        return hasOutline ? await FillAsync()
-            : !_isLive && present.Found ? (await store.DeleteAsync(Key, present.Context, _quorum.Options, stop)).Error : null;
-    }
-
-    private async Task<KvError?> FillAsync()
-    {
-        if (!(await reads.HeadAsync(Key, stop)).TryGetValue(out EntrySummary? outline, out KvError? unread))
-            return unread;
-        progress.Announce($"{Key} is written in pieces, so readers see it grow");
-        _hasReadPieces = true;
-        return await ValuePieces.WriteAsync(store, _entry, outline.Context, _quorum.Options, stop);
+        KvResult<WriteReceipt> write = await store.PutAsync(Key, _entry.PutOf(value, present.Context), _quorum.Options, stop);
+        if (write.Error is { Cause: not KvErrorCause.Expired } error)
+            return error;
+        _isLive = write.IsSuccess;
+        return !_isLive && present.Found ? (await store.DeleteAsync(Key, present.Context, _quorum.Options, stop)).Error : null;
     }
 
     // A key keeps its largest token in later writes. The step fails without an error if the key has a larger one.
-    private async Task<KvError?> FenceAsync()
+    private async Task<KvError?> FenceAsync(PutRequest value)
     {
-        PutRequest value = _entry.Values[0];
         var step = new StrongStep(StepKind.Put, Key.Name)
         {
             Value = value.Value, ContentType = value.ContentType, WrittenAt = value.WrittenAt, FencingToken = _entry.FencingToken,
         };
         KvError? error = (await store.ExecuteAsync(new StrongRequest(Key.Bucket, [step]), stop)).Error;
-        _isPartial |= error is null && _entry.Pieces is not null;
         if (error is null || !IsRefusal(error) || (error.Code == KvErrorCode.ValueTooLarge && _entry.InPieces() is not null))
             return error;
         progress.Announce($"akkakv: {Key} is incomplete: Its fencing token was not restored. {error.Detail}");
@@ -148,12 +133,12 @@ internal sealed class KeyWriter(IAkkaKvClient store, OwnerReads reads, ProgressL
             bool needsNewContext = mayRepeat && error.Code is KvErrorCode.UpdateFailed or KvErrorCode.PreconditionFailed;
             if (IsRefusal(error) && !needsNewContext)
             {
-                progress.Announce($"akkakv: {Key} {(_isPartial ? "is incomplete" : "was refused")}: {error.Detail}");
+                progress.Announce($"akkakv: {Key} was refused: {error.Detail}");
                 return false;
             }
 
             if (!mayRepeat || error.IsAccessDenied)
-                throw AkkaKvException.From(error with { Detail = $"{Key}{(_isPartial ? " is incomplete" : "")}: {error.Detail}" });
+                throw AkkaKvException.From(error with { Detail = $"{Key}: {error.Detail}" });
             await progress.WaitAsync($"retrying {Key}: {error.Detail}", Pause, stop);
         }
 

@@ -8,7 +8,7 @@ namespace AkkaKv.Backup.Entries;
 /// <summary>Copies a structured value of any size: its outline is written as a value, and updates of one page each then fill it.</summary>
 internal static class ValuePieces
 {
-    /// <summary>What a piece gains on its way: the header of an upload, or the expiry of its key.</summary>
+    /// <summary>What a piece gains on its way: the header of an upload.</summary>
     public const int AddedBytesMax = 128;
 
     /// <summary>A piece that times out may make the whole value start again.</summary>
@@ -33,33 +33,6 @@ internal static class ValuePieces
     /// <summary>The updates that turn the outline into the value, in their order.</summary>
     public static IAsyncEnumerable<ReadOnlyMemory<byte>> UpdatesAsync(ValueSnapshot value, CancellationToken cancellation) =>
         UpdatesAsync(value, "", value.Entry.Part!.ExpiresAt, isInConflict: false, cancellation);
-
-    /// <summary>Runs the updates on the key itself, each after the one before it. Readers see the value grow.</summary>
-    /// <returns>The first error. None is repeated, because a push would add its elements twice.</returns>
-    public static async Task<KvError?> WriteAsync(
-        IKeyValueStore store, KeyValues entry, CausalContext? outline, RequestOptions quorum, CancellationToken stop)
-    {
-        // Only an owner that has the writes of its context runs an update.
-        CausalContext? context = outline;
-
-        // Each piece repeats the key's expiry. An update that names none would get the default lifetime of its bucket.
-        ReadOnlyMemory<byte> expiry = entry.Structure!.ExpiresAt is { } end
-            ? ExpiryOf("", end)
-            : UpdateOf("expire", "", "ttl", static json => json.WriteNullValue());
-        await foreach (ReadOnlyMemory<byte> update in entry.Pieces!.WithCancellation(stop))
-        {
-            ReadOnlyMemory<byte> body = update.Span is [.., (byte)'}', (byte)']']
-                ? (byte[])[.. update.Span[..^1], (byte)',', .. expiry.Span[1..]]
-                : update;
-            PutRequest put = new(body, ContentTypes.Update, context) { WrittenAt = entry.Structure.WrittenAt ?? store.Clock.GetUtcNow() };
-            KvResult<WriteReceipt> written = await store.PutAsync(entry.Key, put, Patient(quorum), stop);
-            if (!written.IsSuccess)
-                return written.Error;
-            context = written.Value.Context;
-        }
-
-        return null;
-    }
 
     private static async IAsyncEnumerable<ReadOnlyMemory<byte>> UpdatesAsync(
         ValueSnapshot value, string path, DateTimeOffset? expiry, bool isInConflict, [EnumeratorCancellation] CancellationToken stop)

@@ -81,7 +81,7 @@ internal sealed class RefoundCommand(Terminal terminal, ConnectionFlags connecti
         if (plan.Lost.FirstOrDefault(name => running.Contains(name)) is { } alive)
             throw Refused($"{alive} runs, but {first.Node} does not reach it. Check it with 'akkakv status'. To give it up, stop it.");
         if (plan.Survivors.FirstOrDefault(name => !running.Contains(name)) is { } silent)
-            throw Refused($"The survivor {silent} does not respond to this command. Add its URL with --endpoint, or upgrade it.");
+            throw Refused($"The survivor {silent} does not respond to this command. Add its URL with --endpoint.");
         if (Array.Find(nodes, node => plan.Survivors.Contains(node.State.Node) && node.State.Plan?.ClusterId != plan.ClusterId) is { } odd)
             throw Refused($"{first.Node} and {odd.State.Node} see different survivors. Check their links with 'akkakv status', and retry.");
         if ((plan.MadeAt - now).Duration() > SkewMax)

@@ -126,7 +126,7 @@ internal sealed class ExportCommand(Terminal terminal, ConnectionFlags connectio
 
         if (opened.ValueOrDefault is not { } value)
         {
-            // An older node has no pages, and has returned the whole value.
+            // The value is small, or could not be opened.
             Write(output, key, read.IsSuccess ? read : opened.Error ?? read);
             return;
         }
@@ -137,7 +137,7 @@ internal sealed class ExportCommand(Terminal terminal, ConnectionFlags connectio
             await ExportedPiece.WriteAllAsync(output, key, ValuePieces.UpdatesAsync(value, stop));
     }
 
-    // A record that no other owner can heal, or a key that an older node refuses, must not keep the other keys from being saved.
+    // A record that no other owner can heal, or a key that the node refuses, must not keep the other keys from being saved.
     private void Write(Stream output, EntryKey key, KvResult<EntrySnapshot> read, bool hasPieces = false)
     {
         if (read.Error is { Code: KvErrorCode.DataCorrupt or KvErrorCode.InvalidKey } error)

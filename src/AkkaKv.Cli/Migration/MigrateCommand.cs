@@ -64,8 +64,9 @@ internal sealed class MigrateCommand(Terminal terminal, ConnectionFlags connecti
         };
         using AkkaKvClient client = connection.Connect(parse);
         using var target = new RespServer("the cluster", () => ConnectToNodeAsync(parse, client, stop.Token));
-        if ((await target.RequireAsync(0, "command", "info", "restore")).Items is not [{ Items: [_, ..] }])
-            throw new UsageException("the cluster runs a release without RESTORE. Upgrade it");
+
+        // A wrong port or login of the cluster fails here, before the copy begins.
+        await target.RequireAsync(0, "ping");
 
         var retries = new StepRetries(source, parse.GetValue(_retry) ?? DefaultRetryTime, progress, stop.Token);
         Task renewing = Task.CompletedTask;
@@ -158,7 +159,7 @@ internal sealed class MigrateCommand(Terminal terminal, ConnectionFlags connecti
         Uri url = given ?? new UriBuilder(
             http.Scheme == Uri.UriSchemeHttps ? "rediss" : "redis",
             http.Host,
-            port ?? throw new UsageException($"{node} names no Redis port. Set Node:RedisListen on all nodes, or upgrade them")).Uri;
+            port ?? throw new UsageException($"{node} names no Redis port. Set Node:RedisListen on all nodes")).Uri;
         RespConnection? opened = await RespConnection.OpenAsync(url, connection.Read(parse).Security, terminal.Time, stop);
         try
         {

@@ -62,7 +62,7 @@ internal sealed class OverviewPrinter(Terminal terminal)
             own?.Load is { RequestsPerSecond: > 0 } busy ? $"{busy.P99Millis:N1}" : Unknown,
             own?.Load is { } load ? $"{load.CpuCores * 100:0} %" : Unknown,
             Size(own?.MemoryBytes),
-            own is null ? Unknown : Shown.Count(own.Disk.UserKeys ?? own.Disk.Keys),
+            own is null ? Unknown : Shown.Count(own.Disk.UserKeys),
             Shown.Count(member.HintsFor),
             Size(own?.Disk.LogBytes),
             Size(own?.Disk.FreeBytes),

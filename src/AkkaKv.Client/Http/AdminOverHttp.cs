@@ -47,9 +47,8 @@ internal sealed class AdminOverHttp(RequestSender sender, TimeSpan attemptTimeou
         WithoutMajority? choice, CancellationToken cancellationToken = default) => ChangeAsync(
         HttpMethod.Post, "/cluster/without-majority", new { rule = choice is { } one ? EnumText.Of(one) : "default" }, cancellationToken);
 
-    // Without Accept, a node of the previous release leaves out the kinds of change that older clients cannot read.
-    private Task<Attempt> ReadAsync(string path, CancellationToken cancellationToken) => sender.SendAsync(
-        new CallShape(HttpMethod.Get, path, IsRead: true, Ok, attemptTimeout) { Accept = "application/json" }, cancellationToken);
+    private Task<Attempt> ReadAsync(string path, CancellationToken cancellationToken) =>
+        sender.SendAsync(new CallShape(HttpMethod.Get, path, IsRead: true, Ok, attemptTimeout), cancellationToken);
 
     private async ValueTask<KvResult<ChangeReceipt>> ChangeAsync<T>(
         HttpMethod method, string path, T body, CancellationToken cancellationToken)
@@ -58,7 +57,6 @@ internal sealed class AdminOverHttp(RequestSender sender, TimeSpan attemptTimeou
         {
             Body = JsonSerializer.SerializeToUtf8Bytes(body, JsonSerializerOptions.Web),
             ContentType = "application/json",
-            Accept = "application/json",
         };
         Attempt attempt = await sender.SendAsync(shape, new Deadline(ChangeTimeout, time), cancellationToken).ConfigureAwait(false);
         return attempt is { Error: { } error, Received.Status: HttpStatusCode.Conflict }

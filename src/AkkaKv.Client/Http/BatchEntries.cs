@@ -30,12 +30,8 @@ internal static class BatchEntries
         return body;
     }
 
-    /// <summary>Null for a delete that a node which ignores the order would apply to all values.</summary>
-    public static byte[]? Of(BatchDelete delete, WriteOrder? order) =>
-        order == WriteOrder.IfUnchanged && delete.Context is null ? null : Of(delete.Key, delete.Context);
-
     /// <summary>Null for a write that is too large for a body, or whose expiry could invalidate the whole batch.</summary>
-    public static byte[]? Of(BatchPut write, WriteOrder? order, DateTimeOffset now, int bodyBytesMax)
+    public static byte[]? Of(BatchPut write, DateTimeOffset now, int bodyBytesMax)
     {
         PutRequest put = write.Put;
         bool hasOddLife = !put.HasStoredExpiry && (put.ExpiresAt <= now || put.ExpiresAt?.Year == DateTimeOffset.MaxValue.Year);
@@ -53,8 +49,6 @@ internal static class BatchEntries
             json.WriteString("ttl", RequestPath.Milliseconds(moment - now));
         if (put.LastWriteWins is { } wins)
             json.WriteBoolean("lww", wins);
-        else if (order == WriteOrder.Replace) // A node that ignores the order would add a sibling.
-            json.WriteBoolean("lww", true);
         return End(json);
     }
 

@@ -33,7 +33,7 @@ internal sealed class IdsOverHttp(RequestSender sender, TimeSpan attemptTimeout)
         AnswerReader.ReadJson(
             await PostAsync("release", holder, "lastMillis", lastMillis, cancellationToken).ConfigureAwait(false), Release);
 
-    private async Task<Attempt> PostAsync(string action, Guid holder, string field, long millis, CancellationToken cancellationToken)
+    private Task<Attempt> PostAsync(string action, Guid holder, string field, long millis, CancellationToken cancellationToken)
     {
         string json = string.Create(CultureInfo.InvariantCulture, $$"""{"holder":"{{holder}}","{{field}}":{{millis}}}""");
         var shape = new CallShape(HttpMethod.Post, $"/ids/workers/{action}", IsRead: true, Ok, attemptTimeout)
@@ -41,11 +41,7 @@ internal sealed class IdsOverHttp(RequestSender sender, TimeSpan attemptTimeout)
             Body = Encoding.UTF8.GetBytes(json),
             ContentType = "application/json",
         };
-        Attempt attempt = await sender.SendToUpgradedAsync(shape, cancellationToken).ConfigureAwait(false);
-        if (attempt.Received is not { Status: HttpStatusCode.NotFound } older)
-            return attempt;
-        string detail = $"{older.Endpoint} does not lease worker numbers to clients, and no other endpoint did. Upgrade the nodes.";
-        return attempt with { Error = new KvError(KvErrorCode.IdsUnavailable, detail, Retryable: true) };
+        return sender.SendAsync(shape, cancellationToken);
     }
 
     private Task<Attempt> SendAsync(string target, CancellationToken cancellationToken) =>

@@ -117,9 +117,7 @@ internal static class KvReader
         Moment(received.Header(KvHeaders.WrittenAt)),
         Moment(received.Header(KvHeaders.Expires)));
 
-    // Earlier releases list tombstones as well, which are not values.
     private static Sibling[] Siblings(JsonElement root) => [.. root.GetProperty("siblings").EnumerateArray()
-        .Where(static each => !each.Flag("deleted"))
         .Select(static each => SiblingOf(each, each.GetProperty("value").GetBytesFromBase64()))];
 
     private static Sibling SiblingOf(JsonElement sibling, byte[] value) => new(

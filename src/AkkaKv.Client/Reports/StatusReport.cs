@@ -99,16 +99,13 @@ internal static class StatusReport
             health is null || member.Self ? "" : health.SinceExchange is { } since ? Shown.Age(since) : "never",
             health is null || member.Self ? "" : Shown.Count(health.DifferingKeys),
             Shown.Count(member.Partitions),
-            UserKeysOf(row.Answer),
+            Fact(row.Answer, "userKeys"),
             Fact(row.Answer, "deadKeys"),
             Fact(row.Answer, "internalKeys"),
             Fact(row.Answer, "liveBytes"),
             Fact(row.Answer, "durability"),
         ];
     }
-
-    // An older release reports only the sum of all kinds.
-    private static string UserKeysOf(NodeAnswer answer) => answer.Health?.Store.GetValueOrDefault("userKeys") ?? Fact(answer, "keys");
 
     // It grows without a limit, and large values mean nothing more.
     private static string PhiText(double phi) => phi >= 1000 ? "> 999" : phi.ToString("0.0", CultureInfo.InvariantCulture);

@@ -25,8 +25,6 @@ internal sealed record CallShape(
 
     public WriteOrder Order { get; init; }
 
-    public string? IfNoneMatch { get; init; }
-
     /// <summary>For telemetry, where the path does not name it.</summary>
     public string? Bucket { get; init; }
 

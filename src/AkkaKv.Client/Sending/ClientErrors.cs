@@ -53,7 +53,7 @@ internal static class ClientErrors
     {
         string detail = $"The response of {endpoint} was {(int)status} without AkkaKv's problem details. Check that it is an AkkaKv node.";
 
-        // An older node's response to HEAD has no details either.
+        // A response to HEAD leaves out details that are too long for a header.
         if (isRead && status is HttpStatusCode.ServiceUnavailable or HttpStatusCode.TooManyRequests)
             detail += " If so, it is busy or reaches too few replicas: run `akkakv status`.";
         return status switch

@@ -3,7 +3,7 @@ namespace AkkaKv.Client.Sending;
 /// <summary>Whether an endpoint speaks HTTP/2. A probe finds out, because a write that tried would have an unknown outcome.</summary>
 internal sealed class Http2Support(TimeProvider time)
 {
-    /// <summary>An earlier release, or a proxy, refuses one connection in this time.</summary>
+    /// <summary>An endpoint without HTTP/2, such as a proxy, refuses one connection in this time.</summary>
     private const int ProbeIntervalSeconds = 10;
 
     private volatile bool _isProven;
@@ -27,6 +27,6 @@ internal sealed class Http2Support(TimeProvider time)
         Interlocked.Exchange(ref _dueAt, long.MinValue);
     }
 
-    /// <summary>The next process at this URL may be another release.</summary>
+    /// <summary>The next process at this URL may lack HTTP/2.</summary>
     public void Forget() => _isProven = false;
 }

@@ -113,8 +113,6 @@ internal sealed class HttpExchange(AkkaKvClientOptions options, TimeProvider tim
         }
         if (shape.Order != WriteOrder.Concurrent)
             request.Headers.TryAddWithoutValidation(OrderHeader.Name, EnumText.Of(shape.Order));
-        if (shape.IfNoneMatch is { } tag)
-            request.Headers.TryAddWithoutValidation("If-None-Match", tag);
         if (shape.Context is { } context)
             request.Headers.TryAddWithoutValidation(KvHeaders.Context, context);
         if (shape.ExpiresAt is { } expiry)

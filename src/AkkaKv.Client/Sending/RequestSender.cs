@@ -84,26 +84,6 @@ internal sealed class RequestSender : IDisposable
         }
     }
 
-    /// <summary>Sends a repeatable call that the previous release lacks. After a 404, it asks each of the other endpoints once.</summary>
-    public async Task<Attempt> SendToUpgradedAsync(CallShape shape, CancellationToken cancellation)
-    {
-        Deadline deadline = NewDeadline();
-        Attempt result = await SendAsync(shape, deadline, cancellation).ConfigureAwait(false);
-        if (result.Received is not { Status: HttpStatusCode.NotFound, Endpoint: var older })
-            return result;
-        foreach (NodeEndpoint other in _endpoints.Listed.Where(each => each.Url != older).OrderBy(static each => each.IsSuspect))
-        {
-            if (result.Error is null || deadline.Left < _options.LeastForAttempt)
-                break;
-            CountRetry();
-            Attempt next = await OnceAsync(other.Url, shape, deadline, cancellation).ConfigureAwait(false);
-            if (next.Received is { Status: not HttpStatusCode.NotFound })
-                result = next;
-        }
-
-        return result;
-    }
-
     /// <summary>One attempt at the next endpoint, without telemetry.</summary>
     public async Task<Attempt> AttemptAsync(CallShape shape, Deadline deadline)
     {

@@ -20,7 +20,7 @@ internal static class RingReader
     public static CallShape ShapeOf(HttpMethod method, TimeSpan timeout) =>
         new(method, "/cluster/routing", IsRead: true, [HttpStatusCode.OK], timeout) { RequiredHeader = KvHeaders.Node };
 
-    /// <summary>Null after an error, such as the 404 of an earlier release.</summary>
+    /// <summary>Null after an error, such as the 404 of a proxy.</summary>
     public static NodeIdentity? IdentityOf(Attempt attempt) => attempt is { Error: null, Received: { } received }
         ? new NodeIdentity(received.Header(KvHeaders.Cluster) ?? "", received.Header(KvHeaders.Node)!)
         : null;

@@ -24,7 +24,7 @@ public interface IKvCorrelated : IKvMessage
     /// <summary>The longest <see cref="CorrelationId"/>. Setting a longer one throws an <see cref="ArgumentException"/>.</summary>
     public const int CharsMax = 256;
 
-    /// <summary>Any text by which the sender recognizes the response. Null for none, and from a node of an earlier release.</summary>
+    /// <summary>Any text by which the sender recognizes the response. Null for none.</summary>
     string? CorrelationId { get; }
 
     /// <summary>A copy with another id.</summary>

@@ -32,7 +32,7 @@ public sealed record KvGetResponse(
         $"The values of this key have {found} bytes, and the client can receive {valueBytesMax}. "
         + "Raise akka.remote.dot-netty.tcp.maximum-frame-size of the client's actor system, or read the key over HTTP."));
 
-    /// <summary>The key of the request; null from a node of an earlier release.</summary>
+    /// <summary>The key of the request. Every response of a node has it.</summary>
     public EntryKey? Key { get; init; }
 
     /// <inheritdoc/>
@@ -66,7 +66,7 @@ public sealed record KvWriteResponse(
     /// <summary>A failed write.</summary>
     public static KvWriteResponse Failed(KvError error) => new(null, null, 0, null, error);
 
-    /// <summary>The key of the request; null from a node of an earlier release.</summary>
+    /// <summary>The key of the request. Every response of a node has it.</summary>
     public EntryKey? Key { get; init; }
 
     /// <inheritdoc/>

@@ -20,7 +20,7 @@ public sealed record KvExecute(StrongRequest Request) : IKvKeyRequest, IKvCorrel
 /// <summary>The response to <see cref="KvExecute"/>: a result or an error.</summary>
 public sealed record KvExecuteResponse(StrongResult? Result, KvError? Error = null) : IKvCorrelated
 {
-    /// <summary>The key of the request; null from a node of an earlier release.</summary>
+    /// <summary>The key of the request. Every response of a node has it.</summary>
     public EntryKey? Key { get; init; }
 
     /// <inheritdoc/>

@@ -33,8 +33,6 @@ internal static class RequestParts
         };
         if (put.Put.LastWriteWins is { } lastWriteWins)
             proto.LastWriteWins = lastWriteWins;
-        else if (put.Options.Order == WriteOrder.Replace) // A node that ignores the order would add a sibling.
-            proto.LastWriteWins = true;
         if (put.Put.ContentType is { } contentType)
             proto.ContentType = contentType;
         if (put.Put.Context is { } context)
@@ -67,13 +65,13 @@ internal static class RequestParts
         envelope.DeleteRequest = new V1.DeleteRequest { Key = Parts.ToProto(delete.Key), Options = Parts.ToProto(delete.Options) };
         if (delete.Context is { } context)
             envelope.DeleteRequest.Context = Parts.Opaque(context.Token);
-        else if (delete.Options.Order == WriteOrder.IfUnchanged) // A node that ignores the order must refuse it, and not delete all.
-            envelope.DeleteRequest.Context = Parts.Opaque(default);
     }
 
     public static KvDelete ReadDelete(V1.Envelope envelope)
     {
         V1.DeleteRequest delete = envelope.DeleteRequest;
+
+        // The client of the last release sends an empty context in the place of none.
         bool expectsNoValue = delete is { Context.IsEmpty: true, Options.Order: (int)WriteOrder.IfUnchanged };
         return new KvDelete(Parts.FromProto(delete.Key), Parts.ContextOf(delete.HasContext && !expectsNoValue, delete.Context))
         {

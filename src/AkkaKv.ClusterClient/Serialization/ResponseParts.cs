@@ -24,7 +24,7 @@ internal static class ResponseParts
     {
         V1.GetResponse response = envelope.GetResponse;
         return new KvGetResponse(
-            [.. response.Siblings.Where(sibling => !sibling.Deleted).Select(FromProto)],
+            [.. response.Siblings.Select(FromProto)],
             Parts.ContextOf(response.HasContext, response.Context),
             Parts.FromProto(response.Quorum),
             Parts.FromProto(response.Error))

@@ -114,7 +114,7 @@ public sealed partial class LeasedIdGenerator : IIdGenerator, IAsyncDisposable, 
             // There is no error if a release overtook the first lease.
             KvError? error = _error ?? (refusal is null ? null : new(KvErrorCode.IdsUnavailable, refusal.Detail, Retryable: true));
 
-            // Any other error may be that of one node, such as one of an older release.
+            // Any other error may be that of one node, such as one that is starting.
             bool isDenied = error?.Code is KvErrorCode.Unauthenticated or KvErrorCode.Forbidden;
             if (error is not null && (isDenied || _clock.GetElapsedTime(began) >= RetryTime))
                 throw AkkaKvException.From(error);

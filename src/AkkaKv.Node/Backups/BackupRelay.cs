@@ -36,7 +36,7 @@ internal sealed class BackupRelay(MemberCalls members, GatewayOptions gateway, F
 
     private async Task<KvResult<BackupReceipt>> CutAsync(BackupOrder order)
     {
-        // No node should hold its writes for a member that is down, or that runs an older release.
+        // No node should hold its writes for a member that is down.
         if ((await AskAllAsync(order with { Action = BackupAction.Probe })).Error is { } unfit)
             return unfit;
         var tally = new CutTally([.. order.Members.Select(static name => new NodeId(name))]);
@@ -72,9 +72,7 @@ internal sealed class BackupRelay(MemberCalls members, GatewayOptions gateway, F
             response = new(Failure: "It did not respond in time. Check its load and its disk.");
         }
 
-        // An older release ignores the order, and responds with its figures for the dashboard.
-        KvError error = response.Error ?? new KvError(
-            KvErrorCode.NoCheckpoint, response.Failure ?? "It runs an older release. Upgrade it.", Retryable: response.Failure is not null);
+        KvError error = response.Error ?? new(KvErrorCode.NoCheckpoint, response.Failure ?? "Its response is empty.", Retryable: true);
         return response.Backup is { } receipt ? receipt : error with { Detail = $"{member}: {error.Detail}" };
     }
 

@@ -3,7 +3,7 @@ namespace AkkaKv.Node.Hosting;
 /// <summary>What a process says about its store. The names travel between processes.</summary>
 internal enum StoreState
 {
-    /// <summary>It has not answered. It may be down, host no node, or run an earlier release.</summary>
+    /// <summary>It has not answered. It may be down, or host no node.</summary>
     Silent,
 
     /// <summary>It has a store, or does not know yet because its directory is not open.</summary>
@@ -36,7 +36,7 @@ internal static class FoundingRules
         if (others.FirstOrDefault(other => Precedes(other, self)) is { } founder)
             return $"{founder.Name} founds the store";
 
-        // The first process of an earlier release began alone, whatever its seeds were.
+        // A silent seed may have the store.
         string[] silent = [.. others.Where(static one => one is { State: StoreState.Silent, IsSeed: true }).Select(static one => one.Name)];
         return self.State == StoreState.Candidate && silent.Length > 0
             ? $"a store is founded only when every seed says that it has none. Start {string.Join(" and ", silent)}"

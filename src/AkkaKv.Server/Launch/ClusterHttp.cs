@@ -25,8 +25,7 @@ internal static class ClusterHttp
             ConnectTimeout = timeout,
             ConnectCallback = (context, cancellation) => ConnectAsync(context.DnsEndPoint, certificates, cancellation),
         };
-        // Without a name, a node would take this for an older client, and leave a change of N out of its status.
-        return new HttpClient(handler) { Timeout = timeout, DefaultRequestHeaders = { { "User-Agent", "akkakv-server" } } };
+        return new HttpClient(handler) { Timeout = timeout };
     }
 
     // The handler's own handshake would name the URL's host, for which a node may present its public certificate.

@@ -12,7 +12,7 @@ public sealed class TopTests
            {"member":{"name":"node-1","zone":"eu-1"},
             "details":{"version":"1.2.3","startedAt":"2026-11-22T08:00:00Z","memoryBytes":1610612736,
             "health":{"ready":true},"load":{"requestsPerSecond":123456.2,"errorsPerSecond":0.4,"p99Millis":12.34,"cpuCores":1.5},
-            "disk":{"keys":12345678,"logBytes":0}}},
+            "disk":{"userKeys":12345678,"logBytes":0}}},
            {"member":{"name":"node-2","zone":"eu-2"},"hintsFor":1234,"silence":"It is unreachable."}],
          "ring":{},"changes":{},
          "operations":[{"protocol":"redis","operation":"get","perSecond":99,"p50Millis":0.1,"p95Millis":0.5,"p99Millis":2}],

@@ -59,7 +59,7 @@ public sealed class FakeStore : IDisposable
         (_, "/cluster/members") => FakeAnswer.Json(200, $"[{Member}]"),
         (_, "/cluster/report") => FakeAnswer.Json(200, $$"""{"members":[{{Member}}],"hints":[],"tombstones":{"dead":0,"waiting":[]},"antiEntropy":{"treeBytes":0,"pause":"2ms","waitingFor":""},"counters":{},"isComplete":true}"""),
         (_, "/cluster/ring") => FakeAnswer.Json(200, $$"""{"epoch":1,"partitions":4,"n":1,"owners":[["node-1"],["node-1"],["node-1"],["node-1"]],"members":[{{Member}}]}"""),
-        (_, "/ready") => FakeAnswer.Json(200, """{"node":"node-1","ready":true,"reasons":[],"store":{"kind":"fake","keys":"7"}}"""),
+        (_, "/ready") => FakeAnswer.Json(200, """{"node":"node-1","ready":true,"reasons":[],"store":{"kind":"fake","keys":"7","userKeys":"7"}}"""),
         (_, var path) when path.EndsWith("/placement", StringComparison.Ordinal) =>
             FakeAnswer.Json(200, $$"""{"key":{"bucket":"default","name":"YQ=="},"hash":18446744073709551615,"partition":3,"owners":[{{Member}}],"fallbacks":[]}"""),
         ("GET" or "HEAD", _) => Get(request),

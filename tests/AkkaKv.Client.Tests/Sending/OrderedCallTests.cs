@@ -7,9 +7,9 @@ namespace AkkaKv.Client.Tests.Sending;
 public sealed class OrderedCallTests
 {
     [Theory]
-    [InlineData(WriteOrder.Replace, "replace", "\"none\"")]
-    [InlineData(WriteOrder.IfUnchanged, "if-unchanged", "*")]
-    public async Task A_write_without_a_context_is_sent_once_with_a_condition_for_older_nodes(WriteOrder order, string text, string tag)
+    [InlineData(WriteOrder.Replace, "replace")]
+    [InlineData(WriteOrder.IfUnchanged, "if-unchanged")]
+    public async Task A_write_without_a_context_is_sent_once_with_its_order(WriteOrder order, string text)
     {
         using var store = new FakeStore { After = request => request.Method is "PUT" or "DELETE" ? FakeAnswer.Abort : null };
         using var client = new AkkaKvClient(
@@ -20,7 +20,7 @@ public sealed class OrderedCallTests
         (await client.DeleteAsync(key, context: null, options)).Error!.Outcome.ShouldBe(KvOutcome.Indeterminate);
 
         store.Node.Requests.Where(sent => sent.Path == "/kv/b/k")
-            .Select(sent => $"{sent.Method} {sent.Header("X-AkkaKv-Order")} {sent.Header("If-None-Match")}")
-            .ShouldBe([$"PUT {text} {tag}", $"DELETE {text} {tag}"]);
+            .Select(sent => $"{sent.Method} {sent.Header("X-AkkaKv-Order")}")
+            .ShouldBe([$"PUT {text}", $"DELETE {text}"]);
     }
 }

@@ -85,15 +85,6 @@ public sealed class FormatTests : TestKit
     }
 
     [Fact]
-    public void A_tombstone_that_an_earlier_build_lists_is_no_value()
-    {
-        byte[] bytes = Convert.FromHexString(
-            "0801f2014a0a220a03312e371201761a0a746578742f706c61696e20f6b183c5986828f6a1b69799680a0e0a03322e3920f6b183"
-            + "c598683001120209091a1008031002180320012a066e6f64652d31");
-        Serializer.FromBinary(bytes, "get1r").ShouldBeOfType<KvGetResponse>().Siblings.ShouldHaveSingleItem().Tag.ShouldBe("1.7");
-    }
-
-    [Fact]
     public void A_known_request_in_a_newer_version_is_unknown_and_gets_a_failure()
     {
         byte[] bytes = Serializer.ToBinary(new KvGet("b", "k"));

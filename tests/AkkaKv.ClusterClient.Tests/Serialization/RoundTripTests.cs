@@ -28,11 +28,11 @@ public sealed class RoundTripTests() : TestKit(Settings)
     }
 
     [Theory]
-    [InlineData(WriteOrder.Concurrent, null)]
-    [InlineData(WriteOrder.Replace, true)]
-    [InlineData(WriteOrder.IfUnchanged, null)]
-    [InlineData((WriteOrder)7, null)]
-    public void A_write_keeps_its_order(WriteOrder order, bool? lastWriteWins)
+    [InlineData(WriteOrder.Concurrent)]
+    [InlineData(WriteOrder.Replace)]
+    [InlineData(WriteOrder.IfUnchanged)]
+    [InlineData((WriteOrder)7)]
+    public void A_write_keeps_its_order(WriteOrder order)
     {
         var serializer = new KvSerializer((ExtendedActorSystem)Sys);
         var options = new RequestOptions { Order = order };
@@ -40,7 +40,8 @@ public sealed class RoundTripTests() : TestKit(Settings)
 
         var put = (KvPut)Copy(new KvPut("b", "k", new byte[1]) { Options = options });
 
-        (put.Options, put.Put.LastWriteWins).ShouldBe((options, lastWriteWins));
+        put.Options.ShouldBe(options);
+        put.Put.LastWriteWins.ShouldBeNull();
         Copy(delete).ShouldBe(delete);
 
         object Copy(IKvMessage message) => serializer.FromBinary(serializer.ToBinary(message), serializer.Manifest(message));

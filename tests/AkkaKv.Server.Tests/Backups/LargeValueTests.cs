@@ -105,19 +105,6 @@ public sealed class LargeValueTests(ITestOutputHelper output) : IDisposable
     }
 
     [Fact]
-    public async Task A_strong_value_is_filled_in_place_with_a_warning_until_all_members_know_uploads()
-    {
-        await using LocalCluster cluster = await StartAsync(formats: FormatLevel.OrderedWrites);
-        await cluster.RedisAsync("SELECT 16", FieldsOf("k", 5000));
-        await cluster.RunAsync("backup", "create", "--to", Backups);
-        await cluster.RedisAsync("SELECT 16", "HDEL k f1");
-
-        (await cluster.RunAsync("restore", Backups)).ShouldContain("readers see it grow");
-
-        (await cluster.RedisAsync("SELECT 16", "HLEN k")).ShouldBe("+OK :5000 +OK ");
-    }
-
-    [Fact]
     public async Task A_dry_run_names_the_changes_and_the_keys_that_the_cluster_cannot_take()
     {
         await using LocalCluster cluster = await StartAsync();

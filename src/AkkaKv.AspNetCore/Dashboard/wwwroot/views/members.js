@@ -58,8 +58,8 @@ export function memberTable({ members, at }, moreCells) {
     Load: ({ details }) => pair(details?.load, load =>
       [`${number(load.requestsPerSecond)} requests/s`, load.requestsPerSecond > 0 && `p99 ${millis(load.p99Millis)}`]),
     Process: ({ details }) => pair(details, ({ load, memoryBytes }) => [bytes(memoryBytes), `${percent(load?.cpuCores)} of a core`]),
-    Keys: ({ details }) => pair(details?.disk, ({ keys, userKeys, deadKeys, internalKeys }) =>
-      [count(userKeys ?? keys, 'key'), userKeys !== undefined && `${number(deadKeys)} dead, ${number(internalKeys)} internal`]),
+    Keys: ({ details }) => pair(details?.disk, ({ userKeys, deadKeys, internalKeys }) =>
+      [count(userKeys, 'key'), `${number(deadKeys)} dead, ${number(internalKeys)} internal`]),
     Disk: ({ details }) => pair(details?.disk, ({ logBytes, freeBytes }) =>
       freeBytes === undefined ? ['in memory'] : [bytes(logBytes), `${bytes(freeBytes)} free`]),
     Version: ({ details }) => pair(details, ({ version, startedAt }) => [version, `up ${between(startedAt, at)}`]),

@@ -11,8 +11,7 @@ const severities = { error: 'Error', warning: 'Warning', info: 'Note' };
 export function overviewView(overview) {
   const { members, ring } = overview;
   const total = figure => sum(members.map(({ details }) => details?.disk?.[figure]));
-  // An older release reports only the sum of all kinds.
-  const userKeys = sum(members.map(({ details }) => details?.disk?.userKeys ?? details?.disk?.keys));
+  const userKeys = total('userKeys');
   return [
     problemList(overview),
     userKeys === 0 && banner('info', 'The cluster has no keys yet.', h('p', link('keys/demo/greeting', 'Put a first key'))),
