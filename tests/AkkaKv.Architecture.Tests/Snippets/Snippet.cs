@@ -9,6 +9,9 @@ namespace AkkaKv.Architecture.Tests.Snippets;
 /// <param name="Sample">The folder of the sample that the block is an excerpt of; empty for a complete program.</param>
 internal sealed partial record Snippet(string Page, int Line, string Code, string Sample)
 {
+    /// <summary>The code, with its place in the page for the compiler's messages.</summary>
+    public string Source => $"#line {Line} \"{Page}\"\n{Code}";
+
     public static IEnumerable<Snippet> Of(string page) => Parse(page, string.Join('\n', SourceTree.Lines(page)));
 
     public static IEnumerable<Snippet> Parse(string page, string text) => Block().Matches(text).Select(block => new Snippet(
@@ -18,7 +21,7 @@ internal sealed partial record Snippet(string Page, int Line, string Code, strin
     public IEnumerable<string> Problems()
     {
         if (Sample.Length == 0)
-            return SnippetCompiler.ErrorsOf($"#line {Line} \"{Page}\"\n{Code}");
+            return SnippetCompiler.ErrorsOf(Source);
         return Code.Split('\n', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)
             .Except(SourceTree.CSharpFiles(Sample).SelectMany(SourceTree.Lines).Select(line => line.Trim()))
             .Select(line => $"{Page}({Line}): {Sample} has no line \"{line}\"");

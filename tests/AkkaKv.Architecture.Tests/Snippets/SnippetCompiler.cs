@@ -29,12 +29,14 @@ internal static class SnippetCompiler
         .Select(type => (IIncrementalGenerator)Activator.CreateInstance(type)!)
         .ToArray());
 
-    public static IEnumerable<string> ErrorsOf(string code)
+    /// <param name="programPath">Receives the program, if the code has no error and has statements to run.</param>
+    public static IEnumerable<string> ErrorsOf(string code, string? programPath = null)
     {
         Generators.RunGeneratorsAndUpdateCompilation(Empty.AddSyntaxTrees(CSharpSyntaxTree.ParseText(code)), out var program, out var found);
-        return found.Concat(program.GetDiagnostics())
-            .Where(diagnostic => diagnostic is { Severity: DiagnosticSeverity.Error, Id: not MissingMain })
-            .Select(diagnostic => diagnostic.ToString());
+        Diagnostic[] errors = [.. found.Concat(program.GetDiagnostics()).Where(one => one.Severity == DiagnosticSeverity.Error)];
+        if (programPath is not null && errors.Length == 0)
+            program.Emit(programPath).Success.ShouldBeTrue(programPath);
+        return errors.Where(error => error.Id != MissingMain).Select(error => error.ToString());
     }
 
     // The project file writes these lists.
