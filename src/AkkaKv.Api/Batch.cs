@@ -9,7 +9,7 @@ public sealed record BatchPut(EntryKey Key, PutRequest Put);
 public sealed record BatchDelete(EntryKey Key, CausalContext? Context = null);
 
 /// <summary>The rules of a call for several keys.</summary>
-public static class Batch
+internal static class Batch
 {
     /// <summary>The most keys of one call.</summary>
     public const int KeysMax = 128;

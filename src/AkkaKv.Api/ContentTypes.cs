@@ -1,7 +1,7 @@
 namespace AkkaKv.Api;
 
 /// <summary>The two content types that the store interprets. All other values are opaque bytes. See docs/concepts/structures.md.</summary>
-public static class ContentTypes
+internal static class ContentTypes
 {
     /// <summary>A structured value as JSON. A read returns it, and a put replaces the values that its context covers.</summary>
     public const string Structured = "application/vnd.akkakv.structured+json";

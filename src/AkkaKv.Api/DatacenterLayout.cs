@@ -1,8 +1,10 @@
+using System.ComponentModel;
 using System.Globalization;
 
 namespace AkkaKv.Api;
 
 /// <summary>The replicas of each key in each datacenter, as in <c>east=3,west=2</c>. Primaries prefer the earlier ones.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)] // Public only because types of the core have it in their signatures.
 public sealed record DatacenterLayout
 {
     internal const string NameRule = "1 to 32 of the characters a-z A-Z 0-9 . _ -";

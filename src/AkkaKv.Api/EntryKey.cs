@@ -7,7 +7,7 @@ namespace AkkaKv.Api;
 /// </summary>
 /// <remarks>
 /// Shape: <see cref="Bucket"/> is 1 to 64 characters of <c>a-z A-Z 0-9 . _ -</c> and does not start with a dot. That of a strong
-/// bucket has <see cref="StrongNames.Prefix"/> before these;
+/// bucket has <c>strong:</c> before these;
 /// <see cref="Name"/> is 1 to <see cref="KvLimits.KeyBytesMax"/> bytes of any content.
 /// The limits are checked by the gateway, not here, so that an invalid key gives an error and not an exception.
 /// </remarks>

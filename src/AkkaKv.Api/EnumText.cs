@@ -11,7 +11,7 @@ namespace AkkaKv.Api;
 /// <remarks>
 /// The texts are public. A renamed value keeps its text with <see cref="JsonStringEnumMemberNameAttribute"/>.
 /// </remarks>
-public static class EnumText
+internal static class EnumText
 {
     /// <summary>The text of a value.</summary>
     public static string Of<T>(T value)
@@ -49,7 +49,7 @@ public static class EnumText
     }
 }
 
-/// <summary>Writes and reads an enum in JSON as <see cref="EnumText"/> spells it. Numbers are refused.</summary>
+/// <summary>Writes and reads an enum in JSON by its text, as in <c>write-new</c>. Numbers are refused.</summary>
 public sealed class EnumTextConverter<T> : JsonConverter<T>
     where T : struct, Enum
 {

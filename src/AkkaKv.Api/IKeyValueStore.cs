@@ -29,13 +29,13 @@ public interface IKeyValueStore
     ValueTask<KvResult<WriteReceipt>> DeleteAsync(
         EntryKey key, CausalContext? context = null, RequestOptions? options = null, CancellationToken cancellationToken = default);
 
-    /// <summary>Reads up to <see cref="Batch.KeysMax"/> keys at once. The reads are independent, and are not a snapshot.</summary>
+    /// <summary>Reads up to 128 keys at once. The reads are independent, and are not a snapshot.</summary>
     /// <returns>A result for each key, in the same order. If there are too many keys, each result is that error.</returns>
     ValueTask<IReadOnlyList<KvResult<EntrySnapshot>>> GetManyAsync(
         IReadOnlyList<EntryKey> keys, RequestOptions? options = null, CancellationToken cancellationToken = default) =>
         Batch.RunAsync(keys, Batch.RefusalOf(keys, isWrite: false), key => GetAsync(key, options, cancellationToken));
 
-    /// <summary>Writes up to <see cref="Batch.KeysMax"/> different keys at once. Each write succeeds or fails by itself.</summary>
+    /// <summary>Writes up to 128 different keys at once. Each write succeeds or fails by itself.</summary>
     /// <returns>
     /// A result for each key, in the same order. If there are too many keys or one is repeated, each result is that error.
     /// </returns>

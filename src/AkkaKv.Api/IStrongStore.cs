@@ -54,7 +54,7 @@ public enum StepKind
     /// <summary>Reads a key.</summary>
     Get = 0,
 
-    /// <summary>Writes a key. With <see cref="ContentTypes.Update"/> it runs an update on the key's structured value.</summary>
+    /// <summary>Writes a key. With the content type of an update it runs an update on the key's structured value.</summary>
     Put = 1,
 
     /// <summary>Deletes a key.</summary>

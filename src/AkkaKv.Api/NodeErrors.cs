@@ -1,7 +1,7 @@
 namespace AkkaKv.Api;
 
 /// <summary>Errors about the state of one node: it starts, stops, is overloaded, or has left. Another node may answer.</summary>
-public static class NodeErrors
+internal static class NodeErrors
 {
     /// <summary>The node has reached its limit of concurrent requests.</summary>
     public static KvError Busy(string node, int underWay) => new(

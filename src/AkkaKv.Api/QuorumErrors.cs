@@ -1,7 +1,7 @@
 namespace AkkaKv.Api;
 
 /// <summary>Why a quorum was not reached.</summary>
-public enum QuorumObstacle
+internal enum QuorumObstacle
 {
     /// <summary>The others refused.</summary>
     Refused,
@@ -20,7 +20,7 @@ public enum QuorumObstacle
 /// <param name="Obstacle">Why the others did not.</param>
 /// <param name="Timeout">The timeout of the request.</param>
 /// <param name="Missing">The names of the others.</param>
-public sealed record QuorumFacts(
+internal sealed record QuorumFacts(
     int Needed, int Owners, int Got, QuorumObstacle Obstacle, TimeSpan Timeout, IReadOnlyList<string> Missing);
 
 /// <summary>The second half of a write's quorum while the members change: the owners in the other ring.</summary>
@@ -28,10 +28,10 @@ public sealed record QuorumFacts(
 /// <param name="Owners">Their names.</param>
 /// <param name="Got">How many did.</param>
 /// <param name="IsShort">The first half was reached, but this one was not.</param>
-public sealed record SecondQuorumFacts(int Needed, IReadOnlyList<string> Owners, int Got, bool IsShort);
+internal sealed record SecondQuorumFacts(int Needed, IReadOnlyList<string> Owners, int Got, bool IsShort);
 
 /// <summary>Errors of requests that too few owners of the key could serve.</summary>
-public static class QuorumErrors
+internal static class QuorumErrors
 {
     /// <summary>A read got fewer answers than R.</summary>
     /// <param name="facts">The quorum of the read.</param>

@@ -1,7 +1,7 @@
 namespace AkkaKv.Api;
 
 /// <summary>Errors of writes that the first replica refused.</summary>
-public static class ReplicaErrors
+internal static class ReplicaErrors
 {
     /// <summary>The replica has reached its limit of concurrent writes.</summary>
     public static KvError Busy(string node) => new(

@@ -3,7 +3,7 @@ namespace AkkaKv.Api;
 /// <summary>
 /// Errors of invalid requests. Nodes exchange only the facts, and the texts are made here.
 /// </summary>
-public static class RequestErrors
+internal static class RequestErrors
 {
     // Clients recognize it, also from nodes of other releases.
     /// <summary>The bucket's name is empty or too long.</summary>

@@ -1,7 +1,7 @@
 namespace AkkaKv.Api;
 
 /// <summary>Writes several values of one key, as a restore or an import does.</summary>
-public static class SiblingWrites
+internal static class SiblingWrites
 {
     /// <summary>Replaces the values that a context covers by concurrent ones. All writes have that context, so each one stays.</summary>
     /// <returns>

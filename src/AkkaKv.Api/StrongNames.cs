@@ -1,7 +1,7 @@
 namespace AkkaKv.Api;
 
 /// <summary>The names of strong buckets and of their registers. See ADR 61.</summary>
-public static class StrongNames
+internal static class StrongNames
 {
     /// <summary>A bucket is strong if its name starts with this.</summary>
     public const string Prefix = "strong:";

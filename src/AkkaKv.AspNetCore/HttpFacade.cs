@@ -11,7 +11,7 @@ using Microsoft.AspNetCore.Server.Kestrel.Core;
 namespace AkkaKv.AspNetCore;
 
 /// <summary>HTTP access to a node, on Kestrel. docs/reference/http.md describes the requests.</summary>
-public static partial class HttpFacade
+internal static partial class HttpFacade
 {
     // The longest context is 24,602 characters.
     private const int HeaderBytesMax = 40 << 10;

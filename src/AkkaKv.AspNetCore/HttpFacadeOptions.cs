@@ -6,7 +6,7 @@ using Microsoft.AspNetCore.Connections;
 namespace AkkaKv.AspNetCore;
 
 /// <summary>Settings of the HTTP server. The limits on keys, values and requests come from the node.</summary>
-public sealed record HttpFacadeOptions
+internal sealed record HttpFacadeOptions
 {
     /// <summary>The address to listen on.</summary>
     public required IPEndPoint Listen { get; init; }

@@ -17,7 +17,7 @@ public interface IIdMark
 /// Forgets with the process. For tests, and for ids that die with their process: a restart under a clock that was set back makes
 /// them again.
 /// </summary>
-public sealed class MemoryMark : IIdMark
+internal sealed class MemoryMark : IIdMark
 {
     private SnowflakeMark? _mark;
 

@@ -3,7 +3,7 @@ using System.Globalization;
 namespace AkkaKv.Ids;
 
 /// <summary>The errors of id requests. Each text says what happened and what to do.</summary>
-public static class IdErrors
+internal static class IdErrors
 {
     /// <summary>How long before the horizon the warnings begin.</summary>
     public const int HorizonWarningYears = 5;

@@ -4,13 +4,13 @@ namespace AkkaKv.Ids;
 /// <param name="Outcome">See <see cref="SnowflakeOutcome"/>.</param>
 /// <param name="Range">The ids; empty unless some were made.</param>
 /// <param name="Millis">See the outcomes.</param>
-public readonly record struct SnowflakeBlock(SnowflakeOutcome Outcome, IdRange Range, long Millis);
+internal readonly record struct SnowflakeBlock(SnowflakeOutcome Outcome, IdRange Range, long Millis);
 
 /// <summary>
 /// One node's ids, for one caller at a time. Strictly increasing across grants, workers and rollbacks of the clock; never
 /// beyond the grant, nor beyond the mark that the caller has made durable.
 /// </summary>
-public sealed class SnowflakeGenerator(SnowflakeRules rules)
+internal sealed class SnowflakeGenerator(SnowflakeRules rules)
 {
     private readonly long _epoch = rules.Layout.EpochUnixMillis;
     private long _state = SnowflakeRules.Beginning;
@@ -37,7 +37,7 @@ public sealed class SnowflakeGenerator(SnowflakeRules rules)
     /// <param name="markUnixMillis">The durable mark, in milliseconds since 1970.</param>
     public void StartBeyond(long markUnixMillis)
     {
-        Invariant.Require(_state == SnowflakeRules.Beginning, "a generator starts beyond its mark before its first id", _state);
+        IdInvariant.Require(_state == SnowflakeRules.Beginning, "a generator starts beyond its mark before its first id", _state);
         _state = rules.Spent(Math.Max(markUnixMillis - _epoch, -1));
         RaiseMark(markUnixMillis);
     }

@@ -70,7 +70,7 @@ public sealed record SnowflakeLayout
     public void Validate()
     {
         IReadOnlyList<string> faults = Faults();
-        Invariant.Require(faults.Count == 0, "the layout of ids works", string.Join(" ", faults));
+        IdInvariant.Require(faults.Count == 0, "the layout of ids works", string.Join(" ", faults));
     }
 
     /// <summary>The id of these parts; nothing is checked, they come from the rules.</summary>

@@ -1,7 +1,7 @@
 namespace AkkaKv.Ids;
 
 /// <summary>The outcome of an attempt to make ids.</summary>
-public enum SnowflakeOutcome : byte
+internal enum SnowflakeOutcome : byte
 {
     /// <summary>Some were made, at least one.</summary>
     Issued = 0,
@@ -32,13 +32,13 @@ public enum SnowflakeOutcome : byte
 /// <param name="FromMillis">The grant's beginning, in milliseconds since the layout's epoch.</param>
 /// <param name="UntilMillis">Its end.</param>
 /// <param name="MarkMillis">The durable mark: after a restart no id is made up to here.</param>
-public readonly record struct SnowflakeBounds(long FromMillis, long UntilMillis, long MarkMillis);
+internal readonly record struct SnowflakeBounds(long FromMillis, long UntilMillis, long MarkMillis);
 
 /// <summary>The decision for a state and a time.</summary>
 /// <param name="State">The next state; the old one unless ids were made.</param>
 /// <param name="Count">The number of ids that were made.</param>
 /// <param name="Millis">See the outcomes.</param>
-public readonly record struct SnowflakeStep(SnowflakeOutcome Outcome, long State, int Count, long Millis);
+internal readonly record struct SnowflakeStep(SnowflakeOutcome Outcome, long State, int Count, long Millis);
 
 /// <summary>
 /// The rules of one worker's ids. The caller keeps the state: an actor in a field, a lock-free generator in one word.
@@ -47,7 +47,7 @@ public readonly record struct SnowflakeStep(SnowflakeOutcome Outcome, long State
 /// The state is the last id's millisecond above and its sequence below. Invariant: it only grows, so ids of one worker
 /// strictly increase. The clock is checked before anything is derived from it.
 /// </remarks>
-public sealed class SnowflakeRules
+internal sealed class SnowflakeRules
 {
     /// <summary>Nothing was ever made.</summary>
     public const long Beginning = -1;
@@ -63,9 +63,9 @@ public sealed class SnowflakeRules
     public SnowflakeRules(SnowflakeLayout layout, int sequenceStart, int rollbackWaitMillisMax)
     {
         layout.Validate();
-        Invariant.Require(
+        IdInvariant.Require(
             sequenceStart >= 0 && sequenceStart <= layout.SequenceMax, "the first sequence has the layout's bits", sequenceStart);
-        Invariant.Require(
+        IdInvariant.Require(
             rollbackWaitMillisMax is >= 0 and <= 10_000, "a clock that went back is waited for at most 10 s", rollbackWaitMillisMax);
         Layout = layout;
         _sequenceBits = layout.SequenceBits;

@@ -5,7 +5,7 @@ namespace AkkaKv.Ids;
 /// are given, so that one that comes back knows what it may have given.
 /// </summary>
 /// <remarks>Invariant: a number is given once, and only below the bound that is durable.</remarks>
-public sealed class StepCounter
+internal sealed class StepCounter
 {
     private readonly long _step;
     private readonly long _index;
@@ -17,9 +17,9 @@ public sealed class StepCounter
     /// <param name="from">Numbers below are never given; at least 1.</param>
     public StepCounter(long step, long index, long from)
     {
-        Invariant.Require(step > 0, "a counter goes up", step);
-        Invariant.Require(index >= 0 && index < step, "a counter is one of n", index);
-        Invariant.Require(from > 0, "a counter starts above 0", from);
+        IdInvariant.Require(step > 0, "a counter goes up", step);
+        IdInvariant.Require(index >= 0 && index < step, "a counter is one of n", index);
+        IdInvariant.Require(from > 0, "a counter starts above 0", from);
         _step = step;
         _index = index;
         _next = AtOrAfter(from);
@@ -31,7 +31,7 @@ public sealed class StepCounter
     /// <summary>Starts at or beyond what was durable before a restart.</summary>
     public void StartBeyond(long bound)
     {
-        Invariant.Require(_bound == 0, "a counter starts once", _bound);
+        IdInvariant.Require(_bound == 0, "a counter starts once", _bound);
         SkipTo(bound);
     }
 

@@ -33,7 +33,7 @@ public sealed class SnowflakeRulesTests(ITestOutputHelper output)
     [InlineData(50, SnowflakeOutcome.Wait)]
     [InlineData(51, SnowflakeOutcome.ClockBehind)]
     [InlineData(3_600_000, SnowflakeOutcome.ClockBehind)]
-    public void A_clock_that_went_back_changes_nothing(long back, SnowflakeOutcome outcome)
+    internal void A_clock_that_went_back_changes_nothing(long back, SnowflakeOutcome outcome)
     {
         SnowflakeRules rules = Rules();
         long state = rules.Next(SnowflakeRules.Beginning, 10_000_000, Anything, 3).State;

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Runtime.CompilerServices;
 
 namespace AkkaKv.Api.Reasons;
@@ -6,6 +7,7 @@ namespace AkkaKv.Api.Reasons;
 /// Why something waits or was refused, or what was done: facts, and the sentences that are made of them. Only the classes of this
 /// folder make reasons. Each of their methods declares one: its name is the kind, its parameters are the facts, its body is the sentence.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)] // Public only because types of the core have it in their signatures.
 public sealed class Reason
 {
     private Reason(IReadOnlyList<ReasonPart> parts) => Parts = parts;

@@ -9,7 +9,7 @@ namespace AkkaKv.Client.Http;
 /// Writes paths and queries. A key is one path segment: each byte that is not unreserved (RFC 3986, section 2.3) is
 /// percent-encoded.
 /// </summary>
-public static class RequestPath
+internal static class RequestPath
 {
     private const string Unreserved = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-._~";
 

@@ -24,7 +24,7 @@ public sealed record KvKeysResponse(KeyList? Page, KvError? Error = null) : IKvC
 }
 
 /// <summary>Calls <see cref="IKeyWatcher.PollEventsAsync"/>. Answered by <see cref="KvEventsResponse"/>.</summary>
-public sealed record KvPollEvents(WatchQuery Query) : IKvCorrelated
+internal sealed record KvPollEvents(WatchQuery Query) : IKvCorrelated
 {
     /// <summary>The most bytes that the sender can receive; null for any number. Further events of a page are reported as lost.</summary>
     public int? ResultBytesMax { get; init; }
@@ -36,7 +36,7 @@ public sealed record KvPollEvents(WatchQuery Query) : IKvCorrelated
 }
 
 /// <summary>The response to <see cref="KvPollEvents"/>: a page or an error.</summary>
-public sealed record KvEventsResponse(KeyEventPage? Page, KvError? Error = null) : IKvCorrelated
+internal sealed record KvEventsResponse(KeyEventPage? Page, KvError? Error = null) : IKvCorrelated
 {
     /// <inheritdoc/>
     public string? CorrelationId { get; init => field = Correlation.Checked(value); }
@@ -45,7 +45,7 @@ public sealed record KvEventsResponse(KeyEventPage? Page, KvError? Error = null)
 }
 
 /// <summary>Calls <see cref="IIdService.DecodeAsync"/>. Answered by <see cref="KvDecodeResponse"/>.</summary>
-public sealed record KvDecodeId(long Id) : IKvCorrelated
+internal sealed record KvDecodeId(long Id) : IKvCorrelated
 {
     /// <inheritdoc/>
     public string? CorrelationId { get; init => field = Correlation.Checked(value); }
@@ -54,7 +54,7 @@ public sealed record KvDecodeId(long Id) : IKvCorrelated
 }
 
 /// <summary>The response to <see cref="KvDecodeId"/>: the id's parts or an error.</summary>
-public sealed record KvDecodeResponse(SnowflakeInfo? Parts, KvError? Error = null) : IKvCorrelated
+internal sealed record KvDecodeResponse(SnowflakeInfo? Parts, KvError? Error = null) : IKvCorrelated
 {
     /// <inheritdoc/>
     public string? CorrelationId { get; init => field = Correlation.Checked(value); }

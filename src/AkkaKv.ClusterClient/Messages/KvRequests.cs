@@ -111,7 +111,7 @@ public sealed record KvNextIds(IdScheme Scheme, int Count = 1) : IKvCorrelated
 /// <summary>
 /// Requests the cluster's configuration, as a joining node does. Answered by <see cref="KvConfigurationResponse"/>.
 /// </summary>
-public sealed record KvConfigurationRequest : IKvMessage;
+internal sealed record KvConfigurationRequest : IKvMessage;
 
 /// <summary>Requests the description of the receiving node as a member. Answered by <see cref="KvMemberResponse"/>.</summary>
-public sealed record KvMemberRequest : IKvMessage;
+internal sealed record KvMemberRequest : IKvMessage;

@@ -93,11 +93,11 @@ public sealed record KvIdsResponse(IReadOnlyList<string> Ids, string? Warning = 
 /// <summary>The response to <see cref="KvConfigurationRequest"/>.</summary>
 /// <param name="Cluster">The name of AkkaKv's cluster.</param>
 /// <param name="Configuration">In the form that members exchange; empty until the cluster is founded.</param>
-public sealed record KvConfigurationResponse(string Cluster, ReadOnlyMemory<byte> Configuration) : IKvMessage;
+internal sealed record KvConfigurationResponse(string Cluster, ReadOnlyMemory<byte> Configuration) : IKvMessage;
 
 /// <summary>The response to <see cref="KvMemberRequest"/>.</summary>
 /// <param name="Member">The answering node: its name, endpoints, weight, zone and store.</param>
-public sealed record KvMemberResponse(ClusterMember Member) : IKvMessage;
+internal sealed record KvMemberResponse(ClusterMember Member) : IKvMessage;
 
 /// <summary>The response to a request that the receiver does not know: a newer one, or one in a newer version.</summary>
 /// <param name="Error">The error; the request was not attempted.</param>

@@ -9,7 +9,7 @@ namespace AkkaKv.ClusterClient.Messages;
 /// <param name="Manifest">The kind, as the serializer names it.</param>
 /// <param name="Version">The version that the message requires.</param>
 /// <param name="Bytes">The message as it arrived.</param>
-public sealed record KvUnknown(string Manifest, int Version, ReadOnlyMemory<byte> Bytes) : IKvMessage
+internal sealed record KvUnknown(string Manifest, int Version, ReadOnlyMemory<byte> Bytes) : IKvMessage
 {
     /// <summary>The newest version that this release reads and writes.</summary>
     public const int NewestVersion = 1;

@@ -3,7 +3,7 @@ using AkkaKv.Api;
 namespace AkkaKv.ClusterClient.Messages;
 
 /// <summary>Calls <see cref="IWorkerLeaseService.LeaseWorkerAsync"/>. Answered by <see cref="KvWorkerResponse"/>.</summary>
-public sealed record KvLeaseWorker(Guid Holder, long NowMillis) : IKvCorrelated
+internal sealed record KvLeaseWorker(Guid Holder, long NowMillis) : IKvCorrelated
 {
     /// <inheritdoc/>
     public string? CorrelationId { get; init => field = Correlation.Checked(value); }
@@ -12,7 +12,7 @@ public sealed record KvLeaseWorker(Guid Holder, long NowMillis) : IKvCorrelated
 }
 
 /// <summary>Calls <see cref="IWorkerLeaseService.ReleaseWorkerAsync"/>. Answered by <see cref="KvWorkerResponse"/>.</summary>
-public sealed record KvReleaseWorker(Guid Holder, long LastMillis) : IKvCorrelated
+internal sealed record KvReleaseWorker(Guid Holder, long LastMillis) : IKvCorrelated
 {
     /// <inheritdoc/>
     public string? CorrelationId { get; init => field = Correlation.Checked(value); }
@@ -24,7 +24,7 @@ public sealed record KvReleaseWorker(Guid Holder, long LastMillis) : IKvCorrelat
 /// <param name="Lease">Null after a release or an error.</param>
 /// <param name="Released">Whether a release ended a lease.</param>
 /// <param name="Error">Why the request failed; null when it succeeded.</param>
-public sealed record KvWorkerResponse(ClientLease? Lease, bool Released = false, KvError? Error = null) : IKvCorrelated
+internal sealed record KvWorkerResponse(ClientLease? Lease, bool Released = false, KvError? Error = null) : IKvCorrelated
 {
     /// <summary>The response to a request that failed.</summary>
     public static KvWorkerResponse Failed(KvError error) => new(Lease: null, Error: error);

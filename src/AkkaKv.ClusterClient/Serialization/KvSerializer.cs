@@ -13,7 +13,7 @@ namespace AkkaKv.ClusterClient.Serialization;
 /// Two rules let releases differ. A message of another shape gets a new manifest. A field that a receiver must not ignore
 /// raises the version in the envelope. In both cases an older receiver reads <see cref="KvUnknown"/>.
 /// </remarks>
-public sealed class KvSerializer(ExtendedActorSystem system) : SerializerWithStringManifest(system)
+internal sealed class KvSerializer(ExtendedActorSystem system) : SerializerWithStringManifest(system)
 {
     /// <summary>Travels with each message and never changes.</summary>
     public override int Identifier => 9_212;

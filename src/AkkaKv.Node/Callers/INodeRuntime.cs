@@ -4,7 +4,7 @@ using AkkaKv.Node.Events;
 namespace AkkaKv.Node.Callers;
 
 /// <summary>The functions that the node's API needs from the host of its actors.</summary>
-public interface INodeRuntime
+internal interface INodeRuntime
 {
     /// <summary>Completes when the node has stopped: null when it was disposed, else why it stopped itself.</summary>
     Task<NodeFailure?> Stopped { get; }

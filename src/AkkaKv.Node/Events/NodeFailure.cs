@@ -6,7 +6,7 @@ namespace AkkaKv.Node.Events;
 /// <param name="Cause">The exception.</param>
 /// <param name="Actor">The actor that was at work; null when the host itself or the loop's service was.</param>
 /// <param name="Message">The message that it was handling; null at its start or at the end of a turn.</param>
-public sealed record NodeFailure(Exception Cause, Address? Actor, Message? Message)
+internal sealed record NodeFailure(Exception Cause, Address? Actor, Message? Message)
 {
     /// <summary>It is no fault of the program: the data directory is outdated, and its next opening corrects that.</summary>
     internal bool NeedsReopening { get; init; }
@@ -16,4 +16,4 @@ public sealed record NodeFailure(Exception Cause, Address? Actor, Message? Messa
 }
 
 /// <summary>The node was stopped, or stopped itself, while a caller waited.</summary>
-public sealed class NodeStoppedException() : Exception("The node has stopped; ask another node.");
+internal sealed class NodeStoppedException() : Exception("The node has stopped; ask another node.");

@@ -46,7 +46,7 @@ public sealed class AkkaKvExtension : IExtension
     public IAkkaKvNode Api => _api;
 
     /// <summary>The node; null before it runs.</summary>
-    public KvNode? Node { get; private set; }
+    internal KvNode? Node { get; private set; }
 
     /// <summary>Answers requests of actors. Before the node runs it answers "not ready".</summary>
     public IActorRef Gateway { get; private set; } = ActorRefs.Nobody;
@@ -265,7 +265,7 @@ public sealed class AkkaKvExtension : IExtension
     }
 
     /// <summary>For Akka.NET.</summary>
-    public sealed class Provider : ExtensionIdProvider<AkkaKvExtension>
+    internal sealed class Provider : ExtensionIdProvider<AkkaKvExtension>
     {
         /// <inheritdoc/>
         public override AkkaKvExtension CreateExtension(ExtendedActorSystem system) => new(system);

@@ -40,7 +40,7 @@ public sealed class AkkaKvNodeOptions
 
     /// <summary>
     /// Where the other nodes reach this one, <c>host:port</c>; null is the public host of Akka.Remote, at
-    /// <see cref="NodeSettings.AkkaPortOffset"/> past its port.
+    /// 100 past its port.
     /// </summary>
     public string? Endpoint { get; set; }
 

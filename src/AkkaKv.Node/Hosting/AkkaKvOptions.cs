@@ -10,14 +10,13 @@ public sealed record AkkaKvOptions
     private AkkaKvOptions(NodeSettings settings) => Settings = settings;
 
     /// <summary>All settings of the node.</summary>
-    public NodeSettings Settings { get; }
+    internal NodeSettings Settings { get; }
 
     /// <summary>Receives events for the operator; null writes them to the actor system's log.</summary>
     public Action<NodeEvent>? Log { get; init; }
 
     /// <summary>
-    /// Keeps hints and shard state in a database; null takes that of the actor system's <see cref="NodePersistenceSetup"/>, if there is
-    /// one.
+    /// Keeps hints and shard state in a database; null takes that of <c>WithAkkaKvSql</c>, if the program has called it.
     /// </summary>
     public INodePersistence? Persistence { get; init; }
 
@@ -35,7 +34,7 @@ public sealed record AkkaKvOptions
 
     /// <summary>Uses settings that were read before, as by AkkaKv's server.</summary>
     /// <exception cref="AkkaKvConfigurationException">The node has no name.</exception>
-    public static AkkaKvOptions Of(NodeSettings settings)
+    internal static AkkaKvOptions Of(NodeSettings settings)
     {
         ArgumentNullException.ThrowIfNull(settings);
         return settings.Node.Name is null

@@ -3,7 +3,7 @@ using AkkaKv.Api;
 namespace AkkaKv.Node.Hosting;
 
 /// <summary>Requests from a stand-alone node that wants to join to the nodes of the cluster.</summary>
-public interface IClusterContact
+internal interface IClusterContact
 {
     /// <summary>Requests to join from one node. Failures are returned and not thrown.</summary>
     /// <param name="node">The URL of that node.</param>

@@ -3,7 +3,7 @@ using AkkaKv.Core.Topology;
 namespace AkkaKv.Node.Hosting;
 
 /// <summary>The response of a cluster's node to a node that wants to join.</summary>
-public sealed class JoinAnswer
+internal sealed class JoinAnswer
 {
     private JoinAnswer(ClusterConfiguration? configuration, string detail)
     {

@@ -16,10 +16,10 @@ using AkkaKv.Storage.Disk;
 namespace AkkaKv.Node.Hosting;
 
 /// <summary>Decides, when the store is open, with which configuration a node starts, and whether it requests to join.</summary>
-public delegate Task<(ClusterConfiguration? Configuration, bool IsJoining)> NodeAdmission(NodeStore store);
+internal delegate Task<(ClusterConfiguration? Configuration, bool IsJoining)> NodeAdmission(NodeStore store);
 
 /// <summary>Makes a node from its settings: opens the store, chooses the configuration, and builds the node without starting it.</summary>
-public static class NodeOpening
+internal static class NodeOpening
 {
     /// <summary>Loads a node's certificates and its copy of the users. This comes before any port is opened.</summary>
     /// <param name="store">The node's API. It may refuse requests until the node runs.</param>

@@ -1,7 +1,7 @@
 namespace AkkaKv.Node.Hosting;
 
 /// <summary>What must be corrected so that a stand-alone node can start.</summary>
-public enum NodeRefusal
+internal enum NodeRefusal
 {
     /// <summary>The settings.</summary>
     Configuration,
@@ -14,7 +14,7 @@ public enum NodeRefusal
 }
 
 /// <summary>A stand-alone node cannot start, for a reason that the operator can correct; the message says how.</summary>
-public sealed class NodeRefusedException(NodeRefusal refusal, string message, Exception? cause = null) : Exception(message, cause)
+internal sealed class NodeRefusedException(NodeRefusal refusal, string message, Exception? cause = null) : Exception(message, cause)
 {
     /// <summary>What must be corrected.</summary>
     public NodeRefusal Refusal => refusal;

@@ -19,7 +19,7 @@ namespace AkkaKv.Node.Hosting;
 /// actor system down, a new one starts and joins again (<see cref="AkkaJoining"/>). The store serves meanwhile.
 /// After a leave, the new one waits for <c>akkakv pbm cluster join</c>.
 /// </summary>
-public sealed class StandaloneActorSystem : IAsyncDisposable
+internal sealed class StandaloneActorSystem : IAsyncDisposable
 {
     private static readonly TimeSpan RestartPause = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(3);

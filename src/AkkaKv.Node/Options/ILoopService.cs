@@ -6,7 +6,7 @@ namespace AkkaKv.Node.Options;
 /// Something that is not an actor behind an actor's address: the store at <see cref="ActorRole.Store"/>. Each loop has
 /// its own, and every method is called on the loop's thread only.
 /// </summary>
-public interface ILoopService
+internal interface ILoopService
 {
     /// <summary>Handles a message of an actor of this loop. Messages arrive in the order in which they were sent.</summary>
     void Deliver(Message message);
@@ -25,4 +25,4 @@ public interface ILoopService
 /// Hands an object to <see cref="ILoopService.Complete"/>; from any thread. Never refused by the inbox bound, for what
 /// completes was bounded when it started; ignored once the loop has stopped.
 /// </param>
-public sealed record LoopPort(int Loop, Action<Address, Message> Send, Action<object> PostCompletion);
+internal sealed record LoopPort(int Loop, Action<Address, Message> Send, Action<object> PostCompletion);

@@ -4,7 +4,7 @@ using AkkaKv.Core.Kernel;
 namespace AkkaKv.Node.Options;
 
 /// <summary>The address at which a member listens for nodes. Port 0 means that the port is not known yet.</summary>
-public sealed record PeerEndpoint(NodeId Node, string Host, int Port)
+internal sealed record PeerEndpoint(NodeId Node, string Host, int Port)
 {
     /// <summary>Reads <c>host:port</c>. Null for any other text.</summary>
     public static PeerEndpoint? TryParse(NodeId node, string endpoint)

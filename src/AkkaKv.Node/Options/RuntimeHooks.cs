@@ -6,7 +6,7 @@ using AkkaKv.Node.Events;
 namespace AkkaKv.Node.Options;
 
 /// <summary>Notifications of the host to its owner, and parts that the owner provides. Called from any thread; must be quick.</summary>
-public sealed record RuntimeHooks
+internal sealed record RuntimeHooks
 {
     /// <summary>Makes each loop's service behind <see cref="ActorRole.Store"/>; null leaves the address unknown.</summary>
     public Func<LoopPort, ILoopService>? MakeStore { get; init; }

@@ -7,7 +7,7 @@ using AkkaKv.Wire.Handshake;
 namespace AkkaKv.Node.Options;
 
 /// <summary>The settings of one node's host. Each limit states its default and the reason for it.</summary>
-public sealed record RuntimeOptions
+internal sealed record RuntimeOptions
 {
     /// <summary>This node's name.</summary>
     public required NodeId Self { get; init; }

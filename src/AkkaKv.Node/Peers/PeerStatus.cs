@@ -8,7 +8,7 @@ namespace AkkaKv.Node.Peers;
 /// <param name="Trouble">Why the last attempt failed, or that the peer has not dialled back; null while all is well.</param>
 /// <param name="Sent">The traffic to the peer since the start.</param>
 /// <param name="ConnectionsFailed">Failed attempts to dial the peer, and dialled connections that broke.</param>
-public sealed record PeerStatus(NodeId Node, string Endpoint, bool Connected, string? Trouble, PeerTraffic Sent, long ConnectionsFailed);
+internal sealed record PeerStatus(NodeId Node, string Endpoint, bool Connected, string? Trouble, PeerTraffic Sent, long ConnectionsFailed);
 
 /// <summary>The traffic to one peer.</summary>
 /// <param name="Messages">Messages handed to a connection.</param>
@@ -18,7 +18,7 @@ public sealed record PeerStatus(NodeId Node, string Endpoint, bool Connected, st
 /// <param name="DroppedFull">Messages dropped because too many bytes were unsent.</param>
 /// <param name="DroppedTooLarge">Messages dropped because they exceed the frame limit.</param>
 /// <param name="DroppedOlderPeer">Messages dropped because the peer runs a release that does not know their kind.</param>
-public sealed record PeerTraffic(
+internal sealed record PeerTraffic(
     long Messages,
     long Writes,
     long Bytes,

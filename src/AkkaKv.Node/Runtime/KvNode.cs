@@ -34,7 +34,7 @@ namespace AkkaKv.Node.Runtime;
 /// <see cref="Start"/>, <see cref="DisposeAsync"/>. A node needs no actor system; one that is given a node's loops
 /// (<see cref="Loops"/>) can run its own actors on them.
 /// </remarks>
-public sealed class KvNode : NodeService, IObservedNode, ILocalNode, IBackupRelay, IAsyncDisposable
+internal sealed class KvNode : NodeService, IObservedNode, ILocalNode, IBackupRelay, IAsyncDisposable
 {
     private const int ResponseShareOfEvents = 8;
 

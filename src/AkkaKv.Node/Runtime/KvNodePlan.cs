@@ -8,7 +8,7 @@ namespace AkkaKv.Node.Runtime;
 /// <summary>The complete plan of a node.</summary>
 /// <param name="Node">Actors, store and log. Its loops are those of <paramref name="Runtime"/>.</param>
 /// <param name="Runtime">Loops, connections and bounds.</param>
-public sealed record KvNodePlan(NodePlan Node, RuntimeOptions Runtime)
+internal sealed record KvNodePlan(NodePlan Node, RuntimeOptions Runtime)
 {
     /// <summary>Answers some store messages in place of the store; null for none.</summary>
     public INodeStoreLayer? Layer { get; init; }

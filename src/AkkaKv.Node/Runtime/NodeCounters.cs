@@ -19,7 +19,7 @@ namespace AkkaKv.Node.Runtime;
 /// <param name="InboundRefused">Refused connections: the handshake failed, or there were too many.</param>
 /// <param name="InboundAcceptsFailed">Connections that could not be accepted because the machine lacks a resource.</param>
 /// <param name="OfActors">The counters of the actors, by the number of the <see cref="Core.Kernel.Counter"/>.</param>
-public sealed record NodeCounters(
+internal sealed record NodeCounters(
     long Turns,
     long Handled,
     long TimersFired,

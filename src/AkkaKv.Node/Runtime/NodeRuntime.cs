@@ -24,7 +24,7 @@ namespace AkkaKv.Node.Runtime;
 /// </summary>
 /// <remarks>The order: make it, <see cref="Spawn"/> its actors, <see cref="Bind"/> if the port must be known, <see
 /// cref="Start"/>, dispose.</remarks>
-public sealed class NodeRuntime : INodeRuntime, IAsyncDisposable
+internal sealed class NodeRuntime : INodeRuntime, IAsyncDisposable
 {
     private readonly RuntimeOptions _options;
     private readonly RuntimeHooks _hooks;

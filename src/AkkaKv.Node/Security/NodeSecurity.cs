@@ -9,7 +9,7 @@ using AkkaKv.Security.Certificates;
 namespace AkkaKv.Node.Security;
 
 /// <summary>A node's certificates, users and audit log, and the timers that keep them current.</summary>
-public sealed class NodeSecurity : IAsyncDisposable
+internal sealed class NodeSecurity : IAsyncDisposable
 {
     private const string NotLoaded = "The node has not loaded the cluster's users, so clients cannot log in.";
 

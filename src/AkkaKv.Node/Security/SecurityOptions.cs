@@ -1,7 +1,7 @@
 namespace AkkaKv.Node.Security;
 
 /// <summary>The settings of access control. It is no record, so that its text never shows the password.</summary>
-public sealed class SecurityOptions
+internal sealed class SecurityOptions
 {
     /// <summary>Clients must log in.</summary>
     public bool Authentication { get; init; }

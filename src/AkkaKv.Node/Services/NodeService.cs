@@ -20,7 +20,7 @@ using AkkaKv.Storage;
 namespace AkkaKv.Node.Services;
 
 /// <summary>The API of a node in this process. Derived classes start and stop the node.</summary>
-public abstract class NodeService : IAkkaKvNode, IBucketCounter, IFloorAdmin
+internal abstract class NodeService : IAkkaKvNode, IBucketCounter, IFloorAdmin
 {
     private static readonly TimeSpan RingWait = TimeSpan.FromSeconds(10);
 

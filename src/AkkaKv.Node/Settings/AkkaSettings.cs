@@ -4,7 +4,7 @@ using AkkaKv.Api.Pbm;
 namespace AkkaKv.Node.Settings;
 
 /// <summary>The settings of Akka.NET: their definitions and values.</summary>
-public sealed record AkkaSettings
+internal sealed record AkkaSettings
 {
     private const int FirstPeerPort = 7101;
     private const int LastPeerPort = 7109;

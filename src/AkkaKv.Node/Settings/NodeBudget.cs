@@ -12,7 +12,7 @@ namespace AkkaKv.Node.Settings;
 /// </remarks>
 /// <param name="MemoryBytes">The memory that the garbage collector may use; it follows the cgroup of the process.</param>
 /// <param name="Files">The limit of the process on open files and sockets.</param>
-public sealed record NodeBudget(long MemoryBytes, long Files)
+internal sealed record NodeBudget(long MemoryBytes, long Files)
 {
     /// <summary>The text of a setting whose value is derived from the budget.</summary>
     public const string Auto = "auto";

@@ -6,7 +6,7 @@ using Microsoft.Extensions.Logging;
 namespace AkkaKv.Node.Settings;
 
 /// <summary>All settings of a node, checked and complete. <see cref="OptionsReader"/> makes them.</summary>
-public sealed record NodeSettings
+internal sealed record NodeSettings
 {
     /// <summary>The node has no peers, and opens no port for them.</summary>
     internal bool IsSingle { get; init; }
@@ -52,7 +52,7 @@ public sealed record NodeSettings
 }
 
 /// <summary>The settings that must be the same on all members of a cluster.</summary>
-public sealed record ClusterOptions
+internal sealed record ClusterOptions
 {
     public required string Name { get; init; }
 
@@ -81,7 +81,7 @@ public sealed record ClusterOptions
 }
 
 /// <summary>One member of the cluster.</summary>
-public sealed record MemberOptions
+internal sealed record MemberOptions
 {
     public required string Name { get; init; }
 
@@ -102,7 +102,7 @@ public sealed record MemberOptions
 }
 
 /// <summary>The settings of this node alone.</summary>
-public sealed record LocalNodeOptions
+internal sealed record LocalNodeOptions
 {
     /// <summary>The name of this member; null starts a local cluster.</summary>
     public string? Name { get; init; }
@@ -157,14 +157,14 @@ public sealed record LocalNodeOptions
 }
 
 /// <summary>The kinds of stores.</summary>
-public enum StoreKind
+internal enum StoreKind
 {
     Log,
     Memory,
 }
 
 /// <summary>The moment at which a write is acknowledged.</summary>
-public enum StoreDurability
+internal enum StoreDurability
 {
     Always,
     Interval,
@@ -172,7 +172,7 @@ public enum StoreDurability
 }
 
 /// <summary>The store of a node.</summary>
-public sealed record StoreSettings
+internal sealed record StoreSettings
 {
     public required StoreKind Kind { get; init; }
 
@@ -205,7 +205,7 @@ public sealed record StoreSettings
 }
 
 /// <summary>The limits of a node.</summary>
-public sealed record LimitsOptions
+internal sealed record LimitsOptions
 {
     public required int KeyBytesMax { get; init; }
 
@@ -240,7 +240,7 @@ public sealed record LimitsOptions
 
 /// <summary>A bucket's own defaults; null for those of the cluster.</summary>
 /// <param name="LastWriteWins">Each write and delete replaces all values that its coordinating replica holds.</param>
-public sealed record BucketOptions(int? N = null, int? R = null, int? W = null, bool LastWriteWins = false)
+internal sealed record BucketOptions(int? N = null, int? R = null, int? W = null, bool LastWriteWins = false)
 {
     /// <inheritdoc cref="Api.WithoutMajority"/>
     public WithoutMajority? WithoutMajority { get; init; }

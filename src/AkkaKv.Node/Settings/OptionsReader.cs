@@ -6,7 +6,7 @@ namespace AkkaKv.Node.Settings;
 /// <param name="Options">The options; null when there are errors.</param>
 /// <param name="Settings">Every setting that has a value, in the catalog's order.</param>
 /// <param name="Errors">The errors, each as text.</param>
-public sealed record OptionsResult(NodeSettings? Options, IReadOnlyList<SettingValue> Settings, IReadOnlyList<string> Errors)
+internal sealed record OptionsResult(NodeSettings? Options, IReadOnlyList<SettingValue> Settings, IReadOnlyList<string> Errors)
 {
     /// <summary>Notes about settings that weaken a guarantee.</summary>
     public IReadOnlyList<string> Notes { get; init; } = [];
@@ -20,7 +20,7 @@ public sealed record OptionsResult(NodeSettings? Options, IReadOnlyList<SettingV
 /// Member lists are not merged: all members come from the source with the highest priority that
 /// lists any. A single setting of a bucket can be overridden by its name.
 /// </remarks>
-public static class OptionsReader
+internal static class OptionsReader
 {
     /// <summary>Reads the settings.</summary>
     /// <param name="found">The settings of file, environment and flags, lowest priority first.</param>

@@ -1,7 +1,7 @@
 namespace AkkaKv.Node.Settings;
 
 /// <summary>The kind of source that a setting came from. Later kinds win.</summary>
-public enum SettingSource
+internal enum SettingSource
 {
     Default,
     File,
@@ -10,7 +10,7 @@ public enum SettingSource
 }
 
 /// <summary>The exact source, for display: the file's path, the variable's name or the flag.</summary>
-public sealed record SettingOrigin(SettingSource Source, string Place)
+internal sealed record SettingOrigin(SettingSource Source, string Place)
 {
     public static SettingOrigin Default { get; } = new(SettingSource.Default, "");
 
@@ -25,4 +25,4 @@ public sealed record SettingOrigin(SettingSource Source, string Place)
 }
 
 /// <summary>A setting as it was found: its name with colons, its text, and where it stood.</summary>
-public sealed record SettingValue(string Name, string Text, SettingOrigin Origin);
+internal sealed record SettingValue(string Name, string Text, SettingOrigin Origin);

@@ -6,7 +6,7 @@ namespace AkkaKv.Node.Settings;
 /// <param name="Directory">The directory with <c>ca.crt</c> and the node's certificate.</param>
 /// <param name="PublicCertificate">A certificate for the client ports; null to use the node's.</param>
 /// <param name="PublicKey">Its private key; null when it is in the same file.</param>
-public sealed record TlsSettings(string Directory, string? PublicCertificate = null, string? PublicKey = null)
+internal sealed record TlsSettings(string Directory, string? PublicCertificate = null, string? PublicKey = null)
 {
     internal const string DirectoryName = "Security:Certificates";
 

@@ -4,7 +4,7 @@ using AkkaKv.Core.Reaping;
 namespace AkkaKv.Node.Settings;
 
 /// <summary>The settings of failure detection, hints, anti-entropy and tombstones.</summary>
-public sealed record UpkeepOptions
+internal sealed record UpkeepOptions
 {
     public required TimeSpan GossipInterval { get; init; }
 
@@ -51,7 +51,7 @@ public sealed record UpkeepOptions
 }
 
 /// <summary>The export of metrics, in addition to <c>/metrics</c>.</summary>
-public sealed record MetricsOptions
+internal sealed record MetricsOptions
 {
     /// <summary>An OpenTelemetry collector; null sends nothing.</summary>
     public Uri? OtlpEndpoint { get; init; }

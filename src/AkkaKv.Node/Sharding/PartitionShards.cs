@@ -11,7 +11,7 @@ namespace AkkaKv.Node.Sharding;
 /// run of neighbouring partitions: one each up to <see cref="ShardsMax"/> partitions, more beyond, because every shard costs the
 /// shard coordinator state and messages.
 /// </summary>
-public static class PartitionShards
+internal static class PartitionShards
 {
     /// <summary>The name of the shard type.</summary>
     public const string TypeName = "akkakv-replica";

@@ -5,7 +5,7 @@ using AkkaKv.Storage.Disk;
 namespace AkkaKv.Node.Stores;
 
 /// <summary>Keeps other users of the machine away from a node's data.</summary>
-public static class DataPermissions
+internal static class DataPermissions
 {
     private static readonly string[] KnownNames =
         [.. StoreFiles.Names, HintLocation.FileName, LastBackup.FileName, "hints.db*", "shards.db*", "access.json", "audit.log*",

@@ -13,7 +13,7 @@ namespace AkkaKv.Node.Stores;
 /// <param name="Kind">The store of the hints, as the setting <c>Akka:Hints</c> names it.</param>
 /// <param name="Owner">The node's name in that store: letters, digits and dashes.</param>
 /// <param name="Partitions">Q of the ring, because hints are stored by partition.</param>
-public sealed record HintLocation(string Kind, string Owner, int Partitions)
+internal sealed record HintLocation(string Kind, string Owner, int Partitions)
 {
     /// <summary>The name of the file. It has one line for each value.</summary>
     public const string FileName = "hints-home";

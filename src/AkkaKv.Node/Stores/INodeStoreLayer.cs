@@ -4,7 +4,7 @@ using AkkaKv.Storage;
 namespace AkkaKv.Node.Stores;
 
 /// <summary>Answers some of a node's store messages in place of its store, as a database of hints does.</summary>
-public interface INodeStoreLayer
+internal interface INodeStoreLayer
 {
     /// <summary>Returns the store behind this layer. Called once, before <see cref="Start"/>.</summary>
     INodeStore Around(INodeStore store);

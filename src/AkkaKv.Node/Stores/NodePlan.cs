@@ -16,7 +16,7 @@ namespace AkkaKv.Node.Stores;
 /// <param name="DataDirectory">The directory of the log. Null keeps everything in memory.</param>
 /// <param name="SiblingsWarn">The node logs a write that leaves this many concurrent values.</param>
 /// <param name="Log">Writes events for the operator. Works on any thread.</param>
-public sealed record NodePlan(
+internal sealed record NodePlan(
     NodeOptions Actors,
     int Loops,
     StoreOptions Store,

@@ -7,7 +7,7 @@ using AkkaKv.Storage.Disk;
 namespace AkkaKv.Node.Stores;
 
 /// <summary>A node's store, opened before the node is made, because its content decides how the node starts.</summary>
-public sealed class NodeStore : IDisposable
+internal sealed class NodeStore : IDisposable
 {
     /// <summary>The name under which the topology's actor stores the newest configuration.</summary>
     internal const string ConfigurationFact = "topology";

@@ -1,7 +1,7 @@
 namespace AkkaKv.Node.Stores;
 
 /// <summary>The optional package that keeps hints and shard state in a database.</summary>
-public static class PersistencePackage
+internal static class PersistencePackage
 {
     /// <summary>The package's name, which is also the name of its assembly.</summary>
     public const string Name = "AkkaKv.Persistence.Sql";

@@ -14,12 +14,8 @@ namespace AkkaKv.Persistence.Sql.Hosting;
 /// <summary>Keeps a node's hints and shard state through Akka.Persistence.Sql, by <c>Akka:Hints</c> and <c>Akka:ShardState</c>.</summary>
 public sealed class SqlNodePersistence : INodePersistence
 {
-    /// <inheritdoc/>
-    public async Task<INodeStoreLayer?> OpenHintsAsync(NodeSettings settings, NodeStore store, Action<NodeEvent> log)
+    async Task<INodeStoreLayer?> INodePersistence.OpenHintsAsync(NodeSettings settings, NodeStore store, Action<NodeEvent> log)
     {
-        ArgumentNullException.ThrowIfNull(settings);
-        ArgumentNullException.ThrowIfNull(store);
-        ArgumentNullException.ThrowIfNull(log);
         SqliteFiles.Create(settings);
         Config plugins = HintsHocon.Of(settings);
         if (plugins.IsEmpty)
@@ -40,10 +36,5 @@ public sealed class SqlNodePersistence : INodePersistence
         return null;
     }
 
-    /// <inheritdoc/>
-    public Config ShardStateOf(NodeSettings settings)
-    {
-        ArgumentNullException.ThrowIfNull(settings);
-        return ShardStateHocon.Of(settings);
-    }
+    Config INodePersistence.ShardStateOf(NodeSettings settings) => ShardStateHocon.Of(settings);
 }

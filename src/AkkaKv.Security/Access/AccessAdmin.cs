@@ -118,8 +118,7 @@ public sealed class AccessAdmin
     /// <summary>Adds the revocations of a backup. A new cluster also takes its users, roles and tokens.</summary>
     /// <param name="caller">A login of the same <see cref="AccessControl"/>; null for the program in which the node runs.</param>
     /// <param name="backup">The value of the users' key in the backup.</param>
-    public async Task<KvResult<AccessRestored>> RestoreAsync(
-        ILogin? caller, ReadOnlyMemory<byte> backup, RequestSource source)
+    internal async Task<KvResult<AccessRestored>> RestoreAsync(ILogin? caller, ReadOnlyMemory<byte> backup, RequestSource source)
     {
         var request = new AuditEvent(source, caller?.Principal?.Name, "restore", "");
         if (!DocumentRestore.Read(backup.Span).TryGetValue(out AccessDocument? saved, out KvError? unread))

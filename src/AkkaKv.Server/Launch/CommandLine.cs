@@ -16,7 +16,7 @@ public enum CommandKind
 }
 
 /// <summary>The parsed command line of the server.</summary>
-public sealed class CommandLine
+internal sealed class CommandLine
 {
     private readonly ServerCommand _command = new();
     private readonly ParseResult _parse;

@@ -28,7 +28,7 @@ public interface INodeHost : IAsyncDisposable
 
 /// <summary>Makes a host that has not started.</summary>
 /// <param name="facade">The API that the web server uses. The node's actors share its limits of requests.</param>
-public delegate INodeHost NodeHostFactory(NodeSettings options, IAkkaKvNode facade, NodeSecurity security, Action<NodeEvent> log);
+internal delegate INodeHost NodeHostFactory(NodeSettings options, IAkkaKvNode facade, NodeSecurity security, Action<NodeEvent> log);
 
 /// <summary>A node cannot start, for a reason that the operator can correct.</summary>
 public sealed class NodeStartException(int exitCode, string message, Exception? cause = null) : Exception(message, cause)

@@ -84,16 +84,20 @@ public sealed class RestoreTests(ITestOutputHelper output) : IDisposable
     [Fact]
     public async Task A_restore_that_cannot_raise_the_numbers_fails_unless_they_are_skipped()
     {
-        await using LocalCluster old = await LocalCluster.StartAsync(), held = await LocalCluster.StartAsync(formats: FormatLevel.Baseline);
+        await using LocalCluster old = await LocalCluster.StartAsync(), target = await LocalCluster.StartAsync();
         await old.RunAsync("put", "k", "v");
         await old.RunAsync("backup", "create", "--to", Backups);
 
-        CliRun refused = await held.TryAsync("restore", Backups);
+        CliRun refused = await RestoreAsync();
 
         refused.Code.ShouldNotBe(0);
-        refused.Error.ShouldMatch("(?s)could repeat.*older release.*--skip numbers");
-        (await held.TryAsync("get", "k")).Code.ShouldNotBe(0);
-        (await held.RunAsync("restore", Backups, "--skip", "numbers")).ShouldContain("restored 1 keys");
+        refused.Error.ShouldMatch("(?s)could repeat.*clocks of the caller and of the node differ.*--skip numbers");
+        (await target.TryAsync("get", "k")).Code.ShouldNotBe(0);
+        (await RestoreAsync("--skip", "numbers")).Code.ShouldBe(0);
+        (await target.RunAsync("get", "k")).ShouldStartWith("v");
+
+        Task<CliRun> RestoreAsync(params string[] flags) =>
+            CliRun.RunAsync(["restore", Backups, .. flags, "-e", target.Url], time: new ClockAhead());
     }
 
     [Fact]
@@ -234,4 +238,9 @@ public sealed class RestoreTests(ITestOutputHelper output) : IDisposable
 
     private static async Task<AccessChanged> ChangeAsync(LocalCluster cluster, AccessChange change) =>
         (await cluster.Access.Admin.ChangeAsync((await LoginAsync(cluster, "admin", TestAccess.Password)).Value, change, TestAccess.Source)).Value;
+
+    private sealed class ClockAhead : TimeProvider
+    {
+        public override DateTimeOffset GetUtcNow() => base.GetUtcNow().AddHours(1);
+    }
 }

@@ -13,7 +13,7 @@ public sealed class ServedNode : IAsyncLifetime
 {
     private readonly DirectoryInfo _data = Directory.CreateTempSubdirectory("akkakv-routes-");
 
-    public KvNode Node { get; private set; } = null!;
+    internal KvNode Node { get; private set; } = null!;
 
     public async Task InitializeAsync()
     {
