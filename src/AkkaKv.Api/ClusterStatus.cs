@@ -71,7 +71,7 @@ public sealed record WorkerInfo(int Worker, string Node, DateTimeOffset? From, D
 /// <param name="Waiting">Why the level does not rise; empty when it is the newest, or about to rise.</param>
 public sealed record FormatStatus(int Level, int Required, bool CanRollBack, string Waiting)
 {
-    /// <summary>The highest level that the answering node's release reads; null from releases whose highest is 2.</summary>
+    /// <summary>The highest level that the answering node's release reads; null if it does not report one.</summary>
     public int? Newest { get; init; }
 }
 
@@ -133,7 +133,7 @@ public sealed record ClusterStatus(
     /// <summary>The leased worker numbers, ordered by number.</summary>
     public IReadOnlyList<WorkerInfo> Workers { get; init; } = [];
 
-    /// <summary>The format level; null when the answering node's release has no levels, and so writes level 1.</summary>
+    /// <summary>The format level; null if the answering node does not report one.</summary>
     public FormatStatus? Formats { get; init; }
 
     /// <summary>The configuration in the form that a joining node reads; empty when the status came over HTTP.</summary>

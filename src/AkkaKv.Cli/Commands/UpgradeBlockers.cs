@@ -9,6 +9,19 @@ internal static class UpgradeBlockers
     /// <summary>With fewer replicas, the others are no majority while one is stopped.</summary>
     private const int ReplicasMin = 3;
 
+    /// <summary>The newest format level of the last release. This release runs beside that one only at this level.</summary>
+    private const int LastReleaseLevel = 4;
+
+    /// <summary>A node of this release would refuse to start beside the answering node.</summary>
+    public static IEnumerable<string> OfFormats(FormatStatus formats)
+    {
+        if (formats is { Newest: null or <= LastReleaseLevel, Level: < LastReleaseLevel })
+        {
+            yield return $"The cluster is at format level {formats.Level}, so it cannot be upgraded node by node. "
+                + $"Reach level {LastReleaseLevel} with the last release first, or stop all members and then upgrade them.";
+        }
+    }
+
     public static string[] Of(ClusterStatus cluster, IReadOnlyList<NodeAnswer> answers, DateTimeOffset now) =>
     [
         .. ProblemList.Of(cluster, answers, answerer: "", now).Where(problem => problem.BlocksRestart).Select(problem => problem.Line),

@@ -11,10 +11,11 @@ namespace AkkaKv.Cli.Commands;
 internal sealed class UpgradeCheckCommand(Terminal terminal, ConnectionFlags connection)
 {
     // FormatLevels.Newest of the core, which this project does not reference. The test of the rolling upgrade fails if they differ.
-    private const int NewestLevel = 4;
+    private const int NewestLevel = 5;
+
+    private const string OlderNode = "The node that answered runs an older release.";
 
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(500);
-    private static readonly FormatStatus BeforeLevels = new(1, 1, CanRollBack: true, "The node that answered runs an older release.");
 
     private readonly Option<bool> _wait = new("--wait") { Description = "Repeats the check until it passes, and shows what it waits for." };
 
@@ -77,14 +78,16 @@ internal sealed class UpgradeCheckCommand(Terminal terminal, ConnectionFlags con
         if (!(await client.Diagnostics.MembersAsync(cancellation)).TryGetValue(out IReadOnlyList<MemberInfo>? members, out error))
             return error;
         NodeAnswer[] answers = await MemberInquiry.AllAsync(client, members, cancellation);
-        return new Findings(answers, UpgradeBlockers.Of(cluster, answers, terminal.Time.GetUtcNow()), FormatsOf(cluster));
+        FormatStatus formats = FormatsOf(cluster);
+        string[] blockers = [.. UpgradeBlockers.OfFormats(formats), .. UpgradeBlockers.Of(cluster, answers, terminal.Time.GetUtcNow())];
+        return new Findings(answers, blockers, formats);
     }
 
     // An older node speaks of a rollback to the release before its own. That it runs shows that the rollback to its own is possible.
     private static FormatStatus FormatsOf(ClusterStatus cluster) => cluster.Formats switch
     {
-        null => BeforeLevels,
-        { Newest: null or < NewestLevel, CanRollBack: false } older => older with { CanRollBack = true, Waiting = BeforeLevels.Waiting },
+        null => new(Level: 1, Required: 1, CanRollBack: true, OlderNode),
+        { Newest: null or < NewestLevel, CanRollBack: false } older => older with { CanRollBack = true, Waiting = OlderNode },
         { } formats => formats,
     };
 

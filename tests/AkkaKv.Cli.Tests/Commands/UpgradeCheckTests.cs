@@ -8,6 +8,8 @@ namespace AkkaKv.Cli.Tests.Commands;
 /// <summary>One fake responds for three healthy members. A test replaces a part of its responses.</summary>
 public sealed class UpgradeCheckTests : IDisposable
 {
+    private const string Formats = "{'level':4,'required':4,'canRollBack':false,'waiting':'','newest':4}";
+
     private readonly FakeNode _node;
     private Func<FakeRequest, string, FakeAnswer> _answer = static (_, json) => Json(json);
 
@@ -29,15 +31,13 @@ public sealed class UpgradeCheckTests : IDisposable
     }
 
     [Theory]
-    [InlineData("null", true, "level 1: a rollback is still possible. The node that answered runs an older release.")]
-    [InlineData("{'level':1,'required':1,'canRollBack':true,'waiting':'Held.'}", true, "level 1: a rollback is still possible. Held.")]
-    [InlineData("{'level':2,'required':2,'canRollBack':false,'waiting':''}", true, "level 2: a rollback is still possible. The node that")]
-    [InlineData("{'level':3,'required':3,'canRollBack':false,'waiting':'','newest':3}", true, "3: a rollback is still possible. The")]
-    [InlineData("{'level':3,'required':3,'canRollBack':false,'waiting':'','newest':4}", false, "3: a rollback is no longer possible.")]
-    [InlineData("{'level':4,'required':4,'canRollBack':false,'waiting':'','newest':4}", false, "4: a rollback is no longer possible.")]
+    [InlineData("{'level':4,'required':4,'canRollBack':false,'waiting':'','newest':4}", true, "4: a rollback is still possible. The node")]
+    [InlineData("{'level':4,'required':4,'canRollBack':true,'waiting':'Held.','newest':5}", true, "4: a rollback is still possible. Held.")]
+    [InlineData("{'level':3,'required':3,'canRollBack':false,'waiting':'','newest':5}", false, "3: a rollback is no longer possible.")]
+    [InlineData("{'level':5,'required':5,'canRollBack':false,'waiting':'','newest':5}", false, "5: a rollback is no longer possible.")]
     public async Task The_check_says_whether_a_rollback_is_possible(string formats, bool canRollBack, string expected)
     {
-        Replace("'n':3", $"'n':3,'formats':{formats}");
+        Replace(Formats, formats);
 
         CliRun run = await CheckAsync();
 
@@ -48,6 +48,8 @@ public sealed class UpgradeCheckTests : IDisposable
     }
 
     [Theory]
+    [InlineData(Formats, "null", "at format level 1, so it cannot be upgraded node by node")]
+    [InlineData("'level':4", "'level':3", "at format level 3, so it cannot be upgraded node by node")]
     [InlineData("settled", "write-new", "have not settled")]
     [InlineData("'clusterId':'c'", "'clusterId':''", "have not settled")]
     [InlineData("'n':3", "'n':3,'noMajority':'Two are lost.'", "The cluster has no majority. Two are lost.")]
@@ -112,7 +114,7 @@ public sealed class UpgradeCheckTests : IDisposable
     {
         "/" => "{'version':'1.2.3'}",
         "/ready" => "{'ready':true,'store':{'kind':'log'}}",
-        "/cluster/changes" => "{'clusterId':'c','phase':'settled','n':3,'members':[{'name':'node-1'},{'name':'node-2'},{'name':'node-3'}]}",
+        "/cluster/changes" => "{'formats':" + Formats + ",'clusterId':'c','phase':'settled','n':3,'members':[{'name':'node-1'},{'name':'node-2'},{'name':'node-3'}]}",
         _ => $"{{'members':[{Member(1)},{Member(2)},{Member(3)}],'hints':[],'isComplete':true}}",
     };
 

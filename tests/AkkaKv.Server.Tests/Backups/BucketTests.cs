@@ -37,12 +37,10 @@ public sealed class BucketTests
         }
     }
 
-    [Theory]
-    [InlineData(FormatLevel.Baseline)]
-    [InlineData(FormatLevels.Newest)]
-    public async Task Each_flush_empties_its_databases_at_either_format_level(FormatLevel formats)
+    [Fact]
+    public async Task Each_flush_empties_its_databases()
     {
-        await using LocalCluster cluster = await LocalCluster.StartAsync(formats: formats);
+        await using LocalCluster cluster = await LocalCluster.StartAsync();
         await cluster.RedisAsync("set a 1", "select 1", "rpush a 1");
         (await cluster.Node.PutAsync(EntryKey.FromText("strong:db16", "a"), new PutRequest("1"u8.ToArray()))).Error.ShouldBeNull();
 
@@ -50,7 +48,7 @@ public sealed class BucketTests
         (await cluster.MemcachedAsync("set m 0 0 1", "x", "flush_all", "get m")).ShouldBe("STORED OK END ");
 
         (await cluster.Node.Buckets.ListAsync()).Value.ShouldBeEmpty();
-        cluster.Node.Ring!.Buckets.IsRetired("db15").ShouldBe(formats == FormatLevels.Newest);
+        cluster.Node.Ring!.Buckets.IsRetired("db15").ShouldBeTrue();
     }
 
     [Theory]

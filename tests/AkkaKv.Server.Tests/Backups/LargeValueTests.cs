@@ -46,11 +46,11 @@ public sealed class LargeValueTests(ITestOutputHelper output) : IDisposable
     }
 
     [Theory]
-    [InlineData(5000, 1000, FormatLevels.Newest)]
-    [InlineData(130_000, 0, FormatLevel.OrderedWrites)]
-    public async Task An_export_of_an_earlier_release_may_have_a_large_hash_in_one_line(int fields, int bytes, FormatLevel formats)
+    [InlineData(5000, 1000)]
+    [InlineData(130_000, 0)]
+    public async Task An_export_of_an_earlier_release_may_have_a_large_hash_in_one_line(int fields, int bytes)
     {
-        await using LocalCluster cluster = await StartAsync(formats: formats);
+        await using LocalCluster cluster = await StartAsync();
         string value = JsonSerializer.Serialize(Enumerable.Range(0, fields).ToDictionary(field => $"f{field}", _ => new string('v', bytes)));
         var line = new { bucket = "db0", key = "k", siblings = new[] { new { value, contentType = ContentTypes.Structured, writtenAt = "2026-01-01T00:00:00Z" } } };
 
