@@ -67,7 +67,10 @@ public sealed class ScanCoordinatorTests
     public void Owners_with_a_newer_ring_do_not_count()
     {
         _world.Adopt(_world.TopologyOf(_world.Ring.Epoch + 1, [1, 2]), _world.Nodes[1], _world.Nodes[2]);
-        Page(Ask(null, 0)).Value.IsComplete.ShouldBeFalse();
+        ulong call = Ask(null, 0);
+        _world.Advance(TimeSpan.FromSeconds(3));
+
+        Page(call).Value.IsComplete.ShouldBeFalse();
     }
 
     [Theory]

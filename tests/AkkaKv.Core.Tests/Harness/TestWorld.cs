@@ -28,6 +28,7 @@ internal sealed class TestWorld : IVirtualWorld
     private readonly Dictionary<ulong, Message> _replies = [];
     private readonly HashSet<(NodeId, NodeId)> _apart = [];
     private readonly Func<NodeId, NodeOptions> _options;
+    private readonly RandomSource _sweepRandom = new(3);
 
     public TestWorld(
         int nodes = 3,
@@ -236,7 +237,12 @@ internal sealed class TestWorld : IVirtualWorld
 
     DateTimeOffset IVirtualWorld.WallOf(NodeId node) => ClockOf?.Invoke(node) ?? WallNow;
 
-    RandomSource IVirtualWorld.RandomOf(Address actor) => actor.Role == ActorRole.Membership ? GossipRandom : Random;
+    RandomSource IVirtualWorld.RandomOf(Address actor) => actor.Role switch
+    {
+        ActorRole.Membership => GossipRandom,
+        ActorRole.Reaper => _sweepRandom,
+        _ => Random,
+    };
 
     void IVirtualWorld.Send(VirtualProcess process, Address from, Address to, Message message) => Enqueue(from, to, message);
 

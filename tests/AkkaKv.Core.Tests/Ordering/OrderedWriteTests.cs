@@ -143,7 +143,8 @@ public sealed class OrderedWriteTests
             _world.Run();
         }
 
-        calls.Select(_world.Finish).ToArray().ShouldBe(["2", "1"]);
+        calls.Select(_world.Finish).ToArray().ShouldBe(["1", "2"]);
+        _world.Counted[Counter.TermsWon].ShouldBe(1);
     }
 
     [Fact]

@@ -21,13 +21,13 @@ public sealed class RegisterChangeTests
     }
 
     [Fact]
-    public void The_keys_of_a_tag_have_a_limit_together()
+    public void Each_key_of_a_tag_may_have_the_largest_value()
     {
         string large = new('x', 1 << 20);
         _world.Execute(0, Put(large, "{tag}a")).Value.Succeeded.ShouldBeTrue();
 
-        _world.Execute(0, Put(large, "{tag}b")).Error!.Code.ShouldBe(KvErrorCode.ValueTooLarge);
-        _world.Read(1, "{tag}b").ShouldBe("");
+        _world.Execute(0, Put(large, "{tag}b")).Value.Succeeded.ShouldBeTrue();
+        _world.Read(1, "{tag}b").ShouldBe(large);
     }
 
     [Fact]

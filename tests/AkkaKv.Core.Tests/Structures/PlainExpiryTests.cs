@@ -42,6 +42,6 @@ public sealed class PlainExpiryTests
         Owner.Sync(_a, _b);
         ValueContent changed = _b.Set.Values.ToArray().ShouldHaveSingleItem().Content;
         Owner.Text(changed.Payload).ShouldBe("new");
-        changed.ShouldBe(written with { Payload = changed.Payload, ExpiresAtMillis = _a.Now + 60_000 });
+        changed.ShouldBe(written with { Payload = changed.Payload, ExpiresAtMillis = _a.Now + 60_000, IsRenewed = true });
     }
 }

@@ -361,11 +361,11 @@ internal sealed class TopologyWorld : IVirtualWorld
 
     private void OnRing(NodeLifecycle life, Message message)
     {
-        if (message is RingTopologyAdopted adopted && adopted.Topology.Epoch > life.Ring.Epoch)
+        if (message is RingTopologyAdopted adopted && adopted.Topology.Revision > life.Ring.Revision)
             life.Ring = RingSnapshot.Of(adopted.Topology);
         RingSnapshot ring = life.Ring;
         Deliver(life, TopologyOf(life.Node), new RingChanged(ring), TimeSpan.Zero);
-        Enqueue(life, TimeSpan.FromMilliseconds(1 + (Random.NextDouble() * 50)), () => Confirm(life, ring.Epoch));
+        Enqueue(life, TimeSpan.FromMilliseconds(1 + (Random.NextDouble() * 50)), () => Confirm(life, ring.Revision));
     }
 
     private void Confirm(NodeLifecycle life, long epoch)

@@ -27,8 +27,8 @@ public sealed class TransactionTests
     [Theory]
     [InlineData("get a;get b", 0)]
     [InlineData("get a;incr b;incr b", 1)]
-    [InlineData("incr a;incr b;incr a;get c", 5)]
-    public void A_written_key_costs_two_writes_and_the_decision_one_but_a_single_key_only_one(string lines, int writes)
+    [InlineData("incr a;incr b;incr a;get c", 6)]
+    public void A_written_key_and_the_decision_cost_two_writes_each_but_a_single_key_only_one(string lines, int writes)
     {
         Begin().Commit("incr a", "incr b", "incr c");
         _world.Trace.Clear();
@@ -80,7 +80,8 @@ public sealed class TransactionTests
 
     [Theory]
     [InlineData("db0", TransactionVerb.Prepare, ",")]
-    [InlineData("db0", TransactionVerb.DecideCommit, ",")]
+    [InlineData("db0", TransactionVerb.Stage, ",")]
+    [InlineData("db0", TransactionVerb.DecideCommit, "1,x y")]
     [InlineData("db0", TransactionVerb.Apply, "1,x y")]
     [InlineData("strong:db16", TransactionVerb.DecideCommit, ",")]
     [InlineData("strong:db16", TransactionVerb.Apply, "1,x y")]
@@ -126,18 +127,17 @@ public sealed class TransactionTests
     }
 
     [Theory]
-    [InlineData(1, true)]
-    [InlineData(int.MaxValue, false)]
-    public void A_commit_is_acknowledged_only_after_every_key_has_applied_it(int losses, bool isAcknowledged)
+    [InlineData(1)]
+    [InlineData(int.MaxValue)]
+    public void An_acknowledged_commit_takes_effect_although_its_applications_were_lost(int losses)
     {
-        _world.Loses = (_, _, message) =>
-            message is OrderRequest { Operation: TransactionOperation { Verb: TransactionVerb.Apply } } && losses-- > 0;
+        _world.Loses = (_, _, message) => TestTransaction.VerbSentBy(message) == TransactionVerb.Apply && losses-- > 0;
         TestTransaction transaction = Begin();
         transaction.Run("incr a", "incr b");
         transaction.Start(TransactionAction.Commit);
         _world.Advance(TimeSpan.FromSeconds(20));
 
-        transaction.Finish().ShouldBe(isAcknowledged ? "" : "QuorumNotReached");
+        transaction.Finish().ShouldBe("");
 
         losses = 0;
         Begin().Commit("get a", "get b").ShouldBe("1,1");
@@ -146,7 +146,9 @@ public sealed class TransactionTests
     [Fact]
     public void A_coordinator_learns_its_outcome_after_the_decision_was_out_of_reach_for_ten_seconds()
     {
+        _bucket = "strong:db16";
         TestTransaction first = CommitUntilDecision("incr a", "incr b");
+        first.HasResponse.ShouldBeFalse();
         _world.Advance(TimeSpan.FromSeconds(10));
 
         _world.Loses = (_, _, _) => false;
@@ -161,14 +163,14 @@ public sealed class TransactionTests
         _world.Advance(TimeSpan.FromSeconds(1.5));
         TestTransaction next = Successor();
         next.Run("incr a", "rpush b y").ShouldBe("2,2");
+        _world.Trace.Clear();
         next.Start(TransactionAction.Commit);
         _world.Advance(TimeSpan.FromMilliseconds(100));
-        next.HasResponse.ShouldBeFalse();
-        _world.Trace.Clear();
 
         _world.Loses = (_, _, _) => false;
 
         (first.Finish(), next.Finish()).ShouldBe(("", ""));
+        _world.Advance(TimeSpan.FromSeconds(3));
         _world.Trace.Count(sent => sent.Message is StoreWriteRequest { Key.Bucket: "db0" }).ShouldBe(3 * 2 * 2);
         Begin().Commit("get a", "lrange b 0 -1").ShouldBe("2,x y");
     }
@@ -182,7 +184,7 @@ public sealed class TransactionTests
     {
         TestTransaction first = Begin(), next = Successor();
         first.Run("incrby a 10", "set b text");
-        _world.Loses = (_, _, message) => message is OrderRequest { Operation: TransactionOperation { Verb: TransactionVerb.Prepare } } step
+        _world.Loses = (_, _, message) => StepOf(message) is { Operation: TransactionOperation { Verb: TransactionVerb.Prepare } } step
             && $"{step.Key}" == "db0/b";
         first.Start(TransactionAction.Commit);
         next.Run(lines.Split(';')).ShouldMatch("^1[01]");
@@ -326,6 +328,8 @@ public sealed class TransactionTests
         _world.Wait<TransactionResponse>(call).Error.ShouldNotBeNull().Code.ShouldBe(KvErrorCode.PreconditionFailed);
     }
 
+    private static OrderRequest? StepOf(Message message) => message as OrderRequest ?? (message as StepsRequest)?.Steps[0];
+
     private void AdoptDefaultLifetime()
     {
         var entry = new BucketEntry(_bucket, Settings: new BucketSettings { DefaultTtl = TimeSpan.FromHours(1) });
@@ -339,7 +343,7 @@ public sealed class TransactionTests
 
     private TestTransaction CommitUntilDecision(params string[] lines)
     {
-        _world.Loses = (_, _, message) => message is OrderRequest { Operation: TransactionOperation { Verb: TransactionVerb.DecideCommit } };
+        _world.Loses = (_, _, message) => TestTransaction.VerbSentBy(message) == TransactionVerb.DecideCommit;
         TestTransaction transaction = Begin();
         transaction.Run(lines);
         return transaction.Start(TransactionAction.Commit);
@@ -359,6 +363,8 @@ public sealed class TransactionTests
         dying.Run(lines);
         dying.Start(TransactionAction.Commit);
         _world.Advance(TimeSpan.FromMilliseconds(100));
-        dying.HasResponse.ShouldBeFalse();
+
+        // The intents and the staged record commit the transaction. Registers take no staged commit here.
+        dying.HasResponse.ShouldBe(lost == TransactionVerb.Apply || (lost == TransactionVerb.DecideCommit && _bucket == "db0"));
     }
 }
