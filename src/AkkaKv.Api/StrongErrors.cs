@@ -68,12 +68,6 @@ internal static class StrongErrors
     public static KvError Unreadable(string node) => new(
         KvErrorCode.DataCorrupt, $"{node} cannot decode the key. A newer release may have written it: run the same one on all nodes.");
 
-    public static KvError OlderPeer(string node) => new(
-        KvErrorCode.NotEnoughReplicas,
-        $"{node} runs a release without strong buckets. Nothing was sent. Upgrade it first.",
-        Retryable: true,
-        Nodes: [node]);
-
     public static KvError NoMajority(bool mayAppear, IReadOnlyList<string> missing) => new(
         KvErrorCode.QuorumNotReached,
         "No majority of the key's owners agreed in time. "

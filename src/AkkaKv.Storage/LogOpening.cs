@@ -110,6 +110,8 @@ internal sealed class LogOpening : IDisposable
         };
         LogTail tail = recovery.Run();
         _loader.Finish(_options.Partitions);
+        if (_options.FencesEarlierReleases)
+            manifest = Fence(manifest, segments);
         if (keys is not null)
             manifest = BeginEncrypting(manifest, keys, segments);
         DirectoryRecord? kept = KeptRecord();
@@ -165,6 +167,15 @@ internal sealed class LogOpening : IDisposable
             throw StoreErrors.Encrypted(_disk.Directory);
         keys.Require(use, _disk.Directory);
         _listsKeys = true;
+    }
+
+    private Manifest Fence(Manifest manifest, SegmentTable segments)
+    {
+        if (manifest.FormatVersion == Manifest.FencedVersion)
+            return manifest;
+        Manifest fenced = manifest with { FormatVersion = Manifest.FencedVersion };
+        Save(fenced, segments);
+        return fenced;
     }
 
     // A newer current key is left to the rotation, because an encrypted store must open on a full disk too.

@@ -101,6 +101,9 @@ public sealed record StoreOptions
     /// </summary>
     public bool RenewWriter { get; init; }
 
+    /// <summary>Makes earlier releases refuse the directory from now on, before this process writes to its log.</summary>
+    public bool FencesEarlierReleases { get; init; }
+
     /// <summary>Null stores plain values, and refuses an encrypted directory.</summary>
     public EncryptionOptions? Encryption { get; init; }
 

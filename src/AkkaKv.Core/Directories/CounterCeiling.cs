@@ -55,7 +55,7 @@ internal sealed class CounterCeiling(CounterKind kind, CounterOptions? counter, 
             return;
         if (_isInformed && record.Table.ClaimOf(view.Self, kind) is { } own && own.Directory == record.Own.Directory
             && IsLike(own.Step, own.Index) && store.Durable?.Table.ClaimOf(view.Self, kind) == own
-            && IsMajority(view, peer => peer.IsOlder || peer.Table.ClaimOf(view.Self, kind) == own))
+            && IsMajority(view, peer => peer.Table.ClaimOf(view.Self, kind) == own))
             _confirmed = own.Ceiling;
         string? conflict = record.Stage >= DirectoryStage.Outdated ? CounterReasons.Outdated(view.Self.Name)
             : _isInformed && RivalIn(view, record) is { } rival ? OverlapWith(rival)
@@ -73,7 +73,7 @@ internal sealed class CounterCeiling(CounterKind kind, CounterOptions? counter, 
     }
 
     // After a change of the step or index, the claims tell where to continue, but only if each of the earlier counters has one.
-    // A missing one may be a member with an earlier release, or outside the cluster.
+    // A missing one may have left before it made a claim, or be outside the cluster.
     private IdRefusal? UnknownCounters(DirectoryView view, DirectoryRecord record, CounterMark? used)
     {
         if (used is null || counter!.RefusalAfter(used) is not { } moved)

@@ -67,8 +67,7 @@ internal sealed class DirectoryActor(DirectoryOptions options, ClusterConfigurat
             case var _ when _record is null: _early.Add(message); return;
             case FactReadResponse: OnFacts(context); break;
             case FactWriteResponse done: OnWritten(done); break;
-            case PeerConnected connected: _peers.Connect(connected.Peer, isOlder: false); break;
-            case OlderPeerConnected connected: _peers.Connect(connected.Peer, isOlder: true); break;
+            case PeerConnected connected: _peers.Connect(connected.Peer); break;
             case PeerDisconnected disconnected: _peers.Disconnect(disconnected.Peer); break;
             case DirectoryReport report: OnReport(context, report); break;
             case PatienceOver: _hasWaited = true; break;
@@ -137,7 +136,7 @@ internal sealed class DirectoryActor(DirectoryOptions options, ClusterConfigurat
             return;
         DirectoryPeer peer = _peers[report.From];
         _mustWrite |= !peer.IsFresh;
-        (peer.Report, peer.Table, peer.IsFresh, peer.IsOlder) = (report, table, true, false);
+        (peer.Report, peer.Table, peer.IsFresh) = (report, table, true);
         peer.IsDue |= report.WantsReply;
         if (table.MarkOf(_view.Self) is { } remembered)
             Compare(context, remembered);

@@ -44,9 +44,6 @@ public sealed record PeersAdmitted(IReadOnlyList<NodeId> Peers) : Message
     public static bool IsExempt(Message message) => message is DirectoryReport or TopologyDigest or TopologyNews or TopologyPollRequest;
 }
 
-/// <summary>In place of <see cref="Membership.PeerConnected"/>, for a peer whose release sends no reports.</summary>
-internal sealed record OlderPeerConnected(NodeId Peer) : Message;
-
 /// <summary>Tells the host that the directory is outdated. With a later stage the host must stop the node, and open it again.</summary>
 internal sealed record DirectoryJudged(DirectoryStage Stage) : Message;
 

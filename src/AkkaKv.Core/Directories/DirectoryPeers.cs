@@ -10,9 +10,6 @@ internal sealed class DirectoryPeer(NodeId node)
 
     public bool IsConnected { get; set; }
 
-    /// <summary>Its release remembers nothing for others, so no step waits for it.</summary>
-    public bool IsOlder { get; set; }
-
     /// <summary>Its last one; null before the first.</summary>
     public DirectoryReport? Report { get; set; }
 
@@ -34,7 +31,7 @@ internal sealed class DirectoryPeer(NodeId node)
     /// <summary>That report asks for one in return.</summary>
     public bool IsPolled { get; set; }
 
-    public bool HasAnswered => IsOlder || Report is not null;
+    public bool HasAnswered => Report is not null;
 
     /// <summary>Whether it has reported any of these.</summary>
     public bool Has(DirectoryTraits traits) => Report is { } report && (report.Traits & traits) != DirectoryTraits.None;
@@ -51,11 +48,10 @@ internal sealed class DirectoryPeers
 
     public DirectoryPeer this[NodeId node] => _peers.TryGetValue(node, out DirectoryPeer? peer) ? peer : _peers[node] = new(node);
 
-    public void Connect(NodeId node, bool isOlder)
+    public void Connect(NodeId node)
     {
         DirectoryPeer peer = this[node];
-        (peer.IsConnected, peer.IsOlder, peer.IsDue, peer.IsPolled) = (true, isOlder, true, true);
-        peer.Report = isOlder ? null : peer.Report;
+        (peer.IsConnected, peer.IsDue, peer.IsPolled) = (true, true, true);
     }
 
     public void Disconnect(NodeId node) => (this[node].IsConnected, this[node].IsFresh) = (false, false);
@@ -98,7 +94,7 @@ internal sealed class DirectoryPeers
         // A request to a peer that may not respond yet would only wait for its timeout.
         foreach (DirectoryPeer peer in All)
         {
-            bool isLinked = peer.IsConnected && peer.IsAdmitted && (peer.IsOlder || peer is { IsFresh: true, Report.Admits: true });
+            bool isLinked = peer is { IsConnected: true, IsAdmitted: true, IsFresh: true, Report.Admits: true };
             if (isLinked == peer.IsLinked)
                 continue;
             peer.IsLinked = isLinked;
@@ -110,7 +106,7 @@ internal sealed class DirectoryPeers
     public void SendDue(IActorContext context, Func<DirectoryReport> make)
     {
         DirectoryReport? report = null;
-        foreach (DirectoryPeer peer in All.Where(static peer => peer is { IsDue: true, IsConnected: true, IsOlder: false }))
+        foreach (DirectoryPeer peer in All.Where(static peer => peer is { IsDue: true, IsConnected: true }))
         {
             report ??= make();
             context.Send(context.Self with { Node = peer.Node }, report with { Admits = peer.IsAdmitted, WantsReply = peer.IsPolled });

@@ -19,7 +19,7 @@ public enum DirectoryStage : byte
     ToKeep = 4,
 }
 
-/// <summary>The durable state of a <see cref="DirectoryActor"/>. Earlier releases keep the fact and ignore it.</summary>
+/// <summary>The durable state of a <see cref="DirectoryActor"/>.</summary>
 /// <param name="IdFloorMillis">The node may have issued Snowflake ids up to this time that the directory does not know.</param>
 public sealed record DirectoryRecord(DirectoryStage Stage, DirectoryMark Own, long IdFloorMillis, DirectoryTable Table)
 {

@@ -50,7 +50,7 @@ internal sealed class DirectoryView(NodeId self, ClusterConfiguration configurat
     private bool IsFilled(NodeId node) => IsCurrent(node) && !peers[node].Has(DirectoryTraits.Refilling);
 
     private bool IsKnown(DirectoryPeer peer) => peer.IsConnected
-        && (peer.IsOlder || (peer.IsFresh && peer.Has(DirectoryTraits.Checked) && peer.Report!.Epoch <= configuration.Epoch));
+        && peer.IsFresh && peer.Has(DirectoryTraits.Checked) && peer.Report!.Epoch <= configuration.Epoch;
 
     private bool HasMajority(IReadOnlyList<RingMember> voters) =>
         voters.Count(voter => IsCurrent(voter.Node)) > voters.Count(Refounding.Votes) / 2;

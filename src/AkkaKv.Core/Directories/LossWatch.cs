@@ -44,7 +44,7 @@ internal sealed class LossWatch
         }
 
         NodeId[] uninformed =
-            [.. view.Others.Where(peer => !peer.IsOlder && peer.Table.Loss.Round < loss.Round).Select(static peer => peer.Node)];
+            [.. view.Others.Where(peer => peer.Table.Loss.Round < loss.Round).Select(static peer => peer.Node)];
         if (!uninformed.SequenceEqual(_uninformed))
             context.Send(context.Self with { Role = ActorRole.Recovery }, new FloorAwaited(_uninformed = uninformed));
         long now = context.ClusterNow.ToUnixTimeMilliseconds();

@@ -40,8 +40,8 @@ public sealed record TopologyCatchUp(NodeId From) : Message;
 /// <param name="Others">All members except this node.</param>
 public sealed record PeersWanted(ulong ClusterId, IReadOnlyList<RingMember> Others) : Message
 {
-    /// <summary>The host refuses peers that do not read this level.</summary>
-    public FormatLevel Formats { get; init; } = FormatLevel.Baseline;
+    /// <summary>False makes the host refuse the peers that run the previous release.</summary>
+    public bool AdmitsPreviousRelease { get; init; } = true;
 }
 
 /// <summary>Subscribes a long-lived actor to <see cref="PeersWanted"/>; the current peers are sent at once.</summary>

@@ -30,9 +30,6 @@ internal interface INodeRuntime
     /// <summary>A member that is known to run a release without structured values; null for none.</summary>
     string? PeerWithoutStructures { get; }
 
-    /// <summary>The same for strong buckets.</summary>
-    string? PeerWithoutRegisters { get; }
-
     /// <summary>Sends a message to an actor of this node, from outside of the actors.</summary>
     /// <returns>False when its inbox is full or the node has stopped. The caller then responds "busy".</returns>
     bool TryPost(Address to, Message message);

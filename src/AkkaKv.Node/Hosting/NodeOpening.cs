@@ -71,6 +71,8 @@ internal static class NodeOpening
             KeepsHintsElsewhere = persistence is not null, Security = security, RecentEvents = recent,
         };
         plan = plan with { Actors = plan.Actors with { Directories = new DirectoryOptions() } };
+        bool joins = settings.Node.Join.Count > 0 || settings.Akka.Join;
+        plan = Fenced(plan, await ReleaseCheck.NeedsFenceAsync(new KvNodePlan(plan, RuntimeOf(settings, plan, isInProgram)), joins));
 
         // Opening takes seconds when there are many keys, so it runs on a thread of its own.
         (NodeStore store, ClusterConfiguration? inherited) = await Task.Run(() => OpenOrReplace(plan));
@@ -86,7 +88,7 @@ internal static class NodeOpening
             {
                 // The store is opened again with the cluster's number of partitions, which is fast because it is empty.
                 store.Dispose();
-                store = NodeStore.Open(plan);
+                store = NodeStore.Open(plan = Fenced(plan, !configuration.AdmitsPreviousRelease));
             }
 
             layer = persistence is null ? null : await persistence.OpenHintsAsync(settings, store, log);
@@ -237,6 +239,8 @@ internal static class NodeOpening
         plan.Log(DirectoryEvents.SetAside(OutdatedLog.SetAside(plan.DataDirectory!)));
         return (NodeStore.Open(plan), store.Configuration);
     }
+
+    private static NodePlan Fenced(NodePlan plan, bool fences) => plan with { Store = plan.Store with { FencesEarlierReleases = fences } };
 
     private static string TextOf(Enum value) => value.ToString().ToLowerInvariant();
 

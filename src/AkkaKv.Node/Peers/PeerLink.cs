@@ -3,7 +3,6 @@ using AkkaKv.Core.Kernel;
 using AkkaKv.Node.Events;
 using AkkaKv.Node.Options;
 using AkkaKv.Wire.Codec;
-using AkkaKv.Wire.Handshake;
 
 namespace AkkaKv.Node.Peers;
 
@@ -99,8 +98,6 @@ internal sealed class PeerLink(PeerEndpoint endpoint, int index, RuntimeHooks ho
         PeerSender? sender = Volatile.Read(ref _senders[(int)group]);
         if (sender is null || (!IsAdmitted && !PeersAdmitted.IsExempt(message)))
             Interlocked.Increment(ref Counters.DroppedNotConnected);
-        else if (sender.Version < Hello.ProtocolVersion && codec.VersionOf(message) > sender.Version)
-            Interlocked.Increment(ref Counters.DroppedOlderPeer);
         else
             sender.Add(role, number, message);
         return group;

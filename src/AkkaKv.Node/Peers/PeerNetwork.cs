@@ -69,7 +69,7 @@ internal sealed class PeerNetwork : IAsyncDisposable
         switch (message)
         {
             case PeersWanted wanted:
-                RequireProtocol(Hello.ProtocolMinOf(wanted.Formats));
+                RequireProtocol(Hello.ProtocolMinOf(wanted.AdmitsPreviousRelease));
                 Follow(wanted);
                 return true;
             case PeersAdmitted admitted:

@@ -61,7 +61,7 @@ internal sealed class PeerSender(
                 Interlocked.Increment(ref counters.DroppedNotConnected);
             else if (!unsent.Admits(_counted, _bytesMax))
                 Interlocked.Increment(ref counters.DroppedFull);
-            else if (group == MessageClass.Data && Version >= WireCodec.VersionOfOrderedWrites && codec.Packs(message))
+            else if (group == MessageClass.Data && codec.Packs(message))
                 Pack(role, number, message);
             else
                 Encode(role, number, message);

@@ -17,15 +17,13 @@ internal sealed record PeerStatus(NodeId Node, string Endpoint, bool Connected, 
 /// <param name="DroppedNotConnected">Messages dropped because there was no connection.</param>
 /// <param name="DroppedFull">Messages dropped because too many bytes were unsent.</param>
 /// <param name="DroppedTooLarge">Messages dropped because they exceed the frame limit.</param>
-/// <param name="DroppedOlderPeer">Messages dropped because the peer runs a release that does not know their kind.</param>
 internal sealed record PeerTraffic(
     long Messages,
     long Writes,
     long Bytes,
     long DroppedNotConnected,
     long DroppedFull,
-    long DroppedTooLarge,
-    long DroppedOlderPeer);
+    long DroppedTooLarge);
 
 /// <summary>Counts the traffic to one peer. Safe for several threads.</summary>
 internal sealed class PeerCounters
@@ -36,7 +34,6 @@ internal sealed class PeerCounters
     public long DroppedNotConnected;
     public long DroppedFull;
     public long DroppedTooLarge;
-    public long DroppedOlderPeer;
     public long ConnectionsFailed;
 
     /// <summary>Messages dropped although the peer was connected.</summary>
@@ -48,8 +45,7 @@ internal sealed class PeerCounters
         Interlocked.Read(ref Bytes),
         Interlocked.Read(ref DroppedNotConnected),
         Interlocked.Read(ref DroppedFull),
-        Interlocked.Read(ref DroppedTooLarge),
-        Interlocked.Read(ref DroppedOlderPeer));
+        Interlocked.Read(ref DroppedTooLarge));
 }
 
 /// <summary>Counts the traffic from all peers. Safe for several threads.</summary>

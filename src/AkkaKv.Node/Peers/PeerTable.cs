@@ -36,7 +36,7 @@ internal sealed class PeerTable
         set => Volatile.Write(ref field, value);
     }
 
-    /// <summary>The oldest protocol version that peers may speak. It rises with the cluster's format level.</summary>
+    /// <summary>The oldest protocol version that peers may speak. It follows from the cluster's format level.</summary>
     public int ProtocolMin
     {
         get => Volatile.Read(ref field);
@@ -81,18 +81,6 @@ internal sealed class PeerTable
     public UnsentBytes UnsentOf(MessageClass group) => _unsent[(int)group];
 
     public ImmutableArray<string> Names => _byName.Keys;
-
-    /// <summary>A peer whose last connection had an earlier version of the protocol; null for none.</summary>
-    public string? OlderThan(int version)
-    {
-        foreach (PeerLink link in _byName.Values)
-        {
-            if (link.Version < version)
-                return link.Node.Name;
-        }
-
-        return null;
-    }
 
     public PeerLink? Find(NodeId node) => _byName.TryGetValue(node.Name, out PeerLink? link) ? link : null;
 

@@ -235,7 +235,7 @@ internal sealed class KvNode : NodeService, IObservedNode, ILocalNode, IBackupRe
         var hooks = new RuntimeHooks
         {
             MakeStore = port => new StoreService(store, port) { WritingFact = LogTopology },
-            PeerConnected = peer => TellConnection(isChecked && IsOlder(peer) ? new OlderPeerConnected(peer) : new PeerConnected(peer)),
+            PeerConnected = peer => TellConnection(new PeerConnected(peer)),
             PeerDisconnected = peer => TellConnection(new PeerDisconnected(peer)),
             RemovalChanged = TellGateways,
             Log = plan.Node.Log,
@@ -245,8 +245,6 @@ internal sealed class KvNode : NodeService, IObservedNode, ILocalNode, IBackupRe
 
         // Called only after the start of the node, so the runtime is known.
         void TellConnection(Message message) => runtime!.PostAlways(connections, message);
-
-        bool IsOlder(NodeId peer) => runtime!.VersionOf(peer) < WireCodec.VersionOfPromptReaping;
 
         void TellGateways(bool isRemoved)
         {

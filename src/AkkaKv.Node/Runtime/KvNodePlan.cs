@@ -1,4 +1,5 @@
 using AkkaKv.Core.Ring;
+using AkkaKv.Core.Topology;
 using AkkaKv.Node.Options;
 using AkkaKv.Node.Stores;
 using AkkaKv.Wire.Handshake;
@@ -16,21 +17,20 @@ internal sealed record KvNodePlan(NodePlan Node, RuntimeOptions Runtime)
     /// <summary>The plan for a node with this store. The configuration in the store takes precedence over the settings.</summary>
     internal KvNodePlan With(NodeStore store)
     {
-        RuntimeOptions runtime = Runtime with { NamedPeers = Runtime.Peers, AwaitsAdmission = Node.Actors.Directories is not null };
-        KvNodePlan plan = this with { Node = Node.With(store), Runtime = runtime };
-        return plan.Node.Actors.Configuration is not { } known
-            ? plan
-            : plan with
-            {
-                Runtime = plan.Runtime with
-                {
-                    RingPartitions = known.Partitions,
-                    ClusterId = known.ClusterId,
-                    ProtocolMin = Hello.ProtocolMinOf(known.Formats.Required),
-                    Peers = [.. known.Everyone.Where(member => member.Node != Runtime.Self).Select(PeerOf)],
-                },
-            };
+        NodePlan node = Node.With(store);
+        RuntimeOptions runtime = RuntimeIn(node.Actors.Configuration);
+        runtime = runtime with { NamedPeers = Runtime.Peers, AwaitsAdmission = Node.Actors.Directories is not null };
+        return this with { Node = node, Runtime = runtime };
     }
+
+    /// <summary>The options of the runtime in a cluster with this configuration; null for that of the settings.</summary>
+    internal RuntimeOptions RuntimeIn(ClusterConfiguration? known) => known is null ? Runtime : Runtime with
+    {
+        RingPartitions = known.Partitions,
+        ClusterId = known.ClusterId,
+        ProtocolMin = Hello.ProtocolMinOf(known.AdmitsPreviousRelease),
+        Peers = [.. known.Everyone.Where(member => member.Node != Runtime.Self).Select(PeerOf)],
+    };
 
     private PeerEndpoint PeerOf(RingMember member) =>
         Runtime.Peers.FirstOrDefault(peer => peer.Node == member.Node)

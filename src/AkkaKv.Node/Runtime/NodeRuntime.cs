@@ -186,15 +186,9 @@ internal sealed class NodeRuntime : INodeRuntime, IAsyncDisposable
     public IReadOnlyList<string> PeerNames => _peers.Names;
 
     /// <inheritdoc/>
-    public string? PeerWithoutStructures => _peers.OlderThan(WireCodec.VersionOfStructures);
+    public string? PeerWithoutStructures => null;
 
-    internal bool HasOlderPeer => _peers.OlderThan(WireCodec.VersionOfOrderedWrites) is not null;
-
-    /// <inheritdoc/>
-    public string? PeerWithoutRegisters => _peers.OlderThan(WireCodec.VersionOfRegisters);
-
-    /// <summary>The protocol version of the last connection to a peer; null before the first.</summary>
-    internal int? VersionOf(NodeId peer) => _peers.Find(peer)?.Version;
+    internal bool HasOlderPeer => _peers is null;
 
     /// <summary>The status of the connections to each peer.</summary>
     public IReadOnlyList<PeerStatus> PeerStatuses() => [.. _peers.Links.Select(link => link.Status())];

@@ -37,8 +37,6 @@ internal sealed class StrongService(INodeRuntime runtime, GatewayCalls gateways,
         // The actors get a copy: an exception there would stop the node, and they may run a request again after its caller has left.
         ArgumentNullException.ThrowIfNull(request?.Bucket, nameof(request));
         request = request with { Steps = [.. request.Steps.Select(CopyOf)] };
-        if (runtime.PeerWithoutRegisters is { } older)
-            return new(StrongErrors.OlderPeer(older));
         if (request.Steps.Count == 0)
             return new(StrongErrors.StepCount(0));
         if (request.Bucket == Principal.ReservedBucket && request.Steps.Any(static step => step.Key.Span.SequenceEqual(LeasesKey)))
@@ -54,9 +52,8 @@ internal sealed class StrongService(INodeRuntime runtime, GatewayCalls gateways,
     }
 
     /// <summary>Runs a step on the key of the clients' worker numbers. No other call reaches it, even on a node without logins.</summary>
-    public async Task<KvResult<StrongResult>> ExecuteOnLeasesAsync(StrongStep step) => runtime.PeerWithoutRegisters is { } older
-        ? StrongErrors.OlderPeer(older)
-        : await RunAsync(new StrongRequest(Principal.ReservedBucket, [step with { Key = LeasesKey }]));
+    public Task<KvResult<StrongResult>> ExecuteOnLeasesAsync(StrongStep step) =>
+        RunAsync(new StrongRequest(Principal.ReservedBucket, [step with { Key = LeasesKey }]));
 
     /// <inheritdoc cref="ProgramRunner"/>
     public ValueTask<(ProgramOutcome Outcome, ReadOnlyMemory<byte> Result)> RunForwardedAsync(ForwardedProgram program) =>

@@ -14,6 +14,9 @@ internal sealed class JoinClient(HttpClient http) : IClusterContact
     /// <inheritdoc/>
     public async Task<JoinAnswer> AskAsync(Uri node, ClusterFacts facts, ClusterMember member, CancellationToken cancellation)
     {
+        // The handshake would refuse such a cluster too, but only after the join was staged there.
+        if (await ChangesOfAsync(node, cancellation) is { } status)
+            ReleaseCheck.RequireJoinable(node, status.Formats);
         var order = new JoinOrder
         {
             Cluster = facts.Name,

@@ -10,7 +10,7 @@ namespace AkkaKv.Storage.Identity;
 /// <summary>
 /// The file "manifest", which names the owner of the directory. Layout: 8 magic, 4 format version, 4 length, 8 store
 /// id, 8 writer id, 8 creation time in Unix milliseconds, then the names of the node and the cluster, each as 2 bytes
-/// of length and UTF-8, in version 3 the <see cref="KeyUse"/>, and in the last 4 bytes a CRC-32C of everything before.
+/// of length and UTF-8, from version 3 any <see cref="KeyUse"/>, and in the last 4 bytes a CRC-32C of everything before.
 /// Later formats keep the places of magic, version, length and CRC.
 /// </summary>
 internal sealed record Manifest(ulong StoreId, ulong WriterId, long CreatedUnixMillis, string Node, string Cluster)
@@ -23,13 +23,16 @@ internal sealed record Manifest(ulong StoreId, ulong WriterId, long CreatedUnixM
     /// <summary>The format of an encrypted directory.</summary>
     private const uint EncryptedVersion = 3;
 
+    /// <summary>The format of a directory that earlier releases must refuse, whatever its cluster's format level says.</summary>
+    public const uint FencedVersion = 4;
+
     private const int FixedBytes = 40;
     private const int LengthMax = 1 << 16;
 
     private static ReadOnlySpan<byte> Magic => "AKVMANIF"u8;
 
     /// <summary>1 until the first compaction, so that an older program can open the directory until then.</summary>
-    public uint FormatVersion { get => Keys is null ? field : EncryptedVersion; init; } = 1;
+    public uint FormatVersion { get => Keys is null ? field : Math.Max(field, EncryptedVersion); init; } = 1;
 
     /// <summary>Null in a directory that was never encrypted.</summary>
     public KeyUse? Keys { get; init; }
@@ -93,8 +96,8 @@ internal sealed record Manifest(ulong StoreId, ulong WriterId, long CreatedUnixM
         if (!whole)
             throw StoreErrors.Corrupt(path, 0, "the manifest is incomplete or does not match its checksum");
         uint version = BinaryPrimitives.ReadUInt32LittleEndian(bytes[8..]);
-        if (version > EncryptedVersion)
-            throw StoreErrors.NewerFormat(path, version, EncryptedVersion);
+        if (version > FencedVersion)
+            throw StoreErrors.NewerFormat(path, version, FencedVersion);
         ReadOnlySpan<byte> names = bytes[FixedBytes..];
         string node = ReadName(ref names);
         string cluster = ReadName(ref names);
@@ -106,7 +109,7 @@ internal sealed record Manifest(ulong StoreId, ulong WriterId, long CreatedUnixM
             cluster)
         {
             FormatVersion = version,
-            Keys = version < EncryptedVersion
+            Keys = version < EncryptedVersion || (version == FencedVersion && names.Length == sizeof(uint))
                 ? null
                 : KeyUse.Read(names[..^4]) ?? throw StoreErrors.Corrupt(path, 0, "the manifest has no valid list of keys"),
         };

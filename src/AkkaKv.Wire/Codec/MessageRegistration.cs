@@ -12,19 +12,13 @@ internal delegate TMessage Unpacker<out TMessage>(ref PackedReader reader);
 internal readonly record struct ExpectedResponse(Address ReplyTo, Type Type);
 
 /// <summary>All that a node must know about one kind of message between nodes: a line of the <see cref="MessageTable"/>.</summary>
-internal abstract class MessageRegistration(Type type, int version, ActorRole[] takenBy)
+internal abstract class MessageRegistration(Type type, ActorRole[] takenBy)
 {
     /// <summary>The protocol's record.</summary>
     public Type Type => type;
 
     /// <summary>The message's field in the envelope, which has the name of the record.</summary>
     public V1.Envelope.BodyOneofCase Case { get; } = Enum.Parse<V1.Envelope.BodyOneofCase>(type.Name);
-
-    /// <summary>
-    /// The first version of the protocol that has the message. A message of version 1 may gain fields, which an older
-    /// receiver ignores; without them its meaning must not change.
-    /// </summary>
-    public int Version => version;
 
     /// <summary>The roles whose actors take the message from other nodes.</summary>
     public ActorRole[] TakenBy => takenBy;
@@ -56,8 +50,7 @@ internal abstract class MessageRegistration(Type type, int version, ActorRole[] 
 }
 
 /// <summary>Unless its line says otherwise, a message takes the data connection, has no response and never shares a frame.</summary>
-internal sealed class MessageRegistration<TMessage>(int version, ActorRole[] takenBy)
-    : MessageRegistration(typeof(TMessage), version, takenBy)
+internal sealed class MessageRegistration<TMessage>(ActorRole[] takenBy) : MessageRegistration(typeof(TMessage), takenBy)
     where TMessage : Message
 {
     private MessageClass _class = MessageClass.Data;

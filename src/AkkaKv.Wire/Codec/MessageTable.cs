@@ -23,7 +23,7 @@ using AkkaKv.Core.Watching;
 namespace AkkaKv.Wire.Codec;
 
 /// <summary>
-/// Every message between nodes, with the first version of the protocol that has it and the roles that take it. <see cref="ProtoMapper"/>
+/// Every message between nodes, with the roles that take it. <see cref="ProtoMapper"/>
 /// converts those that are not packed. Tests compare the table with the protocol's records and with the envelope.
 /// </summary>
 internal static class MessageTable
@@ -34,165 +34,165 @@ internal static class MessageTable
     private static MessageRegistration[] OrdinaryKeys =>
     [
         // Reads, writes and scans.
-        Of<ReplicaReadRequest>(since: 1, ActorRole.Replica).AnsweredBy<ReplicaReadResponse>().KeyedBy(read => read.Key)
+        Of<ReplicaReadRequest>(ActorRole.Replica).AnsweredBy<ReplicaReadResponse>().KeyedBy(read => read.Key)
             .Packed(ReplicaMessages.Pack, ReplicaMessages.UnpackReadRequest),
-        Of<ReplicaReadResponse>(since: 1, ActorRole.Request, ActorRole.AntiEntropy).SizedBy(read => read.Object.Length)
+        Of<ReplicaReadResponse>(ActorRole.Request, ActorRole.AntiEntropy).SizedBy(read => read.Object.Length)
             .Packed(ReplicaMessages.Pack, ReplicaMessages.UnpackReadResponse),
-        Of<ReplicaMergeRequest>(since: 1, ActorRole.Replica).AnsweredBy<ReplicaMergeResponse>().KeyedBy(merge => merge.Key)
+        Of<ReplicaMergeRequest>(ActorRole.Replica).AnsweredBy<ReplicaMergeResponse>().KeyedBy(merge => merge.Key)
             .SizedBy(merge => merge.Object.Length)
             .Packed(ReplicaMessages.Pack, ReplicaMessages.UnpackMergeRequest),
-        Of<ReplicaMergeResponse>(since: 1, ActorRole.Request, ActorRole.Hints, ActorRole.AntiEntropy)
+        Of<ReplicaMergeResponse>(ActorRole.Request, ActorRole.Hints, ActorRole.AntiEntropy)
             .Packed(ReplicaMessages.Pack, ReplicaMessages.UnpackMergeResponse),
-        Of<HintStoreRequest>(since: 1, ActorRole.Hints).AnsweredBy<ReplicaMergeResponse>().KeyedBy(store => store.Key)
+        Of<HintStoreRequest>(ActorRole.Hints).AnsweredBy<ReplicaMergeResponse>().KeyedBy(store => store.Key)
             .SizedBy(store => store.Object.Length),
-        Of<HintReadRequest>(since: 1, ActorRole.Hints).AnsweredBy<ReplicaReadResponse>().KeyedBy(read => read.Key),
-        Of<GatewayForwardedPutRequest>(since: 1, ActorRole.Gateway).AnsweredBy<PutResponse>().SizedBy(put => put.Content.Payload.Length),
-        Of<PutResponse>(since: 1, ActorRole.Request).SizedBy(done => done.Result.ValueOrDefault?.Results.Length ?? 0),
-        Of<GatewayOfferRequest>(since: 1, ActorRole.Gateway).AnsweredBy<GatewayOfferResponse>(),
-        Of<GatewayOfferResponse>(since: 1, ActorRole.Request),
-        Of<ReplicaScanRequest>(since: 3, ActorRole.Replica).AnsweredBy<ReplicaScanResponse>().On(MessageClass.Bulk),
-        Of<ReplicaScanResponse>(since: 3, ActorRole.Request).On(MessageClass.Bulk),
+        Of<HintReadRequest>(ActorRole.Hints).AnsweredBy<ReplicaReadResponse>().KeyedBy(read => read.Key),
+        Of<GatewayForwardedPutRequest>(ActorRole.Gateway).AnsweredBy<PutResponse>().SizedBy(put => put.Content.Payload.Length),
+        Of<PutResponse>(ActorRole.Request).SizedBy(done => done.Result.ValueOrDefault?.Results.Length ?? 0),
+        Of<GatewayOfferRequest>(ActorRole.Gateway).AnsweredBy<GatewayOfferResponse>(),
+        Of<GatewayOfferResponse>(ActorRole.Request),
+        Of<ReplicaScanRequest>(ActorRole.Replica).AnsweredBy<ReplicaScanResponse>().On(MessageClass.Bulk),
+        Of<ReplicaScanResponse>(ActorRole.Request).On(MessageClass.Bulk),
 
         // The turns of unordered commands.
-        Of<TurnRequest>(since: 8, ActorRole.Gateway).AnsweredBy<TurnResponse>().Packed(TurnMessages.Pack, TurnMessages.UnpackRequest),
-        Of<TurnResponse>(since: 8, ActorRole.Request).Packed(TurnMessages.Pack, TurnMessages.UnpackResponse),
+        Of<TurnRequest>(ActorRole.Gateway).AnsweredBy<TurnResponse>().Packed(TurnMessages.Pack, TurnMessages.UnpackRequest),
+        Of<TurnResponse>(ActorRole.Request).Packed(TurnMessages.Pack, TurnMessages.UnpackResponse),
 
         // Paged values.
-        Of<PageFetchRequest>(since: 7, ActorRole.Replica).AnsweredBy<PageFetchResponse>().KeyedBy(fetch => fetch.Key),
-        Of<PageFetchResponse>(since: 7, ActorRole.Request).SizedBy(fetch => fetch.Content.Length),
-        Of<DraftCopyRequest>(since: 8, ActorRole.Replica).AnsweredBy<ReplicaMergeResponse>().KeyedBy(copy => copy.Key),
-        Of<ReplicaViewRequest>(since: 7, ActorRole.Replica).AnsweredBy<ReplicaViewResponse>().KeyedBy(view => view.Key),
-        Of<ReplicaViewResponse>(since: 7, ActorRole.Request)
+        Of<PageFetchRequest>(ActorRole.Replica).AnsweredBy<PageFetchResponse>().KeyedBy(fetch => fetch.Key),
+        Of<PageFetchResponse>(ActorRole.Request).SizedBy(fetch => fetch.Content.Length),
+        Of<DraftCopyRequest>(ActorRole.Replica).AnsweredBy<ReplicaMergeResponse>().KeyedBy(copy => copy.Key),
+        Of<ReplicaViewRequest>(ActorRole.Replica).AnsweredBy<ReplicaViewResponse>().KeyedBy(view => view.Key),
+        Of<ReplicaViewResponse>(ActorRole.Request)
             .SizedBy(view => view.Object.Length + view.Siblings.Sum(static one => one.Value.Length)),
     ];
 
     private static MessageRegistration[] Consensus =>
     [
         // Strong buckets.
-        Of<RegisterRequest>(since: 6, ActorRole.Replica, ActorRole.Order).AnsweredBy<RegisterResponse>().KeyedBy(call => call.Key)
+        Of<RegisterRequest>(ActorRole.Replica, ActorRole.Order).AnsweredBy<RegisterResponse>().KeyedBy(call => call.Key)
             .SizedBy(call => call.Request.Steps.Sum(static step => step.Value.Length) + (call.Operation?.Bytes ?? 0)),
-        Of<RegisterResponse>(since: 6, ActorRole.Request)
+        Of<RegisterResponse>(ActorRole.Request)
             .SizedBy(done => done.Result.ValueOrDefault?.Steps.Sum(static step => step.Value.Length) ?? 0),
-        Of<RegisterVoteRequest>(since: 6, ActorRole.Replica).AnsweredBy<RegisterVoteResponse>().KeyedBy(vote => vote.Key)
+        Of<RegisterVoteRequest>(ActorRole.Replica).AnsweredBy<RegisterVoteResponse>().KeyedBy(vote => vote.Key)
             .SizedBy(vote => vote.Value?.Payload.Length ?? vote.Object.Length),
-        Of<RegisterVoteResponse>(since: 6, ActorRole.Replica).SizedBy(vote => vote.Value?.Payload.Length ?? vote.Object.Length),
+        Of<RegisterVoteResponse>(ActorRole.Replica).SizedBy(vote => vote.Value?.Payload.Length ?? vote.Object.Length),
 
         // Ordered writes.
-        Of<OrderRequest>(since: 7, ActorRole.Order).KeyedBy(request => request.Key).SizedBy(request => request.Operation.Bytes)
+        Of<OrderRequest>(ActorRole.Order).KeyedBy(request => request.Key).SizedBy(request => request.Operation.Bytes)
             .Packed(OrderMessages.Pack, OrderMessages.UnpackOrderRequest),
-        Of<OrderResponse>(since: 7, ActorRole.Order, ActorRole.Runs).SizedBy(done => done.Result?.ValueOrDefault?.Reply.Length ?? 0)
+        Of<OrderResponse>(ActorRole.Order, ActorRole.Runs).SizedBy(done => done.Result?.ValueOrDefault?.Reply.Length ?? 0)
             .Packed(OrderMessages.Pack, OrderMessages.UnpackOrderResponse),
-        Of<OrderVoteRequest>(since: 7, ActorRole.Replica).AnsweredBy<OrderVoteResponse>().KeyedBy(vote => vote.Key)
+        Of<OrderVoteRequest>(ActorRole.Replica).AnsweredBy<OrderVoteResponse>().KeyedBy(vote => vote.Key)
             .SizedBy(vote => vote.Object.Length)
             .Packed(OrderMessages.Pack, OrderMessages.UnpackOrderVoteRequest),
-        Of<OrderVoteResponse>(since: 7, ActorRole.Order).SizedBy(vote => vote.Object.Length)
+        Of<OrderVoteResponse>(ActorRole.Order).SizedBy(vote => vote.Object.Length)
             .Packed(OrderMessages.Pack, OrderMessages.UnpackOrderVoteResponse),
-        Of<AcceptsRequest>(since: 7, ActorRole.Order).AnsweredBy<AcceptsResponse>()
+        Of<AcceptsRequest>(ActorRole.Order).AnsweredBy<AcceptsResponse>()
             .Packed(AcceptMessages.Pack, AcceptMessages.UnpackAcceptsRequest),
-        Of<AcceptsResponse>(since: 7, ActorRole.Batches).Packed(AcceptMessages.Pack, AcceptMessages.UnpackAcceptsResponse),
-        Of<CommandsDone>(since: 7, ActorRole.Runs).Packed(AcceptMessages.Pack, AcceptMessages.UnpackCommandsDone),
+        Of<AcceptsResponse>(ActorRole.Batches).Packed(AcceptMessages.Pack, AcceptMessages.UnpackAcceptsResponse),
+        Of<CommandsDone>(ActorRole.Runs).Packed(AcceptMessages.Pack, AcceptMessages.UnpackCommandsDone),
 
         // Choosing and finding a primary.
-        Of<PrimaryRequest>(since: 7, ActorRole.Order),
-        Of<PrimaryResponse>(since: 7, ActorRole.Order),
-        Of<PreVoteRequest>(since: 7, ActorRole.Order).AnsweredBy<PreVoteResponse>(),
-        Of<PreVoteResponse>(since: 7, ActorRole.Order),
-        Of<TermEnded>(since: 7, ActorRole.Order),
-        Of<Detour>(since: 7, ActorRole.Order).KeyedBy(DetourMessages.PartitionKeyOf).On(DetourMessages.ClassOf),
+        Of<PrimaryRequest>(ActorRole.Order),
+        Of<PrimaryResponse>(ActorRole.Order),
+        Of<PreVoteRequest>(ActorRole.Order).AnsweredBy<PreVoteResponse>(),
+        Of<PreVoteResponse>(ActorRole.Order),
+        Of<TermEnded>(ActorRole.Order),
+        Of<Detour>(ActorRole.Order).KeyedBy(DetourMessages.PartitionKeyOf).On(DetourMessages.ClassOf),
 
         // Runs of commands.
-        Of<BatchRequest>(since: 7, ActorRole.Batches).SizedBy(batch => batch.Requests.Sum(static one => one.Operation.Bytes))
+        Of<BatchRequest>(ActorRole.Batches).SizedBy(batch => batch.Requests.Sum(static one => one.Operation.Bytes))
             .Packed(BatchMessages.Pack, BatchMessages.UnpackBatchRequest),
-        Of<BatchResponse>(since: 7, ActorRole.Runs).Packed(BatchMessages.Pack, BatchMessages.UnpackBatchResponse),
-        Of<BatchDecided>(since: 7, ActorRole.Batches).Packed(BatchMessages.Pack, BatchMessages.UnpackBatchDecided),
-        Of<CopiesRequest>(since: 7, ActorRole.Batches).AnsweredBy<CopiesResponse>()
+        Of<BatchResponse>(ActorRole.Runs).Packed(BatchMessages.Pack, BatchMessages.UnpackBatchResponse),
+        Of<BatchDecided>(ActorRole.Batches).Packed(BatchMessages.Pack, BatchMessages.UnpackBatchDecided),
+        Of<CopiesRequest>(ActorRole.Batches).AnsweredBy<CopiesResponse>()
             .Packed(BatchMessages.Pack, BatchMessages.UnpackCopiesRequest),
-        Of<CopiesResponse>(since: 7, ActorRole.Runs).SizedBy(response => response.Copies.Sum(static copy => copy.Object.Length))
+        Of<CopiesResponse>(ActorRole.Runs).SizedBy(response => response.Copies.Sum(static copy => copy.Object.Length))
             .Packed(BatchMessages.Pack, BatchMessages.UnpackCopiesResponse),
     ];
 
     private static MessageRegistration[] Transactions =>
     [
-        Of<HoldNotice>(since: 7, ActorRole.Transactions),
-        Of<StepsRequest>(since: 8, ActorRole.Batches).AnsweredBy<StepsResponse>().SizedBy(batch => batch.Steps[0].Operation.Bytes)
+        Of<HoldNotice>(ActorRole.Transactions),
+        Of<StepsRequest>(ActorRole.Batches).AnsweredBy<StepsResponse>().SizedBy(batch => batch.Steps[0].Operation.Bytes)
             .Packed(StepMessages.Pack, StepMessages.UnpackStepsRequest),
 
         // A large reply travels alone.
-        Of<StepsResponse>(since: 8, ActorRole.Transactions).SizedBy(done => done.Results[0].Result?.ValueOrDefault?.Reply.Length ?? 0)
+        Of<StepsResponse>(ActorRole.Transactions).SizedBy(done => done.Results[0].Result?.ValueOrDefault?.Reply.Length ?? 0)
             .Packed(StepMessages.Pack, StepMessages.UnpackStepsResponse),
-        Of<ProgramRequest>(since: 8, ActorRole.Transactions).AnsweredBy<ProgramResponse>().SizedBy(request => request.Body.Length)
+        Of<ProgramRequest>(ActorRole.Transactions).AnsweredBy<ProgramResponse>().SizedBy(request => request.Body.Length)
             .Packed(ProgramMessages.Pack, ProgramMessages.UnpackProgramRequest),
-        Of<ProgramResponse>(since: 8, ActorRole.Transactions).SizedBy(response => response.Result.Length)
+        Of<ProgramResponse>(ActorRole.Transactions).SizedBy(response => response.Result.Length)
             .Packed(ProgramMessages.Pack, ProgramMessages.UnpackProgramResponse),
-        Of<ConsentRequest>(since: 8, ActorRole.Transactions).AnsweredBy<ConsentResponse>().SizedBy(request => request.Result.Length)
+        Of<ConsentRequest>(ActorRole.Transactions).AnsweredBy<ConsentResponse>().SizedBy(request => request.Result.Length)
             .Packed(ProgramMessages.Pack, ProgramMessages.UnpackConsentRequest),
-        Of<ConsentResponse>(since: 8, ActorRole.Transactions).Packed(ProgramMessages.Pack, ProgramMessages.UnpackConsentResponse),
+        Of<ConsentResponse>(ActorRole.Transactions).Packed(ProgramMessages.Pack, ProgramMessages.UnpackConsentResponse),
     ];
 
     private static MessageRegistration[] Maintenance =>
     [
         // Reaping.
-        Of<DeadKeysRequest>(since: 9, ActorRole.Reaper).AnsweredBy<ReapCheckResponse>(),
-        Of<DeadKeysAgreed>(since: 9, ActorRole.Reaper),
-        Of<ReapCheckResponse>(since: 1, ActorRole.Reaping),
+        Of<DeadKeysRequest>(ActorRole.Reaper).AnsweredBy<ReapCheckResponse>(),
+        Of<DeadKeysAgreed>(ActorRole.Reaper),
+        Of<ReapCheckResponse>(ActorRole.Reaping),
 
         // Trees and transfers are always bulk, because no client waits for them.
-        Of<TreeNodesRequest>(since: 1, ActorRole.Replica).AnsweredBy<TreeNodesResponse>().On(MessageClass.Bulk),
-        Of<TreeNodesResponse>(since: 1, ActorRole.AntiEntropy).On(MessageClass.Bulk),
-        Of<TreeKeysRequest>(since: 1, ActorRole.Replica).AnsweredBy<TreeKeysResponse>().On(MessageClass.Bulk),
-        Of<TreeKeysResponse>(since: 1, ActorRole.AntiEntropy).On(MessageClass.Bulk),
-        Of<TreeKeysEnd>(since: 1, ActorRole.Replica).On(MessageClass.Bulk),
-        Of<TransferPullRequest>(since: 2, ActorRole.TransferSource).AnsweredBy<TransferBatch>().On(MessageClass.Bulk),
-        Of<TransferBatch>(since: 2, ActorRole.Transfer).On(MessageClass.Bulk),
+        Of<TreeNodesRequest>(ActorRole.Replica).AnsweredBy<TreeNodesResponse>().On(MessageClass.Bulk),
+        Of<TreeNodesResponse>(ActorRole.AntiEntropy).On(MessageClass.Bulk),
+        Of<TreeKeysRequest>(ActorRole.Replica).AnsweredBy<TreeKeysResponse>().On(MessageClass.Bulk),
+        Of<TreeKeysResponse>(ActorRole.AntiEntropy).On(MessageClass.Bulk),
+        Of<TreeKeysEnd>(ActorRole.Replica).On(MessageClass.Bulk),
+        Of<TransferPullRequest>(ActorRole.TransferSource).AnsweredBy<TransferBatch>().On(MessageClass.Bulk),
+        Of<TransferBatch>(ActorRole.Transfer).On(MessageClass.Bulk),
     ];
 
     private static MessageRegistration[] Cluster =>
     [
         // The members, their data directories and their configuration.
-        Of<GossipDigest>(since: 1, ActorRole.Membership).SentBy(digest => digest.From).On(MessageClass.Control),
-        Of<GossipDelta>(since: 1, ActorRole.Membership).SentBy(delta => delta.From).On(MessageClass.Control),
-        Of<DirectoryReport>(since: 9, ActorRole.Directories).On(MessageClass.Control),
-        Of<TopologyDigest>(since: 2, ActorRole.Topology).AnsweredBy<TopologyNews>(),
-        Of<TopologyNews>(since: 2, ActorRole.Topology).On(MessageClass.Bulk),
-        Of<TopologyPollRequest>(since: 2, ActorRole.Topology).AnsweredBy<TopologyPollResponse>(),
-        Of<TopologyPollResponse>(since: 2, ActorRole.Topology, ActorRole.Request).SentBy(status => status.From),
+        Of<GossipDigest>(ActorRole.Membership).SentBy(digest => digest.From).On(MessageClass.Control),
+        Of<GossipDelta>(ActorRole.Membership).SentBy(delta => delta.From).On(MessageClass.Control),
+        Of<DirectoryReport>(ActorRole.Directories).On(MessageClass.Control),
+        Of<TopologyDigest>(ActorRole.Topology).AnsweredBy<TopologyNews>(),
+        Of<TopologyNews>(ActorRole.Topology).On(MessageClass.Bulk),
+        Of<TopologyPollRequest>(ActorRole.Topology).AnsweredBy<TopologyPollResponse>(),
+        Of<TopologyPollResponse>(ActorRole.Topology, ActorRole.Request).SentBy(status => status.From),
 
         // Decisions.
-        Of<AgreementPrepare>(since: 2, ActorRole.Agreement).AnsweredBy<AgreementPromised>().SentBy(prepare => prepare.Ballot.Proposer),
-        Of<AgreementPromised>(since: 2, ActorRole.Request).SentBy(vote => vote.From).SizedBy(vote => vote.AcceptedValue.Length),
-        Of<AgreementAccept>(since: 2, ActorRole.Agreement).AnsweredBy<AgreementAccepted>().SentBy(accept => accept.Ballot.Proposer)
+        Of<AgreementPrepare>(ActorRole.Agreement).AnsweredBy<AgreementPromised>().SentBy(prepare => prepare.Ballot.Proposer),
+        Of<AgreementPromised>(ActorRole.Request).SentBy(vote => vote.From).SizedBy(vote => vote.AcceptedValue.Length),
+        Of<AgreementAccept>(ActorRole.Agreement).AnsweredBy<AgreementAccepted>().SentBy(accept => accept.Ballot.Proposer)
             .SizedBy(accept => accept.Value.Length),
-        Of<AgreementAccepted>(since: 2, ActorRole.Request).SentBy(vote => vote.From),
+        Of<AgreementAccepted>(ActorRole.Request).SentBy(vote => vote.From),
 
         // Ids. The receiver of a request judges its count, and refuses one that it does not serve.
-        Of<IdsRequest>(since: 2, ActorRole.Ids).AnsweredBy<IdsResponse>(),
-        Of<IdsResponse>(since: 2, ActorRole.Ids),
+        Of<IdsRequest>(ActorRole.Ids).AnsweredBy<IdsResponse>(),
+        Of<IdsResponse>(ActorRole.Ids),
     ];
 
     private static MessageRegistration[] Facades =>
     [
         // Watches. A feed has one pull in flight for each log, so their order does not matter.
-        Of<EventPullRequest>(since: 7, ActorRole.EventLog).AnsweredBy<EventPullResponse>(),
-        Of<EventPullResponse>(since: 7, ActorRole.EventFeed)
+        Of<EventPullRequest>(ActorRole.EventLog).AnsweredBy<EventPullResponse>(),
+        Of<EventPullResponse>(ActorRole.EventFeed)
             .SizedBy(done => done.Batch.Events.Sum(static one => one.Key!.Name.Length + (one.Context?.Token.Length ?? 0))),
 
         // Calls between the facades of nodes. A caller waits for the response where the order matters.
-        Of<PeerPublishRequest>(since: 7, ActorRole.PeerCalls).AnsweredBy<PeerPublishResponse>().SizedBy(call => call.Body.Length),
-        Of<PeerPublishResponse>(since: 7, ActorRole.PeerCalls),
-        Of<PeerEndpointRequest>(since: 7, ActorRole.PeerCalls).AnsweredBy<PeerEndpointResponse>(),
-        Of<PeerEndpointResponse>(since: 7, ActorRole.PeerCalls),
-        Of<PeerAvoidRequest>(since: 7, ActorRole.PeerCalls).AnsweredBy<PeerAvoidResponse>(),
-        Of<PeerAvoidResponse>(since: 7, ActorRole.PeerCalls),
-        Of<PeerOverviewRequest>(since: 7, ActorRole.PeerCalls).AnsweredBy<PeerOverviewResponse>(),
-        Of<PeerOverviewResponse>(since: 7, ActorRole.PeerCalls).SizedBy(done => done.Json.Length),
-        Of<PeerCommandRequest>(since: 7, ActorRole.PeerCalls).AnsweredBy<PeerCommandResponse>().SizedBy(call => call.Command.Length),
-        Of<PeerCommandResponse>(since: 7, ActorRole.PeerCalls).SizedBy(done => done.Reply.Length),
+        Of<PeerPublishRequest>(ActorRole.PeerCalls).AnsweredBy<PeerPublishResponse>().SizedBy(call => call.Body.Length),
+        Of<PeerPublishResponse>(ActorRole.PeerCalls),
+        Of<PeerEndpointRequest>(ActorRole.PeerCalls).AnsweredBy<PeerEndpointResponse>(),
+        Of<PeerEndpointResponse>(ActorRole.PeerCalls),
+        Of<PeerAvoidRequest>(ActorRole.PeerCalls).AnsweredBy<PeerAvoidResponse>(),
+        Of<PeerAvoidResponse>(ActorRole.PeerCalls),
+        Of<PeerOverviewRequest>(ActorRole.PeerCalls).AnsweredBy<PeerOverviewResponse>(),
+        Of<PeerOverviewResponse>(ActorRole.PeerCalls).SizedBy(done => done.Json.Length),
+        Of<PeerCommandRequest>(ActorRole.PeerCalls).AnsweredBy<PeerCommandResponse>().SizedBy(call => call.Command.Length),
+        Of<PeerCommandResponse>(ActorRole.PeerCalls).SizedBy(done => done.Reply.Length),
 
         // Peer protocol 6 carries all calls between facades as bytes.
-        Of<RelayRequest>(since: 4, ActorRole.Relay).AnsweredBy<RelayResponse>().SizedBy(call => call.Payload.Length),
-        Of<RelayResponse>(since: 4, ActorRole.Relay).SizedBy(done => done.Payload.Length),
+        Of<RelayRequest>(ActorRole.Relay).AnsweredBy<RelayResponse>().SizedBy(call => call.Payload.Length),
+        Of<RelayResponse>(ActorRole.Relay).SizedBy(done => done.Payload.Length),
     ];
 
-    private static MessageRegistration<TMessage> Of<TMessage>(int since, params ActorRole[] takenBy)
-        where TMessage : Message => new(since, takenBy);
+    private static MessageRegistration<TMessage> Of<TMessage>(params ActorRole[] takenBy)
+        where TMessage : Message => new(takenBy);
 }

@@ -1,6 +1,4 @@
 using System.Buffers;
-using AkkaKv.Api;
-using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Ordering;
 using AkkaKv.Core.Replica;
@@ -14,36 +12,12 @@ public sealed class WireCodec : IMessageCodec
     /// <summary>Larger objects use the bulk connection, so that small requests do not wait behind them.</summary>
     public const int BulkObjectBytes = 64 * 1024;
 
-    /// <summary>The first version of the peer protocol with structured values.</summary>
-    public const int VersionOfStructures = 5;
-
-    /// <summary>The first version with strong buckets.</summary>
-    public const int VersionOfRegisters = 6;
-
-    /// <summary>The first version with format levels and ordered writes.</summary>
-    public const int VersionOfOrderedWrites = 7;
-
-    /// <summary>The first version with format level 3.</summary>
-    public const int VersionOfParallelCommits = 8;
-
-    /// <summary>The first version with format level 4.</summary>
-    public const int VersionOfPromptReaping = 9;
-
     /// <summary>The codec has no state, so one instance serves all.</summary>
     public static WireCodec Instance { get; } = new();
 
     /// <inheritdoc/>
     public MessageClass ClassOf(Message message) =>
         message is TracedRequest traced ? ClassOf(traced.Request) : MessageRegistry.Of(message).ClassOf(message);
-
-    /// <inheritdoc/>
-    /// <remarks>An earlier release would store a structured write as bytes.</remarks>
-    public int VersionOf(Message message) => message switch
-    {
-        TracedRequest traced => VersionOf(traced.Request),
-        GatewayForwardedPutRequest put when ContentTypes.IsStructured(put.Content.ContentType) => VersionOfStructures,
-        _ => MessageRegistry.Of(message).Version,
-    };
 
     /// <inheritdoc/>
     public void Encode(NodeId sender, ActorRole role, ulong number, Message message, IBufferWriter<byte> output)

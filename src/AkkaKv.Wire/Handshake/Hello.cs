@@ -1,5 +1,4 @@
 using AkkaKv.Api;
-using AkkaKv.Core.Ring;
 using AkkaKv.Wire.Codec;
 
 namespace AkkaKv.Wire.Handshake;
@@ -26,24 +25,25 @@ public sealed record Hello(
     /// <summary>Drawn by the process at its start, so that two processes with one name are told apart; 0 while unknown.</summary>
     public ulong Process { get; init; }
 
-    /// <summary>
-    /// The newest protocol version of this release: 2 knows changes of the members, 3 scans, 4 calls between facades, 5 structured values,
-    /// 6 strong buckets, 7 format levels and ordered writes, 8 format level 3, 9 format level 4.
-    /// </summary>
+    /// <summary>The protocol version of this release. It adds nothing to the previous one before format level 5 is active.</summary>
     public const int ProtocolVersion = 10;
 
-    /// <summary>The oldest that it speaks, so that a cluster can be upgraded node by node.</summary>
-    public const int ProtocolVersionMin = 1;
+    /// <summary>That of the previous release, so that a cluster can be upgraded node by node.</summary>
+    public const int ProtocolVersionMin = 9;
 
-    /// <summary>The oldest version that a node accepts once its cluster requires this format level.</summary>
-    public static int ProtocolMinOf(FormatLevel required) => required switch
-    {
-        >= FormatLevel.OneProtocol => ProtocolVersion,
-        FormatLevel.PromptReaping => WireCodec.VersionOfPromptReaping,
-        FormatLevel.ParallelCommits => WireCodec.VersionOfParallelCommits,
-        FormatLevel.OrderedWrites => WireCodec.VersionOfOrderedWrites,
-        _ => ProtocolVersionMin,
-    };
+    /// <summary>Its sender runs an earlier release.</summary>
+    public bool IsOfEarlierRelease => ProtocolMax < ProtocolVersion;
+
+    /// <summary>It accepts versions that this release has dropped, so its cluster has not required format level 4.</summary>
+    public bool IsBelowPreviousLevel => ProtocolMin < ProtocolVersionMin;
+
+    /// <summary>The oldest version that a node accepts.</summary>
+    public static int ProtocolMinOf(bool admitsPreviousRelease) => admitsPreviousRelease ? ProtocolVersionMin : ProtocolVersion;
+
+    /// <summary>The refusal to run beside a member of an earlier release, which obeys a lower level and so bypasses the primaries.</summary>
+    public static string BesideEarlierRelease(string member) =>
+        $"{member} runs an earlier release below format level 4, and this release cannot run beside it. Stop all members, and then "
+        + "start each with this release. Or first reach level 4 with the previous release, without Cluster:FormatLevelMax.";
 
     /// <summary>The refusal of a node whose directory is from before its cluster was founded again.</summary>
     public static string FoundedWithout(string node) =>
@@ -59,6 +59,9 @@ public sealed record Hello(
     /// <returns>Null when they fit, else what was required, what was found and what to do.</returns>
     public string? RefusalOf(Hello other)
     {
+        // A node that does not know its cluster's level yet learns it from the range of the other side.
+        if (other is { IsOfEarlierRelease: true, IsBelowPreviousLevel: true } && ClusterId == 0)
+            return BesideEarlierRelease(other.Node);
         if (other.ProtocolMin > ProtocolMax || other.ProtocolMax < ProtocolMin)
         {
             return $"{Node} speaks protocol versions {ProtocolMin} to {ProtocolMax}; {other.Node} speaks {other.ProtocolMin} to "
@@ -98,6 +101,6 @@ public sealed record Hello(
 /// <param name="Refusal">Why not, for people; null is a welcome.</param>
 public sealed record HelloAnswer(Hello Hello, string? Refusal)
 {
-    /// <summary>The only reason is that the acceptor knows no member of that name. An earlier release never says so.</summary>
+    /// <summary>The only reason is that the acceptor knows no member of that name.</summary>
     public bool IsUnknownNode { get; init; }
 }

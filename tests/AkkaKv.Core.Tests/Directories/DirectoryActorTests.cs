@@ -84,15 +84,6 @@ public sealed class DirectoryActorTests
     }
 
     [Fact]
-    public void Peers_of_an_earlier_release_hold_nothing_up()
-    {
-        Receive(new OlderPeerConnected(B));
-        Receive(new OlderPeerConnected(C));
-        _actor.SentOf<PeerConnected>().Count().ShouldBe(2);
-        Ceiling.ShouldBe(new(1, 1 + Ahead, null));
-    }
-
-    [Fact]
     public void A_ceiling_counts_once_a_majority_has_stored_it_and_blocks_below_it_need_no_message()
     {
         HearBoth(DirectoryTable.Empty);

@@ -17,9 +17,9 @@ public sealed class FormatLevelTests
 
         node.Ring!.Formats.ShouldBe(FormatLevels.Newest);
         (await node.StatusAsync(default)).Value.Formats.ShouldBe(new FormatStatus(5, 5, CanRollBack: false, "") { Newest = 5 });
-        Hello older = RawPeer.HelloFrom("b", "a", MessageClass.Control) with { ProtocolMin = 1, ProtocolMax = 8 };
+        Hello older = RawPeer.HelloFrom("b", "a", MessageClass.Control) with { ProtocolMin = 9, ProtocolMax = 9 };
         (var socket, HelloAnswer answer) = await RawPeer.DialAsync(node.Bind(), older);
         socket.Dispose();
-        answer.Refusal.ShouldEndWith("b speaks 1 to 8. Upgrade the older node.");
+        answer.Refusal.ShouldEndWith("b speaks 9 to 9. Upgrade the older node.");
     }
 }

@@ -139,38 +139,16 @@ public sealed class MemberChangeTests
     }
 
     [Fact]
-    public async Task A_peer_of_an_older_release_is_not_sent_what_it_does_not_know()
-    {
-        using var peer = new RawPeer();
-        await using var node = new TestNode("a", ["b"]);
-        node.Runtime.Spawn(ActorRole.Replica, 7, () => new ScriptActor((context, message) => context.Send(new Address(B, ActorRole.Replica, 1), message)));
-        node.Runtime.SetPeerEndpoint(B, "127.0.0.1", peer.Port);
-        node.Runtime.Start();
-        var outbound = await peer.AcceptAllAsync("b", protocolMax: 1);
-        var inbound = await RawPeer.DialAllAsync(node.Runtime.BoundTo!, "b", "a");
-        await node.ConnectedAsync("b");
-
-        // The test's codec takes Go for a kind of version 2.
-        node.Runtime.TryPost(node.At(ActorRole.Replica, 7), new Go()).ShouldBeTrue();
-        node.Runtime.TryPost(node.At(ActorRole.Replica, 7), new Note(1, 1)).ShouldBeTrue();
-        byte[] body = await RawPeer.ReadBodyAsync(outbound[(int)MessageClass.Data]);
-
-        body[0].ShouldBe((byte)1);
-        node.Runtime.PeerStatuses()[0].Sent.DroppedOlderPeer.ShouldBe(1);
-        Array.ForEach([.. outbound, .. inbound], socket => socket.Dispose());
-    }
-
-    [Fact]
-    public async Task A_peer_of_an_older_release_is_welcome()
+    public async Task A_peer_of_the_previous_release_is_welcome()
     {
         await using var node = new TestNode("a", ["b"]);
         node.Runtime.Start();
-        Hello old = RawPeer.HelloFrom("b", "a", MessageClass.Data) with { ProtocolMin = 1, ProtocolMax = 1 };
+        Hello old = RawPeer.HelloFrom("b", "a", MessageClass.Data) with { ProtocolMin = 9, ProtocolMax = 9 };
 
         var (socket, answer) = await RawPeer.DialAsync(node.Runtime.BoundTo!, old);
 
         answer.Refusal.ShouldBeNull();
-        (answer.Hello with { Class = default, Process = 0 }).ShouldBe(new Hello(1, 9, "test", "a", "b", 64, default));
+        (answer.Hello with { Class = default, Process = 0 }).ShouldBe(new Hello(9, 10, "test", "a", "b", 64, default));
         socket.Dispose();
     }
 

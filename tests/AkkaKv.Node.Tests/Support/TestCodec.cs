@@ -19,9 +19,6 @@ internal sealed class TestCodec : IMessageCodec
         _ => MessageClass.Data,
     };
 
-    /// <summary>As if only the newest version knew it.</summary>
-    public int VersionOf(Message message) => message is Go ? 2 : 1;
-
     public void Encode(NodeId sender, ActorRole role, ulong number, Message message, IBufferWriter<byte> output)
     {
         (byte kind, byte[] body) = message switch

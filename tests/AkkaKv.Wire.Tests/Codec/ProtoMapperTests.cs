@@ -1,5 +1,4 @@
 using AkkaKv.Core.Kernel;
-using AkkaKv.Core.Reaping.Legacy;
 using AkkaKv.Wire.Codec;
 
 namespace AkkaKv.Wire.Tests.Codec;
@@ -30,7 +29,7 @@ public sealed class ProtoMapperTests
             .ShouldContain("IndexQuery.View is 0 to");
 
     [Fact]
-    public void A_missing_part_is_a_format_error() => ErrorOf(new() { ReapForget = new() }).ShouldContain("ReapForget.Key is set");
+    public void A_missing_part_is_a_format_error() => ErrorOf(new() { HoldNotice = new() }).ShouldContain("HoldNotice.Holder is set");
 
     private static string ErrorOf(V1.Envelope envelope) =>
         Should.Throw<WireFormatException>(() => MessageRegistry.Find(envelope.BodyCase)!.Read(envelope, MessageGenerator.Sender)).Message;

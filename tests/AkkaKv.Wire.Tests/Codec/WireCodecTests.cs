@@ -191,7 +191,6 @@ public sealed class WireCodecTests(ITestOutputHelper output)
 
         Should.Throw<InvariantException>(() => Encode(local, ActorRole.Membership, 0)).Message.ShouldContain("PeerConnected");
         Should.Throw<InvariantException>(() => WireCodec.Instance.ClassOf(local));
-        Should.Throw<InvariantException>(() => WireCodec.Instance.VersionOf(local));
     }
 
     [Fact]

@@ -75,7 +75,7 @@ public sealed class HandshakeTests
     [Fact]
     public void What_fits_is_not_refused()
     {
-        var a = new Hello(2, 4, "c", "a", "b", 256, MessageClass.Bulk);
+        var a = new Hello(2, 4, "c", "a", "b", 256, MessageClass.Bulk, FromB.ClusterId);
         a.RefusalOf(FromB).ShouldBeNull();
         (a with { ProtocolMin = 4 }).RefusalOf(FromB).ShouldNotBeNull().ShouldContain("Upgrade the older node");
         (a with { Node = "x" }).RefusalOf(FromB).ShouldNotBeNull().ShouldContain("Correct the member list of b");
@@ -86,9 +86,25 @@ public sealed class HandshakeTests
     {
         var a = new Hello(1, 2, "c", "a", "b", 256, MessageClass.Bulk, 0xCD);
         a.RefusalOf(FromB).ShouldNotBeNull().ShouldContain("wrong cluster: a belongs to cluster 'c' with the id 00000000000000cd");
-        (a with { ClusterId = 0 }).RefusalOf(FromB).ShouldBeNull();
+        (a with { ClusterId = 0, ProtocolMax = 10 }).RefusalOf(FromB with { ProtocolMin = 9, ProtocolMax = 9 }).ShouldBeNull();
         a.RefusalOf(FromB with { ClusterId = 0 }).ShouldBeNull();
         a.RefusalOf(FromB with { ClusterId = 0xCD }).ShouldBeNull();
+    }
+
+    [Theory]
+    [InlineData(true, 0xAB, 9, null)]
+    [InlineData(true, 0xAB, 1, null)]
+    [InlineData(false, 0xAB, 9, "Upgrade the older node")]
+    [InlineData(false, 0xAB, 1, "Upgrade the older node")]
+    [InlineData(true, 0, 9, null)]
+    [InlineData(true, 0, 1, "Stop all members")]
+    public void The_previous_release_is_welcome_only_at_level_4(bool isAdmitted, ulong clusterId, int otherMin, string? refusal)
+    {
+        var a = new Hello(Hello.ProtocolMinOf(isAdmitted), Hello.ProtocolVersion, "c", "a", "b", 256, MessageClass.Bulk, clusterId);
+
+        string? said = a.RefusalOf(FromB with { ProtocolMin = otherMin, ProtocolMax = 9, ClusterId = 0xAB });
+
+        (said ?? "welcome").ShouldContain(refusal ?? "welcome");
     }
 
     [Fact]
