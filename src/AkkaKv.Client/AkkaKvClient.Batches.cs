@@ -12,9 +12,6 @@ public sealed partial class AkkaKvClient
 {
     private const int CombinedValueBytesMax = 8 << 10;
 
-    // A batch is never repeated.
-    private bool CombinesWrites => !_options.RetryIndeterminate;
-
     /// <inheritdoc/>
     public async ValueTask<IReadOnlyList<KvResult<EntrySnapshot>>> GetManyAsync(
         IReadOnlyList<EntryKey> keys, RequestOptions? options = null, CancellationToken cancellationToken = default) =>
@@ -55,7 +52,7 @@ public sealed partial class AkkaKvClient
             PutShape(call.Key, call.Put, options, RepeatsUnknown(call.Key) && Update.MayRepeat(call.Put)).InOrder(call.Key, options.Order),
         KvReader.Put,
         BatchShape,
-        (call, _) => CombinesWrites && Combines(call.Put) ? EntryOf(call) : null,
+        (call, options) => Combines(options) && Combines(call.Put) ? EntryOf(call) : null,
         KvReader.Put);
 
     private KeyOperation<BatchDelete, WriteReceipt> DeleteOperation() => new(
@@ -63,8 +60,11 @@ public sealed partial class AkkaKvClient
         (call, options) => DeleteShape(call.Key, call.Context, options),
         KvReader.Put,
         BatchShape,
-        (call, _) => CombinesWrites ? BatchEntries.Of(call.Key, call.Context) : null,
+        (call, options) => Combines(options) ? BatchEntries.Of(call.Key, call.Context) : null,
         static result => KvReader.Put(result) with { Tag = null });
+
+    // A batch is never repeated. It also waits for its slowest key, which would give other writers time to break a condition.
+    private bool Combines(RequestOptions write) => !_options.RetryIndeterminate && write.Order != WriteOrder.IfUnchanged;
 
     // A header loses the spaces around it, and copied values must all go to one node.
     private static bool Combines(PutRequest put) => put is { Value.Length: <= CombinedValueBytesMax, WrittenAt: null }

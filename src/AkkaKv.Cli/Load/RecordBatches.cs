@@ -86,7 +86,7 @@ internal sealed class RecordBatches(AkkaKvClient client, RecordWriteOptions opti
         }
     }
 
-    // As in ReplaceAsync, the context is for nodes that ignore the order.
+    // As in ReplaceAsync, the context is for a write that cannot be ordered.
     private async Task SendAsync(List<Pending> batch, long bytes, CancellationToken cancellation)
     {
         RequestOptions quorum = options.Quorum;
