@@ -228,7 +228,7 @@ internal sealed class StorePort(
     private StoreScanResponse Scan(StoreScanRequest scan)
     {
         var found = new List<StoreKey>();
-        long next = index.Of(scan.Space).Scan(scan.FirstHash, scan.LastHash, scan.Cursor, found, scan.OnlyDead);
+        long next = index.Of(scan.Space).Scan(scan.FirstHash, scan.LastHash, scan.Cursor, found);
         if (scan.Space == StoreSpace.Pages)
             found.RemoveAll(static page => ObjectPatches.IsPatch(page.Bytes.Span));
         return new StoreScanResponse(scan.Ticket, found, next);

@@ -44,9 +44,9 @@ public sealed class MemorySpaceTests : IDisposable
         Memory.Warning.ShouldNotBeNull().ShouldContain("reaped");
         for (long cursor = 0; cursor >= 0;)
         {
-            var dead = (StoreScanResponse)Ask(new StoreScanRequest(0, ulong.MaxValue, cursor, 0, default) { OnlyDead = true });
-            keys -= dead.Keys.Count(key => Accepts(new StoreRemoveRequest(key, 0, default)));
-            cursor = dead.NextCursor;
+            var found = (StoreScanResponse)Ask(new StoreScanRequest(0, ulong.MaxValue, cursor, 0, default));
+            keys -= found.Keys.Count(key => key.Name.Span[0] != 'n' && Accepts(new StoreRemoveRequest(key, 0, default)));
+            cursor = found.NextCursor;
         }
 
         keys.ShouldBe(0);

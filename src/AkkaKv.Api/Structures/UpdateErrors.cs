@@ -143,10 +143,6 @@ internal static class UpdateErrors
     public static KvError OtherType(EntryKey key, string wanted) =>
         Failed($"{key} has a value that is no {wanted}. Read it with GetAsync, and replace it with the context of that read.");
 
-    public static KvError TooLarge(long bytes, long max) => Large(
-        $"The structured value would take {bytes} bytes with its metadata; the limit is {max} (Limits:ValueBytesMax). {Unchanged} Remove "
-            + "elements, or spread them over several keys.");
-
     public static KvError Full(long bytes, int entries) => Large(
         $"The structured value would have {entries} entries of {bytes} bytes with their metadata; the limits are "
             + $"{StructureLimits.EntriesMax} and {StructureLimits.BytesMax}. {Unchanged} Remove elements, or use several keys.");

@@ -87,8 +87,7 @@ public enum VoteOutcome : byte
     Unable = 3,
 
     /// <summary>
-    /// The ballot is further ahead than one request may raise a promise. The promise was raised in part: ask again at once. A
-    /// release that does not know this outcome takes it for <see cref="Unable"/> and asks again later.
+    /// The ballot is further ahead than one request may raise a promise. The promise was raised in part: ask again at once.
     /// </summary>
     Behind = 4,
 }

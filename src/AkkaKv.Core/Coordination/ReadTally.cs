@@ -136,7 +136,7 @@ public sealed class ReadTally
             return;
         }
 
-        // A replica of an earlier release sends the values.
+        // A fallback sends the values.
         if (_withoutValues)
             encoded = SiblingSetCodec.Summarize(encoded);
 

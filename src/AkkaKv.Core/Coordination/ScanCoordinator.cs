@@ -142,7 +142,7 @@ public sealed class ScanCoordinator : Actor
         (var part, _) => part.LastHash >= _plan.Cursor,
     };
 
-    // A plain scan, which is also what an earlier release answers to a query, says nothing about its keys.
+    // A plain scan says nothing about its keys.
     private IndexPart PartOf(ReplicaScanResponse done)
     {
         IEnumerable<StoreKey> keys = done.Keys.Where(key => _query is null || (!key.IsSystem && _query.Includes(key.Name.Span)));

@@ -55,7 +55,7 @@ public sealed record GatewayScanRequest(string? Bucket, ulong Cursor, Address Re
 /// <param name="Ticket">The owner's rank, echoed in the response.</param>
 public sealed record GatewayOfferRequest(ulong Ticket, Address ReplyTo) : Message;
 
-/// <param name="Now">The owner's monotonic clock; zero below format level 2.</param>
+/// <param name="Now">The owner's monotonic clock.</param>
 public sealed record GatewayOfferResponse(ulong Ticket, TimeSpan Now = default) : Message;
 
 /// <summary>
@@ -83,7 +83,7 @@ public sealed record GatewayForwardedPutRequest(
     Address ReplyTo,
     long Epoch = 0) : Message
 {
-    /// <summary>As in <see cref="RequestOptions"/>. An owner of an earlier release replaces only what the context covers.</summary>
+    /// <summary>As in <see cref="RequestOptions"/>.</summary>
     public bool ReplacesOlder { get; init; }
 
     /// <summary>When the first node received a copy, in Unix milliseconds; 0 for other writes. See <see cref="CopyDots"/>.</summary>

@@ -19,7 +19,7 @@ public sealed record DecisionRecord(ulong Sequence, bool IsCommitted, long Writt
 {
     private const byte Format = 2;
 
-    // From format level 3: a staged record, or a wide commit.
+    // A staged record, or a wide commit.
     private const byte ParallelFormat = 3;
 
     /// <summary>An unused record is removed after this time.</summary>

@@ -40,7 +40,7 @@ internal abstract record HeldValue
     /// <summary>Commands have added to it.</summary>
     public abstract bool HasGrown { get; }
 
-    /// <summary>Its next write begins with a read of a majority. It is reported from format level 3.</summary>
+    /// <summary>Its next write begins with a read of a majority.</summary>
     public virtual bool NeedsRead => false;
 
     /// <summary>This value as the start of a transaction's commands, which run at the given time.</summary>

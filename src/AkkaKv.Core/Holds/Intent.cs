@@ -15,7 +15,6 @@ public sealed record Intent(
     private const byte Format = 1;
     private const byte GrowsFlag = 1;
 
-    // From format level 3.
     private const byte DraftFlag = 2;
 
     private const int HeadBytesMax = 32;

@@ -74,7 +74,7 @@ public enum TransactionVerb : byte
     /// <summary>Removes a decision record whose last transaction is settled.</summary>
     RemoveRecord = 18,
 
-    /// <summary>Records the keys whose intents commit the transaction. This verb and the later ones need format level 3.</summary>
+    /// <summary>Records the keys whose intents commit the transaction.</summary>
     Stage = 19,
 
     /// <summary>Records an abort, unless there is an outcome. Its sender knows that the transaction is never acknowledged.</summary>

@@ -102,11 +102,7 @@ public sealed record StoreRemoveRequest(StoreKey Key, ulong Ticket, Address Repl
 /// </summary>
 /// <param name="Cursor">0 at first, then the cursor of the last response.</param>
 public sealed record StoreScanRequest(
-    ulong FirstHash, ulong LastHash, long Cursor, ulong Ticket, Address ReplyTo, StoreSpace Space = StoreSpace.Objects) : Message
-{
-    /// <summary>Leaves out the keys that are not known to be <see cref="RecordLife.IsDead"/>.</summary>
-    public bool OnlyDead { get; init; }
-}
+    ulong FirstHash, ulong LastHash, long Cursor, ulong Ticket, Address ReplyTo, StoreSpace Space = StoreSpace.Objects) : Message;
 
 /// <param name="Keys">Some keys of the range, in no order; none of them has a larger hash than one of a later response.</param>
 /// <param name="NextCursor">Where to continue; −1 at the end.</param>

@@ -140,9 +140,6 @@ internal sealed class CommandRun(IReadOnlyList<Sibling>? found, long nowMillis, 
             : (value.ToPut(context: null), null);
     }
 
-    /// <summary>The same for a strong key that is stored as its JSON.</summary>
-    public PutRequest? ToWholePut() => _state!.Value?.ToPut(context: null);
-
     /// <param name="written">The result of the shared write.</param>
     public OperationResult ResultOf(int index, OperationResult written)
     {

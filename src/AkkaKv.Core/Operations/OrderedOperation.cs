@@ -21,13 +21,13 @@ public abstract record OrderedOperation
 /// <summary>What a <see cref="WriteOperation"/> requires of the key. The numbers travel between nodes.</summary>
 public enum WriteRequirement : byte
 {
-    /// <summary>From format level 4, the key must still include what the context covers.</summary>
+    /// <summary>The key must still include what the context covers.</summary>
     None = 0,
 
     /// <summary>No write has followed the read of the context.</summary>
     Unchanged = 1,
 
-    /// <summary>As <see cref="None"/>, and the write removes only what the context covers. From format level 4.</summary>
+    /// <summary>As <see cref="None"/>, and the write removes only what the context covers.</summary>
     Read = 2,
 }
 

@@ -63,7 +63,7 @@ public sealed record OrderRequest(
     /// <summary>Its result needs no <see cref="OperationResult.Seen"/>.</summary>
     public bool WithoutContext { get; init; }
 
-    /// <summary>The votes must also include a majority of each datacenter. From format level 3.</summary>
+    /// <summary>The votes must also include a majority of each datacenter.</summary>
     public bool NeedsEachDatacenter { get; init; }
 
     /// <summary>Operations share a write only if this is equal.</summary>

@@ -22,7 +22,6 @@ internal sealed class PartitionView(GatewayOptions gateway, ReplicaOptions repli
 
     public ReplicaOptions Replica => replica;
 
-    /// <summary>Those of the ring's format level.</summary>
     public KvLimits Limits => gateway.Limits;
 
     /// <summary>This node's voter, only to be read.</summary>

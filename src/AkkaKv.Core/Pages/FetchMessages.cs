@@ -7,7 +7,7 @@ namespace AkkaKv.Core.Pages;
 /// <param name="Snapshot">0 asks for the durable object, and for a snapshot of it.</param>
 public sealed record PageFetchRequest(StoreKey Key, ulong Snapshot, ulong Ticket, Address ReplyTo) : Message
 {
-    /// <summary>The digest of a sealed draft that takes the place of the durable object; 0 for none. From format level 3.</summary>
+    /// <summary>The digest of a sealed draft that takes the place of the durable object; 0 for none.</summary>
     public ulong Draft { get; init; }
 
     /// <summary>The range lies in the index of the entries.</summary>

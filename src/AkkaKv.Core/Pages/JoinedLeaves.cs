@@ -4,7 +4,7 @@ using AkkaKv.Core.Versions;
 namespace AkkaKv.Core.Pages;
 
 /// <summary>A range of entries as the stored pages of its leaves, which the source of a copy need not decode.</summary>
-/// <remarks>Layout: format byte 2, and each page with its length. It travels from format level 3, and is never stored.</remarks>
+/// <remarks>Layout: format byte 2, and each page with its length. It travels, and is never stored.</remarks>
 internal static class JoinedLeaves
 {
     // A single page begins with 1.

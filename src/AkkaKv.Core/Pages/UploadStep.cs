@@ -19,7 +19,7 @@ public enum UploadVerb : byte
 /// <summary>A step of an upload, which replaces the values of a key at once, however large they are. See ADR 106.</summary>
 /// <remarks>
 /// It travels as the body of an update, so it takes the same way to the key's first reachable owner. It begins with a byte that no JSON
-/// has, so an older release refuses it. Every step may be repeated.
+/// has. Every step may be repeated.
 /// </remarks>
 /// <param name="Id">Random.</param>
 /// <param name="Number">0 for the beginning, and one more for each further step.</param>

@@ -7,8 +7,8 @@ namespace AkkaKv.Core.Registers;
 
 /// <summary>The changes that one request makes to the keys of a register. A method returns the same content for no change.</summary>
 /// <remarks>
-/// One plain value, or a few small ones, are listed in the register's head. Other keys are in the <see cref="KeyTree"/>. Until all members
-/// read that, all keys are listed, and a structured value is its JSON. Invariant: no key is in both places.
+/// One plain value, or a few small ones, are listed in the register's head. Other keys are in the <see cref="KeyTree"/>. An earlier release
+/// may have listed any key, a structured one as its JSON. Invariant: no key is in both places.
 /// </remarks>
 /// <param name="version">For all that the request writes.</param>
 internal sealed class KeyWrites(RegisterRequest call, long version, int valueBytesMax)
@@ -77,9 +77,9 @@ internal sealed class KeyWrites(RegisterRequest call, long version, int valueByt
     public WriteEffect Update(ref RegisterContent content, StrongStep step, ValueContent value, IReadOnlyList<Change>? changes)
     {
         KeyEntry? old = value.ContentType == ContentTypes.Update ? content.KeyOf(step.Key) : null;
-        if (content.AllowsTree && old is { Structure: null, Value.ContentType: ContentTypes.Structured })
+        if (old is { Structure: null, Value.ContentType: ContentTypes.Structured })
             old = (content = MoveToTree(content, old)).KeyOf(step.Key);
-        DotView root = RootOf(content, step.Key);
+        DotView root = content.Tree.RootOf(step.Key);
         EntryTree entries = old is null && root.Count > 0 ? root.Tree.Splice([root.Ranks], []) : root.Tree;
         bool isPlain = old is { Value.ContentType: not ContentTypes.Structured };
         var effect = new WriteEffect(new SiblingSet(ScratchSeen, isPlain ? [new(Scratch, old!.Value)] : [], entries), 0);
@@ -87,7 +87,7 @@ internal sealed class KeyWrites(RegisterRequest call, long version, int valueByt
         if (old is { Structure: null } && !isPlain)
             (effect, position) = (Parse(content, old), KeyTree.PositionsPerWrite);
         if (effect.Refusal is null)
-            effect = (WriteOf(content, root, value) with { Changes = changes, FirstPosition = position }).ApplyTo(effect.Set);
+            effect = (WriteOf(root, value) with { Changes = changes, FirstPosition = position }).ApplyTo(effect.Set);
         if (effect.Refusal is not null)
             return effect;
         DotView written = StructuredValue.VisibleOf(new DotView(effect.Set.Entries).Under(root.Path), TrustedMillis);
@@ -100,7 +100,7 @@ internal sealed class KeyWrites(RegisterRequest call, long version, int valueByt
     /// <summary>Adds a piece of a copied value to a slot. It runs at the time of the original write, so nothing expires.</summary>
     public WriteEffect Copy(RegisterContent content, DotView root, ValueContent piece, long writtenAtMillis)
     {
-        StructuredWrite write = WriteOf(content, root, piece) with
+        StructuredWrite write = WriteOf(root, piece) with
         {
             NowMillis = writtenAtMillis, IsClockAhead = false, KeepsRedisTypes = false, DefaultExpiryMillis = 0,
         };
@@ -117,15 +117,12 @@ internal sealed class KeyWrites(RegisterRequest call, long version, int valueByt
     /// <summary>The entries of a structured value; none for other values.</summary>
     public DotView StructureOf(RegisterContent content, KeyEntry? key) => key?.Structure
         ?? new DotView(key?.Value.ContentType == ContentTypes.Structured ? Parse(content, key).Set.Entries : EntryTree.Empty)
-            .Under(RootOf(content, key?.Name ?? default).Path);
+            .Under(content.Tree.RootOf(key?.Name ?? default).Path);
 
     // A value whose expiry has changed moves too, so that the next such change does not write it again. A transaction's key has no name.
-    private static bool StaysListed(RegisterContent others, KeyEntry? old, KeyEntry key) => !others.AllowsTree || key.Name.IsEmpty
+    private static bool StaysListed(RegisterContent others, KeyEntry? old, KeyEntry key) => key.Name.IsEmpty
         || (key.Structure is null && others.Tree.IsEmpty && (others.Bytes + key.Value.Payload.Length <= ListedBytesMax
             || (others.Keys.All(static other => other.Name.IsEmpty) && !key.Value.Payload.Equals(old?.Value.Payload ?? default))));
-
-    private static DotView RootOf(RegisterContent content, ReadOnlyMemory<byte> name) =>
-        content.AllowsTree ? content.Tree.RootOf(name) : new DotView(EntryTree.Empty);
 
     // Only commands edit. A value that keeps its bytes keeps its form.
     private bool IsEdit(KeyEntry old, ReadOnlyMemory<byte> payload) => payload.Equals(old.Value.Payload)
@@ -150,7 +147,7 @@ internal sealed class KeyWrites(RegisterRequest call, long version, int valueByt
         if (key.Value.ContentType != ContentTypes.Structured || key.Value.Payload.Span.IndexOf("\"$expires\""u8) < 0
             || Parse(content, key) is not { Refusal: null } parsed)
             return content;
-        DotView left = new DotView(parsed.Set.Entries).Under(RootOf(content, key.Name).Path);
+        DotView left = new DotView(parsed.Set.Entries).Under(content.Tree.RootOf(key.Name).Path);
         return left.Exists && ValueReader.Read(left).Length == key.Value.Payload.Length ? content : Keep(left);
 
         RegisterContent Keep(DotView rest) => rest.Exists && !IsEmptyHash(rest)
@@ -158,13 +155,8 @@ internal sealed class KeyWrites(RegisterRequest call, long version, int valueByt
             : Store(content, new StrongStep(StepKind.Delete, key.Name), value: null);
     }
 
-    private RegisterContent Store(RegisterContent content, StrongStep step, DotView root, long writtenAtMillis)
-    {
-        var value = new ValueContent(default, ContentTypes.Structured, writtenAtMillis, Slots.ExpiryOf(root));
-        return content.AllowsTree
-            ? Store(content, step, value, root)
-            : Store(content, step, value with { Payload = ValueReader.Read(root) });
-    }
+    private RegisterContent Store(RegisterContent content, StrongStep step, DotView root, long writtenAtMillis) =>
+        Store(content, step, new ValueContent(default, ContentTypes.Structured, writtenAtMillis, Slots.ExpiryOf(root)), root);
 
     // JSON that cannot become entries now stays listed.
     private RegisterContent MoveToTree(RegisterContent content, KeyEntry key)
@@ -180,19 +172,18 @@ internal sealed class KeyWrites(RegisterRequest call, long version, int valueByt
     private WriteEffect Parse(RegisterContent content, KeyEntry listed)
     {
         var empty = new SiblingSet(ScratchSeen, [], content.Tree.Entries);
-        WriteEffect parsed = WriteOf(content, RootOf(content, listed.Name), listed.Value).ApplyTo(empty);
+        WriteEffect parsed = WriteOf(content.Tree.RootOf(listed.Name), listed.Value).ApplyTo(empty);
         return parsed with { Set = new SiblingSet(ScratchSeen, [], parsed.Set.Entries) };
     }
 
-    private StructuredWrite WriteOf(RegisterContent content, DotView root, ValueContent value) =>
-        new(value, ScratchSeen, ReplacesAll: false, content.AllowsTree ? Dot : Scratch with { Counter = 2 }, call.NowMillis)
+    private StructuredWrite WriteOf(DotView root, ValueContent value) =>
+        new(value, ScratchSeen, ReplacesAll: false, Dot, call.NowMillis)
         {
             RootPath = root.Path,
             IsClockAhead = call.IsClockAhead,
             HasOneValue = true,
             KeepsRedisTypes = RedisDatabases.Contains(call.Request.Bucket),
             DefaultExpiryMillis = call.DefaultExpiryMillis,
-            AllowsLarge = content.AllowsTree,
             UpdatedBytesMax = valueBytesMax,
             WrittenBytesMax = WrittenBytesMaxOf(valueBytesMax),
             DenseBytesMax = call.Work.DenseBytesMax,

@@ -282,8 +282,6 @@ internal sealed class Proposal(Proposer proposer, StoreKey key, RequestBatch bat
     private RegisterContent? ContentOrRefuse(IActorContext context)
     {
         RegisterContent? content = _state.Decode();
-        if (content is { AllowsTree: false })
-            content = content with { AllowsTree = true };
         batch.GiveUpUntraceable(context, content);
         if (content is null)
             Refuse(context, StrongErrors.Unreadable(context.Self.Node.Name));

@@ -54,7 +54,7 @@ internal sealed class RegisterChange(RegisterContent content, RegisterRequest ca
             return RunOnce(id, Steps.Aggregate(0UL, static (seed, step) => HashOf(step, seed)));
         if (!call.Request.IsRead && call.TransactionBallot is null)
             Content = RecordedIds.WithoutOld(Content, call, Recent);
-        return UploadStepOf(call) is { } step && Content.AllowsTree ? Upload(step) : RunWithinLimits();
+        return UploadStepOf(call) is { } step ? Upload(step) : RunWithinLimits();
     }
 
     // In any other request its bytes are an invalid update.
@@ -228,17 +228,13 @@ internal sealed class RegisterChange(RegisterContent content, RegisterRequest ca
         KeyEntry? key = Content.KeyOf(step.Key);
         if (step.Part is not { } query)
             return JsonOf(key) is { } value ? Describe(key, value) : PartErrors.TooLarge(_renderedBytes);
-
-        // A member of an earlier release could not read the recorded result.
-        if (!Content.AllowsTree && call.Request is { Id: not null, IsRead: false })
-            return PartErrors.Unsupported();
         if (query.Command is { } command)
         {
             var effect = CommandQueries.Run(command, RegisterCommands.ValuesOf(key), true, call.NowMillis, call.Request.ObjectBytesMax);
             return effect.Error is { } refusal ? refusal : new StepResult(0) { Part = effect.Value };
         }
 
-        DotView root = _keys.StructureOf(Content with { AllowsTree = true }, key);
+        DotView root = _keys.StructureOf(Content, key);
         if (!PartReader.Read(root, query).TryGetValue(out ValuePart? part, out KvError? error))
             return error;
         return Describe(key, root.Count == 0 ? key?.Value.Payload ?? default : default) with

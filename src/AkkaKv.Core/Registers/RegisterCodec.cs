@@ -11,6 +11,7 @@ namespace AkkaKv.Core.Registers;
 /// </summary>
 public static class RegisterCodec
 {
+    // Earlier releases have listed all keys. Such a content gets its tree with the next write.
     private const byte Format = 1;
     private const byte FormatWithTree = 2;
     private const int TextBytesMax = 255;
@@ -32,7 +33,7 @@ public static class RegisterCodec
     public static ReadOnlyMemory<byte> Encode(RegisterContent content)
     {
         var output = new ByteWriter(128 + (int)content.Bytes);
-        output.Byte(content.AllowsTree ? FormatWithTree : Format);
+        output.Byte(FormatWithTree);
         WriteAll(ref output, content.Locks, Write);
         WriteAll(ref output, content.Keys, Write);
         WriteAll(ref output, content.Ids, Write);
@@ -50,10 +51,7 @@ public static class RegisterCodec
         if (input.Byte() is not (Format or FormatWithTree))
             return null;
         ImmutableArray<LockEntry> locks = ReadAll(ref input, ReadLock);
-        var content = new RegisterContent(ReadAll(ref input, ReadKey), locks, ReadAll(ref input, ReadId), ReadAll(ref input, ReadMark))
-        {
-            AllowsTree = AllowsTree(value),
-        };
+        var content = new RegisterContent(ReadAll(ref input, ReadKey), locks, ReadAll(ref input, ReadId), ReadAll(ref input, ReadMark));
         return input.IsComplete && locks.All(static entry => !entry.Leases.IsEmpty) ? content : null;
     }
 

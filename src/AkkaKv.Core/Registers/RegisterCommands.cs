@@ -67,7 +67,7 @@ internal sealed class RegisterCommands(
 
     private KvError? Write(CommandRun run, long version)
     {
-        (PutRequest? put, IReadOnlyList<Change>? changes) = Content.AllowsTree ? run.ToWrite(wasWritten: true) : (run.ToWholePut(), null);
+        (PutRequest? put, IReadOnlyList<Change>? changes) = run.ToWrite(wasWritten: true);
         if (put?.Value.Length > valueBytesMax)
             return RequestErrors.ValueTooLarge(put.Value.Length, valueBytesMax);
         StrongStep step = put is null

@@ -36,9 +36,6 @@ public sealed record RegisterContent(
     /// <summary>The names of all keys.</summary>
     public IEnumerable<ReadOnlyMemory<byte>> Names => Keys.Skip(Intent.IsEmpty ? 0 : 1).Select(static key => key.Name).Concat(Tree.Names());
 
-    /// <summary>All members read a <see cref="Tree"/>. Once it is true, it is for all later contents.</summary>
-    internal bool AllowsTree { get; init; }
-
     internal KeyTree Tree { get; init; } = KeyTree.Empty;
 
     public KeyEntry? KeyOf(ReadOnlyMemory<byte> name) =>

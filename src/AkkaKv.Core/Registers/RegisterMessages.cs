@@ -35,7 +35,7 @@ public sealed record RegisterRequest(StoreKey Key, StrongRequest Request, long N
     /// <summary>For a read of this node: it is refused where it would disturb another proposer.</summary>
     internal bool Yields { get; init; }
 
-    /// <summary>For a hold, from format level 3: the proposer does not know the ballot of the register's next write.</summary>
+    /// <summary>For a hold: the proposer does not know the ballot of the register's next write.</summary>
     internal bool NeedsRound { get; init; }
 
     /// <summary>For the work of a transaction: the ballot of its dots. All its keys get one version, which may be older.</summary>

@@ -89,7 +89,7 @@ public readonly record struct RegisterState(ulong Promised, ulong Accepted, Valu
     internal SiblingSet ToBase() => Entries.IsPaged ? (this with { Promised = RoundOf(Accepted) }).ToSet() : SiblingSet.Empty;
 
     /// <returns>Null for the content of a newer release.</returns>
-    public RegisterContent? Decode() => RegisterCodec.Decode(Value) is var head && head is { AllowsTree: true } && Entries.Count > 0
+    public RegisterContent? Decode() => RegisterCodec.Decode(Value) is var head && head is not null && Entries.Count > 0
         ? head with { Tree = new KeyTree(Entries) }
         : head;
 

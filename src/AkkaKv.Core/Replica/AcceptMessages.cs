@@ -19,7 +19,7 @@ public sealed record AcceptsRequest(Accept[] Accepts, long Epoch, Address ReplyT
 {
     private const ulong BatchMark = 1UL << 63;
 
-    /// <summary>From format level 4, it represents the tickets of all its accepts.</summary>
+    /// <summary>It represents the tickets of all its accepts.</summary>
     public ulong Ticket => Accepts[0].Ticket | BatchMark;
 
     /// <summary>Another event loop of the owner has passed these on, so the primary does not know them as a batch.</summary>

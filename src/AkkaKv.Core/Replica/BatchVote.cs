@@ -2,7 +2,7 @@ using AkkaKv.Core.Kernel;
 
 namespace AkkaKv.Core.Replica;
 
-/// <summary>An owner's one vote on the accepts of a message. From format level 4. See ADR 133.</summary>
+/// <summary>An owner's one vote on the accepts of a message. See ADR 133.</summary>
 /// <remarks>
 /// Invariant: it names the whole batch only if each accept is durable, and had the promised term of its own partition then. Otherwise it
 /// lists the granted ones, and each exception has a vote of its own.

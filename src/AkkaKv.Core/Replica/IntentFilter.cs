@@ -4,7 +4,7 @@ using AkkaKv.Core.Kernel;
 namespace AkkaKv.Core.Replica;
 
 /// <summary>Says in 64 bits which keys of a replica have no intent. Keys share a bit by their hashes.</summary>
-/// <remarks>A set bit is a proof, and a clear one says nothing. So 0 is always right, and is what an earlier release reports.</remarks>
+/// <remarks>A set bit is a proof, and a clear one says nothing. So 0 is always right.</remarks>
 internal static class IntentFilter
 {
     // So many keys leave hardly any bit.

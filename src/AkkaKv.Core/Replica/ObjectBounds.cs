@@ -11,7 +11,7 @@ public static class ObjectBounds
     /// <summary>As many owners as a preference list names.</summary>
     public const int OwnersMax = 15;
 
-    // Fifteen of them fit a frame of 64 MiB, which earlier releases accept.
+    // Fifteen of them fit a frame of 64 MiB.
     private const int ShareMin = 3 << 20;
 
     // Fifteen of them fit a record of 1 GiB.

@@ -36,7 +36,7 @@ public sealed record OrderVoteResponse(ulong Ticket, RegisterOutcome Outcome, ul
     /// <summary>After a read: the version hash of the owner's object. For the key of a promise: its <see cref="IntentFilter"/>.</summary>
     public ulong Version { get; init; }
 
-    /// <summary>For the key of a promise, from format level 4: the owner's <see cref="KeyDigest"/>. Else 0.</summary>
+    /// <summary>For the key of a promise: the owner's <see cref="KeyDigest"/>. Else 0.</summary>
     public ulong Keys { get; init; }
 
     /// <summary>The owner has lost its disk, and may lack writes that it had accepted.</summary>

@@ -9,7 +9,6 @@ namespace AkkaKv.Core.Replica;
 /// <summary>Decides whether a client's write may be applied to the replica's set.</summary>
 internal static class PutRules
 {
-    /// <param name="hasUploads">Without them, a large copy arrives as an outline and updates.</param>
     /// <returns>Null for a write that takes the replica's own dot.</returns>
     public static Dot? CopyDotOf(IActorContext context, SiblingSet staged, ReplicaPutRequest put) =>
         put is { CopiedAtMillis: > 0, Content.ContentType: ContentTypes.Structured }
@@ -82,7 +81,6 @@ internal static class PutRules
                 PositionDot = put.PositionDot,
                 KeepsRedisTypes = put.Changes is null && RedisDatabases.Contains(put.Key.Bucket),
                 DefaultExpiryMillis = put.DefaultExpiryMillis,
-                AllowsLarge = true,
                 DenseBytesMax = options.Work.DenseBytesMax,
                 IsClockAhead = put.IsClockAhead,
                 Recent = recent,

@@ -64,16 +64,16 @@ public enum ReplicaOutcome : byte
 /// </param>
 public sealed record ReplicaReadRequest(StoreKey Key, ulong Ticket, Address ReplyTo, long Epoch = 0) : Message
 {
-    /// <summary>The largest object that the sender takes; 0 for any. A replica of an earlier release sends any.</summary>
+    /// <summary>The largest object that the sender takes; 0 for any.</summary>
     public long ObjectBytesMax { get; init; }
 
-    /// <summary>The sender takes a summary of the object. A replica of an earlier release sends all of it.</summary>
+    /// <summary>The sender takes a summary of the object.</summary>
     public bool WithoutValues { get; init; }
 
-    /// <summary>The sender takes the digest of a larger object; 0 for none. A replica of an earlier release sends the object.</summary>
+    /// <summary>The sender takes the digest of a larger object; 0 for none.</summary>
     public int DigestAboveBytes { get; init; }
 
-    /// <summary>The sender takes the version that the index has. A replica of an earlier release reads the record.</summary>
+    /// <summary>The sender takes the version that the index has.</summary>
     public bool TakesVersion { get; init; }
 }
 
@@ -89,7 +89,7 @@ public sealed record ReplicaReadResponse(ulong Ticket, ReplicaOutcome Outcome, R
     /// <summary>No record was read, and the digest is the object's <see cref="Trees.VersionHash"/>.</summary>
     public bool IsFromIndex { get; init; }
 
-    /// <summary>Fallbacks and replicas of earlier releases always claim to be complete.</summary>
+    /// <summary>Fallbacks always claim to be complete.</summary>
     public Completeness Completeness { get; init; }
 }
 
@@ -199,7 +199,7 @@ public sealed record ReplicaMergeRequest(StoreKey Key, ReadOnlyMemory<byte> Obje
 
 public sealed record ReplicaMergeResponse(ulong Ticket, ReplicaOutcome Outcome) : Message
 {
-    /// <summary>The merged object includes all that the replica held. Fallbacks and replicas of earlier releases never say so.</summary>
+    /// <summary>The merged object includes all that the replica held. Fallbacks never say so.</summary>
     public bool HeldNothingElse { get; init; }
 
     /// <summary>The replica has a prolonged value that the sender lacks.</summary>

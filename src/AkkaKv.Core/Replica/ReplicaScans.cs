@@ -10,7 +10,7 @@ namespace AkkaKv.Core.Replica;
 /// <param name="Epoch">The epoch of the ring by which the replica was chosen.</param>
 public sealed record ReplicaScanRequest(string Bucket, ulong FirstHash, ulong Ticket, Address ReplyTo, long Epoch) : Message
 {
-    /// <summary>Asks for <see cref="ReplicaScanResponse.Part"/> instead of the keys. An earlier release ignores it.</summary>
+    /// <summary>Asks for <see cref="ReplicaScanResponse.Part"/> instead of the keys.</summary>
     public IndexQuery? Query { get; init; }
 }
 

@@ -107,7 +107,6 @@ internal sealed class Upload(ulong id, Dot first, UnfinishedTree tree, ReplicaOp
         {
             // With the long counter of a copy in each position, a full list would exceed its limit.
             PositionDot = new Dot(first.Counter, (ulong)Steps + 1),
-            AllowsLarge = true,
             WrittenBytesMax = 2 * options.ShareBytesMax,
         }.ApplyTo(before);
         SiblingSet after = pages.Paged(tree.Key, effect.Set);

@@ -30,7 +30,7 @@ public sealed class BucketCatalog : IEquatable<BucketCatalog>
 
     public static BucketCatalog Empty { get; } = new(0, 0, []);
 
-    /// <summary>That of a cluster which is founded at format level 4. It reaches the ring together with that level.</summary>
+    /// <summary>That of a cluster at its founding.</summary>
     public static BucketCatalog OfNewCluster { get; } = new(0, 0, []) { MajorityRule = MajorityRule.Default };
 
     /// <summary>For all buckets without a choice of their own.</summary>

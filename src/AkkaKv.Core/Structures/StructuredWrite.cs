@@ -31,17 +31,14 @@ public sealed record StructuredWrite(ValueContent Content, VersionVector Context
     /// <summary>Ids and resets of these times stay.</summary>
     internal RecentTimes Recent { get; init; }
 
-    /// <summary>The size past which an update may not enlarge a structured value.</summary>
+    /// <summary>The size of a value without pages. The limits on the ids of updates are parts of it.</summary>
     public int UpdatedBytesMax { get; init; } = 1 << 20;
 
-    /// <summary>The size of a value that is written whole, and that of an updated one with its bookkeeping.</summary>
+    /// <summary>The most that one write may add.</summary>
     public int WrittenBytesMax { get; init; } = 3 << 20;
 
     /// <summary>The lower limit of a write with more than <see cref="Draft.DenseEntries"/> entries.</summary>
     internal int DenseBytesMax { get; init; } = int.MaxValue;
-
-    /// <summary>All members store large values in pages, so the <see cref="StructureLimits"/> take the place of these sizes.</summary>
-    internal bool AllowsLarge { get; init; }
 
     /// <summary>The path of the value's slot. The keys of a register share one tree.</summary>
     internal ReadOnlyMemory<byte> RootPath { get; init; }
@@ -190,22 +187,10 @@ public sealed record StructuredWrite(ValueContent Content, VersionVector Context
     }
 
     // A merge may have made a value too large, and an update that does not enlarge it must still work.
-    private void RequireSize(in RangeSummary after, in RangeSummary before)
+    private static void RequireSize(in RangeSummary after, in RangeSummary before)
     {
-        long allBytes = after.LiveBytes + after.BookkeepingBytes;
-        if (AllowsLarge)
-        {
-            if (IsFull(after, before))
-                throw new RefusedException(UpdateErrors.Full(after.LiveBytes, after.Live));
-        }
-        else if (after.LiveBytes > Math.Max(UpdatedBytesMax, before.LiveBytes))
-        {
-            throw new RefusedException(UpdateErrors.TooLarge(after.LiveBytes, UpdatedBytesMax));
-        }
-        else if (allBytes > Math.Max(WrittenBytesMax, before.LiveBytes + before.BookkeepingBytes))
-        {
-            throw new RefusedException(UpdateErrors.TooLarge(allBytes, WrittenBytesMax));
-        }
+        if (IsFull(after, before))
+            throw new RefusedException(UpdateErrors.Full(after.LiveBytes, after.Live));
     }
 
     private Func<VersionedValue, bool> SeenIn(SiblingSet held) =>

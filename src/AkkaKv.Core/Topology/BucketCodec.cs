@@ -8,7 +8,7 @@ namespace AkkaKv.Core.Topology;
 /// <remarks>
 /// Layout: epoch (varint), change id (8 bytes), count. Each entry has its name, generation (varint), former quorum, and 0, or 1 and its
 /// settings: R, W, last-write-wins (1 no, 2 yes; one byte each) and the lifetime in milliseconds (varint), each 0 when it is not set.
-/// From format level 3, R and W may be the negative values of <see cref="Quorums"/>.
+/// R and W may be the negative values of <see cref="Quorums"/>.
 /// </remarks>
 internal static class BucketCodec
 {

@@ -17,13 +17,11 @@ internal static class LeasePlanning
         if ((configuration.Workers ?? FirstLeases(configuration, everyone, statuses)) is not { } workers)
             return null;
         var plan = new LeasePlan(workers, everyone, (long)terms.Length.TotalMilliseconds);
-        bool areConfirmed = AreProcessesConfirmed(workers, everyone, statuses);
         (TopologyPollResponse Status, WorkerNeed Need)[] needs =
         [
             .. NeedsOf(configuration, everyone, statuses)
                 .Where(report => report.Need.Count == workers.Count && report.Need.Layout == workers.Layout)
-                .Where(report => statuses.ClockAhead(report.Status.From, terms.Now) == TimeSpan.Zero)
-                .Select(report => areConfirmed ? report : (report.Status, report.Need with { Process = 0, GivesUp = null })),
+                .Where(report => statuses.ClockAhead(report.Status.From, terms.Now) == TimeSpan.Zero),
         ];
 
         // Manually assigned numbers first, so that they are not leased to another node.
@@ -50,7 +48,7 @@ internal static class LeasePlanning
             .Select(group => (group.Key, (IReadOnlyList<NodeId>)[.. group]))];
 
     // The first leases require that all members have reported their layout and their manually assigned number, so that no
-    // number in use is leased to another node, and that all members run a release that can read leases.
+    // number in use is leased to another node.
     private static WorkerLeases? FirstLeases(
         ClusterConfiguration configuration, IReadOnlyList<RingMember> everyone, MemberStatuses statuses)
     {
@@ -63,11 +61,6 @@ internal static class LeasePlanning
             ? new WorkerLeases(need.Count, layouts[0].Layout, 0, [])
             : null;
     }
-
-    // An older release can't read a configuration with confirmed processes. With the first one, no older release is left.
-    private static bool AreProcessesConfirmed(WorkerLeases workers, IReadOnlyList<RingMember> everyone, MemberStatuses statuses) =>
-        workers.Leases.Any(lease => lease.Process != 0)
-        || everyone.All(member => statuses.Of(member.Node) is { Workers.Process: not 0 });
 
     // Only reports of the current epoch count: an older one may describe a lost disk or an outdated clock.
     private static IEnumerable<(TopologyPollResponse Status, WorkerNeed Need)> NeedsOf(

@@ -64,7 +64,7 @@ internal sealed class KeyCalls(GatewayOptions gateway, LoopPartitions partitions
         /// <summary>A primary has turned it back, so it does not try that of this event loop without a route.</summary>
         ByRoute,
 
-        /// <summary>Any owner may serve a register. And below format level 4, a primary also turns back a step that has to wait.</summary>
+        /// <summary>Any owner may serve a register.</summary>
         Single,
     }
 

@@ -9,9 +9,8 @@ namespace AkkaKv.Core.Transactions;
 
 /// <summary>Gives a step to the gateway, as a request of its own. Its result is a <see cref="GatewayOperationResponse"/>.</summary>
 /// <remarks>
-/// At format level 2 all steps for other event loops take this way. At level 3 those do that a primary has turned back, or that need each
-/// datacenter. At any level so does a step whose primary is behind a third node, and one for a register that any owner may serve. The
-/// gateway also refuses a step that is invalid, or one too many.
+/// A step takes this way if its primary is behind a third node, or if any owner may serve its register. The gateway also refuses a step
+/// that is invalid, or one too many.
 /// </remarks>
 internal sealed class SingleSteps(GatewayOptions gateway, LoopPartitions partitions)
 {

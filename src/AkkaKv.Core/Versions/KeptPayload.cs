@@ -6,7 +6,7 @@ namespace AkkaKv.Core.Versions;
 /// <summary>A set without the large payload that its receiver has in an earlier version, as after a change of the expiry.</summary>
 /// <remarks>
 /// It has the layout of an <see cref="ObjectHead"/>: the set as a summary of that one payload, the payload's hash, and its length.
-/// From format level 3 an edit may follow: a byte that says what was hashed, and the runs of an <see cref="EditedString"/>.
+/// An edit may follow: a byte that says what was hashed, and the runs of an <see cref="EditedString"/>.
 /// </remarks>
 public static class KeptPayload
 {

@@ -51,6 +51,6 @@ internal enum Part : byte
     /// <summary>Only in a register: a plain value.</summary>
     KeyBytes = (byte)'b',
 
-    /// <summary>Only in a register, from format level 3: the key's structured value is in the second of its two slots.</summary>
+    /// <summary>Only in a register: the key's structured value is in the second of its two slots.</summary>
     KeySwapped = (byte)'g',
 }

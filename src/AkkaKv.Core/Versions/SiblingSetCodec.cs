@@ -28,7 +28,7 @@ public static class SiblingSetCodec
     /// <summary>The maximum length of a path in bytes: the longest name in Base64, and the names above it.</summary>
     public const int PathBytesMax = 3 << 23;
 
-    /// <summary>The same below format level 3.</summary>
+    /// <summary>The same without its longest name.</summary>
     public const int ShortPathBytesMax = 8 << 10;
 
     /// <summary>The maximum length of a content type in bytes.</summary>
@@ -44,7 +44,6 @@ public static class SiblingSetCodec
     private const byte PathFlag = 16;
     private const byte YieldsFlag = 32;
 
-    // From format level 4.
     private const byte RenewedFlag = 64;
     private const byte StoredFlags = TombstoneFlag | ExpiryFlag | ContentTypeFlag | PathFlag | YieldsFlag | RenewedFlag;
 

@@ -3,7 +3,7 @@ using AkkaKv.Core.Kernel;
 namespace AkkaKv.Core.Versions;
 
 /// <summary>A path as a <see cref="RangeSummary"/> has it: a long name keeps its length, and a hash takes the place of its bytes.</summary>
-/// <remarks>A summary only asks whether two names are equal. No live entry has such a name below format level 3. See ADR 105.</remarks>
+/// <remarks>A summary only asks whether two names are equal. See ADR 105.</remarks>
 internal static class SummaryPath
 {
     private const int WholeNameBytesMax = SiblingSetCodec.ShortPathBytesMax / 2;

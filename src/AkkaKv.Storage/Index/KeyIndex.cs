@@ -227,12 +227,12 @@ internal sealed class KeyIndex
     /// 0, or the value that the last call returned: the top bits of the first hash not yet returned.
     /// </param>
     /// <returns>The next cursor; −1 at the end of the range.</returns>
-    public long Scan(ulong firstHash, ulong lastHash, long cursor, List<StoreKey> found, bool onlyDead = false)
+    public long Scan(ulong firstHash, ulong lastHash, long cursor, List<StoreKey> found)
     {
         Invariant.Require(cursor is >= 0 and <= uint.MaxValue, "a scan continues with the cursor of its last response", cursor);
         ulong from = Math.Max(firstHash, (ulong)cursor << 32);
         ulong? next = from > lastHash ? null
-            : Scan(from, lastHash, onlyDead ? uint.MaxValue : null, int.MaxValue, (key, _) => found.Add(key));
+            : Scan(from, lastHash, latest: null, int.MaxValue, (key, _) => found.Add(key));
         return next is { } hash ? TopOf(hash) : -1;
     }
 

@@ -144,7 +144,7 @@ internal static class GatewayMessages
         return value;
     }
 
-    // From protocol 8, local and each travel as signed bytes.
+    // Local and each travel as signed bytes.
     private static sbyte NamedOf(uint named) => named <= byte.MaxValue && Quorums.IsByDatacenter((sbyte)named)
         ? (sbyte)named
         : (sbyte)Fields.IntOf(named, 0, ReplicasMax, "R and W are at most 15");

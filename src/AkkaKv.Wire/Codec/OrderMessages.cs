@@ -14,10 +14,10 @@ namespace AkkaKv.Wire.Codec;
 /// <summary>The messages of ordered writes, between the protocol's records and the wire's.</summary>
 internal static class OrderMessages
 {
-    // In the place of a vote's kind, from format level 3.
+    // In the place of a vote's kind.
     private const int AcceptIntoReserve = 3;
 
-    // The flags of a vote. The second one is set only from format level 4.
+    // The flags of a vote.
     private const int VoteIsRefilling = 1;
     private const int VoteHasKeys = 2;
 
@@ -28,7 +28,7 @@ internal static class OrderMessages
         Error,
     }
 
-    // Added to W, so that other requests keep the form that protocol 7 reads.
+    // Added to W, so that other requests need no further field.
     private const int EachDatacenter = QuorumRules.ReplicasMax + 1;
 
     public static void PackAfterRoute(ref PackedWriter writer, OrderRequest request)

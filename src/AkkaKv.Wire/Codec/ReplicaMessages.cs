@@ -74,8 +74,6 @@ internal static class ReplicaMessages
     {
         writer.Number(done.Ticket);
         writer.Count((int)done.Outcome);
-
-        // Protocol 8 reads this as one flag. The second is set only at a format level that needs protocol 9.
         writer.Count((done.HeldNothingElse ? 1 : 0) | (done.KeepsRenewal ? 2 : 0));
     }
 

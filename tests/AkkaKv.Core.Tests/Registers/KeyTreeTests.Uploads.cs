@@ -21,7 +21,7 @@ public sealed partial class KeyTreeTests
         StrongStep whole = Put("[2,3]", Names[0]) with { ContentType = ContentTypes.Structured };
         for (int seed = 0; seed < 30; seed++)
         {
-            RegisterContent twin = RegisterContent.Empty with { AllowsTree = true }, content = twin;
+            RegisterContent twin = RegisterContent.Empty, content = twin;
             for ((var random, int version, int sent) = (new Random(seed), 1, 0); version <= 80; version++)
             {
                 if (random.Next(2) == 0)
@@ -82,7 +82,7 @@ public sealed partial class KeyTreeTests
 
     private static RegisterContent Uploaded(int steps, string? old)
     {
-        RegisterContent content = RegisterContent.Empty with { AllowsTree = true };
+        RegisterContent content = RegisterContent.Empty;
         if (old is not null)
             Run(ref content, 1, [Put(old, "k")]);
         for (int number = 0; number < steps; number++)

@@ -24,7 +24,7 @@ public sealed partial class KeyTreeTests
     private static readonly string[] Names = ["{t}a", "{t}b", "{t}\u0001"];
 
     [Fact]
-    public void Keys_in_a_tree_give_the_results_of_listed_ones()
+    public void Keys_in_a_tree_give_the_results_of_those_that_an_earlier_release_has_listed()
     {
         for (int seed = 0; seed < 60; seed += 2)
         {
@@ -33,19 +33,27 @@ public sealed partial class KeyTreeTests
             {
                 string? command = random.Next(2) == 0 ? random.GetItems(Commands, 1)[0] : null;
                 StrongStep[] steps = [.. random.GetItems(Names, command is null ? random.Next(1, 4) : 1).Select(name => StepOf(random, name))];
-                content = content with { AllowsTree = version > seed / 3 };
+                twin = Listed(twin);
 
                 Run(ref content, version, steps, command).ShouldBe(Run(ref twin, version, steps, command), $"seed {seed}, version {version}");
                 steps = [.. Names.Select(name => Step(StepKind.Get, name)), Step(StepKind.Keys, "{t}")];
                 Run(ref content, version, steps).ShouldBe(Run(ref twin, version, steps), $"seed {seed}, after version {version}");
             }
         }
+
+        static RegisterContent Listed(RegisterContent content) => content with
+        {
+            Keys = [.. content.Keys, .. content.Tree.Names().Select(name => content.KeyOf(name)!).Select(AsJson)],
+            Tree = KeyTree.Empty,
+        };
+
+        static KeyEntry AsJson(KeyEntry key) => new(key.Name, key.Version, key.FencingToken, key.Render());
     }
 
     [Fact]
     public void A_write_to_one_of_many_keys_changes_only_its_entries()
     {
-        RegisterContent content = RegisterContent.Empty with { AllowsTree = true };
+        RegisterContent content = RegisterContent.Empty;
         Run(ref content, 1, [.. Enumerable.Range(0, 2000).Select(number => Put(new string('v', 300), $"{{t}}{number}"))]);
         Run(ref content, 2, [Put("", "{t}list")], "rpush k" + string.Concat(Enumerable.Repeat(" e", 2000)));
         EntryTree before = content.Tree.Entries;
@@ -60,7 +68,7 @@ public sealed partial class KeyTreeTests
     [Fact]
     public void A_merge_takes_all_keys_from_the_later_ballot()
     {
-        RegisterContent earlier = RegisterContent.Empty with { AllowsTree = true }, later = earlier;
+        RegisterContent earlier = RegisterContent.Empty, later = earlier;
         Run(ref earlier, 1, [Put("")], "rpush k lost");
         Run(ref later, 2, [Put("plain")]);
 
@@ -72,7 +80,7 @@ public sealed partial class KeyTreeTests
     [Fact]
     public void The_bytes_of_a_register_with_a_tree_never_change()
     {
-        RegisterContent content = RegisterContent.Empty with { AllowsTree = true };
+        RegisterContent content = RegisterContent.Empty;
         Run(ref content, 1, [Put("", "a")], "sadd k m");
         Run(ref content, 2, [Put("", "b")], "set k v px 5");
 

@@ -59,7 +59,6 @@ internal sealed class PagedKey(PageShape shape, ulong writer = OrderBallot.Write
         WriteEffect effect = new StructuredWrite(content, read ?? Set.Seen, false, new Dot(writer, ++_counter), Now)
         {
             Changes = changes,
-            AllowsLarge = true,
         }.ApplyTo(Set);
         Set = effect.Set.IsPaged || effect.Set.Entries.Bytes <= shape.InlineBytesMax ? effect.Set : effect.Set.With(effect.Set.Entries.CopyTo(Pages));
         _ = Set.Entries.Index; // As a replica does before it stores the pages.

@@ -288,18 +288,6 @@ public sealed class StructuredWriteTests
     }
 
     [Fact]
-    public void A_full_value_refuses_additions_and_accepts_removals()
-    {
-        (Owner small, Owner other) = (new(1) { BytesMax = 1000 }, new(2) { BytesMax = 1000 });
-        small.Run(new Update().Include("", new string('a', 700), "x"));
-        other.Run(new Update().Include("", new string('b', 700)));
-        Owner.Sync(small, other);
-
-        small.Try("[{'op':'include','path':'','values':['y']}]").Refusal!.Code.ShouldBe(KvErrorCode.ValueTooLarge);
-        small.Run(new Update().Exclude("", "x")).ShouldBe("[1]");
-    }
-
-    [Fact]
     public void A_small_update_cannot_make_a_huge_value()
     {
         _a.Put("{'a':[1,2,3]}");
