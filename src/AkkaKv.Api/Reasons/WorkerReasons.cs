@@ -54,9 +54,6 @@ internal static class WorkerReasons
 
     public static Reason Layout(string layout, IReadOnlyList<string> nodes) => new($"The layout is {layout} on {nodes}.");
 
-    public static Reason OlderReleases(IReadOnlyList<string> nodes) =>
-        new($"No worker numbers are leased until all members support leases. Upgrade {nodes}.");
-
     public static Reason LayoutsUnknown(IReadOnlyList<string> nodes) =>
         new($"No worker numbers are leased until all members have reported their id layout. Not reachable: {nodes}.");
 }

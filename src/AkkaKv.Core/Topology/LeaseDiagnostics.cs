@@ -52,8 +52,6 @@ internal static class LeaseDiagnostics
             problems.Add(WorkerReasons.LayoutsDiffer());
             problems.AddRange(layouts.Select(layout => WorkerReasons.Layout(layout.Layout, [.. layout.Nodes.Select(node => node.Name)])));
         }
-        else if (NamesOf(everyone, member => statuses.Of(member.Node) is { Workers: null }) is { Length: > 0 } older)
-            problems.Add(WorkerReasons.OlderReleases(older));
         else if (NamesOf(everyone, member => !statuses.IsReachable(member.Node)) is { Length: > 0 } silent)
             problems.Add(WorkerReasons.LayoutsUnknown(silent));
         return problems;

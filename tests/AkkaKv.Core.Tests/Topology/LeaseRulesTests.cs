@@ -88,7 +88,6 @@ public sealed class LeaseRulesTests
         }
 
         LeasePlanning.NextOf(Founded, Founded.Members, statuses, Terms).ShouldBeNull();
-        LeaseDiagnostics.ProblemsOf(Founded, Founded.Members, statuses, TimeSpan.Zero).ShouldHaveSingleItem().Text.ShouldContain("Upgrade node-1");
 
         statuses.Take(StatusOf(Founded.Members[1], 1, new WorkerNeed(8, "bits", null, 1_000)), TimeSpan.Zero);
         LeasePlanning.NextOf(Founded, Founded.Members, statuses, Terms)
