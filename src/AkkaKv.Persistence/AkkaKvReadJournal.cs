@@ -68,13 +68,12 @@ public sealed class AkkaKvReadJournal :
     /// <inheritdoc/>
     public Source<EventEnvelope, NotUsed> CurrentAllEvents(Offset offset) => ByOffset(StreamNames.All, offset, refresh: null);
 
-    /// <summary>Gives a journal of an earlier release the present layout, while its actors run. It may be repeated.</summary>
-    /// <remarks>It cannot be undone. Afterwards a process with an earlier package fails at each append and recovery.</remarks>
+    /// <summary>Gives a journal of an earlier release the present layout now, and not at its next write. It may be repeated.</summary>
+    /// <remarks>It needs the permission to write. Actors may keep running.</remarks>
     public Task MigrateAsync(CancellationToken cancellationToken = default) => _plugin.Events.MigrateAsync(cancellationToken);
 
     /// <summary>Removes the events of entities, their tagged copies, their snapshots and their ids. Stop their actors first.</summary>
     /// <remarks>It reads all tags from the oldest entity's first event on, so pass many ids at once. Repeat it after a failure.</remarks>
-    /// <exception cref="InvalidOperationException">The journal needs <see cref="MigrateAsync"/>.</exception>
     public async Task EraseAsync(IEnumerable<string> persistenceIds, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(persistenceIds);
@@ -85,17 +84,16 @@ public sealed class AkkaKvReadJournal :
         foreach (PluginContext plugin in plugins)
         {
             string[] streams = [.. ids.Select(plugin.StreamOf)];
-            MultiLogStore store = await plugin.Events.RequireMigratedAsync(cancellationToken);
+            MultiLogStore store = await plugin.Events.MigrateAsync(cancellationToken);
             await new Erasure(store, plugin.Snapshots, cancellationToken).RunAsync(streams).WaitAsync(cancellationToken);
         }
     }
 
     /// <summary>Frees the index of <see cref="AllEvents"/> up to an offset. The events stay with their actors and their tags.</summary>
-    /// <exception cref="InvalidOperationException">The journal needs <see cref="MigrateAsync"/>.</exception>
     public async Task TrimAllEventsAsync(Offset toOffset, CancellationToken cancellationToken = default)
     {
         long to = PositionOf(toOffset);
-        MultiLogStore store = await _plugin.Events.RequireMigratedAsync(cancellationToken);
+        MultiLogStore store = await _plugin.Events.MigrateAsync(cancellationToken);
         await Task.WhenAll(store.DeleteAsync(StreamNames.Earlier, to), store.DeleteAsync(StreamNames.All, to)).WaitAsync(cancellationToken);
     }
 

@@ -54,8 +54,6 @@ internal sealed class JournalActor(Config config) : AsyncWriteJournal
     private async Task AppendAsync(string persistenceId, EncodedWrite[] writes)
     {
         int max = _plugin.Bucket.WriteBytesMax;
-        if (Array.Exists(writes, write => write.Bytes > max) && !await _plugin.Events.HasMigratedAsync(_plugin.Stopping))
-            Array.ForEach(writes, write => write.Limit(max, " until the journal has migrated"));
         for (int next = 0; next < writes.Length;)
         {
             var append = new Change { Stream = _plugin.StreamOf(persistenceId), Lowest = writes[next].Source.LowestSequenceNr };
@@ -79,8 +77,8 @@ internal sealed class JournalActor(Config config) : AsyncWriteJournal
         {
             StoredEvent[] events = [.. ((IEnumerable<IPersistentRepresentation>)write.Payload).Select(EncodeEvent)];
             var encoded = new EncodedWrite(write, events);
-            encoded.Limit(JournalStore.WriteBytesMax, "");
-            return encoded;
+            return encoded.Bytes <= JournalStore.WriteBytesMax ? encoded : throw new ArgumentException(
+                $"The events of one Persist or PersistAll must have at most {JournalStore.WriteBytesMax} bytes; found {encoded.Bytes}.");
         }
         catch (Exception rejection) when (rejection is not OutOfMemoryException)
         {
@@ -134,18 +132,10 @@ internal sealed class JournalActor(Config config) : AsyncWriteJournal
     {
         public AtomicWrite Source => source;
 
-        public StoredEvent[] Events { get; private set; } = events;
+        public StoredEvent[] Events { get; } = events;
 
-        public long Bytes { get; private set; } = events.Sum(static stored => 1L + CodedOutputStream.ComputeMessageSize(stored));
+        public long Bytes { get; } = events.Sum(static stored => 1L + CodedOutputStream.ComputeMessageSize(stored));
 
-        public Exception? Rejection { get; set; }
-
-        public void Limit(int max, string condition)
-        {
-            if (Bytes <= max)
-                return;
-            string text = $"The events of one Persist or PersistAll must have at most {max} bytes{condition}; found {Bytes}.";
-            (Events, Bytes, Rejection) = ([], 0, new ArgumentException(text));
-        }
+        public Exception? Rejection { get; init; }
     }
 }

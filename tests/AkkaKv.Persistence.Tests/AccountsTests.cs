@@ -85,7 +85,7 @@ public sealed class AccountsTests(ITestOutputHelper output)
     });
 
     [ReleasedAccountsFact]
-    public Task Each_booking_counts_once_through_a_rolling_upgrade_and_a_migration_beside_an_old_process() => RunAsync(new Bank(), async bank =>
+    public Task Each_booking_counts_once_through_a_rolling_upgrade() => RunAsync(new Bank(), async bank =>
     {
         bank.Program = ReleasedAccountsFactAttribute.Program;
         await bank.RestartAsync(bank.Servers);
@@ -98,14 +98,8 @@ public sealed class AccountsTests(ITestOutputHelper output)
             await BookAsync(bank, "mixed", bank.Servers, each: 3);
         }
 
-        // The migration comes too early for the third server, unless its release has the second layout.
-        Task open = Task.WhenAll(Enumerable.Range(0, 240).Select(index => TryBookAsync(bank, index % 3, Names[index / 20])));
-        (await bank.SendAsync<string>(0, HttpMethod.Post, "/admin/migrate")).ShouldBe("migrated");
-        await open;
-        if (ReleasedAccountsFactAttribute.HasFirstLayout)
-            await Wait.UntilAsync("the old process has noticed", () => bank[2].Text.Contains("A newer release", StringComparison.Ordinal));
         await bank.RestartAsync(2);
-        await BookAsync(bank, "migrated", bank.Servers, each: 5);
+        await BookAsync(bank, "upgraded", bank.Servers, each: 5);
         await VerifyAsync(bank);
     });
 
@@ -188,8 +182,6 @@ public sealed class AccountsTests(ITestOutputHelper output)
             Skip = Program is null ? "needs the sample of the last release; run .ci/compat journal" : new NamespaceFactAttribute().Skip;
 
         public static string? Program => Environment.GetEnvironmentVariable("AKKAKV_PREVIOUS_ACCOUNTS");
-
-        public static bool HasFirstLayout => Environment.GetEnvironmentVariable("AKKAKV_PREVIOUS_LEVEL") == "2";
     }
 }
 

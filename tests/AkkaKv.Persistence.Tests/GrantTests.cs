@@ -51,11 +51,10 @@ public sealed class GrantTests : IAsyncLifetime, IDisposable
         using AkkaKvClient client = await ConnectAsync("read,write");
         using var rig = new JournalRig();
         var bucket = new JournalBucket(client, Bucket, TimeProvider.System, _ => { });
-        (var old, var snapshots, JournalStore journal) = (new EventStore(bucket, SmallFirst, default), new SnapshotStorage(bucket), rig.Open(client, Untimed));
+        (var old, var snapshots, JournalStore journal) = (new Storage.FirstLayoutWriter(bucket, SmallFirst), new SnapshotStorage(bucket), rig.Open(client, Untimed));
         await FillAsync(old, "secret", 12);
         await old.DeleteAsync("events/secret", 10);
 
-        await journal.MigrateAsync(default);
         await FillAsync(journal, "secret", 2, new string('x', 600_000));
         await SettleAsync(journal);
         await journal.DeleteAsync("events/secret", 13);

@@ -19,12 +19,13 @@ namespace AkkaKv.Persistence.Tests;
 public sealed class ReleasedJournalTests
 {
     [Theory]
-    [InlineData(1)]
-    [InlineData(2)]
-    public async Task Actors_continue_with_the_events_tags_and_snapshots_of_a_release(int layout)
+    [InlineData("journal-1")]
+    [InlineData("journal-2")]
+    [InlineData("journal-3")]
+    public async Task Actors_continue_with_the_events_tags_and_snapshots_of_a_release(string name)
     {
         using var data = new TempDirectory();
-        string fixture = Path.Combine(SourceTree.Root, "tests", "Released", $"journal-{layout}.tar.gz");
+        string fixture = Path.Combine(SourceTree.Root, "tests", "Released", $"{name}.tar.gz");
         await using (var archive = new GZipStream(File.OpenRead(fixture), CompressionMode.Decompress))
             await TarFile.ExtractToDirectoryAsync(archive, data.Path, overwriteFiles: true);
         AkkaKvMember[] members = [.. FreePorts.Take(3).Select((port, index) => new AkkaKvMember($"bank-{index + 1}", $"127.0.0.1:{port}"))];
@@ -32,7 +33,7 @@ public sealed class ReleasedJournalTests
         try
         {
             await Task.WhenAll(servers.Select(server => server.StartAsync()));
-            await CheckAsync(servers[0].Services.GetRequiredService<ActorSystem>(), layout).WaitAsync(Wait.Long);
+            await CheckAsync(servers[0].Services.GetRequiredService<ActorSystem>()).WaitAsync(Wait.Long);
         }
         finally
         {
@@ -41,7 +42,7 @@ public sealed class ReleasedJournalTests
         }
     }
 
-    private static async Task CheckAsync(ActorSystem system, int layout)
+    private static async Task CheckAsync(ActorSystem system)
     {
         int[] amounts = [.. Enumerable.Range(1, 320)];
         string id = AccountActor.IdOf("ada");
@@ -49,27 +50,21 @@ public sealed class ReleasedJournalTests
             .Ask<LoadSnapshotResult>(new LoadSnapshot(id, SnapshotSelectionCriteria.Latest, long.MaxValue));
         loaded.Snapshot.Snapshot.ShouldBe(new AccountState(amounts[..300].Sum()));
 
+        var journal = system.ReadJournalFor<AkkaKvReadJournal>(AkkaKvReadJournal.Identifier);
+        EventEnvelope[] before = await journal.CurrentEventsByTag(Tagger.Tag, Offset.NoOffset()).RunAsAsyncEnumerable(system).ToArrayAsync();
+        before.Select(envelope => ((Booked)envelope.Event).Amount).ShouldBe([.. amounts, 7]);
+
         var booked = await system.ActorOf(Props.Create(() => new AccountActor("ada"))).Ask<BookResponse>(new BookRequest("ada", 1000));
 
         booked.ShouldBe(new BookResponse(IsBooked: true, 321, amounts.Sum() + 1000));
-        var journal = system.ReadJournalFor<AkkaKvReadJournal>(AkkaKvReadJournal.Identifier);
         (await AmountsAsync(journal.CurrentEventsByPersistenceId(id, 0, long.MaxValue).RunAsAsyncEnumerable(system)))
             .ShouldBe([.. amounts, 1000]);
-        (await AmountsAsync(journal.CurrentEventsByTag(Tagger.Tag, Offset.NoOffset()).RunAsAsyncEnumerable(system)))
-            .ShouldBe([.. amounts, 7, 1000]);
-
-        EventEnvelope stored = await journal.CurrentEventsByTag(Tagger.Tag, Offset.FromEnd(2)).RunAsAsyncEnumerable(system).FirstAsync();
-        if (layout == 1)
-            (await Should.ThrowAsync<InvalidOperationException>(() => journal.EraseAsync([id]))).Message.ShouldContain("MigrateAsync");
-        await journal.MigrateAsync();
-        await system.ActorOf(Props.Create(() => new AccountActor("ada"))).Ask<BookResponse>(new BookRequest("ada", 2000));
-
-        (await AmountsAsync(journal.CurrentEventsByTag(Tagger.Tag, stored.Offset).RunAsAsyncEnumerable(system))).ShouldBe([1000, 2000]);
+        (await AmountsAsync(journal.CurrentEventsByTag(Tagger.Tag, before[^2].Offset).RunAsAsyncEnumerable(system))).ShouldBe([7, 1000]);
         var all = journal.CurrentAllEvents(Offset.NoOffset()).Where(envelope => envelope.Event is Booked);
+        (await AmountsAsync(all.RunAsAsyncEnumerable(system))).ShouldBe([.. amounts, 7, 1000]);
 
-        // A migration lists the earlier events actor by actor.
-        int[] later = layout == 1 ? [1000, 7, 2000] : [7, 1000, 2000];
-        (await AmountsAsync(all.RunAsAsyncEnumerable(system))).ShouldBe([.. amounts, .. later]);
+        // Programs that were written for an earlier release still call it.
+        await journal.MigrateAsync();
     }
 
     private static ValueTask<int[]> AmountsAsync(IAsyncEnumerable<EventEnvelope> events) =>

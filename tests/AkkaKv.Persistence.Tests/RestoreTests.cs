@@ -26,13 +26,14 @@ public sealed class RestoreTests
         await AkkaKvExtension.Of(app.Services.GetRequiredService<ActorSystem>()).Started;
         var node = app.Services.GetRequiredService<IAkkaKvNode>();
         using var rig = new JournalRig();
-        if (hasLayout1)
-            await FillAsync(new Persistence.Storage.EventStore(new(node, Bucket, TimeProvider.System, _ => { }), SmallFirst, default), "a", 1, "x", "t");
         JournalStore running = rig.Open(node, Small);
-        await FillAsync(running, "a", 30, "x", "t");
-        Task writing = FillAsync(running, "a", int.MaxValue, "x", "t");
+        var old = new Storage.FirstLayoutWriter(new(node, Bucket, TimeProvider.System, _ => { }), SmallFirst);
+        await (hasLayout1 ? FillAsync(old, "a", 30, "x", "t") : FillAsync(running, "a", 30, "x", "t"));
+
+        // A writer migrates the journal, so a backup of layout 1 must precede it.
+        Task? writing = hasLayout1 ? null : FillAsync(running, "a", int.MaxValue, "x", "t");
         string backup = (await node.BackupAsync(data.Of("backups"), new BackupOptions { RequireInstant = true })).Folder;
-        await running.MigrateAsync(default);
+        writing ??= FillAsync(running, "a", int.MaxValue, "x", "t");
         await FillAsync(running, "later", 10, "x", "t");
 
         (await node.RestoreAsync(backup)).ShouldBe(new RestoreResult(Written: 0, Failed: 1, Expired: 0, Deleted: 0, Users: false, Numbers: true));
@@ -45,7 +46,6 @@ public sealed class RestoreTests
         string[] events = await ReadAsync(restarted, "events/a");
         events.ShouldBe([.. Enumerable.Range(1, Math.Max(60, events.Length)).Select(number => $"a {number} x")]);
         (await ReadAsync(restarted, "tags/t")).ShouldBe(events);
-        (await restarted.HasMigratedAsync(default)).ShouldBe(!hasLayout1);
         await app.StopAsync();
     }
 }

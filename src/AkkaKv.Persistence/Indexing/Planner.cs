@@ -34,14 +34,12 @@ internal static class Planner
 
     private static List<int> Merge(UnindexedEntries[] logs, int[] settled, int[] taken)
     {
-        // An older package writes no stamps. Beside its entries, only the times keep the order of each process.
-        bool hasStamps = logs.SelectMany(static log => log.Entries).All(static entry => entry.Stamp > 0);
         int[] active = [.. Enumerable.Range(0, logs.Length).Where(log => logs[log].Entries.Count > 0)];
         List<int> plan = [];
         while (true)
         {
             int next = active.Where(log => taken[log] < logs[log].Entries.Count)
-                .OrderBy(log => (hasStamps ? NextOf(log).Stamp : 0, NextOf(log).Ticks))
+                .OrderBy(log => (NextOf(log).Stamp, NextOf(log).Ticks))
                 .FirstOrDefault(log => !IsSettled(log) || FollowsItsReleases(log), -1);
             if (next < 0 || !IsSettled(next))
                 return plan;

@@ -12,9 +12,6 @@ internal sealed class ErasedIds(CellStore cells)
     /// <summary>Part of the format. Ten million erasures give each list 40 kB.</summary>
     public const int Lists = 1024;
 
-    /// <summary>An older package reads and writes only a key for each entity. This time covers an upgrade of its processes.</summary>
-    public static readonly TimeSpan OwnKeyLifetime = TimeSpan.FromDays(7);
-
     public async Task AddAsync(string stream)
     {
         uint hash = HashOf(stream);
@@ -25,11 +22,6 @@ internal sealed class ErasedIds(CellStore cells)
                 list.Hashes.Add(hash);
             return isNew;
         });
-
-        // Created empty first, so that a request from before a restore cannot fill it. Only another erasure can win the second swap.
-        (_, Versioned<Cell> found) = await cells.Bucket.SwapAsync(OwnKeyOf(hash), 0, new Cell(), cells.Stopping);
-        var trace = new Cell { Revision = cells.Bucket.NewId() };
-        await cells.Bucket.SwapExpiringAsync(OwnKeyOf(hash), found.Version, trace, OwnKeyLifetime, cells.Stopping);
     }
 
     public async Task<bool> ContainsAsync(string stream)
@@ -43,5 +35,6 @@ internal sealed class ErasedIds(CellStore cells)
 
     private static string ListKeyOf(uint hash) => $"erasures/{hash % Lists}";
 
+    // An earlier release stored a key for each erased entity.
     private static string OwnKeyOf(uint hash) => $"erased/{hash:x}";
 }

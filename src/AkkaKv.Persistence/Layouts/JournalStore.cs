@@ -1,15 +1,16 @@
 using System.Runtime.CompilerServices;
 using AkkaKv.Api;
 using AkkaKv.Persistence.Cells;
+using AkkaKv.Persistence.Logs;
 using AkkaKv.Persistence.Storage;
 
 namespace AkkaKv.Persistence.Layouts;
 
-/// <summary>A journal in its present layout. A call that meets the migration continues in the new one.</summary>
+/// <summary>A journal in either layout. A write migrates layout 1 first. A read that meets the migration follows it.</summary>
 internal sealed class JournalStore(JournalBucket bucket, JournalLayout first, LayoutOptions options, CancellationToken stopping)
-    : IEventStore
+    : IEventReader
 {
-    /// <summary>Of one atomic write in layout 2. Each process that reads its log holds it in memory until the next checkpoint.</summary>
+    /// <summary>Of one atomic write. Each process that reads its log holds it in memory until the next checkpoint.</summary>
     public const int WriteBytesMax = 16 << 20;
 
     private readonly LayoutSwitch _layouts = new(bucket, first, options, stopping);
@@ -19,44 +20,29 @@ internal sealed class JournalStore(JournalBucket bucket, JournalLayout first, La
 
     public Task<MultiLogStore> MigrateAsync(CancellationToken cancellation) => _layouts.MigrateAsync(cancellation);
 
-    /// <summary>Whether the journal has layout 2. An empty one gets it now.</summary>
-    public async Task<bool> HasMigratedAsync(CancellationToken cancellation)
-    {
-        if (await _layouts.ForWriteAsync(cancellation) is EventStore)
-            await HeadAsync(StreamNames.Ids, cancellation);
-        return await _layouts.ForReadAsync(cancellation) is MultiLogStore;
-    }
-
+    /// <summary>Stores all events or none. Returns false if the stream has reached the lowest sequence number before.</summary>
     public async Task<bool> AppendAsync(Change append)
     {
-        try
-        {
-            return await (await _layouts.ForWriteAsync(stopping)).AppendAsync(append);
-        }
-        catch (LogSealedException)
-        {
-            return await (await _layouts.SwitchAsync(stopping)).AppendAsync(append);
-        }
+        append.Identify(bucket);
+        return await (await _layouts.ForWriteAsync(stopping)).AppendAsync(append);
     }
 
-    public Task DeleteAsync(string stream, long to) => RunAsync(
-        async store =>
-        {
-            await store.DeleteAsync(stream, to);
-            if (store is not MultiLogStore logs || StreamNames.IsOfActor(stream) || (await HeadAsync(stream, stopping)).Highest >= to)
-                return;
-
-            // Second, because a full store cannot index.
-            await logs.Indexer.All.NextAsync();
-            await store.DeleteAsync(stream, to);
-        },
-        stopping);
-
-    public async Task RegisterAsync(string stream, CancellationToken cancellation)
+    /// <inheritdoc cref="MultiLogStore.DeleteAsync"/>
+    public async Task DeleteAsync(string stream, long to)
     {
-        await _layouts.ForWriteAsync(cancellation);
-        await RunAsync(store => store.RegisterAsync(stream, cancellation), cancellation);
+        MultiLogStore store = await _layouts.ForWriteAsync(stopping);
+        await store.DeleteAsync(stream, to);
+        if (StreamNames.IsOfActor(stream) || (await store.HeadAsync(stream, stopping)).Highest >= to)
+            return;
+
+        // Second, because a full store cannot index.
+        await store.Indexer.All.NextAsync();
+        await store.DeleteAsync(stream, to);
     }
+
+    /// <inheritdoc cref="MultiLogStore.RegisterAsync"/>
+    public async Task RegisterAsync(string stream, CancellationToken cancellation) =>
+        await (await _layouts.ForWriteAsync(cancellation)).RegisterAsync(stream, cancellation);
 
     public async Task<StreamHead> HeadAsync(string stream, CancellationToken cancellation)
     {
@@ -122,12 +108,6 @@ internal sealed class JournalStore(JournalBucket bucket, JournalLayout first, La
         store => store is MultiLogStore logs ? logs.ProbeAsync(cancellation) : store.HeadAsync(StreamNames.Ids, cancellation),
         cancellation);
 
-    /// <exception cref="InvalidOperationException">The journal has layout 1.</exception>
-    public async Task<MultiLogStore> RequireMigratedAsync(CancellationToken cancellation) => await HasMigratedAsync(cancellation)
-        ? await MigrateAsync(cancellation)
-        : throw new InvalidOperationException($"{bucket.Name} has the layout of an earlier release, which lacks this function. "
-            + "Upgrade all processes that use the journal, then call MigrateAsync of its read journal.");
-
     /// <summary>Null in layout 1, whose events have their offsets at once.</summary>
     /// <exception cref="AkkaKvException">The store is full.</exception>
     private async Task<MultiLogStore?> IndexAsync(CancellationToken cancellation)
@@ -144,10 +124,10 @@ internal sealed class JournalStore(JournalBucket bucket, JournalLayout first, La
         string stream, long from, long to, TimeSpan? refresh, [EnumeratorCancellation] CancellationToken cancellation)
     {
         long start = from;
-        for (IEventStore store = await _layouts.ForReadAsync(cancellation); ; store = await SwitchAsync(_layouts.FollowAsync))
+        for (IEventReader store = await _layouts.ForReadAsync(cancellation); ; store = await SwitchAsync(_layouts.FollowAsync))
         {
             IAsyncEnumerable<StoredEvent> query = stream == StreamNames.All
-                ? new AllEventsIndex(await SwitchAsync(RequireMigratedAsync)).QueryAsync(from, to, refresh, cancellation)
+                ? new AllEventsIndex(await SwitchAsync(_layouts.ForAllEventsAsync)).QueryAsync(from, to, refresh, cancellation)
                 : store is MultiLogStore logs ? logs.ResumeAsync(stream, start, from, to, refresh, cancellation)
                 : store.QueryAsync(stream, from, to, refresh, cancellation);
             await using var events = query.GetAsyncEnumerator(cancellation);
@@ -179,7 +159,7 @@ internal sealed class JournalStore(JournalBucket bucket, JournalLayout first, La
         }
     }
 
-    private async Task RunAsync(Func<IEventStore, Task> call, CancellationToken cancellation)
+    private async Task RunAsync(Func<IEventReader, Task> call, CancellationToken cancellation)
     {
         try
         {

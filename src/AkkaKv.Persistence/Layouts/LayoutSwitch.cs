@@ -13,9 +13,6 @@ internal enum MigrationStage
     /// <summary>No copy of a seal was found. The journal has layout 1, or is empty.</summary>
     Unsealed,
 
-    /// <summary>Layout 1 has entries, so writes use it until they meet a seal.</summary>
-    WritingFirstLayout,
-
     /// <summary>The streams have all entries of layout 1, and all calls use layout 2.</summary>
     Sealed,
 
@@ -27,6 +24,7 @@ internal enum MigrationStage
 internal sealed class LayoutSwitch
 {
     private const string DoneKey = "layout/done";
+    private const string AwaitedStep = "finished the journal's migration";
 
     private readonly Lock _gate = new();
     private readonly JournalBucket _bucket;
@@ -34,48 +32,51 @@ internal sealed class LayoutSwitch
     private readonly LayoutOptions _options;
     private readonly CancellationToken _stopping;
     private readonly SharedJob _opening;
-    private readonly SharedJob _preparing;
     private readonly SharedJob _sealing;
     private readonly SharedJob _finishing;
-    private EventStore? _old;
+    private readonly Lazy<Task> _backgroundFinish;
+    private FirstLayoutReader? _old;
     private MultiLogStore? _new;
     private volatile MigrationStage _stage;
 
     public LayoutSwitch(JournalBucket bucket, JournalLayout first, LayoutOptions options, CancellationToken stopping)
     {
         (_bucket, _first, _options, _stopping) = (bucket, first, options, stopping);
-        (_opening, _finishing) = (bucket.Share(OpenAsync), bucket.Share(FinishAsync));
-        (_preparing, _sealing) = (bucket.Share(() => SealAsync(onlyIfEmpty: true)), bucket.Share(() => SealAsync(onlyIfEmpty: false)));
+        (_opening, _sealing, _finishing) = (bucket.Share(OpenAsync), bucket.Share(SealAsync), bucket.Share(FinishAsync));
+        _backgroundFinish = new Lazy<Task>(() => bucket.Scheduler.RunAsync(FinishOrWarnAsync, stopping));
     }
 
     /// <summary>Null until a call has found layout 2.</summary>
     public MultiLogStore? Migrated => _new;
 
     /// <summary>Layout 1 may have been sealed since, which its calls report.</summary>
-    public async ValueTask<IEventStore> ForReadAsync(CancellationToken cancellation)
+    public async ValueTask<IEventReader> ForReadAsync(CancellationToken cancellation)
     {
         if (_stage == MigrationStage.Unread)
             await _opening.JoinAsync().WaitAsync(cancellation);
-        return (IEventStore?)_new ?? _old!;
+        return (IEventReader?)_new ?? _old!;
     }
 
-    /// <summary>Gives an empty journal layout 2.</summary>
-    public async ValueTask<IEventStore> ForWriteAsync(CancellationToken cancellation)
+    /// <summary>Gives the journal layout 2. The steps that a write need not wait for follow in the background.</summary>
+    public async ValueTask<MultiLogStore> ForWriteAsync(CancellationToken cancellation)
     {
-        if (await ForReadAsync(cancellation) is EventStore && _stage == MigrationStage.Unsealed)
-            await _preparing.JoinAsync().WaitAsync(cancellation);
-        return await ForReadAsync(cancellation);
+        MultiLogStore store = await SwitchAsync(cancellation);
+
+        // Also if another process has sealed the log, because that one may have died since.
+        _ = _backgroundFinish.Value;
+        return store;
     }
 
-    /// <summary>Seals layout 1, or follows its seal.</summary>
-    public async Task<MultiLogStore> SwitchAsync(CancellationToken cancellation)
+    /// <summary>Makes all steps that are still missing.</summary>
+    public async Task<MultiLogStore> MigrateAsync(CancellationToken cancellation)
     {
-        if (_stage < MigrationStage.Sealed)
-            await _sealing.JoinAsync().WaitAsync(cancellation);
-        return _new!;
+        MultiLogStore store = await SwitchAsync(cancellation);
+        if (_stage < MigrationStage.Finished)
+            await _finishing.JoinAsync().WaitAsync(cancellation);
+        return store;
     }
 
-    /// <summary>Follows a seal that a read has met.</summary>
+    /// <summary>Follows a seal that a read has met. A user who may only read waits for a writer.</summary>
     public async Task<MultiLogStore> FollowAsync(CancellationToken cancellation)
     {
         try
@@ -84,32 +85,30 @@ internal sealed class LayoutSwitch
         }
         catch (AkkaKvAccessException)
         {
-            await ReadOnlyWait.UntilAsync(HasSealAsync, "finished the journal's migration", _bucket, _options, cancellation);
+            await ReadOnlyWait.UntilAsync(() => HasSealAsync(cancellation), AwaitedStep, _bucket, _options, cancellation);
             return _new!;
-        }
-        catch (Exception full) when (JournalBucket.IsFull(full))
-        {
-            // A full store also refuses the steps that another process has made already.
-            if (!await HasSealAsync())
-                throw;
-            return _new!;
-        }
-
-        async Task<bool> HasSealAsync()
-        {
-            await _opening.NextAsync().WaitAsync(cancellation);
-            return _new is not null;
         }
     }
 
-    /// <summary>Also does the steps that appends and recoveries need not wait for.</summary>
-    public async Task<MultiLogStore> MigrateAsync(CancellationToken cancellation)
+    /// <summary>Migrates, because layout 1 has no index of all events. A user who may only read waits for a writer.</summary>
+    public async Task<MultiLogStore> ForAllEventsAsync(CancellationToken cancellation)
     {
-        MultiLogStore store = await SwitchAsync(cancellation);
-        if (_stage < MigrationStage.Finished)
-            await _finishing.JoinAsync().WaitAsync(cancellation);
-        return store;
+        try
+        {
+            return await MigrateAsync(cancellation);
+        }
+        catch (AkkaKvAccessException)
+        {
+            await ReadOnlyWait.UntilAsync(HasFinishedAsync, AwaitedStep, _bucket, _options, cancellation);
+            return _new!;
+        }
+
+        async Task<bool> HasFinishedAsync() => await HasSealAsync(cancellation) && await UnfinishedAsync(_new!) is null;
     }
+
+    // The cell that records the end of the migration, while it is absent. A journal that was empty at its seal needs none.
+    private static async Task<Stored<LogPosition>?> UnfinishedAsync(MultiLogStore store) =>
+        store.Seal.Number > 1 && await store.Cells.GetAsync<LogPosition>(DoneKey) is { Exists: false } done ? done : null;
 
     private static string KeyOf(int copy) => $"layout/{copy}";
 
@@ -129,13 +128,38 @@ internal sealed class LayoutSwitch
             _stage = stage > _stage ? stage : _stage;
     }
 
+    // Seals layout 1, or follows its seal.
+    private async ValueTask<MultiLogStore> SwitchAsync(CancellationToken cancellation)
+    {
+        if (await ForReadAsync(cancellation) is MultiLogStore store)
+            return store;
+        try
+        {
+            await _sealing.JoinAsync().WaitAsync(cancellation);
+        }
+        catch (Exception full) when (JournalBucket.IsFull(full))
+        {
+            // A full store also refuses the steps that another process has made already.
+            if (!await HasSealAsync(cancellation))
+                throw;
+        }
+
+        return _new!;
+    }
+
+    private async Task<bool> HasSealAsync(CancellationToken cancellation)
+    {
+        await _opening.NextAsync().WaitAsync(cancellation);
+        return _new is not null;
+    }
+
     private async Task OpenAsync()
     {
         Versioned<LogEntry> seal = await Waiting.AnyCopyAsync(
             JournalMarker.Copies, (copy, cancellation) => _bucket.GetAsync<LogEntry>(KeyOf(copy), cancellation), _bucket.Clock, _stopping);
         if (seal.Version == 0)
         {
-            _old ??= new EventStore(_bucket, _first, _stopping);
+            _old ??= new FirstLayoutReader(_bucket, _first, _stopping);
             Become(MigrationStage.Unsealed);
             return;
         }
@@ -145,24 +169,18 @@ internal sealed class LayoutSwitch
         Use(seal.Value);
     }
 
-    private async Task SealAsync(bool onlyIfEmpty)
+    private async Task SealAsync()
     {
         await _bucket.Guard.MarkAsync(_stopping);
-        LogEntry? seal;
+        LogEntry seal;
         try
         {
-            seal = await OldLog().SealAsync(onlyIfEmpty);
+            seal = await OldLog().SealAsync();
         }
         catch (LogSealedException)
         {
             // Another process already writes streams, so the last checkpoint is complete now.
-            seal = await OldLog().SealAsync(onlyIfEmpty);
-        }
-
-        if (seal is null)
-        {
-            Become(MigrationStage.WritingFirstLayout);
-            return;
+            seal = await OldLog().SealAsync();
         }
 
         await _bucket.ForEachAsync(
@@ -173,7 +191,7 @@ internal sealed class LayoutSwitch
     private async Task FinishAsync()
     {
         MultiLogStore store = _new!;
-        if (store.Seal.Number > 1 && await store.Cells.GetAsync<LogPosition>(DoneKey) is { Exists: false } done)
+        if (await UnfinishedAsync(store) is { } done)
         {
             await OldLog().ClearAsync(store.Seal);
             await new AllEventsIndex(store).ListEarlierAsync(_stopping);
@@ -181,5 +199,18 @@ internal sealed class LayoutSwitch
         }
 
         Become(MigrationStage.Finished);
+    }
+
+    private async Task FinishOrWarnAsync()
+    {
+        try
+        {
+            await _finishing.JoinAsync();
+        }
+        catch (Exception failure) when (failure is not (OperationCanceledException or OutOfMemoryException))
+        {
+            _bucket.WarnNow($"The migration of {_bucket.Name} has not finished, which delays no actor. {failure.Message} "
+                + "The next process that writes, MigrateAsync or a query of all events continues it.");
+        }
     }
 }

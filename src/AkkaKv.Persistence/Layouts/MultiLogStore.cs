@@ -8,7 +8,7 @@ using AkkaKv.Persistence.Streams;
 namespace AkkaKv.Persistence.Layouts;
 
 /// <summary>The streams of a journal of layout 2, as one process uses them. See ADR 115.</summary>
-internal sealed class MultiLogStore : IEventStore
+internal sealed class MultiLogStore : IEventReader
 {
     private const int IndexPausesMax = 10;
     private const ulong MigratedHistory = ulong.MaxValue;
@@ -67,15 +67,15 @@ internal sealed class MultiLogStore : IEventStore
 
     public ActorStreams Actors { get; }
 
+    /// <summary>Stores all events or none. Returns false if the stream has reached the lowest sequence number before.</summary>
+    /// <param name="append">It has its <see cref="Appends.Identify">id</see>.</param>
     public async Task<bool> AppendAsync(Change append)
     {
-        append.Identify(Cells.Bucket);
         CommitOutcome outcome = await Actors.CommitAsync(append);
-        return outcome == CommitOutcome.Overtaken
-            ? await this.HasStoredAsync(append, () => HeadAsync(append.Stream, outages: null, Cells.Stopping), Cells.Stopping)
-            : outcome == CommitOutcome.Committed;
+        return outcome == CommitOutcome.Overtaken ? await HasStoredAsync(append) : outcome == CommitOutcome.Committed;
     }
 
+    /// <summary>Deletes the present events up to a position.</summary>
     public async Task DeleteAsync(string stream, long to)
     {
         StreamHead head = (await Actors.ReadAsync(stream, outages: null, Cells.Stopping)).Head;
@@ -84,6 +84,7 @@ internal sealed class MultiLogStore : IEventStore
             Logs[head.Log].Watch();
     }
 
+    /// <summary>Adds an actor to the list of ids, even if it has no event.</summary>
     public Task RegisterAsync(string stream, CancellationToken cancellation) =>
         Actors.CommitAsync(new Change { Stream = stream }).WaitAsync(cancellation);
 
@@ -173,6 +174,18 @@ internal sealed class MultiLogStore : IEventStore
     // An actor's stream does not wait for the index, so its offsets only count its own events.
     private StoredEvent WithOffset(StoredEvent stored) =>
         stored.Offset > 0 ? stored : new StoredEvent(stored) { Offset = Indexer.FirstOffset + (stored.SequenceNr * Indexer.Step) };
+
+    // Whether it was this append that has used its sequence numbers. The reads wait during an outage, as the append does.
+    private async Task<bool> HasStoredAsync(Change append)
+    {
+        if (append.Events is not [.., { SequenceNr: var last }])
+            return false;
+        await foreach (StoredEvent stored in QueryAsync(append.Stream, last, last, refresh: null, Cells.Stopping))
+            return stored.AppendId == append.AppendId;
+        if ((await HeadAsync(append.Stream, outages: null, Cells.Stopping)).DeletedTo >= last)
+            throw Appends.UnknownOutcome(append, new EventsDeletedException(append.Stream));
+        return false;
+    }
 
     private async Task<StreamHead> HeadAsync(string stream, PartitionOutages? outages, CancellationToken cancellation) =>
         (await Actors.ReadAsync(stream, outages, cancellation)).Head is { IsErasing: false } head

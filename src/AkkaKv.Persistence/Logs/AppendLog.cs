@@ -138,7 +138,7 @@ internal sealed class AppendLog
             }
             catch (Exception cause)
             {
-                batch.ForEach(pending => pending.TrySetException(EventStore.UnknownOutcome(pending.Change, cause)));
+                batch.ForEach(pending => pending.TrySetException(Appends.UnknownOutcome(pending.Change, cause)));
             }
 
             batch.RemoveAll(static pending => pending.Task.IsCompleted);

@@ -129,10 +129,6 @@ internal sealed class JournalBucket(IStrongStore store, string bucket, TimeProvi
         return result.ValueOrDefault is { Succeeded: true };
     }
 
-    /// <summary>Writes a value that expires, if the key has this version.</summary>
-    public Task SwapExpiringAsync(string key, long version, IMessage value, TimeSpan lifetime, CancellationToken cancellation) =>
-        RunAsync(PutOf(key, value) with { IfVersion = version, ExpiresAt = clock.GetUtcNow() + lifetime }, cancellation);
-
     /// <summary>Changes a value in place, unless the function returns false. The function may run again on its own result.</summary>
     public async Task<T> UpdateAsync<T>(string key, Func<T, bool> change, CancellationToken cancellation)
         where T : IMessage, new()

@@ -28,7 +28,7 @@ internal sealed class CommittedEntry
 
     public CommittedEntry(LogEntry entry)
     {
-        (Number, StartsCheckpoint, Bytes) = (entry.Number, entry.StartsCheckpoint, entry.CalculateSize());
+        Number = entry.Number;
         long offset = entry.Number << IndexBits;
         var derived = new Dictionary<string, Change>();
         foreach (Change change in entry.Changes)
@@ -58,10 +58,6 @@ internal sealed class CommittedEntry
     }
 
     public long Number { get; }
-
-    public bool StartsCheckpoint { get; }
-
-    public int Bytes { get; }
 
     public ILookup<string, Change> Changes { get; }
 }

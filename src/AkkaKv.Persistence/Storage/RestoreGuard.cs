@@ -29,7 +29,7 @@ internal sealed class RestoreGuard(JournalBucket bucket)
         return Task.CompletedTask;
     }
 
-    /// <summary>Checks without relying on the lease, which an emptying or an older command line does not wait for.</summary>
+    /// <summary>Checks without relying on the lease, which an emptying does not wait for.</summary>
     public async Task ConfirmAsync(CancellationToken cancellation)
     {
         for (long called = bucket.Clock.GetTimestamp(); !_isOutdated && Volatile.Read(ref _confirmedAt) < called;)

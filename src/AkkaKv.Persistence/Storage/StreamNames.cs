@@ -16,10 +16,6 @@ internal static class StreamNames
     /// <summary>Encodes the name, because a slash would address a page, and braces would put all pages into one register.</summary>
     public static string Of(string prefix, string name) => prefix + Uri.EscapeDataString(name);
 
-    /// <summary>The streams that a change may add to.</summary>
-    public static IEnumerable<string> AffectedBy(Change change) =>
-        change.Events.SelectMany(static stored => stored.Tags).Select(static tag => Of(Tags, tag)).Append(Ids).Append(change.Stream);
-
     public static bool IsOfActor(string stream) => stream.StartsWith(Events, StringComparison.Ordinal);
 
     public static string PersistenceIdOf(string stream) => Uri.UnescapeDataString(stream[Events.Length..]);

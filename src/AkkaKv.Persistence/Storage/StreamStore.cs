@@ -5,7 +5,7 @@ namespace AkkaKv.Persistence.Storage;
 /// <summary>A deletion has overtaken a reader.</summary>
 internal sealed class EventsDeletedException(string stream) : IOException($"Events of {stream} were deleted while they were being read.");
 
-/// <summary>Keeps each stream as numbered pages, and a head with the events after the last page.</summary>
+/// <summary>Keeps each stream of layout 1 as numbered pages, and a head with the events after the last page.</summary>
 /// <remarks>A page depends only on the log, so all processes that write it write the same bytes. Its size is part of the format.</remarks>
 internal sealed class StreamStore(JournalBucket bucket, int pageBytes)
 {

@@ -15,13 +15,7 @@ public sealed class ErasedIdsTests
     [Fact]
     public async Task Erased_entities_are_remembered_in_a_fixed_number_of_keys()
     {
-        var erased = new ErasedIds(CellsOf(_store.Connect(step =>
-        {
-            var result = _store.Run(step);
-            if (step.ExpiresAt is not null)
-                _store.Keys.TryRemove(FakeStore.KeyOf(step), out _);
-            return Task.FromResult(result);
-        })));
+        var erased = new ErasedIds(CellsOf(_store.Connect()));
         string[] streams = [.. Enumerable.Range(0, 3 * ErasedIds.Lists).Select(number => $"events/{number}")];
 
         await Scheduler.Pool.ForEachAsync(streams, erased.AddAsync);
@@ -32,7 +26,7 @@ public sealed class ErasedIdsTests
     }
 
     [Fact]
-    public async Task An_erasure_by_an_older_package_counts()
+    public async Task An_erasure_that_an_earlier_release_has_stored_counts()
     {
         CellStore cells = CellsOf(_store.Connect());
         await cells.SwapAsync(CellVersion.Absent($"erased/{Hash:x}"), new LogPosition());
@@ -41,14 +35,13 @@ public sealed class ErasedIdsTests
     }
 
     [Fact]
-    public async Task A_repeated_erasure_stores_its_hash_once_and_the_key_that_an_older_package_reads()
+    public async Task A_repeated_erasure_stores_its_hash_once()
     {
         CellStore cells = CellsOf(_store.Connect());
 
         await new ErasedIds(cells).AddAsync("events/ada");
         await new ErasedIds(cells).AddAsync("events/ada");
 
-        (await cells.GetAsync<LogPosition>($"erased/{Hash:x}")).Exists.ShouldBeTrue();
         Cell list = (await cells.Bucket.GetAsync<Cell>($"erasures/{Hash % 1024}", default)).Value;
         list.Content.ToByteArray().ShouldBe([0x0a, 4, .. BitConverter.GetBytes(Hash)]);
     }

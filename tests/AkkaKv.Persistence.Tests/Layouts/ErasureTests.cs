@@ -18,13 +18,12 @@ public sealed class ErasureTests
         {
             using var rig = new JournalRig();
             JournalStore journal = rig.Open(options: Untimed);
-            var old = new MortalLink(rig.Store);
-            EventStore first = rig.Store.Open(SmallFirst, old.SendAsync);
-            await FillBothAsync(first, "old");
+            FirstLayoutWriter first = rig.Store.Open(SmallFirst);
+            await FillAsync(first, "secret", 6, "x", "t", "old");
+            await FillAsync(first, "kept", 6, "x", "t");
             await first.DeleteAsync("events/secret", 6);
-            old.Kill();
             await journal.MigrateAsync(default);
-            await FillBothAsync(journal, "new");
+            await Task.WhenAll(FillAsync(journal, "secret", 6, "x", "t", "new"), FillAsync(journal, "kept", 6, "x", "t"));
             await new SnapshotStorage(rig.Store.Connect()).SaveAsync("secret", 1, 0, PayloadOf("secret"), default);
             await SettleAsync(journal);
 
@@ -98,7 +97,7 @@ public sealed class ErasureTests
     {
         using var rig = new JournalRig();
         JournalStore journal = rig.Open();
-        await FillAsync(beginsInLayout1 ? rig.Store.Open(SmallFirst) : journal, "a", 3, "old");
+        await (beginsInLayout1 ? FillAsync(rig.Store.Open(SmallFirst), "a", 3, "old") : FillAsync(journal, "a", 3, "old"));
         List<string> seen = [];
 
         await foreach (StoredEvent stored in rig.Open().QueryAsync("events/a", 0, 5, Small.IndexPause, default))
@@ -204,9 +203,6 @@ public sealed class ErasureTests
     }
 
     private static string[] Kept(int count) => [.. Enumerable.Range(1, count).Select(number => $"kept {number} x")];
-
-    private static Task FillBothAsync(IEventStore journal, string tag) =>
-        Task.WhenAll(FillAsync(journal, "secret", 6, "x", "t", tag), FillAsync(journal, "kept", 6, "x", "t"));
 
     // A journal of layout 1 whose streams have its first entries. The view has three more.
     private static async Task<LogView> CommitAsync(JournalRig rig, int storedEntries)

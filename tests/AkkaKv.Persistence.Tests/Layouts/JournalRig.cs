@@ -31,12 +31,11 @@ internal sealed class JournalRig(TimeSpan? lifetime = null) : IDisposable
 
     public TimeProvider Clock { get; init; } = TimeProvider.System;
 
-    public static async Task FillAsync(IEventStore events, string id, int appends, string text = "x", params string[] tags)
-    {
-        long highest = (await events.HeadAsync(StreamNames.Events + id, default)).Highest;
-        for (int done = 0; done < appends; done++)
-            (await events.AppendAsync(FakeStore.Append(id, ++highest, 1, text, tags))).ShouldBeTrue();
-    }
+    public static Task FillAsync(JournalStore journal, string id, int appends, string text = "x", params string[] tags) =>
+        FillAsync(journal, journal.AppendAsync, id, appends, text, tags);
+
+    public static Task FillAsync(FirstLayoutWriter old, string id, int appends, string text = "x", params string[] tags) =>
+        FillAsync(old.Reader, old.AppendAsync, id, appends, text, tags);
 
     /// <summary>Does all work that follows the appends so far.</summary>
     public static async Task SettleAsync(JournalStore journal) =>
@@ -67,5 +66,12 @@ internal sealed class JournalRig(TimeSpan? lifetime = null) : IDisposable
         if (!_stopping.IsCancellationRequested)
             _stopping.Cancel();
         _stopping.Dispose();
+    }
+
+    private static async Task FillAsync(IEventReader events, Func<Change, Task<bool>> append, string id, int appends, string text, string[] tags)
+    {
+        long highest = (await events.HeadAsync(StreamNames.Events + id, default)).Highest;
+        for (int done = 0; done < appends; done++)
+            (await append(FakeStore.Append(id, ++highest, 1, text, tags))).ShouldBeTrue();
     }
 }

@@ -107,66 +107,6 @@ public sealed class LayoutTests : IDisposable
     }
 
     [Fact]
-    public async Task Layout_1_is_written_until_the_migration_and_its_writers_fail_afterwards()
-    {
-        (EventStore paused, EventStore old, JournalStore upgraded) = (_rig.Store.Open(SmallFirst), _rig.Store.Open(SmallFirst), _rig.Open());
-        await FillAsync(paused, "a", 1);
-        await FillAsync(upgraded, "b", 10);
-        await FillAsync(old, "c", 1);
-        _rig.Store.Keys.Where(key => key.Key[0] != '.').Select(key => key.Value.Value.Span[0]).Distinct().ShouldBe([(byte)1]);
-
-        await _rig.Open().MigrateAsync(default);
-
-        await Should.ThrowAsync<LogSealedException>(() => paused.AppendAsync(Append("a", 2, 1, "x")));
-        await Should.ThrowAsync<LogSealedException>(() => old.AppendAsync(Append("c", 2, 1, "x")));
-        (await upgraded.AppendAsync(Append("b", 11, 1, "x"))).ShouldBeTrue();
-    }
-
-    [Theory]
-    [InlineData(1)]
-    [InlineData(10)]
-    public async Task A_migration_that_a_full_store_refuses_leaves_layout_1_open(int events)
-    {
-        EventStore old = _rig.Store.Open(SmallFirst);
-        await FillAsync(old, "a", events, new string('x', 200));
-        await _rig.Store.Connect().Guard.MarkAsync(default);
-        JournalStore journal = _rig.Open(step => Task.FromResult(
-            step.Kind == StepKind.Put && step.Value.Length > (_rig.Store.Keys.GetValueOrDefault(KeyOf(step))?.Value.Length ?? 0)
-                ? ReplicaErrors.InsufficientStorage(["n1"])
-                : _rig.Store.Run(step)));
-
-        await Should.ThrowAsync<AkkaKvUnavailableException>(() => journal.MigrateAsync(default));
-
-        (await ReadAsync(journal, "events/a")).Length.ShouldBe(events);
-        await FillAsync(old, "a", 1);
-    }
-
-    [Fact]
-    public async Task A_migration_that_is_refused_at_any_step_blocks_no_actor()
-    {
-        var forbidden = new KvError(KvErrorCode.Forbidden, "This user may not write.");
-        Exception? refusal = null;
-        for (int allowed = 0; allowed == 0 || refusal is not null; allowed++)
-        {
-            using var rig = new JournalRig();
-            int writes = allowed;
-            await FillAsync(rig.Store.Open(SmallFirst), "a", 1, "x", "t");
-            JournalStore running = rig.Open(options: Untimed), migrating = rig.Open(SendAsync, Untimed);
-            await FillAsync(running, "a", 5, "x", "t");
-
-            refusal = await Record.ExceptionAsync(() => migrating.MigrateAsync(default));
-
-            refusal?.ShouldBeOfType<AkkaKvAccessException>();
-            await FillAsync(running, "a", 5, "x", "t").WaitAsync(Wait.Long);
-            await FillAsync(rig.Open(options: Untimed), "b", 1, "x", "t").WaitAsync(Wait.Long);
-            (await ReadAsync(running, "tags/t")).Length.ShouldBe(12, $"after {allowed} writes");
-
-            Task<KvResult<StrongResult>> SendAsync(StrongStep step) =>
-                Task.FromResult(step.Kind != StepKind.Get && Interlocked.Decrement(ref writes) < 0 ? forbidden : rig.Store.Run(step));
-        }
-    }
-
-    [Fact]
     public async Task A_journal_whose_markers_are_not_imported_yet_is_not_opened()
     {
         await FillAsync(_rig.Open(options: Untimed), "a", 1);
@@ -192,7 +132,7 @@ public sealed class LayoutTests : IDisposable
     }
 
     [Fact]
-    public async Task A_stored_round_is_continued_in_the_fields_of_an_entry_that_an_older_package_ignores()
+    public async Task A_stored_round_is_continued_in_the_fields_of_an_entry()
     {
         _rig.Store.Keys["order"] = new StepResult(long.MaxValue) { Value = Convert.FromHexString("01" + "0805" + "110700000000000000" + "1802") };
 

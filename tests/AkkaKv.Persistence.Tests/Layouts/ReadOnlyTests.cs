@@ -8,7 +8,7 @@ using static AkkaKv.Persistence.Tests.Storage.FakeStore;
 
 namespace AkkaKv.Persistence.Tests.Layouts;
 
-/// <summary>Queries that cannot give events their offsets.</summary>
+/// <summary>Queries that can neither give events their offsets nor migrate the journal.</summary>
 public sealed class ReadOnlyTests : IDisposable
 {
     private static readonly LayoutOptions Patient = Small with { WriterWait = Wait.Long };
@@ -67,6 +67,39 @@ public sealed class ReadOnlyTests : IDisposable
         await FillAsync(_rig.Open(), "other", 1);
 
         (await query).ShouldBe(["0 1 x", "1 1 x", "2 1 x"]);
+    }
+
+    [Fact]
+    public async Task Layout_1_is_read_without_a_write_and_a_live_query_follows_its_migration()
+    {
+        await FillAsync(_rig.Store.Open(SmallFirst), "a", 10, "x", "t");
+        JournalStore reader = OpenReader(Patient);
+        string[] events = [.. Enumerable.Range(1, 10).Select(number => $"a {number} x")];
+        List<string> replayed = [];
+
+        await reader.ReplayAsync("events/a", 1, long.MaxValue, long.MaxValue, stored => replayed.Add(TextOf(stored)));
+
+        replayed.ShouldBe(events);
+        (await ReadAsync(reader, "tags/t")).ShouldBe(events);
+        (await ReadAsync(reader, "ids")).ShouldBe(["a 0 "]);
+        _denied.Task.IsCompleted.ShouldBeFalse();
+        Task<string[]> live = reader.QueryAsync("tags/t", 0, long.MaxValue, Small.IndexPause, default).Select(TextOf).Take(11).ToArrayAsync().AsTask();
+        await FillAsync(_rig.Open(), "a", 1, "x", "t");
+        (await live.WaitAsync(Wait.Long)).ShouldBe([.. events, "a 11 x"]);
+    }
+
+    [Fact]
+    public async Task A_query_of_all_events_waits_until_a_writer_has_migrated_the_journal()
+    {
+        await FillAsync(_rig.Store.Open(SmallFirst), "a", 1);
+        Task<string[]> query = ReadAsync(OpenReader(Patient), StreamNames.All);
+        await _denied.Task.WaitAsync(Wait.Long);
+        (await Should.ThrowAsync<AkkaKvUnavailableException>(() => ReadAsync(OpenReader(Impatient), StreamNames.All)))
+            .Message.ShouldContain("migration");
+
+        await _rig.Open().RegisterAsync("events/b", default);
+
+        (await query).ShouldBe(["a 1 x"]);
     }
 
     [Theory]

@@ -49,14 +49,14 @@ internal sealed class JournalRun
         Current.Value = run.History;
         if (await Record.ExceptionAsync(() => run._time.RunAsync(run.MainAsync)) is { } failure)
             run.History.Failures.Add($"{failure}");
-        run.Violations = [.. Verdict.Of(run.History, run._scenario.BeginsInLayout1)];
+        run.Violations = [.. Verdict.Of(run.History)];
         return run;
     }
 
     private async Task MainAsync()
     {
         if (_scenario.BeginsInLayout1)
-            await AloneAsync(first => first.AppendAsync(new Append("a", 1, 1, Workload.Tags, 0), 0, inLayout1: true));
+            await AloneAsync(first => first.AppendAsync(new Append("a", 1, 1, Workload.Tags, 0) { PrefersLayout1 = true }, 0));
         _store.Faults = _scenario.Faults;
         Task restoring = RestoreAsync();
         for (; _time.Now < _scenario.End || !restoring.IsCompleted; await _time.SleepAsync(_time.Millis(0, 600)))
@@ -131,7 +131,6 @@ internal sealed class JournalRun
 
     private async Task AuditAsync(RecordingClient auditor)
     {
-        await auditor.MigrateAsync();
         var timeline = new Timeline(History.After(History.Restores.Count));
         if (_scenario.Ids.Where(timeline.HasUnfinishedErasure).ToArray() is { Length: > 0 } interrupted)
             await auditor.EraseAsync(new Erase(interrupted));

@@ -122,7 +122,7 @@ public sealed class LiveQueryTests(ITestOutputHelper output)
     public Task A_process_follows_a_finished_migration_on_a_full_store() => Story.RunAsync(async story =>
     {
         RecordingClient idle = story.Start();
-        await idle.AppendAsync(new Append("a", 1, 1, ["t"], Previous: 0), bytes: 0, inLayout1: true);
+        await idle.AppendAsync(new Append("a", 1, 1, ["t"], Previous: 0) { PrefersLayout1 = true }, bytes: 0);
         await idle.RecoverAsync(new Read("events/a", 1));
         await story.Start().MigrateAsync();
 

@@ -25,6 +25,7 @@ public sealed class SeedTests(ITestOutputHelper output)
     [InlineData(70, "a live query of all events failed because a full store could not begin the journal")]
     [InlineData(163, "a repeated request created the head of an erased entity again")]
     [InlineData(218, "a query of all events gave a new event the offset of an erased one")]
+    [InlineData(457, "an upload was published after an erasure had removed its parts")]
     [InlineData(856, "an append failed instead of waiting for its partition, while it looked for its outcome")]
     [InlineData(1998, "a late request of a migration overwrote an entry that a restore had brought back")]
     public async Task A_seed_that_has_found_a_fault_passes(int seed, string fault) =>
@@ -105,7 +106,8 @@ public sealed class SeedTests(ITestOutputHelper output)
             ("of them live", calls.Count(static call => call is Read { CompleteUpTo: > 0, IsLive: true })),
             ("erasures", calls.Count(static call => call is Erase { HasReturned: true })),
             ("interrupted erasures", calls.Count(static call => call is Erase { HasReturned: false })),
-            ("migrations under faults", calls.Count(call => call is Migration && call.Began < run.HealedAt)),
+            ("appends of the last release", calls.Count(static call => call is Append { IsStored: true, PrefersLayout1: true })),
+            ("calls of MigrateAsync under faults", calls.Count(call => call is Migration && call.Began < run.HealedAt)),
             ("restores", run.History.Restores.Count),
         ];
     }

@@ -17,13 +17,9 @@ internal sealed class FakeStore
 
     public long Requests { get; private set; }
 
-    public long BytesWritten { get; private set; }
-
     public static string KeyOf(StrongStep step) => Encoding.ASCII.GetString(step.Key.Span);
 
-    public static bool IsCommit(StrongStep step) => step.Kind == StepKind.Put && step.Key.Span.StartsWith("log/"u8);
-
-    /// <summary>The same for layout 2.</summary>
+    /// <summary>Whether the step commits changes of actors to a log.</summary>
     public static bool IsEntry(StrongStep step) => step.Key.Span.StartsWith("logs/"u8) && step.Value.Span.IndexOf("events/"u8) >= 0;
 
     public static Change Append(string id, long lowest, int count, string text, params string[] tags) => new()
@@ -42,14 +38,14 @@ internal sealed class FakeStore
 
     public static string TextOf(StoredEvent stored) => $"{stored.PersistenceId} {stored.SequenceNr} {stored.Payload?.Data.ToStringUtf8()}";
 
-    public static async Task<string[]> ReadAsync(IEventStore events, string stream, long from = 0, long to = long.MaxValue) =>
+    public static async Task<string[]> ReadAsync(IEventReader events, string stream, long from = 0, long to = long.MaxValue) =>
         await events.QueryAsync(stream, from, to, refresh: null, CancellationToken.None).Select(TextOf).ToArrayAsync();
 
     public KvResult<StrongResult> Run(StrongStep step)
     {
         lock (_gate)
         {
-            (Requests, BytesWritten) = (Requests + 1, BytesWritten + step.Value.Length);
+            Requests++;
             StepResult found = Keys.GetValueOrDefault(KeyOf(step)) ?? new StepResult(0);
             if (step.Kind == StepKind.Get || (step.IfVersion ?? found.Version) != found.Version)
                 return new StrongResult(step.Kind == StepKind.Get, [found]);
@@ -65,8 +61,8 @@ internal sealed class FakeStore
     public JournalBucket Connect(Func<StrongStep, Task<KvResult<StrongResult>>>? send = null) =>
         new(new Link(step => send is null || step.Key.Span[0] == '.' ? Task.FromResult(Run(step)) : send(step)), "strong:test", new InstantTimers(), static _ => { });
 
-    public EventStore Open(JournalLayout layout, Func<StrongStep, Task<KvResult<StrongResult>>>? send = null) =>
-        new(Connect(send), layout, CancellationToken.None);
+    public FirstLayoutWriter Open(JournalLayout layout, Func<StrongStep, Task<KvResult<StrongResult>>>? send = null) =>
+        new(Connect(send), layout);
 
     internal sealed class Link(Func<StrongStep, Task<KvResult<StrongResult>>> send) : IStrongStore, IKeyLister
     {

@@ -7,9 +7,8 @@ namespace AkkaKv.Persistence.Tests.Simulation.Checkers;
 /// <remarks>The events of one actor always keep their order. The query of all events has those from before the migration actor by actor.</remarks>
 internal static class OrderChecker
 {
-    public static IEnumerable<string> Check(Timeline timeline, bool beginsInLayout1)
+    public static IEnumerable<string> Check(Timeline timeline)
     {
-        long migrated = beginsInLayout1 ? timeline.Calls.OfType<Migration>().Select(static one => one.ReturnedAt).Append(Call.Never).Min() : 0;
         foreach (IGrouping<string, Read> reads in OffsetChecker.StreamsOf(timeline))
         {
             // Among the events with lower offsets: the append that began last, and the last event of each entity.
@@ -26,7 +25,7 @@ internal static class OrderChecker
                     continue;
                 if (latest is not null && append.AcknowledgedAt < latest.Began)
                     yield return $"{reads.Key} has {latest} before {append}, which was acknowledged before the other began";
-                if (append.Began > (latest?.Began ?? 0) && (reads.Key != StreamNames.All || append.Began > migrated))
+                if (append.Began > (latest?.Began ?? 0) && (reads.Key != StreamNames.All || !append.PrefersLayout1))
                     latest = append;
             }
         }

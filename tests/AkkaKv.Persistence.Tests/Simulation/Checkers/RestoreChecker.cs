@@ -4,10 +4,10 @@ using AkkaKv.Persistence.Tests.Simulation.Clients;
 namespace AkkaKv.Persistence.Tests.Simulation.Checkers;
 
 /// <summary>A process from before a restore acknowledges nothing afterwards. A projection that keeps its offset skips no new event.</summary>
-/// <remarks>The second holds only for a backup from after the migration. The other checkers compare the journal with its backup.</remarks>
+/// <remarks>The second does not hold for appends to layout 1. The other checkers compare the journal with its backup.</remarks>
 internal static class RestoreChecker
 {
-    public static IEnumerable<string> Check(History history, bool beginsInLayout1)
+    public static IEnumerable<string> Check(History history)
     {
         foreach ((int earlier, Restore restore) in history.Restores.Index())
         {
@@ -17,16 +17,16 @@ internal static class RestoreChecker
                     yield return $"{call} has succeeded after a restore";
             }
 
-            if (beginsInLayout1 && !history.After(earlier).Any(call => call is Migration && call.ReturnedAt < restore.BackupAt))
-                continue;
             long stored = OffsetsOf(history, earlier).Select(static seen => seen.Offset).Append(0).Max();
-            foreach (SeenEvent seen in OffsetsOf(history, earlier + 1).Where(seen => history.Calls[seen.Append - 1].Restores > earlier))
+            foreach (SeenEvent seen in OffsetsOf(history, earlier + 1).Where(seen => IsNew(history.Calls[seen.Append - 1], earlier)))
             {
                 if (seen.Offset <= stored)
                     yield return $"{history.Calls[seen.Append - 1]} has offset {seen.Offset}, and a projection had {stored} before the restore";
             }
         }
     }
+
+    private static bool IsNew(Call call, int restores) => call is Append { PrefersLayout1: false } && call.Restores > restores;
 
     private static IEnumerable<SeenEvent> OffsetsOf(History history, int restores) => history.Calls.OfType<Read>()
         .Where(read => read.Restores == restores && !StreamNames.IsOfActor(read.Stream)).SelectMany(static read => read.Events);

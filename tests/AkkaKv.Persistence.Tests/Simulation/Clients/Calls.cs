@@ -33,6 +33,9 @@ internal abstract record Call
 /// <param name="Previous">The append of the last event that the actor knew; 0 if it knew none.</param>
 internal sealed record Append(string Id, long Lowest, long Highest, string[] Tags, int Previous) : Call
 {
+    /// <summary>A process of the last release sends it, which uses layout 1 until it meets the migration.</summary>
+    public bool PrefersLayout1 { get; init; }
+
     public bool IsStored { get; set; }
 
     /// <summary>The log or the health check of its process said so while it ran.</summary>

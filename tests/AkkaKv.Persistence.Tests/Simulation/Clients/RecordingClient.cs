@@ -21,6 +21,7 @@ internal sealed class RecordingClient
     private readonly VirtualTime _time;
     private readonly History _history;
     private readonly JournalBucket _bucket;
+    private readonly FirstLayoutWriter _old;
     private readonly SnapshotStorage _storage;
     private readonly EntitySnapshots _snapshots;
 
@@ -33,6 +34,7 @@ internal sealed class RecordingClient
             Scheduler = process,
         };
         Journal = new JournalStore(_bucket, JournalRig.SmallFirst, options, CancellationToken.None);
+        _old = new FirstLayoutWriter(_bucket, JournalRig.SmallFirst);
         _storage = new SnapshotStorage(_bucket);
         _snapshots = new EntitySnapshots(_storage, Journal, Journal);
     }
@@ -67,13 +69,20 @@ internal sealed class RecordingClient
         Open.Clear();
     }
 
-    /// <param name="inLayout1">Begins a journal as the first release did.</param>
-    public Task<Append> AppendAsync(Append append, int bytes, bool inLayout1 = false) => RunAsync(append, async () =>
+    public Task<Append> AppendAsync(Append append, int bytes) => RunAsync(append, async () =>
     {
-        IEventStore events = inLayout1 ? new EventStore(_bucket, JournalRig.SmallFirst, default) : Journal;
         int count = (int)(append.Highest - append.Lowest) + 1;
+        Change change = FakeStore.Append(append.Id, append.Lowest, count, TextOf(append, bytes), append.Tags);
         append.IsOrderOpen = Journal.OrderWarning is not null;
-        append.IsStored = await events.AppendAsync(FakeStore.Append(append.Id, append.Lowest, count, TextOf(append, bytes), append.Tags));
+        try
+        {
+            append.IsStored = await (append.PrefersLayout1 ? _old.AppendAsync(change) : Journal.AppendAsync(change));
+        }
+        catch (LogSealedException) when (append.PrefersLayout1)
+        {
+            // The last release continues with the same id, because an attempt in layout 1 may have stored the append.
+            append.IsStored = await (await Journal.MigrateAsync(default)).AppendAsync(change);
+        }
     });
 
     public Task<Read> RecoverAsync(Read read) => RunAsync(read, async () =>
@@ -102,12 +111,22 @@ internal sealed class RecordingClient
             listing.Ids.Add(stored.PersistenceId);
     });
 
-    public Task<Deletion> DeleteAsync(Deletion deletion) => RunAsync(deletion, () => Journal.DeleteAsync(deletion.Stream, deletion.To));
+    public Task<Deletion> DeleteAsync(Deletion deletion, bool prefersLayout1) => RunAsync(deletion, async () =>
+    {
+        try
+        {
+            await (prefersLayout1 ? _old.DeleteAsync(deletion.Stream, deletion.To) : Journal.DeleteAsync(deletion.Stream, deletion.To));
+        }
+        catch (LogSealedException) when (prefersLayout1)
+        {
+            await Journal.DeleteAsync(deletion.Stream, deletion.To);
+        }
+    });
 
     public Task<Migration> MigrateAsync() => RunAsync(new Migration(), () => Journal.MigrateAsync(default));
 
     public Task<Erase> EraseAsync(Erase erase) => RunAsync(erase, async () =>
-        await new Erasure(await Journal.RequireMigratedAsync(default), _storage, default).RunAsync(erase.Ids.Select(_storage.StreamOf)));
+        await new Erasure(await Journal.MigrateAsync(default), _storage, default).RunAsync(erase.Ids.Select(_storage.StreamOf)));
 
     public Task<SnapshotSave> SaveAsync(SnapshotSave save) =>
         RunAsync(save, () => _snapshots.SaveAsync(save.Id, save.SequenceNr, 0, FakeStore.PayloadOf(TextOf(save, 0)), default));

@@ -25,7 +25,7 @@ internal sealed class Scenario(VirtualTime time)
 
     public bool BeginsInLayout1 { get; } = time.Chance(0.35);
 
-    public TimeSpan MigrationAt => _migrationWave * WavePeriod;
+    public TimeSpan UpgradeAt => _upgradeWave * WavePeriod;
 
     public int Restores { get; } = time.Pick([0, 0, 0, 0, 1, 1, 2]);
 
@@ -65,7 +65,7 @@ internal sealed class Scenario(VirtualTime time)
         WatchGap = time.Pick([0, 0, 0.05]),
     };
 
-    private readonly int _migrationWave = time.Random.Next(1, Waves - 2);
+    private readonly int _upgradeWave = time.Random.Next(1, Waves - 2);
 
     public TimeSpan UntilNextWave(TimeSpan now) => WavePeriod - TimeSpan.FromTicks(now.Ticks % WavePeriod.Ticks);
 }

@@ -12,9 +12,12 @@ internal sealed class Workload(VirtualTime time, Scenario scenario, History hist
 
     private readonly HashSet<string> _running = [];
 
-    // A program asks for all events, and erases, only after the migration.
-    private bool HasMigrated => !scenario.BeginsInLayout1
-        || history.Calls.Exists(call => call is Migration { HasReturned: true } && call.Restores == client.Restores);
+    // Until then it writes as the last release does. Some processes are a wave late, so their appends meet the migration.
+    private readonly TimeSpan _upgradeAt =
+        scenario.BeginsInLayout1 ? scenario.UpgradeAt + (time.Pick([0, 0, 1]) * scenario.WavePeriod) : TimeSpan.Zero;
+
+    // The last release has neither erasures, large events nor a query of all events in layout 1.
+    private bool IsUpgraded => time.Now >= _upgradeAt;
 
     /// <summary>Ends after the last wave. Its live queries continue.</summary>
     public async Task RunAsync()
@@ -63,8 +66,11 @@ internal sealed class Workload(VirtualTime time, Scenario scenario, History hist
     {
         for (int appends = time.Random.Next(1, 8); appends > 0 && time.Now < scenario.End; appends--)
         {
-            bool isLarge = HasMigrated && time.Chance(scenario.LargeEvents);
-            var append = new Append(id, highest + 1, highest + (isLarge ? 1 : time.Pick([1, 1, 2, 3])), Tags[..time.Pick([1, 1, 2])], last);
+            bool isLarge = IsUpgraded && time.Chance(scenario.LargeEvents);
+            var append = new Append(id, highest + 1, highest + (isLarge ? 1 : time.Pick([1, 1, 2, 3])), Tags[..time.Pick([1, 1, 2])], last)
+            {
+                PrefersLayout1 = !IsUpgraded,
+            };
             if ((await client.AppendAsync(append, isLarge ? 530_000 : time.Pick([0, 0, 60, 200]))).AcknowledgedAt == Call.Never)
                 return;
             (highest, last) = (append.Highest, append.Number);
@@ -72,16 +78,16 @@ internal sealed class Workload(VirtualTime time, Scenario scenario, History hist
             if (time.Chance(0.1))
                 await client.SaveAsync(new SnapshotSave(id, highest, last));
             if (time.Chance(scenario.Deletions))
-                await client.DeleteAsync(new Deletion(StreamNames.Events + id, Math.Max(1, highest - time.Random.Next(6))));
+                await client.DeleteAsync(new Deletion(StreamNames.Events + id, Math.Max(1, highest - time.Random.Next(6))), !IsUpgraded);
         }
     }
 
     private async Task MaintainAsync()
     {
         await time.SleepAsync(time.Millis(0, 150));
-        if (!HasMigrated && time.Now > scenario.MigrationAt)
+        if (IsUpgraded && scenario.BeginsInLayout1 && time.Chance(0.1))
             await client.MigrateAsync();
-        if (HasMigrated && time.Chance(scenario.Erasures))
+        if (IsUpgraded && time.Chance(scenario.Erasures))
             await EraseAsync([.. Enumerable.Range(0, time.Pick([1, 1, 2])).Select(_ => time.Pick(scenario.Ids[..3])).Distinct()]);
         if (time.Chance(0.1))
             await client.ListIdsAsync(new IdListing());
@@ -89,7 +95,7 @@ internal sealed class Workload(VirtualTime time, Scenario scenario, History hist
             return;
         Read read = await client.QueryAsync(new Read(DrawStream(), 0));
         if (read.Stream == StreamNames.Tags + Tags[1] && read.Events.Count > 0 && scenario.Deletions > 0)
-            await client.DeleteAsync(new Deletion(read.Stream, time.Pick(read.Events).Offset));
+            await client.DeleteAsync(new Deletion(read.Stream, time.Pick(read.Events).Offset), !IsUpgraded);
     }
 
     // A program may stop waiting for an erasure, and repeat it. The first call then continues beside the second.
@@ -116,7 +122,7 @@ internal sealed class Workload(VirtualTime time, Scenario scenario, History hist
     private string DrawStream() => time.Random.Next(4) switch
     {
         0 => StreamNames.Events + time.Pick(scenario.Ids),
-        1 when HasMigrated => StreamNames.All,
+        1 when IsUpgraded => StreamNames.All,
         _ => StreamNames.Tags + time.Pick(Tags),
     };
 }
