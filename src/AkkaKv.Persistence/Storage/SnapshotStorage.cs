@@ -106,14 +106,16 @@ internal sealed class SnapshotStorage(JournalBucket bucket)
         string key = bucket.KeyOf(Prefix, persistenceId);
         while (await bucket.GetAsync<SnapshotIndex>(key, cancellation) is ({ } index, > 0 and var version) && await isSameEntity())
         {
-            // First, because a recovery takes a saved snapshot without its parts for damage.
-            if (Discard(index, [.. index.Saved]))
+            // First, because a recovery takes a saved snapshot without its parts for damage. An upload may become one at any time.
+            if (index.Saved.Count > 0 || index.Upload is not null)
             {
+                Discard(index, [.. index.Saved.Append(index.Upload).OfType<SnapshotInfo>()]);
+                index.Upload = null;
                 await bucket.SwapAsync(key, version, index, cancellation);
                 continue;
             }
 
-            await RemoveAsync(key, index.Garbage.Append(index.Upload).OfType<SnapshotInfo>(), cancellation);
+            await RemoveAsync(key, index.Garbage, cancellation);
             await bucket.DeleteAsync(key, version, cancellation);
         }
     }
