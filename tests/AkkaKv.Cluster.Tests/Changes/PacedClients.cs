@@ -33,10 +33,10 @@ internal sealed class PacedClients : IAsyncDisposable
     private readonly Task[] _clients;
     private readonly Written[] _written;
 
-    private PacedClients(IReadOnlyList<Uri> endpoints, int clients, TimeSpan pause, RequestOptions options)
+    private PacedClients(IReadOnlyList<Uri> endpoints, int clients, TimeSpan pause, RequestOptions options, ClientSecurityOptions login)
     {
         var reach = new AkkaKvClientOptions { Endpoints = endpoints, ConnectionsPerEndpointMax = 256, AttemptsMax = 3 * endpoints.Count };
-        _client = new AkkaKvClient(reach, TimeProvider.System, new Random(1));
+        _client = new AkkaKvClient(reach with { Security = login }, TimeProvider.System, new Random(1));
         _options = options;
         _written = [.. Enumerable.Range(0, clients).Select(_ => new Written())];
         _clients = [.. Enumerable.Range(0, clients).Select(number => Task.Run(() => LiveAsync(number, pause)))];
@@ -52,9 +52,10 @@ internal sealed class PacedClients : IAsyncDisposable
     public long Retries => _client.Retries;
 
     /// <summary>Starts the clients and waits until each has written.</summary>
-    public static async Task<PacedClients> StartAsync(IReadOnlyList<Uri> endpoints, int clients, TimeSpan pause, RequestOptions options)
+    public static async Task<PacedClients> StartAsync(
+        IReadOnlyList<Uri> endpoints, int clients, TimeSpan pause, RequestOptions options, ClientSecurityOptions? login = null)
     {
-        var load = new PacedClients(endpoints, clients, pause, options);
+        var load = new PacedClients(endpoints, clients, pause, options, login ?? new ClientSecurityOptions());
         await Processes.Wait.UntilAsync("every client has written", () => load._written.All(written => written.Acknowledged is not null));
         return load;
     }

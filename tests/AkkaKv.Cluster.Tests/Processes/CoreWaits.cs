@@ -6,7 +6,7 @@ namespace AkkaKv.Cluster.Tests.Processes;
 internal static class CoreWaits
 {
     /// <summary>A line for each running node. Empty where Linux's scheduler statistics are missing.</summary>
-    public static string Of(IEnumerable<NodeProcess> nodes) => string.Concat(nodes.Select(LineOf));
+    public static string Of(IEnumerable<NodeProcess> nodes) => string.Concat(nodes.Where(node => node.HasStarted).Select(LineOf));
 
     private static string LineOf(NodeProcess node)
     {

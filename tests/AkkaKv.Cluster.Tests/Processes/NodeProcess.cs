@@ -53,6 +53,8 @@ internal sealed class NodeProcess(
 
     public KvHttp Http => new(http, Url);
 
+    public bool HasStarted => _lives.Count > 0;
+
     public ChildProcess Life => _lives[^1];
 
     private IReadOnlyList<string> Program => prefix.Length == 0

@@ -33,6 +33,14 @@ internal sealed record ClusterShape
 
     /// <summary>Called for each node before its first start.</summary>
     public Action<NodeProcess> Prepare { get; init; } = static _ => { };
+
+    /// <summary>Starts the nodes and waits for them. By default all start, and reach each other.</summary>
+    public Func<ProcessCluster, Task> Start { get; init; } = static cluster =>
+    {
+        foreach (NodeProcess node in cluster.Nodes)
+            node.Start();
+        return cluster.WaitWholeAsync();
+    };
 }
 
 /// <summary>Nodes as processes on free loopback ports, with data in a temporary directory.</summary>
@@ -147,9 +155,7 @@ internal sealed class ProcessCluster : IAsyncDisposable
             var cluster = new ProcessCluster(shape);
             try
             {
-                foreach (var node in cluster.Nodes)
-                    node.Start();
-                await cluster.WaitWholeAsync();
+                await shape.Start(cluster);
                 return cluster;
             }
             catch (NodeEndedException ended) when (ended.ExitCode == PortInUse && attempt < PortAttempts)

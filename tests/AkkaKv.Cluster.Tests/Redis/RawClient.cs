@@ -9,13 +9,17 @@ namespace AkkaKv.Cluster.Tests.Redis;
 internal sealed class RawClient : IDisposable
 {
     private readonly TcpClient _socket;
+    private readonly Stream _output;
     private readonly BufferedStream _input;
 
-    public RawClient(int port)
+    /// <param name="port">On the loopback address.</param>
+    /// <param name="secure">Begins TLS on the connection; null for none.</param>
+    public RawClient(int port, Func<Stream, Stream>? secure = null)
     {
         int timeout = (int)Wait.Long.TotalMilliseconds;
         _socket = new TcpClient("127.0.0.1", port) { NoDelay = true, ReceiveTimeout = timeout, SendTimeout = timeout };
-        _input = new BufferedStream(_socket.GetStream());
+        _output = secure?.Invoke(_socket.GetStream()) ?? _socket.GetStream();
+        _input = new BufferedStream(_output);
     }
 
     /// <summary>A command that may have any bytes, and any length.</summary>
@@ -31,7 +35,7 @@ internal sealed class RawClient : IDisposable
     }
 
     public void Send(params IEnumerable<string> commands) =>
-        _socket.GetStream().Write(Encoding.Latin1.GetBytes(string.Join("\r\n", commands) + "\r\n"));
+        _output.Write(Encoding.Latin1.GetBytes(string.Join("\r\n", commands) + "\r\n"));
 
     public void EndSending() => _socket.Client.Shutdown(SocketShutdown.Send);
 
@@ -58,6 +62,7 @@ internal sealed class RawClient : IDisposable
     public void Dispose()
     {
         _input.Dispose();
+        _output.Dispose();
         _socket.Dispose();
     }
 }

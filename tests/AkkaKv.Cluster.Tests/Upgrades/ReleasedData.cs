@@ -1,8 +1,5 @@
-using System.Formats.Tar;
-using System.IO.Compression;
 using System.Text.Json.Nodes;
 using AkkaKv.Api;
-using AkkaKv.Architecture.Tests;
 using AkkaKv.Client;
 using AkkaKv.Cluster.Tests.Http;
 using AkkaKv.Cluster.Tests.Processes;
@@ -15,11 +12,22 @@ internal static class ReleasedData
 {
     private const long Expiry = 4_102_444_800;
 
-    public static void Extract(string fixture, string directory)
+    public static async Task CheckAndChangeAsync(ProcessCluster cluster, Fixture fixture)
     {
-        using FileStream file = File.OpenRead(Path.Combine(SourceTree.Root, "tests", "Released", fixture + ".tar.gz"));
-        using var archive = new GZipStream(file, CompressionMode.Decompress);
-        TarFile.ExtractToDirectory(archive, directory, overwriteFiles: true);
+        await CheckPlainValuesAsync(cluster);
+        if (fixture.Has("structures"))
+            await CheckAndChangeStructuresAsync(cluster);
+        if (fixture.Has("structures") && !fixture.Has("unfounded"))
+            await CheckAndChangeStrongKeysAsync(cluster);
+        if (fixture.Has("ordered"))
+            await CheckAndChangeOrderedValuesAsync(cluster);
+        if (fixture.Has("large"))
+            await CheckAndChangeLargeValuesAsync(cluster);
+        if (fixture.Has("renewed"))
+        {
+            using var redis = new RawClient(cluster.Nodes[0].ClientPort());
+            redis.Pipeline("GET renewed", "EXPIRETIME renewed").ShouldBe(["$kept", $":{Expiry}"]);
+        }
     }
 
     public static async Task CheckPlainValuesAsync(ProcessCluster cluster)
@@ -35,28 +43,42 @@ internal static class ReleasedData
         expiring.Siblings[0].ExpiresAt.ShouldBe(DateTimeOffset.FromUnixTimeSeconds(Expiry));
     }
 
-    public static async Task CheckAndChangeStructuresAsync(ProcessCluster cluster)
+    public static async Task CheckDocumentAsync(ProcessCluster cluster)
     {
         string cart = (await ReadAsync(cluster, "documents/cart")).Text;
         JsonNode.DeepEquals(JsonNode.Parse(cart), JsonNode.Parse("""
             {"items":{"$set":["milk","tea"]},"visits":{"$counter":1},"open":{"$flag":true},"owner":{"cities":["Bergen","Molde"]}}
             """)).ShouldBeTrue(cart);
-        (await cluster.Nodes[0].Http.GetAsync("/kv/strong:names/ada")).Texts.ShouldBe(["user 1"]);
+    }
 
+    // A smaller quorum would hide a node that cannot read its copy.
+    public static Task<KvAnswer> ReadAsync(ProcessCluster cluster, string key) =>
+        cluster.Nodes[0].Http.GetAsync($"/kv/{key}?r={cluster.Nodes.Count(node => node.HasStarted)}&quorum=strict");
+
+    private static async Task CheckAndChangeStrongKeysAsync(ProcessCluster cluster)
+    {
+        (await cluster.Nodes[0].Http.GetAsync("/kv/strong:names/ada")).Texts.ShouldBe(["user 1"]);
+        using var redis = new RawClient(cluster.Nodes[0].ClientPort());
+        redis.Pipeline("SELECT 16", "GETSET strong no").ShouldBe(["+OK", "$yes"]);
+    }
+
+    private static async Task CheckAndChangeStructuresAsync(ProcessCluster cluster)
+    {
+        await CheckDocumentAsync(cluster);
         (string Command, string Reply)[] conversation =
         [
             ("APPEND string !", ":6"), ("GET string", "$hello!"), ("EXPIRETIME expires", $":{Expiry}"), ("INCR counter", ":42"),
             ("HSET hash c 3", ":1"), ("HMGET hash a b c", "*3 $1 $2 $3"), ("HEXPIRETIME hash FIELDS 2 a b", $"*2 :-1 :{Expiry}"),
             ("LPOP list", "$a"), ("LRANGE list 0 -1", "*2 $b $c"), ("SADD set a b c", ":1"), ("SCARD set", ":3"),
             ("ZADD sorted 2 c", ":1"), ("ZRANGE sorted 0 -1 WITHSCORES", "*6 $a $1 $c $2 $b $2.5"),
-            ("PFADD unique a d", ":1"), ("PFCOUNT unique", ":4"), ("SELECT 16", "+OK"), ("GETSET strong no", "$yes"),
+            ("PFADD unique a d", ":1"), ("PFCOUNT unique", ":4"),
         ];
         using var redis = new RawClient(cluster.Nodes[0].ClientPort());
         foreach ((string command, string reply) in conversation)
             redis.Ask(command).ShouldBe(reply, command);
     }
 
-    public static async Task CheckAndChangeOrderedValuesAsync(ProcessCluster cluster)
+    private static async Task CheckAndChangeOrderedValuesAsync(ProcessCluster cluster)
     {
         (await ReadAsync(cluster, "emptied/before")).Texts.ShouldBeEmpty();
         (await ReadAsync(cluster, "emptied/after")).Texts.ShouldBe(["kept"]);
@@ -79,7 +101,7 @@ internal static class ReleasedData
         }
     }
 
-    public static async Task CheckAndChangeLargeValuesAsync(ProcessCluster cluster)
+    private static async Task CheckAndChangeLargeValuesAsync(ProcessCluster cluster)
     {
         (string Command, string Reply)[] conversation =
         [
@@ -96,32 +118,4 @@ internal static class ReleasedData
 
         (await ReadAsync(cluster, "db0/edited")).Text.ShouldEndWith("xyz!");
     }
-
-    /// <summary>The release was killed right after it had acknowledged this copy of a large set.</summary>
-    public static void CheckUnsettledDraft(ProcessCluster cluster)
-    {
-        using var redis = new RawClient(cluster.Nodes[2].ClientPort());
-        redis.Ask("SMEMBERS unsettled").Split(" $").Skip(1).Select(int.Parse).Order().ShouldBe(Enumerable.Range(1, 5000));
-        redis.Ask("SADD unsettled 5000 5001").ShouldBe(":1");
-    }
-
-    /// <summary>Each pair of accounts had one payment under way when the release was killed. It counts for both, or for neither.</summary>
-    public static void CheckUnsettledPayments(ProcessCluster cluster)
-    {
-        int[] acknowledged = [.. File.ReadLines(cluster.Work.Of("acknowledged-payments")).Select(int.Parse)];
-        acknowledged.Length.ShouldBe(24);
-        using var redis = new RawClient(cluster.Nodes[2].ClientPort());
-        foreach ((int pair, int paid) in acknowledged.Index())
-        {
-            redis.Ask($"SELECT {pair / 16 * 16}").ShouldBe("+OK");
-            string received = redis.Ask($"GET to-{pair}");
-            received.ShouldBeOneOf([$"${paid}", $"${paid + 1}"], $"pair {pair}");
-            int next = int.Parse(received[1..]) + 1;
-            redis.Pipeline("MULTI", $"DECR from-{pair}", $"INCR to-{pair}", "EXEC")[^1].ShouldBe($"*2 :{-next} :{next}", $"pair {pair}");
-        }
-    }
-
-    // A smaller quorum would hide a node that cannot read its copy.
-    public static Task<KvAnswer> ReadAsync(ProcessCluster cluster, string key) =>
-        cluster.Nodes[0].Http.GetAsync($"/kv/{key}?r={cluster.Nodes.Count}&quorum=strict");
 }

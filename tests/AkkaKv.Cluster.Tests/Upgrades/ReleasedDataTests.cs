@@ -1,129 +1,124 @@
-using System.Text.Json;
 using AkkaKv.Api;
-using AkkaKv.Api.Strong;
 using AkkaKv.Client;
 using AkkaKv.Cluster.Tests.Http;
 using AkkaKv.Cluster.Tests.Processes;
 using AkkaKv.Cluster.Tests.Redis;
 using AkkaKv.Cluster.Tests.Strong;
+using AkkaKv.Core.Ring;
 using Xunit.Abstractions;
 
 namespace AkkaKv.Cluster.Tests.Upgrades;
 
-/// <summary>Files that released programs have written open with all their data.</summary>
+/// <summary>Files that released programs have written open with all their data, and need no command.</summary>
 [Trait(Tier.Name, Tier.Quick)]
 public sealed class ReleasedDataTests(ITestOutputHelper output)
 {
-    private const string WithUsers = "users-and-backups";
-    private const string Ordered = "format-level-2";
-    private const string WithDatacenters = "format-level-3";
-
     [Theory]
-    [InlineData("directory-1", 1, false)]
-    [InlineData("directory-2", 2, false)]
-    [InlineData("directory-3", 3, true)]
-    [InlineData(WithUsers, 2, true)]
-    [InlineData(Ordered, 2, true)]
-    [InlineData(WithDatacenters, 2, true)]
-    public Task A_cluster_continues_on_the_directories_of_a_release(string fixture, int format, bool hasStructures) =>
-        ProcessCluster.RunAsync(output, ShapeOf(fixture, format), async cluster =>
+    [InlineData("directory-1")]
+    [InlineData("directory-2")]
+    [InlineData("directory-3")]
+    [InlineData("users-and-backups")]
+    [InlineData("format-level-2")]
+    [InlineData("format-level-3")]
+    [InlineData("format-level-4")]
+    [InlineData("level-4-encrypted")]
+    public Task A_cluster_continues_on_the_directories_of_a_release(string name)
+    {
+        var fixture = Fixture.Of(name);
+        return ProcessCluster.RunAsync(output, fixture.Shape, async cluster =>
         {
-            using AkkaKvClient client = await cluster.ConnectVotersAsync();
-
-            // Before the first write, so that only a stored hint can count.
-            await Wait.UntilAsync("the stored hint is delivered", async () =>
-                (await client.Diagnostics.ReportAsync()).Value.Counters.GetValueOrDefault("hints_delivered") > 0);
-            (await ReleasedData.ReadAsync(cluster, "plain/hinted")).Texts.ShouldBe(["for node-3"]);
-            await ReleasedData.CheckPlainValuesAsync(cluster);
-            await cluster.Nodes[0].Http.PutAsync("/kv/plain/siblings", "both", File.ReadAllText(cluster.Work.Of("context")));
-            (await ReleasedData.ReadAsync(cluster, "plain/siblings")).Texts.ShouldBe(["both"], "a context of the release is valid");
-            await CheckIdsAsync(cluster);
-            if (hasStructures)
-            {
-                await ReleasedData.CheckAndChangeStructuresAsync(cluster);
-                long version = Recorded(cluster, "strong").GetProperty("steps")[0].GetProperty("version").GetInt64();
-                (await client.StrongBucket("strong:names").DeleteAsync("ada", version)).Value.Succeeded.ShouldBeTrue();
-            }
-
-            if (fixture is Ordered or WithDatacenters)
-            {
-                ReleasedData.CheckUnsettledPayments(cluster);
-                await ReleasedData.CheckAndChangeOrderedValuesAsync(cluster);
-                (await client.Buckets.GetAsync("emptied")).Value.LastWriteWins.ShouldBeTrue();
-            }
-
-            if (fixture == WithDatacenters)
-            {
-                ReleasedData.CheckUnsettledDraft(cluster);
-                await ReleasedData.CheckAndChangeLargeValuesAsync(cluster);
-                (await client.Admin.StatusAsync()).Value.Datacenters.ShouldBe("east=2,west=1");
-                (await client.Buckets.GetAsync("nearby")).Value.W.ShouldBe(Quorums.Each);
-            }
-
-            if (fixture == WithUsers)
+            await ReleasedDirectories.CheckAndChangeAsync(cluster, fixture);
+            await WaitForNewestLevelAsync(cluster);
+            if (fixture.Has("users"))
                 await CheckUsersAsync(cluster.Nodes[0]);
         });
+    }
 
     [Theory]
-    [InlineData(WithUsers, "restore", "backups")]
-    [InlineData(WithUsers, "import", "export.jsonl")]
-    [InlineData(Ordered, "restore", "backups")]
-    [InlineData(Ordered, "import", "export.jsonl")]
-    [InlineData(WithDatacenters, "restore", "backups")]
-    [InlineData(WithDatacenters, "import", "export.jsonl")]
-    public Task A_new_cluster_takes_the_backup_and_the_export_of_a_release(string fixture, string command, string source)
+    [InlineData("level-1-dead", 1)]
+    [InlineData("level-3-staged", 3)]
+    public Task A_cluster_whose_level_cannot_rise_serves_ordered_commands(string name, int level)
     {
+        var fixture = Fixture.Of(name);
+        return ProcessCluster.RunAsync(output, fixture.Shape, async cluster =>
+        {
+            await ReleasedDirectories.CheckAndChangeAsync(cluster, fixture);
+            CheckOrderedCommands(cluster);
+
+            using var client = AkkaKvClient.Connect(cluster.Nodes[0].Url);
+            ClusterStatus status = (await client.Admin.StatusAsync()).Value;
+            status.Formats.ShouldNotBeNull().Level.ShouldBe(level);
+            status.Staged.Select(change => change.Kind).ShouldBe(fixture.Has("staged") ? [ChangeKind.Weight] : []);
+        });
+    }
+
+    [Fact]
+    public Task A_cluster_that_ran_with_two_of_three_founders_keeps_its_data_and_is_founded_with_the_third()
+    {
+        var fixture = Fixture.Of("two-founders");
+        return ProcessCluster.RunAsync(output, fixture.Shape with { Start = StartTwoAsync }, async cluster =>
+        {
+            await ReleasedData.CheckPlainValuesAsync(cluster);
+            await ReleasedData.CheckDocumentAsync(cluster);
+
+            cluster.Nodes[2].Start();
+            await cluster.WaitWholeAsync();
+
+            await ReleasedDirectories.CheckAndChangeAsync(cluster, fixture);
+            CheckOrderedCommands(cluster);
+            await WaitForNewestLevelAsync(cluster);
+        });
+
+        // They are not ready before the founding.
+        static async Task StartTwoAsync(ProcessCluster cluster)
+        {
+            cluster.Nodes[0].Start();
+            cluster.Nodes[1].Start();
+            await Wait.UntilAsync("both founders serve a read", async () =>
+                (await cluster.Nodes[0].Http.TryGetAsync("/kv/plain/expires?r=2&quorum=strict"))?.Status == 200);
+        }
+    }
+
+    [Theory]
+    [InlineData("users-and-backups", "restore", "backups")]
+    [InlineData("users-and-backups", "import", "export.jsonl")]
+    [InlineData("format-level-2", "restore", "backups")]
+    [InlineData("format-level-2", "import", "export.jsonl")]
+    [InlineData("format-level-3", "restore", "backups")]
+    [InlineData("format-level-3", "import", "export.jsonl")]
+    [InlineData("format-level-4", "restore", "backups")]
+    [InlineData("format-level-4", "import", "export.jsonl")]
+    [InlineData("level-4-encrypted", "restore", "backups")]
+    public Task A_new_cluster_takes_the_backup_and_the_export_of_a_release(string name, string command, string source)
+    {
+        var fixture = Fixture.Of(name);
         ClusterShape shape = RedisCluster.Shape;
         shape = shape with { Nodes = 1, Settings = [.. shape.Settings, "--Cluster:N=1", "--Cluster:R=1", "--Cluster:W=1"] };
         return ProcessCluster.RunAsync(output, shape, async cluster =>
         {
             using AkkaKvClient client = await cluster.ConnectVotersAsync();
             using var files = new TempDirectory();
-            ReleasedData.Extract(fixture, files.Path);
-            await cluster.RunToolAsync(0, command, files.Of(source));
-            await ReleasedData.CheckPlainValuesAsync(cluster);
-            await ReleasedData.CheckAndChangeStructuresAsync(cluster);
-            if (fixture is Ordered or WithDatacenters)
-                await ReleasedData.CheckAndChangeOrderedValuesAsync(cluster);
-            if (fixture == WithDatacenters)
-                await ReleasedData.CheckAndChangeLargeValuesAsync(cluster);
+            fixture.Extract(files.Path);
+            string[] keys = fixture.Has("encrypted") ? ["--key-file", files.Of("keys")] : [];
+            await cluster.RunToolAsync(0, [command, files.Of(source), .. keys]);
+            await ReleasedData.CheckAndChangeAsync(cluster, fixture);
         });
     }
 
-    private static ClusterShape ShapeOf(string fixture, int format)
+    // A transaction across slots, a stream and a condition, none of which level 1 had or ordered.
+    private static void CheckOrderedCommands(ProcessCluster cluster)
     {
-        var shape = new ClusterShape { Prepare = node => Prepare(node, fixture, format) };
-        return fixture != WithDatacenters ? shape : shape with
-        {
-            Settings = [.. shape.Settings, "--Cluster:Datacenters=east=2,west=1"],
-            MemberFor = static (_, member) => $"{member.Member},datacenter={(member.Name == "node-3" ? "west" : "east")}",
-        };
+        using RawClient first = new(cluster.Nodes[0].ClientPort()), second = new(cluster.Nodes[1].ClientPort());
+        first.Pipeline("MULTI", "DECR counter", "INCR moved", "XADD events 1-1 a b", "EXEC")[^1].ShouldBe("*3 :41 :1 $1-1");
+        second.Ask("MGET counter moved").ShouldBe("*2 $41 $1");
+        (first.Ask("SETNX name first"), second.Ask("SETNX name second")).ShouldBe((":1", ":0"));
     }
 
-    private static void Prepare(NodeProcess node, string fixture, int format)
+    private static async Task WaitForNewestLevelAsync(ProcessCluster cluster)
     {
-        if (!Directory.Exists(node.DataDirectory))
-            ReleasedData.Extract(fixture, Path.GetDirectoryName(node.DataDirectory)!);
-        BitConverter.ToInt32(File.ReadAllBytes(Path.Combine(node.DataDirectory, "manifest")), 8).ShouldBe(format);
-        node.Arguments =
-        [
-            .. node.Arguments, "--Cluster:Partitions=8", "--Limits:RequestTimeoutMillis=20000", "--Hints:SpreadMillis=1000",
-            "--Ids:TicketPrimary=node-1", "--Ids:IncrementNodes=3", $"--Ids:IncrementIndex={node.Name[^1] - '1'}",
-            .. format == 3 ? ["--Store:EncryptionKeyFile=keys"] : Array.Empty<string>(),
-        ];
-        RedisCluster.Shape.Prepare(node);
-    }
-
-    private static async Task CheckIdsAsync(ProcessCluster cluster)
-    {
-        foreach (string scheme in new[] { "snowflake", "ticket", "increment" })
-        {
-            KvAnswer next = await Wait.ForAsync($"node-1 issues a {scheme}", async () =>
-                await cluster.Nodes[0].Http.GetAsync($"/ids/{scheme}") is { Status: 200 } answer ? answer : null);
-            LargestId(next.Json).ShouldBeGreaterThan(LargestId(Recorded(cluster, scheme)), scheme);
-        }
-
-        static long LargestId(JsonElement batch) => batch.GetProperty("ids").EnumerateArray().Max(id => long.Parse(id.GetString()!));
+        using var client = AkkaKvClient.Connect(cluster.Nodes[0].Url);
+        await Wait.UntilAsync("the format level has risen", async () =>
+            (await client.Admin.StatusAsync()).ValueOrDefault?.Formats?.Level == (int)FormatLevels.Newest);
     }
 
     private static async Task CheckUsersAsync(NodeProcess node)
@@ -138,7 +133,4 @@ public sealed class ReleasedDataTests(ITestOutputHelper output)
         (await ada.GetAsync("/kv/documents/cart")).Status.ShouldBe(403);
         (await node.Http.GetAsync("/kv/plain/expires")).Status.ShouldBe(401);
     }
-
-    private static JsonElement Recorded(ProcessCluster cluster, string name) =>
-        JsonElement.Parse(File.ReadAllText(cluster.Work.Of(name + ".json")));
 }

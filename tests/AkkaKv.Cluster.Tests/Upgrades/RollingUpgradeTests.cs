@@ -5,98 +5,137 @@ using AkkaKv.Client;
 using AkkaKv.Cluster.Tests.Changes;
 using AkkaKv.Cluster.Tests.Processes;
 using AkkaKv.Cluster.Tests.Redis;
+using AkkaKv.Cluster.Tests.Security;
 using AkkaKv.Cluster.Tests.Strong;
 using AkkaKv.Core.Ring;
-using AkkaKv.Fakes;
 using Xunit.Abstractions;
 
 namespace AkkaKv.Cluster.Tests.Upgrades;
 
-/// <summary>The steps of docs/operating/upgrades.md, with the server that <c>.ci/compat</c> builds.</summary>
-public sealed class RollingUpgradeTests(ITestOutputHelper output) : IDisposable
+/// <summary>The steps of docs/operating/upgrades.md, beside nodes of the <see cref="PreviousRelease"/>.</summary>
+public sealed class RollingUpgradeTests(ITestOutputHelper output)
 {
-    private static readonly string Previous = Environment.GetEnvironmentVariable("AKKAKV_PREVIOUS_SERVER") ?? "";
-    private static readonly int PreviousLevel = int.Parse(Environment.GetEnvironmentVariable("AKKAKV_PREVIOUS_LEVEL") ?? "3");
-    private static readonly string Hold = $"--Cluster:FormatLevelMax={PreviousLevel}";
+    private const string HoldFlag = "--Cluster:FormatLevelMax=";
+    private const int DirectoryUnusable = 4;
+
+    // The previous release runs the commands of these two databases in turns, past their primaries.
+    private static readonly string[] WeakDatabases = ["--Buckets:db1:W=1", "--Buckets:db2:N=2", "--Buckets:db2:WithoutMajority=accept"];
 
     // The rollback makes the previous release open files of this one, with worker numbers that are reserved for clients.
     private static readonly Step[] Steps =
     [
         new(0, Programs.Server), new(1, Programs.Server), new(2, Programs.Server, HoldsFormats: true),
-        new(0, Previous), new(0, Programs.Server), new(2, Programs.Server, CanRollBack: false),
+        new(0, PreviousRelease.Server), new(0, Programs.Server), new(2, Programs.Server, CanRollBack: false),
     ];
 
-    private readonly FakeNode _collector = new(static _ => new FakeAnswer(200, []));
-
-    public void Dispose() => _collector.Dispose();
-
     [UpgradeFact]
-    public Task An_upgrade_with_a_rollback_fails_no_call_and_loses_no_data() =>
-        ProcessCluster.RunAsync(output, new ClusterShape { Prepare = Prepare }, async cluster =>
+    public Task An_upgrade_with_TLS_logins_weak_buckets_and_a_rollback_loses_no_data() =>
+        ProcessCluster.RunAsync(output, PreviousRelease.Shape(WeakDatabases).Secured(), async cluster =>
         {
-            using AkkaKvClient client = await cluster.ConnectVotersAsync();
-            var data = new UpgradeData(cluster);
-            var ids = new UpgradeIds(cluster, client);
+            using AkkaKvClient client = cluster.Connect(cluster.Nodes);
+            (var data, var ids) = (new UpgradeData(cluster), new UpgradeIds(cluster, client));
+            await WaitUntilSafeAsync(cluster, canRollBack: true);
             await data.WriteAndCheckAsync();
             await ids.TakeFromMembersAsync();
             await using PacedClients load = await PacedClients.StartAsync(
-                [.. cluster.Nodes.Select(node => node.Url)], 20, TimeSpan.FromMilliseconds(200), new(Timeout: TimeSpan.FromSeconds(9)));
-            await using var redis = new UpgradeRedisLoad(cluster);
-
-            // Below level 2 a transaction cannot span slots.
-            await using UpgradePayments? payments = PreviousLevel >= 2 ? new UpgradePayments(cluster) : null;
+                [.. cluster.Nodes.Select(node => node.Url)], 20, TimeSpan.FromMilliseconds(200), new(Timeout: TimeSpan.FromSeconds(9)), cluster.Login());
+            await using UpgradeRedisLoad redis = new(cluster, 0), oneAcknowledgement = new(cluster, 1), ownN = new(cluster, 2);
+            await using var payments = new UpgradePayments(cluster);
+            await Task.WhenAll(oneAcknowledgement.WaitForRoundAsync(), ownN.WaitForRoundAsync());
 
             foreach (Step step in Steps)
             {
                 await ReplaceAsync(cluster.Nodes[step.Node], step);
-                await CheckAsync(cluster, step.CanRollBack);
+                await WaitUntilSafeAsync(cluster, step.CanRollBack);
                 await data.WriteAndCheckAsync();
                 await UpgradeCalls.CheckAsync(cluster);
                 await ids.LeaseAndRenewAsync();
                 await ids.TakeFromMembersAsync();
-
-                // This span shows that the trace field is on the wire, while node-3 still runs the previous release.
-                if (step.Node == 1)
-                    await Wait.UntilAsync("a trace has crossed nodes", () => _collector.Requests.Any(HasRemoteSpan));
             }
 
-            output.WriteLine($"Redis: {await redis.EndAndCheckAsync()}");
-            if (payments is not null)
-                output.WriteLine($"Payments: {await payments.EndAndCheckAsync()}");
+            // New nodes have refused these commands until the level rose.
+            await Task.WhenAll(oneAcknowledgement.WaitForRoundAsync(), ownN.WaitForRoundAsync());
+            output.WriteLine($"W = 1: {await oneAcknowledgement.EndAndCheckAsync(servedPercent: 0)}");
+            output.WriteLine($"N = 2: {await ownN.EndAndCheckAsync(servedPercent: 0)}");
+            output.WriteLine($"Redis: {await redis.EndAndCheckAsync(servedPercent: 90)}");
+            output.WriteLine($"Payments: {await payments.EndAndCheckAsync()}");
             await load.EndAndCheckAsync();
             output.WriteLine($"{load.Done.Count} calls, {load.Retries} retries");
             load.Wrong.Take(20).ShouldBeEmpty();
             load.Done.Where(call => call.Error is not null).Take(20).ShouldBeEmpty();
             foreach (NodeProcess node in cluster.Nodes)
                 node.Text.ShouldNotMatch(@"(warning|error) (1002|1003|1008|1105|1107) ", "no file or message was refused");
-
-            var refusal = await Should.ThrowAsync<NodeEndedException>(() => ReplaceAsync(cluster.Nodes[0], new(0, Previous)));
-            refusal.ExitCode.ShouldBe(4, "the previous release refuses the new formats");
-            cluster.Nodes[0].Server = Programs.Server;
-            await cluster.Nodes[0].RestartAsync();
-            await cluster.WaitWholeAsync();
+            await CheckNoWayBackAsync(cluster);
             await data.WriteAndCheckAsync();
         });
 
     [UpgradeFact]
-    public Task The_previous_command_line_shows_the_status_while_a_change_of_N_is_staged() =>
-        ProcessCluster.RunAsync(output, new ClusterShape(), async cluster =>
+    public Task An_empty_directory_joins_members_of_the_previous_release() =>
+        ProcessCluster.RunAsync(output, PreviousRelease.Shape(), async cluster =>
         {
+            (await cluster.ConnectVotersAsync()).Dispose();
+            using (var redis = new RawClient(cluster.Nodes[0].ClientPort()))
+                redis.Pipeline("INCR plain", "SELECT 16", "INCR strong").ShouldBe([":1", "+OK", ":1"]);
+
+            NodeProcess joiner = cluster.Join(cluster.Nodes[0]);
             using var client = AkkaKvClient.Connect(cluster.Nodes[0].Url);
-            await Wait.UntilAsync("the change is staged", async () => (await client.Admin.StageAsync(ClusterChange.OfReplicas(2))).IsSuccess);
-            string tool = Environment.GetEnvironmentVariable("AKKAKV_PREVIOUS_TOOL").ShouldNotBeNull();
+            await Wait.UntilAsync("the join is staged", async () => (await client.Admin.StatusAsync()).Value.Staged.Count == 1);
+            await cluster.RunToolAsync(0, "cluster", "commit", "--wait");
+            await cluster.WaitWholeAsync();
+            CheckCounters(joiner, 2);
 
-            (int exitCode, string text) =
-                await ChildProcess.RunAsync([Programs.Dotnet, tool, "cluster", "status", "-e", $"{cluster.Nodes[0].Url}"], cluster.Work.Path);
+            // A founder that has lost its disk begins as if there were no cluster.
+            NodeProcess founder = cluster.Nodes[2];
+            await founder.KillAsync();
+            Directory.Delete(founder.DataDirectory, recursive: true);
+            founder.Server = Programs.Server;
+            await founder.RestartAsync();
+            await cluster.WaitWholeAsync();
+            CheckCounters(founder, 3);
+            (await client.Admin.StatusAsync()).Value.Formats.ShouldNotBeNull().Level.ShouldBe((int)FormatLevels.Previous);
 
-            // A release without format levels cannot read this kind of change, and a node cannot tell it from its successor.
-            (exitCode == 0 && text.Contains("N becomes 2", StringComparison.Ordinal)).ShouldBe(PreviousLevel >= 2, text);
-            (await client.Admin.StatusAsync()).Value.Staged.ShouldBe([ClusterChange.OfReplicas(2)]);
+            static void CheckCounters(NodeProcess node, int next)
+            {
+                using var redis = new RawClient(node.ClientPort());
+                redis.Pipeline("INCR plain", "SELECT 16", "INCR strong").ShouldBe([$":{next}", "+OK", $":{next}"], node.Name);
+            }
+        });
+
+    [UpgradeTheory]
+    [InlineData(1)]
+    [InlineData(3)]
+    public Task Beside_members_that_are_held_at_a_lower_level_a_node_stops_and_changes_nothing(int level) =>
+        ProcessCluster.RunAsync(output, PreviousRelease.Shape(HoldFlag + level), async cluster =>
+        {
+            NodeProcess node = cluster.Nodes[2];
+            await node.WaitFoundedAsync();
+            using var client = AkkaKvClient.Connect(node.Url);
+            await WaitForLevelAsync(client, level);
+            (await node.Http.PutAsync("/kv/plain/k?w=3&quorum=strict", "kept")).Status.ShouldBe(204);
+            (await node.TerminateAsync()).ShouldBe(0);
+            string[] files = DirectoryDigest.Of(node);
+
+            Configure(node, Programs.Server);
+            await Should.ThrowAsync<NodeEndedException>(node.RestartAsync);
+
+            DirectoryDigest.Of(node).ShouldBe(files);
+            node.Life.Text.ShouldMatch("(?is)node-[12].*stop all members.*level 4");
+
+            // The first of the two ways that the message names.
+            await Task.WhenAll(cluster.Nodes.Take(2).Select(other => other.TerminateAsync()));
+            foreach (NodeProcess member in cluster.Nodes)
+            {
+                Configure(member, Programs.Server);
+                member.Start();
+            }
+
+            await cluster.WaitWholeAsync();
+            (await node.Http.GetAsync("/kv/plain/k?r=3&quorum=strict")).Texts.ShouldBe(["kept"]);
         });
 
     [UpgradeFact]
-    public Task Nodes_of_the_previous_release_are_backed_up_and_restored() =>
-        ProcessCluster.RunAsync(output, new ClusterShape { Prepare = Prepare }, async cluster =>
+    public Task A_cluster_of_both_releases_is_backed_up_and_restored() =>
+        ProcessCluster.RunAsync(output, PreviousRelease.Shape(), async cluster =>
         {
             using AkkaKvClient client = await cluster.ConnectVotersAsync();
             string list = JsonSerializer.Serialize(Enumerable.Repeat(new string('v', 1000), 600));
@@ -104,86 +143,74 @@ public sealed class RollingUpgradeTests(ITestOutputHelper output) : IDisposable
             var patient = new RequestOptions(Timeout: TimeSpan.FromSeconds(9));
             foreach (EntryKey key in keys)
                 (await client.PutAsync(key, new PutRequest(Encoding.ASCII.GetBytes(list), ContentTypes.Structured), patient)).Error.ShouldBeNull();
-
-            await CopyAsync("old");
-            await ReplaceAsync(cluster.Nodes[0], new(0, Programs.Server));
+            await ReplaceAsync(cluster.Nodes[2], new(2, Programs.Server));
             await cluster.WaitWholeAsync();
-            await CopyAsync("mixed");
 
-            async Task CopyAsync(string name)
+            (await cluster.RunToolAsync(0, "backup", "create", "--to", "backups")).ShouldContain("it is of one instant");
+            await cluster.RunToolAsync(0, "export", "all.jsonl");
+
+            string[][] loads = [["restore", "backups", "--key-file", PreviousRelease.KeyFileOf(cluster.Nodes[1])], ["import", "all.jsonl"]];
+            foreach (string[] load in loads)
             {
-                bool hasInstants = PreviousLevel >= (int)FormatLevel.ParallelCommits;
-                (await cluster.RunToolAsync(0, "backup", "create", "--to", name))
-                    .ShouldContain(hasInstants ? "it is of one instant" : "it is not of one instant");
-                if (!hasInstants)
-                    (await cluster.RunToolAsync(5, "backup", "create", "--to", name, "--instant")).ShouldContain("older release");
-                await cluster.RunToolAsync(0, "export", $"{name}.jsonl");
-                foreach (string[] load in (string[][])[["restore", name, "--key-file", $"{cluster.Nodes[1].DataDirectory}.keys"], ["import", $"{name}.jsonl"]])
-                {
-                    foreach (EntryKey key in keys)
-                        (await client.DeleteAsync(key, null, patient)).Error.ShouldBeNull();
-                    await cluster.RunToolAsync(0, load);
-                    foreach (EntryKey key in keys)
-                        Assert.Equal(list, Encoding.ASCII.GetString((await client.GetAsync(key, patient)).Value.Siblings.ShouldHaveSingleItem().Value.Span));
-                }
+                foreach (EntryKey key in keys)
+                    (await client.DeleteAsync(key, null, patient)).Error.ShouldBeNull();
+                await cluster.RunToolAsync(0, load);
+                foreach (EntryKey key in keys)
+                    Assert.Equal(list, Encoding.ASCII.GetString((await client.GetAsync(key, patient)).Value.Siblings.ShouldHaveSingleItem().Value.Span));
             }
         });
 
-    private static bool HasRemoteSpan(FakeRequest export) => export.Body.AsSpan().IndexOf("replica merge"u8) >= 0;
-
-    private static void Prepare(NodeProcess node)
+    private static void Configure(NodeProcess node, string server, bool holdsFormats = false)
     {
-        // The previous release is not compiled ahead of time, so its first requests are slow.
-        node.Server = Previous;
-        node.Arguments = [.. node.Arguments, "--Limits:RequestTimeoutMillis=20000", "--Gossip:AcceptablePauseMillis=20000"];
-        node.Arguments = [.. node.Arguments, "--Ids:MarkAheadMillis=500", "--Cluster:Partitions=32"];
-        if (node.Name == "node-2")
+        string[] hold = holdsFormats ? [HoldFlag + (int)FormatLevels.Previous] : [];
+        node.Server = server;
+        node.Arguments = [.. hold, .. node.Arguments.Where(flag => !flag.StartsWith(HoldFlag, StringComparison.Ordinal))];
+    }
+
+    private static Task WaitForLevelAsync(AkkaKvClient client, int level) => Wait.UntilAsync(
+        $"the format level is {level}", async () => (await client.Admin.StatusAsync()).ValueOrDefault?.Formats?.Level == level);
+
+    // Waits as an operator does before the next node.
+    private static async Task WaitUntilSafeAsync(ProcessCluster cluster, bool canRollBack)
+    {
+        foreach (NodeProcess node in cluster.Nodes)
         {
-            File.WriteAllText(node.DataDirectory + ".keys", Convert.ToBase64String("the 32 bytes of a key for a test"u8));
-            node.Arguments = [.. node.Arguments, $"--Store:EncryptionKeyFile={node.DataDirectory}.keys"];
+            using AkkaKvClient client = cluster.Connect(node);
+            await WaitForLevelAsync(client, (int)(canRollBack ? FormatLevels.Previous : FormatLevels.Newest));
         }
 
-        RedisCluster.Shape.Prepare(node);
+        string report = await cluster.RunToolAsync(0, ["cluster", "upgrade-check", "--wait", .. cluster.ToolLogin()]);
+
+        report.ShouldContain(canRollBack ? "a rollback is still possible" : "a rollback is no longer possible");
+        foreach (NodeProcess node in cluster.Nodes)
+        {
+            JsonElement version = (await node.Http.GetAsync("/")).Json.GetProperty("version");
+            report.ShouldMatch($@"{node.Name} +{version}\s");
+        }
+    }
+
+    // The previous server refuses the directory at the new level. Its command line keeps working.
+    private async Task CheckNoWayBackAsync(ProcessCluster cluster)
+    {
+        NodeProcess node = cluster.Nodes[0];
+        var refusal = await Should.ThrowAsync<NodeEndedException>(() => ReplaceAsync(node, new(0, PreviousRelease.Server)));
+        refusal.ExitCode.ShouldBe(DirectoryUnusable, refusal.Message);
+        node.Server = Programs.Server;
+        await node.RestartAsync();
+        await cluster.WaitWholeAsync();
+
+        (int exitCode, string text) = await ChildProcess.RunAsync(
+            [Programs.Dotnet, PreviousRelease.Tool, "cluster", "status", "-e", $"{node.Url}", .. cluster.ToolLogin()], cluster.Work.Path);
+        exitCode.ShouldBe(0, text);
     }
 
     private async Task ReplaceAsync(NodeProcess node, Step step)
     {
         output.WriteLine($"{DateTimeOffset.UtcNow:T} {step}");
         (await node.TerminateAsync()).ShouldBe(0);
-        string[] newer =
-            [$"--Metrics:OtlpEndpoint={_collector.Url}", "--Metrics:OtlpTracesPerMillion=1000000", "--Hints:SpreadMillis=1000"];
-        string[] hold = step.HoldsFormats ? [Hold] : [];
-        string[] released = [.. node.Arguments.Where(flag => flag != Hold && !newer.Contains(flag))];
-        node.Server = step.Server;
-        node.Wrapper = ["env", $"no_proxy={_collector.Url.Host}", "OTEL_BSP_SCHEDULE_DELAY=500"];
-        node.Arguments = step.Server == Previous ? released : [.. newer, .. hold, .. released];
+        Configure(node, step.Server, step.HoldsFormats);
         await node.RestartAsync();
     }
 
-    private static async Task CheckAsync(ProcessCluster cluster, bool canRollBack)
-    {
-        foreach (NodeProcess node in cluster.Nodes.Where(_ => !canRollBack))
-        {
-            using var client = AkkaKvClient.Connect(node.Url);
-            await Wait.UntilAsync($"{node.Name} writes the newest formats", async () =>
-                (await client.Admin.StatusAsync()).ValueOrDefault?.Formats?.Level == (int)FormatLevels.Newest);
-        }
-
-        await using ChildProcess tool = cluster.StartTool("cluster", "upgrade-check", "--wait");
-        (await tool.WaitForExitAsync()).ShouldBe(0, tool.Text);
-        tool.Text.ShouldContain(canRollBack ? "a rollback is still possible" : "a rollback is no longer possible");
-        foreach (NodeProcess node in cluster.Nodes)
-        {
-            JsonElement version = (await node.Http.GetAsync("/")).Json.GetProperty("version");
-            tool.Text.ShouldMatch($@"{node.Name} +{version}\s");
-        }
-    }
-
     private sealed record Step(int Node, string Server, bool HoldsFormats = false, bool CanRollBack = true);
-
-    [AttributeUsage(AttributeTargets.Method)]
-    private sealed class UpgradeFactAttribute : FactAttribute
-    {
-        public UpgradeFactAttribute() => Skip = Previous.Length > 0 ? null : "needs the previous release; run .ci/compat";
-    }
 }

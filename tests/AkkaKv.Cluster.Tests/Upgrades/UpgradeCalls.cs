@@ -17,11 +17,11 @@ internal static class UpgradeCalls
                 .Count(replica => replica.GetProperty("versions").GetArrayLength() > 0).ShouldBe(cluster.Nodes.Count, node.Name);
 
             string channel = $"{Guid.NewGuid()}";
-            using var subscriber = new RawClient(node.ClientPort());
+            using RawClient subscriber = cluster.ConnectRedis(node);
             subscriber.Ask($"SUBSCRIBE {channel}");
             foreach (NodeProcess other in cluster.Nodes)
             {
-                using var publisher = new RawClient(other.ClientPort());
+                using RawClient publisher = cluster.ConnectRedis(other);
                 publisher.Ask($"PUBLISH {channel} {other.Name}").ShouldBe(":1", $"from {other.Name} to {node.Name}");
                 subscriber.Read().ShouldBe($"*3 $message ${channel} ${other.Name}");
                 await ReleaseLockAsync(publisher, $"{channel}-{other.Name}");
@@ -29,7 +29,7 @@ internal static class UpgradeCalls
         }
     }
 
-    // The previous release knows this script of DistributedLock.Redis by its hash.
+    // The script is that of DistributedLock.Redis.
     private static async Task ReleaseLockAsync(RawClient redis, string key)
     {
         const string Release = """EVAL "if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('del', KEYS[1]) end return 0" 1""";

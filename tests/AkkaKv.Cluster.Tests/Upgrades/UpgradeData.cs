@@ -38,8 +38,8 @@ internal sealed class UpgradeData(ProcessCluster cluster)
         await SucceedAsync(next.Http.DeleteAsync($"/kv/deleted/{name}{ToAll}", doomed.Context));
         await SucceedAsync(http.PutAsync($"/kv/strong:keys/{name}", name));
 
-        // These are structured values, and the commands are relayed to the primary of their key.
-        using var redis = new RawClient(node.ClientPort());
+        // These are structured values, and the commands run at the primary of their key.
+        using RawClient redis = cluster.ConnectRedis(node);
         string count = $":{_written.Count + 1}";
         redis.Pipeline("INCR counter", $"RPUSH list {name}", $"HSET hash {name} 1").ShouldBe([count, count, ":1"], node.Name);
     }
@@ -55,7 +55,7 @@ internal sealed class UpgradeData(ProcessCluster cluster)
             (await http.GetAsync($"/kv/strong:keys/{name}")).Texts.ShouldBe([name], node.Name);
         }
 
-        using var redis = new RawClient(node.ClientPort());
+        using RawClient redis = cluster.ConnectRedis(node);
         string names = $"*{_written.Count} ${string.Join(" $", _written)}";
         redis.Pipeline("GET counter", "LRANGE list 0 -1", "HKEYS hash").ShouldBe([$"${_written.Count}", names, names], node.Name);
     }

@@ -11,18 +11,23 @@ internal sealed class UpgradePayments : IAsyncDisposable
     private static readonly string[] Accounts = [.. Enumerable.Range(0, 7).Select(number => $"account-{number}")];
 
     private readonly CancellationTokenSource _end = new();
+    private readonly ProcessCluster _cluster;
     private readonly Task<Counts[]> _clients;
 
-    public UpgradePayments(ProcessCluster cluster) => _clients = Task.WhenAll(cluster.Nodes.Select(node => node.ClientPort()).Select(port =>
-        Task.Factory.StartNew(() => Pay(port), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default)));
+    public UpgradePayments(ProcessCluster cluster)
+    {
+        _cluster = cluster;
+        _clients = Task.WhenAll(cluster.Nodes.Select(node =>
+            Task.Factory.StartNew(() => Pay(node), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default)));
+    }
 
     public async Task<string> EndAndCheckAsync()
     {
         await _end.CancelAsync();
         Counts[] clients = await _clients;
-        foreach (Counts own in clients)
+        foreach ((NodeProcess node, Counts own) in _cluster.Nodes.Zip(clients))
         {
-            using var redis = new RawClient(own.Port);
+            using RawClient redis = _cluster.ConnectRedis(node);
             TotalOf(redis).ShouldBe(0);
             int.Parse(redis.Ask($"GET payments-{own.Port}")[1..]).ShouldBeInRange(own.Acknowledged, own.Acknowledged + own.Unknown);
             own.Acknowledged.ShouldBeGreaterThan(Accounts.Length + (4 * (own.Unknown + own.Refused)), $"{own}");
@@ -44,15 +49,16 @@ internal sealed class UpgradePayments : IAsyncDisposable
             ? balances.Split(" :").Skip(1).Sum(int.Parse)
             : null;
 
-    private Counts Pay(int port)
+    private Counts Pay(NodeProcess node)
     {
+        int port = node.ClientPort();
         var counts = new Counts(port);
         for (int turn = port; !_end.Token.WaitHandle.WaitOne(TimeSpan.FromMilliseconds(150)); turn++)
         {
             (string from, string to) = (Accounts[turn % Accounts.Length], Accounts[(turn + 1 + (turn % 5)) % Accounts.Length]);
             try
             {
-                using var redis = new RawClient(port);
+                using RawClient redis = _cluster.ConnectRedis(node);
                 if (redis.Ask("MULTI") != "+OK")
                     continue;
                 counts.Unknown++;

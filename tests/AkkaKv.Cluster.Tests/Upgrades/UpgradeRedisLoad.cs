@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Net.Sockets;
 using AkkaKv.Cluster.Tests.Processes;
 using AkkaKv.Cluster.Tests.Redis;
@@ -12,14 +13,16 @@ internal sealed class UpgradeRedisLoad : IAsyncDisposable
     private const int Keys = 8;
 
     private readonly CancellationTokenSource _end = new();
-    private readonly int[] _ports;
+    private readonly ConcurrentDictionary<NodeProcess, int> _acknowledged = new();
+    private readonly ProcessCluster _cluster;
+    private readonly int _database;
     private readonly Task<List<Call>[]> _clients;
 
-    public UpgradeRedisLoad(ProcessCluster cluster)
+    public UpgradeRedisLoad(ProcessCluster cluster, int database)
     {
-        _ports = [.. cluster.Nodes.Select(node => node.ClientPort())];
-        _clients = Task.WhenAll(_ports.Select(port =>
-            Task.Factory.StartNew(() => Write(port), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default)));
+        (_cluster, _database) = (cluster, database);
+        _clients = Task.WhenAll(cluster.Nodes.Select(node =>
+            Task.Factory.StartNew(() => Write(node), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default)));
     }
 
     private enum Outcome
@@ -29,17 +32,26 @@ internal sealed class UpgradeRedisLoad : IAsyncDisposable
         Unknown,
     }
 
+    /// <summary>Waits until each client has had further acknowledgements for a round through all its keys.</summary>
+    public Task WaitForRoundAsync()
+    {
+        int[] before = [.. _cluster.Nodes.Select(node => _acknowledged.GetValueOrDefault(node))];
+        return Wait.UntilAsync($"each client has written database {_database}", () => _clients.IsFaulted
+            || _cluster.Nodes.Zip(before).All(one => _acknowledged.GetValueOrDefault(one.First) >= one.Second + (3 * Keys)));
+    }
+
+    /// <param name="servedPercent">The least share of each client's commands that must have been acknowledged.</param>
     /// <returns>The number of commands with each outcome.</returns>
-    public async Task<string> EndAndCheckAsync()
+    public async Task<string> EndAndCheckAsync(int servedPercent)
     {
         await _end.CancelAsync();
         List<Call>[] clients = await _clients;
         foreach (List<Call> own in clients)
-            own.Count(call => call.Outcome == Outcome.Acknowledged).ShouldBeGreaterThan(Math.Max(3 * Keys, own.Count * 9 / 10));
+            own.Count(call => call.Outcome == Outcome.Acknowledged).ShouldBeGreaterThan(Math.Max(3 * Keys, own.Count * servedPercent / 100));
         Call[] calls = [.. clients.SelectMany(own => own)];
-        foreach (int port in _ports)
+        foreach (NodeProcess node in _cluster.Nodes)
         {
-            using var redis = new RawClient(port);
+            using RawClient redis = _cluster.ConnectRedis(node, _database);
             foreach (var ofKey in calls.Where(call => call.Outcome != Outcome.Refused).GroupBy(call => call.Command[1]))
                 Check(redis, ofKey.Key, [.. ofKey]);
         }
@@ -74,11 +86,12 @@ internal sealed class UpgradeRedisLoad : IAsyncDisposable
         }
     }
 
-    private List<Call> Write(int port)
+    private List<Call> Write(NodeProcess node)
     {
+        int port = node.ClientPort();
         var calls = new List<Call>();
         RawClient? redis = null;
-        while (!_end.Token.WaitHandle.WaitOne(TimeSpan.FromMilliseconds(50)))
+        while (!_end.Token.WaitHandle.WaitOne(TimeSpan.FromMilliseconds(80)))
         {
             (int number, int key) = (calls.Count, calls.Count / 3 % Keys);
             string command = (number % 3) switch
@@ -89,12 +102,15 @@ internal sealed class UpgradeRedisLoad : IAsyncDisposable
             };
             try
             {
-                redis ??= new RawClient(port);
+                redis ??= _cluster.ConnectRedis(node, _database);
                 string reply = redis.Ask(command);
 
                 // The client's own node starts or stops.
-                if (!reply.StartsWith("-LOADING", StringComparison.Ordinal))
-                    calls.Add(new(command.Split(' '), OutcomeOf(reply)));
+                if (reply.StartsWith("-LOADING", StringComparison.Ordinal))
+                    continue;
+                calls.Add(new(command.Split(' '), OutcomeOf(reply)));
+                if (calls[^1].Outcome == Outcome.Acknowledged)
+                    _acknowledged.AddOrUpdate(node, 1, static (_, count) => count + 1);
             }
             catch (Exception closed) when (closed is IOException or SocketException)
             {
