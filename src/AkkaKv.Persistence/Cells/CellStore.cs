@@ -57,7 +57,9 @@ internal sealed class CellStore(JournalBucket bucket, string placedFor, Cancella
         where T : IMessage, new() => await OpenAsync<T>(key, await bucket.GetAsync<Cell>(key, cancellation), cancellation);
 
     /// <inheritdoc cref="JournalBucket.SwapAsync"/>
-    public async Task<(bool Succeeded, Stored<T> Current)> SwapAsync<T>(CellVersion old, T value, SwapMode mode = SwapMode.Normal)
+    /// <remarks>With a check, the write gives up once its key was deleted, or the check fails after the key's version was read.</remarks>
+    public async Task<(bool Succeeded, Stored<T> Current)> SwapAsync<T>(
+        CellVersion old, T value, SwapMode mode = SwapMode.Normal, Func<Task<bool>>? isNeeded = null)
         where T : IMessage, new()
     {
         Stages.RequireValid(old.Key, value);
@@ -74,6 +76,8 @@ internal sealed class CellStore(JournalBucket bucket, string placedFor, Cancella
         // Another writer's upload changes the version, but not the revision.
         while (old.Revision == expected && (cell.Large is null || old.Uploads.Contains(cell.Large)))
         {
+            if (isNeeded is not null && (old.Version == 0 || !await isNeeded()))
+                break;
             await RemoveAsync(key, old.Garbage);
             (bool succeeded, found) = await bucket.SwapAsync(key, old.Version, Replacing(old, cell, mode), stopping);
             old = CellVersion.Of(key, found);

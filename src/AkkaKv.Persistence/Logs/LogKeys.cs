@@ -154,8 +154,12 @@ internal sealed class LogKeys(CellStore cells, int number, int slots)
         long to = needed + (slots / 8), after = ReusableOf(await RaiseAsync(new LogState { ArchiveEnd = to }));
         await ForEachAsync(after, to, async entry =>
         {
-            if ((await SlotAsync(entry)).Value is { } found && found.Number == entry)
-                await cells.SwapAsync(CellVersion.Absent(ArchiveKey(entry)), found);
+            if ((await SlotAsync(entry)).Value is not { } found || found.Number != entry)
+                return;
+
+            // The archive is trimmed once for each entry. A copy that came after that would keep its events through an erasure.
+            await cells.SwapAsync(
+                CellVersion.Absent(ArchiveKey(entry)), found, isNeeded: async () => (await StateAsync()).Consumed < entry);
         });
         LogState state = await RaiseAsync(new LogState { Archived = to });
         await ForEachAsync(after, Math.Min(to, state.Consumed), entry => cells.DeleteAsync(ArchiveKey(entry)));

@@ -90,6 +90,31 @@ public sealed class ErasureTests
         }
     }
 
+    [Fact]
+    public async Task A_slow_process_archives_no_entry_after_its_erasure()
+    {
+        using var rig = new JournalRig();
+        TaskCompletionSource archiving = new(TaskCreationOptions.RunContinuationsAsynchronously), erased = new(), indexing = new();
+        Task filling = FillAsync(rig.Open(SendAsync, Small with { ActiveLogs = 1 }), "secret", 2 * Small.Slots, "payload");
+        await archiving.Task.WaitAsync(Wait.Long);
+        await EraseAsync(rig.Open(options: Untimed), "secret");
+
+        erased.SetResult();
+
+        (await Should.ThrowAsync<IOException>(() => filling)).InnerException.ShouldBeOfType<EndOfStreamException>();
+        rig.KeysWith("payload").Intersect(rig.KeysWith("/archive/")).ShouldBeEmpty();
+
+        // The process cannot index, so it archives the entries. It dies before it can take its copies back.
+        async Task<KvResult<StrongResult>> SendAsync(StrongStep step)
+        {
+            bool isOfArchive = KeyOf(step).Contains("/archive/", StringComparison.Ordinal);
+            if (isOfArchive)
+                archiving.TrySetResult();
+            await (KeyOf(step) == "index" ? indexing.Task : isOfArchive ? erased.Task : Task.CompletedTask);
+            return isOfArchive && step.Kind == StepKind.Delete ? throw new EndOfStreamException("The process has crashed.") : rig.Store.Run(step);
+        }
+    }
+
     [Theory]
     [InlineData(false)]
     [InlineData(true)]

@@ -26,6 +26,8 @@ public sealed class SeedTests(ITestOutputHelper output)
     [InlineData(163, "a repeated request created the head of an erased entity again")]
     [InlineData(218, "a query of all events gave a new event the offset of an erased one")]
     [InlineData(457, "an upload was published after an erasure had removed its parts")]
+    [InlineData(750, "a backup had a copy that a slow process had archived after its erasure")]
+    [InlineData(810, "a full store kept a slow process from removing a copy that it had archived after its erasure")]
     [InlineData(856, "an append failed instead of waiting for its partition, while it looked for its outcome")]
     [InlineData(1998, "a late request of a migration overwrote an entry that a restore had brought back")]
     public async Task A_seed_that_has_found_a_fault_passes(int seed, string fault) =>
