@@ -204,5 +204,15 @@ internal sealed class StreamStore(JournalBucket bucket, int pageBytes)
     }
 
     private Task RemoveAsync(string stream, IEnumerable<long> pages, CancellationToken cancellation) =>
-        bucket.ForEachAsync(pages, page => bucket.DeleteAsync(KeyOf(stream, page), cancellation));
+        bucket.ForEachAsync(pages, page => RemovePageAsync(KeyOf(stream, page), cancellation));
+
+    // By its version, so that a paused process cannot delete a page that a restore has brought back.
+    private async Task RemovePageAsync(string key, CancellationToken cancellation)
+    {
+        while (await bucket.GetAsync<Cell>(key, cancellation) is { Version: > 0 } found)
+        {
+            if (await bucket.DeleteAsync(key, found.Version, cancellation))
+                return;
+        }
+    }
 }

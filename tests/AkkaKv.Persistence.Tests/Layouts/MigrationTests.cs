@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using AkkaKv.Api;
 using AkkaKv.Cluster.Tests.Processes;
 using AkkaKv.Persistence.Layouts;
@@ -120,6 +121,30 @@ public sealed class MigrationTests : IDisposable
         (await warned.Task.WaitAsync(Wait.Long)).ShouldContain("has not finished");
         await FillAsync(journal, "a", 1);
         (await ReadAsync(_rig.Open(), StreamNames.All)).ShouldBe(EventsOf("a", 3));
+    }
+
+    [Fact]
+    public async Task A_late_request_of_a_migration_deletes_no_page_that_a_restore_has_brought_back()
+    {
+        FirstLayoutWriter old = _rig.Store.Open(SmallFirst);
+        await FillAsync(old, "a", 30);
+        await old.DeleteAsync("events/a", 20);
+        KeyValuePair<string, StepResult>[] backup = _rig.Store.Keys.ToArray();
+        var sent = new ConcurrentQueue<StrongStep>();
+        await _rig.Open(SendAsync, Untimed).MigrateAsync(default);
+        _rig.Store.Keys.Clear();
+        foreach ((string key, StepResult value) in backup)
+            _rig.Store.Keys[key] = value with { Version = long.MaxValue };
+
+        _rig.Store.Run(sent.First(step => step.Kind == StepKind.Delete && KeyOf(step) == "events/a/0"));
+
+        (await ReadAsync(_rig.Open(), "events/a")).ShouldBe(EventsOf("a", 30)[20..]);
+
+        Task<KvResult<StrongResult>> SendAsync(StrongStep step)
+        {
+            sent.Enqueue(step);
+            return Task.FromResult(_rig.Store.Run(step));
+        }
     }
 
     public void Dispose() => _rig.Dispose();

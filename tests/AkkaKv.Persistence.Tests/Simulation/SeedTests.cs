@@ -29,6 +29,7 @@ public sealed class SeedTests(ITestOutputHelper output)
     [InlineData(750, "a backup had a copy that a slow process had archived after its erasure")]
     [InlineData(810, "a full store kept a slow process from removing a copy that it had archived after its erasure")]
     [InlineData(856, "an append failed instead of waiting for its partition, while it looked for its outcome")]
+    [InlineData(1878, "a late request of a migration deleted a page that a restore had brought back")]
     [InlineData(1998, "a late request of a migration overwrote an entry that a restore had brought back")]
     public async Task A_seed_that_has_found_a_fault_passes(int seed, string fault) =>
         (await JournalRun.OfAsync(seed)).Violations.ShouldBeEmpty(fault);
