@@ -24,27 +24,8 @@ internal readonly record struct TransactionTraits
     public bool IsForwarded { get; init; }
 }
 
-/// <summary>Where an attempt of a transaction runs.</summary>
-internal enum AttemptPath : byte
-{
-    /// <summary>At the node of its slot. Only below format level 3.</summary>
-    Relayed,
-
-    /// <summary>At the primaries of its keys.</summary>
-    Ordered,
-
-    /// <summary>In the turns of its keys, whose buckets have no primaries.</summary>
-    Unordered,
-
-    /// <summary>In the turns of its keys, because one has no majority, and the user prefers a result to atomicity.</summary>
-    WithoutMajority,
-
-    /// <summary>Only some of its buckets have primaries. A command that cannot be split is refused.</summary>
-    KeyByKey,
-}
-
 /// <summary>The core's decision about the next attempt of a transaction. It is also all state between the attempts.</summary>
-internal readonly record struct AttemptPlan(AttemptPath Path)
+internal readonly record struct AttemptPlan
 {
     /// <summary>The decision about the previous attempt, if there was one.</summary>
     public NextAttempt Next { get; init; }

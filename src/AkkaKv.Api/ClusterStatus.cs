@@ -118,10 +118,6 @@ public sealed record ClusterStatus(
     /// <summary>Which votes are missing while the members can decide nothing; otherwise null.</summary>
     public string? NoMajority { get; init; }
 
-    /// <summary>What a split of the network can lose, while no <see cref="WithoutMajority"/> is chosen; otherwise null.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public string? SplitRisk { get; init; }
-
     /// <summary>What commands do without a majority on the answering node: refuse, accept or default.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? MajorityRule { get; init; }

@@ -7,7 +7,7 @@ namespace AkkaKv.Api;
 /// <param name="Seed">For the members that it draws.</param>
 internal sealed record CommandQuery(byte[][] Parts, bool IsResp3, int ValueBytesMax, ulong Seed)
 {
-    /// <summary>Its sender has the key's turn, so it also needs a write that does not merge. Only from format level 3.</summary>
+    /// <summary>Its sender, of the previous release, also needs a write that does not merge. It would take none for a delete.</summary>
     public bool HasTurn { get; init; }
 }
 

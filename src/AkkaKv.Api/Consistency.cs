@@ -72,9 +72,6 @@ public sealed record RequestOptions(int? N = null, int? R = null, int? W = null,
     /// <summary>The value of an unordered put ranks below a concurrent ordered write.</summary>
     internal bool Yields { get; init; }
 
-    /// <summary>So many of a read's R replies must be those of owners, if as many are reachable.</summary>
-    internal int OwnersMin { get; init; }
-
     /// <summary>A read leaves out the JSON of a structured value, and sets <see cref="Sibling.Entries"/>.</summary>
     internal bool ForCommands { get; init; }
 

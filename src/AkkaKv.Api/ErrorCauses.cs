@@ -10,7 +10,6 @@ internal static class ErrorCauses
     {
         _ when Begins(error, "The number is a string of Redis, and only the key's primary") => KvErrorCause.NeedsPrimary,
         _ when Begins(error, "The command cannot go through this collection in one step.") => KvErrorCause.NeedsPieces,
-        _ when Begins(error, "The command waited too long for other commands of its key, or for") => KvErrorCause.NoTurn,
         _ when Has(error, " has a new data directory, and does not vote on a strong key") => KvErrorCause.Recovering,
         { Code: KvErrorCode.InvalidMetadata } when Has(error, "An expiry must lie in the future") => KvErrorCause.Expired,
         _ => KvErrorCause.Other,

@@ -118,9 +118,6 @@ internal enum KvErrorCause : byte
     /// <summary>The transaction must run again, and go through its collections in pieces.</summary>
     NeedsPieces,
 
-    /// <summary>The key's turn did not come in time.</summary>
-    NoTurn,
-
     /// <summary>The value of a put would have expired already.</summary>
     Expired,
 }

@@ -15,6 +15,17 @@ internal static class OrderErrors
         "Too few owners of the key can vote, so the result of this command could be lost. Nothing was changed. Retry when they are back.",
         Retryable: true);
 
+    public static KvError NoMajorityBeforeUpgrade() => new(
+        KvErrorCode.NotEnoughReplicas,
+        "Too few owners of the key can vote, and at format level 4 a member of the previous release could undo this command. Nothing was "
+            + "changed. Retry when they are back, and finish the upgrade or choose the rule 'refuse'.",
+        Retryable: true);
+
+    public static KvError OwnNBeforeUpgrade(string bucket) => new(
+        KvErrorCode.InvalidQuorum,
+        $"The bucket {bucket} has its own N, so at format level 4 a member of the previous release could undo this command. Nothing was "
+            + "changed. Finish the upgrade, or choose the rule 'refuse' ('akkakv cluster without-majority refuse').");
+
     public static KvError NoPrimaries() => new(
         KvErrorCode.NotReady,
         "The cluster orders no command until all its founders have met, and WithoutMajority is refuse. Nothing was changed. "
@@ -30,11 +41,6 @@ internal static class OrderErrors
         KvErrorCode.QuorumNotReached,
         "No primary of the key began the write in time. Nothing was changed. Retry.",
         Retryable: true);
-
-    public static KvError NoTurn() => new(
-        KvErrorCode.QuorumNotReached,
-        "The command waited too long for other commands of its key, or for the key's first owner. Nothing was changed. Retry.",
-        Retryable: true) { Cause = KvErrorCause.NoTurn };
 
     public static KvError NotConfirmed(string primary) => new(
         KvErrorCode.QuorumNotReached,

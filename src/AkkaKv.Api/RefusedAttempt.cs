@@ -29,7 +29,4 @@ internal enum NextAttempt : byte
     WithLargerReplies,
     AfterPause,
     WhenMajorityReturns,
-
-    /// <summary>At once, without primaries: the user prefers a result to atomicity.</summary>
-    Unordered,
 }

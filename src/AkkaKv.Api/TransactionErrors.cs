@@ -38,17 +38,6 @@ internal static class TransactionErrors
 
     public static KvError TooManyKeys() => new(KvErrorCode.InvalidCount, $"a transaction must have at most {KeysMax} keys");
 
-    public static KvError TooManyUnordered(int keysMax) => new(
-        KvErrorCode.InvalidCount,
-        $"Where commands are not ordered (docs/concepts/guarantees.md), a transaction must have at most {keysMax} keys.");
-
-    public static KvError PartlyOrdered() => new(
-        KvErrorCode.InvalidQuorum,
-        "The transaction uses a database with its own N, and one without. Nothing was changed. Use one transaction for each.");
-
-    public static KvError HalfDone(KvError cause) => new(
-        cause.Code, $"The command may have changed some of its keys. One step failed: {cause.Detail}", KvOutcome.Indeterminate);
-
     public static KvError TooLarge(long bytesMax) => new(
         KvErrorCode.ValueTooLarge,
         $"The changes or the replies of a transaction must have at most {bytesMax} bytes for one key. Nothing was changed.");

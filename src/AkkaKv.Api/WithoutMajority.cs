@@ -10,6 +10,6 @@ public enum WithoutMajority
     /// <summary>Reads, SET, DEL and the commands that merge run. A reply may be outdated, and an acknowledged SET may be lost.</summary>
     Accept = 0,
 
-    /// <summary>It fails without a change. So commands are linearizable, unless R or W is 1.</summary>
+    /// <summary>It fails without a change. So commands are linearizable, unless R is 1.</summary>
     Refuse = 1,
 }

@@ -75,8 +75,6 @@ internal sealed record ChangesBody(
 {
     public int? NextN { get; init; }
 
-    public string? SplitRisk { get; init; }
-
     public string? MajorityRule { get; init; }
 
     public IReadOnlyList<string>? WeakenedGuarantees { get; init; }
@@ -103,7 +101,6 @@ internal sealed record ChangesBody(
         info.Waiting)
     {
         NextN = info.NextN,
-        SplitRisk = info.SplitRisk,
         MajorityRule = info.MajorityRule,
         WeakenedGuarantees = info.WeakenedGuarantees,
         Datacenters = info.Datacenters,

@@ -32,7 +32,7 @@ public sealed class RedisFacade(DnsEndPoint? clusterEndpoint = null)
 
     /// <summary>Begins to serve clients, and the calls of other nodes.</summary>
     /// <param name="services">The services of the application that <c>HttpFacade.Build</c> made.</param>
-    public void Open(IAkkaKvNode node, INodePeers peers, IServiceProvider services, TimeProvider clock)
+    internal void Open(IAkkaKvNode node, IFacadeHost peers, IServiceProvider services, TimeProvider clock)
     {
         ScriptOptions scripts = new ScriptOptions { Timeout = ScriptTimeout }.Within(node.Limits.ResponseBytesInFlightMax);
         _node = new RedisNode(node, peers, services.GetRequiredService<RequestGate>(), clock, clusterEndpoint, scripts)
@@ -42,19 +42,17 @@ public sealed class RedisFacade(DnsEndPoint? clusterEndpoint = null)
             Version = Version,
         };
         _node.StartReviewingLogins();
-        _node.Commands?.Serve(new ForwardedPrograms(_node).RunAsync);
-        _node.Commands?.ServeKeyScripts(new KeyScriptHost(_node).Run);
-        peers.Relay.Handler = _node.RelayServer.ServeAsync;
-        if (peers is IFacadeHost host)
-            host.Facade = _node.Peers;
+        _node.Commands.Serve(new ForwardedPrograms(_node).RunAsync);
+        _node.Commands.ServeKeyScripts(new KeyScriptHost(_node).Run);
+        peers.Facade = _node.Peers;
     }
 
     /// <summary>The first step of a stop: Sentinels name another master, and the clients that listen to them get time to move.</summary>
     public Task MoveClientsAsync(CancellationToken cancellationToken) =>
         _node?.Announcer.MoveClientsAsync(cancellationToken).WaitAsync(cancellationToken) ?? Task.CompletedTask;
 
-    /// <summary>Lets the other nodes run the commands of this one's keys, so that none of their clients notices its stop.</summary>
-    public Task HandOverAsync() => _node?.HandOverAsync() ?? Task.CompletedTask;
+    /// <summary>Tells the other nodes to direct no clients and no calls to this one, before it stops.</summary>
+    public Task HandOverAsync() => _node?.Peers.AnnounceStopAsync() ?? Task.CompletedTask;
 
     /// <summary>Serves the connection of a Redis client until it ends. See docs/using/redis.md.</summary>
     public Task ServeAsync(ConnectionContext connection) => ServeAsync(connection, ClientProtocol.Redis);
@@ -87,7 +85,7 @@ public sealed class RedisFacade(DnsEndPoint? clusterEndpoint = null)
                 client.Login.Present(certificate);
             }
 
-            await node.AwaitFormatsAsync();
+            await node.AwaitFoundingAsync();
             await new RedisConnection(client, protocol, connection.Transport.Input, place).RunAsync(node.Stopping);
         }
         catch (RedisException fatal)

@@ -27,25 +27,15 @@ internal interface ICommandStore
     /// <summary>True while this node records the events of its writes for a watcher.</summary>
     bool IsWatched { get; }
 
-    /// <summary>False for a bucket with its own N, and until the members are upgraded.</summary>
-    bool Orders(string bucket, RequestOptions options);
-
-    /// <summary>False also where a read of one key asks only one replica.</summary>
+    /// <summary>False where a read of one key asks only one replica.</summary>
     bool OrdersReads(string bucket, RequestOptions options);
-
-    /// <summary>True where the user has chosen that all commands run without a majority, at the risk of their results.</summary>
-    bool AllowsUnordered(string bucket, RequestOptions options);
-
-    /// <summary>True where commands that are not ordered go to the node of their slot. That ends at format level 3.</summary>
-    bool Relays(string bucket, RequestOptions options);
 
     /// <summary>Plans the first attempt of a transaction.</summary>
     /// <param name="keys">The distinct keys that it will probably use.</param>
-    /// <param name="bucket">Decides if there is no key.</param>
-    AttemptPlan Plan(TransactionTraits traits, EntryKey[] keys, string bucket, RequestOptions options);
+    AttemptPlan Plan(TransactionTraits traits, EntryKey[] keys);
 
     /// <summary>Plans the attempt that follows a refused one.</summary>
-    AttemptPlan After(AttemptPlan last, RefusedAttempt refused, EntryKey[] keys, string bucket, RequestOptions options);
+    AttemptPlan After(AttemptPlan last, RefusedAttempt refused, EntryKey[] keys, RequestOptions options);
 
     /// <summary>Whether a command on one key, which has been sent so many times, runs again after this error.</summary>
     bool Repeats(KvError error, int tries, string bucket, RequestOptions options);
@@ -60,25 +50,16 @@ internal interface ICommandStore
     /// <returns>The number of commands with an outcome, at least 1. The later ones have had no effect.</returns>
     ValueTask<int> RunAllAsync(string bucket, ArraySegment<PipelinedCommand> commands, bool isResp3, RequestOptions options);
 
-    /// <summary>Runs reads of valid keys of a bucket that it <see cref="Orders"/> and that is not strong, on one state of all.</summary>
+    /// <summary>Runs reads of valid keys of a bucket that is not strong, on one state of all.</summary>
     /// <returns>False when that takes a transaction: a key is being changed, large or not in memory, or there are too many.</returns>
     ValueTask<bool> TryReadAllAsync(string bucket, PipelinedCommand[] reads, bool isResp3, RequestOptions options);
 
-    /// <summary>Begins an attempt that is neither relayed nor split.</summary>
+    /// <summary>Begins an attempt of a transaction.</summary>
     ICommandTransaction Begin(AttemptOptions attempt);
-
-    /// <summary>Begins an attempt on keys whose buckets it <see cref="Orders"/>.</summary>
-    IBlockedTransaction BeginOrdered(AttemptOptions attempt);
 
     /// <summary>Lets other nodes send their transactions to this one, until it stops. It is called once.</summary>
     void Serve(ProgramRunner run);
 
     /// <summary>Lets the primaries of this node run scripts on one key. A node inside a program never does. It is called once.</summary>
     void ServeKeyScripts(KeyScriptRunner run);
-}
-
-/// <summary>The peers of a node in this process. The node's public type would make its users reference this assembly.</summary>
-internal interface ICommandHost
-{
-    ICommandStore Commands { get; }
 }

@@ -16,8 +16,6 @@ internal sealed record AttemptOptions(RequestOptions Options, DateTimeOffset Beg
     /// <summary>A transaction with a larger program or result runs on its client's node, which has reserved memory for it.</summary>
     public const int ProgramBytesMax = 256 << 10;
 
-    public AttemptPath Path { get; init; } = AttemptPath.Ordered;
-
     /// <summary>It only reads, holds no key, and fails if one changes.</summary>
     public bool IsOptimistic { get; init; }
 
@@ -58,9 +56,6 @@ internal interface ICommandTransaction : IDisposable
     /// <summary>It has the commands of an earlier transaction that shares its commit.</summary>
     bool IsShared { get; }
 
-    /// <summary>All members can read and change collections in pieces.</summary>
-    bool HasPieces { get; }
-
     /// <summary>It is repeated and shares no commit, so its keys may get large drafts.</summary>
     bool IsAlone { get; }
 
@@ -84,11 +79,7 @@ internal interface ICommandTransaction : IDisposable
     /// <param name="result">That of a forwarded program, in case this node dies after the commit.</param>
     /// <param name="hasEffects">Such a program must not run twice, even if it writes nothing.</param>
     ValueTask<KvError?> CommitAsync(ReadOnlyMemory<byte> result, bool hasEffects);
-}
 
-/// <summary>An attempt that first waits at the primaries of its keys.</summary>
-internal interface IBlockedTransaction : ICommandTransaction
-{
     /// <summary>Takes a place among the blocked clients of some keys.</summary>
     /// <param name="waited">The earlier waits of the client, which decide that place.</param>
     ValueTask<KvError?> BlockAsync(IReadOnlyList<CommandStep> steps, TimeSpan waited, CancellationToken cancellation);

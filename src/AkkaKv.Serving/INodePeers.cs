@@ -1,5 +1,3 @@
-using AkkaKv.Serving.Legacy;
-
 namespace AkkaKv.Serving;
 
 /// <summary>The other members, as the facades and the launcher of a node need them.</summary>
@@ -10,9 +8,6 @@ public interface INodePeers
 
     /// <summary>The other nodes that this one reaches now, without those that stop soon.</summary>
     IReadOnlyList<string> ReachablePeers { get; }
-
-    /// <summary>Calls in the format of peer protocol 6.</summary>
-    ILegacyRelay Relay { get; }
 
     /// <summary>The members that this node reaches now, in the order of preference for a position on the ring.</summary>
     IEnumerable<string> ReachableMembersAt(ulong token);

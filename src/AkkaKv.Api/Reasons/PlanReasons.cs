@@ -9,11 +9,6 @@ internal static class PlanReasons
     public static Reason FewMembers(long members, long replicas) => new(
         $"There will be {members} members for {replicas} replicas, so each partition has fewer replicas.");
 
-    public static Reason SplitRisk(long members, long replicas) => new(
-        $"With {members} members for {replicas} replicas, a split of the network can lose acknowledged writes of Redis and memcached. "
-        + $"Both sides then answer: an earlier SET can undo a later one, GET can miss a key, and INCR can repeat a number. Run "
-        + $"'akkakv cluster without-majority refuse' to prevent this.");
-
     public static Reason FewZones(long zones, long replicas) =>
         new($"There will be {zones} zones for {replicas} replicas, so replicas share zones.");
 

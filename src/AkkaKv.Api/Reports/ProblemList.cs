@@ -32,8 +32,6 @@ internal static class ProblemList
             problems.Add(new(ProblemSeverity.Error, null, text, BlocksRestart: true));
         }
 
-        if (cluster?.SplitRisk is { Length: > 0 } risk)
-            problems.Add(new(ProblemSeverity.Warning, null, risk, BlocksRestart: false));
         foreach (string weakened in cluster?.WeakenedGuarantees ?? [])
             problems.Add(new(ProblemSeverity.Info, null, weakened, BlocksRestart: false));
         var links = new BrokenLinks(answers.Select(static answer => (answer.Member.Name, answer.Report)));

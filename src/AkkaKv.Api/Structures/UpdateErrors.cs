@@ -79,9 +79,6 @@ internal static class UpdateErrors
         $"Operation {index}: \"{Shown(path)}\" is no list of this length, or elements were removed or moved since the read. {Unchanged} "
             + "Read the key again.");
 
-    public static KvError OlderPeer(string node) => new(
-        KvErrorCode.NotReady, $"{node} runs a release without structured values. {Unchanged} Upgrade all nodes first.");
-
     public static KvError Overflow(int index, string path) =>
         Failed($"Operation {index}: the counter at \"{Shown(path)}\" would exceed 64 bits. {Unchanged} Reset it.");
 

@@ -5,7 +5,7 @@ using AkkaKv.Commands.Protocol;
 namespace AkkaKv.Commands.Collections;
 
 /// <summary>Some members of a collection on their way to another key. One piece keeps an event loop for about a millisecond.</summary>
-/// <remarks>It travels between nodes from format level 3, and is never stored.</remarks>
+/// <remarks>It travels between nodes, and is never stored.</remarks>
 internal sealed record Piece(CollectionType Type, Member[] Members)
 {
     public const int MembersMax = 256;

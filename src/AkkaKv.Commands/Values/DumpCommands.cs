@@ -85,8 +85,6 @@ internal static class DumpCommands
 
     private static Collection CollectionOf(RdbValue.Items value, KeyState key, Request request)
     {
-        if (key.RefusesStreams && value.Type == CollectionType.Stream)
-            throw RedisException.OtherRelease;
         long bytes = 0;
         Member[] members = [.. value.Members.Where(one => (bytes += Member.BytesOf(one.Name, one.Item)) <= StructureLimits.WalkedBytesMax
             ? one.Item.ExpiresAt is not { } end || end > key.Now

@@ -31,12 +31,6 @@ internal sealed class KeyState(StoredValue? read, long now, int valueBytesMax)
     /// <summary>The key counts as absent, but the store has an empty collection, which a delete removes.</summary>
     public bool HasRemains { get; set; }
 
-    /// <summary>A node runs a release without structured values, so new hashes, lists and numbers are plain ones.</summary>
-    public bool HasOlderPeer { get; init; }
-
-    /// <summary>A member may run a release without streams, which would take one for a hash.</summary>
-    public bool RefusesStreams { get; init; }
-
     /// <summary>All commands on the key pass its primary, so a member that is added again needs no write to survive a removal.</summary>
     public bool IsOrdered { get; set; }
 
@@ -122,7 +116,7 @@ internal sealed class KeyState(StoredValue? read, long now, int valueBytesMax)
     public Collection As(CollectionType type)
     {
         if (Value is null)
-            return new Collection(type) { IsWhole = HasOlderPeer && type is CollectionType.Hash or CollectionType.List };
+            return new Collection(type);
         return Value.AsCollection() is { } found && found.Type == type ? found : throw RedisException.WrongType;
     }
 

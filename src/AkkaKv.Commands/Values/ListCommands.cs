@@ -32,11 +32,11 @@ internal static class ListCommands
 
     public static Collection ListOf(KeyState key) => key.As(CollectionType.List);
 
-    /// <summary>An LINSERT whose pivot is known. It needs format level 3.</summary>
+    /// <summary>An LINSERT whose pivot is known.</summary>
     public static Request InsertRequest(Request insert, int pivot) =>
         Request.Of(InsertAtName, insert[1], Request.Digits(PlaceBeside(pivot, insert)), insert[4]);
 
-    /// <summary>Removes the elements at these indexes, and replies with their number. It needs format level 3.</summary>
+    /// <summary>Removes the elements at these indexes, and replies with their number.</summary>
     public static Request RemoveRequest(ReadOnlyMemory<byte> key, IEnumerable<int> indexes) =>
         Request.Of(RemoveAtName, [key.ToArray(), .. indexes.Select(Request.Digits)]);
 

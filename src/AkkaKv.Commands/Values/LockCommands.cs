@@ -3,7 +3,7 @@ using AkkaKv.Commands.Protocol;
 namespace AkkaKv.Commands.Values;
 
 /// <summary>What the scripts of lock clients do. The arguments are a key, the holder's value, and milliseconds.</summary>
-/// <remarks>Only nodes of earlier releases, which have no Lua, send these commands.</remarks>
+/// <remarks>No node sends these commands any more, but the stored intent of an earlier release may have one.</remarks>
 internal static class LockCommands
 {
     private const string Acquire = "kv.acquire";

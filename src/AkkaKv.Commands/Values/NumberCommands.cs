@@ -44,7 +44,7 @@ internal static class NumberCommands
         // A number that SET has written stays a string: if two primaries turned it into a counter, it would count twice.
         if (key.Value?.Counter is { } counter)
             key.Set(StoredValue.Of(counter.CountedTo(number), key.Value.ExpiresAt));
-        else if (key is { Value: null, HasOlderPeer: false })
+        else if (key.Value is null)
             key.Set(StoredValue.Of(Item.CounterOf(number), expiresAt: null));
         else
             key.SetString(Request.Digits(number));

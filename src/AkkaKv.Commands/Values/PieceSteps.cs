@@ -4,7 +4,7 @@ using AkkaKv.Commands.Protocol;
 namespace AkkaKv.Commands.Values;
 
 /// <summary>The internal commands by which a transaction reads and changes a large collection in pieces. See ADR 113.</summary>
-/// <remarks>They need format level 3. A client repeats the steps that ask a draft until their reply is 1.</remarks>
+/// <remarks>A client repeats the steps that ask a draft until their reply is 1.</remarks>
 internal static class PieceSteps
 {
     /// <summary>Asks whether the draft of a held key takes further changes. The first one makes the draft large.</summary>

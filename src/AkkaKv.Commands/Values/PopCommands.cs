@@ -30,10 +30,6 @@ internal static class PopCommands
         Collection items = ListCommands.ListOf(source);
         if (items.Count == 0)
             return source.Resp.Null;
-
-        // This node does not order the commands of another slot. Only a list that merges can take an element from here.
-        if (target.As(CollectionType.List).IsWhole && HashSlot.Of(request[1]) != HashSlot.Of(request[2]))
-            throw new RedisException("CROSSSLOT The second list has the format of an earlier release. Give both keys the same {tag}.");
         int index = takesLeft ? 0 : items.Count - 1;
         Item moved = items.Range(index, 1).First().Item;
         Collection rest = items.Splice(index, 1), others = target == source ? rest : ListCommands.ListOf(target);

@@ -26,7 +26,7 @@ internal static class SamplingCommands
         ? Enumerable.Range(0, SizeOf(total, count)).Select(_ => key.Draw(total))
         : key.DrawRanks(total, SizeOf(total, count));
 
-    /// <summary>A step of a long sample: its reply for the members of these ranks. It needs format level 3.</summary>
+    /// <summary>A step of a long sample: its reply for the members of these ranks.</summary>
     public static Request DrawnRequest(Request sample, int[] ranks) =>
         Request.Of(DrawnName, [sample[1], sample[0], Request.Digits(sample.Count - 3), .. ranks.Select(Request.Digits)]);
 

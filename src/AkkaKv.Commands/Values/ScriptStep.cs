@@ -2,7 +2,7 @@ using AkkaKv.Commands.Protocol;
 
 namespace AkkaKv.Commands.Values;
 
-/// <summary>The internal command that carries a script on one key to its primary. It needs format level 4. See ADR 134.</summary>
+/// <summary>The internal command that carries a script on one key to its primary. See ADR 134.</summary>
 /// <remarks>Its reply is a string with the script's reply, or null when the script needs a transaction.</remarks>
 internal static class ScriptStep
 {

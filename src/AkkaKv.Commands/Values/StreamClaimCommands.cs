@@ -20,7 +20,7 @@ internal static class StreamClaimCommands
     public static bool MayExamineMany(Request request) => request.Parts.Skip(7)
         .Any(static part => Request.TryParseInteger(part, out long count) && count > PieceSteps.ShortRangeMax / ExaminedPerClaimMax);
 
-    /// <summary>A step of such a command. It needs format level 3.</summary>
+    /// <summary>A step of such a command.</summary>
     /// <param name="last">The result of the step before it; null for the first.</param>
     public static Request PieceRequest(Request claim, ClaimedPiece? last) => Request.Of(PieceName,
     [

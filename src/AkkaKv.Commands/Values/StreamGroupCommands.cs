@@ -16,7 +16,7 @@ internal static class StreamGroupCommands
         KeyCommand.Write(ReleaseName, 4, Release) with { IsInternal = true },
     ];
 
-    /// <summary>Drops some pending entries of an XGROUP DELCONSUMER, and replies with their number. From format level 3.</summary>
+    /// <summary>Drops some pending entries of an XGROUP DELCONSUMER, and replies with their number.</summary>
     public static Request ReleaseRequest(Request removal) => Request.Of(ReleaseName, removal.Parts[2..]);
 
     /// <summary>The position of the count in an XPENDING that lists entries.</summary>

@@ -109,8 +109,6 @@ internal sealed class StreamRows(KeyState key)
     /// <summary>The last step of a command, so that a failed one changes nothing.</summary>
     public Reply Save(Reply reply)
     {
-        if (_isChanged && key.RefusesStreams)
-            throw RedisException.Refused("streams need a finished upgrade. Run this release on all members; see 'akkakv status'.");
         if (_isChanged)
             key.Store(_members);
         return reply;

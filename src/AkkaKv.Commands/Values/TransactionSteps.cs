@@ -13,18 +13,13 @@ internal static class TransactionSteps
     /// <summary>Its reply changes with each write of the key, and at its expiry. Only a transaction runs it.</summary>
     public const string VersionName = "kv.version";
 
-    // Less than the store adds to a member of a sorted set.
-    private const int RangeMemberBytes = 32;
-
     private const string DumpName = "kv.dump";
     private const string MembersName = "kv.dumpmembers";
-    private const string RangeName = "kv.dumprange";
 
     public static KeyCommand[] All =>
     [
         KeyCommand.Read(DumpName, 3, static (key, request) => Dump(key, key.Value, request.Integer(2))) with { IsInternal = true },
         KeyCommand.Read(MembersName, -2, DumpMembers) with { IsInternal = true },
-        KeyCommand.Read(RangeName, -4, DumpRange) with { IsInternal = true },
     ];
 
     /// <summary>Its reply is null when the value is larger.</summary>
@@ -34,9 +29,6 @@ internal static class TransactionSteps
     /// <summary>Dumps a part of a set or a sorted set, which has all of these members that the whole one has.</summary>
     public static Request MembersRequest(ReadOnlyMemory<byte> key, IEnumerable<byte[]> names) =>
         Request.Of(MembersName, [key.ToArray(), .. names]);
-
-    /// <summary>Dumps the value that a ZRANGESTORE stores.</summary>
-    public static Request RangeRequest(Request store) => Request.Of(RangeName, store.Parts[2..]);
 
     public static bool AsksForCopy(Request request) => request.Name == DumpName && request.Integer(2) == CopyBytesMax;
 
@@ -64,20 +56,6 @@ internal static class TransactionSteps
             return key.Value is null ? Dump(key, value: null) : throw RedisException.WrongType;
         IEnumerable<byte[]> names = request.Parts.Skip(2).Concat(all.Names.Take(1));
         return Dump(key, StoredValue.Of(new Collection(all.Type).With(names.Select(name => (name, all[name]))), expiresAt: null));
-    }
-
-    private static Reply DumpRange(KeyState key, Request request)
-    {
-        (KeyState target, long bytes) = (key.Unread(), 0);
-        IEnumerable<Scored> range = new SortedRange(null, null).WithOptions(Request.Of("zrangestore", request.Parts), first: 5)
-            .Select(key, request, 2);
-        _ = SortedSetCommands.Replace(target, CollectionType.SortedSet, range.Select(Counted));
-        return Dump(key, target.Value);
-
-        // No write takes more, and a longer range would keep the event loop.
-        Scored Counted(Scored member) => (bytes += member.Name.Length + RangeMemberBytes) <= key.ReplyBytesMax
-            ? member
-            : throw RedisException.TooMuchWork($"this command may store {key.ReplyBytesMax} bytes. Store a shorter range.");
     }
 
     private static Reply Dump(KeyState key, StoredValue? value, long bytesMax = long.MaxValue) => value switch

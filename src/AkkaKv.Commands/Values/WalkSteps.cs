@@ -2,7 +2,7 @@ using AkkaKv.Commands.Protocol;
 
 namespace AkkaKv.Commands.Values;
 
-/// <summary>The internal commands that run another one on a part of its <see cref="Walk"/>. They need format level 3.</summary>
+/// <summary>The internal commands that run another one on a part of its <see cref="Walk"/>.</summary>
 internal static class WalkSteps
 {
     /// <summary>See <see cref="WindowRequest"/>.</summary>

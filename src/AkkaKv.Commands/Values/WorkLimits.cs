@@ -2,7 +2,7 @@ namespace AkkaKv.Commands.Values;
 
 /// <summary>Bounds the time for which one write keeps an event loop.</summary>
 /// <param name="DenseBytesMax">
-/// A write of very many elements may add only this much. Format level 3 raises the limit of a write for large elements alone.
+/// A write of very many elements may add only this much. The limit of a write is higher for large elements alone.
 /// </param>
 internal sealed record WorkLimits(int DenseBytesMax)
 {
@@ -12,7 +12,7 @@ internal sealed record WorkLimits(int DenseBytesMax)
     /// </summary>
     public const int UpdatedBytesMax = 16 << 10;
 
-    /// <summary>Below format level 3, and away from the data. The limit of a value is the only bound there.</summary>
+    /// <summary>Away from the data. The limit of a value is the only bound there.</summary>
     public static WorkLimits OfValues { get; } = new(int.MaxValue);
 
     /// <summary>Commands that have committed must have their effect.</summary>
@@ -27,6 +27,6 @@ internal sealed record WorkLimits(int DenseBytesMax)
     /// <summary>The arguments of a write. No element takes less than a dozen bytes for each of its own.</summary>
     public int PartsMax => DenseBytesMax / 12;
 
-    /// <summary>At a primary, from format level 3.</summary>
+    /// <summary>At a primary.</summary>
     public static WorkLimits OfPrimary(int denseBytesMax) => new(denseBytesMax) { TrimsUnread = true, AsksForPieces = true };
 }

@@ -5,9 +5,9 @@ namespace AkkaKv.Core.Coordination;
 /// <summary>Judges a read that has R replies, some of which may come from replicas that lack the key. See ADR 88.</summary>
 internal readonly struct ReadEvidence(RequestPlan plan, ReadTally tally, ReadPolicy policy)
 {
-    // A fallback replaces an owner, except the last one and those that the read insists on.
+    // A fallback replaces an owner, except the last one.
     private QuorumHalf Owners =>
-        QuorumHalf.OfFirst(plan.Owners.Count, Math.Max(tally.OwnersMin, plan.Quorum.R - (tally.Got - tally.Owners)));
+        QuorumHalf.OfFirst(plan.Owners.Count, Math.Max(1, plan.Quorum.R - (tally.Got - tally.Owners)));
 
     // The further owners of a larger N lack the keys that were written with the ring's N.
     private QuorumHalf RingOwners => policy.ProvesAbsence && plan.Owners.Count > plan.RingOwners

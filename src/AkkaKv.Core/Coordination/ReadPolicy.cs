@@ -19,9 +19,6 @@ public readonly record struct ReadPolicy(
     internal bool ForCommands { get; init; }
 
     /// <summary>As in <see cref="RequestOptions"/>.</summary>
-    internal int OwnersMin { get; init; }
-
-    /// <summary>As in <see cref="RequestOptions"/>.</summary>
     internal PartQuery? Part { get; init; }
 
     internal ValueQuery Query => new(ObjectBytesMax, WithoutValues, ForCommands, Part);

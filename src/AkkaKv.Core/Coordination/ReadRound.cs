@@ -22,10 +22,7 @@ internal struct ReadRound(RequestPlan plan, ReadPolicy policy)
 
     public RequestPlan Plan { get; } = plan;
 
-    public ReadTally Tally { get; } = new(plan.Quorum.R, plan.Owners.Count, policy.WithoutValues)
-    {
-        OwnersMin = policy.OwnersMin > 1 ? Math.Max(1, Math.Min(policy.OwnersMin, Math.Min(plan.ReachableOwners, plan.Quorum.R))) : 1,
-    };
+    public ReadTally Tally { get; } = new(plan.Quorum.R, plan.Owners.Count, policy.WithoutValues);
 
     /// <summary>The ticket of a request is this one plus the slot of its replica in the tally.</summary>
     public ulong FirstTicket { get; set; }
@@ -38,7 +35,7 @@ internal struct ReadRound(RequestPlan plan, ReadPolicy policy)
     /// <summary>True until an owner replies with anything but a digest, or the first one is late. Digests wait until then.</summary>
     public bool AwaitsObject { get; set; }
 
-    public readonly bool IsShort => Tally.Got + Silent < Plan.Quorum.R || Tally.Owners + SilentOwners < Tally.OwnersMin;
+    public readonly bool IsShort => Tally.Got + Silent < Plan.Quorum.R || Tally.Owners + SilentOwners == 0;
 
     /// <summary>The same read by another plan. Its tickets follow these, so a late reply to this round is not counted.</summary>
     public readonly ReadRound Next(RequestPlan next) => new(next, Policy) { FirstTicket = FirstTicket + (ulong)Tally.Slots };

@@ -54,13 +54,10 @@ public sealed class ReadTally
     /// <summary>Owners among them.</summary>
     public int Owners { get; private set; }
 
-    /// <summary>The owners that no fallback replaces.</summary>
-    internal int OwnersMin { get; init; } = 1;
-
     /// <summary>The replies that count towards the quorum.</summary>
-    internal int Counted => Math.Min(Got, Owners + _needed - OwnersMin);
+    internal int Counted => Math.Min(Got, Owners + _needed - 1);
 
-    public bool IsReached => Got >= _needed && Owners >= OwnersMin;
+    public bool IsReached => Got >= _needed && Owners > 0;
 
     /// <summary>The merge of all replies so far.</summary>
     public SiblingSet Merged => _merged;

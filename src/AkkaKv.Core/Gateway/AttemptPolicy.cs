@@ -1,12 +1,9 @@
 using AkkaKv.Api;
-using AkkaKv.Core.Ring;
 
 namespace AkkaKv.Core.Gateway;
 
-/// <summary>Plans the attempts of a transaction: their path, their group, their node, and the pauses between them. See ADR 102.</summary>
-/// <param name="Least">The least <see cref="OrderPolicy.Writes"/> among the buckets of its keys.</param>
-/// <param name="Greatest">The greatest one.</param>
-internal readonly record struct AttemptPolicy(OrderNeed Least, OrderNeed Greatest, FormatLevel Formats)
+/// <summary>Plans the attempts of a transaction: their group, their node, and the pauses between them. See ADR 102.</summary>
+internal static class AttemptPolicy
 {
     // A larger transaction would keep the others of its group waiting.
     private const int SharedKeysMax = 256;
@@ -16,20 +13,13 @@ internal readonly record struct AttemptPolicy(OrderNeed Least, OrderNeed Greates
 
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(50);
 
-    /// <summary>The policy of a request on strong keys.</summary>
-    public static AttemptPolicy OfRegisters(FormatLevel formats) => new(OrderNeed.Required, OrderNeed.Required, formats);
-
-    /// <summary>The policy for one more bucket.</summary>
-    public AttemptPolicy With(OrderNeed need) =>
-        this with { Least = need < Least ? need : Least, Greatest = need > Greatest ? need : Greatest };
-
     /// <param name="keys">The distinct keys that it will probably use.</param>
-    public AttemptPlan First(TransactionTraits traits, ReadOnlySpan<EntryKey> keys)
+    public static AttemptPlan First(TransactionTraits traits, ReadOnlySpan<EntryKey> keys)
     {
         // Commands on one key share their writes at its primary, without a group. A read holds no key at first, so it waits for no commit.
         bool mayShare = traits is { OnlyReads: false, UsesPieces: false, IsWoken: false, HasOwnOptions: false, IsLarge: false }
             && keys.Length > (traits.IsScript ? 0 : 1) && MayShare(keys);
-        return new(PathOf(fallsBack: false))
+        return new()
         {
             MayShare = mayShare,
             MayForward = mayShare && !traits.IsForwarded,
@@ -40,12 +30,12 @@ internal readonly record struct AttemptPolicy(OrderNeed Least, OrderNeed Greates
 
     /// <param name="keys">Includes those that its attempts have used.</param>
     /// <param name="timeout">The node's default for a request.</param>
-    public AttemptPlan After(
+    public static AttemptPlan After(
         in AttemptPlan last, RefusedAttempt refused, ReadOnlySpan<EntryKey> keys, RequestOptions options, TimeSpan timeout)
     {
-        NextAttempt next = RetryPolicy.OfTransaction(last, refused, Greatest, options, timeout);
+        NextAttempt next = RetryPolicy.OfTransaction(last, refused, options, timeout);
         bool mayShare = last.MayShare && next == NextAttempt.Same && MayShare(keys);
-        return new(PathOf(fallsBack: next == NextAttempt.Unordered))
+        return new()
         {
             Next = next,
             Refusals = last.Refusals + 1,
@@ -63,11 +53,11 @@ internal readonly record struct AttemptPolicy(OrderNeed Least, OrderNeed Greates
     {
         NextAttempt next = RetryPolicy.OfRegisters(last, error, hasTime);
         bool mayShare = last.MayShare && next == NextAttempt.Same;
-        return new(last.Path) { Next = next, Refusals = last.Refusals + 1, MayShare = mayShare, MayForward = mayShare };
+        return new() { Next = next, Refusals = last.Refusals + 1, MayShare = mayShare, MayForward = mayShare };
     }
 
     // A transaction on one register needs no primary, so it does not risk a hung one.
-    private bool MayShare(ReadOnlySpan<EntryKey> keys)
+    private static bool MayShare(ReadOnlySpan<EntryKey> keys)
     {
         (bool hasStrong, bool spansObjects) = (false, false);
         foreach (EntryKey key in keys)
@@ -76,14 +66,6 @@ internal readonly record struct AttemptPolicy(OrderNeed Least, OrderNeed Greates
             spansObjects = spansObjects || !StrongNames.ShareObject(key, keys[0]);
         }
 
-        return Least != OrderNeed.None && keys.Length <= SharedKeysMax
-            && (!hasStrong || (spansObjects && Formats.Capabilities().ParallelCommits));
+        return keys.Length <= SharedKeysMax && (!hasStrong || spansObjects);
     }
-
-    private AttemptPath PathOf(bool fallsBack) =>
-        Least != OrderNeed.None && !fallsBack ? AttemptPath.Ordered
-        : OrderPolicy.Relays(Least, Formats) ? AttemptPath.Relayed
-        : Least != Greatest ? AttemptPath.KeyByKey
-        : Least == OrderNeed.None ? AttemptPath.Unordered
-        : AttemptPath.WithoutMajority;
 }

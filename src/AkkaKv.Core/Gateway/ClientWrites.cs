@@ -19,9 +19,9 @@ internal static class ClientWrites
     };
 
     /// <summary>A client that sends back the content type of an item of memcached must not keep its version for a later cas.</summary>
-    /// <remarks>The puts of commands, of their coordinators and of restores have the right version.</remarks>
+    /// <remarks>The puts of commands and of restores have the right version.</remarks>
     public static GatewayPutRequest WithNewItemVersion(GatewayPutRequest put) =>
-        put is { Options.IsCommand: false, Put.WrittenAt: null, ReplyTo.Role: ActorRole.Caller }
+        put is { Put.WrittenAt: null, ReplyTo.Role: ActorRole.Caller }
         && CacheItem.Reversioned(put.Put.ContentType, put.Put.Value) is { } type
             ? put with { Put = put.Put with { ContentType = type } }
             : put;

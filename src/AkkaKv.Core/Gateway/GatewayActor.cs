@@ -22,7 +22,6 @@ public sealed class GatewayActor : Actor
     private readonly RequestLatencies _late;
     private readonly QuorumBatch _batch;
     private readonly WriteRouter _router;
-    private readonly UnorderedTurns _turns;
     private RunPlan? _runs;
 
     public GatewayActor(GatewayOptions options)
@@ -31,7 +30,6 @@ public sealed class GatewayActor : Actor
         _late = new RequestLatencies(options.Lateness);
         _batch = new QuorumBatch(Adoption);
         _router = new WriteRouter(_planner, _batch, _offers, _late);
-        _turns = new UnorderedTurns(options.RequestsMax, _offers);
     }
 
     private GatewayOptions Options => _planner.Options;
@@ -70,9 +68,8 @@ public sealed class GatewayActor : Actor
             case GatewayForwardedPutRequest forwarded: _router.OnForwarded(context, forwarded); break;
             case GatewayOfferRequest offer: _offers.OnOffer(context, offer, _planner.RingIfOpen); break;
             case OfferDue due: WriteOffers.Accept(context, due.Offer, _planner.RingIfOpen); break;
-            case GatewayDrainRequest drain: _offers.OnDrain(context, drain, Adoption.UnderWay + _turns.Count); break;
-            case TurnRequest turn: _turns.OnRequest(context, turn); break;
-            case TurnsDue due: _turns.OnDue(context, due); break;
+            case GatewayDrainRequest drain: _offers.OnDrain(context, drain, Adoption.UnderWay); break;
+            case TurnRequest turn: Turns.Refuse(context, turn); break;
             case WriteHandBack back: _router.OnHandBack(context, back); break;
             case DiskWasFull full: _planner.Full.Note(full.Node, context.Now); break;
             case StoreRecordDamaged damaged: OnDamaged(context, damaged); break;
@@ -89,10 +86,7 @@ public sealed class GatewayActor : Actor
             case ReachabilityChanged changed: _planner.Reachability = changed.Snapshot; break;
             case PeerClocksChanged changed: _planner.Clocks.Take(changed); break;
             default: throw new InvariantException($"a gateway does not handle {message.GetType().Name}");
-        }
-        if (message is RingChanged or ReachabilityChanged)
-            _turns.OnView(context, Adoption.Ring, _planner.Reachability);
-    }
+        }    }
 
     private void OnGet(IActorContext context, GatewayGetRequest get)
     {
@@ -104,7 +98,7 @@ public sealed class GatewayActor : Actor
 
         RequestPlan plan = _planner.PlanOf(context, key, quorum, get.ReplyTo);
         if (get is { IsCommand: true, Options.Part: not { Snapshot: not null } }
-            && _planner.OrderOf(get, quorum).Reads == OrderNeed.Required)
+            && _planner.PolicyOf(get).Reads == OrderNeed.Required)
             context.Spawn(ActorRole.Request, new ConfirmedRead(get, plan));
         else
             _batch.Add(Options.ReadOf(get, plan, _late.ReadsLate));
@@ -211,9 +205,9 @@ public sealed class GatewayActor : Actor
     {
         if (_runs?.Fits(run, Ring) is not true || Adoption.IsRemoved || Adoption.IsOutdated)
             _runs = _planner.Resolve(run, out _, out Quorum own) is null
-                ? new(run.Bucket, run.Options, Ring, own, _planner.OrderOf(run, own), _planner.Seal)
+                ? new(run.Bucket, run.Options, Ring, own, _planner.PolicyOf(run), _planner.Seal)
                 : null;
-        if (!_planner.HasRoom || _runs is null or { Policy.Writes: OrderNeed.None } || !Ring.HasPrimaries)
+        if (!_planner.HasRoom || _runs is null || !_planner.HasPrimaryFor(_runs.Quorum))
         {
             context.Send(run.ReplyTo, new GatewayRunResponse([default]));
             return;
@@ -225,13 +219,13 @@ public sealed class GatewayActor : Actor
 
     private void Order(IActorContext context, IKeyRequest request, OrderedOperation operation, RequestPlan plan, PlainWrite? plain = null)
     {
-        var call = new OrderedCall(request, operation, plan, _planner.OrderOf(request, plan.Quorum).NeedOf(operation)) { Plain = plain };
+        var call = new OrderedCall(request, operation, plan, OrderPolicy.NeedOf(Options, request, operation, plan)) { Plain = plain };
         Adoption.Begin();
         TimeSpan deadline = context.Now + call.Plan.Quorum.Timeout;
-        if (call.Need != OrderNeed.None && Ring.HasPrimaries && operation is not UnorderedHold)
+        if (call.Need != OrderNeed.None && _planner.HasPrimaryFor(plan.Quorum))
             context.Send(context.Self with { Role = ActorRole.Runs }, call);
         else
-            context.Spawn(ActorRole.Request, new UnorderedCoordinator(call, Options.Limits.ValueBytesMax, deadline));
+            context.Spawn(ActorRole.Request, new UnorderedCoordinator(call, Options, deadline));
     }
 
     private void OnDamaged(IActorContext context, StoreRecordDamaged damaged)

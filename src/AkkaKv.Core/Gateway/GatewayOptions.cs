@@ -63,7 +63,7 @@ public sealed record GatewayOptions
     /// <summary>The number of gateways of the node, one for each event loop.</summary>
     public int Gateways { get; init; } = 1;
 
-    /// <summary>False lets the commands of Redis and memcached that do not merge run without a majority too. Default true.</summary>
+    /// <summary>False acts as the rule that accepts, unless a refusal was chosen. Default true.</summary>
     public bool CommandsNeedMajority { get; init; } = true;
 
     /// <summary>For buckets without a choice of their own. Null, the default, leaves it to the <see cref="MajorityRule"/>.</summary>
@@ -114,9 +114,6 @@ public sealed record GatewayOptions
             _ => WithoutMajority,
         };
 
-    internal OrderPolicy OrderOf(string bucket, RingSnapshot ring, Quorum quorum) =>
-        Votes ? OrderPolicy.Of(this, ring, bucket, quorum) : OrderPolicy.Unordered;
-
     internal IEnumerable<string> NamedBuckets =>
         Buckets.Select(static one => one.Key).Concat(Agreed.Entries.Select(static one => one.Name));
 
@@ -143,7 +140,6 @@ public sealed record GatewayOptions
         late, ReadsAskAllOneIn, read.ObjectBytesMax, read.WithoutValues, read.WithoutContext, read.WithoutValues ? 0 : DigestAboveBytes)
     {
         ForCommands = read.ForCommands,
-        OwnersMin = read.OwnersMin,
         Part = read.Part,
         ProvesAbsence = Votes,
     };

@@ -30,11 +30,11 @@ internal static class RemovalPolicy
         if (!settings.Votes || !plain.Ring.HasPrimaries || !PrefersPrimary(request.Key.Bucket, write.Value, hasRead))
             return null;
         (RequestPlan plan, Quorum chosen) = (plain, plain.Quorum);
-        if (chosen.N != plain.Ring.ReplicaCount)
+        if (chosen.N != plain.Ring.ReplicaCount && request.Options.N is null)
         {
             // The plain W may have been raised to meet the commands, which an ordered write does anyway.
             chosen = settings.QuorumOf(request.Key.Bucket, request.Options, plain.Ring.ReplicaCount);
-            plan = plain.With(RefusingQuorums.OfCommand(settings, plain.Ring, request.Key.Bucket, request.Options));
+            plan = plain.With(CommandQuorums.OfCommand(settings, plain.Ring, request.Key.Bucket, request.Options));
         }
 
         var operation = new WriteOperation(write.Value, write.Context, hasRead ? WriteRequirement.Read : WriteRequirement.None);

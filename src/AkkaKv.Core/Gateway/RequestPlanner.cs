@@ -63,7 +63,10 @@ internal sealed class RequestPlanner(GatewayOptions options)
         return ahead > Options.ClockAheadMax;
     }
 
-    public OrderPolicy OrderOf(IKeyRequest request, Quorum quorum) => Options.OrderOf(request.Key.Bucket, Ring, quorum);
+    public OrderPolicy PolicyOf(IKeyRequest request) => OrderPolicy.Of(Options, Ring, request.Key.Bucket, request.Options);
+
+    /// <summary>Only the ring's owners vote, so a request with another N has no primary.</summary>
+    public bool HasPrimaryFor(Quorum quorum) => Options.Votes && Ring.HasPrimaries && quorum.N == Ring.ReplicaCount;
 
     /// <returns>Null when the request is valid, and this node serves.</returns>
     public KvError? Resolve(IKeyRequest request, out StoreKey key, out Quorum quorum)
@@ -78,9 +81,7 @@ internal sealed class RequestPlanner(GatewayOptions options)
         if ((invalid ?? NotServing()) is { } error)
             return error;
         key = request.Hashed ?? StoreKey.Holding(request.Key.Bucket, request.Key.Name.Span);
-        quorum = step is null
-            ? RefusingQuorums.Of(Options, Ring, request.Key.Bucket, request)
-            : RefusingQuorums.OfStep(Options, Ring, request.Key.Bucket, request.Options);
+        quorum = CommandQuorums.Of(Options, Ring, request.Key.Bucket, request);
         return QuorumRules.Check(request.Options, quorum, Ring.MembersInOrder.Count);
     }
 

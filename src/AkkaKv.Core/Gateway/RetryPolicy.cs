@@ -2,7 +2,7 @@ using AkkaKv.Api;
 
 namespace AkkaKv.Core.Gateway;
 
-/// <summary>Decides whether a refused command or transaction runs again, runs unordered, or ends. See ADR 102.</summary>
+/// <summary>Decides whether a refused command or transaction runs again. See ADR 102.</summary>
 /// <remarks>Programs for Redis expect a slow reply, but no error. So a node repeats what has certainly had no effect.</remarks>
 internal static class RetryPolicy
 {
@@ -12,10 +12,8 @@ internal static class RetryPolicy
 
     private const int CommandTriesMax = 3;
 
-    /// <param name="need">The greatest of its keys' buckets.</param>
     /// <param name="timeout">The node's default for a request.</param>
-    public static NextAttempt OfTransaction(
-        in AttemptPlan plan, RefusedAttempt attempt, OrderNeed need, RequestOptions options, TimeSpan timeout)
+    public static NextAttempt OfTransaction(in AttemptPlan plan, RefusedAttempt attempt, RequestOptions options, TimeSpan timeout)
     {
         bool hasTime = attempt.Elapsed < (2 * options.Timeout ?? PatienceTimeouts * timeout);
 
@@ -27,7 +25,6 @@ internal static class RetryPolicy
             KvErrorCode.PreconditionFailed => hasTime ? NextAttempt.Same : NextAttempt.NoneForConflicts,
             // Another member of its group, or a deferred write, may have caused the refusal.
             _ when plan.MayShare => NextAttempt.Alone,
-            KvErrorCode.NotEnoughReplicas when plan.Path == AttemptPath.Ordered && need <= OrderNeed.Optional => NextAttempt.Unordered,
             KvErrorCode.UpdateFailed when !plan.IsRepeated || (attempt.AsksForPieces && !plan.UsesPieces) => NextAttempt.Alone,
             KvErrorCode.ObjectTooLarge => NextAttempt.WithLargerReplies,
             KvErrorCode.NotEnoughReplicas or KvErrorCode.NotReady => waits && withoutMajority < MajorityPatienceTimeouts * timeout

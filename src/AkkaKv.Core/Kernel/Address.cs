@@ -53,9 +53,6 @@ public enum ActorRole : byte
     /// <summary>Issues unique ids. Its numbers are in <c>IdAddresses</c>.</summary>
     Ids = 16,
 
-    /// <summary>Carries calls of bytes between facades, as peer protocol 6 does. Its number is always 0.</summary>
-    Relay = 17,
-
     /// <summary>Lets a new data directory catch up before it votes on strong keys. Its number is always 0.</summary>
     Recovery = 18,
 

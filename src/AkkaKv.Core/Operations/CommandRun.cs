@@ -62,8 +62,6 @@ internal sealed class CommandRun(IReadOnlyList<Sibling>? found, long nowMillis, 
 
     public bool IsChanged => _state is { IsChanged: true };
 
-    public bool Shrinks => (Value?.Size ?? -1) < (_state?.Read?.Size ?? -1);
-
     /// <summary>The first error of a command that Redis would have run; null for none. It aborts a transaction.</summary>
     public KvError? Refusal { get; private set; }
 

@@ -33,6 +33,4 @@ public static class FormatLevels
 
     /// <summary>The highest level that the previous release reads, and the only one at which both may run together.</summary>
     public const FormatLevel Previous = FormatLevel.PromptReaping;
-
-    internal static Capabilities Capabilities(this FormatLevel level) => new((int)level);
 }

@@ -77,8 +77,6 @@ public sealed class RingSnapshot
     /// </summary>
     public FormatLevel Formats => Topology.Formats;
 
-    internal Capabilities Capabilities => Formats.Capabilities();
-
     internal bool HasPrimaries => Topology.IsFounded;
 
     /// <summary>Q.</summary>

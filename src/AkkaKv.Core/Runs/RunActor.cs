@@ -234,7 +234,7 @@ internal sealed class RunActor : Actor
         else if (call.Plain is not null)
             call.HandBack(context, context.Now - run.StartedAt);
         else
-            context.Spawn(ActorRole.Request, new UnorderedCoordinator(call, _options.Limits.ValueBytesMax, run.Deadline));
+            context.Spawn(ActorRole.Request, new UnorderedCoordinator(call, _options, run.Deadline));
     }
 
     private void Answer(IActorContext context, Run run, OrderedRun request)

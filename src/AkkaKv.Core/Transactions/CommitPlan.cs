@@ -57,7 +57,7 @@ internal sealed class CommitPlan
             if (one.Key.IsStrong || one.Name.Bucket == bucket)
                 continue;
             bucket = one.Name.Bucket;
-            Quorum asked = RefusingQuorums.OfCommand(gateway.With(ring.Buckets), ring, bucket, options);
+            Quorum asked = CommandQuorums.OfCommand(gateway.With(ring.Buckets), ring, bucket, options);
             bool isEach = asked.Named.W == Quorums.Each;
             if (isEach ? !ring.HasFarLinks : asked.W <= (asked.N / 2) + 1)
                 continue;

@@ -138,8 +138,8 @@ internal sealed class StepSender(GatewayOptions gateway, LoopPartitions partitio
         ref var last = ref call.Step.IsOnRecord ? ref _lastOfRecord : ref _last;
         if (last.Ring == ring && last.Bucket == bucket && last.Options == options)
             return last.Quorum;
-        Quorum asked = RefusingQuorums.OfStep(gateway.With(ring.Buckets), ring, bucket, options);
-        bool isValid = QuorumRules.Check(options, asked, ring.MembersInOrder.Count) is null;
+        Quorum asked = CommandQuorums.OfCommand(gateway.With(ring.Buckets), ring, bucket, options);
+        bool isValid = asked.N == ring.ReplicaCount && QuorumRules.Check(options, asked, ring.MembersInOrder.Count) is null;
         bool isServed = gateway.Votes && ring.HasPrimaries && ring.HasInEitherHalf(context.Self.Node);
         return (last = (ring, bucket, options, isValid && isServed ? asked.For(ring.ReplicaCount) : null)).Quorum;
     }

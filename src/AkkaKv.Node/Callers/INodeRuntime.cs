@@ -27,9 +27,6 @@ internal interface INodeRuntime
     /// <summary>The names of the other members.</summary>
     IReadOnlyList<string> PeerNames { get; }
 
-    /// <summary>A member that is known to run a release without structured values; null for none.</summary>
-    string? PeerWithoutStructures { get; }
-
     /// <summary>Sends a message to an actor of this node, from outside of the actors.</summary>
     /// <returns>False when its inbox is full or the node has stopped. The caller then responds "busy".</returns>
     bool TryPost(Address to, Message message);

@@ -1,13 +1,12 @@
 using System.Text.Json;
 using AkkaKv.Core.Kernel;
-using AkkaKv.Node.Legacy;
 using AkkaKv.Node.PeerCalls;
 using AkkaKv.Serving.Overview;
 
 namespace AkkaKv.Node.Overview;
 
 /// <summary>Carries requests to the <see cref="MemberService"/> of any member.</summary>
-internal sealed class MemberCalls(NodePeers peers, NodeRelay relay, MemberService local)
+internal sealed class MemberCalls(NodePeers peers, MemberService local)
 {
     private const int ServedMax = 64;
 
@@ -26,9 +25,7 @@ internal sealed class MemberCalls(NodePeers peers, NodeRelay relay, MemberServic
         if (member == peers.Self)
             return await local.ServeAsync(request);
         byte[] call = JsonSerializer.SerializeToUtf8Bytes(request, MemberJson.Default.MemberRequest);
-        ReadOnlyMemory<byte>? response = peers.Capabilities.PeerCalls
-            ? await peers.OverviewOfAsync(member, call, timeout)
-            : await relay.OverviewOfAsync(member, call, timeout);
+        ReadOnlyMemory<byte>? response = await peers.OverviewOfAsync(member, call, timeout);
 
         // The response arrives on an event loop.
         await Task.Yield();
@@ -38,7 +35,7 @@ internal sealed class MemberCalls(NodePeers peers, NodeRelay relay, MemberServic
             return Unreachable;
         return new(Failure: response is null
             ? "It did not respond in time. Check its load."
-            : "It has declined the request. If it runs an earlier release, upgrade it.");
+            : "It has declined the request. Check its load.");
     }
 
     /// <summary>Starts on an event loop, and never throws.</summary>

@@ -8,7 +8,6 @@ using AkkaKv.Core.Ring;
 using AkkaKv.Node.Callers;
 using AkkaKv.Node.Services;
 using AkkaKv.Serving;
-using AkkaKv.Serving.Legacy;
 
 namespace AkkaKv.Node.PeerCalls;
 
@@ -17,7 +16,7 @@ namespace AkkaKv.Node.PeerCalls;
 /// <param name="fail">Stops the node because of a bug.</param>
 internal sealed class NodePeers(
     INodeRuntime runtime, NodeOptions options, GatewayCalls gateways, Func<RingSnapshot?> newestRing, Action<Exception> fail)
-    : INodePeers, IFacadeHost, ICommandHost
+    : IFacadeHost
 {
     private readonly Address _actor = new(options.Self, ActorRole.PeerCalls, 0);
     private volatile ReachabilitySnapshot? _reachability;
@@ -30,19 +29,12 @@ internal sealed class NodePeers(
     public IReadOnlyList<string> ReachablePeers =>
         [.. _reachability?.Reachable.Where(node => node != options.Self && IsAvailable(node)).Select(static node => node.Name) ?? []];
 
-    public Capabilities Capabilities => newestRing()?.Capabilities ?? default;
-
-    public bool MayUpgradeSoon => newestRing() is not { HasPrimaries: true } && !HasOlderPeer();
-
-    public Func<bool> HasOlderPeer { get; init; } = static () => false;
+    public bool HasPrimaries => newestRing() is { HasPrimaries: true };
 
     public IFacadeHandler? Facade { get; set; }
 
     /// <summary>Serves the requests of other nodes' dashboards. Set before the node starts.</summary>
     public Func<ReadOnlyMemory<byte>, Task<ReadOnlyMemory<byte>>> ServeOverview { get; set; } = null!;
-
-    /// <summary>Set before the node starts.</summary>
-    public ILegacyRelay Relay { get; set; } = null!;
 
     public required ICommandStore Commands { get; init; }
 
@@ -74,8 +66,6 @@ internal sealed class NodePeers(
         ? []
         : Enumerable.Range(0, ring.Partitions).SelectMany(partition =>
             PrimaryOrder.Of(ring.OwnersOf(partition)).Select(static owner => owner.Name).Where(nodes.Contains).Take(1));
-
-    public void Avoid(string node) => _avoided = [.. _avoided.Union([new NodeId(node)]).Where(Reaches)];
 
     public async Task<bool> DeclineForwardsAsync(CancellationToken cancellationToken)
     {
@@ -155,6 +145,8 @@ internal sealed class NodePeers(
             _actor,
             caller => new PeerCall(new NodeId(node), requestOf(caller.Number), timeout ?? options.Gateway.Limits.RequestTimeout, caller),
             CancellationToken.None);
+
+    private void Avoid(string node) => _avoided = [.. _avoided.Union([new NodeId(node)]).Where(Reaches)];
 
     private bool IsAvailable(NodeId node) => Reaches(node) && !_avoided.Contains(node);
 }

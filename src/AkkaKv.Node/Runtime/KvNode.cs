@@ -12,7 +12,6 @@ using AkkaKv.Core.Watching;
 using AkkaKv.Node.Backups;
 using AkkaKv.Node.Connections;
 using AkkaKv.Node.Events;
-using AkkaKv.Node.Legacy;
 using AkkaKv.Node.Loops;
 using AkkaKv.Node.Options;
 using AkkaKv.Node.Overview;
@@ -45,7 +44,6 @@ internal sealed class KvNode : NodeService, IObservedNode, ILocalNode, IBackupRe
     private readonly bool _votes;
     private readonly INodeStoreLayer? _layer;
     private readonly NodeRuntime _runtime;
-    private readonly NodeRelay _relay;
     private readonly BackupRelay _backups;
     private readonly Lazy<ClusterObserver> _observer;
 
@@ -70,19 +68,16 @@ internal sealed class KvNode : NodeService, IObservedNode, ILocalNode, IBackupRe
             {
                 Programs = Programs,
             },
-            HasOlderPeer = () => runtime.HasOlderPeer,
         };
-        peers.Relay = _relay = new NodeRelay(runtime, peers, Gateways, runtime.Fail);
         Peers = peers;
         _runtime.Spawn(ActorRole.PeerCalls, 0, () => new PeerCallActor(peers));
-        _runtime.Spawn(ActorRole.Relay, 0, () => new RelayActor(_relay.Serve, _relay.Pull));
         Feed = new EventFeed(runtime, Self);
         _runtime.Watches = (Events, Feed);
         _runtime.OnExpired = expired => peers.Facade?.NoteExpiry(expired.Key, expired.AtMillis);
         _runtime.OnUnwatchedChange = change => peers.Facade?.NoteUnwatchedChange(change.Key);
         _ = Feed.EndWithNodeAsync();
         Member = new MemberService(this, plan.Node, _store, Gateways, clock.GetUtcNow()) { Ring = () => Ring };
-        var calls = new MemberCalls(peers, _relay, Member);
+        var calls = new MemberCalls(peers, Member);
         peers.ServeOverview = calls.ServeAsync;
         _backups = new BackupRelay(calls, plan.Node.Actors.Gateway, () => Ring);
         _observer = new(() => new ClusterObserver(
@@ -94,11 +89,7 @@ internal sealed class KvNode : NodeService, IObservedNode, ILocalNode, IBackupRe
 
     private protected override RingSnapshot? RingOfTransactions => Ring;
 
-    /// <summary>Calls between a facade of this node and those of other nodes.</summary>
-    [Obsolete("Send messages between your programs with Akka.NET, or watch a key with IKeyWatcher.")]
-    public INodeRelay Relay => _relay;
-
-    internal INodePeers Peers { get; }
+    internal IFacadeHost Peers { get; }
 
     /// <summary>The clients of other nodes may have writes in flight here.</summary>
     internal bool HasBeenPrimary => _runtime.CountedByActors[(int)Counter.TermsWon] > 0;

@@ -185,11 +185,6 @@ internal sealed class NodeRuntime : INodeRuntime, IAsyncDisposable
     /// <inheritdoc/>
     public IReadOnlyList<string> PeerNames => _peers.Names;
 
-    /// <inheritdoc/>
-    public string? PeerWithoutStructures => null;
-
-    internal bool HasOlderPeer => _peers is null;
-
     /// <summary>The status of the connections to each peer.</summary>
     public IReadOnlyList<PeerStatus> PeerStatuses() => [.. _peers.Links.Select(link => link.Status())];
 

@@ -35,41 +35,20 @@ internal sealed class CommandService(
 
     public bool IsWatched => events.IsActive;
 
-    public bool Orders(string bucket, RequestOptions options) => PolicyOf(bucket, options).Writes != OrderNeed.None;
+    public bool OrdersReads(string bucket, RequestOptions options) =>
+        ring() is { } known && OrderPolicy.Of(SettingsOf(known), known, bucket, options).Reads != OrderNeed.None;
 
-    public bool OrdersReads(string bucket, RequestOptions options) => PolicyOf(bucket, options).Reads != OrderNeed.None;
+    public AttemptPlan Plan(TransactionTraits traits, EntryKey[] keys) => AttemptPolicy.First(traits, keys);
 
-    public bool AllowsUnordered(string bucket, RequestOptions options) => PolicyOf(bucket, options).Writes <= OrderNeed.Optional;
-
-    public bool Relays(string bucket, RequestOptions options) =>
-        (ring()?.Formats ?? FormatLevel.None) is var formats && OrderPolicy.Relays(PolicyOf(bucket, options).Writes, formats);
-
-    public AttemptPlan Plan(TransactionTraits traits, EntryKey[] keys, string bucket, RequestOptions options) =>
-        PolicyOf(keys, bucket, options).First(traits, keys);
-
-    public AttemptPlan After(AttemptPlan last, RefusedAttempt refused, EntryKey[] keys, string bucket, RequestOptions options) =>
-        PolicyOf(keys, bucket, options).After(last, refused, keys, options, _settings.Limits.RequestTimeout);
+    public AttemptPlan After(AttemptPlan last, RefusedAttempt refused, EntryKey[] keys, RequestOptions options) =>
+        AttemptPolicy.After(last, refused, keys, options, _settings.Limits.RequestTimeout);
 
     public bool Repeats(KvError error, int tries, string bucket, RequestOptions options) =>
         RetryPolicy.RepeatsCommand(error, tries, bucket, options);
 
     public int CopiesOf(string bucket, RequestOptions options) => ring() is not { } known ? 1
         : StrongNames.IsStrong(bucket) ? (known.ReplicaCount / 2) + 1
-        : RefusingQuorums.OfCommand(SettingsOf(known), known, bucket, options).CopiesIn(known);
-
-    private OrderPolicy PolicyOf(string bucket, RequestOptions options) => ring() is { } known && SettingsOf(known) is var now
-        ? OrderPolicy.Of(now, known, bucket, RefusingQuorums.OfCommand(now, known, bucket, options))
-        : OrderPolicy.WithoutRing(_settings, bucket);
-
-    private AttemptPolicy PolicyOf(EntryKey[] keys, string bucket, RequestOptions options)
-    {
-        FormatLevel formats = ring()?.Formats ?? FormatLevel.None;
-        OrderNeed first = PolicyOf(keys.Length > 0 ? keys[0].Bucket : bucket, options).Writes;
-        var policy = new AttemptPolicy(first, first, formats);
-        for (int at = 1; at < keys.Length; at++)
-            policy = keys[at].Bucket == keys[at - 1].Bucket ? policy : policy.With(PolicyOf(keys[at].Bucket, options).Writes);
-        return policy;
-    }
+        : CommandQuorums.OfCommand(SettingsOf(known), known, bucket, options).CopiesIn(known);
 
     // An event has the context of its write.
     private RequestOptions ForEvents(RequestOptions options) => options.WithoutContext != events.IsActive ? options
@@ -145,16 +124,8 @@ internal sealed class CommandService(
         return done.Results.Length;
     }
 
-    public ICommandTransaction Begin(AttemptOptions attempt) => attempt.Path == AttemptPath.Ordered
-        ? BeginOrdered(attempt)
-        : new UnorderedTransaction(
-            runtime, gateways, attempt with { Options = ForEvents(attempt.Options) }, _settings.Limits.ValueBytesMax, ObserverOf(attempt));
-
-    public IBlockedTransaction BeginOrdered(AttemptOptions attempt) => new NodeTransaction(
-        runtime, gateways, attempt with { Options = ForEvents(attempt.Options) }, ObserverOf(attempt))
-    {
-        HasPieces = ring() is { Capabilities.Pieces: true },
-    };
+    public ICommandTransaction Begin(AttemptOptions attempt) =>
+        new NodeTransaction(runtime, gateways, attempt with { Options = ForEvents(attempt.Options) }, ObserverOf(attempt));
 
     public void Serve(ProgramRunner run) => Programs.RunOfFacade = run;
 

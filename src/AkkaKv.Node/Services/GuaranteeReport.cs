@@ -13,18 +13,10 @@ internal sealed class GuaranteeReport(NodePlan plan, RingSnapshot ring)
     // Represents the buckets without settings of their own.
     private const string Others = "";
     private const int NamesMax = 10;
-    private const string Loses = "can lose an acknowledged command of Redis or memcached";
 
     private readonly GatewayOptions _settings = plan.Actors.CompleteGateway().With(ring.Buckets);
 
-    public string Rule => _settings.WithoutMajorityOf(Others) is { } chosen ? EnumText.Of(chosen) : IsNewCluster ? "default" : "accept";
-
-    /// <summary>The cluster accepts commands without a majority only because it is older than the rule that refuses them.</summary>
-    public bool LacksChoice => !IsNewCluster && plan.CommandBuckets.Any(bucket => _settings.WithoutMajorityOf(bucket) is null);
-
-    private bool AwaitsFounders => _settings.ExpectsOrder && !ring.HasPrimaries;
-
-    private bool IsNewCluster => ring.Buckets.MajorityRule == MajorityRule.Default || AwaitsFounders;
+    public string Rule => _settings.WithoutMajorityOf(Others) is { } chosen ? EnumText.Of(chosen) : "default";
 
     /// <summary>One text for each cause. Its first sentence names the buckets, and the second the consequence.</summary>
     public IEnumerable<string> Weakened()
@@ -51,29 +43,27 @@ internal sealed class GuaranteeReport(NodePlan plan, RingSnapshot ring)
     {
         if (plan.CommandBuckets.Count == 0 || ring.MembersInOrder.Count == 1 || (bucket != Others && !RedisDatabases.TakesCommands(bucket)))
             yield break;
-        Quorum quorum = RefusingQuorums.OfCommand(_settings, ring, bucket, RequestOptions.Default);
-        OrderPolicy policy = OrderPolicy.Of(_settings, ring, bucket, quorum);
+        Quorum quorum = CommandQuorums.OfCommand(_settings, ring, bucket, RequestOptions.Default);
+        OrderPolicy policy = OrderPolicy.Of(_settings, ring, bucket, RequestOptions.Default);
         if (_settings.DefaultsOf(bucket).N > quorum.N)
         {
-            yield return $"only {quorum.N} of the owners vote on commands, because of 'refuse'. A command needs {quorum.W} of them, and "
+            yield return $"only {quorum.N} of the owners vote on commands. A command needs {quorum.W} of them, and "
                 + "the further owners get its result after the reply.";
         }
 
-        if (policy.Writes == OrderNeed.None)
+        if (policy.Writes == OrderNeed.UntilUpgrade)
         {
-            string cause = AwaitsFounders ? "until all founders have met"
-                : quorum.N != ring.ReplicaCount ? $"with its own N of {quorum.N}"
-                : $"at format level {(int)ring.Formats}";
-            yield return $"commands have no primary {cause}. A fault {Loses}, or leave a transaction half done.";
+            string when = quorum.N != ring.ReplicaCount ? $"because of the own N of {quorum.N}" : "without a majority";
+            yield return $"commands that write are refused {when} while the format level is 4. A member of the previous release may run "
+                + "them without an order, and lose them: finish the upgrade, or choose the rule 'refuse'.";
         }
-        else if (policy.Writes == OrderNeed.Optional)
+        else if (policy.Writes == OrderNeed.UnlessMerging)
         {
-            string cause = quorum.W == 1 && quorum.N > 1 ? "W is 1" : "Node:CommandsNeedMajority is false";
-            yield return $"commands run without a majority, because {cause}. A split {Loses}, or leave a transaction half done.";
-        }
-        else if (_settings.WithoutMajorityOf(bucket) == WithoutMajority.Accept)
-        {
-            yield return $"the rule for commands without a majority is 'accept'. A split {Loses}, and GET can be outdated.";
+            string cause = _settings.WithoutMajorityOf(bucket) is not null ? "the rule is 'accept'"
+                : _settings.CommandsNeedMajority ? "W is 1"
+                : "Node:CommandsNeedMajority is false";
+            yield return $"SET, DEL and the commands that merge run without a majority, because {cause}. "
+                + "A split can lose an acknowledged command of Redis or memcached, and GET can be outdated.";
         }
         else if (policy is { Writes: OrderNeed.Required, Reads: OrderNeed.Optional })
         {
@@ -87,7 +77,7 @@ internal sealed class GuaranteeReport(NodePlan plan, RingSnapshot ring)
         BucketDefaults own = _settings.DefaultsOf(bucket);
         if (quorum.N != ring.ReplicaCount)
             yield return $"N is {quorum.N}, unlike the cluster's. Two conditional writes by HTTP can both succeed, and make siblings.";
-        Quorum ordered = RefusingQuorums.OfCommand(_settings, ring, bucket, RequestOptions.Default);
+        Quorum ordered = CommandQuorums.OfCommand(_settings, ring, bucket, RequestOptions.Default);
         if (!RemovalPolicy.AllowsPrimary(quorum, ordered, ring))
             yield return "N or W keeps a pop from the primary. Two clients can pop the same element while an owner is slow.";
         if (quorum.W == 1 && ring.ReplicaCount > 1)

@@ -143,8 +143,6 @@ internal abstract class NodeService : IAkkaKvNode, IBucketCounter, IFloorAdmin
             return new(undefined);
         if (StrongNames.IsStrong(key.Bucket))
             return StrongKeys.WriteAsync(_strong, key, put, put.Context, options, cancellationToken);
-        if (ContentTypes.IsStructured(put.ContentType) && _runtime.PeerWithoutStructures is { } older)
-            return new(UpdateErrors.OlderPeer(older));
         return put.ContentType == ContentTypes.Update
             ? UpdateCalls.UpdateAsync(this, key, put, options, cancellationToken)
             : Keys.PutAsync(key, put, options, cancellationToken);

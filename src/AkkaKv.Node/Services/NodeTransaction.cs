@@ -14,7 +14,7 @@ namespace AkkaKv.Node.Services;
 /// <param name="ended">Gets the response to its commit, before the client does.</param>
 internal sealed class NodeTransaction(
     INodeRuntime runtime, GatewayCalls gateways, AttemptOptions options, Action<TransactionResponse> ended)
-    : IBlockedTransaction
+    : ICommandTransaction
 {
     private readonly TransactionAttempt _attempt = new((ulong)Random.Shared.NextInt64(), options.BeganAt.UtcTicks, options.Options)
     {
@@ -38,8 +38,6 @@ internal sealed class NodeTransaction(
     private bool _isOver;
 
     public bool IsShared => _workspace is { IsShared: true };
-
-    public bool HasPieces { get; init; }
 
     public bool IsAlone => options is { IsRepeated: true, MayShare: false };
 

@@ -125,7 +125,7 @@ internal sealed class StrongService(INodeRuntime runtime, GatewayCalls gateways,
     }
 
     private Task<KvResult<StrongResult>> TransactAsync(StrongRequest request, RingSnapshot ring) =>
-        TransactionOf(DefaultExpiry.AddTo(request, ring.Buckets, ClusterNow())).RunAsync(Limits, ring.Formats, clock);
+        TransactionOf(DefaultExpiry.AddTo(request, ring.Buckets, ClusterNow())).RunAsync(Limits, clock);
 
     private StrongTransaction TransactionOf(StrongRequest request) => new(runtime, gateways, new RegisterParts(request));
 

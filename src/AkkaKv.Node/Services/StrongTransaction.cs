@@ -23,7 +23,7 @@ internal sealed class StrongTransaction(INodeRuntime runtime, GatewayCalls gatew
         IsLarge = Request.Steps.Sum(static step => step.Key.Length + step.Value.Length) > AttemptOptions.ProgramBytesMax,
     };
 
-    public async Task<KvResult<StrongResult>> RunAsync(KvLimits limits, FormatLevel formats, TimeProvider clock)
+    public async Task<KvResult<StrongResult>> RunAsync(KvLimits limits, TimeProvider clock)
     {
         long began = clock.GetTimestamp(), bytesMax = 3L * limits.ValueBytesMax;
         bool isBounded = Request is { IsRead: true, ObjectBytesMax: > 0 } && Request.ObjectBytesMax < bytesMax;
@@ -31,7 +31,7 @@ internal sealed class StrongTransaction(INodeRuntime runtime, GatewayCalls gatew
         {
             ReplyBytesMax = isBounded ? Request.ObjectBytesMax : bytesMax,
         };
-        AttemptPlan plan = AttemptPolicy.OfRegisters(formats).First(Traits, parts.Registers);
+        AttemptPlan plan = AttemptPolicy.First(Traits, parts.Registers);
         while (true)
         {
             (ReadOnlyMemory<byte> committed, KvError? error) = await AttemptAsync(options with

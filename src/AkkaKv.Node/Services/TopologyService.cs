@@ -17,8 +17,6 @@ internal sealed class TopologyService(GatewayCalls calls, NodeId self, TimeProvi
     /// <summary>Gives null before the first ring.</summary>
     public Func<GuaranteeReport?> Guarantees { get; init; } = static () => null;
 
-    private bool WarnsOfSplits => Guarantees() is { LacksChoice: true };
-
     public async ValueTask<KvResult<ClusterStatus>> StatusAsync(CancellationToken cancellationToken = default)
     {
         var response = await AskAsync<TopologyViewResponse>(
@@ -32,7 +30,6 @@ internal sealed class TopologyService(GatewayCalls calls, NodeId self, TimeProvi
         GuaranteeReport? report = Guarantees();
         return status with
         {
-            SplitRisk = SplitRiskOf(status.Members.Count, status.N),
             MajorityRule = report?.Rule,
             WeakenedGuarantees = report?.Weakened().ToArray() is [_, ..] weakened ? weakened : null,
         };
@@ -60,7 +57,7 @@ internal sealed class TopologyService(GatewayCalls calls, NodeId self, TimeProvi
         return response switch
         {
             null => NodeErrors.PlanTimeout(self.Name, DecisionTimeout),
-            { Plan: { } plan } => await WithSplitRiskAsync(TopologyText.Of(plan), cancellationToken),
+            { Plan: { } plan } => TopologyText.Of(plan),
             _ => NodeErrors.NoPlan(response.Problem.Text),
         };
     }
@@ -71,16 +68,6 @@ internal sealed class TopologyService(GatewayCalls calls, NodeId self, TimeProvi
     public ValueTask<KvResult<ChangeReceipt>> AbortAsync(
         IReadOnlyList<string>? dead = null, CancellationToken cancellationToken = default) =>
         DecideAsync(replyTo => new TopologyAbortRequest([.. (dead ?? []).Select(name => new NodeId(name))], replyTo), cancellationToken);
-
-    // A side without a majority of a key's owners reaches W only with a member that is no owner. A single owner is its own majority.
-    private string? SplitRiskOf(int members, int replicas) =>
-        WarnsOfSplits && members > replicas && replicas > 1 ? PlanReasons.SplitRisk(members, replicas).Text : null;
-
-    private async ValueTask<ChangePlanInfo> WithSplitRiskAsync(ChangePlanInfo plan, CancellationToken cancellation) =>
-        WarnsOfSplits && (await StatusAsync(cancellation)).ValueOrDefault is { } status
-        && SplitRiskOf(plan.After.Count, plan.Staged.Max(static change => change.N) ?? status.N) is { } risk
-            ? plan with { Warnings = [.. plan.Warnings, risk] }
-            : plan;
 
     private ValueTask<KvResult<ChangeReceipt>> StageAsync(ClusterChange change, bool isUndone, CancellationToken cancellationToken) =>
         TopologyText.Parse(change).TryGetValue(out StagedChange? staged, out KvError? error)

@@ -16,12 +16,12 @@ internal static class ClientPortSettings
         new("Node:SentinelNames", "mymaster", SettingRule.Text,
             "The master names that a node lists as a Sentinel, separated by commas. Clients that ask for one name may use any."),
         new("Node:CommandsNeedMajority", "true", SettingRule.OneOf("true", "false"),
-            "With false, all commands run without a majority of a key's owners, unless its bucket refuses them. They may be lost, and "
-                + "transactions half done."),
+            "With false, SET, DEL and the commands that merge run without a majority of a key's owners, unless its bucket refuses them. "
+                + "They may be lost."),
         new("Node:MemcachedListen", null, SettingRule.AddressPort,
             "Where a server listens for memcached clients; by default it does not. Set it on all nodes or on none."),
         new("Cluster:WithoutMajority", null, SettingRule.OneOf("refuse", "accept"),
             "What commands of Redis and memcached on one key do without a majority of its owners. Unset, the cluster's rule applies. "
-                + "Refuse wins over W and N; with accept, a split can lose acknowledged writes."),
+                + "Refuse wins over W; with accept, a split can lose acknowledged writes."),
     ];
 }

@@ -59,7 +59,7 @@ internal sealed record ClusterOptions
     /// <summary>Q: a power of two, fixed for the cluster's life.</summary>
     public required int Partitions { get; init; }
 
-    /// <summary>What commands on one key do without a majority; null for no choice, which accepts them.</summary>
+    /// <summary>What commands on one key do without a majority; null leaves it to the cluster's rule.</summary>
     public WithoutMajority? WithoutMajority { get; init; }
 
     public required int N { get; init; }
@@ -137,7 +137,7 @@ internal sealed record LocalNodeOptions
     /// <summary>The address that clients of Redis Cluster are told; null when the node appears as a single Redis.</summary>
     public DnsEndPoint? RedisClusterEndpoint { get; init; }
 
-    /// <summary>Commands of Redis and memcached that do not merge are refused without a majority of their key's owners.</summary>
+    /// <summary>False lets SET, DEL and the commands that merge run without a majority, unless a refusal was chosen.</summary>
     public bool CommandsNeedMajority { get; init; } = true;
 
     /// <summary>The address for memcached clients; null for none.</summary>

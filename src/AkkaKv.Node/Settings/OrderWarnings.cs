@@ -19,7 +19,7 @@ internal static class OrderWarnings
         foreach ((string name, BucketOptions bucket) in settings.Buckets.OrderBy(static one => one.Key, StringComparer.Ordinal))
         {
             if (bucket.N is { } own && own != cluster.N)
-                yield return $"Buckets:{name}:N is not the cluster's N. 'akkakv status' says which writes then have no order.";
+                yield return $"Buckets:{name}:N is not the cluster's N. Its conditional puts and deletes have no order.";
         }
     }
 }

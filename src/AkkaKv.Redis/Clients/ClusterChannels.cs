@@ -48,7 +48,7 @@ internal sealed class ClusterChannels
     public async Task<long> PublishToShardAsync(byte[] channel, byte[] message) =>
         SumAt(0, await _peers.AskAllAsync(Request.Of(ShardCall, channel, message)));
 
-    /// <summary>Publishes messages in their order, with one call to each node. From format level 4.</summary>
+    /// <summary>Publishes messages in their order, with one call to each node.</summary>
     /// <returns>The number of receivers of each.</returns>
     public async Task<long[]> PublishAllAsync((Topic Channel, byte[] Body)[] messages)
     {

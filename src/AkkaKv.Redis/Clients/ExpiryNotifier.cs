@@ -113,5 +113,5 @@ internal sealed class ExpiryNotifier
     }
 
     private async Task<long> EndOfAsync(EntryKey key) => (await _node.Router.RunAsync(
-        new([new UsedKey(key)], RequestOptions.Default, Resp: default, [Request.Of("pexpiretime", key.Name.ToArray())]))).Number;
+        new(key, RequestOptions.Default, Resp: default, Request.Of("pexpiretime", key.Name.ToArray())))).Number;
 }

@@ -1,7 +1,6 @@
 using System.Text;
 using AkkaKv.Api;
 using AkkaKv.Commands.Protocol;
-using AkkaKv.Serving.Legacy;
 
 namespace AkkaKv.Redis.Clients;
 
@@ -10,7 +9,7 @@ namespace AkkaKv.Redis.Clients;
 /// Redis has no message for a gap. A subscriber expects one only after a disconnection, so it is disconnected when events are lost, and
 /// when a node stops responding.
 /// </remarks>
-internal sealed class KeyspaceNotifier(IKeyWatcher watcher, ILegacyRelay relay, Subscriptions subscriptions)
+internal sealed class KeyspaceNotifier(IKeyWatcher watcher, Subscriptions subscriptions)
 {
     private readonly Lock _lock = new();
     private Task<KvResult<KeyEventPage>>? _start;
@@ -19,8 +18,6 @@ internal sealed class KeyspaceNotifier(IKeyWatcher watcher, ILegacyRelay relay, 
     /// <exception cref="RedisException">The watch cannot begin.</exception>
     public async ValueTask SubscribeAsync(Action subscribe)
     {
-        if (relay.HasPeerWithoutStructures)
-            throw new RedisException("ERR a node runs a release without keyspace notifications. Upgrade all nodes first.");
         while (true)
         {
             Task<KvResult<KeyEventPage>> start;

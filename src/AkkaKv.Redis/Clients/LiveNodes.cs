@@ -48,7 +48,7 @@ internal sealed class LiveNodes
                let row = new Request(parts)
                select new LiveNode(Encoding.UTF8.GetString(row[0]), Encoding.UTF8.GetString(row[1]), row.Integer(2), row.Integer(3)),
         ];
-        string[] primaries = [.. _node.Store.Host?.PreferredPrimariesAmong([.. nodes.Select(static one => one.Name)]) ?? []];
+        string[] primaries = [.. _node.Members.PreferredPrimariesAmong([.. nodes.Select(static one => one.Name)])];
         return [.. nodes.OrderByDescending(one => primaries.Count(name => name == one.Name))
             .ThenBy(one => one.Name, StringComparer.Ordinal)];
     }

@@ -3,7 +3,6 @@ using System.Net;
 using AkkaKv.Api;
 using AkkaKv.Commands.Protocol;
 using AkkaKv.Redis.Execution;
-using AkkaKv.Redis.Legacy;
 using AkkaKv.Serving;
 using AkkaKv.Serving.Budget;
 
@@ -11,7 +10,7 @@ namespace AkkaKv.Redis.Clients;
 
 /// <summary>Calls to all other nodes, and what the nodes tell each other about themselves.</summary>
 internal sealed class PeerNodes(
-    INodePeers peers, Subscriptions subscriptions, RequestGate gate, DnsEndPoint? ownEndpoint, TimeProvider clock) : IFacadeHandler
+    IFacadeHost peers, Subscriptions subscriptions, RequestGate gate, DnsEndPoint? ownEndpoint, TimeProvider clock) : IFacadeHandler
 {
     private const int ReplyBytesMax = 2 << 20;
 
@@ -25,16 +24,13 @@ internal sealed class PeerNodes(
 
     public bool IsStopping => _isStopping;
 
-    public ReportedKeys Expired { get; } = new(() => (peers as IFacadeHost)?.WantExpiries(), clock);
+    public ReportedKeys Expired { get; } = new(peers.WantExpiries, clock);
 
-    public ReportedKeys Unwatched { get; } = new(() => (peers as IFacadeHost)?.WantUnwatchedChanges(), clock) { BeginsWithGap = true };
-
-    private IFacadeCalls Calls =>
-        peers is IFacadeHost { Capabilities.PeerCalls: true } host ? host : new RelayedFacadeCalls(peers.Relay, gate.Limits.RequestTimeout);
+    public ReportedKeys Unwatched { get; } = new(peers.WantUnwatchedChanges, clock) { BeginsWithGap = true };
 
     /// <returns>The number of receivers on each reachable node.</returns>
     public Task<long[]> PublishAsync(byte[] channel, byte[] message) =>
-        Task.WhenAll(peers.ReachablePeers.Select(peer => Calls.PublishAsync(peer, channel, message)));
+        Task.WhenAll(peers.ReachablePeers.Select(peer => peers.PublishAsync(peer, channel, message)));
 
     /// <summary>Registers a call of <see cref="AskAllAsync"/>, before the node serves. It runs on the thread pool.</summary>
     public void Serve(string name, int partsMin, Func<Request, IEnumerable<byte[]>> run) => _handlers.Add(name, (partsMin, run));
@@ -61,7 +57,7 @@ internal sealed class PeerNodes(
 
         async Task<ReadOnlyMemory<byte>> AskAsync(string peer)
         {
-            Task<ReadOnlyMemory<byte>> asking = Calls.AskAsync(peer, bytes);
+            Task<ReadOnlyMemory<byte>> asking = peers.AskAsync(peer, bytes);
             return patience is null || await Task.WhenAny(asking, patience) == asking ? await asking : default;
         }
     }
@@ -88,7 +84,7 @@ internal sealed class PeerNodes(
     public Task AnnounceStopAsync()
     {
         _isStopping = true;
-        return Task.WhenAll(peers.ReachablePeers.Select(Calls.AnnounceStopAsync));
+        return Task.WhenAll(peers.ReachablePeers.Select(peers.AnnounceStopAsync));
     }
 
     /// <summary>The addresses for clients of Redis Cluster of all reachable nodes that are not about to stop, by name.</summary>
@@ -137,7 +133,7 @@ internal sealed class PeerNodes(
 
     private Task RefreshAsync() => Task.WhenAll(peers.ReachablePeers.Append(peers.Self).Select(async node =>
     {
-        if ((node == peers.Self ? ownEndpoint : await Calls.EndpointOfAsync(node)) is { } endpoint)
+        if ((node == peers.Self ? ownEndpoint : await peers.EndpointOfAsync(node)) is { } endpoint)
             _endpoints[node] = endpoint;
     }));
 }

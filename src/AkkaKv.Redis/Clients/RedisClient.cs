@@ -125,22 +125,12 @@ internal sealed class RedisClient(long id, RedisNode node, ConnectionContext con
         node.AdmitAsync(() => node.Store.ReadAsync(key, Options, lease, withJson: withJson));
 
     /// <param name="request">A request of a <see cref="KeyCommand"/> with one key.</param>
-    public KeyOperation OperationOf(Request request, string? bucket = null) =>
-        new([new UsedKey(new EntryKey(bucket ?? Bucket, request[KeyCommand.ByName[request.Name].Keys.First]))], Options, Resp, [request]);
-
-    /// <param name="request">A request of a command with <see cref="KeyCommand.RunOnAll"/>.</param>
-    /// <exception cref="RedisException">It has too many keys.</exception>
-    public KeyOperation OperationOnAllOf(Request request)
+    public KeyOperation OperationOf(Request request, string? bucket = null)
     {
-        byte[][] names = [.. KeyCommand.ByName[request.Name].KeysOf(request)];
-        return names.Length <= KeyOperation.KeysMax
-            ? new([.. names.Distinct(BytesComparer.Instance).Select(name => new UsedKey(KeyOf(name)))], Options, Resp, [request])
-            : throw new RedisException($"ERR '{request.Name}' must have at most {KeyOperation.KeysMax} keys; found {names.Length}");
+        KeyCommand command = KeyCommand.ByName[request.Name];
+        byte[] name = command.Run is null ? command.KeysOf(request).First() : request[command.Keys.First];
+        return new(new EntryKey(bucket ?? Bucket, name), Options, Resp, request);
     }
-
-    /// <param name="keys">May include keys that the client has watched in another database.</param>
-    public KeyOperation TransactionOf(IEnumerable<UsedKey> keys, IEnumerable<Request> requests) =>
-        new([.. keys.OrderBy(used => used.Key.Bucket != Bucket)], Options, Resp, [.. requests]) { IsTransaction = true };
 
     /// <summary>Audits a refusal. If the credentials have ended, so does the connection: clients log in only when they connect.</summary>
     /// <returns>The reason for the client.</returns>

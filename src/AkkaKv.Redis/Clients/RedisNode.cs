@@ -5,11 +5,9 @@ using System.Runtime.CompilerServices;
 using AkkaKv.Api;
 using AkkaKv.Commands.Protocol;
 using AkkaKv.Redis.Execution;
-using AkkaKv.Redis.Legacy;
 using AkkaKv.Redis.Scripting;
 using AkkaKv.Serving;
 using AkkaKv.Serving.Budget;
-using AkkaKv.Serving.Legacy;
 
 namespace AkkaKv.Redis.Clients;
 
@@ -19,25 +17,19 @@ internal sealed class RedisNode
     public const string DefaultVersion = "7.0.0";
 
     private static readonly TimeSpan LoginReviewPeriod = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan FormatsPatience = TimeSpan.FromSeconds(4);
-
-    private readonly KeyQueues _queues;
+    private static readonly TimeSpan FoundingPatience = TimeSpan.FromSeconds(4);
 
     public RedisNode(
-        IAkkaKvNode api, INodePeers peers, RequestGate gate, TimeProvider clock, DnsEndPoint? clusterEndpoint,
+        IAkkaKvNode api, IFacadeHost peers, RequestGate gate, TimeProvider clock, DnsEndPoint? clusterEndpoint,
         ScriptOptions? scripts = null)
     {
-        ILegacyRelay relay = peers.Relay;
         (Api, Members, Gate, Clock, StartedAt) = (api, peers, gate, clock, clock.GetTimestamp());
-        Store = new KeyStore(api, relay, gate.Responses, clock) { Host = peers as IFacadeHost };
-        Commands = (peers as ICommandHost)?.Commands;
-        _queues = new KeyQueues(Store, new KeyWriter(Store, api, api), gate, clock);
-        Router = new OperationRunner(Store, Commands, new SlotRouter(_queues, Store, Commands, relay, gate).RunAsync, gate);
+        Store = new KeyStore(api, gate.Responses, clock);
+        Commands = peers.Commands;
+        Router = new OperationRunner(Store, Commands, gate);
         SlowLog = new SlowLog(clock);
         Peers = new PeerNodes(peers, Subscriptions, gate, clusterEndpoint, clock);
-        RelayServer = new RelayServer(relay, _queues, Peers, (channel, message) => Subscriptions.Deliver(channel, message), gate);
-        Blocked = new BlockedClients(api, clock);
-        Notifier = new KeyspaceNotifier(api, relay, Subscriptions);
+        Notifier = new KeyspaceNotifier(api, Subscriptions);
         IsCluster = clusterEndpoint is not null;
         Channels = new ClusterChannels(Peers, Subscriptions, IsCluster);
         Scripts = new NodeScripts(Peers, scripts ?? new(), clock);
@@ -53,15 +45,13 @@ internal sealed class RedisNode
     /// <summary>Null when clients need no login.</summary>
     public IAccessControl? Access { get; }
 
-    public INodePeers Members { get; }
+    public IFacadeHost Members { get; }
 
     public RequestGate Gate { get; }
 
     public TimeProvider Clock { get; }
 
     public PeerNodes Peers { get; }
-
-    public RelayServer RelayServer { get; }
 
     /// <summary>The node appears as a part of a Redis Cluster, not as a single Redis.</summary>
     public bool IsCluster { get; }
@@ -85,8 +75,7 @@ internal sealed class RedisNode
 
     public KeyStore Store { get; }
 
-    /// <summary>Null for a store without primaries.</summary>
-    public ICommandStore? Commands { get; }
+    public ICommandStore Commands { get; }
 
     public EffectOrder Effects { get; } = new();
 
@@ -107,8 +96,6 @@ internal sealed class RedisNode
     public KeyspaceCounts Keyspace { get; }
 
     public KeyspaceNotifier Notifier { get; }
-
-    public BlockedClients Blocked { get; }
 
     /// <summary>Cancelled when the node stops.</summary>
     public CancellationToken Stopping { get; init; }
@@ -134,18 +121,11 @@ internal sealed class RedisNode
             Stopping.Register(Clock.CreateTimer(_ => ReviewLogins(), null, LoginReviewPeriod, LoginReviewPeriod).Dispose);
     }
 
-    /// <summary>A new cluster agrees on its formats just after its start. Before that, it would refuse transactions and streams.</summary>
-    public async Task AwaitFormatsAsync()
+    /// <summary>The founders of a new cluster usually meet just after its start. Before that, it refuses commands.</summary>
+    public async Task AwaitFoundingAsync()
     {
-        while (Clock.GetElapsedTime(StartedAt) < FormatsPatience && Store.Host is { MayUpgradeSoon: true })
-            await Task.Delay(FormatsPatience / 100, Clock, Stopping);
-    }
-
-    /// <summary>Hands this node's slots to the others, before it stops.</summary>
-    public async Task HandOverAsync()
-    {
-        await _queues.CloseAsync();
-        await Peers.AnnounceStopAsync();
+        while (Clock.GetElapsedTime(StartedAt) < FoundingPatience && !Members.HasPrimaries)
+            await Task.Delay(FoundingPatience / 100, Clock, Stopping);
     }
 
     /// <summary>Calls the store for a command that the <see cref="Router"/> does not run, in a place of the node's gate.</summary>

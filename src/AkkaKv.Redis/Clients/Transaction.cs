@@ -4,6 +4,9 @@ using AkkaKv.Redis.Execution;
 
 namespace AkkaKv.Redis.Clients;
 
+/// <param name="Watched">The version that the key must still have; null for any.</param>
+internal readonly record struct UsedKey(EntryKey Key, string? Watched = null);
+
 /// <param name="Database">The one that the commands before it have selected.</param>
 internal readonly record struct QueuedCommand(Command Command, Request Request, int Database);
 
@@ -48,8 +51,11 @@ internal sealed class Transaction(RedisNode node) : IDisposable
     {
         if (Has(key))
             return;
-        int slot = OperationRunner.SlotOf(key, node.Gate);
-        if (node.IsCluster && Keys is [var first, ..] && slot != OperationRunner.SlotOf(first.Key, node.Gate))
+
+        // A key that was stored before its limit was lowered can still be read and deleted. The store refuses its writes.
+        if (key.Name.Length > EntryKey.StoredNameBytesMax)
+            throw RedisException.Of(RequestErrors.KeyLength(key.Name.Length, node.Gate.Limits.KeyBytesMax));
+        if (node.IsCluster && Keys is [var first, ..] && HashSlot.Of(key.Name.Span) != HashSlot.Of(first.Key.Name.Span))
             throw new RedisException("CROSSSLOT Keys in request don't hash to the same slot. "
                 + "Give them the same tag, as in {user}:a and {user}:b, or use a pipeline without MULTI.");
         if (_keys.Count == TransactionErrors.KeysMax)

@@ -34,8 +34,7 @@ internal static class Atomic
                     Subscriptions.RequireChannel(request[1]);
                     transaction.Effects.Add(MessageOf(client, request) ?? (() => publish.RunAsync(client, request)));
                     return 0;
-                case { Name: "keys" or "scan" or "dbsize" or "randomkey" or "flushdb" or "flushall" }
-                    when transaction is PrimaryTransaction { MayList: false }:
+                case { Name: "keys" or "scan" or "dbsize" or "randomkey" or "flushdb" or "flushall" } when !transaction.MayList:
                     throw transaction.Fail(RedisException.Of(TransactionErrors.MustRunAlone));
                 case var other: return await ((NodeCommand)other).RunAsync(client, request);
             }

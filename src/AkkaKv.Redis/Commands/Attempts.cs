@@ -3,7 +3,6 @@ using AkkaKv.Api;
 using AkkaKv.Commands.Protocol;
 using AkkaKv.Redis.Clients;
 using AkkaKv.Redis.Execution;
-using AkkaKv.Redis.Legacy;
 using AkkaKv.Serving;
 using AkkaKv.Serving.Budget;
 
@@ -29,7 +28,7 @@ internal sealed class Attempts(RedisClient client, IEnumerable<EntryKey> keys)
     /// <inheritdoc cref="AttemptOptions.IsBlind"/>
     public bool IsBlind { get; init; }
 
-    /// <inheritdoc cref="PrimaryTransaction.UsesPieces"/>
+    /// <inheritdoc cref="KeyTransaction.UsesPieces"/>
     public bool UsesPieces { get; init; }
 
     /// <summary>What another node needs to compute the reply of the body; null when it must run here.</summary>
@@ -37,12 +36,6 @@ internal sealed class Attempts(RedisClient client, IEnumerable<EntryKey> keys)
 
     /// <summary>The attempt in which a blocked client has got its key; null for none.</summary>
     public ICommandTransaction? Woken { get; init; }
-
-    /// <summary>The same work as commands on one key each, for an attempt that is not ordered; null when it has no such form.</summary>
-    public Func<ValueTask<Reply>>? KeyByKey { get; init; }
-
-    /// <summary>The same work as one call to the node of a slot. Null runs the body of a relayed attempt on this node.</summary>
-    public Func<ValueTask<Reply>>? Relayed { get; init; }
 
     private RedisNode Node => client.Node;
 
@@ -56,21 +49,6 @@ internal sealed class Attempts(RedisClient client, IEnumerable<EntryKey> keys)
         IsForwarded = _options.Origin is not null,
     };
 
-    /// <inheritdoc cref="ICommandStore.Orders"/>
-    public static bool AreOrdered(RedisClient client, IEnumerable<EntryKey> keys)
-    {
-        if (client.Node.Commands is not { } commands)
-            return false;
-        string? last = null;
-        foreach (EntryKey key in keys)
-        {
-            if (key.Bucket != last && !commands.Orders(last = key.Bucket, client.Options))
-                return false;
-        }
-
-        return last is not null || commands.Orders(client.Bucket, client.Options);
-    }
-
     public static AttemptOptions OptionsOf(RedisClient client) => new(client.Options, client.Node.Store.Time);
 
     /// <summary>Runs a body and commits its changes. Inside another transaction it joins that one.</summary>
@@ -81,12 +59,12 @@ internal sealed class Attempts(RedisClient client, IEnumerable<EntryKey> keys)
         if (client.Running is { } running)
             return await body(running);
         (_body, long began) = (body, Node.Clock.GetTimestamp());
-        _plan = Node.Commands?.Plan(Traits, _keys, client.Bucket, client.Options) ?? new(AttemptPath.Relayed);
+        _plan = Node.Commands.Plan(Traits, _keys);
         if (client.Forwarded is not null)
         {
             // The client's own node decides about further attempts.
             client.Forwarded = null;
-            return _plan.MayShare ? await AttemptInCoreAsync() : throw RedisException.Of(TransactionErrors.MustRunAlone);
+            return _plan.MayShare ? await AttemptAsync() : throw RedisException.Of(TransactionErrors.MustRunAlone);
         }
 
         using ResponseLease lease = Node.Gate.Responses.Open();
@@ -118,7 +96,7 @@ internal sealed class Attempts(RedisClient client, IEnumerable<EntryKey> keys)
             IsAbandoned = client.Closed.IsCancellationRequested || Node.Stopping.IsCancellationRequested,
         };
         _keys = [.. _keys.Union(_used)];
-        _plan = Node.Commands?.After(_plan, refused, _keys, RedisClient.Buckets[_database], client.Options) ?? throw error;
+        _plan = Node.Commands.After(_plan, refused, _keys, client.Options);
         switch (_plan.Next)
         {
             case NextAttempt.None: throw error;
@@ -129,28 +107,13 @@ internal sealed class Attempts(RedisClient client, IEnumerable<EntryKey> keys)
         }
     }
 
-    private ValueTask<Reply> AttemptAsync() => _plan.Path switch
-    {
-        not AttemptPath.Ordered when KeyByKey is not null => KeyByKey(),
-        AttemptPath.KeyByKey => throw RedisException.Of(TransactionErrors.PartlyOrdered()),
-        AttemptPath.Relayed => Relayed?.Invoke() ?? AttemptAtSlotAsync(),
-        _ => AttemptInCoreAsync(),
-    };
-
-    private async ValueTask<Reply> AttemptAtSlotAsync()
-    {
-        using var transaction = new SlotTransaction(Node.Store, Node.Router, Node.Gate, client.Options) { Now = Node.Store.Now };
-        return await CommitAsync(transaction);
-    }
-
     [AsyncMethodBuilder(typeof(ReusingTaskBuilder<>))]
-    private async ValueTask<Reply> AttemptInCoreAsync()
+    private async ValueTask<Reply> AttemptAsync()
     {
         using GatePlace place = Node.Admit();
         client.Database = _database;
         AttemptOptions options = _options with
         {
-            Path = _plan.Path,
             Keys = _keys,
             IsOptimistic = _plan.IsOptimistic,
             IsRepeated = _plan.IsRepeated || _options.IsRepeated,
@@ -160,12 +123,12 @@ internal sealed class Attempts(RedisClient client, IEnumerable<EntryKey> keys)
             MayShare = _plan.MayShare,
             Program = _plan.MayForward && Program is var (kind, requests) ? ProgramCodec.Encode(client, kind, requests) : default,
         };
-        ICommandTransaction core = (options.IsRepeated ? null : Woken) ?? Node.Commands!.Begin(options);
-        using var transaction = new PrimaryTransaction(core, Node.Api.Limits.ValueBytesMax)
+        ICommandTransaction core = (options.IsRepeated ? null : Woken) ?? Node.Commands.Begin(options);
+        using var transaction = new KeyTransaction(core, Node.Api.Limits.ValueBytesMax)
         {
             Now = Node.Store.Now,
             Used = _used,
-            Messages = options.Origin is not null && Node.Store.Host is { Capabilities.BatchedMessages: true } ? [] : null,
+            Messages = options.Origin is not null ? [] : null,
             IsRepeated = options.IsRepeated,
             UsesPieces = _plan.UsesPieces,
             ReplyBytesMax = options.ReplyBytesMax,

@@ -14,7 +14,6 @@ internal static class BlockingCommands
     private const int KeyOverheadBytes = 2048;
 
     private static readonly TimeSpan InputCheck = TimeSpan.FromSeconds(10);
-    private static readonly TimeSpan MajorityCheck = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan ErrorPause = TimeSpan.FromMilliseconds(20);
 
     /// <summary>Runs one of the <see cref="PopCommands"/> outside of a transaction.</summary>
@@ -43,13 +42,7 @@ internal static class BlockingCommands
         using Unblocking unblocking = client.Unblocking = new Unblocking();
         using var ended =
             CancellationTokenSource.CreateLinkedTokenSource(timer.Token, unblocking.Token, client.Closed, client.Node.Stopping);
-        EntryKey[] keys = [.. attempts.Select(attempt => KeysOf(client, attempt)[0]).Distinct()];
-        Reply? reply = Attempts.AreOrdered(client, keys) ? await WaitOrderedAsync(client, request, attempts, keys, ended.Token) : null;
-        if (reply is null && !ended.IsCancellationRequested)
-        {
-            client.IsWaiting = true;
-            reply = await client.Node.Blocked.WaitAsync(keys, () => FirstOfAsync(client, request, attempts, woken: null), ended.Token);
-        }
+        Reply? reply = await WaitAtPrimariesAsync(client, request, attempts, ended.Token);
 
         // The client has left, or the node stops: the commands after this one must not run as if it had timed out.
         return reply ?? unblocking.Reply
@@ -58,32 +51,6 @@ internal static class BlockingCommands
 
     private static EntryKey[] KeysOf(RedisClient client, Request attempt) =>
         [.. KeyCommand.ByName[attempt.Name].KeysOf(attempt).Select(client.KeyOf)];
-
-    // Where the user allows unordered commands, the wait leaves the primaries when a key loses its majority.
-    private static async Task<Reply?> WaitOrderedAsync(
-        RedisClient client, Request request, Request[] attempts, EntryKey[] keys, CancellationToken ended)
-    {
-        if (!client.Node.Commands!.AllowsUnordered(client.Bucket, client.Options))
-            return await WaitAtPrimariesAsync(client, request, attempts, ended);
-        using var leaves = CancellationTokenSource.CreateLinkedTokenSource(ended);
-        Task<Reply?> wait = WaitAtPrimariesAsync(client, request, attempts, leaves.Token);
-        while (!wait.IsCompleted && await HaveMajoritiesAsync(client, keys))
-            await Task.WhenAny(wait, Task.Delay(MajorityCheck, client.Node.Clock, CancellationToken.None));
-        await leaves.CancelAsync();
-        return await wait;
-    }
-
-    private static async ValueTask<bool> HaveMajoritiesAsync(RedisClient client, EntryKey[] keys)
-    {
-        foreach (EntryKey key in keys)
-        {
-            if ((await client.Node.Api.PlacementAsync(key, client.Options, CancellationToken.None)).ValueOrDefault is { Owners: var owners }
-                && 2 * owners.Count(static owner => owner.Reachable) <= owners.Count)
-                return false;
-        }
-
-        return true;
-    }
 
     private static async Task<Reply?> WaitAtPrimariesAsync(RedisClient client, Request request, Request[] attempts, CancellationToken ended)
     {
@@ -96,11 +63,11 @@ internal static class BlockingCommands
             while (true)
             {
                 AttemptOptions options = Attempts.OptionsOf(client) with { IsRepeated = true, Keys = ofMove };
-                using (IBlockedTransaction wait = client.Node.Commands!.BeginOrdered(options))
+                using (ICommandTransaction wait = client.Node.Commands.Begin(options))
                 {
                     client.IsWaiting = await wait.BlockAsync(probes, clock.GetElapsedTime(began), ended) is null;
                     if (client.IsWaiting && await wait.AwaitAsync(ended) is { } ready
-                        && await FirstOfAsync(client, request, [attempts[ready]], wait) is { } reply)
+                        && await TryTakeAsync(client, request, attempts[ready], wait) is { } reply)
                         return reply;
                 }
 
@@ -118,27 +85,20 @@ internal static class BlockingCommands
     }
 
     // After an error without an effect, the command keeps waiting.
-    private static async ValueTask<Reply?> FirstOfAsync(
-        RedisClient client, Request request, Request[] attempts, ICommandTransaction? woken)
+    private static async ValueTask<Reply?> TryTakeAsync(RedisClient client, Request request, Request attempt, ICommandTransaction woken)
     {
         Authorization.Require(client, request);
+        client.Closed.ThrowIfCancellationRequested();
         try
         {
-            foreach (Request attempt in attempts)
-            {
-                client.Closed.ThrowIfCancellationRequested();
-                if (await TryAsync(attempt) is { IsNull: false } reply && await EndsWaitAsync(client, attempt, reply))
-                    return reply;
-            }
+            return await TryAsync() is { IsNull: false } reply && await EndsWaitAsync(client, attempt, reply) ? reply : default(Reply?);
         }
         catch (RedisException error) when (error.Message.Split(' ', 2)[0] is "BUSY" or "TRYAGAIN" or "LOADING")
         {
             return null;
         }
 
-        return null;
-
-        async ValueTask<Reply> TryAsync(Request attempt)
+        async ValueTask<Reply> TryAsync()
         {
             try
             {
@@ -157,11 +117,10 @@ internal static class BlockingCommands
         || (KeysOf(client, attempt).Length > 1
             && (await client.Node.Router.RunAsync(client.OperationOf(Request.Of("type", attempt[1])))).Text == "list");
 
-    private static ValueTask<Reply> TakeAsync(RedisClient client, Request attempt, ICommandTransaction? woken)
+    private static ValueTask<Reply> TakeAsync(RedisClient client, Request attempt, ICommandTransaction woken)
     {
         EntryKey[] keys = KeysOf(client, attempt);
-        Func<ValueTask<Reply>> alone = () => client.Node.Router.RunAsync(client.OperationOnAllOf(attempt));
-        return new Attempts(client, keys) { Woken = woken, KeyByKey = keys.Length == 1 ? alone : null, Relayed = alone }
+        return new Attempts(client, keys) { Woken = woken }
             .RunAsync(async transaction => keys is [var only]
                 ? (await transaction.RunLastAsync([new KeyStep(only, attempt, client.Resp)]))[0]
                 : await Atomic.CallAsync(client, attempt));

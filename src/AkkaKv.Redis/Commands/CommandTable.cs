@@ -36,15 +36,6 @@ internal static class CommandTable
     /// <summary>True for a command that AkkaKv lacks, and that a script may use on a key in Redis.</summary>
     public static bool IsOnlyInRedis(string name) => name is "migrate";
 
-    /// <summary>The owners of a key repeat the writes of a transaction, so all of them must know these.</summary>
-    /// <exception cref="RedisException">A member may run a release without the command.</exception>
-    public static void RequireKnownToAll(RedisNode node, Command command)
-    {
-        if (command is { Writes: true, Name: ['g', 'e', 'o', ..] or "restore" or "restore-asking" }
-            && node.Store.Host is { Capabilities.GeoAndRestoreInTransactions: false })
-            throw RedisException.Refused($"'{command.Name}' needs format level 3 in a transaction or a script. Finish the upgrade.");
-    }
-
     /// <returns>None for an unknown or malformed request.</returns>
     public static byte[][] KeysIn(Request request)
     {

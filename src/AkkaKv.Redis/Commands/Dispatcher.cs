@@ -13,6 +13,9 @@ namespace AkkaKv.Redis.Commands;
 /// <summary>Runs the requests of one client, and sends the replies of a pipeline together.</summary>
 internal sealed class Dispatcher(RedisClient client)
 {
+    // Queueing a longer request, or checking its permissions, would delay the other work of an event loop.
+    private const int InlineArgumentsMax = 32;
+
     private readonly ReplyBatch _replies = new(client.Output);
     private readonly CommandMetrics _metrics = new(client, "redis", CommandTable.ByName.ContainsKey);
 
@@ -173,7 +176,7 @@ internal sealed class Dispatcher(RedisClient client)
                 throw RedisException.Of(client.Node.Gate.TooManyBytes());
             if (ReferenceEquals(request, RequestParser.TooLarge))
                 throw RedisException.CommandTooLarge(client.Node.RequestBytesMax, client.Node.Api.Limits.ValueBytesMax);
-            if ((isQueued || client.Login.IsRequired) && request.Count > KeyOperation.KeysMax)
+            if ((isQueued || client.Login.IsRequired) && request.Count > InlineArgumentsMax)
                 await Task.Yield();
             if (!isQueued && Authorization.IsHiddenTieBreaker(client, request))
                 return client.Resp.Null;

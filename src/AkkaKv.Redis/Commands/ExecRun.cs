@@ -1,9 +1,7 @@
-using AkkaKv.Api;
 using AkkaKv.Commands.Protocol;
 using AkkaKv.Commands.Values;
 using AkkaKv.Redis.Clients;
 using AkkaKv.Redis.Execution;
-using AkkaKv.Redis.Legacy;
 
 namespace AkkaKv.Redis.Commands;
 
@@ -20,15 +18,13 @@ internal sealed class ExecRun(RedisClient client, IReadOnlyList<UsedKey> keys, I
 
     public async ValueTask<Reply> RunAsync()
     {
-        bool onlyKeyCommands = commands.All(static queued => queued.Command is KeyCommand);
         var attempts = new Attempts(client, keys.Select(static used => used.Key))
         {
-            OnlyReads = onlyKeyCommands && !commands.Any(static queued => queued.Command.Writes),
+            OnlyReads = commands.All(static queued => queued.Command is KeyCommand { Writes: false }),
             IsScript = commands.Any(IsScript),
             Program = keys.Count > 1 && commands.All(RunsOnAnyNode)
                 ? (ProgramKind.Exec, [ProgramCodec.RequestOf(keys), .. commands.Select(static queued => queued.Request)])
                 : null,
-            Relayed = onlyKeyCommands && keys.Count > 0 ? RunAtSlotAsync : null,
         };
         Reply reply = await attempts.RunAsync(AttemptAsync);
         return _hasLateReplies ? Reply.Array(_replies) : reply;
@@ -38,14 +34,6 @@ internal sealed class ExecRun(RedisClient client, IReadOnlyList<UsedKey> keys, I
         queued.Command is KeyCommand or NodeCommand { JoinsTransaction: true } or { Name: "publish" };
 
     private static bool IsScript(QueuedCommand queued) => queued.Request.Name.StartsWith("eval", StringComparison.Ordinal);
-
-    private ValueTask<Reply> RunAtSlotAsync()
-    {
-        EntryKey[] all = [.. keys.Select(static used => used.Key)];
-        if (SlotTransaction.RefusalOf(all) is { } refusal)
-            throw Attempts.AreOrdered(client, all) ? RedisException.Of(OrderErrors.NoMajority()) : refusal;
-        return client.Node.Router.RunAsync(client.TransactionOf(keys, commands.Select(static queued => queued.Request)));
-    }
 
     /// <returns>The reply, with 0 for each command that runs after the commit.</returns>
     private async ValueTask<Reply> AttemptAsync(KeyTransaction transaction)

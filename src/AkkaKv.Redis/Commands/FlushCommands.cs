@@ -39,7 +39,7 @@ internal static class FlushCommands
     private static async ValueTask<Reply> DeleteEachAsync(RedisClient client, Request request, IReadOnlyList<string> buckets)
     {
         KeyTransaction transaction = client.Running!;
-        HashSet<EntryKey> found = [.. transaction.Keys.Where(key => buckets.Contains(key.Bucket))];
+        HashSet<EntryKey> found = [.. transaction.Used.Where(key => buckets.Contains(key.Bucket))];
         foreach (string bucket in buckets)
         {
             for (ulong? cursor = 0; cursor is { } from && found.Count <= TransactionErrors.KeysMax;)

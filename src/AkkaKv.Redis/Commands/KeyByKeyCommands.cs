@@ -1,29 +1,16 @@
 using AkkaKv.Commands.Protocol;
 using AkkaKv.Commands.Values;
 using AkkaKv.Redis.Clients;
-using AkkaKv.Redis.Execution;
-using AkkaKv.Serving;
-using AkkaKv.Serving.Budget;
 
 namespace AkkaKv.Redis.Commands;
 
-/// <summary>Commands with several keys where no transaction is possible. Other clients may see them half done.</summary>
-/// <remarks>That is past the limit of keys, and where the store <see cref="ICommandStore.AllowsUnordered"/>.</remarks>
+/// <summary>Commands with more keys than a transaction may have. Other clients may see them half done.</summary>
 internal static class KeyByKeyCommands
 {
-    public static async ValueTask<Reply> RunAsync(RedisClient client, KeyCommand command, Request request)
+    /// <param name="command">Its keys do not depend on each other.</param>
+    public static ValueTask<Reply> RunAsync(RedisClient client, KeyCommand command, Request request)
     {
-        if (command.Run is not null)
-            return await (command.Writes ? InStepsAsync(EachAsync) : EachAsync());
-        _ = client.OperationOnAllOf(request);
-        Reply reply = default;
-        foreach (Request attempt in command.Attempts?.Invoke(request) ?? [request])
-        {
-            if (!(reply = await client.Node.Router.RunAsync(client.OperationOnAllOf(attempt))).IsNull)
-                break;
-        }
-
-        return reply;
+        return command.Writes ? InStepsAsync(EachAsync) : EachAsync();
 
         async ValueTask<Reply> EachAsync() =>
             command.Combine(await client.Node.Router.CollectAsync(command.Split(request).Select(part => client.OperationOf(part))));
@@ -40,34 +27,6 @@ internal static class KeyByKeyCommands
         {
             return RedisException.OfStep(error).Reply;
         }
-    }
-
-    // The new key is written first, so a failure leaves both keys rather than none. The old key stays if it has changed meanwhile.
-    public static async ValueTask<Reply> CopyAsync(RedisClient client, KeyCopying copying)
-    {
-        using ResponseLease lease = client.Node.Gate.Responses.Open();
-        (StoredValue? found, string? version) = (null, null);
-        await new Attempts(client, [copying.Source]).RunAsync(ReadAsync);
-        if (found is not { } value)
-            return client.Resp.Null;
-        if (!lease.TryHold(value.Size))
-            throw RedisException.Of(client.Node.Gate.Responses.Busy());
-        if (copying.Source == copying.Target
-            || (await client.Node.Router.RunAsync(client.OperationOf(copying.StoreOf(value), copying.Target.Bucket))).Number == 0)
-            return 0;
-        return copying.RemovesSource ? await InStepsAsync(() => new Attempts(client, [copying.Source]).RunAsync(DeleteAsync)) : 1;
-
-        async ValueTask<string> VersionAsync(KeyTransaction source) => (await source.VersionsAsync([copying.Source], isLast: false))[0];
-
-        async ValueTask<Reply> ReadAsync(KeyTransaction source)
-        {
-            (version, found) = (await VersionAsync(source), (await source.ReadAsync(copying.Source)).Value);
-            return Reply.None;
-        }
-
-        async ValueTask<Reply> DeleteAsync(KeyTransaction source) => await VersionAsync(source) == version
-            ? await source.RunAsync(copying.Source, KeyTransaction.WriteOf(copying.Source, null))
-            : throw new RedisException("the old key was changed after it was copied, so it was not deleted.");
     }
 
     /// <param name="pairs">Distinct keys, each with its value.</param>

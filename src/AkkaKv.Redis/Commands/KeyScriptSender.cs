@@ -20,11 +20,9 @@ internal static class KeyScriptSender
     /// <summary>False for a call that is known to need a transaction.</summary>
     /// <remarks>Only a transaction tells a watcher whether the script has set an expiry.</remarks>
     public static bool MayTry(RedisClient client, Script script, byte[][] keys) =>
-        client is { Running: null, Forwarded: null, Node.Commands: { IsWatched: false } commands }
-        && client.Node.Store.Host is { Capabilities.KeyScripts: true }
+        client is { Running: null, Forwarded: null, Node.Commands.IsWatched: false }
         && keys is [var key] && key.Length <= client.Node.Gate.Limits.KeyBytesMax && ScriptCommands.MayHold(client, key)
-        && !StrongNames.IsStrong(client.Bucket) && commands.Orders(client.Bucket, client.Options)
-        && !script.Forecast.ExpectsDerivedKeys && script.Declines.MayTry();
+        && !StrongNames.IsStrong(client.Bucket) && !script.Forecast.ExpectsDerivedKeys && script.Declines.MayTry();
 
     /// <returns>No reply when the script has had no effect, and must run as a transaction.</returns>
     /// <exception cref="RedisException">The node is busy, or the outcome is unknown.</exception>
@@ -37,7 +35,7 @@ internal static class KeyScriptSender
         Request step = ScriptStep.RequestOf(call[3], program.ToArray());
         PipelinedCommand[] run = [new(call[3], step.Parts) { Parsed = step }];
         using (client.Node.Admit())
-            await client.Node.Commands!.RunAllAsync(client.Bucket, run, isResp3: false, client.Options);
+            await client.Node.Commands.RunAllAsync(client.Bucket, run, isResp3: false, client.Options);
         if (run[0].Error is { Outcome: KvOutcome.Indeterminate } unknown)
             throw RedisException.Of(unknown);
         if (run[0].SiblingsReplaced > 0)

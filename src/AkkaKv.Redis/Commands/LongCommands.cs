@@ -1,3 +1,4 @@
+using AkkaKv.Api;
 using AkkaKv.Commands.Protocol;
 using AkkaKv.Commands.Values;
 using AkkaKv.Redis.Clients;
@@ -13,15 +14,16 @@ internal static class LongCommands
     /// <returns>Its reply or its error.</returns>
     public static ValueTask<Reply> RunAsync(RedisClient client, Request request) => Atomic.ReplyOfAsync(async () =>
     {
-        var attempts = new Attempts(client, CommandTable.KeysIn(request).Select(client.KeyOf)) { UsesPieces = true };
+        EntryKey[] keys = [.. CommandTable.KeysIn(request).Select(client.KeyOf).Distinct()];
+        var attempts = new Attempts(client, keys) { UsesPieces = true };
         try
         {
             return await attempts.RunAsync(_ => Atomic.CallAsync(client, request));
         }
-        catch (RedisException error) when (error.Refusal is not null && !CommandTable.Find(request).Writes)
+        catch (RedisException error) when (error.Refusal is not null && keys.Length == 1 && !CommandTable.Find(request).Writes)
         {
-            // Unlike a transaction, a read needs neither a majority nor its turn at the key.
-            return await client.Node.Router.RunAsync(client.OperationOnAllOf(request) with { RunsWhole = true });
+            // Unlike a transaction, a read of one key holds nothing, and the rule may let it run without a majority.
+            return await client.Node.Router.RunAsync(client.OperationOf(request) with { RunsWhole = true });
         }
     });
 }

@@ -3,7 +3,6 @@ using AkkaKv.Commands.Protocol;
 using AkkaKv.Commands.Values;
 using AkkaKv.Redis.Clients;
 using AkkaKv.Redis.Execution;
-using AkkaKv.Serving.Budget;
 
 namespace AkkaKv.Redis.Commands;
 
@@ -26,17 +25,16 @@ internal static class MultiKeyCommands
     public static ValueTask<Reply> RunAsync(RedisClient client, KeyCommand command, Request request)
     {
         EntryKey[] keys = [.. command.KeysOf(request).Select(client.KeyOf)];
-        Func<ValueTask<Reply>> inParts = () => KeyByKeyCommands.RunAsync(client, command, request);
-        return keys.Length == 1 || (keys.Length > TransactionErrors.KeysMax && command.Run is not null)
-            ? inParts()
-            : new Attempts(client, keys)
-            {
-                OnlyReads = !command.Writes,
-                IsBlind = request.Name == "mset",
-                Program = (ProgramKind.Command, [request]),
-                KeyByKey = command.Run is not null || command.Attempts?.Invoke(request).Skip(1).Any() is true ? inParts : null,
-                Relayed = inParts,
-            }.RunAsync(_ => Atomic.CallAsync(client, request));
+        if (keys.Length == 1)
+            return client.Node.Router.RunAsync(client.OperationOf(command.Attempts?.Invoke(request).Single() ?? request));
+        if (keys.Length > TransactionErrors.KeysMax && command.Run is not null)
+            return KeyByKeyCommands.RunAsync(client, command, request);
+        return new Attempts(client, keys)
+        {
+            OnlyReads = !command.Writes,
+            IsBlind = request.Name == "mset",
+            Program = (ProgramKind.Command, [request]),
+        }.RunAsync(_ => Atomic.CallAsync(client, request));
     }
 
     /// <exception cref="RedisException">An option of COPY is malformed.</exception>
@@ -83,19 +81,18 @@ internal static class MultiKeyCommands
 
     /// <returns>Null without the source, and else the number of written keys.</returns>
     private static ValueTask<Reply> RunAsync(RedisClient client, KeyCopying copying) =>
-        new Attempts(client, [copying.Source, copying.Target]) { KeyByKey = () => KeyByKeyCommands.CopyAsync(client, copying) }
-            .RunAsync(async transaction =>
-            {
-                Reply stored = await StoreAsync(transaction, copying, client.Resp);
-                if (copying.RemovesSource && stored is { IsError: false, IsNull: false, Number: 1 })
-                    transaction.RequireAll([await transaction.RunAsync(copying.Source, KeyTransaction.WriteOf(copying.Source, null))]);
-                return stored;
-            });
+        new Attempts(client, [copying.Source, copying.Target]).RunAsync(async transaction =>
+        {
+            Reply stored = await StoreAsync(transaction, copying, client.Resp);
+            if (copying.RemovesSource && stored is { IsError: false, IsNull: false, Number: 1 })
+                transaction.RequireAll([await transaction.RunAsync(copying.Source, KeyTransaction.WriteOf(copying.Source, null))]);
+            return stored;
+        });
 
     private static async ValueTask<Reply> StoreAsync(KeyTransaction transaction, KeyCopying copying, RespVersion resp)
     {
         KeyState[]? small = await transaction.ReadSmallAsync([copying.Source], deciding: 0);
-        if (small is null && await transaction.Large!.CopyAsync(copying.Source, copying.Target, copying.Replaces) is { } copied)
+        if (small is null && await transaction.Large.CopyAsync(copying.Source, copying.Target, copying.Replaces) is { } copied)
             return copied;
         if ((small?[0] ?? await transaction.ReadAsync(copying.Source)).Value is not { } value)
             return resp.Null;
@@ -106,10 +103,8 @@ internal static class MultiKeyCommands
     {
         byte[][][] pairs = [.. request.Parts.Skip(1).Chunk(2).Reverse().DistinctBy(static pair => pair[0], BytesComparer.Instance)];
         return pairs.Length > TransactionErrors.KeysMax && client.Running is null
-            ? KeyByKeyAsync()
-            : new Attempts(client, pairs.Select(pair => client.KeyOf(pair[0]))) { KeyByKey = KeyByKeyAsync }.RunAsync(SetAsync);
-
-        ValueTask<Reply> KeyByKeyAsync() => KeyByKeyCommands.SetIfAllAbsentAsync(client, pairs);
+            ? KeyByKeyCommands.SetIfAllAbsentAsync(client, pairs)
+            : new Attempts(client, pairs.Select(pair => client.KeyOf(pair[0]))).RunAsync(SetAsync);
 
         async ValueTask<Reply> SetAsync(KeyTransaction transaction)
         {
@@ -126,18 +121,15 @@ internal static class MultiKeyCommands
     private static async ValueTask<Reply> CompareAsync(RedisClient client, Request request)
     {
         EntryKey[] keys = [client.KeyOf(request[1]), client.KeyOf(request[2])];
-        using ResponseLease left = client.Node.Gate.Responses.Open(), right = client.Node.Gate.Responses.Open();
         KeyState[] both = [];
-        await new Attempts(client, keys) { OnlyReads = true, KeyByKey = () => ReadAsync(null) }.RunAsync(ReadAsync);
+        await new Attempts(client, keys) { OnlyReads = true }.RunAsync(ReadAsync);
         if (Array.Exists(both, static key => key.Value is { IsString: false }))
             return Reply.Error("ERR The specified keys must contain string values");
         return await Task.Run(() => CommonSubsequence.Of(both[0].String, both[1].String, request, client.Resp), CancellationToken.None);
 
-        async ValueTask<Reply> ReadAsync(KeyTransaction? transaction)
+        async ValueTask<Reply> ReadAsync(KeyTransaction transaction)
         {
-            both = transaction is null
-                ? [(await client.ReadAsync(keys[0], left)).State, (await client.ReadAsync(keys[1], right)).State]
-                : await transaction.ReadAsync(keys);
+            both = await transaction.ReadAsync(keys);
             return Reply.None;
         }
     }

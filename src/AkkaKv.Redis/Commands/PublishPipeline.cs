@@ -15,8 +15,7 @@ internal static class PublishPipeline
     /// <summary>The number of requests from this one on that can travel together. Any that may be refused runs alone.</summary>
     public static int CountAt(RedisClient client, IReadOnlyList<Request> requests, int first)
     {
-        if (!IsMessage(requests[first]) || client.Transaction.IsOpen || client.IsOnlySubscriber
-            || client.Node.Store.Host is not { Capabilities.BatchedMessages: true })
+        if (!IsMessage(requests[first]) || client.Transaction.IsOpen || client.IsOnlySubscriber)
             return 0;
         (int count, long bytes) = (0, 0);
         foreach (Request next in requests.Skip(first).Take(MessagesMax))

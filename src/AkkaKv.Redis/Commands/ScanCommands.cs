@@ -85,7 +85,7 @@ internal static class ScanCommands
     // A listing comes from the index, which does not have the writes of the running transaction.
     private static async ValueTask<Dictionary<byte[], string>> TypesOfUsedAsync(RedisClient client, byte[]? pattern)
     {
-        byte[][] names = NamesOf(client, client.Running?.Keys.Where(key => key.Bucket == client.Bucket) ?? [], pattern);
+        byte[][] names = NamesOf(client, client.Running?.Used.Where(key => key.Bucket == client.Bucket) ?? [], pattern);
         KeyStep[] steps = [.. names.Select(name => new KeyStep(client.KeyOf(name), Request.Of("type", name)))];
         Reply[] types = steps is [] ? [] : await client.Running!.RunAsync(steps);
         return names.Zip(types.Select(static type => type.Text)).ToDictionary(BytesComparer.Instance);
@@ -167,7 +167,7 @@ internal static class ScanCommands
     {
         if (type is null)
             return names;
-        if (client is { Running: not null, Node.Store.Host.Capabilities.Primaries: true } && !StrongNames.IsStrong(client.Bucket))
+        if (client.Running is not null && !StrongNames.IsStrong(client.Bucket))
             return [.. names.Zip(await CommittedTypesAsync(client, names)).Where(one => one.Second == type).Select(one => one.First)];
         RequestOptions options = client.Options with { WithoutValues = true };
         IReadOnlyList<Reply> types = await client.Node.Router.CollectAsync(

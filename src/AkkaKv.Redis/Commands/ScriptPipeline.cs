@@ -19,7 +19,7 @@ internal sealed class ScriptPipeline(RedisClient client)
 
     public static bool BeginsAt(RedisClient client, IReadOnlyList<Request> requests, int first) =>
         first + 1 < requests.Count && IsScript(requests[first]) && IsScript(requests[first + 1]) && !client.Transaction.IsOpen
-        && !client.IsOnlySubscriber && !StrongNames.IsStrong(client.Bucket) && Attempts.AreOrdered(client, []);
+        && !client.IsOnlySubscriber && !StrongNames.IsStrong(client.Bucket);
 
     /// <returns>The replies to at least one of the first requests. A request with <see cref="Reply.None"/> must run alone.</returns>
     public async ValueTask<Reply[]> RunAsync(IEnumerable<Request> requests)
@@ -45,12 +45,7 @@ internal sealed class ScriptPipeline(RedisClient client)
             return Reply.None;
         try
         {
-            return await new Attempts(client, keys)
-            {
-                IsScript = true,
-                Program = (ProgramKind.Scripts, _scripts),
-                KeyByKey = () => new(Reply.None),
-            }.RunAsync(AttemptAsync);
+            return await new Attempts(client, keys) { IsScript = true, Program = (ProgramKind.Scripts, _scripts) }.RunAsync(AttemptAsync);
         }
         catch (RedisException error) when (error is { Refusal: null, IsIndeterminate: false })
         {
@@ -88,14 +83,14 @@ internal sealed class ScriptPipeline(RedisClient client)
 
     private async ValueTask<Reply> AttemptAsync(KeyTransaction transaction)
     {
-        (var shared, long began) = ((PrimaryTransaction)transaction, client.Node.Clock.GetTimestamp());
+        long began = client.Node.Clock.GetTimestamp();
         _replies.Clear();
         do
         {
             _replies.Add(await Atomic.CallAsync(client, _scripts[_replies.Count]));
         }
         while (_replies.Count < _scripts.Count && _replies[^1].Bytes.Length <= OperationRunner.UncountedReplyBytesMax
-            && client.Node.Clock.GetElapsedTime(began) < RunTimeMax && shared.TryBeginPart());
+            && client.Node.Clock.GetElapsedTime(began) < RunTimeMax && transaction.TryBeginPart());
         return Packed(_replies);
     }
 }

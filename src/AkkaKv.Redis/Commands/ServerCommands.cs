@@ -26,7 +26,7 @@ internal static class ServerCommands
     private static Reply CountCopies(RedisClient client, Request request)
     {
         _ = (request.Integer(1), StreamRead.TimeoutOf(request[2]));
-        return client.Node.Commands is { } store ? store.CopiesOf(client.Bucket, client.Options) - 1 : 0;
+        return client.Node.Commands.CopiesOf(client.Bucket, client.Options) - 1;
     }
 
     private static Reply Config(RedisClient client, Request request)

@@ -51,12 +51,11 @@ internal static class SnapshotReads
         var reads = Array.ConvertAll(requests, static one => new PipelinedCommand(one[1], one.Parts) { Parsed = one });
         bool areValid = reads.Length > 0 && Array.TrueForAll(reads, one => one.Key.Length > 0 && one.Key.Length <= gate.Limits.KeyBytesMax);
         int places = 1 + (reads.Length / KeysPerPlace);
-        if (!areValid || StrongNames.IsStrong(bucket) || client.Node.Commands is not { } store || !store.Orders(bucket, client.Options)
-            || !gate.TryEnter(places))
+        if (!areValid || StrongNames.IsStrong(bucket) || !gate.TryEnter(places))
             return null;
         try
         {
-            if (!await store.TryReadAllAsync(bucket, reads, client.Resp.IsThree, client.Options))
+            if (!await client.Node.Commands.TryReadAllAsync(bucket, reads, client.Resp.IsThree, client.Options))
                 return null;
         }
         finally

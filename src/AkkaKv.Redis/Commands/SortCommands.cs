@@ -55,31 +55,20 @@ internal static class SortCommands
         byte[]?[] values = options.Gets is [] ? elements : await LookUpAsync(client, options, elements, options.Gets);
         if (options.Keys is not [_, var name])
             return Reply.Array([.. values.Select(client.Resp.BulkOrNull)]);
-        if (client.Running!.Large?.FillOf(client.KeyOf(name), CollectionType.List) is { } fill)
-        {
-            await fill.AddAsync(values.Select(static value => new Member([], new Item(value ?? []))));
-            return await fill.EndAsync();
-        }
-
-        IEnumerable<Request> pushes = values.Chunk(1000).Select(some => Request.Of("rpush", [name, .. some.Select(one => one ?? [])]));
-        await new SplitCommands(client.Running!, client.Bucket, client.Resp)
-            .WriteAsync([.. pushes.Prepend(Request.Of("del", name)).Select(write => new KeyStep(client.KeyOf(name), write))]);
-        return values.Length;
+        CollectionFill fill = client.Running!.Large.FillOf(client.KeyOf(name), CollectionType.List);
+        await fill.AddAsync(values.Select(static value => new Member([], new Item(value ?? []))));
+        return await fill.EndAsync();
     }
 
     private static async ValueTask<(byte[][] Elements, bool IsSet)> ElementsAsync(RedisClient client, byte[] name)
     {
         string type = (await client.Running!.RunAsync(client.KeyOf(name), Request.Of("type", name))).Text;
-        if (type is "list" or "set" or "zset" && client.Running.Large is { } large)
-            return (await large.ElementsAsync(client.KeyOf(name)), type == "set");
-        Request read = type == "set"
-            ? Request.Of("smembers", name)
-            : Request.Of(type == "zset" ? "zrange" : "lrange", name, Request.Digits(0), Request.Digits(-1));
-        Reply all = (await client.Running.RunAsync(client.KeyOf(name), read)).UnlessError();
-
-        // The read may have ended on an event loop.
-        await Task.Yield();
-        return (type == "none" ? [] : RequestParser.ReadAll(all.Bytes)[0].Parts, type == "set");
+        return type switch
+        {
+            "list" or "set" or "zset" => (await client.Running.Large.ElementsAsync(client.KeyOf(name)), type == "set"),
+            "none" => ([], false),
+            _ => throw RedisException.WrongType,
+        };
     }
 
     private static byte[][] Sorted(byte[][] elements, byte[]?[] weights, bool isAlpha)
@@ -102,7 +91,7 @@ internal static class SortCommands
         (byte[] Element, byte[] Pattern)[] pairs = [.. elements.SelectMany(_ => patterns, static (element, pattern) => (element, pattern))];
         Request?[] reads = [.. pairs.Select(static pair => ReadOf(pair.Element, pair.Pattern))];
         KeyStep[] steps = [.. reads.OfType<Request>().Select(read => new KeyStep(client.KeyOf(read[1]), read))];
-        HashSet<EntryKey> held = [.. client.Running!.Keys, .. options.Keys.Select(client.KeyOf)];
+        HashSet<EntryKey> held = [.. client.Running!.Used, .. options.Keys.Select(client.KeyOf)];
         bool isKeyByKey = options.IsAlone && held.Union(steps.Select(static step => step.Key)).Count() > TransactionErrors.KeysMax;
         var replies = new Queue<Reply>(await (isKeyByKey ? ReadKeyByKeyAsync(client, steps, held) : client.Running.RunAsync(steps)));
         await Task.Yield();

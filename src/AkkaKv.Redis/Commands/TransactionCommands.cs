@@ -2,7 +2,6 @@ using AkkaKv.Api;
 using AkkaKv.Commands.Protocol;
 using AkkaKv.Redis.Clients;
 using AkkaKv.Redis.Execution;
-using AkkaKv.Serving.Budget;
 
 namespace AkkaKv.Redis.Commands;
 
@@ -24,8 +23,6 @@ internal static class TransactionCommands
     /// <exception cref="RedisException">The command is refused, and with it the transaction.</exception>
     public static Reply Queue(RedisClient client, Command command, Request request)
     {
-        CommandTable.RequireKnownToAll(client.Node, command);
-
         // Redis refuses the first too. The second would break the reply of EXEC. The others work on siblings, outside of the order.
         if (request.Name is "ssubscribe" || (request.Name == "client" && request.Keyword(1) == "reply")
             || request.Name is "kv.get" or "kv.set")
@@ -88,21 +85,13 @@ internal static class TransactionCommands
 
     private static async ValueTask<string[]> VersionsAsync(RedisClient client, EntryKey[] keys)
     {
-        string[] versions = new string[keys.Length];
-        await new Attempts(client, keys) { OnlyReads = true, KeyByKey = ReadEachAsync }.RunAsync(async transaction =>
+        string[] versions = [];
+        await new Attempts(client, keys) { OnlyReads = true }.RunAsync(async transaction =>
         {
             versions = await transaction.VersionsAsync(keys, isLast: true);
             return Reply.Ok;
         });
         return versions;
-
-        async ValueTask<Reply> ReadEachAsync()
-        {
-            using ResponseLease lease = client.Node.Gate.Responses.Open();
-            foreach ((int index, EntryKey key) in keys.Index())
-                versions[index] = (await client.ReadAsync(key, lease)).Version;
-            return Reply.Ok;
-        }
     }
 
     private static async ValueTask<Reply> ExecuteAsync(RedisClient client, Request request)
@@ -124,9 +113,7 @@ internal static class TransactionCommands
                 await Task.Yield();
             Authorization.RequireTransaction(client, request);
             bool mayMissChange = transaction.OutlastsTombstones && await WatchesAbsentKeyAsync(client, transaction);
-            reply = !mayMissChange && await KeysToHoldAsync(client, transaction) is { } keys
-                ? await new ExecRun(client, keys, transaction.Commands).RunAsync()
-                : client.Resp.NullArray;
+            reply = mayMissChange ? client.Resp.NullArray : await new ExecRun(client, transaction.Keys, transaction.Commands).RunAsync();
         }
         finally
         {
@@ -137,26 +124,10 @@ internal static class TransactionCommands
         return reply;
     }
 
-    /// <summary>No attempt spans databases with and without an order, so watched keys of the other kind are compared before it.</summary>
-    /// <returns>Null when one of those has changed.</returns>
-    private static async ValueTask<IReadOnlyList<UsedKey>?> KeysToHoldAsync(RedisClient client, Transaction transaction)
-    {
-        if (client.Node.Commands is not { } store || transaction.Keys is not [{ Watched: not null }, ..])
-            return transaction.Keys;
-        bool[] kinds = [.. transaction.Commands.Where(static one => one.Request.Name != "select").Select(static one => one.Database)
-            .Distinct().Select(database => store.Orders(RedisClient.Buckets[database], client.Options)).DefaultIfEmpty(true)];
-        UsedKey[] apart =
-            [.. transaction.Keys.Where(used => used.Watched is not null && !kinds.Contains(store.Orders(used.Key.Bucket, client.Options)))];
-        if (apart is [])
-            return transaction.Keys;
-        string[] versions = await VersionsAsync(client, [.. apart.Select(static used => used.Key)]);
-        return versions.SequenceEqual(apart.Select(static used => used.Watched)) ? [.. transaction.Keys.Except(apart)] : null;
-    }
-
     private static async ValueTask<bool> WatchesAbsentKeyAsync(RedisClient client, Transaction transaction)
     {
         IReadOnlyList<Reply> types = await client.Node.Router.CollectAsync(transaction.Keys.Where(static used => used.Watched is not null)
-            .Select(used => new KeyOperation([new(used.Key)], client.Options, client.Resp, [Request.Of("type", used.Key.Name.ToArray())])));
+            .Select(used => new KeyOperation(used.Key, client.Options, client.Resp, Request.Of("type", used.Key.Name.ToArray()))));
         return types.Any(static type => type.Text == "none");
     }
 }

@@ -6,7 +6,7 @@ using AkkaKv.Commands.Values;
 namespace AkkaKv.Redis.Execution;
 
 /// <summary>Replaces the value of a key by a collection of any size. Until its end, the transaction reads the earlier value.</summary>
-internal sealed class CollectionFill(PrimaryTransaction transaction, EntryKey key, CollectionType type)
+internal sealed class CollectionFill(KeyTransaction transaction, EntryKey key, CollectionType type)
 {
     // A collection up to this size is written in one step.
     private const int WholeBytesMax = 32 << 10;

@@ -1,26 +1,18 @@
 using AkkaKv.Api;
 using AkkaKv.Commands.Protocol;
 using AkkaKv.Commands.Values;
-using AkkaKv.Serving;
 using AkkaKv.Serving.Budget;
-using AkkaKv.Serving.Legacy;
 
 namespace AkkaKv.Redis.Execution;
 
 /// <summary>A key as it was read.</summary>
-internal sealed record KeyReading(KeyState State, EntrySnapshot Entry)
-{
-    /// <summary>A text that changes with each write, and when the value expires.</summary>
-    public string Version => Entry.Version;
-}
+internal sealed record KeyReading(KeyState State, EntrySnapshot Entry);
 
 /// <summary>Reads the single values of Redis in a store with siblings. Each failure is a <see cref="RedisException"/>.</summary>
-internal sealed class KeyStore(IKeyValueStore store, ILegacyRelay relay, ResponseBudget budget, TimeProvider clock)
+internal sealed class KeyStore(IKeyValueStore store, ResponseBudget budget, TimeProvider clock)
 {
     // A read ends on an event loop of the node. Commands on larger values would delay its other work.
-    public const int InlineBytesMax = 4 << 10;
-
-    private static readonly EntrySnapshot NoEntry = new([], null, null);
+    private const int InlineBytesMax = 4 << 10;
 
     private readonly LargeReads _largeReads = new(store, budget);
     private long _siblingsReplaced;
@@ -31,9 +23,6 @@ internal sealed class KeyStore(IKeyValueStore store, ILegacyRelay relay, Respons
     /// <summary>Admits the writes of large values of single keys.</summary>
     public WriteWindow LargeWrites { get; } = new(store, clock);
 
-    /// <summary>Null for a store without format levels.</summary>
-    public IFacadeHost? Host { get; init; }
-
     public DateTimeOffset Time => clock.GetUtcNow() + ((store as ILocalNode)?.ClockCorrection ?? default);
 
     /// <summary>Unix milliseconds.</summary>
@@ -42,7 +31,7 @@ internal sealed class KeyStore(IKeyValueStore store, ILegacyRelay relay, Respons
     public void CountReplaced(int siblings) => Interlocked.Add(ref _siblingsReplaced, siblings);
 
     /// <param name="lease">Holds the memory of a large value.</param>
-    /// <param name="withoutContext">The reading is neither written nor asked for its version.</param>
+    /// <param name="withoutContext">The reading is not written.</param>
     /// <param name="withJson">The entry has a structured value as clients of HTTP get it.</param>
     public async ValueTask<KeyReading> ReadAsync(
         EntryKey key, RequestOptions options, ResponseLease lease, bool withoutContext = false, bool withJson = false)
@@ -68,11 +57,11 @@ internal sealed class KeyStore(IKeyValueStore store, ILegacyRelay relay, Respons
     }
 
     /// <summary>Runs a command that only reads where its value is, so that it costs what it returns.</summary>
-    /// <returns>No reply when it must run on this node: the reply is too large, or an earlier release has answered.</returns>
+    /// <returns>No reply when it must run on this node: the reply is too large.</returns>
     public async ValueTask<Reply> TryRunAtOwnerAsync(KeyOperation read, ResponseLease lease)
     {
-        Request request = read.Requests[0];
-        if (!read.RunsWhole && WalkSteps.IsSearch(request) && Host is { Capabilities.Pieces: true })
+        Request request = read.Request;
+        if (!read.RunsWhole && WalkSteps.IsSearch(request))
             request = WalkSteps.ShortRequest(read.Key.Name, request);
         var command = new CommandQuery(request.Parts, read.Resp.IsThree, store.Limits.ValueBytesMax, (ulong)Random.Shared.Next());
         RequestOptions options = read.Options with
@@ -92,14 +81,9 @@ internal sealed class KeyStore(IKeyValueStore store, ILegacyRelay relay, Respons
         return RedisException.IsAboutSize(reply) ? Reply.None : reply;
     }
 
-    /// <summary>A key that was not read, for a command that overwrites it.</summary>
-    public KeyReading Unread() => new(StateOf(null, Now), NoEntry);
-
     public KeyState StateOf(StoredValue? value, long now, bool hasRemains = false) => new(value, now, store.Limits.ValueBytesMax)
     {
         HasRemains = hasRemains,
-        HasOlderPeer = relay.HasPeerWithoutStructures,
-        RefusesStreams = Host is { Capabilities.Primaries: false },
         Draw = static bound => Random.Shared.Next(bound),
     };
 }

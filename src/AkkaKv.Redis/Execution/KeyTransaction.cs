@@ -1,6 +1,8 @@
+using System.Runtime.CompilerServices;
 using AkkaKv.Api;
 using AkkaKv.Commands.Protocol;
 using AkkaKv.Commands.Values;
+using AkkaKv.Serving;
 
 namespace AkkaKv.Redis.Execution;
 
@@ -12,8 +14,20 @@ internal readonly record struct KeyStep(EntryKey Key, Request Request, RespVersi
 /// The error of a command is its reply. A <see cref="RedisException"/> ends the attempt; with the refusal
 /// <see cref="KvErrorCode.PreconditionFailed"/> another attempt may succeed.
 /// </remarks>
-internal abstract class KeyTransaction : IDisposable
+internal sealed class KeyTransaction(ICommandTransaction core, int valueBytesMax) : IDisposable
 {
+    // A reply ends on an event loop. More work would delay its other clients.
+    private const int InlineStepsMax = 64;
+
+    // A primary looks up the members of such a set within some milliseconds.
+    private const int SmallSetBytesMax = 256 << 10;
+
+    // Values up to this size are copied in one step.
+    private const int CopiedBytesMax = 64 << 10;
+
+    private LargeKeys? _large;
+    private bool _hasBegun;
+
     /// <summary>The time at which it began, in Unix milliseconds.</summary>
     public required long Now { get; init; }
 
@@ -29,37 +43,140 @@ internal abstract class KeyTransaction : IDisposable
     /// <summary>The error that has ended the attempt, also if its caller has caught it.</summary>
     public RedisException? Failure { get; private set; }
 
-    /// <summary>The keys of its commands so far.</summary>
-    public abstract IEnumerable<EntryKey> Keys { get; }
+    /// <summary>Gets the key of each command.</summary>
+    public required HashSet<EntryKey> Used { get; init; }
 
-    /// <summary>Its way to collections of any size; null where they must be read and written whole.</summary>
-    public virtual LargeCollections? Large => null;
+    /// <inheritdoc cref="AttemptOptions.IsRepeated"/>
+    public required bool IsRepeated { get; init; }
+
+    /// <summary>An earlier attempt has met a command that needs pieces. This one is alone.</summary>
+    public required bool UsesPieces { get; init; }
+
+    /// <inheritdoc cref="AttemptOptions.ReplyBytesMax"/>
+    public required long ReplyBytesMax { get; init; }
+
+    /// <summary>False when a listing could miss an earlier transaction, or wait for one behind the holds of this one.</summary>
+    /// <remarks>A repeated attempt gets a key only after the intent of its predecessor is applied.</remarks>
+    public bool MayList => !core.IsShared && (IsRepeated || !_hasBegun);
+
+    /// <summary>Its way to collections of any size.</summary>
+    public LargeCollections Large => new(this);
+
+    /// <summary>Bounds a value that a command needs as a whole.</summary>
+    private long WholeBytesMax => valueBytesMax + (7L << 20);
+
+    /// <summary>Waits for its turn, and for the declared keys of a script.</summary>
+    /// <returns>The client's reply if another node has run the transaction, and else none.</returns>
+    [AsyncMethodBuilder(typeof(ReusingTaskBuilder<>))]
+    public async ValueTask<Reply> BeginAsync()
+    {
+        _hasBegun = true;
+        (ReadOnlyMemory<byte>? result, KvError? error) = await core.BeginAsync();
+        return error is null ? new Reply(result.GetValueOrDefault()) : throw RedisException.Of(error);
+    }
+
+    /// <inheritdoc cref="ICommandTransaction.TryBeginPart"/>
+    public bool TryBeginPart() => core.TryBeginPart();
+
+    /// <summary>Lets later steps change a key by any amount.</summary>
+    /// <exception cref="RedisException">The transaction must run again, alone.</exception>
+    public void BeginLarge(EntryKey key)
+    {
+        if (!core.IsAlone)
+            throw Fail(RedisException.NeedsPieces);
+        (_large ??= new LargeKeys(steps => RepliesOfAsync(core.RunAsync(Admit(steps))))).Add(key);
+    }
+
+    /// <summary>Replies that are joined from many steps count like those of one.</summary>
+    /// <exception cref="RedisException">The transaction must run again, with more memory.</exception>
+    public void RequireRoom(long replyBytes)
+    {
+        if (replyBytes > ReplyBytesMax)
+            throw Fail(RedisException.Of(RequestErrors.ObjectTooLarge(replyBytes, ReplyBytesMax)));
+    }
+
+    /// <summary>A value as a key on which commands run as at its primary.</summary>
+    public KeyState StateOf(StoredValue? value) => new(value, Now, valueBytesMax) { HasLargeStructures = true, Draw = Random.Shared.Next };
 
     /// <summary>Runs commands: those of one key in their order, and those of different keys concurrently.</summary>
-    public abstract ValueTask<Reply[]> RunAsync(IReadOnlyList<KeyStep> steps);
+    public ValueTask<Reply[]> RunAsync(IReadOnlyList<KeyStep> steps) =>
+        MayNeedPieces(steps) ? Large.RunAsync(steps) : SendAsync(steps);
+
+    /// <summary>Runs one of many steps. It leaves the event loop on which the reply ends, so other clients get their turns.</summary>
+    public async ValueTask<Reply> RunPieceAsync(EntryKey key, Request step, RespVersion resp = default)
+    {
+        Reply[] replies = await SendAsync([new KeyStep(key, step, resp)]);
+        await Task.Yield();
+        return replies[0];
+    }
+
+    /// <summary>Runs commands as they are. A primary may then refuse those that need pieces.</summary>
+    public ValueTask<Reply[]> SendAsync(IReadOnlyList<KeyStep> steps)
+    {
+        _hasBegun |= steps.Count > 0;
+        return steps.Count == 0 ? new([]) : _large?.RunAsync(steps) ?? RepliesOfAsync(core.RunAsync(Admit(steps)));
+    }
 
     /// <summary>Takes writes whose replies are not needed, to send them later. If one then fails, so does the attempt.</summary>
     /// <returns>False when the caller must run them.</returns>
-    public virtual bool TryDefer(IReadOnlyList<KeyStep> steps) => false;
+    public bool TryDefer(IReadOnlyList<KeyStep> steps) => core.TryDefer(Admit(steps));
 
     /// <summary>Runs its last commands, which it may commit at once.</summary>
-    public virtual ValueTask<Reply[]> RunLastAsync(IReadOnlyList<KeyStep> steps) => RunAsync(steps);
+    public async ValueTask<Reply[]> RunLastAsync(IReadOnlyList<KeyStep> steps)
+    {
+        if (_hasBegun || steps.Count == 0 || MayNeedPieces(steps) || steps.Any(step => !StrongNames.ShareObject(step.Key, steps[0].Key)))
+            return await RunAsync(steps);
+        return await RepliesOfAsync(core.ExecuteAsync(Admit(steps)));
+    }
 
     /// <summary>For each key a text that changes with each write, and when the value expires.</summary>
-    public abstract ValueTask<string[]> VersionsAsync(IReadOnlyList<EntryKey> keys, bool isLast);
+    public async ValueTask<string[]> VersionsAsync(IReadOnlyList<EntryKey> keys, bool isLast)
+    {
+        KeyStep[] steps = [.. keys.Select(static key => new KeyStep(key, Request.Of(TransactionSteps.VersionName, key.Name.ToArray())))];
+        return Array.ConvertAll(await (isLast ? RunLastAsync(steps) : RunAsync(steps)), static version => version.Text);
+    }
 
     /// <summary>Brings whole values to this node. A change of these states has no effect.</summary>
-    public abstract ValueTask<KeyState[]> ReadAsync(IReadOnlyList<EntryKey> keys);
+    public async ValueTask<KeyState[]> ReadAsync(IReadOnlyList<EntryKey> keys)
+    {
+        Reply[] dumps = await RunAsync([.. keys.Select(key => new KeyStep(key, TransactionSteps.DumpRequest(key.Name, WholeBytesMax)))]);
+        if (Array.Exists(dumps, static dump => dump.IsNull))
+            throw RedisException.Refused($"this command copies whole values, which must have at most {WholeBytesMax} bytes each");
+        await Task.Yield();
+        return Array.ConvertAll(dumps, dump => StateOf(dump.UnlessError()));
+    }
 
     /// <summary>As <see cref="ReadAsync(IReadOnlyList{EntryKey})"/>, but a large set may lack members that a small one lacks.</summary>
     /// <param name="deciding">The small one is among so many of the first keys.</param>
     /// <returns>Null when the values are left to <see cref="Large"/>.</returns>
-    public virtual async ValueTask<KeyState[]?> ReadSmallAsync(IReadOnlyList<EntryKey> keys, int deciding) => await ReadAsync(keys);
+    public async ValueTask<KeyState[]?> ReadSmallAsync(IReadOnlyList<EntryKey> keys, int deciding)
+    {
+        int bytesMax = deciding > 0 ? SmallSetBytesMax : Math.Max(2 * TransactionSteps.CopyBytesMax, CopiedBytesMax / keys.Count);
+        Reply[] dumps = await RunAsync([.. keys.Select(key => new KeyStep(key, TransactionSteps.DumpRequest(key.Name, bytesMax)))]);
+        await Task.Yield();
+        KeyState?[] small = Array.ConvertAll(dumps, dump => dump.IsNull ? null : StateOf(dump.UnlessError()));
+        if (small.OfType<KeyState>().ToArray() is var all && all.Length == keys.Count)
+            return all;
+        if (small.Take(deciding).OfType<KeyState>().MinBy(static one => one.Value?.Size ?? 0) is not { } smallest)
+            return null;
+        IEnumerable<byte[]> names = smallest.Value?.Collection?.Names ?? [];
+        var parts = new Queue<Reply>(await RunAsync([.. keys.Where((_, at) => small[at] is null)
+            .Select(key => new KeyStep(key, TransactionSteps.MembersRequest(key.Name, names)))]));
+        await Task.Yield();
+        return Array.ConvertAll(small, state => state ?? StateOf(parts.Dequeue().UnlessError()));
+    }
 
-    public abstract ValueTask CommitAsync();
+    [AsyncMethodBuilder(typeof(ReusingTaskBuilder))]
+    public async ValueTask CommitAsync()
+    {
+        if (_large is not null)
+            await _large.SealAsync(Used);
+        if (_hasBegun && await core.CommitAsync(Result.Bytes, hasEffects: Effects.Count > 0) is { } error)
+            throw RedisException.Of(error);
+    }
 
     /// <summary>Aborts it, unless it has committed.</summary>
-    public abstract void Dispose();
+    public void Dispose() => core.Dispose();
 
     public async ValueTask<Reply> RunAsync(EntryKey key, Request request, RespVersion resp = default) =>
         (await RunAsync([new KeyStep(key, request, resp)]))[0];
@@ -77,4 +194,32 @@ internal abstract class KeyTransaction : IDisposable
     /// <summary>The command that gives a key this value, or deletes it.</summary>
     public static Request WriteOf(EntryKey key, StoredValue? value) =>
         value is null ? Request.Of("del", key.Name.ToArray()) : GenericCommands.StoreRequest(key.Name.ToArray(), value, replaces: true);
+
+    // Few walks are long, so an attempt first sends its commands as they are.
+    private bool MayNeedPieces(IReadOnlyList<KeyStep> steps) =>
+        UsesPieces && steps.Any(static step => WalkSteps.MayBeLong(step.Request));
+
+    private CommandStep[] Admit(IReadOnlyList<KeyStep> steps)
+    {
+        CommandStep[] commands = Failure is null ? new CommandStep[steps.Count] : throw Failure;
+        for (int at = 0; at < commands.Length; at++)
+        {
+            (EntryKey key, Request request, RespVersion resp) = steps[at];
+            commands[at] = new CommandStep(key, request.Parts, resp.IsThree) { Parsed = request };
+            Used.Add(key);
+        }
+
+        return commands;
+    }
+
+    private async ValueTask<Reply[]> RepliesOfAsync(ValueTask<KvResult<ReadOnlyMemory<byte>[]>> call)
+    {
+        if (!(await call).TryGetValue(out ReadOnlyMemory<byte>[]? replies, out KvError? error))
+            throw Fail(RedisException.Of(error));
+        if (replies.Length > InlineStepsMax)
+            await Task.Yield();
+        return Array.ConvertAll(replies, static bytes => new Reply(bytes));
+    }
+
+    private KeyState StateOf(Reply dump) => TransactionSteps.StateOf(dump, valueBytesMax, Random.Shared.Next);
 }

@@ -6,7 +6,7 @@ using AkkaKv.Commands.Values;
 namespace AkkaKv.Redis.Execution;
 
 /// <summary>Runs the commands that go through whole collections as many bounded steps of one transaction. See ADR 113.</summary>
-internal sealed class LargeCollections(PrimaryTransaction transaction)
+internal sealed class LargeCollections(KeyTransaction transaction)
 {
     // So many sources of a command get whole pieces. More share their memory.
     private const int SourcesWithWholePieces = 16;

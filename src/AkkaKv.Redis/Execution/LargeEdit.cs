@@ -6,7 +6,7 @@ namespace AkkaKv.Redis.Execution;
 
 /// <summary>Runs one write that searches a held collection, or removes many of its members, as bounded steps.</summary>
 /// <remarks>An error that Redis has too comes from the first step, which changes nothing then.</remarks>
-internal sealed class LargeEdit(PrimaryTransaction transaction, LargeWalks walks, KeyStep write)
+internal sealed class LargeEdit(KeyTransaction transaction, LargeWalks walks, KeyStep write)
 {
     // Fewer removals are committed as commands, which is quicker than a large draft.
     private const int RemovedAsCommandsMax = 1024;

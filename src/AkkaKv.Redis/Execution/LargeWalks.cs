@@ -7,7 +7,7 @@ namespace AkkaKv.Redis.Execution;
 
 /// <summary>Lists and searches a held collection, one window of its <see cref="Walk"/> at a time.</summary>
 /// <remarks>One instance serves the commands of one request. An error that Redis has too is thrown, before any change.</remarks>
-internal sealed class LargeWalks(PrimaryTransaction transaction)
+internal sealed class LargeWalks(KeyTransaction transaction)
 {
     // About the memory of a found place, beside its name.
     private const int PlaceBytes = 32;

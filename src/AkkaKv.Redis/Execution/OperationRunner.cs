@@ -6,13 +6,8 @@ using AkkaKv.Serving.Budget;
 
 namespace AkkaKv.Redis.Execution;
 
-/// <summary>Runs all but a single command that reads one key.</summary>
-/// <param name="isPipelined">The client has earlier commands in flight.</param>
-/// <exception cref="RedisException">The operation has failed.</exception>
-internal delegate ValueTask<Reply> ChangeRunner(KeyOperation operation, ResponseLease lease, bool isPipelined);
-
 /// <summary>Runs reads on this node, and changes on the primary of their key.</summary>
-internal sealed class OperationRunner(KeyStore store, ICommandStore? commands, ChangeRunner runChange, RequestGate gate)
+internal sealed class OperationRunner(KeyStore store, ICommandStore commands, RequestGate gate)
 {
     public const int UncountedReplyBytesMax = 1 << 10;
 
@@ -28,23 +23,18 @@ internal sealed class OperationRunner(KeyStore store, ICommandStore? commands, C
     public async ValueTask RunAloneAsync(KeyOperation operation, Func<Reply, ValueTask> take)
     {
         using ResponseLease lease = gate.Responses.Open();
-        await take(await RunAsync(operation, lease, isPipelined: false));
+        await take(await RunAsync(operation, lease));
     }
-
-    /// <remarks>A key that was stored before its limit was lowered can still be read and deleted. The store refuses its writes.</remarks>
-    /// <exception cref="RedisException">The key is too long.</exception>
-    public static int SlotOf(EntryKey key, RequestGate gate) => key.Name.Length <= EntryKey.StoredNameBytesMax
-        ? HashSlot.Of(key.Name.Span)
-        : throw RedisException.Of(RequestErrors.KeyLength(key.Name.Length, gate.Limits.KeyBytesMax));
 
     /// <exception cref="RedisException">The reply is an error.</exception>
     public async ValueTask<Reply> RunAsync(KeyOperation operation)
     {
         using ResponseLease lease = gate.Responses.Open();
-        return (await RunAsync(operation, lease, isPipelined: false)).UnlessError();
+        return (await RunAsync(operation, lease)).UnlessError();
     }
 
-    /// <summary>Runs operations, and passes on their replies in order. Without a primary only those of one key keep their order.</summary>
+    /// <summary>Runs operations, and passes on their replies in order.</summary>
+    /// <remarks>Where they cannot form runs, as on strong keys, only those of one key keep their order.</remarks>
     public async ValueTask RunAllAsync(IEnumerable<KeyOperation> operations, Func<Reply, ValueTask> take)
     {
         var window = new List<Running>();
@@ -65,7 +55,7 @@ internal sealed class OperationRunner(KeyStore store, ICommandStore? commands, C
                 ResponseLease lease = gate.Responses.Open();
                 // A read can be repeated when there is no memory for its reply; a write cannot.
                 lease.LeavesHalf = window.Count > 0 && !next.Writes;
-                window.Add(new Running(next, lease, RunAsync(next, lease, isPipelined: window.Count > 0)));
+                window.Add(new Running(next, lease, RunAsync(next, lease)));
             }
 
             await pipeline.FinishAsync();
@@ -123,7 +113,7 @@ internal sealed class OperationRunner(KeyStore store, ICommandStore? commands, C
             {
                 await Task.WhenAll(window.Select(static other => other.Reply));
                 lease.LeavesHalf = false;
-                reply = await RunAsync(operation, lease, isPipelined: false);
+                reply = await RunAsync(operation, lease);
             }
 
             await take(reply);
@@ -133,15 +123,13 @@ internal sealed class OperationRunner(KeyStore store, ICommandStore? commands, C
         window.Clear();
     }
 
-    private async Task<Reply> RunAsync(KeyOperation operation, ResponseLease lease, bool isPipelined)
+    private async Task<Reply> RunAsync(KeyOperation operation, ResponseLease lease)
     {
         if (!gate.TryEnter())
             return RedisException.Of(gate.TooManyRequests()).Reply;
         try
         {
-            if (operation is not { Writes: false, IsTransaction: false, Keys.Length: 1 })
-                return Hold(await runChange(operation, lease, isPipelined), lease, operation.Writes);
-            return Hold(await ReadAsync(operation, lease), lease, hadEffect: false);
+            return Hold(await (operation.Writes ? WriteAsync(operation) : ReadAsync(operation, lease)), lease, operation.Writes);
         }
         catch (RedisException error)
         {
@@ -153,16 +141,39 @@ internal sealed class OperationRunner(KeyStore store, ICommandStore? commands, C
         }
     }
 
+    private async ValueTask<Reply> WriteAsync(KeyOperation operation)
+    {
+        (EntryKey key, RequestOptions options, RespVersion resp, Request request) = operation;
+        long bytes = request.Bytes;
+        if (!store.LargeWrites.TryEnter(bytes, out long began))
+            throw RedisException.Of(gate.Shed(WriteWindow.Limit));
+        try
+        {
+            KvResult<CommandReply> result;
+            int tries = 0;
+            do
+                result = await commands.RunAsync(key, request.Parts, resp.IsThree, options);
+            while (result.Error is { } error && commands.Repeats(error, ++tries, key.Bucket, options));
+            CommandReply reply = RedisException.Unless(result);
+            store.CountReplaced(reply.SiblingsReplaced);
+            return new Reply(reply.Bytes);
+        }
+        finally
+        {
+            store.LargeWrites.Leave(bytes, began, isDone: true);
+        }
+    }
+
     private async ValueTask<Reply> ReadAsync(KeyOperation operation, ResponseLease lease)
     {
-        Request request = operation.Requests[0];
+        Request request = operation.Request;
         bool readsPart = !KeyCommand.ReadsString(request);
         if (readsPart && await store.TryRunAtOwnerAsync(operation, lease) is { Bytes.IsEmpty: false } reply)
             return reply;
         try
         {
             KeyReading reading = await store.ReadAsync(operation.Key, operation.Options, lease, withoutContext: true);
-            if (operation.MayTakeLong)
+            if (KeyOperation.TakesLong(request))
                 await Task.Yield();
             reading.State.Resp = operation.Resp;
             return KeyCommand.ByName[request.Name].Apply(reading.State, request);

@@ -6,7 +6,7 @@ using AkkaKv.Commands.Values;
 namespace AkkaKv.Redis.Execution;
 
 /// <summary>Reads a collection, or a range of its ranks, one piece at a time.</summary>
-internal sealed class PieceCursor(PrimaryTransaction transaction, EntryKey key, int start = 0, int end = int.MaxValue)
+internal sealed class PieceCursor(KeyTransaction transaction, EntryKey key, int start = 0, int end = int.MaxValue)
 {
     private int _next = start;
     private int _end = end;

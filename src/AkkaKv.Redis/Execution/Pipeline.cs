@@ -8,10 +8,8 @@ using AkkaKv.Serving.Budget;
 namespace AkkaKv.Redis.Execution;
 
 /// <summary>Gathers consecutive commands on one key each, and gives them to the store as runs. They take effect in their order.</summary>
-/// <param name="commands">Null for a store that orders nothing.</param>
 /// <param name="take">Gets the replies, in order.</param>
-internal sealed class Pipeline(
-    ICommandStore? commands, OperationRunner runner, KeyStore store, RequestGate gate, Func<Reply, ValueTask> take)
+internal sealed class Pipeline(ICommandStore commands, OperationRunner runner, KeyStore store, RequestGate gate, Func<Reply, ValueTask> take)
 {
     private const int CommandsMax = 128;
     private const int RunBytesMax = 256 << 10;
@@ -25,10 +23,10 @@ internal sealed class Pipeline(
 
     public bool IsEmpty => _added.Count == 0;
 
-    public bool CanBeginWith(bool writes, string bucket, RequestOptions options) => commands is not null && !StrongNames.IsStrong(bucket)
-        && (writes ? commands.Orders(bucket, options) : commands.OrdersReads(bucket, options));
+    public bool CanBeginWith(bool writes, string bucket, RequestOptions options) =>
+        !StrongNames.IsStrong(bucket) && (writes || commands.OrdersReads(bucket, options));
 
-    /// <returns>False when the earlier commands must finish first, or the store does not order this one.</returns>
+    /// <returns>False when the earlier commands must finish first, or this one cannot be a part of a run.</returns>
     public bool TryAdd(Request request, KeyCommand command, string bucket, RequestOptions options, RespVersion resp)
     {
         if (IsEmpty && CanBeginWith(command.Writes, bucket, options))
@@ -40,9 +38,9 @@ internal sealed class Pipeline(
     }
 
     /// <inheritdoc cref="TryAdd(Request, KeyCommand, string, RequestOptions, RespVersion)"/>
-    public bool TryAdd(KeyOperation operation) => operation is { IsTransaction: false, Keys: [{ Watched: null }], Requests: [var request] }
-        && KeyCommand.ByName[request.Name] is var command && command.HasOneKey(request)
-        && TryAdd(request, command, operation.Key.Bucket, operation.Options, operation.Resp);
+    public bool TryAdd(KeyOperation operation) =>
+        KeyCommand.ByName[operation.Request.Name] is var command && command.HasOneKey(operation.Request)
+        && TryAdd(operation.Request, command, operation.Key.Bucket, operation.Options, operation.Resp);
 
     /// <summary>Runs the commands that were added.</summary>
     [AsyncMethodBuilder(typeof(ReusingTaskBuilder))]
@@ -54,7 +52,7 @@ internal sealed class Pipeline(
             {
                 (places, int ended) = (Gather(next, window), 1);
                 if (places > 0)
-                    ended = await commands!.RunAllAsync(_settings.Bucket, new(_run, 0, places), _settings.Resp.IsThree, _settings.Options);
+                    ended = await commands.RunAllAsync(_settings.Bucket, new(_run, 0, places), _settings.Resp.IsThree, _settings.Options);
                 gate.Leave(places);
                 (window, places) = (Math.Min(CommandsMax, 2 * (ended < places ? ended : window)), 0);
                 Settle(next, ended);
@@ -118,7 +116,7 @@ internal sealed class Pipeline(
 
         // No later command has overtaken these, so they can wait for a primary again.
         while (count > 0 && _run[count - 1].Error is { } last
-            && commands!.Repeats(last, tries: 1, _settings.Bucket, _settings.Options))
+            && commands.Repeats(last, tries: 1, _settings.Bucket, _settings.Options))
             count--;
         for (int at = 0; at < count; at++)
         {
@@ -139,7 +137,7 @@ internal sealed class Pipeline(
     private ValueTask RunAloneAsync(int index)
     {
         (Request request, KeyCommand command) = _added[index];
-        var key = new UsedKey(new EntryKey(_settings.Bucket, request[command.Keys.First]));
-        return runner.RunAloneAsync(new KeyOperation([key], _settings.Options, _settings.Resp, [request]), take);
+        var key = new EntryKey(_settings.Bucket, request[command.Keys.First]);
+        return runner.RunAloneAsync(new KeyOperation(key, _settings.Options, _settings.Resp, request), take);
     }
 }

@@ -43,9 +43,9 @@ internal readonly struct SplitCommands(KeyTransaction transaction, string bucket
         {
             "lmove" or "blmove" or "rpoplpush" or "brpoplpush" => MoveElementAsync(request),
             "smove" => MoveMemberAsync(request[1], request[2], request[3]),
-            "zrangestore" => StoreRangeAsync(request),
-            _ when GeoSearch.Is(request) && transaction.Large is { } large =>
-                large.StorePlacesAsync(KeyOf(request[request.Name == "geosearchstore" ? 2 : 1]), request),
+            "zrangestore" => transaction.Large.StoreRangeAsync(KeyOf(request[2]), KeyOf(request[1]), request),
+            _ when GeoSearch.Is(request) =>
+                transaction.Large.StorePlacesAsync(KeyOf(request[request.Name == "geosearchstore" ? 2 : 1]), request),
             _ when command.Attempts is not null => PopFirstAsync(command, request),
             _ => CombineValuesAsync(command, request),
         });
@@ -101,17 +101,6 @@ internal readonly struct SplitCommands(KeyTransaction transaction, string bucket
         return resp.NullArray;
     }
 
-    private async ValueTask<Reply> StoreRangeAsync(Request request)
-    {
-        if (transaction.Large is { } large)
-            return await large.StoreRangeAsync(KeyOf(request[2]), KeyOf(request[1]), request);
-        Reply dump = await transaction.RunAsync(KeyOf(request[2]), TransactionSteps.RangeRequest(request));
-        await Task.Yield();
-        (EntryKey target, StoredValue? range) = (KeyOf(request[1]), TransactionSteps.Load(dump.UnlessError()).Value);
-        await WriteAsync(new KeyStep(target, KeyTransaction.WriteOf(target, range)));
-        return range?.Collection!.Count ?? 0;
-    }
-
     private async ValueTask<Reply> CombineValuesAsync(KeyCommand command, Request request)
     {
         Func<byte[], EntryKey> keyOf = KeyOf;
@@ -123,7 +112,7 @@ internal readonly struct SplitCommands(KeyTransaction transaction, string bucket
             ? await transaction.ReadSmallAsync(read, deciding: request.Name[1] switch { 'i' => read.Length, 'd' => 1, _ => 0 })
             : await transaction.ReadAsync(read);
         if (found is null)
-            return await transaction.Large!.CombineAsync(read, request, resp);
+            return await transaction.Large.CombineAsync(read, request, resp);
         Dictionary<EntryKey, KeyState> states = read.Zip(found).ToDictionary();
         states.TryAdd(keys[0], states[read[0]].Unread());
         foreach (KeyState state in states.Values)

@@ -116,7 +116,7 @@ internal sealed class MemcachedDispatcher(RedisClient client)
     private ValueTask ClaimStaleItemAsync(ItemRequest get) => client.Login.Allows(Permissions.Write, Bucket, get.Keys[0])
         ? client.Node.Router.RunAllAsync(
             [client.OperationOf((get with { Command = ItemCommands.Get }).For(get.Keys[0]), Bucket)], TakeAsync)
-        : TakeAsync(get.Command.Apply(client.Node.Store.Unread().State, get.For(get.Keys[0])));
+        : TakeAsync(get.Command.Apply(client.Node.Store.StateOf(value: null, client.Node.Store.Now), get.For(get.Keys[0])));
 
     private async ValueTask<Reply> RunAloneAsync(Request request, int parts)
     {

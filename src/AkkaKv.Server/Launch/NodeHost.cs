@@ -7,13 +7,13 @@ using AkkaKv.Serving;
 namespace AkkaKv.Server.Launch;
 
 /// <summary>A host that runs one node.</summary>
-public interface INodeHost : IAsyncDisposable
+internal interface INodeHost : IAsyncDisposable
 {
     /// <summary>The node's API; used only after <see cref="StartAsync"/> has completed.</summary>
     IAkkaKvNode Node { get; }
 
     /// <summary>Calls to other nodes; used only after <see cref="StartAsync"/> has completed.</summary>
-    INodePeers Peers { get; }
+    IFacadeHost Peers { get; }
 
     /// <summary>The reason why the start is not complete, for display; empty when it waits for nothing else.</summary>
     string Waiting { get; }

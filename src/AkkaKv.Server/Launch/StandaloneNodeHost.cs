@@ -22,7 +22,7 @@ internal sealed class StandaloneNodeHost(NodeSettings settings, IAkkaKvNode faca
 
     public IAkkaKvNode Node => _node ?? throw new InvalidOperationException("The API is used after the start.");
 
-    public INodePeers Peers => ((KvNode)Node).Peers;
+    public IFacadeHost Peers => ((KvNode)Node).Peers;
 
     public string Waiting => _waiting;
 

@@ -7,7 +7,7 @@ namespace AkkaKv.Serving.Overview;
 /// <summary>A request between nodes: for the versions of a key, an action, the last minutes, a backup, or else a sample.</summary>
 internal sealed record MemberRequest(EntryKey? Key = null, MemberAction? Action = null, bool WantsPast = false, BackupOrder? Backup = null)
 {
-    /// <summary>An order for one other member, which the sender cannot reach. An older release answers with a sample.</summary>
+    /// <summary>An order for one other member, which the sender cannot reach.</summary>
     public BackupOrder? PassedOn { get; init; }
 }
 

@@ -26,6 +26,7 @@ internal sealed class OrderedWorkload(SimWorld world, SimNetwork network, long d
     private readonly OrderedCalls _expiries = new(world, "log", merges: false);
     private readonly OrderedCalls _swapped = new(world, "swapped", merges: false);
     private readonly OrderedCalls _register = new(world, "register", merges: false);
+    private readonly OrderedCalls _weak = new(world, "weak", merges: false) { WeakensQuorums = true, OnlyAppends = true };
     private readonly OrderedCalls _queue = new(world, "queue", merges: true);
     private readonly OrderedCalls _counter = new(world, "counter", merges: true);
     private readonly OrderedCalls _hash = new(world, "hash", merges: true);
@@ -34,7 +35,6 @@ internal sealed class OrderedWorkload(SimWorld world, SimNetwork network, long d
     private readonly OrderedCalls[] _young =
         [.. Enumerable.Range(0, Bursts).Select(at => new OrderedCalls(world, $"young-{at}", merges: false))];
     private readonly PipelineWorkload _pipelines = new(world);
-    private readonly TurnWorkload _turns = new(world);
     private long _end;
     private int _sessions;
 
@@ -45,7 +45,7 @@ internal sealed class OrderedWorkload(SimWorld world, SimNetwork network, long d
         All.Length,
         All.Count(static calls => calls.History is [.., { Reply: not null }]));
 
-    private OrderedCalls[] All => [_log, _swapped, _register, _queue, _counter, _hash];
+    private OrderedCalls[] All => [_log, _swapped, _register, _queue, _counter, _hash, _weak];
 
     private bool CanOrder => world.Members.Count > world.Ring.ReplicaCount / 2 && world.Ring.Topology.IsFounded;
 
@@ -59,6 +59,7 @@ internal sealed class OrderedWorkload(SimWorld world, SimNetwork network, long d
         Begin(2, _log, next => _log.Run(world.Shape.HasTinyPages ? "append padding,#," : "append #,", next));
         if (world.Shape.HasTinyPages)
             Begin(1, _log, next => _expiries.Run(_random.Of("expireat 400000000#", "expireat 400000000#", "persist"), next));
+        Begin(2, _weak, next => _weak.Run("append #,", next));
         Begin(2, _swapped, Swap);
         Begin(2, _register, next => _register.Run(_random.Of("set #", "setnx #", "setnx #", "getset #", "getdel", "del"), next));
         Begin(2, _queue, next => _queue.Run(_random.Of("rpush #", "lpop"), next));
@@ -69,7 +70,6 @@ internal sealed class OrderedWorkload(SimWorld world, SimNetwork network, long d
         for (int turn = 1; isolates && turn < Bursts - 1; turn++)
             world.After((turn * durationTicks / Bursts) + _random.Micros(10, 20_000), IsolateOne);
 
-        _turns.Start(durationTicks);
         RandomSource detours = world.Streams.Of("detours");
         if (isolates && detours.Chance(0.2))
             world.After(detours.Next(Bursts) * durationTicks / Bursts, () => PartOwners(detours.Of(All)));
@@ -91,7 +91,9 @@ internal sealed class OrderedWorkload(SimWorld world, SimNetwork network, long d
         }
 
         _pipelines.Check();
-        _turns.Check();
+        _weak.WeakensQuorums = false;
+        End(_weak, "append #,");
+        End(_weak, "getex").CheckLog();
         CutOneLink();
         End(_log, "getex").CheckLog();
         foreach (OrderedCalls calls in All)

@@ -22,7 +22,7 @@ internal sealed record RunFlag(
         new("--refuse", 0.7, run => run.Refuse, (run, on) => run with { Refuse = on },
             "Commands are refused without a majority, so no split excuses a reply."),
         new("--own-n", 0.25, run => run.OwnN, (run, on) => run with { OwnN = on },
-            "With --refuse, the bucket of the transactions has another N than the cluster."),
+            "The bucket of the transactions has another N than the cluster."),
         new("--ordered", 0.35, run => run.Ordered, (run, on) => run with { Ordered = on },
             "Further clients send commands and conditional puts."),
         new("--no-watches", 0.6, run => run.NoWatches, (run, on) => run with { NoWatches = on },

@@ -74,7 +74,7 @@ public sealed record SimulationOptions(ulong Seed, int Nodes = 5, int Operations
     /// <summary>Commands are refused without a majority.</summary>
     public bool Refuse { get; init; }
 
-    /// <summary>With <see cref="Refuse"/>, the bucket of the transactions has its own N.</summary>
+    /// <summary>The bucket of the transactions has its own N.</summary>
     public bool OwnN { get; init; }
 
     /// <summary>No queue is so short that it refuses requests without a fault.</summary>

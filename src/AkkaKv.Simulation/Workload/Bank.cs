@@ -68,7 +68,9 @@ internal sealed class Bank : IWorldObserver
 
     private QuorumMode Mode => Refuses ? QuorumMode.Sloppy : QuorumMode.Strict;
 
-    private int? DrawW(int? majority) => _world.Shape.Datacenters is not null && _random.Chance(0.3) ? Quorums.Each : majority;
+    private int? DrawW(int? majority) => _world.Shape.WritesAlone ? 1
+        : _world.Shape.Datacenters is not null && _random.Chance(0.3) ? Quorums.Each
+        : majority;
 
     public static OperationOutcome OutcomeOf(Message? reply, KvError? error) =>
         error is { Outcome: KvOutcome.NotAttempted } ? OperationOutcome.NotAttempted

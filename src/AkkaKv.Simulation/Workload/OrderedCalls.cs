@@ -64,10 +64,16 @@ internal sealed class OrderedCalls : IWorldObserver
     /// <summary>The node for all requests, with the longest timeout; null for any.</summary>
     public SimNode? Through { get; set; }
 
+    /// <summary>Its requests have a W of 1, and often a smaller N than the cluster's.</summary>
+    public bool WeakensQuorums { get; set; }
+
+    /// <summary>No rule lets its commands run without a majority, so a write without an order is no excuse.</summary>
+    public bool OnlyAppends { get; init; }
+
     public KvError? LastError { get; private set; }
 
     // Puts are never refused for lack of a majority, and neither are commands in a cluster that is being upgraded from level 1.
-    private bool MayBeUnordered => _hasBypassedOrder || !_world.Shape.Refuses;
+    private bool MayBeUnordered => !OnlyAppends && (_hasBypassedOrder || !_world.Shape.Refuses);
 
     public void MessageSent(NodeLifecycle process, Address from, Address to, Message message, int operation)
     {
@@ -134,6 +140,8 @@ internal sealed class OrderedCalls : IWorldObserver
         var options = new RequestOptions(N: null, majority, majority, _merges ? QuorumMode.Sloppy : QuorumMode.Strict, timeout);
         if (_world.Shape.Datacenters is not null && Through is null && _random.Chance(0.3))
             options = options with { W = Quorums.Each };
+        if (WeakensQuorums)
+            options = new RequestOptions(_random.Chance(0.5) ? null : Math.Max(1, _world.Ring.ReplicaCount - 1), R: 1, W: 1, Timeout: timeout);
         bool isUp = node.IsUp;
         _hasBypassedOrder |= isUp && !_world.Line.KnowsFounding(node) && (!_world.Shape.Refuses || _world.Shape.RefusesByDefault);
         _world.Calls.Ask(node, Key, to => request(options, to), PatienceTicks, reply => answered(reply, isUp));

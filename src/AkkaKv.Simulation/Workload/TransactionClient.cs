@@ -20,8 +20,6 @@ internal sealed class TransactionClient(SimWorld world)
     private readonly RandomSource _drafts = world.Streams.Of("large-drafts");
     private readonly ScriptHost _scripts = new(world);
 
-    private AttemptPolicy Policy => new(OrderNeed.Required, OrderNeed.Required, world.Ring.Formats);
-
     /// <summary>Draws the traits of a transaction, and lets the core plan its first attempt.</summary>
     public AttemptPlan First(BookingStep[] steps)
     {
@@ -33,11 +31,11 @@ internal sealed class TransactionClient(SimWorld world)
             UsesPieces = !onlyReads && world.Shape.HasTinyPages && _drafts.Chance(0.2),
             HasOwnOptions = _random.Chance(0.4),
         };
-        return Policy.First(traits, KeysOf(steps));
+        return AttemptPolicy.First(traits, KeysOf(steps));
     }
 
     public AttemptPlan After(AttemptPlan last, RefusedAttempt refused, BookingStep[] steps) =>
-        Policy.After(last, refused, KeysOf(steps), RequestOptions.Default, RetryTimeout);
+        AttemptPolicy.After(last, refused, KeysOf(steps), RequestOptions.Default, RetryTimeout);
 
     /// <summary>Runs the steps as one attempt, and gives them the replies that it gets.</summary>
     public void Run(SimNode node, BookingStep[] steps, AttemptPlan planned, RequestOptions options, Action<OperationOutcome, KvError?> done)

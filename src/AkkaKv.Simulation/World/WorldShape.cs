@@ -123,13 +123,16 @@ internal sealed record WorldShape
     /// <summary>The bucket of the transactions has a smaller N, where the cluster's own stays at three or more.</summary>
     public bool HasOwnN { get; init; }
 
-    /// <summary>That N is a larger one instead, where the nodes suffice and the refusal is explicit.</summary>
+    /// <summary>That N is a larger one instead, where the nodes suffice.</summary>
     public bool HasLargerN { get; init; }
+
+    /// <summary>The clients of that bucket ask for a W of 1.</summary>
+    public bool WritesAlone { get; init; }
 
     /// <summary>The quorum of the transactions' bucket, if it has one of its own.</summary>
     internal BucketDefaults? OwnQuorum() => this switch
     {
-        { HasOwnN: true, HasLargerN: true, RefusesByDefault: false, Replicas: >= 3 and var n } when Nodes > n => new(N: n + 1, R: n, W: n),
+        { HasOwnN: true, HasLargerN: true, Replicas: >= 3 and var n } when Nodes > n => new(N: n + 1, R: n, W: n),
         { HasOwnN: true, Replicas: >= 3 and var n } => new(N: n - 1, R: (n / 2) + 1, W: (n / 2) + 1),
         _ => null,
     };

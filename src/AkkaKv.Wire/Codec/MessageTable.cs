@@ -6,7 +6,6 @@ using AkkaKv.Core.Hints;
 using AkkaKv.Core.Holds;
 using AkkaKv.Core.Ids;
 using AkkaKv.Core.Kernel;
-using AkkaKv.Core.Legacy;
 using AkkaKv.Core.Membership;
 using AkkaKv.Core.Ordering;
 using AkkaKv.Core.Pages;
@@ -187,10 +186,6 @@ internal static class MessageTable
         Of<PeerOverviewResponse>(ActorRole.PeerCalls).SizedBy(done => done.Json.Length),
         Of<PeerCommandRequest>(ActorRole.PeerCalls).AnsweredBy<PeerCommandResponse>().SizedBy(call => call.Command.Length),
         Of<PeerCommandResponse>(ActorRole.PeerCalls).SizedBy(done => done.Reply.Length),
-
-        // Peer protocol 6 carries all calls between facades as bytes.
-        Of<RelayRequest>(ActorRole.Relay).AnsweredBy<RelayResponse>().SizedBy(call => call.Payload.Length),
-        Of<RelayResponse>(ActorRole.Relay).SizedBy(done => done.Payload.Length),
     ];
 
     private static MessageRegistration<TMessage> Of<TMessage>(params ActorRole[] takenBy)

@@ -3,7 +3,7 @@ using AkkaKv.Core.Kernel;
 
 namespace AkkaKv.Wire.Codec;
 
-/// <summary>The messages by which unordered commands take turns, and their bytes.</summary>
+/// <summary>The messages by which the previous release asks for turns, and their bytes.</summary>
 internal static class TurnMessages
 {
     public static void Pack(ref PackedWriter writer, TurnRequest request)

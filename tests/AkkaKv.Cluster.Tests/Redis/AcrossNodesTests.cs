@@ -151,13 +151,13 @@ public sealed class AcrossNodesTests(ITestOutputHelper output, SharedCluster sha
 
     [Fact]
     [Trait(Tier.Name, Tier.Full)]
-    public Task A_waiting_XREAD_outlasts_a_value_of_another_type_with_and_without_a_primary() => ProcessCluster.RunAsync(
+    public Task A_waiting_XREAD_outlasts_a_value_of_another_type_with_any_N() => ProcessCluster.RunAsync(
         output, RedisCluster.Shape with { Settings = ["--Buckets:db0:N=2", "--Buckets:db0:WithoutMajority=accept"] }, async cluster =>
     {
         (await cluster.ConnectVotersAsync()).Dispose();
         await cluster.WaitForPrimariesAsync();
         string status = await cluster.RunToolAsync(0, "status");
-        status.ShouldContain("In the bucket db0, commands have no primary with its own N");
+        status.ShouldContain("In the bucket db0, SET, DEL and the commands that merge run without a majority");
         status.ShouldNotContain("until all founders have met");
         using RawClient waiter = new(cluster.Nodes[0].ClientPort()), writer = new(cluster.Nodes[0].ClientPort());
         OutlastOtherType(waiter, writer);

@@ -34,7 +34,7 @@ public sealed class PromiseTests(ITestOutputHelper output)
     [Fact]
     public Task One_command_makes_a_cluster_refuse_whatever_its_quorums() => RunAsync(3, ["--Buckets:db1:W=1"], async (cluster, mesh) =>
     {
-        const string Weakened = "In the bucket db1, commands run without a majority";
+        const string Weakened = "In the bucket db1, SET, DEL and the commands that merge run without a majority";
         (await cluster.RunToolAsync(0, "status")).ShouldContain(Weakened);
         (await cluster.Nodes[0].Http.GetAsync("/cluster/overview")).Json.GetProperty("problems").GetRawText().ShouldContain(Weakened);
 

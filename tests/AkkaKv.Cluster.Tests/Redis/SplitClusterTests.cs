@@ -23,8 +23,6 @@ public sealed class SplitClusterTests(ITestOutputHelper output)
         {
             NodeProcess[] sides = [cluster.Nodes[0], cluster.Nodes[2]];
             await ForEachKeyAsync(key => Wait.UntilAsync("the cluster serves", () => Ask(sides[0], "select 1", $"set old{key} v") == "+OK"));
-            using AkkaKvClient client = Connect(sides[0]);
-            (await client.Admin.StatusAsync()).Value.SplitRisk.ShouldBeNull();
             await SplitAsync(cluster, mesh, 2);
 
             int[] serving = new int[Keys];
@@ -51,42 +49,23 @@ public sealed class SplitClusterTests(ITestOutputHelper output)
 
     [Fact]
     [Trait(Tier.Name, Tier.Full)]
-    public Task An_isolated_node_splits_commands_only_where_the_user_chose_that() => RunAsync(
+    public Task An_isolated_node_runs_only_simple_commands_and_only_where_the_user_chose_that() => RunAsync(
         nodes: 3, ["--Buckets:db1:R=1", "--Buckets:db2:R=1", "--Buckets:db2:W=1"], async (cluster, mesh) =>
         {
             NodeProcess lone = cluster.Nodes[0];
             await AnswerAsync(lone, $"mset {string.Join(" 1000 ", Accounts)} 1000");
             (await AnswerAsync(lone, "kv.quorum 1 3", "select 1", "mset a 0 b 0")).ShouldBe("+OK");
-            // Without an order, keys of several slots would be refused.
             Ask(lone, "select 1", "multi", "incr c", "incr d", "exec").ShouldBe("*2 :1 :1");
             Ask(lone, "sadd s a b", "sadd t b c", "sinter s t").ShouldBe("*1 $b");
-            using var blocked = new RawClient(lone.ClientPort());
-            blocked.Ask("select 2");
-            blocked.Send("blpop queue 0");
 
             await CheckTotalsAsync(cluster, () => SplitAsync(cluster, mesh, 1));
 
             using var client = new RawClient(lone.ClientPort());
             client.Pipeline("select 1", "get a").ShouldBe(["+OK", "$0"]);
             client.Pipeline("mget a b", "mset a 1 b 1", "del a b", "append a x").ShouldAllBe(reply => KindOf(reply) == Refused);
-            client.Pipeline("select 2", "mset a 1 b 1", "append a x", "rename b c", "mget a b c", "eval \"return redis.call('incr', 'c')\" 0")
-                .ShouldBe(["+OK", "+OK", ":2", "+OK", "*3 $1x $-1 $1", ":2"]);
-            client.Pipeline("multi", "incr {t}a", "incr {t}b", "exec", "rpush queue job")[^2..].ShouldBe(["*2 :1 :1", ":1"]);
-            blocked.Read().ShouldBe("*2 $queue $job");
-        });
-
-    [Fact]
-    public Task An_older_cluster_without_a_choice_warns_once_it_has_more_members_than_N() => RunAsync(
-        nodes: 3, ["--Cluster:N=2", "--Cluster:FormatLevelMax=3"], async (cluster, _) =>
-        {
-            using AkkaKvClient client = Connect(cluster.Nodes[0]);
-            (await client.Admin.StatusAsync()).Value.SplitRisk.ShouldNotBeNull().ShouldContain("akkakv cluster without-majority");
-
-            await client.Admin.StageAsync(new ClusterChange(ChangeKind.Weight, "node-3", new ClusterMember("node-3", Weight: 2)));
-            (await client.Admin.PlanAsync()).Value.Warnings.ShouldHaveSingleItem().ShouldStartWith("With 3 members for 2 replicas");
-            await client.Admin.UnstageAsync("node-3");
-            await client.Admin.StageAsync(new ClusterChange(ChangeKind.Leave, "node-3"));
-            (await client.Admin.PlanAsync()).Value.Warnings.ShouldBeEmpty();
+            client.Pipeline("select 2", "set a 1", "incr n", "get a").ShouldBe(["+OK", "+OK", ":1", "$1"]);
+            client.Pipeline("mset a 2 b 2", "append a x", "rename a c", "eval \"return redis.call('incr', 'n')\" 0")
+                .ShouldAllBe(reply => KindOf(reply) == Refused);
         });
 
     /// <returns>The side that serves the key.</returns>

@@ -23,7 +23,8 @@ public sealed class MajorityRuleTests
     [InlineData(MajorityRule.Default, null, true, 1, "OK")]
     [InlineData(MajorityRule.Default, null, false, 2, "OK")]
     [InlineData(MajorityRule.Default, WithoutMajority.Accept, true, 2, "OK")]
-    [InlineData(MajorityRule.None, null, true, 2, "OK")]
+    [InlineData(MajorityRule.None, null, true, 2, Refused)]
+    [InlineData(MajorityRule.None, null, true, 1, "OK")]
     [InlineData(MajorityRule.None, WithoutMajority.Refuse, false, 1, Refused)]
     [InlineData(MajorityRule.Refuse, WithoutMajority.Accept, false, 1, Refused)]
     [InlineData(MajorityRule.Accept, WithoutMajority.Refuse, true, 2, Refused)]
@@ -35,12 +36,16 @@ public sealed class MajorityRuleTests
         world.Split(owners[0], world.Nodes.Except(owners).First());
 
         (world.Run(owners[1], "set k a"), world.Run(owners[0], "set k b")).ShouldBe(("OK", reply));
+        (world.Run(owners[0], "append k c"), world.Run(owners[0], "set k c nx")).ShouldBe((Refused, Refused));
         world.Wait<PutResponse>(world.StartPut(owners[0], Key, "plain")).Result.Error.ShouldBeNull();
+        var isCut = world.Loses;
+        AttemptTransaction(world, new TestPrograms(world) { Delays = isCut }, owners[0]).ShouldBeNull();
     }
 
     [Theory]
     [InlineData(MajorityRule.Refuse)]
     [InlineData(MajorityRule.Default)]
+    [InlineData(MajorityRule.Accept)]
     public void With_its_own_N_and_a_cut_link_no_increment_repeats(MajorityRule rule)
     {
         TestWorld world = Found(Unset, rule, new(N: 2));
@@ -53,12 +58,15 @@ public sealed class MajorityRuleTests
     }
 
     [Theory]
-    [InlineData(1)]
-    [InlineData(2)]
-    [InlineData(5)]
-    public void With_its_own_N_commands_transactions_and_plain_requests_see_each_other(int n)
+    [InlineData(1, MajorityRule.Refuse)]
+    [InlineData(2, MajorityRule.Refuse)]
+    [InlineData(5, MajorityRule.Refuse)]
+    [InlineData(1, MajorityRule.Default)]
+    [InlineData(2, MajorityRule.Accept)]
+    [InlineData(5, MajorityRule.None)]
+    public void With_its_own_N_commands_transactions_and_plain_requests_see_each_other(int n, MajorityRule rule)
     {
-        TestWorld world = Found(Unset, MajorityRule.Refuse, new(N: n));
+        TestWorld world = Found(Unset, rule, new(N: n));
         world.Put(world.Nodes[0], Key, "5").Error.ShouldBeNull();
 
         world.Run(world.Nodes[1], "append k 0").ShouldBe("2");
@@ -93,7 +101,7 @@ public sealed class MajorityRuleTests
     }
 
     [Fact]
-    public void A_refusal_keeps_all_copies_of_a_larger_N()
+    public void Commands_keep_all_copies_of_a_larger_N()
     {
         TestWorld world = Found(Unset, MajorityRule.Refuse, new(N: 5, R: 3, W: 3));
         NodeId owner = world.OwnersOf(Key)[0], further = world.Nodes.Except(world.OwnersOf(Key)).First();
@@ -121,16 +129,53 @@ public sealed class MajorityRuleTests
         }));
     }
 
-    [Fact]
-    public void Before_the_founding_only_the_side_with_most_owners_writes_for_commands()
+    [Theory]
+    [InlineData(MajorityRule.None, 2, false)]
+    [InlineData(MajorityRule.Accept, 2, false)]
+    [InlineData(MajorityRule.Default, 1, false)]
+    [InlineData(MajorityRule.Default, 5, false)]
+    [InlineData(MajorityRule.Default, 2, true)]
+    [InlineData(MajorityRule.Refuse, 5, true)]
+    public void At_level_4_an_own_N_is_written_only_if_the_previous_release_orders_it(MajorityRule rule, int n, bool isOrdered)
     {
-        TestWorld world = Of(nodes: 5, formats: FormatLevel.Baseline);
+        TestWorld world = Found(Unset, rule, new(N: n), formats: FormatLevel.PromptReaping);
+        (NodeId node, var programs) = (world.Nodes[0], new TestPrograms(world));
+
+        world.Wait<GatewayOperationResponse>(world.Start(node, CommandOf("set k a"))).Result.Error
+            .ShouldBe(isOrdered ? null : OrderErrors.OwnNBeforeUpgrade("db0"));
+        AttemptTransaction(world, programs, node).ShouldBe(isOrdered ? "OK,OK" : null);
+        world.Get(node, Key).Value.Siblings.Count.ShouldBe(isOrdered ? 1 : 0);
+
+        world.Adopt(world.Topology with { Epoch = 3, Formats = FormatLevels.Newest });
+        AttemptTransaction(world, programs, node).ShouldBe("OK,OK");
+    }
+
+    [Theory]
+    [InlineData(1, true)]
+    [InlineData(2, false)]
+    public void At_level_4_a_setting_that_would_take_turns_needs_a_majority(int w, bool needsMajority)
+    {
+        TestWorld world = Found(Unset with { CommandsNeedMajority = needsMajority }, MajorityRule.Default, new(W: w), formats: FormatLevel.PromptReaping);
         NodeId[] owners = world.OwnersOf(Key);
         world.Split(owners[0], world.Nodes.Except(owners).First());
 
-        world.Put(owners[1], Key, "a", options: new() { IsCommand = true }).Error.ShouldBeNull();
-        world.Put(owners[0], Key, "b", options: new() { IsCommand = true }).Error!.Outcome.ShouldBe(KvOutcome.NotAttempted);
-        world.Put(owners[0], Key, "plain").Error.ShouldBeNull();
+        world.Run(owners[1], "set k a").ShouldBe("OK");
+        world.Wait<GatewayOperationResponse>(world.Start(owners[0], CommandOf("set k b"))).Result.Error
+            .ShouldBe(OrderErrors.NoMajorityBeforeUpgrade());
+    }
+
+    [Theory]
+    [InlineData(TurnVerb.Wait)]
+    [InlineData(TurnVerb.Try)]
+    [InlineData(TurnVerb.Renew)]
+    public void The_previous_release_gets_no_turn_and_is_not_sent_to_another_owner(TurnVerb verb)
+    {
+        TestWorld world = Found(Unset, MajorityRule.Accept, new(N: 2), formats: FormatLevel.PromptReaping);
+        (NodeId owner, var sentAt) = (world.OwnersOf(Key)[0], TimeSpan.FromSeconds(7));
+
+        ulong call = world.Ask(owner, to => new TurnRequest(StoreKey.Of(Key.Bucket, Key.Name.Span), verb, sentAt, to) { HasOtherOwner = true });
+
+        world.Wait<TurnResponse>(call).ShouldBe(new TurnResponse(owner, IsGranted: false, sentAt) { IsStopping = false });
     }
 
     [Fact]
@@ -159,10 +204,20 @@ public sealed class MajorityRuleTests
 
     internal static TestWorld Found(MajorityRule rule, string name, BucketDefaults bucket) => Found(Unset, rule, bucket, name);
 
-    private static TestWorld Found(GatewayOptions settings, MajorityRule rule, BucketDefaults bucket, string name = "db0")
+    /// <returns>Null when it was refused.</returns>
+    private static string? AttemptTransaction(TestWorld world, TestPrograms programs, NodeId node)
+    {
+        List<string?> replies = [];
+        programs.Attempt(node, "set k a;set j b", isRepeated: false, replies.Add);
+        world.Advance(TimeSpan.FromSeconds(5));
+        return replies.ShouldHaveSingleItem();
+    }
+
+    private static TestWorld Found(GatewayOptions settings, MajorityRule rule, BucketDefaults bucket, string name = "db0",
+        FormatLevel formats = FormatLevels.Newest)
     {
         var world = new TestWorld(5, gateway: settings with { Buckets = new Dictionary<string, BucketDefaults> { [name] = bucket } }, votes: true);
-        world.Adopt(world.Topology with { Epoch = 2, Formats = FormatLevels.Newest, Buckets = new(2, 1, []) { MajorityRule = rule } });
+        world.Adopt(world.Topology with { Epoch = 2, Formats = formats, Buckets = new(2, 1, []) { MajorityRule = rule } });
         world.Advance(TimeSpan.FromSeconds(1));
         return world;
     }

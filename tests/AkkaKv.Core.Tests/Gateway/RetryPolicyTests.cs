@@ -6,19 +6,18 @@ namespace AkkaKv.Core.Tests.Gateway;
 public sealed class RetryPolicyTests
 {
     [Theory]
-    [InlineData(KvErrorCode.NotEnoughReplicas, OrderNeed.Optional, 0, "Unordered")]
-    [InlineData(KvErrorCode.NotEnoughReplicas, OrderNeed.UnlessMerging, 3, "WhenMajorityReturns")]
-    [InlineData(KvErrorCode.NotEnoughReplicas, OrderNeed.UnlessMerging, 4, "NoneInOutage")]
-    [InlineData(KvErrorCode.QuorumNotReached, OrderNeed.Optional, 19, "AfterPause")]
-    [InlineData(KvErrorCode.PreconditionFailed, OrderNeed.Optional, 19, "Same")]
-    [InlineData(KvErrorCode.PreconditionFailed, OrderNeed.Optional, 20, "NoneForConflicts")]
-    [InlineData(KvErrorCode.ValueTooLarge, OrderNeed.Optional, 0, "None")]
-    public void A_transaction_is_split_only_where_the_user_chose_that(KvErrorCode refusal, OrderNeed need, int seconds, string next)
+    [InlineData(KvErrorCode.NotEnoughReplicas, 3, "WhenMajorityReturns")]
+    [InlineData(KvErrorCode.NotEnoughReplicas, 4, "NoneInOutage")]
+    [InlineData(KvErrorCode.QuorumNotReached, 19, "AfterPause")]
+    [InlineData(KvErrorCode.PreconditionFailed, 19, "Same")]
+    [InlineData(KvErrorCode.PreconditionFailed, 20, "NoneForConflicts")]
+    [InlineData(KvErrorCode.ValueTooLarge, 0, "None")]
+    public void A_transaction_is_repeated_for_a_bounded_time(KvErrorCode refusal, int seconds, string next)
     {
         var attempt = new RefusedAttempt(refusal, TimeSpan.FromSeconds(seconds));
-        var plan = new AttemptPlan(AttemptPath.Ordered) { MajorityLostAt = TimeSpan.Zero };
+        var plan = new AttemptPlan { MajorityLostAt = TimeSpan.Zero };
 
-        $"{RetryPolicy.OfTransaction(plan, attempt, need, RequestOptions.Default, TimeSpan.FromSeconds(2))}".ShouldBe(next);
+        $"{RetryPolicy.OfTransaction(plan, attempt, RequestOptions.Default, TimeSpan.FromSeconds(2))}".ShouldBe(next);
     }
 
     [Fact]

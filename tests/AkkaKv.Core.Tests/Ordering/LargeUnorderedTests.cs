@@ -1,3 +1,4 @@
+using AkkaKv.Api;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Tests.Harness;
 
@@ -8,7 +9,7 @@ public sealed class LargeUnorderedTests
     [Fact]
     public void Without_a_majority_a_collection_that_cannot_be_read_whole_takes_commands_that_merge()
     {
-        TestWorld world = OrderWorld.Of(nodes: 4);
+        TestWorld world = OrderWorld.Of(nodes: 4, WithoutMajority.Accept);
         NodeId[] owners = world.CandidatesOf(OrderWorld.Key);
         NodeId other = world.Nodes.Except(owners).Single();
         for (int field = 0; field < 8; field++)

@@ -14,7 +14,7 @@ namespace AkkaKv.Core.Tests.Ordering;
 
 public sealed class OrderedWriteTests
 {
-    private readonly TestWorld _world = OrderWorld.Of(nodes: 5);
+    private readonly TestWorld _world = OrderWorld.Of(nodes: 5, WithoutMajority.Accept);
 
     private static EntryKey Key => OrderWorld.Key;
 

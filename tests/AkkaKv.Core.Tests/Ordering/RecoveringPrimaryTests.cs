@@ -1,3 +1,4 @@
+using AkkaKv.Api;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Registers;
 using AkkaKv.Core.Tests.Harness;
@@ -6,7 +7,7 @@ namespace AkkaKv.Core.Tests.Ordering;
 
 public sealed class RecoveringPrimaryTests
 {
-    private readonly TestWorld _world = OrderWorld.Of(nodes: 5);
+    private readonly TestWorld _world = OrderWorld.Of(nodes: 5, WithoutMajority.Accept);
     private readonly NodeId[] _owners;
 
     public RecoveringPrimaryTests()

@@ -21,6 +21,7 @@ public sealed partial class PagedValueTests(ITestOutputHelper output)
     private const int RecordHeaderBytes = 24;
 
     private static readonly StoreKey Stored = StoreKey.Of("db0", "k"u8);
+    private static readonly GatewayOptions Accepting = new() { ContextSecret = "test"u8.ToArray(), Places = [], WithoutMajority = WithoutMajority.Accept };
 
     private readonly RandomSource _random = new(1);
     private TestWorld _world = WorldOf(3);
@@ -288,7 +289,7 @@ public sealed partial class PagedValueTests(ITestOutputHelper output)
     }
 
     private static TestWorld WorldOf(int nodes, PageOptions? pages = null) =>
-        Activate(new TestWorld(nodes, partitions: 1, votes: true, replica: new ReplicaOptions { Pages = pages ?? new() }));
+        Activate(new TestWorld(nodes, partitions: 1, gateway: Accepting, votes: true, replica: new ReplicaOptions { Pages = pages ?? new() }));
 
     private static TestWorld Activate(TestWorld world)
     {

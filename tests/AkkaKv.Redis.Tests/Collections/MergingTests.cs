@@ -84,23 +84,6 @@ public sealed class MergingTests
         owner.Send(read).ShouldBe(":0");
     }
 
-    [Theory]
-    [InlineData(20, "incr k;pexpire k 60000", "get k", "$1 1")]
-    [InlineData(20, "incr k", "get k", "$1 1")]
-    [InlineData(-20, "incr k;pexpire k 60000", "get k", "$3 101")]
-    [InlineData(-20, "persist k", "get k;ttl k", "$3 100 :-1")]
-    public void The_clock_of_the_primary_decides_whether_a_command_came_before_the_expiry(int skew, string late, string read, string expected)
-    {
-        var owner = new Owner(1);
-        owner.Send("incrby k 100;pexpire k 1000");
-        owner.Now += 1000 - (skew / 2);
-
-        owner.Send(late, skewMillis: skew);
-
-        owner.Now += 1000;
-        owner.Send(read).ShouldBe(expected);
-    }
-
     [Fact]
     public void A_key_that_is_made_and_emptied_in_one_batch_keeps_the_element_of_another_client()
     {

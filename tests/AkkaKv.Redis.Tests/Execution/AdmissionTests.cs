@@ -1,41 +1,43 @@
 using System.IO.Pipelines;
 using System.Text;
 using AkkaKv.Api;
-using AkkaKv.AspNetCore.Tests;
 using AkkaKv.Commands.Protocol;
+using AkkaKv.Commands.Values;
 using AkkaKv.Redis.Clients;
 using AkkaKv.Redis.Commands;
 using AkkaKv.Redis.Execution;
+using AkkaKv.Redis.Tests.Security;
+using AkkaKv.Serving;
 using AkkaKv.Serving.Budget;
 using Microsoft.AspNetCore.Connections;
 
 namespace AkkaKv.Redis.Tests.Execution;
 
 /// <summary>Greedy connections leave a part of each limit to a connection with a single command.</summary>
-public sealed class AdmissionTests
+public sealed class AdmissionTests : StoreTest
 {
     private const int Places = 16;
 
     private readonly TaskCompletionSource _release = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    private readonly FakeAkkaKv _store = new()
+    private RedisNode _primary = null!;
+
+    public override async Task InitializeAsync()
     {
-        Limits = new KvLimits(ValueBytesMax: 1 << 20) { RequestsInFlightMax = Places, ResponseBytesInFlightMax = 2 << 20 },
-    };
-
-    private readonly RedisNode _primary;
-
-    public AdmissionTests() => _primary = NodeOf(_store, new Relay("primary", () => _primary!));
+        await base.InitializeAsync();
+        KvLimits limits = Store.Node.Limits with { RequestsInFlightMax = Places, ResponseBytesInFlightMax = 2 << 20 };
+        IAkkaKvNode api = Store.ApiWith(new(StringComparer.Ordinal) { ["get_Limits"] = _ => limits });
+        _primary = new RedisNode(api, Store.Peers, new RequestGate(api), new FrozenClock(), clusterEndpoint: null);
+    }
 
     [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task Long_pipelines_leave_places_to_a_single_command_and_get_no_error(bool areRelayed)
+    [InlineData("db0")]
+    [InlineData("strong:db16")]
+    public async Task Long_pipelines_leave_places_to_a_single_command_and_get_no_error(string bucket)
     {
-        _store.Before = _ => _release.Task;
-        RedisNode entry = areRelayed ? NodeOf(new FakeAkkaKv(), new Relay("entry", () => _primary)) : _primary;
+        Store.Before = _ => _release.Task;
         Task<IReadOnlyList<Reply>>[] greedy = [.. Enumerable.Range(0, 3).Select(connection =>
-            entry.Router.CollectAsync(Enumerable.Range(0, 200).Select(key => OperationOf($"incr {connection}-{key}"))).AsTask())];
+            _primary.Router.CollectAsync(Enumerable.Range(0, 200).Select(key => OperationOf($"incr {connection}-{key}", bucket))).AsTask())];
         _primary.Gate.Requests.ShouldBeInRange(Places / 2, Places - 2);
 
         Task<Reply> single = _primary.Router.RunAsync(OperationOf("incr own")).AsTask();
@@ -49,9 +51,10 @@ public sealed class AdmissionTests
     [Fact]
     public async Task Commands_of_several_keys_leave_places_to_a_single_command()
     {
-        _store.Before = _ => _release.Task;
-        Task greedy = Task.WhenAll(Enumerable.Range(0, 4).Select(at => Record.ExceptionAsync(() =>
-            _primary.Router.RunAsync(OperationOf($"sinter a{at} b{at} c{at}", keys: 3)).AsTask())));
+        Store.Before = _ => _release.Task;
+        using var client = new RedisClient(1, _primary, new DefaultConnectionContext());
+        Task greedy = Task.WhenAll(Enumerable.Range(0, 4).Select(at =>
+            SnapshotReads.RunAsync(client, KeyCommand.ByName["sinter"], new Request(PartsOf($"sinter a{at} b{at} c{at}"))).AsTask()));
 
         Task<Reply> single = _primary.Router.RunAsync(OperationOf("incr own")).AsTask();
         _release.SetResult();
@@ -98,7 +101,7 @@ public sealed class AdmissionTests
         async Task<int> CountCallsAsync(string lines)
         {
             int calls = 0;
-            _store.Before = _ => Task.FromResult(Interlocked.Increment(ref calls));
+            Store.Before = _ => Task.FromResult(Interlocked.Increment(ref calls));
             using var client = new RedisClient(1, _primary, new DefaultConnectionContext());
             client.Output.Abort();
             await protocol.DispatcherOf(client)([.. lines.Split(';').Select(line => new Request(PartsOf(line)))]);
@@ -109,75 +112,37 @@ public sealed class AdmissionTests
     [Fact]
     public async Task Large_writes_past_their_window_are_refused_at_once_and_small_ones_are_not()
     {
-        // The fake records a put before it calls this, so reads pass and puts wait.
-        PutRequest? last = null;
-        _store.Before = _ => ReferenceEquals(Interlocked.Exchange(ref last, _store.LastPut), _store.LastPut)
-            ? Task.CompletedTask
-            : _release.Task;
-        Task<Reply>[] admitted = [.. Enumerable.Range(0, 8).Select(key => RunAsync($"setrange {key} 999999 x"))];
+        Store.Before = _ => _release.Task;
+        string large = new('x', 1_000_000);
+        Task<Reply>[] admitted = [.. Enumerable.Range(0, 8).Select(key => RunAsync($"append {key} {large}"))];
 
-        (await Should.ThrowAsync<RedisException>(() => RunAsync("setrange more 999999 x"))).Reply.IsBusy.ShouldBeTrue();
+        (await Should.ThrowAsync<RedisException>(() => RunAsync($"append more {large}"))).Reply.IsBusy.ShouldBeTrue();
         Task<Reply> small = RunAsync("incr small");
         _release.SetResult();
 
         TextOf(await small).ShouldBe(":1");
         (await Task.WhenAll(admitted)).ShouldAllBe(reply => TextOf(reply) == ":1000000");
-        TextOf(await RunAsync("setrange more 999999 x")).ShouldBe(":1000000");
+        TextOf(await RunAsync($"append more {large}")).ShouldBe(":1000000");
 
         Task<Reply> RunAsync(string command) => _primary.Router.RunAsync(OperationOf(command)).AsTask();
-    }
-
-    [Fact]
-    public async Task A_refused_message_is_not_sent_to_other_nodes()
-    {
-        int calls = 0;
-        var relay = new Relay("entry", CountCall) { ReachablePeers = ["primary"] };
-        using var client = new RedisClient(1, NodeOf(new FakeAkkaKv(), relay), new DefaultConnectionContext());
-        NodeCommand publish = ChannelCommands.All.Single(one => one.Name == "publish");
-
-        await publish.RunAsync(client, Request.Of("publish", new byte[2048], [1]));
-        await Should.ThrowAsync<RedisException>(() => publish.RunAsync(client, Request.Of("publish", new byte[2049], [1])).AsTask());
-
-        calls.ShouldBe(1);
-
-        RedisNode CountCall()
-        {
-            calls++;
-            return _primary;
-        }
     }
 
     [Fact]
     public async Task The_page_of_a_scan_is_counted_while_its_keys_are_read()
     {
         await _primary.Router.RunAsync(OperationOf("incr k"));
-        _store.Before = _ => _release.Task;
+        var isReading = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        Store.Before = call => call == nameof(ICommandStore.RunAllAsync) && isReading.TrySetResult() ? _release.Task : Task.CompletedTask;
         using var client = new RedisClient(1, _primary, new DefaultConnectionContext());
-
-        _store.List = _store.ListStored;
         Request byType = Request.Of("scan", "0"u8.ToArray(), "type"u8.ToArray(), "string"u8.ToArray());
 
         Task scan = ScanCommands.All.Single(one => one.Name == "scan").RunAsync(client, byType).AsTask();
+        await isReading.Task.WaitAsync(TimeSpan.FromSeconds(30));
 
         _primary.Gate.Responses.Bytes.ShouldBeGreaterThan(0);
         _release.SetResult();
         await scan;
         _primary.Gate.Responses.Bytes.ShouldBe(0);
-    }
-
-    [Theory]
-    [InlineData("db0", 1)]
-    [InlineData("strong:db16", 2)]
-    public async Task A_command_on_a_strong_key_is_not_answered_from_a_read_that_began_before_it(string bucket, int expected)
-    {
-        int reads = 0;
-        _store.Before = _ => Interlocked.Increment(ref reads) == 1 ? _release.Task : Task.CompletedTask;
-        Task[] commands = [.. Enumerable.Repeat(OperationOf("set k v xx", bucket: bucket), 2).Select(one => _primary.Router.RunAsync(one).AsTask())];
-
-        _release.SetResult();
-        await Task.WhenAll(commands);
-
-        reads.ShouldBe(expected);
     }
 
     [Fact]
@@ -192,7 +157,7 @@ public sealed class AdmissionTests
         async Task<int> CountCallsAsync(int reads)
         {
             (int calls, var toClient) = (0, new Pipe());
-            _store.Before = _ => Task.FromResult(Interlocked.Increment(ref calls));
+            Store.Before = _ => Task.FromResult(Interlocked.Increment(ref calls));
             await toClient.Reader.CompleteAsync();
             var connection = new DefaultConnectionContext { Transport = new Transport(new Pipe().Reader, toClient.Writer) };
             using var client = new RedisClient(1, _primary, connection);
@@ -201,13 +166,10 @@ public sealed class AdmissionTests
         }
     }
 
-    private static RedisNode NodeOf(FakeAkkaKv store, Relay relay) => new(store, relay, new RequestGate(store), new FrozenClock(), null);
-
-    private static KeyOperation OperationOf(string command, int keys = 1, string bucket = "db0")
+    private static KeyOperation OperationOf(string command, string bucket = "db0")
     {
         byte[][] parts = PartsOf(command);
-        UsedKey[] used = [.. parts.Skip(1).Take(keys).Select(name => new UsedKey(new EntryKey(bucket, name)))];
-        return new(used, RequestOptions.Default, default, [new Request(parts)]);
+        return new(new EntryKey(bucket, parts[1]), RequestOptions.Default, default, new Request(parts));
     }
 
     private static byte[][] PartsOf(string command) => [.. command.Split(' ').Select(Encoding.ASCII.GetBytes)];

@@ -1,6 +1,6 @@
 using AkkaKv.Api;
+using AkkaKv.Redis.Clients;
 using AkkaKv.Redis.Commands;
-using AkkaKv.Redis.Execution;
 
 namespace AkkaKv.Redis.Tests.Execution;
 

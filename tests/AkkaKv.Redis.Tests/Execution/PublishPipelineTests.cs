@@ -1,29 +1,25 @@
 using System.Net;
-using AkkaKv.Api;
 using AkkaKv.Redis.Tests.Security;
 using AkkaKv.Serving;
-using AkkaKv.Serving.Legacy;
 
 namespace AkkaKv.Redis.Tests.Execution;
 
-public sealed class PublishPipelineTests
+public sealed class PublishPipelineTests : StoreTest
 {
-    private readonly TestNode _publisher = new(access: null, isOpen: false);
-    private readonly TestNode _other = new(access: null, isOpen: false);
-    private readonly Link _link = new() { Other = new Link() };
+    private TestNode _publisher = null!;
+    private TestNode _other = null!;
+    private Link _link = null!;
 
-    public PublishPipelineTests()
+    public override async Task InitializeAsync()
     {
-        _publisher.Open(access: null, _link);
-        _other.Open(access: null, _link.Other);
+        await base.InitializeAsync();
+        _link = new Link(Store.Peers.Commands) { Other = new Link(Store.Peers.Commands) };
+        (_publisher, _other) = (new TestNode(Store).Open(access: null, _link), new TestNode(Store).Open(access: null, _link.Other));
     }
 
-    [Theory]
-    [InlineData(true, 1)]
-    [InlineData(false, 100)]
-    public async Task A_pipeline_reaches_another_node_in_its_order_and_from_level_4_in_one_call(bool hasLevel4, int calls)
+    [Fact]
+    public async Task A_pipeline_reaches_another_node_in_its_order_and_in_one_call()
     {
-        _link.HasLevel4 = hasLevel4;
         await using TestConnection subscriber = _other.Connect();
         await subscriber.SendAsync("subscribe a");
         await subscriber.ReadAsync(until: ":1");
@@ -33,7 +29,7 @@ public sealed class PublishPipelineTests
 
         replies.ShouldBe(string.Join(' ', numbers.Select(_ => ":1")));
         (await subscriber.ReadAsync(until: "199")).ShouldBe(string.Join(' ', numbers.Select(number => $"*3 $7 message $1 a $3 {number}")));
-        _link.Calls.ShouldBe(calls);
+        _link.Calls.ShouldBe(1);
     }
 
     [Fact]
@@ -61,6 +57,14 @@ public sealed class PublishPipelineTests
     }
 
     [Fact]
+    public async Task A_refused_message_is_not_sent_to_other_nodes()
+    {
+        (await _publisher.AskAsync($"publish {new string('c', 2048)} 1;publish {new string('c', 2049)} 1")).ShouldStartWith(":0 -");
+
+        _link.Calls.ShouldBe(1);
+    }
+
+    [Fact]
     public async Task Messages_inside_MULTI_are_queued()
     {
         (await _publisher.AskAsync("multi;publish a 1;publish a 2;discard")).ShouldBe("+OK +QUEUED +QUEUED +OK");
@@ -69,7 +73,7 @@ public sealed class PublishPipelineTests
     }
 
     /// <summary>Counts the calls of one facade to the other.</summary>
-    private sealed class Link : INodePeers, IFacadeHost
+    private sealed class Link(ICommandStore commands) : IFacadeHost
     {
         public Link? Other { get; init; }
 
@@ -79,13 +83,9 @@ public sealed class PublishPipelineTests
 
         public IReadOnlyList<string> ReachablePeers => Other is null ? [] : ["other"];
 
-        public ILegacyRelay Relay { get; } = new Relay("self", () => throw new NotSupportedException());
+        public ICommandStore Commands => commands;
 
-        public Capabilities Capabilities => new(HasLevel4 ? 4 : 3);
-
-        public bool MayUpgradeSoon => false;
-
-        public bool HasLevel4 { get; set; } = true;
+        public bool HasPrimaries => true;
 
         public IFacadeHandler? Facade { get; set; }
 

@@ -63,7 +63,7 @@ public sealed class KeyScriptHostTests : SecurityTest
     private async Task<string> RunAsync(string source, Permissions granted)
     {
         var clock = new SteppingClock(TimeSpan.FromMicroseconds(20));
-        var node = new RedisNode(Node.ApiWith(Users.Access), TestNode.NoPeers, Node.Gate, clock, null, new ScriptOptions());
+        var node = new RedisNode(Node.ApiWith(Users.Access), Store.Peers, Node.Gate, clock, null, new ScriptOptions());
         Script script = await node.Scripts.CompileAsync(Encoding.UTF8.GetBytes(source));
         using var client = new RedisClient(1, node, new DefaultConnectionContext());
         client.Login.ActFor(new Principal("shop", [new Grant(granted, "db0", "a")]), null);

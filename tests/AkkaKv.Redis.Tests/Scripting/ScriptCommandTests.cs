@@ -3,7 +3,7 @@ using AkkaKv.Redis.Tests.Security;
 namespace AkkaKv.Redis.Tests.Scripting;
 
 /// <summary>The main rules, without a real Redis. SameAsRedisTests has the details.</summary>
-public sealed class ScriptCommandTests
+public sealed class ScriptCommandTests : StoreTest
 {
     private const string ShaOfOne = "e0e1f9fabfc9d4800c877a703b823ac0578ff8db";
 
@@ -21,7 +21,7 @@ public sealed class ScriptCommandTests
     [InlineData("""eval "return unpack({}, 1, 9000)" 0""", "too many results to unpack")]
     [InlineData("""eval "return redis.call('exists', KEYS[1]) + redis.call('del', KEYS[1])" 1 '' """, "^:0$")]
     [InlineData("""hello 3;subscribe c;psubscribe c*;eval "return redis.call('publish', 'c', 'm') * 10" 0""", " :20$")]
-    public async Task Scripts_follow_Redis(string lines, string expected) => (await new TestNode(access: null).AskAsync(lines)).ShouldMatch(expected);
+    public async Task Scripts_follow_Redis(string lines, string expected) => (await OpenWithoutLogins().AskAsync(lines)).ShouldMatch(expected);
 
     [Theory]
     [InlineData("multi;subscribe c;publish c m;exec", @"QUEUED \*2 \*3 \$9 subscribe \$1 c :1 :1 \*3 \$7 message \$1 c \$1 m$")]
@@ -29,10 +29,10 @@ public sealed class ScriptCommandTests
     [InlineData("multi;zadd z 1 a 2 b;zrevrank z a withscore;zrank z c withscore;exec", @"\*2 :1 \$1 1 \*-1$")]
     [InlineData("set k x;expire k -9223372036854776", "-ERR invalid expire time")]
     [InlineData("incrbyfloat k 0.024390243902439025;incrbyfloat k -0.024390243902439025", @"\$1 0$")]
-    public async Task Other_commands_follow_Redis(string lines, string expected) => (await new TestNode(access: null).AskAsync(lines)).ShouldMatch(expected);
+    public async Task Other_commands_follow_Redis(string lines, string expected) => (await OpenWithoutLogins().AskAsync(lines)).ShouldMatch(expected);
 
     [Fact]
     public async Task Pushes_arrive_while_replies_are_off() =>
-        (await new TestNode(access: null).AskAsync("hello 3;client reply off" + string.Concat(Enumerable.Repeat(";subscribe c;ping;unsubscribe c", 1000))))
+        (await OpenWithoutLogins().AskAsync("hello 3;client reply off" + string.Concat(Enumerable.Repeat(";subscribe c;ping;unsubscribe c", 1000))))
             .ShouldEndWith("*0" + string.Concat(Enumerable.Repeat(" >3 $9 subscribe $1 c :1 >3 $11 unsubscribe $1 c :0", 1000)));
 }

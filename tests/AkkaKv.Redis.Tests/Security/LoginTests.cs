@@ -108,12 +108,15 @@ public sealed class LoginTests : SecurityTest
     [InlineData("other / text", true)]
     public async Task A_request_of_a_browser_runs_no_command_on_a_node_without_authentication(string head, bool runs)
     {
-        (TestNode redis, TestNode memcached) = (new(access: null), new(access: null));
+        foreach (bool isMemcached in (bool[])[false, true])
+        {
+            TestNode node = OpenWithoutLogins();
+            Store.Calls.Clear();
 
-        await redis.AskAsync($"{head};;get a");
-        await memcached.AskAsync($"{head};;get a", isMemcached: true);
+            await node.AskAsync($"{head};;get a", isMemcached);
 
-        (redis.Calls.IsEmpty, memcached.Calls.IsEmpty).ShouldBe((!runs, !runs));
+            Store.Calls.IsEmpty.ShouldBe(!runs);
+        }
     }
 
     [Fact]
@@ -121,7 +124,7 @@ public sealed class LoginTests : SecurityTest
     {
         using TestAccess open = await TestAccess.StartAsync(options => options with { RequiresLogin = false });
 
-        (await new TestNode(open.Access).AskAsync($"set a 1;acl whoami;{AsAdmin}")).ShouldStartWith("+OK $7 default -ERR AUTH <password>");
+        (await new TestNode(Store).Open(open.Access).AskAsync($"set a 1;acl whoami;{AsAdmin}")).ShouldStartWith("+OK $7 default -ERR AUTH <password>");
     }
 
     [Theory]
@@ -143,12 +146,12 @@ public sealed class LoginTests : SecurityTest
                 input[random.Next(input.Length)] = random.GetItems<char>("\r\n\0\u00ff\u0080 *$-09\"|", 1)[0];
 
             await Should.NotThrowAsync(() => Node.AskAsync(new string(input), isMemcached), $"seed {seed}");
-            (Node.Calls.Count, Node.Gate.Bytes, Node.Gate.Responses.Bytes).ShouldBe((0, 0, 0), $"seed {seed}");
+            (Store.Calls.Count, Node.Gate.Bytes, Node.Gate.Responses.Bytes).ShouldBe((0, 0, 0), $"seed {seed}");
             Users.Clock.Advance(TimeSpan.FromMinutes(1));
         }
 
         await Node.AskAsync($"{LoginOf("admin", isMemcached)};get a", isMemcached);
-        Node.Calls.ShouldNotBeEmpty();
+        Store.Calls.ShouldNotBeEmpty();
 
         static string ArrayOf(string[] parts) => $"*{parts.Length}{string.Concat(parts.Select(part => $";${part.Length};{part}"))}";
     }

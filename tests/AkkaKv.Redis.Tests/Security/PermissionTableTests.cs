@@ -64,7 +64,7 @@ public sealed partial class PermissionTableTests : SecurityTest
     [Fact]
     public async Task Every_subcommand_and_every_command_of_memcached_has_a_rule()
     {
-        var open = new TestNode(access: null);
+        TestNode open = OpenWithoutLogins();
         foreach (string container in AccessRules.Containers)
         {
             foreach (string word in LiteralsBeside(container).Where(word => !AccessRules.ByName.ContainsKey($"{container}|{word}")))
@@ -141,7 +141,7 @@ public sealed partial class PermissionTableTests : SecurityTest
     {
         // So many failures within a moment would be slowed.
         Users.Clock.Advance(TimeSpan.FromMinutes(1));
-        var node = new TestNode(Users.Access);
+        TestNode node = new TestNode(Store).Open(Users.Access);
         await using TestConnection connection = node.Connect(sample.IsMemcached, certificate);
         if (login is not null)
         {
@@ -150,13 +150,14 @@ public sealed partial class PermissionTableTests : SecurityTest
         }
 
         Users.Events.Clear();
+        Store.Calls.Clear();
         string reply = await connection.FinishAsync(sample.Lines);
         reply.ShouldNotMatch("^(ERROR|SERVER_ERROR|CLIENT_ERROR bad|-BUSY|-ERR (unknown|wrong number))", sample.Lines);
         string result = Array.Find(Refusals, refusal => reply.Contains(refusal, StringComparison.Ordinal)) ?? Runs;
         Users.Events.Any(one => one.IsRefusal && !one.Action.Contains("certificate", StringComparison.Ordinal))
             .ShouldBe(result != Runs, sample.Lines);
         if (result != Runs)
-            node.Calls.ShouldBeEmpty(sample.Lines);
+            Store.Calls.ShouldBeEmpty(sample.Lines);
         return result;
     }
 }

@@ -1,4 +1,5 @@
 using AkkaKv.Api;
+using AkkaKv.Serving;
 using AkkaKv.Tests.Shared;
 
 namespace AkkaKv.Redis.Tests.Security;
@@ -94,7 +95,7 @@ public sealed class PermissionTests : SecurityTest
     public async Task A_refusal_fails_its_transaction(string lines, string expected)
     {
         (await Node.AskAsync($"{AsShop};{lines}")).ShouldContain(expected);
-        Node.Calls.ShouldBeEmpty();
+        Store.Calls.ShouldBeEmpty();
         (await Node.AskAsync($"{AsAdmin};{lines}")).ShouldEndWith("+OK");
     }
 
@@ -110,7 +111,7 @@ public sealed class PermissionTests : SecurityTest
         await Users.SetUserAsync("shop", grant);
 
         (await connection.AskAsync("exec")).ShouldStartWith(expected);
-        (Node.Store.LastPut is null).ShouldBe(expected == "-NOPERM");
+        (await Node.AskAsync($"{AsAdmin};exists a")).ShouldBe(expected == "-NOPERM" ? "+OK :0" : "+OK :1");
     }
 
     [Theory]
@@ -120,15 +121,16 @@ public sealed class PermissionTests : SecurityTest
     {
         await using TestConnection connection = Node.Connect();
         await connection.AskAsync(AsShop);
+        var isWaiting = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        Store.Before = call => Task.FromResult(call == nameof(ICommandStore.Begin) && isWaiting.TrySetResult());
         Task<string> reply = connection.AskAsync("blpop a 0");
-        await Node.Watching.Task;
+        await isWaiting.Task;
 
         await Users.SetUserAsync("shop", grant);
-        if (expected != "-NOPERM")
-            await Node.Store.PutAsync(KeyOf("db0", "a"), new PutRequest("[\"job\"]"u8.ToArray(), ContentTypes.Structured), null, default);
-        Node.Notify();
+        await Node.AskAsync($"{AsAdmin};rpush a job");
 
         (await reply).ShouldStartWith(expected);
+        (await Node.AskAsync($"{AsAdmin};llen a")).ShouldBe(expected == "-NOPERM" ? "+OK :1" : "+OK :0");
     }
 
     [Fact]

@@ -3,7 +3,7 @@ using AkkaKv.Tests.Shared;
 namespace AkkaKv.Redis.Tests.Security;
 
 /// <summary>Starts a node with the users admin and shop for each test.</summary>
-public abstract class SecurityTest : IAsyncLifetime
+public abstract class SecurityTest : StoreTest
 {
     private protected const string AsAdmin = $"auth admin {TestAccess.Password}";
     private protected const string AsShop = $"auth shop {TestAccess.Password}";
@@ -12,18 +12,19 @@ public abstract class SecurityTest : IAsyncLifetime
 
     private protected TestNode Node { get; private set; } = null!;
 
-    public async Task InitializeAsync()
+    public override async Task InitializeAsync()
     {
+        await base.InitializeAsync();
         Users = await TestAccess.StartAsync();
         await Users.SetUserAsync("shop", "read,write@db0/a", "read@channels/a", "read@memcached/a");
         Users.Events.Clear();
-        Node = new TestNode(Users.Access);
+        Node = new TestNode(Store).Open(Users.Access);
     }
 
-    public Task DisposeAsync()
+    public override Task DisposeAsync()
     {
         Users.Dispose();
-        return Task.CompletedTask;
+        return base.DisposeAsync();
     }
 
     private protected static string LoginOf(string user, bool isMemcached, string secret = TestAccess.Password) =>

@@ -2,8 +2,6 @@ using System.Text;
 using AkkaKv.Api;
 using AkkaKv.Commands.Protocol;
 using AkkaKv.Commands.Values;
-using AkkaKv.Redis.Execution;
-using AkkaKv.Redis.Legacy;
 using AkkaKv.Redis.Tests.Collections;
 
 namespace AkkaKv.Redis.Tests.Values;
@@ -47,38 +45,16 @@ public sealed class KeyCommandTests
     }
 
     [Theory]
-    [InlineData("setex k 10 v;ttl k;pexpire k 1499;ttl k;pttl k", "*5 +OK :10 :1 :1 :1499 ")]
-    [InlineData("set k 1 px 50;incr k;pexpiretime k;set k 1;ttl k", "*5 +OK :2 :1050 +OK :-1 ")]
-    [InlineData("set k 0.1;incrbyfloat k 0.2", "*2 +OK $3 0.3 ")]
-    public void Lifetimes_and_decimals_follow_Redis(string commands, string expected) =>
-        Run(commands, out _).Replace("\r\n", " ", StringComparison.Ordinal).ShouldBe(expected);
+    [InlineData("setex k 10 v;ttl k;pexpire k 1499;ttl k;pttl k", "+OK :10 :1 :1 :1499")]
+    [InlineData("set k 1 px 50;incr k;pexpiretime k;set k 1;ttl k", "+OK :2 :1050 +OK :-1")]
+    [InlineData("set k 0.1;incrbyfloat k 0.2", "+OK $3 0.3")]
+    public void Lifetimes_and_decimals_follow_Redis(string commands, string expected) => Absent().Send(commands).ShouldBe(expected);
 
     [Theory]
-    [InlineData(";get k", "-ERR the reply would exceed")]
-    [InlineData(";append k x", "-ERR the transaction has too many commands")]
-    public void A_transaction_that_is_too_large_changes_nothing(string repeated, string error)
-    {
-        Run("setrange k 1000000 x" + string.Concat(Enumerable.Repeat(repeated, 20)), out KeyState key).ShouldStartWith(error);
-        (key.IsChanged, key.Value).ShouldBe((false, null));
-    }
-
-    [Theory]
-    [InlineData("srandmember k -2147483648", "-ERR the reply would exceed")]
-    [InlineData("srandmember k -100000", "-ERR the reply would exceed")]
-    [InlineData("sscan k 0 match *[CLASS]", "-ERR the pattern takes too many steps")]
-    public void A_command_that_uses_up_a_limit_of_work_ends_its_transaction(string command, string error)
-    {
-        string member = new('a', 4000);
-        Run($"sadd k x {member};{command.Replace("CLASS", new string('b', 2000), StringComparison.Ordinal)}", out KeyState key).ShouldStartWith(error);
-        key.Value.ShouldBeNull();
-    }
-
-    [Theory]
-    [InlineData("rpush k a;blpop k soon;llen k", "*3 :1 -ERR timeout is not a float or out of range :1 ")]
-    [InlineData("rpush k a;blmpop -1 1 k left;llen k", "*3 :1 -ERR timeout is negative :1 ")]
-    [InlineData("zadd k 1e-400 a;zadd k 0.0e-400 b", "*2 -ERR value is not a valid float :1 ")]
-    public void An_argument_that_is_not_understood_changes_nothing(string commands, string expected) =>
-        Run(commands, out _).Replace("\r\n", " ", StringComparison.Ordinal).ShouldBe(expected);
+    [InlineData("rpush k a;blpop k soon;llen k", ":1 -ERR timeout is not a float or out of range :1")]
+    [InlineData("rpush k a;blmpop -1 1 k left;llen k", ":1 -ERR timeout is negative :1")]
+    [InlineData("zadd k 1e-400 a;zadd k 0.0e-400 b", "-ERR value is not a valid float :1")]
+    public void An_argument_that_is_not_understood_changes_nothing(string commands, string expected) => Absent().Send(commands).ShouldBe(expected);
 
     [Theory]
     [InlineData("{}", "application/json")]
@@ -91,39 +67,16 @@ public sealed class KeyCommandTests
         key.Value.ShouldBe(read with { ExpiresAt = 61_000 });
     }
 
-    [Theory]
-    [InlineData(null)]
-    [InlineData("*2\r\n$4\r\nname\r\n$3\r\nBob\r\n")]
-    public void A_hash_of_an_earlier_release_or_beside_one_keeps_its_format(string? stored)
+    [Fact]
+    public void A_hash_of_an_earlier_release_keeps_its_format()
     {
         const string Type = "application/vnd.akkakv.redis-hash.v1";
-        StoredValue? read = stored is null ? null : new(Encoding.ASCII.GetBytes(stored), Type);
-        var key = new KeyState(read, now: 1000, valueBytesMax: 64) { Draw = new Random(1).Next, HasOlderPeer = stored is null };
+        StoredValue read = new("*2\r\n$4\r\nname\r\n$3\r\nBob\r\n"u8.ToArray(), Type);
+        var key = new KeyState(read, now: 1000, valueBytesMax: 64) { Draw = new Random(1).Next };
         key.Send("hset k name Ada");
         key.Value!.ContentType.ShouldBe(Type);
         key.Value.Bytes.ToArray().ShouldBe("*2\r\n$4\r\nname\r\n$3\r\nAda\r\n"u8.ToArray());
     }
 
-    [Fact]
-    public void An_operation_on_one_key_keeps_the_format_that_older_nodes_use()
-    {
-        byte[] older = Encoding.ASCII.GetBytes(
-            "*9 $12 operation.v1 $3 db2 $1 k $3 1:c $1 2 $1 3 $1 1 $1 3 $1 1 *2 $4 incr $1 k ".Replace(" ", "\r\n", StringComparison.Ordinal));
-        var relayed = RelayedOperation.Decode(RequestParser.ReadAll(older));
-        KeyOperation operation = relayed.Operation;
-        operation.Keys.ShouldBe([new UsedKey(EntryKey.FromText("db2", "k"), "1:c")]);
-        operation.Options.ShouldBe(new RequestOptions(R: 2, W: 3, Mode: QuorumMode.Strict));
-        relayed.Encode().ToArray().ShouldBe(older);
-    }
-
-    // As a transaction that another node has relayed.
-    private static string Run(string commands, out KeyState key)
-    {
-        Request[] requests = [.. commands.Split(';').Select(line => new Request(InlineRequest.Split(Encoding.ASCII.GetBytes(line))))];
-        var sent = new KeyOperation([new(EntryKey.FromText("db0", "k"))], RequestOptions.Default, default, requests) { IsTransaction = true };
-        key = new KeyState(null, now: 1000, valueBytesMax: 1 << 20) { Draw = new Random(1).Next };
-        KeyOperation received = RelayedOperation.Decode(RequestParser.ReadAll(new RelayedOperation(sent, IsPipelined: false).Encode())).Operation;
-        Reply reply = received.ApplyAtSlot(new KeyReading(key, new([], null, null)));
-        return Encoding.ASCII.GetString(reply.Bytes.Span);
-    }
+    private static KeyState Absent() => new(read: null, now: 1000, valueBytesMax: 1 << 20) { Draw = new Random(1).Next };
 }

@@ -99,22 +99,13 @@ public sealed class StreamTests
             """.ReplaceLineEndings(""));
     }
 
-    [Theory]
-    [InlineData("xadd s * f v")]
-    [InlineData("xgroup create s g 0 mkstream")]
-    public void No_stream_is_written_during_an_upgrade(string line)
-    {
-        Run(line, isUpgraded: false).ShouldContain("finished upgrade");
-        _value.ShouldBeNull();
-    }
-
     private void Load(string members) =>
         _value = StoredValue.Of(Encoding.ASCII.GetBytes($$"""{"$stream":{{members}}}"""), ContentTypes.Structured, expiresAt: null);
 
     /// <returns>The last reply.</returns>
-    private string Run(string lines, long now = 1, bool isUpgraded = true)
+    private string Run(string lines, long now = 1)
     {
-        var key = new KeyState(_value, now, valueBytesMax: 1 << 20) { Draw = new Random(1).Next, HasLargeStructures = true, RefusesStreams = !isUpgraded };
+        var key = new KeyState(_value, now, valueBytesMax: 1 << 20) { Draw = new Random(1).Next, HasLargeStructures = true };
         Reply[] replies = [.. lines.Split(';').Select(line => new Request(InlineRequest.Split(Encoding.ASCII.GetBytes(line))))
             .Select(request => request.Name == "xreadgroup" ? new StreamRead(request).Reads.Single() : request)
             .Select(request => KeyCommand.ByName[request.Name].Apply(key, request))];

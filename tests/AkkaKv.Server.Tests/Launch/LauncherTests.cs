@@ -235,7 +235,7 @@ public sealed class LauncherTests : IDisposable
         parent.SetResult();
         (await run).ShouldBe(ExitCodes.Ok);
         host.Disposed.ShouldBeTrue();
-        ((IdleRelay)host.Peers).DeclinesForwards.ShouldBeTrue();
+        ((IdlePeers)host.Peers).DeclinesForwards.ShouldBeTrue();
     }
 
     [Fact]
@@ -310,7 +310,7 @@ public sealed class LauncherTests : IDisposable
 
     private sealed class FakeHost : INodeHost
     {
-        public INodePeers Peers { get; } = new IdleRelay();
+        public IFacadeHost Peers { get; } = new IdlePeers();
 
         public TaskCompletionSource Starting { get; } = new();
 

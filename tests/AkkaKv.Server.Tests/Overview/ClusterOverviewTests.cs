@@ -6,6 +6,7 @@ using AkkaKv.Api.Overview;
 using AkkaKv.Client;
 using AkkaKv.Cluster.Tests.Processes;
 using AkkaKv.Node.Metrics;
+using AkkaKv.Node.PeerCalls;
 using AkkaKv.Node.Runtime;
 using AkkaKv.Server.Tests.Metrics;
 using AkkaKv.Serving.Overview;
@@ -126,28 +127,12 @@ public sealed class ClusterOverviewTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task No_call_stops_a_member_of_this_or_an_earlier_release()
+    public async Task No_call_stops_a_member()
     {
         foreach (string json in new[] { "", "{", "null", "{}", """{"action":99}""", """{"key":{}}""", """{"key":{"bucket":"?"}}""" })
-        {
-            byte[] call = [2, .. Encoding.UTF8.GetBytes(json)];
-            (await B.Peers.Relay.CallAsync("a", call, Wait.Long)).Error.ShouldBeNull(json);
-
-            // An earlier release passes the call to its Redis facade.
-            (await _cluster.Nodes[0].Peers.Relay.Handler!(call)).ToArray().FirstOrDefault().ShouldNotBe(call[0], json);
-        }
+            (await ((NodePeers)B.Peers).OverviewOfAsync("a", Encoding.UTF8.GetBytes(json), Wait.Long)).ShouldNotBeNull(json);
 
         _cluster.Nodes[0].Stopped.IsCompleted.ShouldBeFalse();
-    }
-
-    [Fact]
-    [Obsolete("It tests an obsolete interface.")]
-    public async Task The_obsolete_relay_carries_the_calls_of_a_program()
-    {
-        B.Relay.Handler = static call => Task.FromResult(call[1..]);
-        INodeRelay relay = _cluster.Nodes[0].Relay;
-        relay.ReachablePeers.ShouldBe(["b", "c"], ignoreOrder: true);
-        (await relay.CallAsync("b", "abc"u8.ToArray(), Wait.Long)).Value.ShouldBe("bc"u8.ToArray());
     }
 
     private async Task<IReadOnlyList<KeyReplica>> ReplicasAsync(string query = "") =>

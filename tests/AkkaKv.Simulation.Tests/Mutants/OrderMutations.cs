@@ -1,3 +1,5 @@
+using AkkaKv.Api;
+using AkkaKv.Core.Coordination;
 using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Ordering;
@@ -24,27 +26,38 @@ internal static class OrderMutants
         Of("runs a forwarded command twice", OrderChecker.Once, ActorRole.Runs, () => new ForwardsTwice()),
         Of("runs a command after its deadline", OrderChecker.Fenced, ActorRole.Order, () => new RunsLateSets()),
         Of("replaces unordered updates", OrderChecker.Merged, ActorRole.Order, () => new DropsUnordered()),
-        Of("ends a turn before its write", TurnWorkload.Exclusive, ActorRole.Gateway, () => new ChangesInput(static (context, message) =>
-        {
-            if (message is TurnRequest { Verb: TurnVerb.Wait } turn)
-                context.Send(context.Self, turn with { Verb = TurnVerb.Release });
-            return message;
-        })),
-        Of("reads one owner in a turn", TurnWorkload.Exclusive, ActorRole.Gateway, () => new ChangesInput(static (_, message) =>
-            message is GatewayGetRequest { Key.NameText: "turns" } get ? get with { Options = get.Options with { R = 1 } } : message)),
-        Of("never ends a turn", TurnWorkload.Free, ActorRole.Gateway, () => new ChangesInput(static (_, message) =>
-            message is TurnRequest { Verb: TurnVerb.Release } || message.GetType().Name == "TurnsDue" ? null : message)),
+        Of("appends without a majority when W is 1", OrderChecker.Once, ActorRole.Runs, () => new Unchanged(),
+            static actor => actor is UnorderedCoordinator ? new AppendsWithoutMajority() : null),
         Of("takes no detour", OrderedWorkload.Available, ActorRole.Order, () => new ChangesInput(static (_, message) =>
             message is PrimaryRequest { Route.Via: not null } or PrimaryResponse { Route.Via: not null } ? null : message)),
     ];
 
     // Terms change most often in long runs.
-    private static Mutant Of(string name, string promise, ActorRole role, Func<Mutation> make) =>
-        new($"ordered: {name}", promise, Mutant.Changing(role, make) with { Shape = static shape => shape with { Replicas = 3, IsLong = true } })
+    private static Mutant Of(string name, string promise, ActorRole role, Func<Mutation> make, Func<Actor, Mutation?>? ofSpawned = null) =>
+        new($"ordered: {name}", promise, Mutant.Changing(role, make, ofSpawned) with { Shape = static shape => shape with { Replicas = 3, IsLong = true } })
         {
             Ordered = true,
             Changes = Occurrence.Never,
         };
+}
+
+/// <summary>Takes the APPEND of a client with a W of 1 for a command that merges.</summary>
+internal sealed class AppendsWithoutMajority : Mutation
+{
+    private bool _isAppend;
+
+    public override Message? Out(IActorContext context, Address to, Message message)
+    {
+        if (message is not GatewayGetRequest { Key.NameText: "weak", Options: { W: 1, Part: { Command: { } command } part } } get)
+            return message;
+        _isAppend = true;
+        return get with { Options = get.Options with { Part = part with { Command = command with { HasTurn = true } } } };
+    }
+
+    public override Message? In(IActorContext context, Message message) =>
+        _isAppend && message is GetResponse { Result.ValueOrDefault: { Part: { Effect: { } effect } part } entry } read
+            ? read with { Result = entry with { Part = part with { Effect = effect with { Merges = true } } } }
+            : message;
 }
 
 /// <summary>Votes for a deposed primary, and does not tell it of the later term.</summary>

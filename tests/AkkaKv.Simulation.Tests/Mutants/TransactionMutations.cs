@@ -54,6 +54,7 @@ internal static class TransactionMutants
         Of("never sweeps", TransferWorkload.Swept, Dropping<IntentDue>, ActorRole.Transactions),
         Of("reads past an intent", TransferWorkload.Whole, () => new ReadsPastIntents(), ActorRole.Transactions),
         Of("deletes past the primary", DeleteDrill.Gone, () => new ChangesInput(DeleteUnordered), ActorRole.Runs),
+        WithWeakQuorums(Of("commits a batch by its own vote when W is 1", TransactionChecker.Serial, () => new CommitsAlone(), ActorRole.Batches)),
     ];
 
     private static Mutant Of(string name, string promise, Func<Mutation> make, ActorRole role = ActorRole.Gateway) =>
@@ -62,6 +63,12 @@ internal static class TransactionMutants
             Changes = Occurrence.Never,
             Scenario = options => options with { Transfers = true, Roomy = true, Founded = true, NoRestore = true, Operations = 20, Ids = Occurrence.Never },
         };
+
+    private static Mutant WithWeakQuorums(Mutant mutant) => mutant with
+    {
+        Seams = mutant.Seams with { Shape = static shape => shape with { Replicas = 3, WritesAlone = true, HasOwnN = true } },
+        Scenario = options => mutant.Scenario(options) with { Refuse = false, Formats = FormatScenario.Newest },
+    };
 
     private static Message? DeleteUnordered(IActorContext context, Message message)
     {

@@ -8,7 +8,6 @@ using AkkaKv.Core.Hints;
 using AkkaKv.Core.Holds;
 using AkkaKv.Core.Ids;
 using AkkaKv.Core.Kernel;
-using AkkaKv.Core.Legacy;
 using AkkaKv.Core.Membership;
 using AkkaKv.Core.Operations;
 using AkkaKv.Core.Ordering;
@@ -96,8 +95,6 @@ internal sealed class MessageGenerator(ulong seed)
         g => new PeerAvoidResponse(g.Random.NextUInt64()),
         g => new PeerOverviewRequest(g.Bytes(300), g.Random.NextUInt64(), g.Reply()),
         g => new PeerOverviewResponse(g.Random.NextUInt64(), g.Bytes(300)),
-        g => new RelayRequest(g.Key().Bytes, g.Epoch(), g.Random.NextUInt64(), g.Reply()),
-        g => new RelayResponse(g.Random.NextUInt64(), g.Key().Bytes, g.Epoch(), g.Flip()),
         g => new ReplicaScanRequest(g.Flip() ? "" : "carts", g.Random.NextUInt64(), g.Random.NextUInt64(), g.Reply(), g.Epoch()),
         g => new ReplicaScanRequest("carts", g.Random.NextUInt64(), 1, g.Reply(), g.Epoch())
         {

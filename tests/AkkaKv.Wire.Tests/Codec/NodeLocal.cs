@@ -8,7 +8,6 @@ using AkkaKv.Core.Hints;
 using AkkaKv.Core.Holds;
 using AkkaKv.Core.Ids;
 using AkkaKv.Core.Kernel;
-using AkkaKv.Core.Legacy;
 using AkkaKv.Core.Membership;
 using AkkaKv.Core.Operations;
 using AkkaKv.Core.Ordering;
@@ -45,7 +44,7 @@ internal static class NodeLocal
         typeof(GatewayMembersRequest), typeof(GatewayMembersResponse), typeof(GatewayRingRequest), typeof(GatewayRingResponse),
         typeof(GatewayPlacementRequest), typeof(GatewayPlacementResponse), typeof(GatewayReportRequest), typeof(GatewayReportResponse),
         typeof(PeerConnected), typeof(PeerDisconnected), typeof(ReachabilityChanged), typeof(SubscribeReachability),
-        typeof(EventPullFailed), typeof(EventsWanted), typeof(KeyExpired), typeof(KeyWritten), typeof(EventsDropped), typeof(WatchRequest), typeof(WatchResponse), typeof(WatchWaitEnded), typeof(RelayedPull),
+        typeof(EventPullFailed), typeof(EventsWanted), typeof(KeyExpired), typeof(KeyWritten), typeof(EventsDropped), typeof(WatchRequest), typeof(WatchResponse), typeof(WatchWaitEnded),
         typeof(PeerClocksChanged), typeof(SubscribePeerClocks),
         typeof(MembershipStatusRequest), typeof(MembershipStatusResponse),
         typeof(FactReadRequest), typeof(FactReadResponse), typeof(FactWriteRequest), typeof(FactWriteResponse), typeof(FactListRequest), typeof(FactListResponse), typeof(DecisionRulesChanged), typeof(AgreementDecided), typeof(AgreementUndecided),

@@ -12,7 +12,6 @@ using AkkaKv.Core.Hints;
 using AkkaKv.Core.Holds;
 using AkkaKv.Core.Ids;
 using AkkaKv.Core.Kernel;
-using AkkaKv.Core.Legacy;
 using AkkaKv.Core.Membership;
 using AkkaKv.Core.Operations;
 using AkkaKv.Core.Reaping;
@@ -160,7 +159,7 @@ public sealed class WireCodecTests(ITestOutputHelper output)
     {
         KvError[] errors =
         [
-            StrongErrors.Recovering("node-2"), UpdateErrors.NeedsPrimary, TransactionErrors.NeedsPieces, OrderErrors.NoTurn(),
+            StrongErrors.Recovering("node-2"), UpdateErrors.NeedsPrimary, TransactionErrors.NeedsPieces,
             RequestErrors.Expired(DateTimeOffset.UnixEpoch, DateTimeOffset.UnixEpoch), StrongErrors.NotOwner("node-2"),
         ];
         errors.Select(error => error.Cause).ShouldBe(Enum.GetValues<KvErrorCause>(), ignoreOrder: true);

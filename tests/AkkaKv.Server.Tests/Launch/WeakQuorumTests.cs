@@ -1,15 +1,13 @@
 using AkkaKv.Api;
 using AkkaKv.Core.Coordination;
-using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Ring;
-using AkkaKv.Node.Services;
 using AkkaKv.Server.Tests.Backups;
 
 namespace AkkaKv.Server.Tests.Launch;
 
-/// <summary>Database 0 is ordered and refuses, database 1 has its own N and accepts, and database 2 has W = 1.</summary>
+/// <summary>Database 0 refuses, database 2 has W = 1, and the others have their own N. Of these, database 1 accepts.</summary>
 [Trait(Tier.Name, Tier.Ci)]
-public sealed class UnorderedCommandTests
+public sealed class WeakQuorumTests
 {
     private static readonly string[] Program =
     [
@@ -26,30 +24,19 @@ public sealed class UnorderedCommandTests
         "rpop {p}a", "lmove {p}a {p}b left left", "llen {p}a", "setrange big 500000 x", "append big y", "getdel big",
     ];
 
-    private int _relayed;
-
-    [Theory]
-    [InlineData(FormatLevel.OrderedWrites, true)]
-    [InlineData(FormatLevels.Newest, false)]
-    public async Task A_bucket_with_its_own_N_gives_the_same_replies_and_is_relayed_only_below_level_3(FormatLevel level, bool isRelayed)
-    {
-        await using LocalCluster cluster = await StartAsync(level);
-        string ordered = await cluster.RedisAsync(Program);
-
-        for (int node = 0; node < 3; node++)
-            (await cluster.RedisAtAsync(node, ["select 1", "flushdb", .. Program])).ShouldBe($"+OK +OK {ordered}");
-
-        (_relayed > 0).ShouldBe(isRelayed);
-    }
-
     [Fact]
-    public async Task A_bucket_with_its_own_N_that_refuses_gives_the_same_replies()
+    public async Task With_any_N_and_W_the_replies_are_the_same()
     {
         await using LocalCluster cluster = await StartAsync(FormatLevels.Newest);
-        string ordered = await cluster.RedisAsync(Program);
+        string usual = await cluster.RedisAsync(Program);
 
-        foreach (int database in (int[])[3, 4])
-            (await cluster.RedisAtAsync(database % 3, [$"select {database}", .. Program])).ShouldBe($"+OK {ordered}");
+        for (int database = 1; database <= 4; database++)
+        {
+            string replies = await cluster.RedisAtAsync(database % 3, [$"select {database}", .. Program]);
+            Shortened(replies).ShouldBe(Shortened($"+OK {usual}"), $"database {database}");
+        }
+
+        static string Shortened(string replies) => string.Join(' ', replies.Split(' ').Select(one => one.Length < 200 ? one : $"#{one.GetHashCode(StringComparison.Ordinal)}"));
     }
 
     [Fact]
@@ -66,15 +53,18 @@ public sealed class UnorderedCommandTests
     }
 
     [Fact]
-    public async Task With_a_W_of_1_a_lone_node_gives_the_same_replies()
+    public async Task With_a_W_of_1_a_lone_node_runs_only_sets_deletes_and_commands_that_merge()
     {
         await using LocalCluster cluster = await StartAsync(FormatLevels.Newest);
-        string ordered = await cluster.RedisAsync(Program);
         await cluster.StopLastAsync();
         await cluster.StopLastAsync();
         await Cluster.Tests.Processes.Wait.UntilAsync("the node is alone", () => !cluster.Node.Peers.ReachablePeers.Any());
 
-        (await cluster.RedisAsync(["select 2", .. Program])).ShouldBe($"+OK {ordered}");
+        (await cluster.RedisAsync("select 2", "set a 1", "incr n", "rpush l x", "set b 1", "del b")).ShouldBe("+OK +OK :1 :1 +OK :1 +OK ");
+        string[] refused = ["append a x", "set c 1 nx", "lpop l", "mset a 2 b 2", "del a n", "rename a b", "eval \"redis.call('del', 'a')\" 0"];
+        foreach (string reply in await Task.WhenAll(refused.Select(line => cluster.RedisAsync("select 2", line))))
+            reply.ShouldStartWith("+OK -TRYAGAIN");
+        (await cluster.RedisAsync("select 2", "kv.quorum 1 1", "get a", "exists b", "exists c", "llen l")).ShouldBe("+OK +OK $1 1 :0 :0 :1 +OK ");
     }
 
     [Fact]
@@ -90,58 +80,42 @@ public sealed class UnorderedCommandTests
         await Task.WhenAll([.. Clients(["blmove jobs done left left 0"]), .. Clients(round)]);
 
         (await cluster.RedisAsync("select 1", "mget a b", "llen jobs", "llen done")).ShouldBe("+OK *2 $3 180 $3 120 :0 :60 +OK ");
-        _relayed.ShouldBe(0);
 
         IEnumerable<Task<string>> Clients(string[] lines) => Enumerable.Range(0, 6).Select(client =>
             cluster.RedisAtAsync(client % 3, ["select 1", .. Enumerable.Repeat(lines, 10).SelectMany(all => all)]));
     }
 
     [Fact]
-    public async Task A_database_with_its_own_N_does_not_weaken_one_that_refuses()
+    public async Task A_transaction_spans_databases_with_different_N()
     {
         await using LocalCluster cluster = await StartAsync(FormatLevels.Newest);
 
         (await cluster.RedisAsync("set k 1", "move k 1", "exists k", "select 1", "move k 0")).ShouldBe("+OK :1 :0 +OK :1 +OK ");
-        (await cluster.RedisAsync("multi", "incr k", "select 1", "incr k", "exec")).ShouldContain("its own N");
-        (await cluster.RedisAsync("select 1", Script(then: 0))).ShouldContain("its own N");
-        (await cluster.RedisAsync("get k", "select 1", "get k")).ShouldBe("$1 1 +OK $-1 +OK ");
-
-        static string Script(int then) => $"eval \"redis.call('incr', 'k') redis.call('select', {then}) redis.call('incr', 'k')\" 0";
+        (await cluster.RedisAsync("multi", "incr k", "select 1", "incr k", "exec")).ShouldEndWith("*3 :2 +OK :1 +OK ");
+        (await cluster.RedisAsync("select 1", Script(then: 0), "get k", "select 0", "get k")).ShouldBe("+OK $-1 $1 2 +OK $1 3 +OK ");
     }
 
     [Fact]
-    public void A_node_that_refuses_neither_splits_nor_relays_a_command_before_its_first_ring()
+    public async Task At_level_4_a_database_whose_own_N_accepts_is_only_read()
     {
-        var settings = new GatewayOptions { ContextSecret = default, Places = [], WithoutMajority = WithoutMajority.Refuse };
-        var commands = new CommandService(runtime: null!, gateways: null!, settings, ring: () => null, events: null!, traffic: null!)
-        {
-            Programs = null!,
-        };
+        await using LocalCluster cluster = await StartAsync(FormatLevel.PromptReaping);
 
-        commands.Plan(default, [EntryKey.FromText("db0", "k")], "db0", RequestOptions.Default).Path.ShouldBe(AttemptPath.Ordered);
-        commands.Relays("db0", RequestOptions.Default).ShouldBeFalse();
+        foreach (string write in (string[])["set k 1", "append k 1", "mset k 1 j 2", Script(then: 0)])
+            (await cluster.RedisAsync("select 1", write)).ShouldContain("Finish the upgrade, or choose the rule 'refuse'", Case.Sensitive);
+        (await cluster.RedisAsync(Script(then: 1))).ShouldContain("Finish the upgrade");
+
+        (await cluster.RedisAsync("get k", "select 1", "get k", "select 3", "append k 1", "select 2", "mset a 1 b 2"))
+            .ShouldBe("$-1 +OK $-1 +OK :1 +OK +OK +OK ");
     }
 
-    private async Task<LocalCluster> StartAsync(FormatLevel level)
-    {
-        LocalCluster cluster = await LocalCluster.StartAsync(level, new Dictionary<string, BucketDefaults>
-        {
-            ["db0"] = new() { WithoutMajority = WithoutMajority.Refuse },
-            ["db1"] = new(N: 2) { WithoutMajority = WithoutMajority.Accept },
-            ["db3"] = new(N: 2),
-            ["db4"] = new(N: 1) { WithoutMajority = WithoutMajority.Refuse },
-            ["db2"] = new(R: 1, W: 1),
-        });
-        foreach (var relay in cluster.Nodes.Select(node => node.Peers.Relay))
-        {
-            var serve = relay.Handler!;
-            relay.Handler = call =>
-            {
-                Interlocked.Increment(ref _relayed);
-                return serve(call);
-            };
-        }
+    private static string Script(int then) => $"eval \"redis.call('incr', 'k') redis.call('select', {then}) redis.call('incr', 'k')\" 0";
 
-        return cluster;
-    }
+    private static Task<LocalCluster> StartAsync(FormatLevel level) => LocalCluster.StartAsync(level, new Dictionary<string, BucketDefaults>
+    {
+        ["db0"] = new() { WithoutMajority = WithoutMajority.Refuse },
+        ["db1"] = new(N: 2) { WithoutMajority = WithoutMajority.Accept },
+        ["db2"] = new(W: 1),
+        ["db3"] = new(N: 2),
+        ["db4"] = new(N: 1) { WithoutMajority = WithoutMajority.Refuse },
+    });
 }

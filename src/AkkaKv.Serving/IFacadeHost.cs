@@ -3,9 +3,26 @@ using AkkaKv.Api;
 
 namespace AkkaKv.Serving;
 
-/// <summary>Calls to the Redis facade of another node. Each is sent once, and its response may arrive on an event loop.</summary>
-internal interface IFacadeCalls
+/// <summary>What the Redis facade needs from its node beside the API.</summary>
+/// <remarks>A call to the facade of another node is sent once, and its response may arrive on an event loop.</remarks>
+internal interface IFacadeHost : INodePeers
 {
+    ICommandStore Commands { get; }
+
+    /// <summary>False until the founders of a new cluster have met.</summary>
+    bool HasPrimaries { get; }
+
+    IFacadeHandler? Facade { get; set; }
+
+    /// <summary>For each partition that one of these nodes owns: the first of them that would try to be its primary.</summary>
+    IEnumerable<string> PreferredPrimariesAmong(IReadOnlyCollection<string> nodes);
+
+    /// <summary>Requests <see cref="IFacadeHandler.NoteExpiry"/> for the next five seconds.</summary>
+    void WantExpiries();
+
+    /// <summary>Requests <see cref="IFacadeHandler.NoteUnwatchedChange"/> for the next five seconds.</summary>
+    void WantUnwatchedChanges();
+
     /// <returns>The subscribers that have received the message; 0 without a response.</returns>
     Task<long> PublishAsync(string node, byte[] channel, byte[] message);
 
@@ -20,7 +37,7 @@ internal interface IFacadeCalls
     Task<ReadOnlyMemory<byte>> AskAsync(string node, ReadOnlyMemory<byte> call);
 }
 
-/// <summary>Serves these calls. It starts on an event loop, so it must not block. An exception stops the node.</summary>
+/// <summary>Serves the calls of other facades. It starts on an event loop, so it must not block. An exception stops the node.</summary>
 internal interface IFacadeHandler
 {
     DnsEndPoint? Endpoint { get; }
@@ -35,25 +52,4 @@ internal interface IFacadeHandler
 
     /// <summary>A key may read differently without an event for watches, as after an eviction. Null for any key.</summary>
     void NoteUnwatchedChange(EntryKey? key);
-}
-
-/// <summary>A node that carries these calls as messages of their own.</summary>
-internal interface IFacadeHost : IFacadeCalls
-{
-    /// <summary>Those of the newest ring. No call may be sent without <see cref="Capabilities.PeerCalls"/>.</summary>
-    Capabilities Capabilities { get; }
-
-    /// <summary>The cluster has no primaries yet, and this node knows no member that prevents them.</summary>
-    bool MayUpgradeSoon { get; }
-
-    IFacadeHandler? Facade { get; set; }
-
-    /// <summary>For each partition that one of these nodes owns: the first of them that would try to be its primary.</summary>
-    IEnumerable<string> PreferredPrimariesAmong(IReadOnlyCollection<string> nodes);
-
-    /// <summary>Requests <see cref="IFacadeHandler.NoteExpiry"/> for the next five seconds.</summary>
-    void WantExpiries();
-
-    /// <summary>Requests <see cref="IFacadeHandler.NoteUnwatchedChange"/> for the next five seconds.</summary>
-    void WantUnwatchedChanges();
 }

@@ -1,0 +1,24 @@
+using AkkaKv.Redis.Tests.Security;
+
+namespace AkkaKv.Redis.Tests.Execution;
+
+public sealed class TransactionLimitTests : StoreTest
+{
+    [Fact]
+    public async Task A_transaction_with_too_large_replies_changes_nothing() =>
+        (await AskAsync($"setrange k 1000000 x{string.Concat(Enumerable.Repeat(";get k", 200))}")).ShouldMatch(@"\+QUEUED -ERR [^$]* :0$");
+
+    [Theory]
+    [InlineData("srandmember k -2147483648", "-ERR the reply would exceed")]
+    [InlineData("srandmember k -100000", "-ERR the reply would exceed")]
+    [InlineData("sscan k 0 match *[CLASS]", "-ERR the pattern takes too many steps")]
+    public async Task A_command_that_uses_up_a_limit_of_work_ends_its_transaction(string command, string error)
+    {
+        string replies = await AskAsync($"sadd k x {new string('a', 4000)};{command.Replace("CLASS", new string('b', 2000), StringComparison.Ordinal)}");
+
+        replies.ShouldStartWith($"+OK +QUEUED +QUEUED {error}");
+        replies.ShouldEndWith(" :0");
+    }
+
+    private Task<string> AskAsync(string commands) => OpenWithoutLogins().AskAsync($"multi;{commands};exec;exists k");
+}

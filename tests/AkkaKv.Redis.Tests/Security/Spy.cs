@@ -1,0 +1,21 @@
+using System.Reflection;
+
+namespace AkkaKv.Redis.Tests.Security;
+
+/// <summary>Implements an interface with one function.</summary>
+#pragma warning disable CA1852 // DispatchProxy derives a class from it.
+internal class Spy : DispatchProxy
+#pragma warning restore CA1852
+{
+    private Func<MethodInfo, object?[]?, object?>? _call;
+
+    public static T Of<T>(Func<MethodInfo, object?[]?, object?> call)
+        where T : class
+    {
+        T proxy = Create<T, Spy>();
+        ((Spy)(object)proxy)._call = call;
+        return proxy;
+    }
+
+    protected override object? Invoke(MethodInfo? targetMethod, object?[]? args) => _call!(targetMethod!, args);
+}

@@ -1,0 +1,13 @@
+namespace AkkaKv.Redis.Tests.Security;
+
+/// <summary>Starts an empty node for each test.</summary>
+public abstract class StoreTest : IAsyncLifetime
+{
+    private protected ObservedStore Store { get; private set; } = null!;
+
+    public virtual async Task InitializeAsync() => Store = await ObservedStore.StartAsync();
+
+    public virtual Task DisposeAsync() => Store.DisposeAsync().AsTask();
+
+    private protected TestNode OpenWithoutLogins() => new TestNode(Store).Open(access: null);
+}
