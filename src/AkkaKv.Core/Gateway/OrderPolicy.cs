@@ -14,7 +14,7 @@ public enum OrderNeed : byte
     /// <summary>A read, or a conditional put or delete, that runs unordered without a majority.</summary>
     Optional,
 
-    /// <summary>Without a majority, a command on one key runs only if it is a plain set or delete, or its effect survives a merge.</summary>
+    /// <summary>Without a majority, a command runs only if it is a plain set or delete, or its effect survives a merge.</summary>
     UnlessMerging,
 
     /// <summary>As <see cref="Required"/>, but only because members may take <see cref="Turns"/>.</summary>

@@ -9,7 +9,8 @@ namespace AkkaKv.Redis.Execution;
 
 /// <summary>Gathers consecutive commands on one key each, and gives them to the store as runs. They take effect in their order.</summary>
 /// <param name="take">Gets the replies, in order.</param>
-internal sealed class Pipeline(ICommandStore commands, OperationRunner runner, KeyStore store, RequestGate gate, Func<Reply, ValueTask> take)
+internal sealed class Pipeline(
+    ICommandStore commands, OperationRunner runner, KeyStore store, RequestGate gate, Func<Reply, ValueTask> take)
 {
     private const int CommandsMax = 128;
     private const int RunBytesMax = 256 << 10;

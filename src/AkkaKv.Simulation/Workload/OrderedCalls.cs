@@ -141,7 +141,7 @@ internal sealed class OrderedCalls : IWorldObserver
         if (_world.Shape.Datacenters is not null && Through is null && _random.Chance(0.3))
             options = options with { W = Quorums.Each };
         if (WeakensQuorums)
-            options = new RequestOptions(_random.Chance(0.5) ? null : Math.Max(1, _world.Ring.ReplicaCount - 1), R: 1, W: 1, Timeout: timeout);
+            options = new(_random.Chance(0.5) ? null : Math.Max(1, _world.Ring.ReplicaCount - 1), R: 1, W: 1, Timeout: timeout);
         bool isUp = node.IsUp;
         _hasBypassedOrder |= isUp && !_world.Line.KnowsFounding(node) && (!_world.Shape.Refuses || _world.Shape.RefusesByDefault);
         _world.Calls.Ask(node, Key, to => request(options, to), PatienceTicks, reply => answered(reply, isUp));

@@ -64,7 +64,7 @@ public sealed class RunTrafficTests
         {
             PipelinedCommand[] run = [.. Enumerable.Range(0, 128).Select(key => Array.ConvertAll(lineOf(key).Split(' '), Encoding.ASCII.GetBytes))
                 .Select(parts => new PipelinedCommand(parts[1], parts))];
-            await ((ICommandHost)nodes[1].Peers).Commands.RunAllAsync("db0", run, isResp3: false, RequestOptions.Default);
+            await nodes[1].Peers.Commands.RunAllAsync("db0", run, isResp3: false, RequestOptions.Default);
             return run.All(command => command.Reply is not null);
         },
         expected);
