@@ -26,11 +26,15 @@ internal static class OrderErrors
         $"The bucket {bucket} has its own N, so at format level 4 a member of the previous release could undo this command. Nothing was "
             + "changed. Finish the upgrade, or choose the rule 'refuse' ('akkakv cluster without-majority refuse').");
 
-    public static KvError NoPrimaries() => new(
+    /// <param name="missing">The founders that this node does not reach.</param>
+    public static KvError NotFounded(IReadOnlyList<string> missing) => new(
         KvErrorCode.NotReady,
-        "The cluster orders no command until all its founders have met, and WithoutMajority is refuse. Nothing was changed. "
-            + "'akkakv cluster status' names the member that it waits for.",
-        Retryable: true);
+        "This request needs an order, and the cluster has none until all its founders have met. Nothing was changed. "
+            + (missing.Count == 0
+                ? "They are meeting now. Retry in a moment."
+                : $"Start {string.Join(", ", missing)}, or give up a lost founder with 'akkakv cluster refound'."),
+        Retryable: true,
+        Nodes: missing);
 
     public static KvError ReadUnconfirmed() => new(
         KvErrorCode.QuorumNotReached,

@@ -27,9 +27,6 @@ internal static class StrongErrors
     public static KvError Wait() =>
         Invalid($"An inspect that waits must be the only step, and wait at most {StrongStep.WaiterLeaseMax.TotalSeconds:0} s.");
 
-    public static KvError NeedsUpgrade() =>
-        Invalid("This request needs format level 2, which begins when all members are upgraded. Until then, poll a lock.");
-
     public static KvError IdReused() => Invalid("This id belongs to a request with other steps. Nothing was changed. Use a new id.");
 
     public static KvError RefusedBefore() =>

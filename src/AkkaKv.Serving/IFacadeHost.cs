@@ -10,7 +10,7 @@ internal interface IFacadeHost : INodePeers
     ICommandStore Commands { get; }
 
     /// <summary>False until the founders of a new cluster have met.</summary>
-    bool HasPrimaries { get; }
+    bool IsFounded { get; }
 
     IFacadeHandler? Facade { get; set; }
 

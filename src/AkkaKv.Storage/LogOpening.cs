@@ -124,6 +124,7 @@ internal sealed class LogOpening : IDisposable
 
         bool hasVoted = _facts.TryRead(RecoveryActor.FactName, out ReadOnlyMemory<byte> caughtUp);
         bool mayLackVotes = kept is not null || (hasVoted && OriginFile.IsCopied(_disk));
+        bool predatesVotes = !hasVoted && !_options.RenewWriter && FirstRelease.HasWrittenLast(_disk, _facts);
         var engine = new LogEngine(_disk, _options.SegmentBytes, segments, tail);
         var session = new SessionRecord(manifest.WriterId, _options.Time.GetUtcNow().ToUnixTimeMilliseconds(), _options.Durability);
         engine.Append(RecordType.Opened, default, session.ToBytes());
@@ -135,6 +136,8 @@ internal sealed class LogOpening : IDisposable
             AppendFact(engine, RecoveryActor.FactName, []);
         else if (hasVoted && renewedBecause is not null)
             AppendFact(engine, RecoveryActor.FactName, RecoveryActor.AfterUnsyncedWrites(caughtUp.Span));
+        else if (predatesVotes)
+            AppendFact(engine, RecoveryActor.FactName, RecoveryActor.FactOf(VoterIdOf(manifest)));
         if (kept is not null)
             AppendFact(engine, DirectoryRecord.FactName, DirectoryCodec.Encode(kept with { Stage = DirectoryStage.CatchingUp }).ToArray());
         ulong sinceCrash = CountCrash(engine);
@@ -144,9 +147,7 @@ internal sealed class LogOpening : IDisposable
             manifest.WriterId, manifest.StoreId, _disk.Directory, manifest.Node, manifest.Cluster,
             DateTimeOffset.FromUnixTimeMilliseconds(manifest.CreatedUnixMillis), renewedBecause)
         {
-            VoterId = _facts.TryRead(VoterFact, out ReadOnlyMemory<byte> voter)
-                ? BinaryPrimitives.ReadUInt64LittleEndian(voter.Span)
-                : manifest.StoreId,
+            VoterId = VoterIdOf(manifest),
         };
         return new OpenedLog(held, _disk, manifest, engine, identity, session, _indexes, _facts, _dotsInUse, tail.CutBytes)
         {
@@ -154,6 +155,9 @@ internal sealed class LogOpening : IDisposable
             Encryption = keys is null ? null : new StoreEncryption(_disk, manifest, keys, _options.Encryption!),
         };
     }
+
+    private ulong VoterIdOf(Manifest manifest) =>
+        _facts.TryRead(VoterFact, out ReadOnlyMemory<byte> voter) ? BinaryPrimitives.ReadUInt64LittleEndian(voter.Span) : manifest.StoreId;
 
     private DirectoryRecord? KeptRecord() => _facts.TryRead(DirectoryRecord.FactName, out ReadOnlyMemory<byte> stored)
         && DirectoryCodec.DecodeRecord(stored) is { Stage: DirectoryStage.ToKeep } record ? record : null;

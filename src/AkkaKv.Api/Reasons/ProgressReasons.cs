@@ -11,6 +11,8 @@ internal static class ProgressReasons
 
     public static Reason NoDirectoryId(string node) => new($"{node} has a data directory without an id.");
 
+    public static Reason CatchingUp(string node) => new($"{node} is catching up with the other founders.");
+
     public static Reason OtherDirectory(string node) => new($"{node} has another data directory.");
 
     public static Reason NoMajority(long needed, long members, long voters) =>

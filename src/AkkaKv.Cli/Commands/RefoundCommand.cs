@@ -21,7 +21,7 @@ internal sealed class RefoundCommand(Terminal terminal, ConnectionFlags connecti
     };
 
     public Command Build() =>
-        new Verb("refound", "Founds the cluster again from its survivors, after the loss of a majority.", RunAsync) { _confirm };
+        new Verb("refound", "Founds the cluster from its survivors, after the loss of a majority or a founder.", RunAsync) { _confirm };
 
     private async Task<int> RunAsync(ParseResult parse, CancellationToken cancellation)
     {
@@ -52,8 +52,12 @@ internal sealed class RefoundCommand(Terminal terminal, ConnectionFlags connecti
         Contact[] others = await AskAsync(first.Members
             .Select(static member => Uri.TryCreate(member.Http, UriKind.Absolute, out Uri? url) ? url : null)
             .OfType<Uri>().Except(endpoints));
-        return [.. named.Concat(others).Where(
-            one => one.Result.IsSuccess && ClusterLineage.Of(one.State.ClusterId) == ClusterLineage.Of(first.ClusterId))];
+        return [.. named.Concat(others).Where(one => one.Result.IsSuccess && IsOfSameCluster(one.State))];
+
+        // A node that knows no founding has only the names of the founders.
+        bool IsOfSameCluster(RefoundState other) => first.ClusterId.Length == 0
+            ? first.Members.Any(member => member.Name == other.Node)
+            : ClusterLineage.Of(other.ClusterId) == ClusterLineage.Of(first.ClusterId);
 
         Task<Contact[]> AskAsync(IEnumerable<Uri> urls) =>
             Task.WhenAll(urls.Select(async url => new Contact(url, await client.RefoundAsync(url, order: null, cancellation))));

@@ -1,7 +1,6 @@
 using AkkaKv.Api;
 using AkkaKv.Commands.Values;
 using AkkaKv.Core.Kernel;
-using AkkaKv.Core.Ring;
 using AkkaKv.Core.Versions;
 
 namespace AkkaKv.Core.Gateway;
@@ -9,13 +8,13 @@ namespace AkkaKv.Core.Gateway;
 /// <summary>What a client's put or delete stores, and whether it may replace more than its context covers.</summary>
 internal static class ClientWrites
 {
-    public static ValueContent ContentOf(GatewayPutRequest put, RingSnapshot? ring, DateTimeOffset now) => new(
+    public static ValueContent ContentOf(GatewayPutRequest put, DateTimeOffset now) => new(
         put.Put.Value,
         put.Put.ContentType,
         (put.Put.WrittenAt < now ? put.Put.WrittenAt.Value : now).ToUnixTimeMilliseconds(),
         put.Put.ExpiresAt?.ToUnixTimeMilliseconds() ?? 0)
     {
-        Yields = put.Options.Yields && ring is { HasPrimaries: true },
+        Yields = put.Options.Yields,
     };
 
     /// <summary>A client that sends back the content type of an item of memcached must not keep its version for a later cas.</summary>

@@ -64,6 +64,7 @@ public sealed class GatewayActor : Actor
             case GatewayDeleteRequest delete: OnDelete(context, delete); break;
             case GatewayOperationRequest operation: OnOperation(context, operation); break;
             case GatewayStrongRequest strong: OnStrong(context, strong); break;
+            case GatewayTrialRequest trial: OnTrial(context, trial); break;
             case GatewayScanRequest scan: OnScan(context, scan); break;
             case GatewayForwardedPutRequest forwarded: _router.OnForwarded(context, forwarded); break;
             case GatewayOfferRequest offer: _offers.OnOffer(context, offer, _planner.RingIfOpen); break;
@@ -109,7 +110,7 @@ public sealed class GatewayActor : Actor
         StrongRequest request = _offers.IsDraining ? strong.Request.WaitingAtMost(TimeSpan.Zero) : strong.Request;
         request = DefaultExpiry.AddTo(request, Options.Agreed, context.ClusterNow);
         KvError? error = StrongChecks.Check(request, Options.Limits) ?? _planner.NotServing() ?? _planner.Shed(context)
-            ?? _planner.CheckClock(context, request.Steps.Max(static step => step.ExpiresAt));
+            ?? _planner.NotFounded() ?? _planner.CheckClock(context, request.Steps.Max(static step => step.ExpiresAt));
         if (error is not null)
         {
             context.Send(strong.ReplyTo, new RegisterResponse(error, strong.Ticket));
@@ -121,9 +122,17 @@ public sealed class GatewayActor : Actor
         RequestPlan plan = _planner.PlanOf(context, key, all, strong.ReplyTo, strong.Ticket);
         Adoption.Begin(context, new StrongCoordinator(plan, request, _planner.IsClockAhead(context, out _), Options.Lateness.Initial)
         {
-            UsesPrimary = Options.Votes && Ring.HasPrimaries, Operation = strong.Operation,
+            UsesPrimary = Options.Votes, Operation = strong.Operation,
             IsPassedOn = strong.IsPassedOn,
         });
+    }
+
+    private void OnTrial(IActorContext context, GatewayTrialRequest trial)
+    {
+        if ((_planner.NotServing() ?? _planner.NotFounded()) is { } refusal)
+            context.Send(trial.ReplyTo, new GatewayTrialResponse(refusal));
+        else
+            context.Spawn(ActorRole.Request, new TrialCoordinator(trial, Ring, _planner.Reachability!, context.Self));
     }
 
     private void OnScan(IActorContext context, GatewayScanRequest scan)
@@ -148,7 +157,7 @@ public sealed class GatewayActor : Actor
             return;
         }
 
-        ValueContent content = ClientWrites.ContentOf(put, Adoption.Ring, context.ClusterNow);
+        ValueContent content = ClientWrites.ContentOf(put, context.ClusterNow);
         Write(context, put, put.Put.Context, content, ClientWrites.ReplacesAll(put, Options));
     }
 
@@ -221,6 +230,12 @@ public sealed class GatewayActor : Actor
     {
         var call = new OrderedCall(request, operation, plan, OrderPolicy.NeedOf(Options, request, operation, plan)) { Plain = plain };
         Adoption.Begin();
+        if (_planner.NotFounded() is { } unfounded && FoundingPolicy.NeedsVotes(operation, call.Need))
+        {
+            call.Fail(context, unfounded);
+            return;
+        }
+
         TimeSpan deadline = context.Now + call.Plan.Quorum.Timeout;
         if (call.Need != OrderNeed.None && _planner.HasPrimaryFor(plan.Quorum))
             context.Send(context.Self with { Role = ActorRole.Runs }, call);

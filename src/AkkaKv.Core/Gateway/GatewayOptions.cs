@@ -69,9 +69,6 @@ public sealed record GatewayOptions
     /// <summary>For buckets without a choice of their own. Null, the default, leaves it to the <see cref="MajorityRule"/>.</summary>
     public WithoutMajority? WithoutMajority { get; init; }
 
-    /// <summary>The node has started in a cluster that has never served at format level 1, which so only precedes the order.</summary>
-    public bool ExpectsOrder { get; init; }
-
     /// <summary>The node has the actors that order writes.</summary>
     internal bool Votes { get; init; }
 

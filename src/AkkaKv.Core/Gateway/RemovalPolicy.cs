@@ -27,7 +27,7 @@ internal static class RemovalPolicy
     public static (WriteOperation Operation, RequestPlan Plan)? OrderOf(
         GatewayOptions settings, IKeyRequest request, RequestPlan plain, WriteContent write, bool hasRead)
     {
-        if (!settings.Votes || !plain.Ring.HasPrimaries || !PrefersPrimary(request.Key.Bucket, write.Value, hasRead))
+        if (!settings.Votes || !plain.Ring.IsFounded || !PrefersPrimary(request.Key.Bucket, write.Value, hasRead))
             return null;
         (RequestPlan plan, Quorum chosen) = (plain, plain.Quorum);
         if (chosen.N != plain.Ring.ReplicaCount && request.Options.N is null)

@@ -45,6 +45,9 @@ internal sealed class RequestPlanner(GatewayOptions options)
     /// <summary>Why this node takes no request from its clients; null when it does.</summary>
     public KvError? NotServing() => NotReady() ?? Adoption.RefusalOf(Reachability!.Reachable);
 
+    /// <inheritdoc cref="FoundingPolicy.RefusalOf"/>
+    public KvError? NotFounded() => FoundingPolicy.RefusalOf(Ring, Reachability!);
+
     public KvError? Shed(IActorContext context)
     {
         if (HasRoom)
@@ -66,7 +69,7 @@ internal sealed class RequestPlanner(GatewayOptions options)
     public OrderPolicy PolicyOf(IKeyRequest request) => OrderPolicy.Of(Options, Ring, request.Key.Bucket, request.Options);
 
     /// <summary>Only the ring's owners vote, so a request with another N has no primary.</summary>
-    public bool HasPrimaryFor(Quorum quorum) => Options.Votes && Ring.HasPrimaries && quorum.N == Ring.ReplicaCount;
+    public bool HasPrimaryFor(Quorum quorum) => Options.Votes && Ring.IsFounded && quorum.N == Ring.ReplicaCount;
 
     /// <returns>Null when the request is valid, and this node serves.</returns>
     public KvError? Resolve(IKeyRequest request, out StoreKey key, out Quorum quorum)

@@ -49,7 +49,7 @@ public sealed class StrongCoordinator(RequestPlan plan, StrongRequest request, b
         AtPrimary,
     }
 
-    /// <summary>The format level has primaries.</summary>
+    /// <summary>False on a node without the actors of primaries.</summary>
     internal bool UsesPrimary { get; init; }
 
     /// <inheritdoc cref="RegisterRequest.Operation"/>
@@ -71,9 +71,7 @@ public sealed class StrongCoordinator(RequestPlan plan, StrongRequest request, b
         TimeSpan wait = plan.ReachableOwners < plan.Owners.Count ? Min(request.WaitTime, BlindWaitMax) : request.WaitTime;
         (_waitEnd, _deadline) = (context.Now + wait, context.Now + wait + plan.Quorum.Timeout);
         context.StartTimer(wait + plan.Quorum.Timeout + Grace, new CoordinatorTimeout(CoordinationPhase.Gathering));
-        if (!UsesPrimary && (wait > TimeSpan.Zero || Operation is not null))
-            End(context, StrongErrors.NeedsUpgrade());
-        else if (RegisterSnapshots.NodeOf(request) is { } node)
+        if (RegisterSnapshots.NodeOf(request) is { } node)
             ReadSnapshot(context, plan.Owners.RankOf(node));
         else if (plan.Shortage(plan.Targets.Majorities.First.Needed) is { } shortage)
             End(context, StrongErrors.NoMajority(mayAppear: false, shortage.Nodes ?? []) with { Code = shortage.Code });

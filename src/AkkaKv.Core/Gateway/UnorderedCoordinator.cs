@@ -22,15 +22,18 @@ public sealed class UnorderedCoordinator(OrderedCall call, GatewayOptions settin
 
     private bool ChangesKey => call.Operation is CommandOperation { IsRead: false };
 
-    private KvError Refusal => !Plan.Ring.HasPrimaries ? OrderErrors.NoPrimaries()
-        : call.Need != OrderNeed.UntilUpgrade ? OrderErrors.NoMajority()
+    // A majority is there, but does not vote yet, as during 'refound'. That is no split, so the condition must hold.
+    private bool IsConditionAheadOfVoters => call is { Need: OrderNeed.Optional, Request.Options.Order: WriteOrder.IfUnchanged }
+        && Plan.Targets.Majorities.IsReachedBy(Plan.ReachableRanks());
+
+    private KvError Refusal => call.Need != OrderNeed.UntilUpgrade ? OrderErrors.NoMajority()
         : Plan.Quorum.N == Plan.Ring.ReplicaCount ? OrderErrors.NoMajorityBeforeUpgrade()
         : OrderErrors.OwnNBeforeUpgrade(call.Request.Key.Bucket);
 
     public override void Start(IActorContext context)
     {
         _seen = (call.Request as GatewayPutRequest)?.Put.Context ?? (call.Request as GatewayDeleteRequest)?.Context;
-        if (call.Need is OrderNeed.Required or OrderNeed.UntilUpgrade)
+        if (call.Need is OrderNeed.Required or OrderNeed.UntilUpgrade || IsConditionAheadOfVoters)
             Fail(context, Refusal);
         else if (call is { Operation: WriteOperation, Request.Options.Order: WriteOrder.IfUnchanged })
             Write(context, (call.Request as GatewayPutRequest)?.Put);

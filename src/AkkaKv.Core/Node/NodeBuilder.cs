@@ -75,11 +75,7 @@ public sealed record NodeOptions(NodeId Self, RingTopology Topology, GatewayOpti
     public DirectoryOptions? Directories { get; init; }
 
     /// <summary><see cref="Gateway"/>, with what follows from the other options.</summary>
-    public GatewayOptions CompleteGateway() => Gateway with
-    {
-        Votes = Votes,
-        ExpectsOrder = true,
-    };
+    public GatewayOptions CompleteGateway() => Gateway with { Votes = Votes };
 }
 
 /// <summary>An actor that a host starts with the node.</summary>
@@ -170,7 +166,7 @@ public static class NodeBuilder
 
     private static TopologyOptions TopologyOf(NodeOptions options) => options.TopologyOptions with
     {
-        ChecksDirectory = options.Votes,
+        Recovers = options.Votes,
         Subscriber = DirectoriesOf(options),
         Buckets = [.. options.Gateway.Buckets.Where(static one => one.Value.N is not null)
             .OrderBy(static one => one.Key, StringComparer.Ordinal).Select(static one => (one.Key, one.Value.N!.Value))],

@@ -44,6 +44,6 @@ internal sealed class EarlyElection(PartitionView view, Election election)
         _triesLeft = view.Replica.ElectsEarly && IsNext(context.Self.Node) ? TriesMax : 0;
     }
 
-    private bool IsNext(NodeId self) => election.Term == 0 && view.HasDirectMajority && view.Ring.HasPrimaries
+    private bool IsNext(NodeId self) => election.Term == 0 && view.HasDirectMajority && view.Ring.IsFounded
         && view.Candidates.Where(owner => owner != _resigned && view.Reachability.IsReachable(owner)).Take(1).Contains(self);
 }

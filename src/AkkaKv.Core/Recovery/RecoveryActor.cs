@@ -8,7 +8,10 @@ using AkkaKv.Core.Ring;
 namespace AkkaKv.Core.Recovery;
 
 /// <summary>Lets the replicas of a new data directory vote, each once it has the registers of all other owners. See ADR 61.</summary>
-/// <remarks>A new directory cannot know whether the node had another one before, so the nodes of a new cluster do this too.</remarks>
+/// <remarks>
+/// A new directory cannot know whether the node had another one before, so the founders of a cluster do this too. The founding waits
+/// for them, and their replicas wait for the founding. So all founders begin to vote together. See ADR 135.
+/// </remarks>
 /// <param name="storeId">Changes when the directory is lost or restored.</param>
 public sealed class RecoveryActor(ulong storeId, int partitions) : Actor
 {
@@ -21,12 +24,7 @@ public sealed class RecoveryActor(ulong storeId, int partitions) : Actor
     private readonly DurableFact _fact = new(FactName);
     private readonly Queue<int> _waiting = new();
     private readonly List<int> _postponed = [];
-
-    // Partitions that vote, but may lack ordered writes, which the refill brings. It must begin after the scans for registers:
-    // 1. This node votes for an accept that the primary has not synced yet, and loses its disk.
-    // 2. If the accept is still not durable at the scan, the primary asks for all votes again.
-    // 3. Otherwise each later comparison finds it.
-    private readonly HashSet<int> _refilling = [];
+    private readonly Stage[] _stages = new Stage[partitions];
     private RingSnapshot? _ring;
     private ReachabilitySnapshot? _reachability;
     private IReadOnlyList<NodeId> _withoutFloor = [];
@@ -36,11 +34,39 @@ public sealed class RecoveryActor(ulong storeId, int partitions) : Actor
     private bool _hasTimer;
     private bool _isRecorded;
 
+    private enum Stage : byte
+    {
+        /// <summary>The replica may lack registers, and does not vote.</summary>
+        Empty,
+
+        /// <summary>The replica votes, but may lack ordered writes since a crash. The scans for registers have not ended.</summary>
+        Unsynced,
+
+        /// <summary>The replica votes, but may lack ordered writes, which the refill brings.</summary>
+        /// <remarks>
+        /// The refill must begin after the scans for registers:
+        /// 1. This node votes for an accept that the primary has not synced yet, and loses its disk.
+        /// 2. If the accept is still not durable at the scan, the primary asks for all votes again.
+        /// 3. Otherwise each later comparison finds it.
+        /// </remarks>
+        Refilling,
+
+        Complete,
+    }
+
     /// <inheritdoc cref="Refill.Subscriber"/>
     internal Address? Subscriber { get; init; }
 
     // Between datacenters a partition mostly waits for responses.
     private int PartitionsAtOnce => _ring!.HasFarLinks ? 64 : 8;
+
+    /// <summary>The fact of a directory that has caught up.</summary>
+    public static byte[] FactOf(ulong storeId)
+    {
+        byte[] bytes = new byte[sizeof(ulong)];
+        BinaryPrimitives.WriteUInt64LittleEndian(bytes, storeId);
+        return bytes;
+    }
 
     /// <summary>The fact of a directory that may have lost writes. Only registers and terms are always synced.</summary>
     public static byte[] AfterUnsyncedWrites(ReadOnlySpan<byte> fact) => fact.Length == sizeof(ulong) ? [.. fact, 0] : [.. fact];
@@ -52,38 +78,29 @@ public sealed class RecoveryActor(ulong storeId, int partitions) : Actor
         switch (message)
         {
             case FactReadResponse done: OnRead(context, done); break;
-            case RingChanged changed: _ring = changed.Ring; Requeue(); break;
+            case RingChanged changed: OnRing(context, changed.Ring); break;
             case ReachabilityChanged changed: _reachability = changed.Snapshot; Requeue(); break;
             case RecoveryEnded ended: _running--; OnEnded(context, ended.Partition, ended.IsComplete, ended.HasTerm); break;
             case RefillResponse done: OnEnded(context, done.Partition, done.IsComplete, lacksOrderedKeys: false); break;
             case FloorAwaited awaited: _withoutFloor = awaited.Members; Requeue(); break;
             case RecoveryDue: _hasTimer = false; Requeue(); break;
             case FactWriteResponse done: OnWritten(context, done); break;
-            case RecoveryStatusRequest status: context.Send(status.ReplyTo, new RecoveryStatusResponse(partitions - _allowed)); break;
+            case RecoveryStatusRequest status: context.Send(status.ReplyTo, StatusOf(context.Self.Node)); break;
             default: throw new InvariantException($"the recovery actor does not handle {message.GetType().Name}");
         }
 
         Continue(context);
     }
 
-    private static Address ReplicaOf(IActorContext context, int partition) => new(context.Self.Node, ActorRole.Replica, (ulong)partition);
-
-    private byte[] Identity()
-    {
-        byte[] bytes = new byte[sizeof(ulong)];
-        BinaryPrimitives.WriteUInt64LittleEndian(bytes, storeId);
-        return bytes;
-    }
-
     private void OnRead(IActorContext context, FactReadResponse done)
     {
         _fact.OnRead(done);
-        _isRecorded = done.Value.Span.SequenceEqual(Identity());
-        bool hasRegisters = done.Value.Span.SequenceEqual(AfterUnsyncedWrites(Identity()));
+        _isRecorded = done.Value.Span.SequenceEqual(FactOf(storeId));
+        bool hasRegisters = done.Value.Span.SequenceEqual(AfterUnsyncedWrites(FactOf(storeId)));
         for (int partition = 0; partition < partitions; partition++)
         {
             if (hasRegisters)
-                context.Send(ReplicaOf(context, partition), new VotingAllowed(LacksOrderedKeys: true));
+                _stages[partition] = Stage.Unsynced;
             if (_isRecorded)
                 Allow(context, partition, lacksOrderedKeys: false);
             else
@@ -92,6 +109,16 @@ public sealed class RecoveryActor(ulong storeId, int partitions) : Actor
 
         context.Send(new Address(context.Self.Node, ActorRole.RingManager, 0), new RingSubscribe(context.Self));
         context.Send(new Address(context.Self.Node, ActorRole.Membership, 0), new SubscribeReachability(context.Self));
+    }
+
+    private void OnRing(IActorContext context, RingSnapshot ring)
+    {
+        bool wasFounded = _ring is { IsFounded: true };
+        _ring = ring;
+        for (int partition = 0; partition < partitions && !wasFounded; partition++)
+            TellReplica(context, partition);
+        TellFounding(context);
+        Requeue();
     }
 
     private void Continue(IActorContext context)
@@ -105,7 +132,7 @@ public sealed class RecoveryActor(ulong storeId, int partitions) : Actor
                 continue;
             }
 
-            if (_refilling.Contains(partition))
+            if (_stages[partition] == Stage.Refilling)
             {
                 context.Send(context.Self with { Role = ActorRole.AntiEntropy }, new RefillRequest(partition, context.Self));
                 continue;
@@ -116,7 +143,7 @@ public sealed class RecoveryActor(ulong storeId, int partitions) : Actor
         }
 
         if (_allowed == partitions && !_isRecorded && !_fact.IsWriting && !_hasTimer)
-            _fact.Write(context, Identity());
+            _fact.Write(context, FactOf(storeId));
     }
 
     private void OnEnded(IActorContext context, int partition, bool isComplete, bool lacksOrderedKeys)
@@ -138,21 +165,49 @@ public sealed class RecoveryActor(ulong storeId, int partitions) : Actor
             RetryLater(context);
         else if (Subscriber is { } subscriber)
             context.Send(subscriber, new RecoveryRecorded());
+        TellFounding(context);
     }
 
     private void Allow(IActorContext context, int partition, bool lacksOrderedKeys)
     {
+        _stages[partition] = lacksOrderedKeys ? Stage.Refilling : Stage.Complete;
         if (lacksOrderedKeys)
-        {
-            _refilling.Add(partition);
             _waiting.Enqueue(partition);
-        }
         else
-        {
             _allowed++;
+        TellReplica(context, partition);
+    }
+
+    private void TellReplica(IActorContext context, int partition)
+    {
+        var replica = new Address(context.Self.Node, ActorRole.Replica, (ulong)partition);
+        if (_ring is { IsFounded: true } && _stages[partition] != Stage.Empty)
+            context.Send(replica, new VotingAllowed(LacksOrderedKeys: _stages[partition] != Stage.Complete));
+    }
+
+    private void TellFounding(IActorContext context)
+    {
+        if (_isRecorded && _ring is { IsFounded: false })
+            context.Send(new Address(context.Self.Node, ActorRole.Topology, 0), new FounderCaughtUp());
+    }
+
+    private RecoveryStatusResponse StatusOf(NodeId self)
+    {
+        if (_ring is not { } ring || _reachability is not { } reachability)
+            return new(partitions - _allowed, Votes: false, IsFounded: _ring?.IsFounded ?? true, Awaited: []);
+        var awaited = new SortedSet<NodeId>();
+        bool votes = ring.IsFounded && (_isRecorded || _allowed < partitions);
+        foreach (int partition in Enumerable.Range(0, partitions).Where(one => _stages[one] != Stage.Complete))
+        {
+            // An absent owner may never return. The node then counts as a voter if it votes on all that it owns.
+            NodeId[] absent = [.. JointOwners.Of(ring, partition).Except(self).Where(owner => !reachability.IsReachable(owner))];
+            votes &= absent.Length > 0 && (_stages[partition] != Stage.Empty || !ring.OwnsInEitherHalf(self, partition));
+            awaited.UnionWith(absent);
         }
 
-        context.Send(ReplicaOf(context, partition), new VotingAllowed(lacksOrderedKeys));
+        if (!ring.IsFounded)
+            awaited.UnionWith(ring.MembersInOrder.Select(static founder => founder.Node).Where(node => !reachability.IsReachable(node)));
+        return new(partitions - _allowed, votes, ring.IsFounded, [.. awaited]);
     }
 
     private void Requeue()
@@ -177,7 +232,10 @@ public sealed class RecoveryActor(ulong storeId, int partitions) : Actor
 public sealed record RecoveryStatusRequest(Address ReplyTo) : Message;
 
 /// <param name="PartitionsLeft">The partitions in which the node has not caught up yet.</param>
-public sealed record RecoveryStatusResponse(int PartitionsLeft) : Message;
+/// <param name="Votes">The node votes in all its partitions, and has caught up as far as the reachable members allow.</param>
+/// <param name="IsFounded">False when the node waits for the founding of its cluster.</param>
+/// <param name="Awaited">The unreachable members that it waits for, by name.</param>
+public sealed record RecoveryStatusResponse(int PartitionsLeft, bool Votes, bool IsFounded, IReadOnlyList<NodeId> Awaited) : Message;
 
 internal sealed record RecoveryEnded(int Partition, bool IsComplete, bool HasTerm) : Message;
 

@@ -72,7 +72,7 @@ internal sealed class DamagedRecords(ReplicaOptions options, DotAllocator dots)
     {
         if (!_known.Contains(work.Key) || _isResting.Contains(work.Key))
             return false;
-        if (_healing.Count >= options.HealsMax || OthersOf(context, work.Key).Length == 0)
+        if (_healing.Count >= options.HealsMax || OthersOf(context).Length == 0)
         {
             Rest(context, work.Key);
             return false;
@@ -118,7 +118,7 @@ internal sealed class DamagedRecords(ReplicaOptions options, DotAllocator dots)
 
     private void OnRenewed(IActorContext context, StagedWork<SiblingSet, ReplicaChange> work, bool isNew)
     {
-        Address[] others = OthersOf(context, work.Key);
+        Address[] others = OthersOf(context);
         if (isNew && others.Length > 0)
         {
             _hasNewWriter.Add(work.Key);
@@ -135,13 +135,12 @@ internal sealed class DamagedRecords(ReplicaOptions options, DotAllocator dots)
 
     // The owners that reads ask: every acknowledged write is on W of them. A lost vote may be known only to its proposer, which may
     // be an owner in either ring.
-    private Address[] OthersOf(IActorContext context, StoreKey key)
+    private Address[] OthersOf(IActorContext context)
     {
         if (_ring is null)
             return [];
         (Address self, var owners) = (context.Self, JointOwners.Of(_ring, (int)context.Self.Number));
-        bool mayHaveVoted = key.IsStrong || _ring.HasPrimaries;
-        return [.. owners.Except(self.Node).Where(node => mayHaveVoted || !owners.IsAdded(node)).Select(node => self with { Node = node })];
+        return [.. owners.Except(self.Node).Select(node => self with { Node = node })];
     }
 
     private void Rest(IActorContext context, StoreKey key)

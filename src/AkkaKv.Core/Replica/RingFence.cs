@@ -21,7 +21,7 @@ internal sealed class RingFence
         _hasRing = true;
         _epoch = Math.Max(_epoch, ring.Epoch);
         Buckets = ring.Buckets;
-        var confirmed = new RingConfirmed(Math.Max(_epoch, Buckets.Epoch), context.Self);
+        var confirmed = new RingConfirmed(ring.IsFounded ? Math.Max(_epoch, Buckets.Epoch) : ring.Revision, context.Self);
         context.Send(new Address(context.Self.Node, ActorRole.RingManager, 0), confirmed);
     }
 

@@ -71,7 +71,7 @@ public sealed class RingManagerActor : Actor
         if (topology.Revision <= _ring.Revision)
             return;
         Invariant.Require(topology.Partitions == _ring.Partitions, "the number of partitions never changes", topology.Partitions);
-        bool isSameRing = !_isHeldBack && topology.Epoch == _ring.Epoch;
+        bool isSameRing = !_isHeldBack && topology.Epoch == _ring.Epoch && topology.IsFounded == _ring.IsFounded;
         _ring = RingSnapshot.Of(topology, _ring);
         _isHeldBack = false;
         _confirmed.Clear();

@@ -32,5 +32,8 @@ public sealed record RingAdoptedByAll(long Epoch) : Message;
 /// <param name="RingEpoch">Older rings may name other owners.</param>
 public sealed record DirectoryChecked(bool IsReplaced, long RingEpoch) : Message;
 
+/// <summary>The node will vote as soon as its cluster is founded. Sent by recovery to the topology actor.</summary>
+public sealed record FounderCaughtUp : Message;
+
 /// <summary>The node's data directory has gone back in time, so its gateways take no further request.</summary>
 internal sealed record DirectoryOutdated : Message;

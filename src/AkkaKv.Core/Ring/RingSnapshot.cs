@@ -77,7 +77,8 @@ public sealed class RingSnapshot
     /// </summary>
     public FormatLevel Formats => Topology.Formats;
 
-    internal bool HasPrimaries => Topology.IsFounded;
+    /// <inheritdoc cref="RingTopology.IsFounded"/>
+    internal bool IsFounded => Topology.IsFounded;
 
     /// <summary>Q.</summary>
     public int Partitions => Topology.Partitions;

@@ -75,7 +75,7 @@ public sealed record RingTopology(long Epoch, int Partitions, int ReplicaCount, 
     /// <summary>The active format level. A higher one begins a new epoch.</summary>
     public FormatLevel Formats { get; init; } = FormatLevels.Newest;
 
-    /// <summary>All founders have met. The founding begins a new epoch.</summary>
+    /// <summary>All founders have met, so the owners vote.</summary>
     public bool IsFounded { get; init; } = true;
 
     /// <summary>New rounds and terms lie above these. Higher floors begin a new epoch, which ends the running ones.</summary>
@@ -85,7 +85,8 @@ public sealed record RingTopology(long Epoch, int Partitions, int ReplicaCount, 
     public BucketCatalog Buckets { get; init; } = BucketCatalog.Empty;
 
     /// <summary>The epoch of the last change of the ring or of its buckets; larger is newer.</summary>
-    public long Revision => Math.Max(Epoch, Buckets.Epoch);
+    /// <remarks>0 before the founding, because the founding of an earlier release began no new epoch.</remarks>
+    public long Revision => IsFounded ? Math.Max(Epoch, Buckets.Epoch) : 0;
 
     /// <summary>The epoch of the last change of the owners: before <see cref="Epoch"/> if only formats or floors rose since.</summary>
     public long OwnersEpoch { get => field == 0 ? Epoch : field; init => field = value == Epoch ? 0 : value; }

@@ -43,11 +43,12 @@ internal static class ChangeBlockers
     /// <summary>Why no change can be staged yet.</summary>
     public static Reason WhyNotFounded(ClusterConfiguration configuration, MemberStatuses statuses, TimeSpan now)
     {
-        Reason missing = Limited(configuration.Members.Select(member => WhyNotReported(member.Node, statuses, now)));
+        bool areAllReachable = configuration.Members.All(member => statuses.IsReachable(member.Node));
+        Reason missing = Limited(configuration.Members.Select(member => WhyNotReported(member.Node, areAllReachable, statuses, now)));
         return missing.IsNone ? ProgressReasons.Founding() : Reason.Join(ProgressReasons.Unfounded(configuration.Members.Count), missing);
     }
 
-    private static Reason WhyNotReported(NodeId node, MemberStatuses statuses, TimeSpan now)
+    private static Reason WhyNotReported(NodeId node, bool areAllReachable, MemberStatuses statuses, TimeSpan now)
     {
         if (!statuses.IsReachable(node))
             return Unreachable(node, statuses, now);
@@ -55,6 +56,7 @@ internal static class ChangeBlockers
         {
             null => ProgressReasons.NoAnswer(node.Name),
             { StoreId: 0 } => ProgressReasons.NoDirectoryId(node.Name),
+            { Epoch: 1, Work.IsDone: false } when areAllReachable => ProgressReasons.CatchingUp(node.Name),
             _ => Reason.None,
         };
     }

@@ -64,7 +64,7 @@ public sealed record ClusterConfiguration(long Epoch, ulong ClusterId, int Parti
     public BucketCatalog Buckets { get; init; } = BucketCatalog.Empty;
 
     /// <inheritdoc cref="RingTopology.Revision"/>
-    internal long RingRevision => Math.Max(RingEpoch, Buckets.Epoch);
+    internal long RingRevision => ClusterId == 0 ? 0 : Math.Max(RingEpoch, Buckets.Epoch);
 
     /// <summary>The leases of worker numbers for ids; null until the members have agreed on an id layout.</summary>
     public WorkerLeases? Workers { get; init; }

@@ -29,8 +29,10 @@ internal sealed class ConfigurationStore(ClusterConfiguration first, bool isDura
     /// <summary>Why the last write failed; none when it did not.</summary>
     public Reason LastFailure { get; private set; } = Reason.None;
 
-    /// <summary>The epoch of the newest configuration that was offered, durable or not.</summary>
-    public long NewestEpoch => (_newer ?? _writing ?? Current).Epoch;
+    /// <summary>The newest configuration that was offered, durable or not.</summary>
+    public ClusterConfiguration Newest => _newer ?? _writing ?? Current;
+
+    public long NewestEpoch => Newest.Epoch;
 
     /// <summary>Writes a decided configuration if it is newer than all that were offered before; others are ignored.</summary>
     public void Offer(IActorContext context, ClusterConfiguration decided)

@@ -80,9 +80,9 @@ internal static class DriverRules
 
     // A member at a later epoch prevents founding: this node may have lost its disk and must fetch that epoch instead.
     // So does one whose level is in doubt, because the cluster is founded at the level that all allow.
-    private static bool CanFound(ClusterConfiguration configuration, MemberStatuses statuses) =>
-        configuration.Members.All(
-            member => statuses.CurrentOf(member.Node) is { } status && status.Epoch == configuration.Epoch && status.StoreId != 0);
+    // So does one that still catches up: if another founder then died, the two that are left might not be a majority of voters.
+    private static bool CanFound(ClusterConfiguration configuration, MemberStatuses statuses) => configuration.Members.All(
+        member => statuses.CurrentOf(member.Node) is { StoreId: not 0, Work.IsDone: true } status && status.Epoch == configuration.Epoch);
 
     private static bool IsOther(ClusterConfiguration configuration, RingMember member, MemberStatuses statuses) =>
         !configuration.Gone.Contains(member.Node) && statuses.StoreIdOf(member.Node, configuration.Epoch) is var storeId and not 0

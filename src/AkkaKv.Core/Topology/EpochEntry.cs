@@ -14,7 +14,7 @@ internal sealed class EpochEntry(TopologyOptions options, ulong storeId, Configu
 {
     private RingSnapshot? _ring;
     private TimeSpan _startedAt;
-    private long _ringPushed;
+    private RingTopology? _pushed;
     private long _ringAdopted;
     private EpochEntered? _sentToTransfer;
 
@@ -24,11 +24,18 @@ internal sealed class EpochEntry(TopologyOptions options, ulong storeId, Configu
     /// <summary>Whether all members have entered the work epoch of this configuration.</summary>
     public bool HaveAllEntered { get; private set; }
 
-    /// <summary>The last progress that the transfer actor reported.</summary>
-    public EpochWork Work { get; set; } = new(0, false, 0, 0, 0, 0, 0, Reason.None);
+    /// <summary>The last progress that the transfer actor reported. Before the founding, the work is to catch up.</summary>
+    public EpochWork Work
+    {
+        get => Current.ClusterId == 0 ? field with { IsDone = HasCaughtUp } : field;
+        set;
+    } = new(0, false, 0, 0, 0, 0, 0, Reason.None);
+
+    /// <inheritdoc cref="FounderCaughtUp"/>
+    public bool HasCaughtUp { get; set; } = !options.Recovers;
 
     /// <summary>Whether the ring is held back because the configuration may be outdated.</summary>
-    public bool IsHeldBack => _ringPushed < Current.RingRevision;
+    public bool IsHeldBack => _pushed is null || _pushed.Revision < Current.RingRevision;
 
     public bool HasEntered => Epoch == Current.Epoch;
 
@@ -37,7 +44,7 @@ internal sealed class EpochEntry(TopologyOptions options, ulong storeId, Configu
     public void Start(IActorContext context)
     {
         _startedAt = context.Now;
-        _ringPushed = Current.KnowsOther(context.Self.Node, storeId) ? 0 : Current.RingRevision;
+        _pushed = Current.KnowsOther(context.Self.Node, storeId) ? null : Current.Ring;
     }
 
     public void Take(RingSnapshot ring) => _ring = ring;
@@ -52,7 +59,7 @@ internal sealed class EpochEntry(TopologyOptions options, ulong storeId, Configu
         foreach (Address subscriber in Current.Floors == before.Floors ? [] : options.FloorSubscribers)
             context.Send(subscriber, new FloorsRaised(Current.Floors));
         bool isReplaced = Current.KnowsOther(context.Self.Node, storeId);
-        if (options.ChecksDirectory && Current.ClusterId != 0 && (isReplaced || before.ClusterId == 0))
+        if (options.Recovers && Current.ClusterId != 0 && (isReplaced || before.ClusterId == 0))
             context.Send(new Address(context.Self.Node, ActorRole.AntiEntropy, 0), new DirectoryChecked(isReplaced, Current.RingEpoch));
         PushRing(context);
         HaveAllEntered &= Current.WorkEpoch == before.WorkEpoch;
@@ -66,14 +73,14 @@ internal sealed class EpochEntry(TopologyOptions options, ulong storeId, Configu
     /// </remarks>
     public void PushRing(IActorContext context)
     {
-        if (_ringPushed == Current.RingRevision || !store.IsDurable)
+        if (_pushed?.Revision == Current.RingRevision || !store.IsDurable)
             return;
-        bool isOther = _ringPushed < Current.OwnersEpoch && Current.KnowsOther(context.Self.Node, storeId);
+        bool isOther = (_pushed?.Epoch ?? 0) < Current.OwnersEpoch && Current.KnowsOther(context.Self.Node, storeId);
         bool isEarly = context.Now - _startedAt < options.MemoryPatience;
         if (isOther && (isEarly || !DriverRules.IsMemoryLost(Current, context.Self.Node, storeId, statuses)))
             return;
-        _ringPushed = Current.RingRevision;
-        context.Send(new Address(context.Self.Node, ActorRole.RingManager, 0), new RingTopologyAdopted(Current.Ring));
+        _pushed = Current.Ring;
+        context.Send(new Address(context.Self.Node, ActorRole.RingManager, 0), new RingTopologyAdopted(_pushed));
     }
 
     /// <returns>True when the node has entered the epoch just now.</returns>

@@ -5,7 +5,7 @@ using AkkaKv.Core.Ring;
 
 namespace AkkaKv.Core.Topology;
 
-/// <summary>Founds a cluster again from the members that are left after the loss of a majority. See ADR 90.</summary>
+/// <summary>Founds a cluster from the members that are left after the loss of a majority, or of a founder. See ADR 90.</summary>
 /// <remarks>
 /// The result is not decided: an operator gives it to each survivor. It begins a new history under a new cluster id, in which the lost
 /// members have no vote and leave as dead by an ordinary change.
@@ -22,8 +22,8 @@ public static class Refounding
     public static ConfigurationStep Plan(TopologyViewResponse view, long nowMillis)
     {
         ClusterConfiguration old = view.Configuration;
-        if (view.MissingVotes.IsNone)
-            return ConfigurationStep.Refused(old.ClusterId == 0 ? ChangeReasons.NotFounded() : RefoundReasons.HasMajority());
+        if (WhyNeedless(view) is { } needless)
+            return ConfigurationStep.Refused(needless);
         var survivors = new List<RingMember>();
         foreach (RingMember member in old.Everyone.Where(member => view.Reachable.Contains(member.Node)))
         {
@@ -40,7 +40,8 @@ public static class Refounding
             : member with { StoreId = LostStore })];
         long epoch = ((old.Epoch / EpochsPerHistory) + 1) * EpochsPerHistory;
         ulong hash = survivors.Aggregate((ulong)old.Epoch, static (seed, one) => StableHash.Of(BitConverter.GetBytes(one.StoreId), seed));
-        var settled = new ClusterConfiguration(epoch, ClusterLineage.Next(old.ClusterId, hash), ring.Partitions, ring.ReplicaCount, members)
+        ulong id = old.ClusterId == 0 ? Math.Max(1, hash) : ClusterLineage.Next(old.ClusterId, hash);
+        var settled = new ClusterConfiguration(epoch, id, ring.Partitions, ring.ReplicaCount, members)
         {
             RingEpoch = epoch,
             Formats = old.Formats,
@@ -56,8 +57,18 @@ public static class Refounding
                 .. DatacenterRules.AfterLoss(ring, survivors),
             ],
         };
+        if (old.ClusterId == 0)
+            settled = FormatRules.FoundedAt(settled with { RingEpoch = old.RingEpoch }, LevelAllowedBy(survivors, view));
         return settled.Staged.Count == 0 ? ConfigurationStep.To(settled) : ConfigurationSteps.Commit(settled);
     }
+
+    private static FormatLevel LevelAllowedBy(IReadOnlyList<RingMember> survivors, TopologyViewResponse view) =>
+        view.Members.Where(status => StagedChanges.Has(survivors, status.From)).Min(static status => status.Formats);
+
+    // Null when the members can decide nothing. A founding needs all of them.
+    private static Reason? WhyNeedless(TopologyViewResponse view) => view.Configuration.ClusterId == 0
+        ? view.Configuration.Members.All(founder => view.Reachable.Contains(founder.Node)) ? RefoundReasons.HasAllFounders() : null
+        : view.MissingVotes.IsNone ? RefoundReasons.HasMajority() : null;
 
     // The interrupted change may have been adding or removing the survivor's datacenter.
     private static string? DatacenterIn(RingTopology ring, RingMember survivor) =>
@@ -68,19 +79,23 @@ public static class Refounding
     internal static bool Votes(RingMember member) => member.StoreId != LostStore;
 
     /// <summary>Begins to store the configuration. A node takes one plan for each history, so two plans share no voter.</summary>
-    internal static void Adopt(IActorContext context, RefoundRequest request, ConfigurationStore store, ulong storeId, Reason missingVotes)
+    internal static void Adopt(
+        IActorContext context, RefoundRequest request, ConfigurationStore store, ulong storeId, TopologyViewResponse view)
     {
         (ClusterConfiguration current, ClusterConfiguration next, NodeId self) = (store.Current, request.Configuration, context.Self.Node);
         Reason refusal = Reason.None;
-        if (current.ClusterId == 0 || next.ClusterId != current.ClusterId)
+
+        // A founder without a cluster takes any configuration from its peers, so it may be storing this one already.
+        if (next.ClusterId == 0 || next.ClusterId != store.Newest.ClusterId)
         {
-            if (!ClusterLineage.Succeeds(next.ClusterId, current.ClusterId) || next.Partitions != current.Partitions
+            bool follows = current.ClusterId == 0 ? next.ClusterId != 0 : ClusterLineage.Succeeds(next.ClusterId, current.ClusterId);
+            if (!follows || next.Partitions != current.Partitions
                 || next.RingEpoch / EpochsPerHistory <= store.NewestEpoch / EpochsPerHistory)
                 refusal = RefoundReasons.NoSuccessor(self.Name);
             else if (StagedChanges.Find(next.Everyone, self)?.StoreId != storeId)
                 refusal = RefoundReasons.NoSurvivor(self.Name);
-            else if (missingVotes.IsNone)
-                refusal = RefoundReasons.HasMajority();
+            else if (WhyNeedless(view) is { } needless)
+                refusal = needless;
             else
                 store.Offer(context, next);
         }

@@ -13,6 +13,9 @@ namespace AkkaKv.Core.Topology;
 /// <remarks><see cref="EpochPolls"/> talks to the other members, and <see cref="TopologyReports"/> answers operators.</remarks>
 public sealed class TopologyActor : Actor
 {
+    /// <summary>The name of the durable fact with the node's newest configuration.</summary>
+    public const string FactName = ConfigurationStore.FactName;
+
     private readonly TopologyOptions _options;
     private readonly ulong _storeId;
     private readonly ConfigurationStore _store;
@@ -85,6 +88,7 @@ public sealed class TopologyActor : Actor
             case ReachabilityChanged changed: OnReachability(context, changed.Snapshot); break;
             case FactWriteResponse done: OnWritten(context, done); break;
             case EpochWorkResponse response: OnWork(context, response.Work); break;
+            case FounderCaughtUp: OnCaughtUp(context); break;
             case TopologyCatchUp catchUp: _polls.SendDigest(context, EpochPolls.At(catchUp.From)); break;
             case TopologyDigest digest: _polls.OnDigest(context, digest); break;
             case TopologyNews news: OnNews(context, news.Configuration); break;
@@ -97,7 +101,7 @@ public sealed class TopologyActor : Actor
             case FactReadResponse vote: OnOwnVote(context, vote); break;
             case ConfigurationRequest request: context.Send(request.ReplyTo, new ConfigurationResponse(Current)); break;
             case TopologyViewRequest request: OnViewRequest(context, request.ReplyTo); break;
-            case RefoundRequest request: Refounding.Adopt(context, request, _store, _storeId, _reports.MissingVotes(context)); break;
+            case RefoundRequest request: Refounding.Adopt(context, request, _store, _storeId, _reports.View(context)); break;
             case TopologyPlanRequest request: context.Send(request.ReplyTo, _reports.Plan(context)); break;
             case TopologyStageRequest request: OnChangeRequest(context, request, request.ReplyTo); break;
             case TopologyCommitRequest request: OnChangeRequest(context, request, request.ReplyTo); break;
@@ -148,6 +152,14 @@ public sealed class TopologyActor : Actor
     private void OnWork(IActorContext context, EpochWork work)
     {
         _entry.Work = work;
+        Evaluate(context);
+    }
+
+    private void OnCaughtUp(IActorContext context)
+    {
+        _entry.HasCaughtUp = true;
+        if (DriverOf(context) is { } driver && driver != context.Self.Node)
+            context.Send(EpochPolls.At(driver), _polls.OwnStatus(context));
         Evaluate(context);
     }
 

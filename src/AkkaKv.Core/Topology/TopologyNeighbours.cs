@@ -68,8 +68,8 @@ internal sealed class TopologyNeighbours(ClusterConfiguration first, TimeSpan fa
         foreach (RingMember leaver in leavers)
             context.Send(new Address(leaver.Node, ActorRole.Topology, 0), new TopologyNews(after));
 
-        // Only a new connection checks the cluster's id.
-        if (after.ClusterId != before.ClusterId && before.ClusterId != 0)
+        // Only a new connection checks the cluster's id, and refuses a founder that was given up.
+        if (after.ClusterId != before.ClusterId)
         {
             _farewells.Clear();
         }

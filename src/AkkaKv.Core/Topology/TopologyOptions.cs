@@ -81,8 +81,8 @@ public sealed record TopologyOptions
     /// </summary>
     public FormatLevel FormatsMax { get; init; } = FormatLevels.Newest;
 
-    /// <summary>The node's anti-entropy takes <see cref="DirectoryChecked"/>.</summary>
-    internal bool ChecksDirectory { get; init; }
+    /// <summary>Anti-entropy takes <see cref="DirectoryChecked"/>, and recovery sends <see cref="FounderCaughtUp"/>.</summary>
+    internal bool Recovers { get; init; }
 
     /// <summary>The buckets to which this node's settings give an N of their own, ordered by name.</summary>
     internal IReadOnlyList<(string Name, int N)> Buckets { get; init; } = [];

@@ -140,7 +140,7 @@ internal sealed class StepSender(GatewayOptions gateway, LoopPartitions partitio
             return last.Quorum;
         Quorum asked = CommandQuorums.OfCommand(gateway.With(ring.Buckets), ring, bucket, options);
         bool isValid = asked.N == ring.ReplicaCount && QuorumRules.Check(options, asked, ring.MembersInOrder.Count) is null;
-        bool isServed = gateway.Votes && ring.HasPrimaries && ring.HasInEitherHalf(context.Self.Node);
+        bool isServed = gateway.Votes && ring.IsFounded && ring.HasInEitherHalf(context.Self.Node);
         return (last = (ring, bucket, options, isValid && isServed ? asked.For(ring.ReplicaCount) : null)).Quorum;
     }
 }

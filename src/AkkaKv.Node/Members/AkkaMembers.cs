@@ -73,6 +73,11 @@ internal sealed class AkkaMembers(Cluster cluster)
     public static Task<KvMemberResponse?> DescribeAsync(ActorSystem system, Akka.Actor.Address address) =>
         AkkaKvGateway.AskAsync<KvMemberResponse>(system, address, new KvMemberRequest(), AskTimeout);
 
+    /// <summary>True when the member's node knows no founded cluster: it is starting, or was started as a founder.</summary>
+    public static async Task<bool> AwaitsFoundingAsync(ActorSystem system, Akka.Actor.Address address) =>
+        await AkkaKvGateway.AskAsync<KvConfigurationResponse>(system, address, new KvConfigurationRequest(), AskTimeout)
+            is { Configuration.IsEmpty: true };
+
     private async Task AskAsync(ActorSystem system, Member member)
     {
         if (await DescribeAsync(system, member.Address) is { Member: { } described })

@@ -97,8 +97,8 @@ internal static class MemberChanges
         if (change is { Kind: ChangeKind.Join, Member: null } && !needed.TakenBack)
         {
             if (await describe(pending) is not { } member)
-                return $"{pending.Name} is up in the Akka cluster and will join, but its node has not reported its endpoint yet. It "
-                    + "is asked again.";
+                return $"{pending.Name} is up in the Akka cluster and will join, but its node has not reported its endpoint yet, or "
+                    + "was started as a founder. It is asked again.";
             change = change with { Member = member };
         }
 

@@ -106,8 +106,10 @@ internal sealed class MemberEventActor(
             ? await MemberChanges.MakeAsync(api, ring, changes, order, rules, now, change => DescribeAsync(system, change))
             : new ChangesMade([], "");
 
+    // A founder that was given up may have data, so it must not become a member just because it is in the Akka cluster.
     private static async Task<ClusterMember?> DescribeAsync(ActorSystem system, PendingMemberChange change) =>
         await AkkaMembers.DescribeAsync(system, change.Address) is { Member: { Endpoint.Length: > 0 } member } && member.Name == change.Name
+            && !await AkkaMembers.AwaitsFoundingAsync(system, change.Address)
             ? member
             : null;
 

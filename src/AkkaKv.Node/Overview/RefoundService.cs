@@ -70,10 +70,16 @@ internal sealed class RefoundService(GatewayCalls calls, NodePlan node, TimeProv
         TopologyText.IdText(next.ClusterId),
         NamesOf(next),
         [.. NamesOf(old).Except(NamesOf(next), StringComparer.Ordinal)],
-        [.. RisksOf(old, next)],
+        [.. old.ClusterId == 0 ? RisksOfFounding(next) : RisksOfLoss(old, next), .. RisksOfSize(next)],
         ConfigurationCodec.Encode(next));
 
-    private static IEnumerable<string> RisksOf(ClusterConfiguration old, ClusterConfiguration next)
+    private static IEnumerable<string> RisksOfFounding(ClusterConfiguration next) =>
+    [
+        "The cluster was never founded. The survivors keep their data. Writes that only the lost founders have are given up.",
+        $"The cluster begins at format level {(int)next.Formats.Active}, so a rollback to a release without it is impossible.",
+    ];
+
+    private static IEnumerable<string> RisksOfLoss(ClusterConfiguration old, ClusterConfiguration next)
     {
         HashSet<NodeId> intact = [.. next.Everyone.Where(one => !old.KnowsOther(one.Node, one.StoreId)).Select(static one => one.Node)];
         if (next.Everyone.Select(static one => one.Node).Except(intact).ToArray() is { Length: > 0 } emptied)
@@ -87,6 +93,10 @@ internal sealed class RefoundService(GatewayCalls calls, NodePlan node, TimeProv
         yield return "Strong keys, users and revocations may return to an earlier state. A lock may have two holders for one lease.";
         if (old.Next is not null || old.Staged.Count > 0)
             yield return "The staged or running change of the members is dropped.";
+    }
+
+    private static IEnumerable<string> RisksOfSize(ClusterConfiguration next)
+    {
         if (next.Everyone.Count < next.ReplicaCount)
             yield return $"Fewer than N = {next.ReplicaCount} members remain. Quorums that need more fail until new nodes have joined.";
     }

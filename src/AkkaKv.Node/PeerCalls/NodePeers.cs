@@ -29,7 +29,7 @@ internal sealed class NodePeers(
     public IReadOnlyList<string> ReachablePeers =>
         [.. _reachability?.Reachable.Where(node => node != options.Self && IsAvailable(node)).Select(static node => node.Name) ?? []];
 
-    public bool HasPrimaries => newestRing() is { HasPrimaries: true };
+    public bool IsFounded => newestRing() is { IsFounded: true };
 
     public IFacadeHandler? Facade { get; set; }
 

@@ -80,7 +80,8 @@ internal sealed class PeerDialler(
         await HandshakeExchange.SendAsync(connection, output => HandshakeCodec.Write(own, output), deadline);
         HelloAnswer answer = await HandshakeExchange.ReceiveAsync(connection, buffer, HandshakeCodec.ReadAnswer, deadline);
         peers.Met(answer.Hello.ClusterId);
-        peers.Answered(link.Node.Name, UnknownPeers.IsOfSameCluster(own, answer), hooks.RemovalChanged);
+        bool disowns = UnknownPeers.IsOfSameCluster(own, answer) || UnknownPeers.IsLateFounder(own, answer);
+        peers.Answered(link.Node.Name, disowns, hooks.RemovalChanged);
         ThrowIfShutOut();
         string? refusal = answer.Refusal ?? own.RefusalOf(answer.Hello);
         if (refusal is not null)

@@ -76,7 +76,12 @@ internal sealed class PeerListener(
         if (own.RefusalOf(other) is { } mismatch)
             return new(own, mismatch);
         if (peers.Find(new NodeId(other.Node)) is not { } link)
-            return new(own, UnknownPeers.RefusalOf(other.Node, options.Cluster, options.Self.Name)) { IsUnknownNode = true };
+        {
+            string refusal = other.ClusterId == 0 && own.ClusterId != 0
+                ? UnknownPeers.RefusalOfLateFounder(other.Node)
+                : UnknownPeers.RefusalOf(other.Node, options.Cluster, options.Self.Name);
+            return new(own, refusal) { IsUnknownNode = true };
+        }
 
         // When a node restarts, the connections of its former process are closed first.
         return new(own, link.IsAnotherProcess(other.Process)

@@ -64,6 +64,7 @@ internal sealed class PeerTable
     }
 
     /// <summary>Takes a peer's answer to this node's handshake. A single peer may only be behind, so most peers must agree.</summary>
+    /// <remarks>For a founder that knows no founding, one is enough: its other peers may be late founders too.</remarks>
     /// <param name="changed">Gets whether this node counts as removed, when that changes.</param>
     public void Answered(string peer, bool disowns, Action<bool> changed)
     {
@@ -72,7 +73,8 @@ internal sealed class PeerTable
             _disowns[peer] = disowns;
             foreach (string former in _disowns.Keys.Except(Names).ToArray())
                 _disowns.Remove(former);
-            bool isRemoved = IsShutOut || 2 * _disowns.Count(static one => one.Value) > Names.Length;
+            int disowning = _disowns.Count(static one => one.Value);
+            bool isRemoved = IsShutOut || 2 * disowning > Names.Length || (ClusterId == 0 && disowning > 0);
             if (isRemoved != _isRemoved)
                 changed(_isRemoved = isRemoved);
         }

@@ -24,6 +24,13 @@ internal sealed class UnknownPeers(TimeSpan patience, TimeProvider clock)
     public static bool IsOfSameCluster(Hello dialler, HelloAnswer answer) =>
         answer.IsUnknownNode && dialler.ClusterId != 0 && dialler.ClusterId == answer.Hello.ClusterId;
 
+    /// <summary>True when a founder that knows no founding was refused by a founded cluster.</summary>
+    public static bool IsLateFounder(Hello dialler, HelloAnswer answer) =>
+        answer.IsUnknownNode && dialler.ClusterId == 0 && answer.Hello.ClusterId != 0;
+
+    public static string RefusalOfLateFounder(string node) =>
+        $"The cluster was founded without {node}, or has removed it. Stop that node, and start it with --join and an empty directory.";
+
     public bool MayBeJoining(Hello other, HelloAnswer answer)
     {
         if (!IsOfSameCluster(other, answer))

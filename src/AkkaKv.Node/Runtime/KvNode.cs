@@ -164,7 +164,6 @@ internal sealed class KvNode : NodeService, IObservedNode, ILocalNode, IBackupRe
     {
         _layer?.Start(_runtime.PostAlways, _runtime.Fail);
         _runtime.PostAlways(new Address(Self, ActorRole.RingManager, 0), new RingSubscribe(new Address(Self, ActorRole.Network, 0)));
-        Readiness.Founding.Start();
         _runtime.Start();
         for (int loop = 0; _votes && loop < Loops.Count; loop++)
             _ = Programs.ServeAsync(new Address(Self, ActorRole.Transactions, (ulong)loop));

@@ -127,6 +127,8 @@ internal sealed class BucketService(NodeService node, GatewayCalls calls, NodeId
             return error;
         if (QuorumRules.Check(options, own.QuorumOf(buckets[0], options, known.ReplicaCount), known.Members.Count) is { } invalid)
             return invalid;
+        if (known.ClusterId == 0)
+            return OrderErrors.NotFounded(await UnreachableAsync());
 
         string[] ordinary = [.. buckets.Where(static bucket => !StrongNames.IsStrong(bucket))];
         KvResult<BucketReceipt> retired = ordinary is [] ? default : await EditAsync(new(ordinary, Empties: true), options, cancellation);
@@ -135,6 +137,9 @@ internal sealed class BucketService(NodeService node, GatewayCalls calls, NodeId
             return retired;
         return await new KeyDeletion(node, Counter, options, hasBegun: retired.IsSuccess).RunAsync(left, cancellation);
     }
+
+    private async Task<string[]> UnreachableAsync() =>
+        [.. ((await calls.ViewsAsync())[0]?.Members ?? []).Where(static member => !member.Reachable).Select(static member => member.Name)];
 
     private async ValueTask<KvResult<BucketReceipt>> EditAsync(BucketEdit edit, RequestOptions clients, CancellationToken cancellation)
     {

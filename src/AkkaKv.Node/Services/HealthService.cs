@@ -22,13 +22,12 @@ internal sealed class HealthService(
 
     private readonly NodeId _self = plan.Actors.Self;
     private readonly IReadOnlyList<string> _outdatedLogs = plan.DataDirectory is { } data ? OutdatedLog.FoldersIn(data) : [];
+    private readonly FirstReadiness _first = new(gateway, servesCommands: plan.Actors.Replica.ElectsEarly, clock);
     private volatile bool _hasBelonged =
         !plan.IsJoining && plan.Actors.Configuration?.Everyone.Any(member => member.Node == plan.Actors.Self) != false;
 
     /// <summary>An operator wants no clients on this node.</summary>
     public bool IsDrained { get; set; }
-
-    public FoundingWait Founding { get; } = new(plan.Actors, clock);
 
     public SiblingMonitor Siblings { get; } = new(plan, clock);
 
@@ -61,16 +60,22 @@ internal sealed class HealthService(
             reasons.Add(noQuorum);
         if (plan.Security?.NotReadyBecause is { } noUsers)
             reasons.Add(noUsers);
-        int recovering = await CountRecoveringAsync();
-        bool reachesAll = views.All(static view => view.Members.All(static member => member.Reachable));
-        if (reasons.Count == 0 && !Founding.IsOver(status, reachesAll, mayVote: recovering == 0))
-            reasons.Add("The members are founding the cluster. This takes a few seconds at most.");
+        RecoveryStatusResponse? recovery = await RecoveryAsync();
+        if (recovery is { IsFounded: false })
+            reasons.Add($"{FirstReadiness.WhyNoVote(recovery)} {(reasons.Count == 0 ? runtime.PeerProblems : "")}".TrimEnd());
+        else if (reasons.Count == 0 && plan.Actors.Votes && await _first.WhyNotAsync(recovery) is { } starting)
+            reasons.Add(starting);
         var facts = StoreFacts.Of(stored, store.Identity, Siblings.CountRefusedKeys(), LastBackup.AgeSeconds);
         return new NodeHealth(_self.Name, reasons.Count == 0, reasons, facts)
         {
-            Warnings = [.. await WarningsAsync(views.FirstOrDefault(), recovering), .. WarningsOf(directory)],
+            Warnings = [.. await WarningsAsync(views.FirstOrDefault(), recovery), .. WarningsOf(directory)],
         };
     }
+
+    /// <summary>Null when the node is busy, has stopped, or never votes.</summary>
+    public async Task<RecoveryStatusResponse?> RecoveryAsync() => plan.Actors.Votes
+        ? await gateway.AskAsync<RecoveryStatusResponse>(ActorRole.Recovery, static to => new RecoveryStatusRequest(to), default)
+        : null;
 
     private DatacenterLayout? LayoutOf(ClusterStatus? status) =>
         status is null ? plan.Actors.Topology.Datacenters : DatacenterLayout.Of(status.Datacenters);
@@ -96,16 +101,11 @@ internal sealed class HealthService(
         return null;
     }
 
-    private async Task<int> CountRecoveringAsync() => plan.Actors.Votes && await gateway.AskAsync<RecoveryStatusResponse>(
-        ActorRole.Recovery, static to => new RecoveryStatusRequest(to), default) is { } status
-            ? status.PartitionsLeft
-            : 0;
-
-    private async Task<List<string>> WarningsAsync(GatewayMembersResponse? known, int recovering)
+    private async Task<List<string>> WarningsAsync(GatewayMembersResponse? known, RecoveryStatusResponse? recovery)
     {
         List<string> warnings = known is { ClockAhead.Ticks: > 0 } ? [ClockAhead(known.ClockAhead)] : [];
         warnings.AddRange(plan.Security?.Warnings ?? []);
-        if (recovering > 0)
+        if (recovery is { IsFounded: true, PartitionsLeft: > 0 and var recovering })
         {
             warnings.Add($"This node has not caught up with the strong keys of {recovering} partitions, and does not vote on them. "
                 + "It needs all other owners for that: bring back the members that are away.");

@@ -307,16 +307,17 @@ internal abstract class NodeService : IAkkaKvNode, IBucketCounter, IFloorAdmin
     /// </summary>
     internal async Task KnowsRingAsync()
     {
-        // A single founder needs no other node for its format level, so its first request can have it.
-        bool isAlone = _plan.Actors.Topology.Members.Count == 1;
         using var over = new CancellationTokenSource(RingWait);
         using var ticks = new PeriodicTimer(TimeSpan.FromMilliseconds(1));
         while (!Stopped.IsCompleted && !over.IsCancellationRequested)
         {
-            if ((await _gateway.ViewsAsync()).All(static view => view is { Members.Count: > 0 })
-                && (!isAlone || Readiness.Founding.IsOver((await _topology.StatusAsync()).ValueOrDefault, reachesAll: true)))
+            if (!await IsAboutToBeFoundedAsync() && (await _gateway.ViewsAsync()).All(static view => view is { Members.Count: > 0 }))
                 return;
             await ticks.WaitForNextTickAsync();
         }
     }
+
+    // A founder that reaches all others, as a single one does, should not refuse its first request.
+    private async Task<bool> IsAboutToBeFoundedAsync() => _plan.Actors.Configuration is null
+        && RingOfTransactions is not { IsFounded: true } && await Readiness.RecoveryAsync() is { Votes: false, Awaited: [] };
 }

@@ -113,7 +113,7 @@ internal sealed class StrongService(INodeRuntime runtime, GatewayCalls gateways,
     {
         var key = new EntryKey(request.Bucket, request.Steps[0].Key);
         using RequestSpan? span = RequestSpan.IsWanted && !IsReserved(key) ? RequestSpan.Start("execute", key) : null;
-        KvResult<StrongResult> result = RegisterParts.AreSeveral(request) && Ring() is { HasPrimaries: true } ring
+        KvResult<StrongResult> result = RegisterParts.AreSeveral(request) && Ring() is { IsFounded: true } ring
             ? StrongChecks.Check(request, Limits, spansTags: true) ?? await TransactAsync(request, ring)
             : await new RegisterCalls(runtime, gateways).AskAsync(request, operation: null);
         if (events.IsActive && !IsReserved(key) && result.ValueOrDefault is not { Succeeded: false })

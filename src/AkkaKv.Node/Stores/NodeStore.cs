@@ -10,7 +10,7 @@ namespace AkkaKv.Node.Stores;
 internal sealed class NodeStore : IDisposable
 {
     /// <summary>The name under which the topology's actor stores the newest configuration.</summary>
-    internal const string ConfigurationFact = "topology";
+    internal const string ConfigurationFact = TopologyActor.FactName;
 
     private NodeStore(INodeStore store, ClusterConfiguration? configuration, int partitions)
     {

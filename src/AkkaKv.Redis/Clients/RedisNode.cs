@@ -124,7 +124,7 @@ internal sealed class RedisNode
     /// <summary>The founders of a new cluster usually meet just after its start. Before that, it refuses commands.</summary>
     public async Task AwaitFoundingAsync()
     {
-        while (Clock.GetElapsedTime(StartedAt) < FoundingPatience && !Members.HasPrimaries)
+        while (Clock.GetElapsedTime(StartedAt) < FoundingPatience && !Members.IsFounded)
             await Task.Delay(FoundingPatience / 100, Clock, Stopping);
     }
 

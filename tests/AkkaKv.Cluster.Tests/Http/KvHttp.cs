@@ -50,11 +50,15 @@ internal sealed class KvHttp(HttpClient client, Uri node)
         return SendAsync(HttpMethod.Put, target, content, context, null);
     }
 
+    public Task<KvAnswer> PutIfAbsentAsync(string target, string value) =>
+        SendAsync(HttpMethod.Put, target, new StringContent(value), null, null, ifNoneMatch: "*");
+
     public Task<KvAnswer> PostAsync(string target) => SendAsync(HttpMethod.Post, target, null, null, null);
 
     public Task<KvAnswer> DeleteAsync(string target, string? context) => SendAsync(HttpMethod.Delete, target, null, context, null);
 
-    private async Task<KvAnswer> SendAsync(HttpMethod method, string target, HttpContent? content, string? context, string? accept)
+    private async Task<KvAnswer> SendAsync(
+        HttpMethod method, string target, HttpContent? content, string? context, string? accept, string? ifNoneMatch = null)
     {
         // The target is sent unchanged: a key is the escaped text, which a library must not normalize.
         var url = new Uri(node.GetLeftPart(UriPartial.Path).TrimEnd('/') + target,
@@ -70,6 +74,8 @@ internal sealed class KvHttp(HttpClient client, Uri node)
         request.Headers.ExpectContinue = content?.Headers.ContentLength > LargeBytes;
         if (context is not null)
             request.Headers.TryAddWithoutValidation(ContextHeader, context);
+        if (ifNoneMatch is not null)
+            request.Headers.TryAddWithoutValidation("If-None-Match", ifNoneMatch);
         if (accept is not null)
             request.Headers.TryAddWithoutValidation("Accept", accept);
         using var response = await SendAsync(request);

@@ -51,22 +51,6 @@ public sealed class PromiseTests(ITestOutputHelper output)
     });
 
     [Fact]
-    public Task Two_of_three_founders_serve_commands() => RunAsync(3, [], async (cluster, _) =>
-    {
-        foreach (NodeProcess node in cluster.Nodes)
-        {
-            await node.KillAsync();
-            Directory.Delete(node.DataDirectory, recursive: true);
-        }
-
-        await Task.WhenAll(cluster.Nodes.Take(2).Select(node => node.RestartAsync()));
-        await Task.WhenAll(cluster.Nodes.Take(2).Select(node => ProcessCluster.WaitReachableAsync(node, 2)));
-        using var client = new RawClient(cluster.Nodes[0].ClientPort());
-
-        client.Pipeline("get k", "set k 1", "incr k", "mset a 1 b 2", "del a", "rpush l x").ShouldBe(["$-1", "+OK", ":2", "+OK", ":1", ":1"]);
-    });
-
-    [Fact]
     public Task Each_committed_transaction_publishes_once_although_its_primary_pauses() => RunAsync(3, [], async (cluster, _) =>
     {
         foreach ((int at, NodeProcess paused) in cluster.Nodes.Index())

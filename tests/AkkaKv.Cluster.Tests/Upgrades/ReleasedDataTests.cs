@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using AkkaKv.Api;
 using AkkaKv.Client;
 using AkkaKv.Cluster.Tests.Http;
@@ -68,16 +69,29 @@ public sealed class ReleasedDataTests(ITestOutputHelper output)
             CheckOrderedCommands(cluster);
             await WaitForNewestLevelAsync(cluster);
         });
-
-        // They are not ready before the founding.
-        static async Task StartTwoAsync(ProcessCluster cluster)
-        {
-            cluster.Nodes[0].Start();
-            cluster.Nodes[1].Start();
-            await Wait.UntilAsync("both founders serve a read", async () =>
-                (await cluster.Nodes[0].Http.TryGetAsync("/kv/plain/expires?r=2&quorum=strict"))?.Status == 200);
-        }
     }
+
+    [Fact]
+    public Task A_cluster_that_ran_with_two_of_three_founders_keeps_its_data_when_it_is_founded_without_the_third() =>
+        ProcessCluster.RunAsync(output, Fixture.Of("two-founders").Shape with { Start = StartTwoAsync }, async cluster =>
+    {
+        string plan = await cluster.RunToolAsync(0, "cluster", "refound");
+        await cluster.RunToolAsync(0, "cluster", "refound", "--confirm", Regex.Match(plan, "(?<=--confirm )[0-9a-f]{16}").Value);
+        await Task.WhenAll(cluster.Nodes.Take(2).Select(node => node.WaitReadyAsync()));
+
+        await ReleasedData.CheckPlainValuesAsync(cluster);
+        await ReleasedData.CheckDocumentAsync(cluster);
+        CheckCounters(cluster);
+        await WaitForNewestLevelAsync(cluster);
+    });
+
+    [Fact]
+    public Task Directories_from_before_strong_keys_vote_although_a_member_is_dead() =>
+        ProcessCluster.RunAsync(output, Fixture.Of("directory-1").Shape with { Start = StartTwoAsync }, async cluster =>
+    {
+        await Task.WhenAll(cluster.Nodes.Take(2).Select(node => node.WaitReadyAsync()));
+        CheckCounters(cluster);
+    });
 
     [Theory]
     [InlineData("users-and-backups", "restore", "backups")]
@@ -103,6 +117,25 @@ public sealed class ReleasedDataTests(ITestOutputHelper output)
             await cluster.RunToolAsync(0, [command, files.Of(source), .. keys]);
             await ReleasedData.CheckAndChangeAsync(cluster, fixture);
         });
+    }
+
+    // Founders are not ready before the founding.
+    private static async Task StartTwoAsync(ProcessCluster cluster)
+    {
+        cluster.Nodes[0].Start();
+        cluster.Nodes[1].Start();
+        await Wait.UntilAsync("both nodes serve a read", async () =>
+            (await cluster.Nodes[0].Http.TryGetAsync("/kv/plain/expires?r=2&quorum=strict"))?.Status == 200);
+    }
+
+    // An ordered key and a strong one.
+    private static void CheckCounters(ProcessCluster cluster)
+    {
+        foreach ((int at, NodeProcess node) in cluster.Nodes.Take(2).Index())
+        {
+            using var client = new RawClient(node.ClientPort());
+            client.Pipeline("INCR visits", "SELECT 16", "INCR visits").ShouldBe([$":{at + 1}", "+OK", $":{at + 1}"]);
+        }
     }
 
     // A transaction across slots, a stream and a condition, none of which level 1 had or ordered.

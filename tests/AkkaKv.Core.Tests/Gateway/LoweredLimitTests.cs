@@ -11,7 +11,7 @@ public sealed class LoweredLimitTests
     public void A_lowered_limit_on_keys_refuses_only_writes_of_values()
     {
         var options = new GatewayOptions { ContextSecret = "test"u8.ToArray(), Places = [], Limits = new(KeyBytesMax: 2) };
-        var world = new TestWorld(gateway: options, votes: true);
+        var world = new TestWorld(gateway: options, votes: true, isFounded: true);
         EntryKey key = EntryKey.FromText("b", "long");
 
         world.Get(world.Nodes[0], key).Error.ShouldBeNull();

@@ -11,6 +11,7 @@ using AkkaKv.Core.Ordering;
 using AkkaKv.Core.Reaping;
 using AkkaKv.Core.Replica;
 using AkkaKv.Core.Ring;
+using AkkaKv.Core.Topology;
 using AkkaKv.Core.Transfer;
 using AkkaKv.Core.Watching;
 using AkkaKv.Simulation.Virtual;
@@ -41,7 +42,8 @@ internal sealed class TestWorld : IVirtualWorld
         ReapOptions? reaping = null,
         TimeSpan? expiryInterval = null,
         TransferOptions? transfer = null, bool votes = false,
-        WatchOptions? watches = null)
+        WatchOptions? watches = null,
+        bool isFounded = false)
     {
         _runtime = new VirtualRuntime(this);
         Nodes = Enumerable.Range(1, nodes).Select(i => new NodeId($"node-{i}")).ToArray();
@@ -56,6 +58,7 @@ internal sealed class TestWorld : IVirtualWorld
             ExpiryInterval = expiryInterval,
             Transfer = transfer ?? new TransferOptions(),
             Votes = votes,
+            Configuration = isFounded ? ConfigurationSteps.Found(TopologyActor.FirstOf(Topology), clusterId: 1, static _ => 0) : null,
             Watches = watches,
         };
         foreach (NodeId node in Nodes)
@@ -104,6 +107,9 @@ internal sealed class TestWorld : IVirtualWorld
 
     /// <summary>Decides which messages are lost.</summary>
     public Func<Address, Address, Message, bool> Loses { get; set; } = (_, _, _) => false;
+
+    /// <summary>Each owner proposes the strong requests of its own clients, as it does when their primary has failed.</summary>
+    public bool AvoidsPrimaries { get; init; }
 
     /// <summary>Gives each step of a transaction its own message, so that a test can lose or delay a single one.</summary>
     public bool SplitsSteps { get; set; } = true;
@@ -268,7 +274,9 @@ internal sealed class TestWorld : IVirtualWorld
         VirtualProcess? target = _processes.GetValueOrDefault(to.Node);
         _runtime.Soon(() =>
         {
-            if (target is not { IsOver: true } && !Loses(from, to, message))
+            if (AvoidsPrimaries && message is ProposerRequest located)
+                Post(located.ReplyTo, new ProposerResponse(Primary: null, Nodes.ToHashSet()));
+            else if (target is not { IsOver: true } && !Loses(from, to, message))
                 Deliver(from, to, message);
         });
     }

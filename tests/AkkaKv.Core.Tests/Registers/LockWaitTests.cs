@@ -87,13 +87,13 @@ public sealed class LockWaitTests
     }
 
     [Fact]
-    public void Invalid_waits_and_those_before_the_upgrade_are_refused()
+    public void Invalid_waits_and_those_before_the_founding_are_refused()
     {
         _world.Execute(0, Wait("a") with { WaitTime = TimeSpan.MaxValue }).Error!.Detail.ShouldContain("at most 5 s");
         _world.Await(_world.Start(0, [Wait("a"), Put("b")])).Error!.Detail.ShouldContain("only step");
         _world.Execute(0, Wait("a") with { Kind = StepKind.Release }).Error!.Detail.ShouldContain("WaitTime");
         _world.Execute(0, Wait("")).Error!.Detail.ShouldContain("owner");
-        new TestWorld(votes: true).Execute(0, Wait("a")).Error!.Detail.ShouldContain("upgraded");
+        new TestWorld(votes: true).Execute(0, Wait("a")).Error!.Detail.ShouldContain("founders");
     }
 
     private static StrongStep Wait(string? owner) => Step(StepKind.Inspect) with { Owner = owner, WaitTime = TimeSpan.FromSeconds(4) };

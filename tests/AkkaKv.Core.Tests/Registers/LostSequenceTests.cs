@@ -11,7 +11,7 @@ namespace AkkaKv.Core.Tests.Registers;
 /// <summary>A HiLo sequence whose partition has lost most copies may be an old one, or be missing.</summary>
 public sealed class LostSequenceTests
 {
-    private readonly TestWorld _world = new(votes: true);
+    private readonly TestWorld _world = OfProposers();
     private string _bucket = HiLoSequences.Bucket;
 
     [Theory]

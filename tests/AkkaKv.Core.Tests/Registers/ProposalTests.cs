@@ -10,7 +10,7 @@ namespace AkkaKv.Core.Tests.Registers;
 
 public sealed class ProposalTests
 {
-    private readonly TestWorld _world = new(votes: true);
+    private readonly TestWorld _world = OfProposers();
 
     [Fact]
     public void The_last_writer_needs_one_round_trip_and_a_read_writes_nothing()

@@ -7,7 +7,7 @@ namespace AkkaKv.Core.Tests.Registers;
 
 public sealed class RegisterChangeTests
 {
-    private readonly TestWorld _world = new(votes: true);
+    private readonly TestWorld _world = OfProposers();
 
     [Fact]
     public void Keys_with_one_tag_change_together_or_not_at_all()

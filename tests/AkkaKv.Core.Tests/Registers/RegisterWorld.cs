@@ -13,6 +13,9 @@ internal static class RegisterWorld
 {
     public const string Bucket = "strong:test";
 
+    /// <summary>A founded cluster in which the node that a test asks is the proposer.</summary>
+    public static TestWorld OfProposers() => new(votes: true, isFounded: true) { AvoidsPrimaries = true };
+
     public static StrongStep Step(StepKind kind, string key = "key") => new(kind, Encoding.UTF8.GetBytes(key));
 
     public static StrongStep Put(string value, string key = "key") => Step(StepKind.Put, key) with { Value = Encoding.UTF8.GetBytes(value) };

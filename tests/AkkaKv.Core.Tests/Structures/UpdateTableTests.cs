@@ -86,7 +86,7 @@ public sealed class UpdateTableTests
     [MemberData(nameof(Operations))]
     public void An_update_of_a_strong_key_discards_no_value(string operation, string removes)
     {
-        var world = new TestWorld(votes: true);
+        var world = new TestWorld(votes: true, isFounded: true);
         foreach ((string kind, PutRequest[] values) in Values.Where(one => one.Value.Length < 2))
         {
             Array.ForEach(values, value => Write(value).ShouldBeNull());

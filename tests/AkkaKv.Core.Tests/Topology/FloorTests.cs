@@ -48,7 +48,7 @@ public sealed class FloorTests
     [Fact]
     public void Versions_of_old_and_new_keys_continue_above_the_floor()
     {
-        var world = new TestWorld(votes: true);
+        var world = new TestWorld(votes: true, isFounded: true);
         world.Execute(0, RegisterWorld.Put("before", "old")).Value.Succeeded.ShouldBeTrue();
 
         world.Adopt(world.Topology with { Epoch = 2, OwnersEpoch = 1, Floors = Floors });

@@ -53,7 +53,7 @@ public sealed class PeerTroubleTests
     [Fact]
     public void One_outdated_peer_does_not_mark_a_member_as_removed()
     {
-        var peers = new PeerTable();
+        var peers = new PeerTable { ClusterId = 7 };
         peers.Replace("bcd".Select((name, at) => new PeerLink(new(new NodeId($"{name}"), "127.0.0.1", 1), at, new(), new TestCodec(), TimeProvider.System)));
         List<bool> changes = [];
 
@@ -62,6 +62,18 @@ public sealed class PeerTroubleTests
         peers.Answered("c", disowns: true, changes.Add);
         peers.Answered("b", disowns: false, changes.Add);
         changes.ShouldBe([true, false]);
+    }
+
+    [Fact]
+    public void One_founded_peer_stops_a_late_founder()
+    {
+        var peers = new PeerTable();
+        peers.Replace("bcd".Select((name, at) => new PeerLink(new(new NodeId($"{name}"), "127.0.0.1", 1), at, new(), new TestCodec(), TimeProvider.System)));
+        List<bool> changes = [];
+
+        peers.Answered("b", disowns: true, changes.Add);
+
+        changes.ShouldBe([true]);
     }
 
     [Fact]

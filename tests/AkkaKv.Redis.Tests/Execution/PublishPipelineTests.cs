@@ -85,7 +85,7 @@ public sealed class PublishPipelineTests : StoreTest
 
         public ICommandStore Commands => commands;
 
-        public bool HasPrimaries => true;
+        public bool IsFounded => true;
 
         public IFacadeHandler? Facade { get; set; }
 

@@ -14,7 +14,7 @@ internal sealed class IdlePeers : IFacadeHost
 
     public ICommandStore Commands => throw new NotSupportedException();
 
-    public bool HasPrimaries => true;
+    public bool IsFounded => true;
 
     public IFacadeHandler? Facade { get; set; }
 

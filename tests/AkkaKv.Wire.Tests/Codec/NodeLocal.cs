@@ -52,7 +52,7 @@ internal static class NodeLocal
         typeof(ReserveWorkersRequest), typeof(ConfigurationRequest), typeof(ConfigurationResponse),
         typeof(MembersChanged), typeof(EpochEntered), typeof(EpochWorkRequest), typeof(EpochWorkResponse), typeof(TopologyCatchUp), typeof(PeersWanted),
         typeof(TopologyViewRequest), typeof(TopologyViewResponse), typeof(TopologyStageRequest), typeof(TopologyPlanRequest), typeof(TopologyPlanResponse), typeof(TopologyCommitRequest),
-        typeof(RefoundRequest),
+        typeof(RefoundRequest), typeof(FounderCaughtUp),
         typeof(TopologyAbortRequest), typeof(TopologyChangeResponse), typeof(RingConfirmed), typeof(RingAdoptedByAll),
         typeof(DirectoryChecked), typeof(CompletenessChanged), typeof(RefillStatusRequest), typeof(RefillStatusResponse),
         typeof(RingSubscribe), typeof(RingTopologyAdopted), typeof(RingChanged),
