@@ -26,6 +26,7 @@ internal sealed class LiveCheckers
             world.Observers.Add(new DirectoryChecker(world));
         world.Observers.Add(Reachability);
         world.Observers.Add(configurations);
+        world.Observers.Add(new FoundingChecker(world));
         world.Observers.Add(new FormatChecker(world));
         world.Observers.Add(new IdChecker(world, configurations.Leases));
     }

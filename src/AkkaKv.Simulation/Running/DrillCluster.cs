@@ -17,7 +17,9 @@ internal sealed class DrillCluster : IKeyValueStore
     private readonly RandomSource _random;
     private readonly SimNetwork _network;
 
-    public DrillCluster(ulong seed, int nodes, Func<WorldShape, WorldShape>? reshape = null, WorldSeams? seams = null)
+    /// <param name="prepare">Runs before the first node starts.</param>
+    public DrillCluster(
+        ulong seed, int nodes, Func<WorldShape, WorldShape>? reshape = null, WorldSeams? seams = null, Action<SimWorld>? prepare = null)
     {
         var streams = new SeedStreams(seed);
         _random = streams.Of("drill");
@@ -34,6 +36,7 @@ internal sealed class DrillCluster : IKeyValueStore
         World = new SimWorld(streams, reshape?.Invoke(shape) ?? shape, seams ?? new WorldSeams());
         World.Network = _network = new SimNetwork(World);
         World.Reply = (number, message) => World.Calls.Answer(number, message);
+        prepare?.Invoke(World);
         StartAll();
     }
 

@@ -47,6 +47,8 @@ internal sealed record RunFlag(
             "Nodes check their directories. Disks are reset to snapshots, and ticket servers lose theirs."),
         new("--founded", 0.85, run => run.Founded, (run, on) => run with { Founded = on },
             "The faults wait until the new cluster is founded."),
+        new("--founders", 0.1, run => run.Founders, (run, on) => run with { Founders = on },
+            "A drill founds a further cluster with a late, a lost or a slow founder."),
         new("--roomy", 0.6, run => run.Roomy, (run, on) => run with { Roomy = on },
             "No queue is so short that it refuses requests without a fault."),
         new("--no-restore", 0.85, run => run.NoRestore, (run, on) => run with { NoRestore = on },

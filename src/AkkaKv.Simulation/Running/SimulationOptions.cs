@@ -83,6 +83,9 @@ public sealed record SimulationOptions(ulong Seed, int Nodes = 5, int Operations
     /// <summary>The faults wait until the new cluster has reached its format level.</summary>
     public bool Founded { get; init; }
 
+    /// <summary>A drill founds a further cluster with a late, a lost or a slow founder.</summary>
+    public bool Founders { get; init; }
+
     /// <summary>Leaves out the drills that write and restore a backup.</summary>
     public bool NoRestore { get; init; }
 

@@ -167,6 +167,8 @@ public sealed class SimulationRun
         new DeclaredDeadDrill(_world).Run();
         if (_options.Resets && _world.Violation is null)
             RunDirectoryDrill();
+        if (_options.Founders && _world.Violation is null)
+            RunFoundingDrill();
         if (_options.NoRestore)
             return;
         new BackupCrashDrill(_world, _backups.Checkpoints).Run();
@@ -177,6 +179,13 @@ public sealed class SimulationRun
     {
         DirectoryFault fault = _world.Streams.Of("directory-drill").Of<DirectoryFault>(Enum.GetValues<DirectoryFault>());
         if (new DirectoryDrill(_options.Seed, _world.Seams).Run(fault) is { } broken)
+            _world.Fail(broken.Promise, $"in the drill {fault}: {broken.Story}");
+    }
+
+    private void RunFoundingDrill()
+    {
+        FoundingFault fault = _world.Streams.Of("founding-drill").Of<FoundingFault>(Enum.GetValues<FoundingFault>());
+        if (new FoundingDrill(_options.Seed, fault, _world.Seams).Run() is { } broken)
             _world.Fail(broken.Promise, $"in the drill {fault}: {broken.Story}");
     }
 

@@ -72,7 +72,7 @@ internal sealed class OrderedCalls : IWorldObserver
 
     public KvError? LastError { get; private set; }
 
-    // Puts are never refused for lack of a majority, and neither are commands in a cluster that is being upgraded from level 1.
+    // Puts are never refused for lack of a majority.
     private bool MayBeUnordered => !OnlyAppends && (_hasBypassedOrder || !_world.Shape.Refuses);
 
     public void MessageSent(NodeLifecycle process, Address from, Address to, Message message, int operation)
@@ -143,7 +143,6 @@ internal sealed class OrderedCalls : IWorldObserver
         if (WeakensQuorums)
             options = new(_random.Chance(0.5) ? null : Math.Max(1, _world.Ring.ReplicaCount - 1), R: 1, W: 1, Timeout: timeout);
         bool isUp = node.IsUp;
-        _hasBypassedOrder |= isUp && !_world.Line.KnowsFounding(node) && (!_world.Shape.Refuses || _world.Shape.RefusesByDefault);
         _world.Calls.Ask(node, Key, to => request(options, to), PatienceTicks, reply => answered(reply, isUp));
     }
 }

@@ -5,7 +5,7 @@ namespace AkkaKv.Simulation.World;
 /// <summary>The configuration on a node's disk, read before its actors start, as the product's host does.</summary>
 internal static class StoredConfiguration
 {
-    private const string Fact = "topology";
+    private const string Fact = TopologyActor.FactName;
 
     /// <returns>Null when the store has none.</returns>
     /// <exception cref="InvalidDataException">The stored bytes are not a configuration.</exception>
