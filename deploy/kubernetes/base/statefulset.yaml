@@ -5,7 +5,7 @@ metadata:
 spec:
   replicas: 3
   serviceName: akkakv-nodes
-  # A node is ready only with a quorum, so the first pod cannot be ready before the second one starts.
+  # No founder is ready before all of them run, and no node without a quorum. So the pods must start together.
   podManagementPolicy: Parallel
   # With Parallel, the controller's own rollout deletes a pod while another is unready, and ignores the disruption budget.
   # Run deploy/kubernetes/rollout instead. The null removes the default from an existing StatefulSet.
