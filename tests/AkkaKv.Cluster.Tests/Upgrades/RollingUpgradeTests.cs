@@ -53,7 +53,7 @@ public sealed class RollingUpgradeTests(ITestOutputHelper output)
                 await ids.TakeFromMembersAsync();
             }
 
-            // New nodes have refused these commands until the level rose.
+            // New nodes may have refused these commands until the level rose. Now every node must serve them.
             await Task.WhenAll(oneAcknowledgement.WaitForRoundAsync(), ownN.WaitForRoundAsync());
             output.WriteLine($"W = 1: {await oneAcknowledgement.EndAndCheckAsync(servedPercent: 0)}");
             output.WriteLine($"N = 2: {await ownN.EndAndCheckAsync(servedPercent: 0)}");
