@@ -23,6 +23,7 @@ public sealed class ReleasedDataTests(ITestOutputHelper output)
     [InlineData("format-level-3")]
     [InlineData("format-level-4")]
     [InlineData("level-4-encrypted")]
+    [InlineData("format-level-5")]
     public Task A_cluster_continues_on_the_directories_of_a_release(string name)
     {
         var fixture = Fixture.Of(name);
@@ -103,6 +104,7 @@ public sealed class ReleasedDataTests(ITestOutputHelper output)
     [InlineData("format-level-4", "restore", "backups")]
     [InlineData("format-level-4", "import", "export.jsonl")]
     [InlineData("level-4-encrypted", "restore", "backups")]
+    [InlineData("format-level-5", "restore", "backups")]
     public Task A_new_cluster_takes_the_backup_and_the_export_of_a_release(string name, string command, string source)
     {
         var fixture = Fixture.Of(name);
