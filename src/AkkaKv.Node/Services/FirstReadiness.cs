@@ -43,7 +43,7 @@ internal sealed class FirstReadiness(GatewayCalls gateway, bool servesCommands, 
     /// <summary>For a node that does not vote.</summary>
     public static string WhyNoVote(RecoveryStatusResponse recovery) => (recovery.IsFounded, string.Join(", ", recovery.Awaited)) switch
     {
-        (false, "") => "The founders are founding the cluster. This takes a moment.",
+        (false, "") => "The founders are founding the cluster. If this lasts, look for a broken link with 'akkakv status'.",
         (false, var absent) => $"The cluster is not founded, so the node serves only plain requests. It waits for {absent}. Start every "
             + "founder, or give the missing ones up with 'akkakv cluster refound'.",
         (true, "") => "The node is catching up with the other owners, and does not vote yet. Keep them running.",

@@ -87,8 +87,10 @@ internal sealed class ObservedCluster : IAsyncDisposable
         foreach (KvNode node in cluster.Nodes)
         {
             int reached = node.Self.Name == cut?.From || node.Self.Name == cut?.To ? 2 : 3;
+
+            // With a cut the founders never meet, so none of them gets ready.
             await Wait.UntilAsync("all nodes reach each other", async () =>
-                (await node.HealthAsync()).Value.Ready && (await node.MembersAsync()).Value.Count(member => member.Reachable) == reached);
+                (cut is not null || (await node.HealthAsync()).Value.Ready) && (await node.MembersAsync()).Value.Count(member => member.Reachable) == reached);
         }
 
         // Leaves the event loop.
