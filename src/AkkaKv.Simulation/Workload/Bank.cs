@@ -106,7 +106,7 @@ internal sealed class Bank : IWorldObserver
             {
                 End(booking, outcome, error);
                 if (retries && Excuse is null && error is { Outcome: KvOutcome.NotAttempted, Code: var code }
-                    && Transactions.After(plan, new(code, new TimeSpan(_world.Now - began)), booking.Steps) is { IsOver: false } next)
+                    && TransactionClient.After(plan, new(code, new(_world.Now - began)), booking.Steps) is { IsOver: false } next)
                     _world.After(next.Pause.Ticks + _random.Micros(10, 1_000), () => Attempt(next));
                 else
                     done(booking);

@@ -34,7 +34,7 @@ internal sealed class TransactionClient(SimWorld world)
         return AttemptPolicy.First(traits, KeysOf(steps));
     }
 
-    public AttemptPlan After(AttemptPlan last, RefusedAttempt refused, BookingStep[] steps) =>
+    public static AttemptPlan After(AttemptPlan last, RefusedAttempt refused, BookingStep[] steps) =>
         AttemptPolicy.After(last, refused, KeysOf(steps), RequestOptions.Default, RetryTimeout);
 
     /// <summary>Runs the steps as one attempt, and gives them the replies that it gets.</summary>

@@ -50,7 +50,7 @@ internal sealed class ObservedStore : IAsyncDisposable
     private object? Call(MethodInfo method, object?[]? arguments)
     {
         Task before = method.Name == "get_Limits" ? Task.CompletedTask : Note(method.Name);
-        return method.Name == nameof(IKeyValueStore.GetAsync) ? GetAsync() : Invoke();
+        return method.Name == nameof(IKeyValueStore.GetAsync) ? Spy.ResultOf(GetAsync()) : Invoke();
 
         async ValueTask<KvResult<EntrySnapshot>> GetAsync()
         {

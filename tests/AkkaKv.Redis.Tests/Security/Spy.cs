@@ -17,5 +17,8 @@ internal class Spy : DispatchProxy
         return proxy;
     }
 
+    /// <summary>The result of an asynchronous method. The caller of the interface awaits it once.</summary>
+    public static object ResultOf<T>(ValueTask<T> call) => call;
+
     protected override object? Invoke(MethodInfo? targetMethod, object?[]? args) => _call!(targetMethod!, args);
 }

@@ -26,7 +26,7 @@ internal sealed class TestNode(ObservedStore store) : TimeProvider, IServiceProv
     public IAkkaKvNode ApiWith(IAccessControl? access) => store.ApiWith(new(StringComparer.Ordinal)
     {
         ["get_Access"] = _ => access,
-        [nameof(IKeyWatcher.PollEventsAsync)] = arguments => PollAsync((WatchQuery)arguments![0]!, (CancellationToken)arguments[^1]!),
+        [nameof(IKeyWatcher.PollEventsAsync)] = arguments => Spy.ResultOf(PollAsync((WatchQuery)arguments![0]!, (CancellationToken)arguments[^1]!)),
     });
 
     public TestConnection Connect(bool isMemcached = false, X509Certificate2? certificate = null) =>
