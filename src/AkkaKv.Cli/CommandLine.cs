@@ -62,17 +62,10 @@ internal static class CommandLine
         if (errors.Count > 0)
             return Misused(terminal, parse, errors);
         terminal.ShowsAllColumns = connection.IsWide(parse);
-        var configuration = new InvocationConfiguration
-        {
-            Output = terminal.OutText,
-            Error = terminal.Error,
-            EnableDefaultExceptionHandler = false,
-            ProcessTerminationTimeout = null,
-        };
         try
         {
             if (isRepetition || refresh.ReadWatch(parse) is not { } options)
-                return await parse.InvokeAsync(configuration, cancellation);
+                return await parse.InvokeAsync(terminal.Invocation(), cancellation);
             var loop = new RefreshLoop(terminal, options, (screen, end) => InvokeAsync(arguments, screen, isRepetition: true, end));
             return await loop.RunAsync($"akkakv {PathOf(parse.CommandResult).TrimEnd()}", cancellation);
         }

@@ -117,13 +117,6 @@ internal sealed class PbmCommand(Terminal terminal, ConnectionFlags connection)
         var (parse, errors) = ArgumentParser.Parse(root, [Name, .. CommandLineParser.SplitCommandLine(line)]);
         foreach (string error in errors)
             await terminal.Error.WriteLineAsync($"akkakv: {error}");
-        var configuration = new InvocationConfiguration
-        {
-            Output = terminal.OutText,
-            Error = terminal.Error,
-            EnableDefaultExceptionHandler = false,
-            ProcessTerminationTimeout = null,
-        };
-        return errors.Count > 0 ? ExitCode.Usage : await parse.InvokeAsync(configuration, cancellation);
+        return errors.Count > 0 ? ExitCode.Usage : await parse.InvokeAsync(terminal.Invocation(), cancellation);
     }
 }

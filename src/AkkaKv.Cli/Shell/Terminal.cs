@@ -1,3 +1,4 @@
+using System.CommandLine;
 using System.Text;
 using AkkaKv.Arguments;
 
@@ -73,6 +74,15 @@ internal sealed record Terminal : IDisposable
 
     /// <summary>A variable of the environment; null when it is missing or empty.</summary>
     public string? Variable(string name) => Environment(name) is { Length: > 0 } value ? value : null;
+
+    /// <summary>Runs a command on these streams, and leaves exceptions and signals to the caller.</summary>
+    public InvocationConfiguration Invocation() => new()
+    {
+        Output = OutText,
+        Error = Error,
+        EnableDefaultExceptionHandler = false,
+        ProcessTerminationTimeout = null,
+    };
 
     public async Task WriteBytesAsync(ReadOnlyMemory<byte> bytes, CancellationToken cancellation)
     {
