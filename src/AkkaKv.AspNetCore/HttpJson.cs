@@ -6,16 +6,6 @@ using AkkaKv.Api.Spelling;
 
 namespace AkkaKv.AspNetCore;
 
-/// <summary>The placement of a key. The hash is hexadecimal text, because JSON numbers lose digits beyond 53 bits.</summary>
-internal sealed record PlacementBody(
-    string Bucket,
-    string Key,
-    string KeyBase64,
-    string Hash,
-    int Partition,
-    IReadOnlyList<MemberInfo> Owners,
-    IReadOnlyList<MemberInfo> Fallbacks);
-
 /// <summary>The response of <c>/alive</c>.</summary>
 internal sealed record AliveBody(bool Alive);
 

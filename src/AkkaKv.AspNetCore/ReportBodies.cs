@@ -2,9 +2,6 @@ using AkkaKv.Api;
 
 namespace AkkaKv.AspNetCore;
 
-/// <summary>The members, each with its health.</summary>
-internal sealed record MembersBody(IReadOnlyList<MemberInfo> Members, bool IsComplete);
-
 /// <summary>The hints of this node, by target and in total.</summary>
 internal sealed record HintsBody(IReadOnlyList<HintsInfo> Hints, long Keys, long Bytes, bool IsComplete);
 
@@ -21,13 +18,3 @@ internal sealed record RepairBody(RepairState State, bool? Joined, RepairInfo? R
 
 /// <summary>Deleted and expired keys that are not removed yet, and the reasons.</summary>
 internal sealed record TombstonesBody(long Dead, IReadOnlyList<ReapReason> Waiting, bool IsComplete);
-
-/// <summary>The whole report of one node at one moment.</summary>
-internal sealed record ReportBody(
-    IReadOnlyList<MemberInfo> Members,
-    IReadOnlyList<HintsInfo> Hints,
-    ReapInfo Tombstones,
-    AntiEntropyInfo AntiEntropy,
-    RepairInfo? Repair,
-    IReadOnlyDictionary<string, long> Counters,
-    bool IsComplete);

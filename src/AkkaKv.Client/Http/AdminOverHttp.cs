@@ -13,8 +13,9 @@ internal sealed class AdminOverHttp(RequestSender sender, TimeSpan attemptTimeou
 
     private static readonly HttpStatusCode[] Ok = [HttpStatusCode.OK];
 
-    public async ValueTask<KvResult<ClusterStatus>> StatusAsync(CancellationToken cancellationToken = default) =>
-        AnswerReader.ReadJson(await ReadAsync("/cluster/changes", cancellationToken).ConfigureAwait(false), ChangeReader.Cluster);
+    public async ValueTask<KvResult<ClusterStatus>> StatusAsync(CancellationToken cancellationToken = default) => AnswerReader.Read(
+        await ReadAsync("/cluster/changes", cancellationToken).ConfigureAwait(false),
+        static body => body.Filled(ResponseJson.Default.ClusterStatus));
 
     public ValueTask<KvResult<ChangeReceipt>> StageAsync(ClusterChange change, CancellationToken cancellationToken = default)
     {
@@ -33,7 +34,7 @@ internal sealed class AdminOverHttp(RequestSender sender, TimeSpan attemptTimeou
         Attempt attempt = await ReadAsync("/cluster/plan", cancellationToken).ConfigureAwait(false);
         return attempt is { Error: { } error, Received.Status: HttpStatusCode.Conflict }
             ? error with { Code = KvErrorCode.NoPlan }
-            : AnswerReader.ReadJson(attempt, ChangeReader.Plan);
+            : AnswerReader.Read(attempt, static body => body.Filled(ResponseJson.Default.ChangePlanInfo));
     }
 
     public ValueTask<KvResult<ChangeReceipt>> CommitAsync(long epoch, CancellationToken cancellationToken = default) =>
@@ -61,6 +62,6 @@ internal sealed class AdminOverHttp(RequestSender sender, TimeSpan attemptTimeou
         Attempt attempt = await sender.SendAsync(shape, new Deadline(ChangeTimeout, time), cancellationToken).ConfigureAwait(false);
         return attempt is { Error: { } error, Received.Status: HttpStatusCode.Conflict }
             ? error with { Code = KvErrorCode.ChangeRefused }
-            : AnswerReader.ReadJson(attempt, ChangeReader.Receipt, isRead: false);
+            : AnswerReader.Read(attempt, static body => body.Filled(ResponseJson.Default.ChangeReceipt), isRead: false);
     }
 }

@@ -1,5 +1,4 @@
 using System.Net;
-using System.Text.Json;
 using AkkaKv.Api;
 using AkkaKv.Client.Sending;
 
@@ -11,7 +10,7 @@ internal sealed class CheckpointsOverHttp(RequestSender sender, Uri endpoint, Ti
     private static readonly HttpStatusCode[] Ok = [HttpStatusCode.OK];
 
     public async ValueTask<KvResult<CheckpointInfo>> OpenCheckpointAsync(CancellationToken cancellationToken = default) =>
-        AnswerReader.ReadJson(await SendAsync(HttpMethod.Post, "", cancellationToken).ConfigureAwait(false), InfoOf);
+        AnswerReader.Read(await SendAsync(HttpMethod.Post, "", cancellationToken).ConfigureAwait(false), InfoOf);
 
     public async ValueTask<KvResult<byte[]>> ReadCheckpointAsync(
         string id, string file, long offset, CancellationToken cancellationToken = default)
@@ -22,19 +21,10 @@ internal sealed class CheckpointsOverHttp(RequestSender sender, Uri endpoint, Ti
     }
 
     public async ValueTask<KvResult<CheckpointInfo>> CloseCheckpointAsync(string id, CancellationToken cancellationToken = default) =>
-        AnswerReader.ReadJson(
+        AnswerReader.Read(
             await SendAsync(HttpMethod.Delete, "/" + Uri.EscapeDataString(id), cancellationToken).ConfigureAwait(false), InfoOf);
 
-    private static CheckpointInfo InfoOf(JsonElement root) => new(
-        root.GetProperty("id").ToString(),
-        root.GetProperty("node").ToString(),
-        root.GetProperty("keys").GetInt64(),
-        [.. root.GetProperty("files").EnumerateArray().Select(FileOf)]);
-
-    private static CheckpointFile FileOf(JsonElement file) => new(
-        file.GetProperty("name").ToString(),
-        file.GetProperty("bytes").GetInt64(),
-        file.TryGetProperty("tag", out JsonElement tag) ? tag.GetString() : null);
+    private static CheckpointInfo InfoOf(Received received) => received.Whole(ResponseJson.Default.CheckpointInfo);
 
     // None of these calls changes data, so none has an unknown outcome.
     private Task<Attempt> SendAsync(HttpMethod method, string part, CancellationToken cancellationToken)

@@ -1,5 +1,4 @@
 using System.Net;
-using System.Text.Json;
 using AkkaKv.Api;
 using AkkaKv.Client.Sending;
 
@@ -15,20 +14,17 @@ internal sealed class DiagnosticsOverHttp(
     private static readonly HttpStatusCode[] OkOrAccepted = [HttpStatusCode.OK, HttpStatusCode.Accepted];
     private static readonly HttpStatusCode[] ReadyOrNot = [HttpStatusCode.OK, HttpStatusCode.ServiceUnavailable];
 
-    public async ValueTask<KvResult<NodeHealth>> HealthAsync(CancellationToken cancellationToken = default)
-    {
-        Attempt attempt = await SendAsync(HttpMethod.Get, "/ready", ReadyOrNot, cancellationToken).ConfigureAwait(false);
-        return AnswerReader.ReadJson(attempt, root => ClusterReader.Health(root, attempt.Received!));
-    }
+    public ValueTask<KvResult<NodeHealth>> HealthAsync(CancellationToken cancellationToken = default) =>
+        ReadAsync(HttpMethod.Get, "/ready", ReadyOrNot, ClusterReader.Health, cancellationToken);
 
     public ValueTask<KvResult<NodeReport>> ReportAsync(CancellationToken cancellationToken = default) =>
-        ReadAsync(HttpMethod.Get, "/cluster/report", Ok, ReportReader.Report, cancellationToken);
+        ReadAsync(HttpMethod.Get, "/cluster/report", Ok, ClusterReader.Report, cancellationToken);
 
-    public ValueTask<KvResult<IReadOnlyList<MemberInfo>>> MembersAsync(CancellationToken cancellationToken = default) =>
-        ReadAsync(HttpMethod.Get, "/cluster/members", Ok, ClusterReader.Members, cancellationToken);
+    public ValueTask<KvResult<IReadOnlyList<MemberInfo>>> MembersAsync(CancellationToken cancellationToken = default) => ReadAsync(
+        HttpMethod.Get, "/cluster/members", Ok, static body => body.Filled(ResponseJson.Default.MembersBody).Members, cancellationToken);
 
     public ValueTask<KvResult<RingInfo>> RingAsync(CancellationToken cancellationToken = default) =>
-        ReadAsync(HttpMethod.Get, "/cluster/ring", Ok, ClusterReader.Ring, cancellationToken);
+        ReadAsync(HttpMethod.Get, "/cluster/ring", Ok, static body => body.Filled(ResponseJson.Default.RingInfo), cancellationToken);
 
     public async ValueTask<KvResult<PlacementInfo>> PlacementAsync(
         EntryKey key, RequestOptions? options = null, CancellationToken cancellationToken = default)
@@ -36,21 +32,22 @@ internal sealed class DiagnosticsOverHttp(
         ArgumentNullException.ThrowIfNull(key);
         ArgumentNullException.ThrowIfNull(key.Bucket, nameof(key));
         string target = RequestPath.Of(key, "/placement", new RequestOptions(options?.N));
-        return await ReadAsync(HttpMethod.Get, target, Ok, root => ClusterReader.Placement(root, key), cancellationToken)
+        return await ReadAsync(HttpMethod.Get, target, Ok, body => ClusterReader.Placement(body, key), cancellationToken)
             .ConfigureAwait(false);
     }
 
     public ValueTask<KvResult<RepairStatus>> RepairAsync(CancellationToken cancellationToken = default) =>
-        ReadAsync(HttpMethod.Get, "/cluster/repair", OkOrAccepted, ReportReader.Repair, cancellationToken);
+        ReadAsync(HttpMethod.Get, "/cluster/repair", OkOrAccepted, ClusterReader.Repair, cancellationToken);
 
     // A start is retried like a read, because a second one only joins the first.
     public ValueTask<KvResult<RepairStatus>> StartRepairAsync(CancellationToken cancellationToken = default) =>
-        ReadAsync(HttpMethod.Post, "/cluster/repair", OkOrAccepted, ReportReader.Repair, cancellationToken);
+        ReadAsync(HttpMethod.Post, "/cluster/repair", OkOrAccepted, ClusterReader.Repair, cancellationToken);
 
     private async ValueTask<KvResult<T>> ReadAsync<T>(
-        HttpMethod method, string target, HttpStatusCode[] accepted, Func<JsonElement, T> read, CancellationToken cancellationToken)
-        where T : class => AnswerReader.ReadJson(await SendAsync(method, target, accepted, cancellationToken).ConfigureAwait(false), read);
-
-    private Task<Attempt> SendAsync(HttpMethod method, string target, HttpStatusCode[] accepted, CancellationToken cancellationToken) =>
-        sendAsync(new CallShape(method, target, IsRead: true, accepted, attemptTimeout), cancellationToken);
+        HttpMethod method, string target, HttpStatusCode[] accepted, Func<Received, T> read, CancellationToken cancellationToken)
+        where T : class
+    {
+        var shape = new CallShape(method, target, IsRead: true, accepted, attemptTimeout);
+        return AnswerReader.Read(await sendAsync(shape, cancellationToken).ConfigureAwait(false), read);
+    }
 }

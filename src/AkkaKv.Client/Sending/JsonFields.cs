@@ -10,19 +10,9 @@ internal static class JsonFields
 
     public static string? Text(this JsonElement element, string name) => element.Find(name, JsonValueKind.String)?.GetString();
 
-    /// <summary>0 when it is missing.</summary>
-    public static long Number(this JsonElement element, string name) =>
-        element.Find(name, JsonValueKind.Number) is { } value && value.TryGetInt64(out long number) ? number : 0;
-
-    public static bool Flag(this JsonElement element, string name, bool absent = false) =>
+    public static bool Flag(this JsonElement element, string name, bool absent) =>
         element.TryGetProperty(name, out var value) ? value.ValueKind == JsonValueKind.True : absent;
 
     public static DateTimeOffset? Moment(this JsonElement element, string name) =>
         element.Find(name, JsonValueKind.String) is { } value && value.TryGetDateTimeOffset(out var moment) ? moment : null;
-
-    public static IEnumerable<JsonElement> Items(this JsonElement element, string name) =>
-        element.Find(name, JsonValueKind.Array)?.EnumerateArray() ?? Enumerable.Empty<JsonElement>();
-
-    public static IEnumerable<JsonProperty> Properties(this JsonElement element, string name) =>
-        element.Find(name, JsonValueKind.Object)?.EnumerateObject() ?? Enumerable.Empty<JsonProperty>();
 }

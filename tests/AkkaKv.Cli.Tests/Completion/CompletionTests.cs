@@ -37,7 +37,7 @@ public sealed class CompletionTests : IDisposable
     [Fact]
     public async Task A_node_cannot_put_shell_syntax_on_the_command_line()
     {
-        _shell.Store.Before = _ => FakeAnswer.Json(200, """[{"name":"$(id)","endpoint":"a:1"},{"name":"b","endpoint":"a:2"}]""");
+        _shell.Store.Before = _ => FakeAnswer.Json(200, """{"members":[{"name":"$(id)","endpoint":"a:1"},{"name":"b","endpoint":"a:2"}]}""");
         (await CompleteAsync($"{_shell.Cluster} cluster leave ")).ShouldBe("b");
     }
 

@@ -56,12 +56,12 @@ public sealed class FakeStore : IDisposable
 
     private FakeAnswer Stored(FakeRequest request) => (request.Method, request.Path) switch
     {
-        (_, "/cluster/members") => FakeAnswer.Json(200, $"[{Member}]"),
+        (_, "/cluster/members") => FakeAnswer.Json(200, $$"""{"members":[{{Member}}],"isComplete":true}"""),
         (_, "/cluster/report") => FakeAnswer.Json(200, $$"""{"members":[{{Member}}],"hints":[],"tombstones":{"dead":0,"waiting":[]},"antiEntropy":{"treeBytes":0,"pause":"2ms","waitingFor":""},"counters":{},"isComplete":true}"""),
         (_, "/cluster/ring") => FakeAnswer.Json(200, $$"""{"epoch":1,"partitions":4,"n":1,"owners":[["node-1"],["node-1"],["node-1"],["node-1"]],"members":[{{Member}}]}"""),
         (_, "/ready") => FakeAnswer.Json(200, """{"node":"node-1","ready":true,"reasons":[],"store":{"kind":"fake","keys":"7","userKeys":"7"}}"""),
         (_, var path) when path.EndsWith("/placement", StringComparison.Ordinal) =>
-            FakeAnswer.Json(200, $$"""{"key":{"bucket":"default","name":"YQ=="},"hash":18446744073709551615,"partition":3,"owners":[{{Member}}],"fallbacks":[]}"""),
+            FakeAnswer.Json(200, $$"""{"bucket":"default","key":"a","keyBase64":"YQ==","hash":"0xffffffffffffffff","partition":3,"owners":[{{Member}}],"fallbacks":[]}"""),
         ("GET" or "HEAD", _) => Get(request),
         ("PUT", _) => Put(request, deleted: false),
         ("DELETE", _) => Put(request, deleted: true),

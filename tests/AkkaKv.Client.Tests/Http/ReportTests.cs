@@ -77,6 +77,43 @@ public sealed class ReportTests : IDisposable
         report.Repair.ShouldBeNull();
     }
 
+    [Fact]
+    public async Task A_member_of_another_release_has_defaults_for_what_it_lacks_and_for_an_unknown_state()
+    {
+        _store.Before = _ => FakeAnswer.Json(200, """{"members":[{"name":"node-1","health":{"state":"of-a-later-release"}}]}""");
+        using var client = Client(_store.Url);
+
+        var member = (await client.Diagnostics.MembersAsync()).Value.ShouldHaveSingleItem();
+
+        member.ShouldBe(new MemberInfo("node-1", "", null, "", 1, Reachable: true, Self: false, 0)
+        {
+            Health = new MemberHealth(MemberState.Unknown, 0, null, null, null, 0, 0, null, 0, 0),
+        });
+    }
+
+    [Theory]
+    [InlineData("{}")]
+    [InlineData("null")]
+    [InlineData("""{"members":[null],"ids":[null],"state":"running","repair":{}}""")]
+    public async Task A_response_without_its_required_parts_is_an_error(string body)
+    {
+        _store.Before = _ => FakeAnswer.Json(200, body);
+        using var client = Client(_store.Url);
+
+        KvError?[] errors =
+        [
+            (await client.Diagnostics.ReportAsync()).Error,
+            (await client.Diagnostics.MembersAsync()).Error,
+            (await client.Diagnostics.RepairAsync()).Error,
+            (await client.Admin.StatusAsync()).Error,
+            (await client.Ids.NextAsync(IdScheme.Snowflake)).Error,
+            (await client.Ids.DecodeAsync(1)).Error,
+            (await client.CheckpointsOf(_store.Url).OpenCheckpointAsync()).Error,
+        ];
+
+        errors.ShouldAllBe(error => error != null && error.Detail.Contains("is not valid"));
+    }
+
     [Theory]
     [InlineData("""{"members":7}""")]
     [InlineData("""[]""")]
