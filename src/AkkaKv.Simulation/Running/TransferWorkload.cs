@@ -72,6 +72,7 @@ internal sealed class TransferWorkload(SimWorld world, SimNetwork network, long 
             KillCoordinator();
         }
 
+        _bank.EndOpenBookings();
         world.Excuses.Checks("runs of transactions, to their end", _bank.Excuse);
         if (world.Violation is null && new TransactionChecker(_bank.History).Check() is { } broken)
             world.Fail(broken.Promise, broken.Story);

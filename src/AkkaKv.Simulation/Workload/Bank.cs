@@ -25,6 +25,7 @@ internal sealed class Bank : IWorldObserver
     private readonly RandomSource _random;
     private readonly VoterCopies[] _copies;
     private readonly HashSet<StoreKey> _unordered = [];
+    private readonly HashSet<int> _open = [];
     private string? _excuse;
 
     public Bank(SimWorld world)
@@ -83,6 +84,13 @@ internal sealed class Bank : IWorldObserver
     }
 
     public bool IsOrdered(Account account) => !_unordered.Contains(account.Stored);
+
+    /// <summary>The client of a killed coordinator may still wait. Its booking can commit, and has the same excuses as any other.</summary>
+    public void EndOpenBookings()
+    {
+        foreach (int number in _open.Order().ToArray())
+            End(History[number - 1], OperationOutcome.Indeterminate, error: null);
+    }
 
     public void WriteStaged(SimNode node, NodeStore store, StoreWriteRequest write)
     {
@@ -234,12 +242,14 @@ internal sealed class Bank : IWorldObserver
         int number = History.Count + 1;
         BookingStep[] all = [.. steps.Select(step => new BookingStep(step.Account, step.Verb, number))];
         History.Add(new Booking(number, all, _world.Now, way) { Node = node.Index, IsRefused = !node.IsUp });
+        _open.Add(number);
         return History[^1];
     }
 
     private Booking End(Booking booking, OperationOutcome outcome, KvError? error)
     {
         LastError = error;
+        _open.Remove(booking.Number);
         foreach (BookingStep step in booking.Steps)
         {
             if (!_world.Excuses.Checks("steps of transactions and commands", IsOrdered(step.Account) ? null : Excuses.Unordered))
