@@ -65,7 +65,7 @@ public sealed class ProjectArrowTests
             .ShouldBeEmpty();
 
     [Theory]
-    [InlineData("AkkaKv.Api")]
+    [InlineData("AkkaKv.Api", "System.IO.Hashing")]
     [InlineData("AkkaKv.AspNetCore")]
     [InlineData("AkkaKv.Core")]
     [InlineData("AkkaKv.Ids")]

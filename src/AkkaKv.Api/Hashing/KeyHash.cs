@@ -1,3 +1,4 @@
+using System.IO.Hashing;
 using System.Numerics;
 using System.Text;
 
@@ -17,7 +18,7 @@ internal static class KeyHash
         canonical[0] = (byte)bucket.Length;
         Encoding.ASCII.GetBytes(bucket, canonical[1..]);
         name.CopyTo(canonical[(1 + bucket.Length)..]);
-        return Xxh64.Of(canonical);
+        return XxHash64.HashToUInt64(canonical);
     }
 
     // A shift by 64 would be a shift by 0: one partition is split in two steps.

@@ -1,5 +1,5 @@
+using System.IO.Hashing;
 using System.Text;
-using AkkaKv.Api.Hashing;
 using AkkaKv.Persistence.Cells;
 using AkkaKv.Persistence.Storage;
 
@@ -31,7 +31,7 @@ internal sealed class ErasedIds(CellStore cells)
             || (await cells.GetAsync<LogPosition>(OwnKeyOf(hash))).Exists;
     }
 
-    private static uint HashOf(string stream) => (uint)Xxh64.Of(Encoding.ASCII.GetBytes(stream));
+    private static uint HashOf(string stream) => (uint)XxHash64.HashToUInt64(Encoding.ASCII.GetBytes(stream));
 
     private static string ListKeyOf(uint hash) => $"erasures/{hash % Lists}";
 

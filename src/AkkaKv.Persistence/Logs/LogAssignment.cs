@@ -1,6 +1,6 @@
+using System.IO.Hashing;
 using System.Collections.Concurrent;
 using System.Text;
-using AkkaKv.Api.Hashing;
 using AkkaKv.Persistence.Cells;
 using AkkaKv.Persistence.Storage;
 
@@ -57,7 +57,8 @@ internal sealed class LogAssignment
         byte[] name = Encoding.ASCII.GetBytes(stream);
         int[] own = _own;
         return own.Union(Enumerable.Range(0, _options.ActiveLogs))
-            .MaxBy(log => (_late.GetValueOrDefault(log) is not { IsCompleted: false }, own.Contains(log), Xxh64.Of(name, (ulong)log)));
+            .MaxBy(log =>
+                (_late.GetValueOrDefault(log) is not { IsCompleted: false }, own.Contains(log), XxHash64.HashToUInt64(name, log)));
     }
 
     /// <summary>Gives a log no further actors until this read of it has ended.</summary>

@@ -1,3 +1,4 @@
+using System.IO.Hashing;
 using System.Text;
 using AkkaKv.Api.Hashing;
 
@@ -26,7 +27,7 @@ internal static class Placement
         {
             for (int digit = 0; digit < SuffixChars; digit++)
                 canonical[^(digit + 1)] = (byte)('a' + ((suffix >> (4 * digit)) & 15));
-            hash = Xxh64.Of(canonical);
+            hash = XxHash64.HashToUInt64(canonical);
         }
 
         return Encoding.ASCII.GetString(canonical[^key.Length..]);
