@@ -24,7 +24,7 @@ public sealed class TestNode
         _plan = plan with { Runtime = plan.Runtime with { Transport = Send } };
         _store = NodeStore.Open(plan.Node).Around(memory => new KeptStore(memory, plan.Node.Loops));
         _current = Open();
-        Client = new WaitingClient(() => Current, () => !IsRunning) { Deadline = deadline };
+        Client = new InProcessClient(() => Current, () => !IsRunning) { Deadline = deadline };
     }
 
     /// <summary><c>node-1</c>, <c>node-2</c> and so on.</summary>

@@ -1,4 +1,5 @@
 using AkkaKv.Api;
+using AkkaKv.Core.Membership;
 using AkkaKv.Core.Node;
 using AkkaKv.Node.Hosting;
 using AkkaKv.Node.Runtime;
@@ -18,15 +19,16 @@ internal static class TestPlans
         NodeSettings first = SettingsOf(options);
 
         // The network reports each cut, so silence only means a busy machine or a debugger.
-        UpkeepOptions upkeep = first.Upkeep with { GossipInterval = Gossip, AcceptablePause = TimeSpan.FromHours(1), HintSpread = Poll };
+        MembershipOptions membership = UpkeepOptions.MembershipOf(Gossip, TimeSpan.FromHours(1), first.Upkeep.Membership.Phi.Threshold);
         foreach (string name in first.Cluster.Members.Select(static member => member.Name))
         {
-            NodeSettings settings = first with { Node = first.Node with { Name = name }, Upkeep = upkeep };
+            NodeSettings settings = first with { Node = first.Node with { Name = name } };
             NodePlan plan = SettingsPlan.Of(settings, happened => options.Log?.Invoke($"{name}: {happened.Text}"));
             NodeOptions actors = plan.Actors with
             {
                 // A test moves all clocks at once, which the nodes would learn from each other only by the next gossip.
-                Membership = plan.Actors.Membership with { SetsClusterClock = false },
+                Membership = membership with { SetsClusterClock = false },
+                Hints = plan.Actors.Hints with { SpreadMax = Poll },
                 TopologyOptions = plan.Actors.TopologyOptions with { PollInterval = Poll, DigestInterval = Gossip },
                 AntiEntropy = plan.Actors.AntiEntropy with { RebuildPoll = Poll, RetryDelay = Poll },
             };

@@ -19,7 +19,7 @@ public sealed class TestStore : IAsyncDisposable, IDisposable
     {
         _nodes = [.. TestPlans.Of(options).Select(plan => new TestNode(plan, options.Deadline))];
         _contact = _nodes[0];
-        Client = new WaitingClient(() => Contact.Current, () => !Contact.IsRunning) { Deadline = options.Deadline };
+        Client = new InProcessClient(() => Contact.Current, () => !Contact.IsRunning) { Deadline = options.Deadline };
     }
 
     /// <summary>A client that uses the first of the running nodes that reach the most others.</summary>

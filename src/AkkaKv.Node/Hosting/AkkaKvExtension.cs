@@ -37,7 +37,7 @@ public sealed class AkkaKvExtension : IExtension
     private NodeSecurity? _security;
     private int _isStarted;
 
-    internal AkkaKvExtension(ExtendedActorSystem system) => (_system, Client) = (system, ClientOf(_api));
+    internal AkkaKvExtension(ExtendedActorSystem system) => (_system, Client) = (system, new InProcessClient(_api));
 
     /// <summary>The client for the program's own calls. They wait up to 10 s while the node starts or is busy.</summary>
     public IAkkaKvClient Client { get; }
@@ -79,9 +79,6 @@ public sealed class AkkaKvExtension : IExtension
         Begin(options);
         await Started;
     }
-
-    internal static IAkkaKvClient ClientOf(IAkkaKvNode node) =>
-        new InProcessClient(node, new WaitingClient(() => node, () => node is StartingNodeService { HasEnded: true }));
 
     /// <summary>Fails if the settings do not fit the data directory, which only the opening shows.</summary>
     internal async Task CheckOpeningAsync()

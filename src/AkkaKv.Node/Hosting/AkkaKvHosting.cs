@@ -7,6 +7,7 @@ using AkkaKv.Core.Kernel;
 using AkkaKv.Node.Gateway;
 using AkkaKv.Node.Members;
 using AkkaKv.Node.Remoting;
+using AkkaKv.Node.Services;
 using AkkaKv.Node.Sharding;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
@@ -36,7 +37,7 @@ public static class AkkaKvHosting
         return services
             .AddSingleton(static provider =>
                 (provider.GetService<SingleNode>()?.Extension ?? AkkaKvExtension.Of(provider.GetRequiredService<ActorSystem>())).Api)
-            .AddSingleton<IAkkaKvClient>(static provider => AkkaKvExtension.ClientOf(provider.GetRequiredService<IAkkaKvNode>()))
+            .AddSingleton<IAkkaKvClient>(static provider => new InProcessClient(provider.GetRequiredService<IAkkaKvNode>()))
             .AddSingleton<IKeyValueStore>(static provider => provider.GetRequiredService<IAkkaKvClient>())
             .AddSingleton<IStrongStore>(static provider => provider.GetRequiredService<IAkkaKvClient>())
             .AddSingleton<IKeyLister>(static provider => provider.GetRequiredService<IAkkaKvClient>())

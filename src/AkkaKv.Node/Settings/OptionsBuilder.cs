@@ -1,6 +1,9 @@
 using System.Globalization;
 using System.Net;
 using AkkaKv.Api;
+using AkkaKv.Core.AntiEntropy;
+using AkkaKv.Core.Hints;
+using AkkaKv.Core.Membership;
 using AkkaKv.Core.Reaping;
 using Microsoft.Extensions.Logging;
 
@@ -196,28 +199,44 @@ internal sealed class OptionsBuilder(IReadOnlyDictionary<string, SettingValue> v
 
     private int ValueBytesMax() => IsValueBytesAuto() ? NodeBudget.OfProcess.ValueBytesWithin(values) : Number("Limits:ValueBytesMax");
 
-    private UpkeepOptions Upkeep() => new()
+    private UpkeepOptions Upkeep() =>
+        new(Membership(), Hints(), AntiEntropy(), Reaping(), bool.Parse(values["Tombstones:AllowShortGrace"].Text));
+
+    private MembershipOptions Membership() => UpkeepOptions.MembershipOf(
+        Millis("Gossip:IntervalMillis"),
+        Millis("Gossip:AcceptablePauseMillis"),
+        double.Parse(values["Gossip:PhiThreshold"].Text, CultureInfo.InvariantCulture));
+
+    private HintOptions Hints() => new()
     {
-        GossipInterval = Millis("Gossip:IntervalMillis"),
-        PhiThreshold = double.Parse(values["Gossip:PhiThreshold"].Text, CultureInfo.InvariantCulture),
-        AcceptablePause = Millis("Gossip:AcceptablePauseMillis"),
-        HintBytesMax = AreHintsInDatabase && values["Hints:BytesMax"].Origin == SettingOrigin.Default
+        BytesMax = AreHintsInDatabase && values["Hints:BytesMax"].Origin == SettingOrigin.Default
             ? NodeBudget.OfProcess.DatabaseHintBytes
             : Long("Hints:BytesMax"),
-        HintLifetime = Seconds("Hints:LifetimeSeconds") is { Ticks: > 0 } lifetime ? lifetime : null,
-        HintSpread = Millis("Hints:SpreadMillis"),
+        Lifetime = Seconds("Hints:LifetimeSeconds") is { Ticks: > 0 } lifetime ? lifetime : null,
+        SpreadMax = Millis("Hints:SpreadMillis"),
         FarBytesPerSecondMax = Long(DatacenterSettings.RepairRateName),
-        AntiEntropyInterval = Seconds("AntiEntropy:IntervalSeconds"),
-        AntiEntropyWindow = Optional("AntiEntropy:Window") is { } window ? SettingRule.AsWindow(window) : null,
-        TombstoneGrace = TombstoneGrace(),
-        TombstoneSweepInterval = SecondsIfSet("Tombstones:SweepIntervalSeconds") ?? ReapOptions.DefaultIntervalOf(TombstoneGrace()),
-        HasDefaultGrace = SecondsIfSet("Tombstones:GraceSeconds") is null,
-        LowSpaceGrace = Seconds("Tombstones:LowSpaceGraceSeconds"),
-        AllowShortGrace = bool.Parse(values["Tombstones:AllowShortGrace"].Text),
     };
 
-    private TimeSpan TombstoneGrace() =>
-        SecondsIfSet("Tombstones:GraceSeconds") ?? ReapOptions.DefaultGraceOf(Seconds("Tombstones:LowSpaceGraceSeconds"));
+    private AntiEntropyOptions AntiEntropy() => new()
+    {
+        Interval = Seconds("AntiEntropy:IntervalSeconds"),
+        FarBytesPerSecondMax = Long(DatacenterSettings.RepairRateName),
+        Window = Optional("AntiEntropy:Window") is { } text && SettingRule.AsWindow(text) is var (from, to) ? new(from, to) : null,
+    };
+
+    // A grace that an operator has set also bounds the lifetimes of hints and of a dead key's request ids.
+    private ReapOptions Reaping()
+    {
+        (TimeSpan? chosen, TimeSpan lowSpace) = (SecondsIfSet("Tombstones:GraceSeconds"), Seconds("Tombstones:LowSpaceGraceSeconds"));
+        TimeSpan grace = chosen ?? ReapOptions.DefaultGraceOf(lowSpace);
+        return ReapOptions.Default with
+        {
+            Grace = grace,
+            ShortGrace = lowSpace,
+            SweepInterval = SecondsIfSet("Tombstones:SweepIntervalSeconds") ?? ReapOptions.DefaultIntervalOf(grace),
+            IdLifetimeMax = chosen ?? ReapOptions.Default.IdLifetimeMax,
+        };
+    }
 
     private TimeSpan? SecondsIfSet(string name) => values[name].Origin == SettingOrigin.Default ? null : Seconds(name);
 

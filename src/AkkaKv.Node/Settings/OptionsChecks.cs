@@ -141,17 +141,17 @@ internal static class OptionsChecks
 
     private static IEnumerable<string> Tombstones(UpkeepOptions upkeep)
     {
-        if (upkeep.HintLifetime is { } lifetime && lifetime >= upkeep.RetentionMax)
+        if (upkeep.Hints.Lifetime is { } lifetime && lifetime >= upkeep.Reaping.IdLifetimeMax)
         {
             yield return $"Hints:LifetimeSeconds must be less than Tombstones:GraceSeconds; found {lifetime.TotalSeconds} and "
-                + $"{upkeep.RetentionMax.TotalSeconds}. "
+                + $"{upkeep.Reaping.IdLifetimeMax.TotalSeconds}. "
                 + "An older hint could bring back a deleted key after its tombstone was removed. Lower the first or "
                 + "raise the second.";
         }
 
-        (string name, TimeSpan grace) = upkeep.LowSpaceGrace < upkeep.TombstoneGrace
-            ? ("Tombstones:LowSpaceGraceSeconds", upkeep.LowSpaceGrace)
-            : ("Tombstones:GraceSeconds", upkeep.TombstoneGrace);
+        (string name, TimeSpan grace) = upkeep.Reaping.ShortGrace < upkeep.Reaping.Grace
+            ? ("Tombstones:LowSpaceGraceSeconds", upkeep.Reaping.ShortGrace)
+            : ("Tombstones:GraceSeconds", upkeep.Reaping.Grace);
         if (grace < TombstoneGraceMin && !upkeep.AllowShortGrace)
         {
             yield return $"{name} must be at least {TombstoneGraceMin.TotalSeconds}; found {grace.TotalSeconds}. "

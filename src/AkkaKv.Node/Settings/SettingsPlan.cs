@@ -185,22 +185,33 @@ internal static class SettingsPlan
             WithoutMajority = cluster.WithoutMajority,
         };
         var topology = new RingTopology(1, cluster.Partitions, cluster.N, members) { Datacenters = cluster.Datacenters };
-        var actors = new NodeOptions(self, topology, gateway, ReplicaOf(settings.Limits, settings.Node, loops))
+        UpkeepOptions upkeep = settings.Upkeep;
+        return new NodeOptions(self, topology, gateway, ReplicaOf(settings.Limits, settings.Node, loops, upkeep.Hints.FarBytesPerSecondMax))
         {
             ExpiryInterval = TimeSpan.FromSeconds(5),
             TopologyOptions = new TopologyOptions { FormatsMax = (FormatLevel?)cluster.FormatLevelMax ?? FormatLevels.Newest },
+            Ids = settings.Ids,
+            Votes = true,
+            Membership = upkeep.Membership,
+            Hints = upkeep.Hints with { ObjectBytesMax = FrameBytesOf(settings.Limits.ValueBytesMax) },
+            AntiEntropy = upkeep.AntiEntropy,
+            Reaping = upkeep.Reaping,
         };
-        var hints = actors.Hints with { ObjectBytesMax = FrameBytesOf(settings.Limits.ValueBytesMax) };
-        return UpkeepPlan.Apply(actors with { Ids = settings.Ids, Hints = hints, Votes = true }, settings.Upkeep);
     }
 
     // Two of the largest values can always be concurrent.
-    private static ReplicaOptions ReplicaOf(LimitsOptions limits, LocalNodeOptions node, int loops) => new(limits.SiblingsMax)
+    private static ReplicaOptions ReplicaOf(LimitsOptions limits, LocalNodeOptions node, int loops, long farRate) => new(limits.SiblingsMax)
     {
         ElectsEarly = (node.RedisListen ?? node.MemcachedListen) is not null,
         StructureBytesMax = limits.PageBytesMax,
         ValueBytesMax = limits.ValueBytesMax,
-        Pages = new PageOptions { CacheBytes = NodeBudget.OfProcess.PageBytes / loops },
+        Pages = new PageOptions
+        {
+            CacheBytes = NodeBudget.OfProcess.PageBytes / loops,
+
+            // 0 means no limit, so a small rate is not rounded down to it.
+            FarBytesPerSecondMax = farRate == 0 ? 0 : Math.Max(1, farRate / loops),
+        },
         ObjectBytesMax = Math.Max((limits.ValueBytesMax * 2) + (64 << 10), NodeBudget.OfProcess.ObjectBytes),
     };
 

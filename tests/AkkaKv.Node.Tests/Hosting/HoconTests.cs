@@ -51,7 +51,7 @@ public sealed class HoconTests
         settings.Buckets["photos"].N.ShouldBe(1);
         settings.Store.Kind.ShouldBe(StoreKind.Memory);
         settings.Self.ShouldNotBeNull().Weight.ShouldBe(2.5);
-        settings.Upkeep.GossipInterval.ShouldBe(TimeSpan.FromMilliseconds(500));
+        settings.Upkeep.Membership.Tick.ShouldBe(TimeSpan.FromMilliseconds(500));
         settings.Upkeep.AllowShortGrace.ShouldBeFalse();
     }
 

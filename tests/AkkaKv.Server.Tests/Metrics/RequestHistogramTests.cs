@@ -8,6 +8,7 @@ using AkkaKv.Cluster.Tests.Processes;
 using AkkaKv.ClusterClient.Messages;
 using AkkaKv.Node.Gateway;
 using AkkaKv.Node.Metrics;
+using AkkaKv.Node.Services;
 using AkkaKv.Server.Metrics;
 using AkkaKv.Serving.Metrics;
 using Microsoft.Extensions.DependencyInjection;

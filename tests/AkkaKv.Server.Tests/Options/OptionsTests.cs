@@ -38,9 +38,9 @@ public sealed partial class OptionsTests : IDisposable
     [Fact]
     public void Hints_in_a_database_are_limited_by_the_memory_unless_their_limit_is_set()
     {
-        Read("--Akka:Hints=sqlite").Options!.Upkeep.HintBytesMax.ShouldBe(NodeBudget.OfProcess.DatabaseHintBytes);
-        Read("--Akka:Hints=sqlite", "--Hints:BytesMax=99000000000").Options!.Upkeep.HintBytesMax.ShouldBe(99_000_000_000);
-        Read().Options!.Upkeep.HintBytesMax.ShouldBe(1L << 30);
+        Read("--Akka:Hints=sqlite").Options!.Upkeep.Hints.BytesMax.ShouldBe(NodeBudget.OfProcess.DatabaseHintBytes);
+        Read("--Akka:Hints=sqlite", "--Hints:BytesMax=99000000000").Options!.Upkeep.Hints.BytesMax.ShouldBe(99_000_000_000);
+        Read().Options!.Upkeep.Hints.BytesMax.ShouldBe(1L << 30);
     }
 
     [Fact]
@@ -58,12 +58,13 @@ public sealed partial class OptionsTests : IDisposable
         Origin(result, "Cluster:Partitions").ShouldBe("default");
     }
 
-    [Theory]
-    [InlineData("--Buckets:cache:N=2", "Buckets:cache:N")]
-    [InlineData("--Cluster:FormatLevelMax=1", "level 1")]
-    [InlineData("--Cluster:FormatLevelMax=2 --Buckets:cache:R=1", "The bucket cache has R + W")]
-    public void A_setting_that_rules_out_the_order_is_named_at_the_start(string flags, string named) =>
-        Read(flags.Split(' ')).Notes.ShouldHaveSingleItem().ShouldContain(named);
+    [Fact]
+    public void A_buckets_own_N_is_named_at_the_start() =>
+        Read("--Buckets:cache:N=2").Notes.ShouldHaveSingleItem().ShouldContain("Buckets:cache:N");
+
+    [Fact]
+    public void A_format_level_below_4_cannot_be_held() =>
+        Read("--Cluster:FormatLevelMax=3").Errors.ShouldHaveSingleItem().ShouldContain("Cluster:FormatLevelMax");
 
     [Fact]
     public void Low_quorums_alone_cause_no_warning() => Read("--Cluster:R=1", "--Buckets:cache:W=1", "--Buckets:cache:N=3").Notes.ShouldBeEmpty();
@@ -146,15 +147,10 @@ public sealed partial class OptionsTests : IDisposable
     [Fact]
     public void Upkeep_reaches_the_options_and_the_actors()
     {
-        var upkeep = Read(
+        NodeOptions actors = ActorsOf(
             "--Gossip:IntervalMillis=2000", "--Gossip:PhiThreshold=7.5", "--Gossip:AcceptablePauseMillis=10000", "--Hints:BytesMax=2097152",
             "--Hints:LifetimeSeconds=60", "--AntiEntropy:IntervalSeconds=30", "--AntiEntropy:Window=22:00-04:30", "--Tombstones:GraceSeconds=61",
-            "--Tombstones:SweepIntervalSeconds=5", "--Tombstones:AllowShortGrace=true", "--Hints:SpreadMillis=250").Options!.Upkeep;
-        var self = new NodeId("a");
-        var plain = new NodeOptions(
-            self, new RingTopology(1, 1, 1, [new RingMember(self, 1, "")]), new GatewayOptions { ContextSecret = new byte[16], Places = [] }, new ReplicaOptions(100));
-
-        var actors = UpkeepPlan.Apply(plain, upkeep);
+            "--Tombstones:SweepIntervalSeconds=5", "--Tombstones:AllowShortGrace=true", "--Hints:SpreadMillis=250");
 
         actors.Membership.Require();
         actors.Membership.Tick.ShouldBe(TimeSpan.FromSeconds(2));
@@ -174,12 +170,19 @@ public sealed partial class OptionsTests : IDisposable
         var self = new NodeId("a");
         var plain = new NodeOptions(
             self, new RingTopology(1, 1, 1, [new RingMember(self, 1, "")]), new GatewayOptions { ContextSecret = new byte[16], Places = [] }, new ReplicaOptions(100));
-        var options = Read().Options!;
+        NodeOptions actors = ActorsOf();
 
         // Compared as text: records with lists in them are equal only to themselves.
-        UpkeepPlan.Apply(plain, options.Upkeep).ToString().ShouldBe(plain.ToString());
-        options.Limits.RequestsPerLoopMax.ShouldBe(plain.Gateway.RequestsMax);
+        $"{(actors.Membership, actors.Hints with { ObjectBytesMax = plain.Hints.ObjectBytesMax }, actors.AntiEntropy, actors.Reaping)}"
+            .ShouldBe($"{(plain.Membership, plain.Hints, plain.AntiEntropy, plain.Reaping)}");
+        actors.Gateway.RequestsMax.ShouldBe(plain.Gateway.RequestsMax);
     }
+
+    private NodeOptions ActorsOf(params string[] flags) => SettingsPlan.Of(
+        Read([
+            "--Node:Name=a", "--Cluster:Members:0:Name=a", "--Cluster:Members:0:Endpoint=127.0.0.1:1",
+            "--Cluster:Members:0:Http=http://127.0.0.1:2", "--Cluster:N=1", "--Cluster:R=1", "--Cluster:W=1", .. flags]).Options!,
+        _ => { }).Actors;
 
     [Fact]
     public void The_usual_variable_names_a_collector_and_our_own_name_wins()

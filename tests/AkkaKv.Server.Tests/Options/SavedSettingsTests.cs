@@ -15,7 +15,7 @@ public sealed class SavedSettingsTests
         NodeSettings settings =
             Read("""{"Gossip":{"PhiThreshold":8.5E+00},"Cluster":{"W":3.0,"R":" 1 "},"Limits":{"ValueBytesMax":1e6}}""", encoding).Options!;
 
-        (settings.Upkeep.PhiThreshold, settings.Cluster.W, settings.Cluster.R, settings.Limits.ValueBytesMax).ShouldBe((8.5, 3, 1, 1_000_000));
+        (settings.Upkeep.Membership.Phi.Threshold, settings.Cluster.W, settings.Cluster.R, settings.Limits.ValueBytesMax).ShouldBe((8.5, 3, 1, 1_000_000));
     }
 
     [Theory]

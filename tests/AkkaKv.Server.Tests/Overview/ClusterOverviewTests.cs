@@ -8,6 +8,7 @@ using AkkaKv.Cluster.Tests.Processes;
 using AkkaKv.Node.Metrics;
 using AkkaKv.Node.PeerCalls;
 using AkkaKv.Node.Runtime;
+using AkkaKv.Node.Services;
 using AkkaKv.Server.Tests.Metrics;
 using AkkaKv.Serving.Overview;
 

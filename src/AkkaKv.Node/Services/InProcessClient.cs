@@ -1,5 +1,8 @@
 using System.Diagnostics;
 using AkkaKv.Api;
+using AkkaKv.Api.Telemetry;
+using AkkaKv.Serving.Budget;
+using AkkaKv.Serving.Metrics;
 
 namespace AkkaKv.Node.Services;
 
@@ -7,7 +10,7 @@ namespace AkkaKv.Node.Services;
 /// <param name="node">The node for the next attempt.</param>
 /// <param name="hasEnded">True when the node has stopped or failed, so that waiting cannot help.</param>
 #pragma warning disable CA1001 // The semaphore has no wait handle, so there is nothing to dispose of.
-internal sealed class WaitingClient(Func<IAkkaKvClient> node, Func<bool> hasEnded)
+internal sealed class InProcessClient(Func<IAkkaKvClient> node, Func<bool> hasEnded)
     : IAkkaKvClient, IIdService, IBucketAdmin
 #pragma warning restore CA1001
 {
@@ -23,6 +26,13 @@ internal sealed class WaitingClient(Func<IAkkaKvClient> node, Func<bool> hasEnde
 
     private readonly SemaphoreSlim _places = new(CallsMax);
 
+    // The protocols use the node directly, so no request counts twice.
+    private readonly RequestMetrics? _requests;
+
+    /// <summary>A client whose calls appear in the node's metrics.</summary>
+    public InProcessClient(IAkkaKvNode node)
+        : this(() => node, () => node is StartingNodeService { HasEnded: true }) => _requests = RequestGate.Of(node).Metrics;
+
     /// <summary>How long a call without its own timeout may wait. Its last attempt may end later.</summary>
     public TimeSpan Deadline { get; init; } = TimeSpan.FromSeconds(10);
 
@@ -35,15 +45,19 @@ internal sealed class WaitingClient(Func<IAkkaKvClient> node, Func<bool> hasEnde
     public IBucketAdmin Buckets => this;
 
     public ValueTask<KvResult<EntrySnapshot>> GetAsync(EntryKey key, RequestOptions? options, CancellationToken cancellationToken) =>
-        RunAsync(to => to.GetAsync(key, options, cancellationToken), new(options?.Timeout), cancellationToken);
+        MeasureAsync("get", key?.Bucket, to => to.GetAsync(key!, options, cancellationToken), new(options?.Timeout), cancellationToken);
 
     public ValueTask<KvResult<WriteReceipt>> PutAsync(
-        EntryKey key, PutRequest put, RequestOptions? options, CancellationToken cancellationToken) =>
-        RunAsync(to => to.PutAsync(key, put, options, cancellationToken), new(options?.Timeout), cancellationToken);
+        EntryKey key, PutRequest put, RequestOptions? options, CancellationToken cancellationToken) => MeasureAsync(
+        put?.ContentType == ContentTypes.Update ? "update" : "put",
+        key?.Bucket,
+        to => to.PutAsync(key!, ByClusterTime(to, put!), options, cancellationToken),
+        new(options?.Timeout),
+        cancellationToken);
 
     public ValueTask<KvResult<WriteReceipt>> DeleteAsync(
-        EntryKey key, CausalContext? context, RequestOptions? options, CancellationToken cancellationToken) =>
-        RunAsync(to => to.DeleteAsync(key, context, options, cancellationToken), new(options?.Timeout), cancellationToken);
+        EntryKey key, CausalContext? context, RequestOptions? options, CancellationToken cancellationToken) => MeasureAsync(
+        "delete", key?.Bucket, to => to.DeleteAsync(key!, context, options, cancellationToken), new(options?.Timeout), cancellationToken);
 
     public ValueTask<KvResult<StrongResult>> ExecuteAsync(StrongRequest request, CancellationToken cancellationToken)
     {
@@ -52,14 +66,16 @@ internal sealed class WaitingClient(Func<IAkkaKvClient> node, Func<bool> hasEnde
         // A renewal must not lose its lock behind a burst of writes.
         bool isOfLocks = request.Steps.All(static step => step?.Kind is >= StepKind.Acquire and <= StepKind.Inspect);
         var shape = new CallShape(request.Timeout, SkipsQueue: isOfLocks, IsIdempotent: isOfLocks || request.Id is not null);
-        return RunAsync(to => to.ExecuteAsync(request, cancellationToken), shape, cancellationToken);
+        string? operation = request.WaitTime > TimeSpan.Zero ? null : "execute";
+        return MeasureAsync(
+            operation, request.Bucket, to => to.ExecuteAsync(ByClusterTime(to, request), cancellationToken), shape, cancellationToken);
     }
 
     public ValueTask<KvResult<KeyList>> ListKeysAsync(KeyQuery query, CancellationToken cancellationToken) =>
-        RunAsync(to => to.ListKeysAsync(query, cancellationToken), default, cancellationToken);
+        MeasureAsync("list", query?.Bucket, to => to.ListKeysAsync(query!, cancellationToken), default, cancellationToken);
 
     public ValueTask<KvResult<KeyCount>> CountNextKeysAsync(KeyQuery query, CancellationToken cancellationToken) =>
-        RunAsync(to => to.CountNextKeysAsync(query, cancellationToken), default, cancellationToken);
+        MeasureAsync("list", query?.Bucket, to => to.CountNextKeysAsync(query!, cancellationToken), default, cancellationToken);
 
     public ValueTask<KvResult<KeyEventPage>> PollEventsAsync(WatchQuery query, CancellationToken cancellationToken) =>
         RunAsync(to => to.PollEventsAsync(query, cancellationToken), new(SkipsQueue: true), cancellationToken);
@@ -88,6 +104,50 @@ internal sealed class WaitingClient(Func<IAkkaKvClient> node, Func<bool> hasEnde
 
     public ValueTask<KvResult<BucketReceipt>> EmptyAsync(string bucket, RequestOptions? options, CancellationToken cancellationToken) =>
         RunAsync(to => to.Buckets.EmptyAsync(bucket, options, cancellationToken), default, cancellationToken);
+
+    // The program has made its expiries by this machine's clock. The HTTP client sends lifetimes for the same reason.
+    private static PutRequest ByClusterTime(IAkkaKvClient to, PutRequest put) =>
+        put is { ExpiresAt: not null, HasStoredExpiry: false } && to is ILocalNode { ClockCorrection: { Ticks: not 0 } correction }
+            ? put with { ExpiresAt = Shifted(put.ExpiresAt, correction) }
+            : put;
+
+    private static StrongRequest ByClusterTime(IAkkaKvClient to, StrongRequest request) =>
+        to is ILocalNode { ClockCorrection: { Ticks: not 0 } correction } && !request.Steps.Contains(null)
+            ? request with { Steps = [.. request.Steps.Select(step => step with { ExpiresAt = Shifted(step.ExpiresAt, correction) })] }
+            : request;
+
+    private static DateTimeOffset? Shifted(DateTimeOffset? expiry, TimeSpan by) => expiry is { UtcTicks: var ticks }
+        ? new DateTimeOffset(Math.Clamp(ticks + by.Ticks, 0, DateTimeOffset.MaxValue.UtcTicks), TimeSpan.Zero)
+        : null;
+
+    private ValueTask<KvResult<T>> MeasureAsync<T>(
+        string? operation, string? bucket, Func<IAkkaKvClient, ValueTask<KvResult<T>>> call, CallShape shape, CancellationToken stop)
+        where T : class => operation is not null && _requests is not null && (_requests.IsEnabled || OperationMetrics.OfProcess.IsEnabled)
+        ? RecordAsync(operation, bucket, Stopwatch.GetTimestamp(), RunAsync(call, shape, stop))
+        : RunAsync(call, shape, stop);
+
+    private async ValueTask<KvResult<T>> RecordAsync<T>(string operation, string? bucket, long began, ValueTask<KvResult<T>> running)
+        where T : class
+    {
+        RequestFailure? failure = null;
+        try
+        {
+            KvResult<T> result = await running.ConfigureAwait(false);
+            failure = RequestFailure.Of(result.Error);
+            return result;
+        }
+        catch (Exception cause)
+        {
+            failure = RequestFailure.Of(cause);
+            throw;
+        }
+        finally
+        {
+            TimeSpan duration = Stopwatch.GetElapsedTime(began);
+            _requests!.Record("in-process", operation, duration, failure);
+            OperationMetrics.OfProcess.Record(operation, bucket, server: null, duration, failure);
+        }
+    }
 
     private async ValueTask<KvResult<T>> RunAsync<T>(
         Func<IAkkaKvClient, ValueTask<KvResult<T>>> call, CallShape shape, CancellationToken cancellation)

@@ -4,7 +4,7 @@ using AkkaKv.Node.Services;
 
 namespace AkkaKv.Node.Tests.Node;
 
-public sealed class WaitingClientTests
+public sealed class InProcessClientTests
 {
     private static readonly KvError Busy = NodeErrors.Busy("node-1");
     private static readonly KvError Unknown = NodeErrors.NoResponse("It timed out.", isRead: false);
@@ -27,7 +27,7 @@ public sealed class WaitingClientTests
     {
         IAkkaKvClient node = DispatchProxy.Create<IAkkaKvClient, FailingNode>();
         Queue<KvError> left = ((FailingNode)node).Errors = new(errors);
-        KvResult<StrongResult> result = await new WaitingClient(() => node, () => false).ExecuteAsync(request, default);
+        KvResult<StrongResult> result = await new InProcessClient(() => node, () => false).ExecuteAsync(request, default);
         return (result.Error, errors.Length - left.Count);
     }
 
