@@ -11,7 +11,7 @@ namespace AkkaKv.Api;
 /// <remarks>
 /// The texts are public. A renamed value keeps its text with <see cref="JsonStringEnumMemberNameAttribute"/>.
 /// </remarks>
-internal static class EnumText
+public static class EnumText
 {
     /// <summary>The text of a value.</summary>
     public static string Of<T>(T value)
