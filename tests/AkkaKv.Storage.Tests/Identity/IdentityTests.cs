@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Storage.Disk;
 using AkkaKv.Storage.Log;
+using AkkaKv.Storage.Tests.Encryption;
 using AkkaKv.Storage.Tests.Faults;
 
 namespace AkkaKv.Storage.Tests.Identity;
@@ -121,7 +122,7 @@ public class IdentityTests
     }
 
     [Theory]
-    [InlineData("manifest", 4)]
+    [InlineData("manifest", 5)]
     [InlineData("segment-0000000001.log", 3)]
     public void A_newer_format_is_refused_as_newer_and_not_as_corrupt(string name, byte version)
     {
@@ -134,6 +135,26 @@ public class IdentityTests
         var error = Should.Throw<StoreOpenException>(() => new StoreDriver(disk));
         error.Message.ShouldContain(name);
         error.Message.ShouldContain($"format version {version}");
+    }
+
+    [Theory]
+    [InlineData(false, 1)]
+    [InlineData(true, 3)]
+    public void A_fenced_directory_keeps_manifest_version_4(bool isEncrypted, byte unfenced)
+    {
+        var disk = new FakeDisk();
+        StoreOptions options = (isEncrypted ? new EncryptedLog(EncryptedLog.Old) : new EncryptedLog()).Options;
+        StoreIdentity identity;
+        using (var first = new StoreDriver(disk, options))
+            identity = first.Store.Identity;
+        disk.Content("manifest")[8].ShouldBe(unfenced);
+
+        foreach (bool fences in new[] { true, false })
+        {
+            using var reopened = new StoreDriver(disk, options with { FencesEarlierReleases = fences });
+            reopened.Store.Identity.ShouldBe(identity);
+            disk.Content("manifest")[8].ShouldBe((byte)4);
+        }
     }
 
     [Fact]
