@@ -53,13 +53,6 @@ public sealed record RequestOptions(int? N = null, int? R = null, int? W = null,
     /// <summary>For a request in the node's process that no write follows: its result needs no context, which saves sealing one.</summary>
     public bool WithoutContext { get; init; }
 
-    /// <summary>
-    /// For a write in the node's process that has not read the key: it replaces the values of the coordinating replica, unless one of them
-    /// has a later time of writing. So a delayed write removes no newer one, as far as the nodes' clocks agree. Last-write-wins takes
-    /// precedence. See <see cref="WriteReceipt.ReplacedAll"/>.
-    /// </summary>
-    public bool ReplacesOlder { get; init; }
-
     /// <summary>Whether a put or a delete is ordered. Reads and strong buckets ignore this.</summary>
     public WriteOrder Order { get; init; }
 

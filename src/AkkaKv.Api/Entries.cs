@@ -63,12 +63,6 @@ public sealed record EntrySummary(bool Found, int Siblings, CausalContext? Conte
 /// <param name="Quorum">The quorum of the write; null when the node did not report it.</param>
 public sealed record WriteReceipt(string? Tag, CausalContext? Context, int Siblings, QuorumReport? Quorum)
 {
-    /// <summary>
-    /// A write with <see cref="RequestOptions.ReplacesOlder"/> has replaced all that a read of the same quorum would have found. When
-    /// false, the key may have other values beside it.
-    /// </summary>
-    public bool ReplacedAll { get; init; }
-
     /// <summary>After an update: a JSON array in UTF-8 with a result for each operation. Empty for other writes.</summary>
     public ReadOnlyMemory<byte> Results { get; init; }
 }

@@ -78,7 +78,6 @@ internal static class StrongKeys
         Math.Sign(written.Version),
         Quorum: null)
     {
-        ReplacedAll = true,
         Results = written.Value,
     };
 

@@ -20,7 +20,6 @@ public sealed class MutantTests(ITestOutputHelper output)
     {
         ["does not fence"] = 548,
         ["never accepts writes again after its disk was full"] = 430,
-        ["hides what else a replica held"] = 352,
         ["proposes another value than the accepted one"] = 211,
         ["takes a full disk for a broken one"] = 174,
         ["overwrites with hints"] = 145,

@@ -1,4 +1,3 @@
-using System.Numerics;
 using AkkaKv.Api;
 using AkkaKv.Api.Structures;
 using AkkaKv.Core.Kernel;
@@ -28,9 +27,6 @@ public sealed class QuorumWrite(RequestPlan plan, WriteContent write, TimeSpan l
     private NewerRingWait _newerRing;
     private ReplicaPutResponse? _put;
     private EarlyCopies? _early;
-
-    // The ranks of the owners that hold the write and nothing that it does not include, as a set of bits.
-    private uint _replaced;
     private TimeSpan _startedAt;
     private TimeSpan? _latency;
 
@@ -61,7 +57,6 @@ public sealed class QuorumWrite(RequestPlan plan, WriteContent write, TimeSpan l
             new ReplicaPutRequest(Plan.Key, write.Context, write.Value, write.LastWriteWins, ticket, context.Self, Plan.Epoch)
             {
                 IsClockAhead = write.IsClockAhead,
-                ReplacesOlder = write.ReplacesOlder,
                 CopiedAtMillis = write.CopiedAtMillis,
                 MayLeaveEarly = Plan.MayOverlapSyncs && !write.IsStructured,
             });
@@ -116,7 +111,6 @@ public sealed class QuorumWrite(RequestPlan plan, WriteContent write, TimeSpan l
         context.Count(Counter.ConflictingWrites, done.Siblings > 1 ? 1 : 0);
         int own = Plan.Targets.RankOf(context.Self.Node);
         Tally.Acknowledge(own);
-        _replaced = done.IsRefilling ? 0 : 1u << own;
 
         // An early copy may be gone although its owner has acknowledged it:
         // 1. The owner stores the copy while this replica still syncs, and then loses its disk.
@@ -147,8 +141,6 @@ public sealed class QuorumWrite(RequestPlan plan, WriteContent write, TimeSpan l
         NodeId sender = _copies.NodeOf(slot);
         if (done.Outcome == ReplicaOutcome.InsufficientStorage)
             context.Send(Plan.Gateway, new DiskWasFull(sender));
-        if (done is { Outcome: ReplicaOutcome.Done, HeldNothingElse: true } && slot < Plan.Owners.Count)
-            _replaced |= 1u << slot;
         if (done.KeepsRenewal && write is { Value.IsTombstone: true, LastWriteWins: false })
             Fail(context, UpdateErrors.RenewedElsewhere());
         if (done.Outcome == ReplicaOutcome.Done)
@@ -218,20 +210,12 @@ public sealed class QuorumWrite(RequestPlan plan, WriteContent write, TimeSpan l
         int ofOtherDatacenters = Plan.Quorum.VotesIn(Plan.Ring) - Plan.Quorum.W;
         QuorumReport report = Plan.Report(Plan.Quorum.W + ofOtherDatacenters, Tally.Got + ofOtherDatacenters, context.Self.Node);
         int values = write.Value.IsTombstone ? _put.Siblings - 1 : _put.Siblings;
-        var receipt = new WriteReceipt(write.IsStructured ? null : _put.Dot.ToString(), token, values, report)
-        {
-            ReplacedAll = HasReplacedAll,
-            Results = _put.Results,
-        };
+        var receipt = new WriteReceipt(write.IsStructured ? null : _put.Dot.ToString(), token, values, report) { Results = _put.Results };
         context.Send(Plan.ReplyTo, new PutResponse(receipt, Plan.ReplyTicket));
         _copies.IsAnswered = true;
         _latency = context.Now - _startedAt;
         DueAt = Deadline;
     }
-
-    // As in a read, one owner alone is not believed: it may have lost its disk.
-    private bool HasReplacedAll => write.ReplacesOlder && _put!.Siblings == 1 && !Plan.Quorum.Named.IsByDatacenter
-        && BitOperations.PopCount(_replaced) >= Math.Max(Plan.Quorum.R, Math.Min(2, Plan.Owners.Count));
 
     private void Fail(IActorContext context, KvError error)
     {
@@ -303,7 +287,6 @@ public sealed class QuorumWrite(RequestPlan plan, WriteContent write, TimeSpan l
     private void Replan(IActorContext context, RingSnapshot ring)
     {
         _copies = new(Plan.Under(ring)) { FirstTicket = _copies.UnusedTicket, Object = _copies.Object, IsAnswered = _copies.IsAnswered };
-        _replaced = 0;
         int own = Plan.Targets.RankOf(context.Self.Node);
         if (own >= 0)
         {

@@ -119,7 +119,6 @@ public sealed class ForwardCoordinator(RequestPlan plan, WriteContent write, Tim
             context.Self,
             plan.Epoch)
         {
-            ReplacesOlder = write.ReplacesOlder,
             CopiedAtMillis = write.CopiedAtMillis,
             Named = plan.Named,
         });

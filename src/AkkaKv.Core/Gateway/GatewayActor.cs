@@ -190,7 +190,6 @@ public sealed class GatewayActor : Actor
         {
             IsClockAhead = _planner.IsClockAhead(context, out _),
             WithoutContext = request.Options.WithoutContext,
-            ReplacesOlder = request.Options.ReplacesOlder,
             CopiedAtMillis = request is GatewayPutRequest { Put.WrittenAt: not null } ? CopyDots.MillisOf(context) : 0,
         };
         if (RemovalPolicy.OrderOf(Options, request, plan, write, ContextSeal.IsOfRead(token)) is var (removal, atPrimary))

@@ -83,9 +83,6 @@ public sealed record GatewayForwardedPutRequest(
     Address ReplyTo,
     long Epoch = 0) : Message
 {
-    /// <summary>As in <see cref="RequestOptions"/>.</summary>
-    public bool ReplacesOlder { get; init; }
-
     /// <summary>When the first node received a copy, in Unix milliseconds; 0 for other writes. See <see cref="CopyDots"/>.</summary>
     public long CopiedAtMillis { get; init; }
 

@@ -65,7 +65,6 @@ internal sealed class WriteRouter(RequestPlanner planner, QuorumBatch batch, Wri
             Route(context, plan, new WriteContent(put.Context, put.Content, put.LastWriteWins, IsForwarded: true, put.Epoch)
             {
                 IsClockAhead = planner.IsClockAhead(context, out _),
-                ReplacesOlder = put.ReplacesOlder,
                 CopiedAtMillis = put.CopiedAtMillis,
             });
     }

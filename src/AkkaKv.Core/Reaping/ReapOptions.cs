@@ -14,7 +14,8 @@ public sealed record ReapOptions(TimeSpan Grace, TimeSpan SweepInterval, int Bat
     /// </summary>
     public const int ChecksMax = 8;
 
-    public static ReapOptions Default { get; } = new(TimeSpan.FromMinutes(5), TimeSpan.FromMinutes(1)) { IdLifetimeMax = TimeSpan.FromDays(1) };
+    public static ReapOptions Default { get; } =
+        new(TimeSpan.FromMinutes(5), TimeSpan.FromMinutes(1)) { IdLifetimeMax = TimeSpan.FromDays(1) };
 
     /// <summary>How fast the sweeps of all partitions remove a backlog on idle nodes. Busy ones keep an eighth of it.</summary>
     public double BacklogKeysPerSecond { get; init; } = 4000;

@@ -18,24 +18,20 @@ internal sealed class IncomingObjects(ReplicaPages pages, StagedRecords<SiblingS
 
     /// <summary>The set to merge for another node's object. It is empty for a paged object that the replica includes.</summary>
     /// <param name="sender">The node that most likely has the pages.</param>
-    /// <param name="isExact">The set is the sender's. Otherwise the replica has more.</param>
     /// <returns>Null when the change has failed, or is applied again after the replica has caught up.</returns>
-    public SiblingSet? Resolve(
-        IActorContext context, Work work, ReplicaChange change, ReadOnlyMemory<byte> bytes, NodeId sender, out bool isExact)
+    public SiblingSet? Resolve(IActorContext context, Work work, ReplicaChange change, ReadOnlyMemory<byte> bytes, NodeId sender)
     {
-        (SiblingSet held, isExact) = (work.Staged!, true);
         if (SiblingSetCodec.TryDecode(bytes, out SiblingSet whole))
             return Store.Paged(work.Key, whole);
         if (ObjectHead.TryDecode(bytes, out ObjectHead head))
-            return Resolve(context, work, change, head, sender, out isExact);
+            return Resolve(context, work, change, head, sender);
         records.Refuse(context, change, ReplicaOutcome.Corrupt);
         return null;
     }
 
-    private SiblingSet? Resolve(IActorContext context, Work work, ReplicaChange change, ObjectHead head, NodeId sender, out bool isExact)
+    private SiblingSet? Resolve(IActorContext context, Work work, ReplicaChange change, ObjectHead head, NodeId sender)
     {
-        (SiblingSet held, isExact) = (work.Staged!, true);
-
+        SiblingSet held = work.Staged!;
         if (sender == context.Self.Node && Store.Values.Find(work.Key) is { Proposed: { } proposed } value && head.Describes(proposed))
         {
             value.Proposed = null;
@@ -46,14 +42,13 @@ internal sealed class IncomingObjects(ReplicaPages pages, StagedRecords<SiblingS
         if (Store.Unfinished.Count > 0 && (head.Base?.Digest ?? head.Digest) is var basis && basis != held.StoredEntries.Digest
             && !head.Describes(held.StoredEntries) && Store.SealedDraftOf(work.Key, basis) is { } draft)
             held = held.With(draft.Entries);
-        (SiblingSet? resolved, bool isSenders) = (null, false);
-        if (!pages.Deferred.TryRunWarm(context, work, change, () => resolved = Deltas.Resolve(held, head, out isSenders)))
+        SiblingSet? resolved = null;
+        if (!pages.Deferred.TryRunWarm(context, work, change, () => resolved = Deltas.Resolve(held, head)))
             return null;
-        isExact = isSenders;
 
         // The payload has left since this node has read it as the primary, and no other node has the write yet.
         if (resolved is null && head.KeepsPayload && change is ReplicaChange.OrderVote { Request.Decoded: { } own })
-            return Resolve(context, work, change, SiblingSetCodec.Encode(own), sender, out isExact);
+            return Resolve(context, work, change, SiblingSetCodec.Encode(own), sender);
         return resolved is null ? pages.CatchUps.Await(context, work, change, head, sender) : Store.Paged(work.Key, resolved);
     }
 

@@ -167,7 +167,7 @@ internal sealed class OrderAcceptor(
             vote.Reported = vote.Version == request.KnownVersion ? default : SiblingSetCodec.Encode(staged);
             records.FinishWhenDurable(context, work, vote);
         }
-        else if (pages.Incoming.Resolve(context, work, vote, request.Object, request.Via ?? request.ReplyTo.Node, out _) is { } incoming)
+        else if (pages.Incoming.Resolve(context, work, vote, request.Object, request.Via ?? request.ReplyTo.Node) is { } incoming)
         {
             if (incoming.Seen.Join(staged.Seen).IsReadable)
                 Merge(context, work, vote, incoming, request.Object);

@@ -40,8 +40,7 @@ internal static class PutRules
         SiblingSet staged, SiblingSet visible, ReplicaPutRequest put, Dot dot, long nowMillis, ReplicaOptions options,
         RecentTimes recent = default)
     {
-        bool replacesAll = ReplacesAll(visible, put);
-        if (put.Content.IsTombstone && !replacesAll && MissesRenewal(visible, put.Context, put.IsClockAhead ? 0 : nowMillis))
+        if (put.Content.IsTombstone && !put.LastWriteWins && MissesRenewal(visible, put.Context, put.IsClockAhead ? 0 : nowMillis))
             return new WriteEffect(staged, 0, Refusal: UpdateErrors.Renewed());
         WriteEffect effect = VisibleEffectOf(staged, visible, put, dot, nowMillis, options, recent);
         if (effect.Refusal is not null)
@@ -49,7 +48,7 @@ internal static class PutRules
         if (dot.Writer == OrderBallot.Writer)
             return effect with { Set = Layers.AfterOrdered(staged, effect.Set, dot) };
         VersionVector replaces = put.Content.ContentType == ContentTypes.Update ? VersionVector.Empty
-            : replacesAll ? staged.Seen.Join(put.Context) : put.Context;
+            : put.LastWriteWins ? staged.Seen.Join(put.Context) : put.Context;
         return effect with { Set = Layers.AfterUnordered(staged, effect.Set, dot, replaces) };
     }
 
@@ -72,10 +71,9 @@ internal static class PutRules
         SiblingSet staged, SiblingSet visible, ReplicaPutRequest put, Dot dot, long nowMillis, ReplicaOptions options,
         RecentTimes recent)
     {
-        bool replacesAll = ReplacesAll(visible, put);
         if (StructuredWrite.Concerns(staged, put.Content))
         {
-            return new StructuredWrite(put.Content, put.Context, replacesAll, dot, nowMillis)
+            return new StructuredWrite(put.Content, put.Context, put.LastWriteWins, dot, nowMillis)
             {
                 Changes = put.Changes,
                 PositionDot = put.PositionDot,
@@ -89,22 +87,7 @@ internal static class PutRules
             }.ApplyTo(staged);
         }
 
-        SiblingSet changed = visible.Put(replacesAll ? staged.Seen.Join(put.Context) : put.Context, dot, put.Content);
+        SiblingSet changed = visible.Put(put.LastWriteWins ? staged.Seen.Join(put.Context) : put.Context, dot, put.Content);
         return new WriteEffect(changed, changed.Count);
-    }
-
-    /// <summary>True when the write replaces every value of the replica, whatever its context covers.</summary>
-    /// <param name="visible">The replica's set without tombstones and expired values.</param>
-    private static bool ReplacesAll(SiblingSet visible, ReplicaPutRequest put)
-    {
-        if (put.LastWriteWins || !put.ReplacesOlder)
-            return put.LastWriteWins;
-        foreach (VersionedValue value in visible.Plain)
-        {
-            if (value.Content.WrittenAtMillis > put.Content.WrittenAtMillis)
-                return false;
-        }
-
-        return !visible.HasPaths || visible.Entries.Summary.WrittenAtMillis <= put.Content.WrittenAtMillis;
     }
 }

@@ -35,7 +35,10 @@ public sealed class ReplicaActor : Actor
         _bound = new RequestBound(options.UnderWayMax);
         _tree = new PartitionTree(options.Tree, shape, (context, key, isInTree) => _writes!.Heal(context, key, isInTree));
         _clearing = new ReplicaClearing(options.ClearingKeysMax);
-        _proposer = new Proposer(options.UnderWayMax, options.ValueBytesMax, options.StructureBytesMax, shape.Partitions) { CatchUp = ReplicaVotes.CatchUp };
+        _proposer = new Proposer(options.UnderWayMax, options.ValueBytesMax, options.StructureBytesMax, shape.Partitions)
+        {
+            CatchUp = ReplicaVotes.CatchUp,
+        };
         var votes = new ReplicaVotes(_proposer, _fence, _bound);
         _writes = new ReplicaWrites(options, _bound, _tree, _dots, _clearing, votes, _fence, shape.Partitions);
         _acceptor = _writes.Order;

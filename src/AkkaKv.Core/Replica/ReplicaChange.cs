@@ -45,14 +45,10 @@ internal abstract record ReplicaChange
     /// <summary>An object of another node.</summary>
     public sealed record Merge(ReplicaMergeRequest Request) : ReplicaChange
     {
-        /// <summary>See <see cref="ReplicaMergeResponse.HeldNothingElse"/>.</summary>
-        public bool HeldNothingElse { get; set; }
-
         /// <summary>See <see cref="ReplicaMergeResponse.KeepsRenewal"/>.</summary>
         public bool KeepsRenewal { get; set; }
 
-        public ReplicaMergeResponse ResponseOf(ReplicaOutcome outcome) =>
-            new(Request.Ticket, outcome) { HeldNothingElse = HeldNothingElse, KeepsRenewal = KeepsRenewal };
+        public ReplicaMergeResponse ResponseOf(ReplicaOutcome outcome) => new(Request.Ticket, outcome) { KeepsRenewal = KeepsRenewal };
     }
 
     /// <summary>The removal of a key that is dead or that the node owns no longer.</summary>

@@ -10,16 +10,14 @@ internal sealed class ReplicaMerges(
     StagedRecords<SiblingSet, ReplicaChange> records,
     UnreadWrites unread,
     ReplicaPages pages,
-    OrderAcceptor order,
     ReplicaClearing clearing,
     ReplicaSpace space)
 {
     public void Take(IActorContext context, ReplicaMergeRequest merge)
     {
-        if (merge.Includes == VersionHash.Absent || !unread.TryWrite(context, merge.Key, merge.Includes, merge.Object, Replacing()))
-            records.Change(context, merge.Key, new ReplicaChange.Merge(merge));
-
-        ReplicaChange.Merge Replacing() => new(merge) { HeldNothingElse = order.Completeness != Completeness.Refilling };
+        var change = new ReplicaChange.Merge(merge);
+        if (merge.Includes == VersionHash.Absent || !unread.TryWrite(context, merge.Key, merge.Includes, merge.Object, change))
+            records.Change(context, merge.Key, change);
     }
 
     public void Apply(IActorContext context, StagedWork<SiblingSet, ReplicaChange> work, ReplicaChange.Merge change)
@@ -33,10 +31,9 @@ internal sealed class ReplicaMerges(
         }
 
         NodeId sender = merge.Source ?? merge.ReplyTo.Node;
-        if (pages.Incoming.Resolve(context, work, change, merge.Object, sender, out bool isExact) is not { } incoming)
+        if (pages.Incoming.Resolve(context, work, change, merge.Object, sender) is not { } incoming)
             return;
         bool replacesAll = incoming.Includes(staged);
-        change.HeldNothingElse = replacesAll && isExact && order.Completeness != Completeness.Refilling;
         change.KeepsRenewal = !replacesAll && PutRules.MissesRenewal(staged, incoming.Seen, context.ClusterNow.ToUnixTimeMilliseconds());
         if (staged.Includes(incoming))
         {

@@ -106,9 +106,6 @@ public sealed record ReplicaPutRequest(
     /// <summary>The node's wall clock is far ahead of every other member's: no value may be treated as expired.</summary>
     public bool IsClockAhead { get; init; }
 
-    /// <summary>As in <see cref="RequestOptions"/>.</summary>
-    public bool ReplacesOlder { get; init; }
-
     /// <summary>When the first node received a copy, in Unix milliseconds; 0 for other writes. See <see cref="CopyDots"/>.</summary>
     public long CopiedAtMillis { get; init; }
 
@@ -150,9 +147,6 @@ public sealed record ReplicaPutResponse(
 
     /// <summary>The error of <see cref="ReplicaOutcome.StructureRefused"/>.</summary>
     public KvError? Refusal { get; init; }
-
-    /// <summary>The replica may lack earlier values of the key.</summary>
-    public bool IsRefilling { get; init; }
 
     /// <inheritdoc cref="OrderVoteResponse.WasMissed"/>
     internal bool WasMissed { get; init; }
@@ -199,9 +193,6 @@ public sealed record ReplicaMergeRequest(StoreKey Key, ReadOnlyMemory<byte> Obje
 
 public sealed record ReplicaMergeResponse(ulong Ticket, ReplicaOutcome Outcome) : Message
 {
-    /// <summary>The merged object includes all that the replica held. Fallbacks never say so.</summary>
-    public bool HeldNothingElse { get; init; }
-
     /// <summary>The replica has a prolonged value that the sender lacks.</summary>
     public bool KeepsRenewal { get; init; }
 }

@@ -107,7 +107,7 @@ internal sealed class ReplicaPages
     }
 
     /// <summary>A client's write for the other owners. Only an update changes the expiry of a plain value.</summary>
-    public ReadOnlyMemory<byte> EncodeChange(IActorContext context, SiblingSet from, SiblingSet set, ReplicaPutRequest put) =>
+    public static ReadOnlyMemory<byte> EncodeChange(IActorContext context, SiblingSet from, SiblingSet set, ReplicaPutRequest put) =>
         put.Content.ContentType == ContentTypes.Update && !set.HasPaths
             ? PageStore.EncodeChange(context, from, set)
             : ObjectHead.EncodeChange(from, set);

@@ -80,7 +80,7 @@ internal sealed class ReplicaPuts(
         }
 
         bool tooMany = siblings > options.SiblingsMax || (siblings > 1 && changed.BytesOf(dot.Writer) > options.ShareBytesMax);
-        ReadOnlyMemory<byte> encoded = tooMany ? default : pages.EncodeChange(context, staged, changed, put);
+        ReadOnlyMemory<byte> encoded = tooMany ? default : ReplicaPages.EncodeChange(context, staged, changed, put);
         if (tooMany || (siblings > 1 && encoded.Length > options.ObjectBytesMax))
         {
             Refuse(context, put, ReplicaOutcome.TooManySiblings, visible.WithoutEntries().Count + (visible.HasPaths ? 1 : 0));
@@ -93,7 +93,6 @@ internal sealed class ReplicaPuts(
         change.Response = new ReplicaPutResponse(put.Ticket, ReplicaOutcome.Done, dot, encoded, changed.Seen, siblings)
         {
             Results = results,
-            IsRefilling = order.Completeness == Completeness.Refilling,
         };
         if (early is not null && work.WritesUnderWay == 0 && context.Store.HasRoomFor(encoded.Length))
         {

@@ -79,7 +79,7 @@ internal sealed class ReplicaVotes(Proposer proposer, RingFence fence, RequestBo
     private SiblingSet? AcceptTree(
         IActorContext context, StagedWork<SiblingSet, ReplicaChange> work, ReplicaChange.Vote vote, ReplicaPages pages)
     {
-        if (pages.Incoming.Resolve(context, work, vote, vote.Request.Object, vote.Request.ReplyTo.Node, out _) is not { } proposed)
+        if (pages.Incoming.Resolve(context, work, vote, vote.Request.Object, vote.Request.ReplyTo.Node) is not { } proposed)
             return null;
         vote.State = RegisterState.Of(proposed);
         if (vote.State.IsCurrent && vote.State.Accepted == vote.Request.Ballot)

@@ -47,7 +47,7 @@ internal sealed class ReplicaWrites : IRecordRules<SiblingSet, ReplicaChange>
         Ages = new ReplicaAges(unread, Pages);
         Order = new OrderAcceptor(_records, unread, Pages, fence, bound, partitions);
         Puts = new ReplicaPuts(options, bound, dots, _records, Pages, Order, fence);
-        Merges = new ReplicaMerges(bound, _records, unread, Pages, Order, clearing, Space);
+        Merges = new ReplicaMerges(bound, _records, unread, Pages, clearing, Space);
     }
 
     public ReplicaPuts Puts { get; }

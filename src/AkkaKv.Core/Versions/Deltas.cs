@@ -8,13 +8,12 @@ namespace AkkaKv.Core.Versions;
 internal static class Deltas
 {
     /// <summary>A set whose merge into the held one has the effect of a paged object.</summary>
-    /// <param name="isExact">The result is the sender's set.</param>
     /// <returns>Null when the replica must catch up first.</returns>
-    public static SiblingSet? Resolve(SiblingSet held, ObjectHead incoming, out bool isExact)
+    public static SiblingSet? Resolve(SiblingSet held, ObjectHead incoming)
     {
         EntryTree entries = held.StoredEntries;
         SiblingSet? restored = incoming.KeepsPayload ? KeptPayload.Restore(incoming, held) : null;
-        isExact = restored is not null || incoming.Describes(entries);
+        bool isExact = restored is not null || incoming.Describes(entries);
         if (isExact)
             return restored ?? Complete(incoming, entries);
         if (held.Seen.Covers(incoming.Seen) && !incoming.Seen.Covers(held.Seen))

@@ -32,6 +32,5 @@ internal static class RunCheckers
         new ReadYourWritesChecker(),
         new MonotonicReadsChecker(),
         new OverlapChecker(),
-        new OverwriteChecker(),
     ];
 }

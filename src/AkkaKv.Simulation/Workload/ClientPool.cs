@@ -67,10 +67,7 @@ internal sealed class ClientPool
     private static Message RequestOf(Operation operation, int filler, Address replyTo)
     {
         var options = new RequestOptions(
-            operation.N, operation.R, operation.W, operation.Strict ? QuorumMode.Strict : QuorumMode.Sloppy, operation.Timeout)
-        {
-            ReplacesOlder = operation.ReplacesOlder,
-        };
+            operation.N, operation.R, operation.W, operation.Strict ? QuorumMode.Strict : QuorumMode.Sloppy, operation.Timeout);
         options = operation.HasDefaultQuorum ? options with { N = null, R = null, W = null } : options;
         options = operation.NamedW is { } w ? options with { N = null, R = Quorums.Local, W = w } : options;
         return operation.Kind switch
@@ -129,7 +126,6 @@ internal sealed class ClientPool
     {
         operation.Error = result.Error;
         operation.Context = result.ValueOrDefault?.Context;
-        operation.ReplacedAll = result.ValueOrDefault is { ReplacedAll: true };
         if (result.ValueOrDefault?.Tag is { } tag)
             _world.Observers.Notify(observer => observer.ValueShown(ParseTag(tag), operation.Number));
     }

@@ -157,8 +157,7 @@ internal sealed class ClientSession(SimWorld world, WorkloadPlan plan, ClientPoo
             HasDefaultQuorum = isDefault,
             NamedW = namedW,
             Source = kind == OperationKind.Get ? null : source,
-            LastWriteWins = isLoose && history.NextNumber % 2 == 0,
-            ReplacesOlder = isLoose && history.NextNumber % 2 == 1,
+            LastWriteWins = isLoose,
             ExpiresAtMillis = quiet || kind != OperationKind.Put ? 0 : DrawExpiry(node),
         };
     }

@@ -64,9 +64,6 @@ internal sealed class Operation
 
     public bool LastWriteWins { get; init; }
 
-    /// <summary>See <see cref="RequestOptions.ReplacesOlder"/>.</summary>
-    public bool ReplacesOlder { get; init; }
-
     /// <summary>The time at which the value expires, Unix milliseconds; 0 for never.</summary>
     public long ExpiresAtMillis { get; init; }
 
@@ -85,9 +82,6 @@ internal sealed class Operation
     /// <summary>The context that a read returned, or that a write produced.</summary>
     public CausalContext? Context { get; set; }
 
-    /// <summary>See <see cref="WriteReceipt.ReplacedAll"/>.</summary>
-    public bool ReplacedAll { get; set; }
-
     /// <summary>The writes whose live values a read returned.</summary>
     public List<int> Shown { get; } = [];
 
@@ -99,7 +93,7 @@ internal sealed class Operation
     public bool IsAcknowledgedWrite => IsWrite && Outcome == OperationOutcome.Ok;
 
     /// <summary>A write that replaces values that its client did not read.</summary>
-    public bool IsLoose => IsWrite && (LastWriteWins || ReplacesOlder || (Kind == OperationKind.Delete && Source is null));
+    public bool IsLoose => IsWrite && (LastWriteWins || (Kind == OperationKind.Delete && Source is null));
 
     public override string ToString() =>
         $"operation {Number} (session {Session}, {Kind} {Key.Entry.NameText} at node-{Node + 1}, N {N} R {R} W {W}"

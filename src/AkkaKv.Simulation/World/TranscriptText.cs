@@ -21,8 +21,7 @@ internal static class TranscriptText
         GatewayPutRequest put =>
             $"put {put.Key.NameText} = value {PayloadCodec.OperationOf(put.Put.Value)}, " +
             $"{(put.Put.Context is null ? "no context" : "with context")}"
-            + $"{(put.Put.LastWriteWins == true ? ", last write wins" : "")}{(put.Options.ReplacesOlder ? ", replaces older" : "")}"
-            + $" {Quorum(put.Options)}",
+            + $"{(put.Put.LastWriteWins == true ? ", last write wins" : "")} {Quorum(put.Options)}",
         GatewayDeleteRequest delete =>
             $"delete {delete.Key.NameText}, {(delete.Context is null ? "no context" : "with context")} {Quorum(delete.Options)}",
         GatewayForwardedPutRequest put =>

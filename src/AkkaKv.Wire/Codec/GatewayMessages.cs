@@ -23,7 +23,6 @@ internal static class GatewayMessages
             Key = Fields.Opaque(put.Key.Bytes),
             Content = ToProto(put.Content),
             LastWriteWins = put.LastWriteWins,
-            ReplacesOlder = put.ReplacesOlder,
             CopiedAtMillis = put.CopiedAtMillis,
             N = (uint)put.N,
             R = (uint)put.R,
@@ -59,7 +58,6 @@ internal static class GatewayMessages
             Fields.FromProto(put.ReplyTo, sender),
             Fields.EpochOf(put.Epoch))
         {
-            ReplacesOlder = put.ReplacesOlder,
             CopiedAtMillis = put.CopiedAtMillis,
             Named = put.Named is null ? null : new NamedQuorum(NamedOf(put.Named.R), NamedOf(put.Named.W)),
         };
@@ -79,7 +77,6 @@ internal static class GatewayMessages
         }
 
         proto.Siblings = (uint)receipt.Siblings;
-        proto.ReplacedAll = receipt.ReplacedAll;
         proto.Results = Fields.Opaque(receipt.Results);
         if (receipt.Tag is not null)
             proto.Tag = receipt.Tag;
@@ -101,7 +98,6 @@ internal static class GatewayMessages
             Fields.IntOf(done.Siblings, 0, int.MaxValue, "siblings are counted in 31 bits"),
             done.Quorum is null ? null : FromProto(done.Quorum))
         {
-            ReplacedAll = done.ReplacedAll,
             Results = done.Results.IsEmpty ? default : done.Results.Memory,
         };
         KvResult<WriteReceipt> result = done.Error is null ? receipt : FromProto(done.Error);

@@ -74,14 +74,16 @@ internal static class ReplicaMessages
     {
         writer.Number(done.Ticket);
         writer.Count((int)done.Outcome);
-        writer.Count((done.HeldNothingElse ? 1 : 0) | (done.KeepsRenewal ? 2 : 0));
+        writer.Count(done.KeepsRenewal ? 2 : 0);
     }
 
     public static ReplicaMergeResponse UnpackMergeResponse(ref PackedReader reader)
     {
         (ulong ticket, ReplicaOutcome outcome) = (reader.Number(), OutcomeOf(reader.Number32()));
+
+        // Only protocol 9 sets the lower flag, which needs no action.
         int flags = reader.Count(0, 3, "a merge's response has two flags");
-        return new(ticket, outcome) { HeldNothingElse = (flags & 1) != 0, KeepsRenewal = (flags & 2) != 0 };
+        return new(ticket, outcome) { KeepsRenewal = (flags & 2) != 0 };
     }
 
     [Checks]

@@ -40,7 +40,7 @@ public sealed record Hello(
     /// <summary>The oldest version that a node accepts.</summary>
     public static int ProtocolMinOf(bool admitsPreviousRelease) => admitsPreviousRelease ? ProtocolVersionMin : ProtocolVersion;
 
-    /// <summary>The refusal to run beside a member of an earlier release, which obeys a lower level and so bypasses the primaries.</summary>
+    /// <summary>The refusal to run beside an earlier release, which obeys a lower level and so bypasses the primaries.</summary>
     public static string BesideEarlierRelease(string member) =>
         $"{member} runs an earlier release below format level 4, and this release cannot run beside it. Stop all members, and then "
         + "start each with this release. Or first reach level 4 with the previous release, without Cluster:FormatLevelMax.";

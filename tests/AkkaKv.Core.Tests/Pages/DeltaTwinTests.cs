@@ -34,7 +34,7 @@ public sealed class DeltaTwinTests
                 {
                     var message = sent[^(1 + random.Next(Math.Min(4, sent.Count)))];
                     ObjectHead.TryDecode(message.Change, out ObjectHead head).ShouldBeTrue();
-                    SiblingSet? resolved = head.IsPaged ? Deltas.Resolve(set, head, out _) : null;
+                    SiblingSet? resolved = head.IsPaged ? Deltas.Resolve(set, head) : null;
                     applied += resolved is not null && !set.Seen.Covers(head.Seen) ? 1 : 0;
                     (set, twin) = (set.Merge(resolved ?? message.Set), twin.Merge(message.Twin));
                     HashOf(set).ShouldBe(HashOf(message.Set.Merge(replicas[at].Set)), $"seed {seed}, step {step}");

@@ -55,7 +55,7 @@ public sealed class EntryTreeTests
         {
             byte[] bytes = change.ToArray();
             bytes[bit / 8] ^= (byte)(1 << (bit % 8));
-            if (ObjectHead.TryDecode(bytes, out ObjectHead head) && Deltas.Resolve(from, head, out _) is { } set)
+            if (ObjectHead.TryDecode(bytes, out ObjectHead head) && Deltas.Resolve(from, head) is { } set)
                 SiblingSetCodec.TryDecode(SiblingSetCodec.EncodeWhole(from.Merge(set)), out _).ShouldBeTrue($"bit {bit}");
         }
     }

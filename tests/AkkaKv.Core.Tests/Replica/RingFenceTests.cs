@@ -28,7 +28,7 @@ public sealed class RingFenceTests
     {
         Ask<ReplicaReadResponse>(caller => new ReplicaReadRequest(Key, 7, caller, epoch)).ShouldBe(new ReplicaReadResponse(7, outcome, default));
         Ask<ReplicaMergeResponse>(caller => new ReplicaMergeRequest(Key, Object, 7, caller, epoch))
-            .ShouldBe(new ReplicaMergeResponse(7, outcome) { HeldNothingElse = outcome == ReplicaOutcome.Done });
+            .ShouldBe(new ReplicaMergeResponse(7, outcome));
         _world.Stores[Replica.Node].Writes.ShouldBe(outcome == ReplicaOutcome.Done ? 1 : 0);
         var content = new ValueContent("w"u8.ToArray(), null, 0);
         Ask<ReplicaPutResponse>(caller => new ReplicaPutRequest(Key, VersionVector.Empty, content, false, 7, caller, epoch)).Outcome.ShouldBe(outcome);

@@ -50,7 +50,6 @@ public sealed record Mutant(string Name, string Promise, WorldSeams Seams)
         {
             Scenario = options => options with { Batches = true },
         },
-        OfActor("hides what else a replica held", OverwriteChecker.Replaced, ActorRole.Replica, () => new HidesWhatElseItHeld()),
         OfWrite("denies a write that it sent", "no read returns a value that was never written or whose write was not attempted",
             () => new DeniesWhatItSent()),
         OfActor("forgets the context", QuietClient, ActorRole.Gateway, () => new ForgetsContext()),

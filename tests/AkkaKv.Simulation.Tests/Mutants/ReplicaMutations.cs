@@ -73,13 +73,6 @@ internal sealed class TreatsEveryWriteAsLast : Mutation
         message is ReplicaPutRequest put ? put with { LastWriteWins = true } : message;
 }
 
-/// <summary>Says after every merge that it held nothing else.</summary>
-internal sealed class HidesWhatElseItHeld : Mutation
-{
-    public override Message? Out(IActorContext context, Address to, Message message) =>
-        message is ReplicaMergeResponse done ? done with { HeldNothingElse = true } : message;
-}
-
 /// <summary>Counts the tombstone that a write replaces as a sibling of the write, so that its writer gets no context.</summary>
 internal sealed class CountsReplacedTombstones : Mutation
 {

@@ -57,18 +57,17 @@ internal sealed class MessageGenerator(ulong seed)
             Siblings = [new(g.Text(20), g.Bytes(300), "text/plain", DateTimeOffset.UnixEpoch, g.Instant()) { OmittedBytes = g.Random.Next(9) }],
             Part = g.Maybe(() => new ValuePart(PartKind.Map, g.Epoch())), Error = g.Maybe(g.Error),
         },
-        g => new ReplicaMergeResponse(g.Random.NextUInt64(), g.Outcome()) { HeldNothingElse = g.Flip(), KeepsRenewal = g.Flip() },
+        g => new ReplicaMergeResponse(g.Random.NextUInt64(), g.Outcome()) { KeepsRenewal = g.Flip() },
         g => new GatewayForwardedPutRequest(
             g.Key(), g.Vector(), g.Content(), g.Flip(), 1 + g.Random.Next(15), g.Random.Next(16), 1 + g.Random.Next(15),
             g.Flip(), g.Random.Next(60_001), g.Random.NextUInt64(), g.Reply(), g.Epoch())
         {
-            ReplacesOlder = g.Flip(),
             CopiedAtMillis = g.Epoch(),
             Named = g.Flip() ? new NamedQuorum((sbyte)g.Random.Next(16), (sbyte)g.Random.Next(16)) : null,
         },
         g => new PutResponse(g.Flip() ? g.Error() : new WriteReceipt(
             g.Maybe(() => g.Text(40)), g.Maybe(() => new CausalContext(g.Bytes(g.Random.Next(20) == 0 ? CausalContext.TokenBytesMax : 200))), g.Random.Next(101),
-            g.Maybe(g.Quorum)) { ReplacedAll = g.Flip(), Results = g.Bytes(100) }, g.Random.NextUInt64(), g.Epoch()),
+            g.Maybe(g.Quorum)) { Results = g.Bytes(100) }, g.Random.NextUInt64(), g.Epoch()),
         g => new GatewayOfferRequest(g.Random.NextUInt64(), g.Reply()),
         g => new GatewayOfferResponse(g.Random.NextUInt64(), new TimeSpan(g.Random.Next(int.MaxValue))),
         g => new HintStoreRequest(new NodeId(g.Name()), g.Key(), g.Bytes(3000), g.Random.NextUInt64(), g.Reply()) { IsHandedOver = g.Flip(), LargerN = g.Random.Next(6) },
