@@ -54,7 +54,7 @@ start_simulator() {
   [ -z "${simulators[$1]:-}" ] || return 0
   if [ "$1" = fresh-seeds ]; then first=$((16#$(git rev-parse HEAD | cut -c 1-8))) minutes=1; fi
   echo "The simulator begins with seed $first; its progress is in $results/$1.log."
-  timeout 65m "${@:2}" dotnet run -c Release --no-build --project src/AkkaKv.Simulation -- \
+  timeout 65m "${@:2}" dotnet run -c Release --no-build --project tests/AkkaKv.Simulation -- \
     --first "$first" --processor-minutes "${AKKAKV_SIMULATION_MINUTES:-$minutes}" --minutes 60 >"$results/$1.log" 2>&1 &
   simulators[$1]=$!
 }

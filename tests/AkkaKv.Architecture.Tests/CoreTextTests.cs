@@ -15,7 +15,8 @@ public sealed partial class CoreTextTests
     {
         var found = new List<string>();
         int texts = 0;
-        foreach (string path in SourceTree.CSharpFiles("src/AkkaKv.Core"))
+        IReadOnlyList<string> repliesOfRedis = SourceTree.CSharpFiles("src/engine/AkkaKv.Core/Commands");
+        foreach (string path in SourceTree.CSharpFiles("src/engine/AkkaKv.Core").Except(repliesOfRedis))
         {
             var source = SourceTexts.Of(string.Join('\n', SourceTree.Lines(path)));
             foreach (SourceText text in source.Texts)

@@ -37,13 +37,13 @@ public sealed partial class DocumentTests
     }
 
     [Fact]
-    public void The_overview_lists_every_project_once_and_every_room_of_the_core()
+    public void The_overview_lists_every_part_once_and_every_room_of_the_core()
     {
         string[] lines = SourceTree.Lines("docs/internals/architecture.md");
-        foreach (string project in Directory.GetDirectories(Path.Combine(SourceTree.Root, "src")).Select(folder => Path.GetFileName(folder)))
-            lines.Count(line => line.StartsWith($"| `{project}` |", StringComparison.Ordinal)).ShouldBe(1, project);
-        foreach (string file in SourceTree.CSharpFiles("src/AkkaKv.Core").Where(file => file.Count(letter => letter == '/') > 2))
-            lines.ShouldContain(line => Regex.IsMatch(line, $@"^ (.* )?{file.Split('/')[2]}\b"), file);
+        foreach (string project in ProjectArrowTests.Parts())
+            lines.Count(line => line.Contains($"| `{project}` |", StringComparison.Ordinal)).ShouldBe(1, project);
+        foreach (string file in SourceTree.CSharpFiles("src/engine/AkkaKv.Core").Where(file => file.Count(letter => letter == '/') > 3))
+            lines.ShouldContain(line => Regex.IsMatch(line, $@"^ (.* )?{file.Split('/')[3]}\b"), file);
     }
 
     [Fact]

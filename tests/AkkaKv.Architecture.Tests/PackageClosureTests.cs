@@ -27,7 +27,7 @@ public sealed class PackageClosureTests
     [Fact]
     public void The_server_contains_the_package_for_databases_only_when_its_build_asks_for_it()
     {
-        var project = XDocument.Load(Path.Combine(SourceTree.Root, "src", "AkkaKv.Server", "AkkaKv.Server.csproj"));
+        var project = SourceTree.ProjectFileOf("AkkaKv.Server");
         XElement reference = project.Descendants("ProjectReference").Single(item => item.Attribute("Include")!.Value.EndsWith(SqlPackage + ".csproj", StringComparison.Ordinal));
         reference.Parent!.Attribute("Condition")!.Value.ShouldBe("'$(WithSql)' == 'true'");
     }

@@ -2,7 +2,8 @@ using System.Xml.Linq;
 
 namespace AkkaKv.Architecture.Tests;
 
-/// <summary>Which project may know which; a project that is not listed here fails the build until someone decides.</summary>
+/// <summary>Which part may know which; a project that is not listed here fails the build until someone decides.</summary>
+/// <remarks>A part is a project, or a namespace that shares the project of another part.</remarks>
 public sealed class ProjectArrowTests
 {
     private static readonly Dictionary<string, string[]> Allowed = new(StringComparer.Ordinal)
@@ -44,15 +45,27 @@ public sealed class ProjectArrowTests
         ["AkkaKv.Cli"] = ["AkkaKv.Api", "AkkaKv.Arguments", "AkkaKv.Backup", "AkkaKv.Client", "AkkaKv.Commands", "AkkaKv.Ids", "AkkaKv.Security", "AkkaKv.Storage"],
     };
 
+    private static readonly Dictionary<string, string> Hosts = new(StringComparer.Ordinal)
+    {
+        ["AkkaKv.Commands"] = "AkkaKv.Core",
+        ["AkkaKv.Backup"] = "AkkaKv.Storage",
+        ["AkkaKv.Security"] = "AkkaKv.Serving",
+        ["AkkaKv.Listeners"] = "AkkaKv.AspNetCore",
+    };
+
+    public static TheoryData<string> Parts() => [.. Allowed.Keys];
+
+    public static string ProjectOf(string part) => Hosts.GetValueOrDefault(part, part);
+
     [Theory]
     [MemberData(nameof(SourceTree.Projects), MemberType = typeof(SourceTree))]
     public void A_project_references_what_the_design_allows(string name)
     {
-        Allowed.ShouldContainKey(name, $"src/{name} has no place in the arrows: add it to this test and to docs/internals/architecture.md");
-        var project = XDocument.Load(Path.Combine(SourceTree.Root, "src", name, name + ".csproj"));
+        Allowed.ShouldContainKey(name, $"{name} has no place in the arrows: add it to this test and to docs/internals/architecture.md");
+        var project = SourceTree.ProjectFileOf(name);
         project.Descendants("ProjectReference")
             .Select(reference => Path.GetFileNameWithoutExtension(reference.Attribute("Include")!.Value.Replace('\\', '/')))
-            .ShouldBe(Allowed[name], ignoreOrder: true);
+            .ShouldBe(ProjectsAllowedFor(name), ignoreOrder: true);
     }
 
     [Theory]
@@ -61,8 +74,29 @@ public sealed class ProjectArrowTests
         SourceTree.AssemblyOf(name).GetReferencedAssemblies()
             .Select(reference => reference.Name!)
             .Where(reference => reference.StartsWith("AkkaKv.", StringComparison.Ordinal))
-            .Except(Allowed[name])
+            .Except(ProjectsAllowedFor(name))
             .ShouldBeEmpty();
+
+    [Theory]
+    [MemberData(nameof(Parts))]
+    public void A_part_uses_only_the_parts_that_the_design_allows_also_where_they_share_a_project(string part)
+    {
+        (Type From, Type To)[] uses = [.. IlReferences.Types(SourceTree.AssemblyOf(ProjectOf(part))).Where(use => PartOf(use.From) == part)];
+
+        uses.ShouldNotBeEmpty();
+        uses.Where(use => PartOf(use.To) is { } used && used != part && !Allowed[part].Contains(used))
+            .Select(use => $"{use.From.FullName} uses {use.To.FullName}").ShouldBeEmpty();
+    }
+
+    [Fact]
+    public void The_product_has_few_projects_and_packages()
+    {
+        string[] projects = [.. SourceTree.Files("src", "*.csproj")];
+
+        projects.Length.ShouldBeLessThanOrEqualTo(26);
+        projects.Concat(SourceTree.Files("templates", "*.csproj"))
+            .Count(path => SourceTree.Lines(path).Any(line => line.Contains("<IsPackable>true"))).ShouldBeLessThanOrEqualTo(21);
+    }
 
     [Theory]
     [InlineData("AkkaKv.Api", "System.IO.Hashing")]
@@ -74,7 +108,7 @@ public sealed class ProjectArrowTests
         "Microsoft.Extensions.Configuration.Abstractions", "Microsoft.Extensions.DependencyInjection.Abstractions")]
     public void Pure_projects_take_no_package_but_the_listed_abstractions(string name, params string[] abstractions)
     {
-        var project = XDocument.Load(Path.Combine(SourceTree.Root, "src", name, name + ".csproj"));
+        var project = SourceTree.ProjectFileOf(name);
         project.Descendants("PackageReference").Select(package => package.Attribute("Include")?.Value).ShouldBe(abstractions);
     }
 
@@ -86,13 +120,25 @@ public sealed class ProjectArrowTests
             "AkkaKv.Node", "AkkaKv.Persistence.Sql", "AkkaKv.ClusterClient", "AkkaKv.Coordination", "AkkaKv.Management",
             "AkkaKv.Persistence",
         ];
-        foreach (string path in SourceTree.CSharpFiles("src").Where(path => !users.Any(project => IsIn(path, project))))
+        foreach (string path in SourceTree.CSharpFiles(SourceTree.Sources).Where(path => !users.Any(project => IsIn(path, project))))
             SourceTree.Lines(path).ShouldNotContain(line => line.StartsWith("using Akka.", StringComparison.Ordinal), path);
     }
 
     [Fact]
     public void NuGet_config_names_no_source() =>
         XDocument.Load(Path.Combine(SourceTree.Root, "NuGet.config")).Descendants("packageSources").ShouldBeEmpty();
+
+    private static IEnumerable<string> ProjectsAllowedFor(string project) =>
+        Allowed.Where(part => ProjectOf(part.Key) == project).SelectMany(part => part.Value).Select(ProjectOf).Except([project]);
+
+    // Null for a type of a package. In a shared project it is also null for one of the compiler, and for one in a linked file.
+    private static string? PartOf(Type type)
+    {
+        string project = type.Assembly.GetName().Name is var name && name == "akkakv" ? "AkkaKv.Cli" : name!;
+        if (!Hosts.ContainsValue(project))
+            return Allowed.ContainsKey(project) ? project : null;
+        return Allowed.Keys.FirstOrDefault(part => ProjectOf(part) == project && $"{type.Namespace}.".StartsWith(part + ".", StringComparison.Ordinal));
+    }
 
     private static bool IsIn(string path, string project) => path.Contains($"{project}/", StringComparison.Ordinal);
 }

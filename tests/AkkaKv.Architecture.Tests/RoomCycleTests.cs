@@ -4,10 +4,10 @@ namespace AkkaKv.Architecture.Tests;
 public sealed class RoomCycleTests
 {
     [Theory]
-    [MemberData(nameof(SourceTree.Projects), MemberType = typeof(SourceTree))]
-    public void Rooms_have_no_cycle(string project)
+    [MemberData(nameof(ProjectArrowTests.Parts), MemberType = typeof(ProjectArrowTests))]
+    public void Rooms_have_no_cycle(string part)
     {
-        RoomGraph graph = RoomGraph.Of(SourceTree.AssemblyOf(project), project);
+        RoomGraph graph = RoomGraph.Of(SourceTree.AssemblyOf(ProjectArrowTests.ProjectOf(part)), part);
         graph.InCycles.ShouldBeEmpty($"these rooms use each other: {string.Join("; ", graph.Uses())}");
     }
 }

@@ -24,13 +24,23 @@ internal static class SourceTree
 
     public static string[] Lines(string relative) => File.ReadAllLines(Path.Combine(Root, relative));
 
-    /// <summary>The names of the projects of src.</summary>
-    public static TheoryData<string> Projects() =>
-        [.. Directory.GetDirectories(Path.Combine(Root, "src")).Select(folder => Path.GetFileName(folder)).Order(StringComparer.Ordinal)];
+    /// <summary>The folders of the product and of its simulator.</summary>
+    public static string[] Sources { get; } = ["src", "tests/AkkaKv.Simulation"];
 
-    /// <summary>The compiled code of a project of src.</summary>
-    public static Assembly AssemblyOf(string project) => Assembly.Load(
-        XDocument.Load(Path.Combine(Root, "src", project, project + ".csproj")).Descendants("AssemblyName").FirstOrDefault()?.Value ?? project);
+    /// <summary>The names of their projects.</summary>
+    public static TheoryData<string> Projects() => [.. ProjectFolders.Keys.Order(StringComparer.Ordinal)];
+
+    /// <summary>The folder of such a project, relative to the root.</summary>
+    public static string FolderOf(string project) => ProjectFolders[project];
+
+    public static XDocument ProjectFileOf(string project) => XDocument.Load(Path.Combine(Root, FolderOf(project), project + ".csproj"));
+
+    /// <summary>The compiled code of such a project.</summary>
+    public static Assembly AssemblyOf(string project) =>
+        Assembly.Load(ProjectFileOf(project).Descendants("AssemblyName").FirstOrDefault()?.Value ?? project);
+
+    private static Dictionary<string, string> ProjectFolders => field ??= Sources.SelectMany(folder => Files(folder, "*.csproj"))
+        .ToDictionary(path => Path.GetFileNameWithoutExtension(path), path => path[..path.LastIndexOf('/')], StringComparer.Ordinal);
 
     private static string FindRoot([CallerFilePath] string here = "")
     {

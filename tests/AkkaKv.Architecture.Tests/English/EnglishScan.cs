@@ -43,7 +43,7 @@ internal static class EnglishScan
     /// <summary>Each line of a source file that is too wide, as "file:line: …".</summary>
     public static IEnumerable<string> WideLinesOf(string path)
     {
-        if (!path.StartsWith("src/", StringComparison.Ordinal))
+        if (!SourceTree.Sources.Any(folder => path.StartsWith(folder + "/", StringComparison.Ordinal)))
             return [];
         return SourceTree.Lines(path).Index()
             .Where(line => line.Item.Length > ColumnsMax)

@@ -1,6 +1,5 @@
 using System.ComponentModel;
 using System.Reflection;
-using System.Xml.Linq;
 using AkkaKv.Tests.Shared;
 using PublicApiGenerator;
 
@@ -23,7 +22,7 @@ public sealed class PublicApiTests
     [MemberData(nameof(Libraries))]
     public void A_library_has_the_approved_API(string project)
     {
-        string path = Path.Combine(SourceTree.Root, "src", project, "PublicAPI.txt");
+        string path = Path.Combine(SourceTree.Root, SourceTree.FolderOf(project), "PublicAPI.txt");
         string[] found = ApiOf(project);
         if (Environment.GetEnvironmentVariable(UpdateVariable) == "1")
             File.WriteAllText(path, string.Join('\n', found) + "\n");
@@ -31,7 +30,7 @@ public sealed class PublicApiTests
 
         string[] changes = [.. approved.Except(found).Select(line => "-" + line), .. found.Except(approved).Select(line => "+" + line)];
         Assert.True(found.SequenceEqual(approved), $"""
-            The API differs from src/{project}/PublicAPI.txt. If that is intended, run this and commit the file:
+            The API differs from {SourceTree.FolderOf(project)}/PublicAPI.txt. If that is intended, run this and commit the file:
               {UpdateVariable}=1 dotnet test tests/AkkaKv.Architecture.Tests -c Release --filter {nameof(PublicApiTests)}
             {string.Join('\n', changes.Take(20))}
             """);
@@ -79,8 +78,8 @@ public sealed class PublicApiTests
 
     private static bool IsLibraryForUsers(string project)
     {
-        var file = XDocument.Load(Path.Combine(SourceTree.Root, "src", project, project + ".csproj"));
+        var file = SourceTree.ProjectFileOf(project);
         bool Is(string property) => file.Descendants(property).Any(element => element.Value == "true");
-        return Is("IsPackable") && !Is("IsImplementation") && !file.Descendants("ToolCommandName").Any();
+        return Is("IsPackable") && !file.Descendants("ToolCommandName").Any();
     }
 }

@@ -7,5 +7,5 @@ namespace AkkaKv.Cluster.Tests.Redis;
 internal sealed class ToolFactAttribute : FactAttribute
 {
     public ToolFactAttribute(string probe) =>
-        Skip = Commands.WhyNot("a program is missing; .ci/run installs it", () => Commands.Run("sh", "-c", $"({probe}) >/dev/null"));
+        Skip = SystemTools.WhyNot("a program is missing; .ci/run installs it", () => SystemTools.Run("sh", "-c", $"({probe}) >/dev/null"));
 }

@@ -15,7 +15,7 @@ public enum Backend
 internal sealed class OnRedisAttribute : DataAttribute
 {
     private static readonly string? Missing =
-        Commands.WhyNot("redis-server is missing; .ci/run installs it", () => Commands.Run("sh", "-c", "redis-server -v >/dev/null"));
+        SystemTools.WhyNot("redis-server is missing; .ci/run installs it", () => SystemTools.Run("sh", "-c", "redis-server -v >/dev/null"));
 
     public OnRedisAttribute() => Skip = Missing;
 

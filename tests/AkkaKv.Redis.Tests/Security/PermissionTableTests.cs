@@ -79,7 +79,7 @@ public sealed partial class PermissionTableTests : SecurityTest
 
     private static string[] LiteralsBeside(string command)
     {
-        string[] literals = [.. SourceTree.CSharpFiles("src/AkkaKv.Redis").Concat(SourceTree.CSharpFiles("src/AkkaKv.Commands"))
+        string[] literals = [.. SourceTree.CSharpFiles("src/node/AkkaKv.Redis").Concat(SourceTree.CSharpFiles("src/engine/AkkaKv.Core/Commands"))
             .Select(file => Literal().Matches(string.Join('\n', SourceTree.Lines(file))).Select(match => match.Value.Trim('"')))
             .Where(all => all.Contains(command, StringComparer.Ordinal)).SelectMany(all => all).Distinct(StringComparer.Ordinal)];
         literals.ShouldNotBeEmpty();

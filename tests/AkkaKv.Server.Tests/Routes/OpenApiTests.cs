@@ -40,7 +40,7 @@ public sealed class OpenApiTests(ServedNode node)
             mapped.UnionWith((await server.Http.SendAsync(new(HttpMethod.Options, path))).Content.Headers.Allow.Select(method => $"{method} {path}"));
 
         mapped.SymmetricExceptWith((await ClientOfAsync(server)).Operations.Values.Select(DescribedClient.RequestOf));
-        mapped.ShouldBeEmpty("The document is in src/AkkaKv.AspNetCore/OpenApi.");
+        mapped.ShouldBeEmpty("The document is in src/node/AkkaKv.AspNetCore/OpenApi.");
     }
 
     [Fact]

@@ -14,7 +14,7 @@ internal sealed class Tmpfs : IDisposable
         Path = Directory.CreateDirectory(_parent.Of("disk")).FullName;
         try
         {
-            Commands.Run("mount", "-t", "tmpfs", "-o", $"size={bytes}", "akkakv-test", Path);
+            SystemTools.Run("mount", "-t", "tmpfs", "-o", $"size={bytes}", "akkakv-test", Path);
         }
         catch
         {
@@ -49,7 +49,7 @@ internal sealed class Tmpfs : IDisposable
     public void Dispose()
     {
         // Lazily, because an ending process may still hold it.
-        Commands.Run("umount", "--lazy", Path);
+        SystemTools.Run("umount", "--lazy", Path);
         _parent.Dispose();
     }
 }

@@ -6,7 +6,7 @@ namespace AkkaKv.Cluster.Tests.Faults.Disks;
 [AttributeUsage(AttributeTargets.Method)]
 internal sealed class TmpfsFactAttribute : FactAttribute
 {
-    private static readonly Lazy<string?> Reason = new(() => Commands.WhyNot(
+    private static readonly Lazy<string?> Reason = new(() => SystemTools.WhyNot(
         "a tmpfs cannot be mounted here (that takes root)", static () => new Tmpfs(1 << 20).Dispose()));
 
     public TmpfsFactAttribute() => Skip = Reason.Value;

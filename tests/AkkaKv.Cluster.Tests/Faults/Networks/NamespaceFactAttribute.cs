@@ -4,7 +4,7 @@ namespace AkkaKv.Cluster.Tests.Faults.Networks;
 [AttributeUsage(AttributeTargets.Method)]
 internal sealed class NamespaceFactAttribute : FactAttribute
 {
-    private static readonly Lazy<string?> Reason = new(() => Commands.WhyNot(
+    private static readonly Lazy<string?> Reason = new(() => SystemTools.WhyNot(
         "network namespaces cannot be created here (root and iproute2 are required)", static () => new NamespaceNetwork(1).Dispose()));
 
     public NamespaceFactAttribute() => Skip = Reason.Value;

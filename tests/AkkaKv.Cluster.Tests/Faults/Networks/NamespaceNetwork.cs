@@ -77,11 +77,11 @@ internal sealed class NamespaceNetwork : IDisposable
         for (int index = 0; index < _nodes; index++)
         {
             // The kernel removes a namespace with its cable later, when its last socket has closed. The next network needs the name now.
-            _ = Commands.WhyNot("", () => Ip("link", "del", CableOf(index)));
-            _ = Commands.WhyNot("", () => Ip("netns", "del", SpaceOf(index)));
+            _ = SystemTools.WhyNot("", () => Ip("link", "del", CableOf(index)));
+            _ = SystemTools.WhyNot("", () => Ip("netns", "del", SpaceOf(index)));
         }
 
-        _ = Commands.WhyNot("", () => Ip("link", "del", Bridge));
+        _ = SystemTools.WhyNot("", () => Ip("link", "del", Bridge));
     }
 
     private int[] OthersOf(int index) => [.. Enumerable.Range(0, _nodes).Where(other => other != index)];
@@ -108,5 +108,5 @@ internal sealed class NamespaceNetwork : IDisposable
 
     private static string CableOf(int index) => $"akc{Mark}-{index}";
 
-    private static void Ip(params string[] arguments) => Commands.Run("ip", arguments);
+    private static void Ip(params string[] arguments) => SystemTools.Run("ip", arguments);
 }
