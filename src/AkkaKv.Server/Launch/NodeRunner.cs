@@ -37,7 +37,7 @@ internal sealed class NodeRunner(NodeSettings options, NodeHostFactory factory, 
 
 
     private readonly SystemdService? _systemd = SystemdService.OfProcess(errors);
-    private volatile INodePeers? _peers;
+    private volatile IFacadeHost? _peers;
     private volatile ISocketPoller? _poller;
 
     /// <summary>The run has ended because the data directory is outdated. Another run corrects that.</summary>

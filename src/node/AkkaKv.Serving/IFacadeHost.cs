@@ -3,10 +3,23 @@ using AkkaKv.Api;
 
 namespace AkkaKv.Serving;
 
-/// <summary>What the Redis facade needs from its node beside the API.</summary>
+/// <summary>What the Redis facade and the launcher need from their node beside the API.</summary>
 /// <remarks>A call to the facade of another node is sent once, and its response may arrive on an event loop.</remarks>
-internal interface IFacadeHost : INodePeers
+internal interface IFacadeHost
 {
+    /// <summary>The name of this node.</summary>
+    string Self { get; }
+
+    /// <summary>The other nodes that this one reaches now, without those that stop soon.</summary>
+    IReadOnlyList<string> ReachablePeers { get; }
+
+    /// <summary>The members that this node reaches now, in the order of preference for a position on the ring.</summary>
+    IEnumerable<string> ReachableMembersAt(ulong token);
+
+    /// <summary>Lets other owners take the writes that would be forwarded to this node, before it stops. It cannot be undone.</summary>
+    /// <returns>True when the node coordinates no request now.</returns>
+    Task<bool> DeclineForwardsAsync(CancellationToken cancellationToken);
+
     ICommandStore Commands { get; }
 
     /// <summary>False until the founders of a new cluster have met.</summary>

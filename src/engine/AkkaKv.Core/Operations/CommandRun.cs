@@ -135,7 +135,7 @@ internal sealed class CommandRun(IReadOnlyList<Sibling>? found, long nowMillis, 
             : mayUpdate ? value.ChangesFrom(_state.Read, wasWritten, valueBytesMax) : null;
         return changes is not null
             ? (new PutRequest(ReadOnlyMemory<byte>.Empty, ContentTypes.Update, Context: null, value.ExpiryTime()), changes)
-            : (value.ToPut(context: null), null);
+            : (value.ToPut(), null);
     }
 
     /// <param name="written">The result of the shared write.</param>

@@ -42,8 +42,16 @@ internal sealed class InheritedKeys(PartitionView view)
     public bool IsNew(StoreKey key, SiblingSet own, ulong term) =>
         own.Seen.IsEmpty && !key.IsSystem && _proven.Term == term && _proven.HasAllKeys;
 
-    /// <summary>A write of an absent key has needed a read. Repair brings the missing keys soon, so later ones may not.</summary>
-    public void AskForKeys(IActorContext context, ulong term) => AskIfDue(context, term);
+    /// <summary>Call it when a write has needed a read. Repair brings missing keys soon, so later ones may not.</summary>
+    public void AskIfDue(IActorContext context, ulong term)
+    {
+        if (context.Now < _asksAt)
+            return;
+        (_asksAt, _pause) = (context.Now + _pause, _pause < PauseMax ? 2 * _pause : PauseMax);
+        Open(view.NextRound(context));
+        StoreKey promise = RegisterState.TermKeyOf((int)context.Self.Number, view.Ring.Partitions);
+        view.Ask(context, view.All, new OrderVoteRequest(promise, VoteKind.Read, term, default, _round.Ticket, context.Self, _round.Epoch));
+    }
 
     /// <summary>Takes the promises of an election, and the answers to its own questions. It ignores other votes.</summary>
     public void OnVote(OrderVoteResponse vote, bool isPromise)
@@ -77,16 +85,6 @@ internal sealed class InheritedKeys(PartitionView view)
         for (int rank = 0; rank < _reported.Length; rank++)
             ranks |= _reported[rank].Keys == digest ? 1u << rank : 0;
         return ranks;
-    }
-
-    private void AskIfDue(IActorContext context, ulong term)
-    {
-        if (context.Now < _asksAt)
-            return;
-        (_asksAt, _pause) = (context.Now + _pause, _pause < PauseMax ? 2 * _pause : PauseMax);
-        Open(view.NextRound(context));
-        StoreKey promise = RegisterState.TermKeyOf((int)context.Self.Number, view.Ring.Partitions);
-        view.Ask(context, view.All, new OrderVoteRequest(promise, VoteKind.Read, term, default, _round.Ticket, context.Self, _round.Epoch));
     }
 
     private void Open(ulong ticket) => (_round, _reported) = ((ticket, view.Ring.Epoch), new (ulong, ulong)[view.Owners.Count]);

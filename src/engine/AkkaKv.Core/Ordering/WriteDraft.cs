@@ -50,7 +50,7 @@ internal sealed class WriteDraft(WriteRequests requests)
         bool mayCreate = own.Seen.IsEmpty && requests.MayCreateKey;
         _isNewKey = mayCreate && _view.Inherited.IsNew(_queue.Key, own, _election.Term);
         if (mayCreate && !_isNewKey)
-            _view.Inherited.AskForKeys(context, _election.Term);
+            _view.Inherited.AskIfDue(context, _election.Term);
         return true;
     }
 

@@ -5,7 +5,7 @@ internal sealed class ReapWaits
 {
     private readonly SortedDictionary<string, int> _keys = new(StringComparer.Ordinal);
 
-    public void Add(string reason, int keys = 1) => _keys[reason] = int.CreateSaturating(_keys.GetValueOrDefault(reason) + (long)keys);
+    public void Add(string reason, int keys) => _keys[reason] = int.CreateSaturating(_keys.GetValueOrDefault(reason) + (long)keys);
 
     /// <summary>The reasons, most frequent first.</summary>
     public IReadOnlyList<ReapWait> ToList() =>

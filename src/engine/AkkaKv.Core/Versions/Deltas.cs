@@ -13,17 +13,16 @@ internal static class Deltas
     {
         EntryTree entries = held.StoredEntries;
         SiblingSet? restored = incoming.KeepsPayload ? KeptPayload.Restore(incoming, held) : null;
-        bool isExact = restored is not null || incoming.Describes(entries);
-        if (isExact)
+        if (restored is not null || incoming.Describes(entries))
             return restored ?? Complete(incoming, entries);
         if (held.Seen.Covers(incoming.Seen) && !incoming.Seen.Covers(held.Seen))
             return SiblingSet.Empty;
-        if (incoming.Base is not (var seen, var digest) || !((isExact = digest == entries.Digest) || Commutes(held, incoming, seen))
+        if (incoming.Base is not (var seen, var digest) || !(digest == entries.Digest || Commutes(held, incoming, seen))
             || TreeEdit.Decode(incoming.Rest) is not { } edit
             || !Array.TrueForAll(edit.Added, one => SiblingSetCodec.Fits(one, incoming.Seen)))
             return null;
         EntryTree edited = edit.ApplyTo(entries);
-        if (isExact)
+        if (digest == entries.Digest)
             return incoming.Describes(edited) ? Complete(incoming, edited) : null;
 
         // A run may hold entries that the sender has not seen. The merge keeps them.

@@ -17,7 +17,6 @@ public static class KeptPayload
     private const byte NamedByDot = 3;
 
     /// <summary>Encodes a set whose only payload above a size is one of an earlier set, or nearly so.</summary>
-    /// <param name="editBytesMax">0 unless all members read edits.</param>
     /// <returns>Empty for other sets.</returns>
     public static ReadOnlyMemory<byte> Between(SiblingSet from, SiblingSet set, int aboveBytes, int editBytesMax)
     {
@@ -25,7 +24,7 @@ public static class KeptPayload
             return default;
 
         // The hash of the bytes also serves a receiver that has missed a change of the expiry.
-        if (Shares(from, payload) && (editBytesMax == 0 || EditedString.Of(payload) is null))
+        if (Shares(from, payload) && EditedString.Of(payload) is null)
             return Encode(set, payload);
         ReadOnlyMemory<byte> before = Shares(from, payload) ? payload : OnlyOf(from, aboveBytes);
         return PayloadEdit.TryFind(before, payload, editBytesMax, out ReadOnlySpan<byte> runs)

@@ -12,7 +12,7 @@ internal static class ForwardDrain
 
     // A forwarded write that is pending at the stop has an unknown outcome. One that was accepted may still be on its way, so the node
     // must be idle several times in a row.
-    public static async Task DeclineAsync(INodePeers? peers, bool untilIdle, CancellationToken cancellation)
+    public static async Task DeclineAsync(IFacadeHost? peers, bool untilIdle, CancellationToken cancellation)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         limit.CancelAfter(ForwardsWaitMax);

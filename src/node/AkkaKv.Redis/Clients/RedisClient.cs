@@ -8,7 +8,6 @@ using AkkaKv.Commands.Values;
 using AkkaKv.Listeners.Connections;
 using AkkaKv.Redis.Execution;
 using AkkaKv.Serving;
-using AkkaKv.Serving.Budget;
 using Microsoft.AspNetCore.Connections;
 
 namespace AkkaKv.Redis.Clients;
@@ -118,11 +117,6 @@ internal sealed class RedisClient(long id, RedisNode node, ConnectionContext con
         kind == TopicKind.Shard ? TopicCounts[(int)kind] : Channels.Count - TopicCounts[(int)TopicKind.Shard];
 
     public EntryKey KeyOf(byte[] name) => new(Bucket, name);
-
-    /// <summary>Reads a key for a command that is not a <see cref="KeyCommand"/>.</summary>
-    /// <exception cref="RedisException">The read has failed, or the node is busy.</exception>
-    public ValueTask<KeyReading> ReadAsync(EntryKey key, ResponseLease lease, bool withJson = false) =>
-        node.AdmitAsync(() => node.Store.ReadAsync(key, Options, lease, withJson: withJson));
 
     /// <param name="request">A request of a <see cref="KeyCommand"/> with one key.</param>
     public KeyOperation OperationOf(Request request, string? bucket = null)

@@ -20,7 +20,8 @@ internal static class AkkaKvCommands
     private static async ValueTask<Reply> GetAsync(RedisClient client, Request request)
     {
         using ResponseLease lease = client.Node.Gate.Responses.Open();
-        EntrySnapshot entry = (await client.ReadAsync(client.KeyOf(request[1]), lease, withJson: true)).Entry;
+        EntrySnapshot entry = (await client.Node.AdmitAsync(
+            () => client.Node.Store.ReadAsync(client.KeyOf(request[1]), client.Options, lease, withJson: true))).Entry;
         Reply values = Reply.Array([.. entry.Siblings.Select(static sibling => Reply.Bulk(sibling.Value))]);
         return client.Resp.Map("context", Show(client, entry.Context), "values", values);
     }

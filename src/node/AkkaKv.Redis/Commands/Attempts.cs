@@ -124,14 +124,11 @@ internal sealed class Attempts(RedisClient client, IEnumerable<EntryKey> keys)
             Program = _plan.MayForward && Program is var (kind, requests) ? ProgramCodec.Encode(client, kind, requests) : default,
         };
         ICommandTransaction core = (options.IsRepeated ? null : Woken) ?? Node.Commands.Begin(options);
-        using var transaction = new KeyTransaction(core, Node.Api.Limits.ValueBytesMax)
+        using var transaction = new KeyTransaction(core, options, Node.Api.Limits.ValueBytesMax)
         {
             Now = Node.Store.Now,
             Used = _used,
-            Messages = options.Origin is not null ? [] : null,
-            IsRepeated = options.IsRepeated,
             UsesPieces = _plan.UsesPieces,
-            ReplyBytesMax = options.ReplyBytesMax,
         };
         if (!_plan.MayShare && (!IsScript || _keys.Length == 0))
             return await CommitAsync(transaction);

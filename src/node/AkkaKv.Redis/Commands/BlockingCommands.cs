@@ -91,23 +91,12 @@ internal static class BlockingCommands
         client.Closed.ThrowIfCancellationRequested();
         try
         {
-            return await TryAsync() is { IsNull: false } reply && await EndsWaitAsync(client, attempt, reply) ? reply : default(Reply?);
+            Reply reply = await TakeAsync(client, attempt, woken);
+            return !reply.IsNull && await EndsWaitAsync(client, attempt, reply) ? reply : default(Reply?);
         }
         catch (RedisException error) when (error.Message.Split(' ', 2)[0] is "BUSY" or "TRYAGAIN" or "LOADING")
         {
             return null;
-        }
-
-        async ValueTask<Reply> TryAsync()
-        {
-            try
-            {
-                return await TakeAsync(client, attempt, woken);
-            }
-            catch (RedisException error) when (error.Reply.IsWrongType)
-            {
-                return error.Reply;
-            }
         }
     }
 
@@ -117,12 +106,18 @@ internal static class BlockingCommands
         || (KeysOf(client, attempt).Length > 1
             && (await client.Node.Router.RunAsync(client.OperationOf(Request.Of("type", attempt[1])))).Text == "list");
 
-    private static ValueTask<Reply> TakeAsync(RedisClient client, Request attempt, ICommandTransaction woken)
+    private static async ValueTask<Reply> TakeAsync(RedisClient client, Request attempt, ICommandTransaction woken)
     {
         EntryKey[] keys = KeysOf(client, attempt);
-        return new Attempts(client, keys) { Woken = woken }
-            .RunAsync(async transaction => keys is [var only]
+        try
+        {
+            return await new Attempts(client, keys) { Woken = woken }.RunAsync(async transaction => keys is [var only]
                 ? (await transaction.RunLastAsync([new KeyStep(only, attempt, client.Resp)]))[0]
                 : await Atomic.CallAsync(client, attempt));
+        }
+        catch (RedisException error) when (error.Reply.IsWrongType)
+        {
+            return error.Reply;
+        }
     }
 }

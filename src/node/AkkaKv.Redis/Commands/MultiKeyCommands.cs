@@ -94,7 +94,7 @@ internal static class MultiKeyCommands
         KeyState[]? small = await transaction.ReadSmallAsync([copying.Source], deciding: 0);
         if (small is null && await transaction.Large.CopyAsync(copying.Source, copying.Target, copying.Replaces) is { } copied)
             return copied;
-        if ((small?[0] ?? await transaction.ReadAsync(copying.Source)).Value is not { } value)
+        if ((small ?? await transaction.ReadAsync([copying.Source]))[0].Value is not { } value)
             return resp.Null;
         return copying.Source == copying.Target ? 0 : await transaction.RunAsync(copying.Target, copying.StoreOf(value));
     }

@@ -31,15 +31,13 @@ internal sealed class KeyStore(IKeyValueStore store, ResponseBudget budget, Time
     public void CountReplaced(int siblings) => Interlocked.Add(ref _siblingsReplaced, siblings);
 
     /// <param name="lease">Holds the memory of a large value.</param>
-    /// <param name="withoutContext">The reading is not written.</param>
-    /// <param name="withJson">The entry has a structured value as clients of HTTP get it.</param>
-    public async ValueTask<KeyReading> ReadAsync(
-        EntryKey key, RequestOptions options, ResponseLease lease, bool withoutContext = false, bool withJson = false)
+    /// <param name="withJson">The entry has its context, and a structured value as clients of HTTP get it.</param>
+    public async ValueTask<KeyReading> ReadAsync(EntryKey key, RequestOptions options, ResponseLease lease, bool withJson = false)
     {
         options = options with
         {
             ObjectBytesMax = ResponseBudget.SmallBytes,
-            WithoutContext = withoutContext,
+            WithoutContext = !withJson,
             ForCommands = !withJson,
             IsCommand = !withJson,
         };
@@ -49,11 +47,10 @@ internal sealed class KeyStore(IKeyValueStore store, ResponseBudget budget, Time
         EntrySnapshot entry = RedisException.Unless(result);
         Sibling? newest = StoredValue.ChosenOf(entry.Siblings);
         if (options.WithoutValues && newest?.ContentType == ContentTypes.Structured)
-            return await ReadAsync(key, options with { WithoutValues = false }, lease, withoutContext, withJson);
+            return await ReadAsync(key, options with { WithoutValues = false }, lease, withJson);
         if ((newest?.Entries is null ? newest?.Value.Length : newest.ValueBytes) > InlineBytesMax || entry.Siblings.Count > 1)
             await Task.Yield();
-        StoredValue? value = StoredValue.Of(entry.Siblings);
-        return new KeyReading(StateOf(value, Now, hasRemains: value is null && newest is not null), entry);
+        return new KeyReading(StateOf(StoredValue.Of(entry.Siblings), Now), entry);
     }
 
     /// <summary>Runs a command that only reads where its value is, so that it costs what it returns.</summary>
@@ -81,9 +78,6 @@ internal sealed class KeyStore(IKeyValueStore store, ResponseBudget budget, Time
         return RedisException.IsAboutSize(reply) ? Reply.None : reply;
     }
 
-    public KeyState StateOf(StoredValue? value, long now, bool hasRemains = false) => new(value, now, store.Limits.ValueBytesMax)
-    {
-        HasRemains = hasRemains,
-        Draw = static bound => Random.Shared.Next(bound),
-    };
+    public KeyState StateOf(StoredValue? value, long now) =>
+        new(value, now, store.Limits.ValueBytesMax) { Draw = static bound => Random.Shared.Next(bound) };
 }

@@ -14,7 +14,7 @@ internal readonly record struct KeyStep(EntryKey Key, Request Request, RespVersi
 /// The error of a command is its reply. A <see cref="RedisException"/> ends the attempt; with the refusal
 /// <see cref="KvErrorCode.PreconditionFailed"/> another attempt may succeed.
 /// </remarks>
-internal sealed class KeyTransaction(ICommandTransaction core, int valueBytesMax) : IDisposable
+internal sealed class KeyTransaction(ICommandTransaction core, AttemptOptions options, int valueBytesMax) : IDisposable
 {
     // A reply ends on an event loop. More work would delay its other clients.
     private const int InlineStepsMax = 64;
@@ -35,7 +35,7 @@ internal sealed class KeyTransaction(ICommandTransaction core, int valueBytesMax
     public List<Func<ValueTask<Reply>>> Effects { get; } = [];
 
     /// <summary>The messages among the effects, for the client's node; null when the client is this node's.</summary>
-    public List<Request>? Messages { get; init; }
+    public List<Request>? Messages { get; } = options.Origin is null ? null : [];
 
     /// <summary>The reply of its body, once that has run.</summary>
     public Reply Result { get; set; }
@@ -46,18 +46,12 @@ internal sealed class KeyTransaction(ICommandTransaction core, int valueBytesMax
     /// <summary>Gets the key of each command.</summary>
     public required HashSet<EntryKey> Used { get; init; }
 
-    /// <inheritdoc cref="AttemptOptions.IsRepeated"/>
-    public required bool IsRepeated { get; init; }
-
     /// <summary>An earlier attempt has met a command that needs pieces. This one is alone.</summary>
     public required bool UsesPieces { get; init; }
 
-    /// <inheritdoc cref="AttemptOptions.ReplyBytesMax"/>
-    public required long ReplyBytesMax { get; init; }
-
     /// <summary>False when a listing could miss an earlier transaction, or wait for one behind the holds of this one.</summary>
     /// <remarks>A repeated attempt gets a key only after the intent of its predecessor is applied.</remarks>
-    public bool MayList => !core.IsShared && (IsRepeated || !_hasBegun);
+    public bool MayList => !core.IsShared && (options.IsRepeated || !_hasBegun);
 
     /// <summary>Its way to collections of any size.</summary>
     public LargeCollections Large => new(this);
@@ -91,8 +85,8 @@ internal sealed class KeyTransaction(ICommandTransaction core, int valueBytesMax
     /// <exception cref="RedisException">The transaction must run again, with more memory.</exception>
     public void RequireRoom(long replyBytes)
     {
-        if (replyBytes > ReplyBytesMax)
-            throw Fail(RedisException.Of(RequestErrors.ObjectTooLarge(replyBytes, ReplyBytesMax)));
+        if (replyBytes > options.ReplyBytesMax)
+            throw Fail(RedisException.Of(RequestErrors.ObjectTooLarge(replyBytes, options.ReplyBytesMax)));
     }
 
     /// <summary>A value as a key on which commands run as at its primary.</summary>
@@ -146,7 +140,7 @@ internal sealed class KeyTransaction(ICommandTransaction core, int valueBytesMax
         return Array.ConvertAll(dumps, dump => StateOf(dump.UnlessError()));
     }
 
-    /// <summary>As <see cref="ReadAsync(IReadOnlyList{EntryKey})"/>, but a large set may lack members that a small one lacks.</summary>
+    /// <summary>As <see cref="ReadAsync"/>, but a large set may lack members that a small one lacks.</summary>
     /// <param name="deciding">The small one is among so many of the first keys.</param>
     /// <returns>Null when the values are left to <see cref="Large"/>.</returns>
     public async ValueTask<KeyState[]?> ReadSmallAsync(IReadOnlyList<EntryKey> keys, int deciding)
@@ -180,8 +174,6 @@ internal sealed class KeyTransaction(ICommandTransaction core, int valueBytesMax
 
     public async ValueTask<Reply> RunAsync(EntryKey key, Request request, RespVersion resp = default) =>
         (await RunAsync([new KeyStep(key, request, resp)]))[0];
-
-    public async ValueTask<KeyState> ReadAsync(EntryKey key) => (await ReadAsync([key]))[0];
 
     /// <summary>Ends the attempt, and returns the error to throw.</summary>
     public RedisException Fail(RedisException error) => Failure ??= error;

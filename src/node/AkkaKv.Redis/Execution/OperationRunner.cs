@@ -172,7 +172,7 @@ internal sealed class OperationRunner(KeyStore store, ICommandStore commands, Re
             return reply;
         try
         {
-            KeyReading reading = await store.ReadAsync(operation.Key, operation.Options, lease, withoutContext: true);
+            KeyReading reading = await store.ReadAsync(operation.Key, operation.Options, lease);
             if (KeyOperation.TakesLong(request))
                 await Task.Yield();
             reading.State.Resp = operation.Resp;

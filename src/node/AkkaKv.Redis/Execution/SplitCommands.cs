@@ -52,7 +52,7 @@ internal readonly struct SplitCommands(KeyTransaction transaction, string bucket
     }
 
     /// <summary>Runs writes that belong together. If one is refused, as for its size, the transaction ends.</summary>
-    public async ValueTask WriteAsync(params KeyStep[] steps)
+    private async ValueTask WriteAsync(params KeyStep[] steps)
     {
         if (!transaction.TryDefer(steps))
             transaction.RequireAll(await transaction.RunAsync(steps));
@@ -65,7 +65,7 @@ internal readonly struct SplitCommands(KeyTransaction transaction, string bucket
     // The push comes first: if it is refused, nothing has changed.
     private async ValueTask<Reply> MoveElementAsync(Request request)
     {
-        (bool takesLeft, bool putsLeft) = request.Count > 4 ? (IsLeft(3), IsLeft(4)) : (false, true);
+        (bool takesLeft, bool putsLeft) = PopCommands.SidesOf(request);
         Reply element = (await transaction.RunAsync([StepOf("lindex", request[1], Request.Digits(takesLeft ? 0 : -1))]))[0];
         if (element.IsError || element.IsNull)
             return element;
@@ -75,8 +75,6 @@ internal readonly struct SplitCommands(KeyTransaction transaction, string bucket
             return refusal;
         await WriteAsync(StepOf(takesLeft ? "lpop" : "rpop", request[1]));
         return element;
-
-        bool IsLeft(int at) => request.Keyword(at) switch { "left" => true, "right" => false, _ => throw RedisException.Syntax };
     }
 
     private async ValueTask<Reply> MoveMemberAsync(byte[] source, byte[] target, byte[] member)

@@ -111,14 +111,14 @@ internal sealed record KeyCommand(string Name, int Arity, Func<KeyState, Request
         }
     }
 
-    /// <summary>Runs one of several requests, or one with several keys. Its error is a reply like any other.</summary>
+    /// <summary>Runs a request that needs all its keys at once. Its error is a reply like any other.</summary>
     /// <exception cref="RedisException">The error <see cref="RedisException.EndsTransaction"/>.</exception>
     public Reply Apply(KeyLookup keys, Request request)
     {
         try
         {
             _ = TimeoutOf(request);
-            return Run is { } run ? run(keys(KeysOf(request).First()), request) : RunOnAll!(keys, request);
+            return RunOnAll!(keys, request);
         }
         catch (RedisException error) when (!error.EndsTransaction)
         {

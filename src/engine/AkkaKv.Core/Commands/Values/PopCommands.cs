@@ -18,27 +18,29 @@ internal static class PopCommands
         PopMany("blmpop", 2) with { TimeoutIndex = 1 }, PopMany("bzmpop", 2) with { TimeoutIndex = 1 },
     ];
 
-    private static KeyCommand Move(string name, int arity) => KeyCommand.Write(name, arity, MoveElement, keys: (1, 2, 1)) with
+    /// <summary>The ends of the lists at which an LMOVE or one of its relatives takes and puts.</summary>
+    public static (bool TakesLeft, bool PutsLeft) SidesOf(Request move) =>
+        move.Count > 4 ? (IsLeft(move, 3), IsLeft(move, 4)) : (false, true);
+
+    private static bool IsLeft(Request move, int at) =>
+        move.Keyword(at) switch { "left" => true, "right" => false, _ => throw RedisException.Syntax };
+
+    private static KeyCommand Move(string name, int arity) => KeyCommand.Write(name, arity, Rotate, keys: (1, 2, 1)) with
     {
         Attempts = static request => [request],
     };
 
-    private static Reply MoveElement(KeyLookup keys, Request request)
+    // Both names are of one list. A move between two is a transaction of a push and a pop.
+    private static Reply Rotate(KeyLookup keys, Request request)
     {
-        (bool takesLeft, bool putsLeft) = request.Count > 4 ? (IsLeft(3), IsLeft(4)) : (false, true);
-        (KeyState source, KeyState target) = (keys(request[1]), keys(request[2]));
-        Collection items = ListCommands.ListOf(source);
+        ((bool takesLeft, bool putsLeft), KeyState key) = (SidesOf(request), keys(request[1]));
+        Collection items = ListCommands.ListOf(key);
         if (items.Count == 0)
-            return source.Resp.Null;
+            return key.Resp.Null;
         int index = takesLeft ? 0 : items.Count - 1;
         Item moved = items.Range(index, 1).First().Item;
-        Collection rest = items.Splice(index, 1), others = target == source ? rest : ListCommands.ListOf(target);
-        target.Store(others.Splice(putsLeft ? 0 : others.Count, 0, moved));
-        if (target != source)
-            source.Store(rest);
+        key.Store(items.Splice(index, 1).Splice(putsLeft ? 0 : items.Count - 1, 0, moved));
         return Reply.Bulk(moved.Value);
-
-        bool IsLeft(int at) => request.Keyword(at) switch { "left" => true, "right" => false, _ => throw RedisException.Syntax };
     }
 
     private static KeyCommand PopOne(string name, Func<KeyState, Reply[]> take) =>

@@ -15,7 +15,8 @@ internal static class SetCommands
         KeyCommand.Write("sadd", -3, static (key, request) => Add(key, request.Parts.AsSpan(2))),
         KeyCommand.Write("srem", -3, static (key, request) => key.Remove(CollectionType.Set, request.Parts.Skip(2))),
         KeyCommand.Write("spop", -2, Pop),
-        KeyCommand.Write("smove", 4, Move, keys: (1, 2, 1)),
+        // Both names are of one set. A move between two is a transaction of an addition and a removal.
+        KeyCommand.Write("smove", 4, static (keys, request) => Has(keys(request[1]), request[3]), keys: (1, 2, 1)),
     ];
 
     private static Collection SetOf(KeyState key) => key.As(CollectionType.Set);
@@ -29,7 +30,7 @@ internal static class SetCommands
     }
 
     // Without a primary, a member that exists is written again, so that it survives a concurrent removal.
-    private static int Add(KeyState key, params ReadOnlySpan<byte[]> names)
+    private static int Add(KeyState key, ReadOnlySpan<byte[]> names)
     {
         Collection set = SetOf(key);
         var members = new (byte[], Item?)[names.Length];
@@ -48,17 +49,5 @@ internal static class SetCommands
         byte[][] taken = [.. key.Collect(key.Sample(SetOf(key), count)).Select(static member => member.Name)];
         key.Remove(CollectionType.Set, taken);
         return request.Count == 3 ? key.Resp.Set(Reply.Bulks(taken)) : key.Resp.BulkOrNull(taken.FirstOrDefault());
-    }
-
-    private static Reply Move(KeyLookup keys, Request request)
-    {
-        (KeyState source, KeyState target) = (keys(request[1]), keys(request[2]));
-        if (source.Value is null)
-            return 0;
-        _ = SetOf(target);
-        if (source == target || SetOf(source)[request[3]] is null)
-            return Has(source, request[3]);
-        Add(target, request[3]);
-        return source.Remove(CollectionType.Set, [request[3]]);
     }
 }

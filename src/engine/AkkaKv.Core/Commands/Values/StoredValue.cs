@@ -120,10 +120,10 @@ internal sealed record StoredValue(ReadOnlyMemory<byte> Bytes, string? ContentTy
     };
 
     /// <summary>The write of all of it.</summary>
-    public PutRequest ToPut(CausalContext? context)
+    public PutRequest ToPut()
     {
         (ReadOnlyMemory<byte> bytes, string? contentType) = AsWhole();
-        return new PutRequest(bytes, contentType, context, ExpiryTime());
+        return new PutRequest(bytes, contentType, Context: null, ExpiryTime());
     }
 
     public DateTimeOffset? ExpiryTime() => ExpiresAt is { } end ? DateTimeOffset.FromUnixTimeMilliseconds(end) : null;
