@@ -1,4 +1,5 @@
 using AkkaKv.Simulation.Running;
+using AkkaKv.Simulation.World;
 
 namespace AkkaKv.Simulation.Tests;
 
@@ -11,7 +12,7 @@ public class EncryptionTests
     {
         RunResult result = SimulationRun.Of(new SimulationOptions(seed, Operations: 100) { Encryption = true });
         result.Violation.ShouldBeNull(result.Options.Command);
-        result.Counts.RetiredKeys.ShouldBePositive();
+        result.Counts[RunCount.RetiredEncryptionKeys].ShouldBePositive();
     }
 
     [Fact]

@@ -16,8 +16,8 @@ public sealed class OrderTests
         RunResult[] results = [.. ParallelEnumerable.Range(1, Seeds).Select(seed => SimulationRun.Of(OptionsOf(seed, nodes)))];
 
         results.Where(result => result.Violation is not null).Select(result => $"{result.Options.Command}: {result.Violation}").ShouldBeEmpty();
-        results.Sum(result => result.Ordered.Results).ShouldBeGreaterThan(50 * Seeds);
-        results.Sum(result => result.Watches.Delivered).ShouldBeGreaterThan(20 * Seeds);
+        results.Sum(result => result.Counts[RunCount.OrderedResults]).ShouldBeGreaterThan(50 * Seeds);
+        results.Sum(result => result.Counts[RunCount.WatchedWrites]).ShouldBeGreaterThan(20 * Seeds);
         SimulationRun.Of(OptionsOf(1, nodes)).TraceHash.ShouldBe(results.Single(result => result.Options.Seed == 1).TraceHash);
     }
 

@@ -37,7 +37,7 @@ public sealed class StrongTests
         RunResult[] results = [.. ParallelEnumerable.Range(1, Seeds).Select(seed => SimulationRun.Of(OptionsOf(seed)))];
 
         results.Where(result => result.Violation is not null).Select(result => $"{result.Options.Command}: {result.Violation}").ShouldBeEmpty();
-        results.Sum(result => result.Strong.Results).ShouldBeGreaterThan(50 * Seeds);
+        results.Sum(result => result.Counts[RunCount.StrongResults]).ShouldBeGreaterThan(50 * Seeds);
         SimulationRun.Of(OptionsOf(1)).TraceHash.ShouldBe(results.Single(result => result.Options.Seed == 1).TraceHash);
     }
 

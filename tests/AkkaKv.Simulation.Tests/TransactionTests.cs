@@ -15,6 +15,6 @@ public sealed class TransactionTests
             new((ulong)seed, seed % 2 == 0 ? 3 : 5, Operations: 20) { Transfers = true, Pages = seed % 3 == 0, Ids = Occurrence.Never }))];
 
         results.Where(result => result.Violation is not null).Select(result => $"{result.Options.Command}: {result.Violation}").ShouldBeEmpty();
-        results.Sum(result => result.Transfers.Results).ShouldBeGreaterThan(10 * Seeds);
+        results.Sum(result => result.Counts[RunCount.TransactionResults]).ShouldBeGreaterThan(10 * Seeds);
     }
 }

@@ -22,7 +22,7 @@ internal static class ResizeMutants
     // They start with N = 1, where neither fault has an effect.
     private static Mutant Of(string name, ActorRole role, Func<Message, Message> change) => new(
         $"resize: {name}",
-        new ReadYourWritesChecker().Promise,
+        SessionReadsChecker.ReadYourWrites.Promise,
         Mutant.Changing(role, () => new ChangesInput((_, message) => change(message))) with
         {
             Shape = static shape => shape.WithResizing() with { Replicas = 1 },

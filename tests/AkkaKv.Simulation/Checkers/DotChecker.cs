@@ -128,7 +128,7 @@ internal sealed class DotChecker(SimWorld world) : IWorldObserver
     private void Forgotten(SimNode node, StoreKey key, ReadOnlyMemory<byte> held)
     {
         // A node that no longer owns the key clears it, which does not affect the owners.
-        if (world.Shape.Changes && !world.Line.Owns(node.Id, world.Ring.PartitionOf(key)))
+        if (world.Shape.Changes && !world.Ring.OwnsInEitherHalf(node.Id, world.Ring.PartitionOf(key)))
             return;
         if (!SiblingSetCodec.TryDecode(held, out SiblingSet set))
             return;

@@ -21,8 +21,6 @@ internal sealed class EmptyingChecker(SimWorld world, string bucket)
 
     public List<Addition> Additions { get; } = [];
 
-    public int Emptyings => _emptyings.Count;
-
     /// <param name="namesW">Its caller has stated that no client uses a lower W than the bucket's.</param>
     public void NoteEmptying(long invoked, BucketEditOutcome outcome, bool namesW)
     {
@@ -31,6 +29,7 @@ internal sealed class EmptyingChecker(SimWorld world, string bucket)
             return;
         _coversAnyW = !namesW && (_emptyings.Count == 0 || _emptyings[^1].Returned < invoked);
         _emptyings.Add((invoked, world.Now));
+        world.Counts.Add(RunCount.Emptyings);
     }
 
     public void CheckGone(long readInvoked, IReadOnlySet<int> found)
@@ -40,13 +39,12 @@ internal sealed class EmptyingChecker(SimWorld world, string bucket)
             world.Fail(Gone, $"a read of {bucket} at {readInvoked} found {old}, although an emptying began at {emptied}");
     }
 
-    /// <returns>The number of additions that had to be found.</returns>
-    public int CheckKept(string key, IReadOnlySet<int> foundAtEnd)
+    public void CheckKept(string key, IReadOnlySet<int> foundAtEnd)
     {
         long emptied = _isAnyUnknown || _emptyings.Count == 0 ? long.MaxValue : _emptyings[^1].Returned;
         List<Addition> later = Additions.FindAll(one => one.Key == key && (one.HasQuorum || _coversAnyW) && one.Invoked > emptied);
         if (later.Find(one => !foundAtEnd.Contains(one.Number)) is { } lost)
             world.Fail(Kept, $"{bucket} lacks {lost}, although its last emptying ended at {emptied}");
-        return later.Count;
+        world.Counts.Add(RunCount.WritesKeptAfterEmptying, later.Count);
     }
 }

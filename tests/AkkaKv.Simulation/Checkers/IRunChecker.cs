@@ -29,8 +29,8 @@ internal static class RunCheckers
         new ConvergenceChecker(),
         new StrayChecker(),
         new AcknowledgedWriteChecker(),
-        new ReadYourWritesChecker(),
-        new MonotonicReadsChecker(),
+        SessionReadsChecker.ReadYourWrites,
+        SessionReadsChecker.MonotonicReads,
         new OverlapChecker(),
     ];
 }

@@ -61,9 +61,8 @@ internal sealed class IdChecker(SimWorld world, LeaseTimeline leases) : IWorldOb
         ulong kind = KindOf(maker);
         foreach (IdRange range in ranges)
         {
-            for (int i = 0; i < Pieces(range); i++)
+            foreach ((long first, long last) in PiecesOf(range))
             {
-                (long first, long last) = PieceOf(range, i);
                 if (!Of(_made, kind).Holds(first, last))
                     world.Fail(Delivered, $"{node.Id} returned {range}, which was never issued");
                 if (Of(_received, kind).Add(first, last) is { } twice)
@@ -83,9 +82,8 @@ internal sealed class IdChecker(SimWorld world, LeaseTimeline leases) : IWorldOb
 
     private void Take(NodeLifecycle life, Address from, IdRange range)
     {
-        for (int i = 0; i < Pieces(range); i++)
+        foreach ((long first, long last) in PiecesOf(range))
         {
-            (long first, long last) = PieceOf(range, i);
             if (Of(_made, KindOf(from.Number)).Add(first, last) is { } twice)
                 world.Fail(Unique, $"{life.Node.Id} issued {twice} again");
         }
@@ -148,10 +146,9 @@ internal sealed class IdChecker(SimWorld world, LeaseTimeline leases) : IWorldOb
     private static ulong KindOf(ulong maker) =>
         maker == IdAddresses.TicketGateway(default).Number ? IdAddresses.Tickets(default).Number : maker;
 
-    private static int Pieces(in IdRange range) => range.Step == 1 ? 1 : range.Count;
-
-    private static (long First, long Last) PieceOf(in IdRange range, int index) =>
-        range.Step == 1 ? (range.First, range.Last) : (range.First + (index * range.Step), range.First + (index * range.Step));
+    private static IEnumerable<(long First, long Last)> PiecesOf(IdRange range) => range.Step == 1
+        ? [(range.First, range.Last)]
+        : Enumerable.Range(0, range.Count).Select(at => range.First + (at * range.Step)).Select(static id => (id, id));
 
     private static IdRanges Of(Dictionary<ulong, IdRanges> ranges, ulong kind)
     {

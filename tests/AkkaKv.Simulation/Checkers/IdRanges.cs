@@ -15,26 +15,16 @@ internal sealed class IdRanges
         int at = FirstEndingAtOrAfter(first);
         if (at < _ranges.Count && _ranges[at].First <= last)
             return Math.Max(first, _ranges[at].First);
-        bool joinsBefore = at > 0 && _ranges[at - 1].Last == first - 1;
-        bool joinsAfter = at < _ranges.Count && _ranges[at].First == last + 1;
-        if (joinsBefore && joinsAfter)
+        if (at < _ranges.Count && _ranges[at].First == last + 1)
         {
-            _ranges[at - 1] = (_ranges[at - 1].First, _ranges[at].Last);
+            last = _ranges[at].Last;
             _ranges.RemoveAt(at);
         }
-        else if (joinsBefore)
-        {
-            _ranges[at - 1] = (_ranges[at - 1].First, last);
-        }
-        else if (joinsAfter)
-        {
-            _ranges[at] = (first, _ranges[at].Last);
-        }
-        else
-        {
-            _ranges.Insert(at, (first, last));
-        }
 
+        if (at > 0 && _ranges[at - 1].Last == first - 1)
+            _ranges[at - 1] = (_ranges[at - 1].First, last);
+        else
+            _ranges.Insert(at, (first, last));
         return null;
     }
 

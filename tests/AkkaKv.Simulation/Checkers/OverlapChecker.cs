@@ -26,7 +26,7 @@ internal sealed class OverlapChecker : IRunChecker
                     CheckRead(evidence, operations, read, broken);
             }
 
-            evidence.NewThenOld += CountNewThenOld(operations);
+            evidence.Counts.Add(RunCount.NewThenOld, CountNewThenOld(operations));
         }
     }
 

@@ -14,8 +14,6 @@ internal sealed class PageChecker(SimWorld world) : IWorldObserver
     public const string Drafted = "a node that stores an intent has all pages of its draft, through any crash";
     public const string Freed = "the pages of a value that is deleted or small again are freed";
 
-    private const long Second = TimeSpan.TicksPerSecond;
-
     public void StoreOpened(SimNode node, NodeStore store)
     {
         foreach (StoreKey key in node.IsRotten ? [] : store.KeysOf(StoreSpace.Objects))
@@ -35,13 +33,8 @@ internal sealed class PageChecker(SimWorld world) : IWorldObserver
     /// <summary>Runs after healing.</summary>
     public void Check()
     {
-        for (long deadline = world.Now + (60 * Second); world.Violation is null && FirstLeft() is { } left;)
-        {
-            if (world.Now >= deadline)
-                world.Fail(Freed, left);
-            world.Wait(Second / 2);
-        }
-
+        if (world.Persists(() => FirstLeft() is not null, 60 * Second, Second / 2))
+            world.Fail(Freed, FirstLeft()!);
         foreach (SimNode node in world.Members.Where(static node => node.IsUp))
             StoreOpened(node, node.Life!.Store);
     }

@@ -7,63 +7,41 @@ using AkkaKv.Simulation.World;
 namespace AkkaKv.Simulation.Checkers;
 
 /// <summary>Everything that is known about a finished run, and which writes cover which.</summary>
-internal sealed class RunEvidence
+internal sealed class RunEvidence(SimWorld world, DotChecker dots, IReadOnlyList<WorkloadKey> keys, History history, FinalState final)
 {
-    private readonly SimWorld _world;
-    private readonly HashSet<int>[] _final;
-    private readonly ILookup<int?, KeyValuePair<int, long>> _forgotten;
+    private readonly ILookup<int?, KeyValuePair<int, long>> _forgotten =
+        dots.AllForgotten.ToLookup(one => history.Find(one.Key)?.Key.Index);
+    private HashSet<int>[]? _final;
 
-    public RunEvidence(SimWorld world, DotChecker dots, IReadOnlyList<WorkloadKey> keys, History history, FinalState final)
-    {
-        _world = world;
-        Keys = keys;
-        History = history;
-        Dots = dots;
-        FinalObjects = final.Objects;
-        FinalReads = final.Reads;
-        Strays = final.Strays;
-        Coverage = new Coverage(dots, keys.Count, history);
-        _final = [.. final.Objects.Select(objects => objects.SelectMany(OperationsIn).ToHashSet())];
-        _forgotten = dots.AllForgotten.ToLookup(one => history.Find(one.Key)?.Key.Index);
-    }
+    public IReadOnlyList<WorkloadKey> Keys { get; } = keys;
 
-    public IReadOnlyList<WorkloadKey> Keys { get; }
-
-    public History History { get; }
+    public History History { get; } = history;
 
     /// <summary>By key, then by rank of the owner.</summary>
-    public IReadOnlyList<SiblingSet[]> FinalObjects { get; }
+    public IReadOnlyList<SiblingSet[]> FinalObjects => final.Objects;
 
-    public IReadOnlyList<Operation> FinalReads { get; }
+    public IReadOnlyList<Operation> FinalReads => final.Reads;
 
     /// <summary>Objects found at the end on nodes that do not own them.</summary>
-    public IReadOnlyList<StrayObject> Strays { get; }
+    public IReadOnlyList<StrayObject> Strays => final.Strays;
 
-    public Coverage Coverage { get; }
+    public Coverage Coverage { get; } = new(dots, keys.Count, history);
 
-    public DotChecker Dots { get; }
+    public DotChecker Dots { get; } = dots;
 
-    public Excuses Excuses => _world.Excuses;
+    public Excuses Excuses => world.Excuses;
 
     /// <summary>Whether the limits of the seed cause Busy without any fault.</summary>
-    public bool IsCrowded => _world.Shape.IsCrowded;
+    public bool IsCrowded => world.Shape.IsCrowded;
 
-    /// <summary>
-    /// Pairs of reads that returned the new, then the old value; counted, because they are permitted.
-    /// </summary>
-    public long NewThenOld { get; set; }
-
-    /// <summary>
-    /// Reads that missed what their session had written or read before, where quorums need not overlap; counted,
-    /// because they are permitted.
-    /// </summary>
-    public long SessionMisses { get; set; }
+    public RunCounts Counts => world.Counts;
 
     /// <summary>
     /// The operations whose values and tombstones the replicas of a key hold at the end; 0 for a value that was never
     /// written.
     /// </summary>
-    public IReadOnlySet<int> Final(int key) => _final[key];
+    public IReadOnlySet<int> Final(int key) =>
+        (_final ??= [.. FinalObjects.Select(sets => sets.SelectMany(OperationsIn).ToHashSet())])[key];
 
     /// <summary>
     /// True when the read cannot have missed the write: strict quorums that overlap in a replica whose disk was not
@@ -75,19 +53,19 @@ internal sealed class RunEvidence
         if (!read.Strict || !write.Strict || !write.IsAcknowledgedWrite || write.CompletedAt >= read.InvokedAt)
             return false;
         bool shareDatacenter = read.NamedW is not null && write.NamedW is { } w
-            && (w == Quorums.Each || _world.Nodes[read.Node].Member.Datacenter == _world.Nodes[write.Node].Member.Datacenter);
+            && (w == Quorums.Each || world.Nodes[read.Node].Member.Datacenter == world.Nodes[write.Node].Member.Datacenter);
         int overlap = shareDatacenter ? 1 : read.R + write.W - Math.Max(read.N, write.N);
 
         // A damaged record is healed from the owners by the cluster's own N, so only there do the quorums still overlap.
-        int damaged = Math.Max(read.N, write.N) > _world.Shape.Replicas ? Damaged(write, read.CompletedAt) : 0;
+        int damaged = Math.Max(read.N, write.N) > world.Shape.Replicas ? Damaged(write, read.CompletedAt) : 0;
         return overlap > 0 && overlap > DisksLost(write.InvokedAt, read.CompletedAt) + damaged
             && MustSurvive(write, read.CompletedAt) && !MayBeAnsweredByTheDead(read);
     }
 
     // A living node that was declared dead may ask only other such nodes, where these are enough.
     private bool MayBeAnsweredByTheDead(Operation read) =>
-        _world.LivingDead.HowMany(read.InvokedAt, read.CompletedAt, read.Node) > 0
-        && read.R <= _world.LivingDead.HowMany(read.InvokedAt, read.CompletedAt);
+        world.LivingDead.HowMany(read.InvokedAt, read.CompletedAt, read.Node) > 0
+        && read.R <= world.LivingDead.HowMany(read.InvokedAt, read.CompletedAt);
 
     /// <summary>
     /// The operations of clients that succeeded, by session and key, in the order in which they finished.
@@ -110,12 +88,12 @@ internal sealed class RunEvidence
         _forgotten[key].Any(one => one.Value <= by && (one.Key == write || Coverage.Covers(one.Key, write)));
 
     /// <summary>The number of disks lost in an interval.</summary>
-    public int DisksLost(long from, long to) => DisksLost(_world, from, to);
+    public int DisksLost(long from, long to) => DisksLost(world, from, to);
 
     /// <summary>
     /// The number of copies of a write that do not count by then: on lost disks, in damaged records, and on nodes declared dead.
     /// </summary>
-    public int CopiesLost(Operation write, long to) => CopiesLost(_world, write.Key.Store, write.InvokedAt, to);
+    public int CopiesLost(Operation write, long to) => CopiesLost(world, write.Key.Store, write.InvokedAt, to);
 
     /// <inheritdoc cref="CopiesLost(Operation, long)"/>
     public static int CopiesLost(SimWorld world, StoreKey key, long from, long to) =>
@@ -123,11 +101,11 @@ internal sealed class RunEvidence
 
     /// <summary>Whether a copy of an acknowledged write is left at that time.</summary>
     public bool MustSurvive(Operation write, long to = long.MaxValue) => CopiesLost(write, to) is var lost
-        && (lost == 0 || lost < _world.Line.CopiesKept(write.HasDefaultQuorum ? null : write.W, write.RingEpoch));
+        && (lost == 0 || lost < world.Line.CopiesKept(write.HasDefaultQuorum ? null : write.W, write.RingEpoch));
 
     private static int DisksLost(SimWorld world, long from, long to) => world.Disks.Losses.Count(at => at >= from && at <= to);
 
-    private int Damaged(Operation write, long to) => _world.Damaged.HowMany(write.Key.Store, write.InvokedAt, to);
+    private int Damaged(Operation write, long to) => world.Damaged.HowMany(write.Key.Store, write.InvokedAt, to);
 
     /// <summary>The operations whose values and tombstones a set holds; 0 for a value that was never written.</summary>
     public List<int> OperationsIn(SiblingSet set)

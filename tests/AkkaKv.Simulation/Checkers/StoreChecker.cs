@@ -29,9 +29,8 @@ internal sealed class StoreChecker(SimWorld world) : IWorldObserver
     {
         Twin twin = _twins[node.Index];
         HashSet<Place> told = Scanned(node, store, twin);
-        foreach (Place place in twin.Places)
+        foreach ((Place place, Expected expected) in twin.Known)
         {
-            Expected expected = twin.Known[place];
             StoreReadResponse found = store.Look(place.Key, place.Space);
             if (found.Outcome == StoreOutcome.Corrupt && node.IsRotten)
                 continue;
@@ -63,7 +62,6 @@ internal sealed class StoreChecker(SimWorld world) : IWorldObserver
 
             // Not empty where the model had to forget what the store may still hold.
             expected.Settle(store.Look(place.Key, place.Space).Object);
-            twin.Places.Add(place);
         }
 
         expected.UnderWay.Add(change);
@@ -114,10 +112,8 @@ internal sealed class StoreChecker(SimWorld world) : IWorldObserver
 
     private sealed class Twin
     {
-        public Dictionary<Place, Expected> Known { get; } = [];
-
-        /// <summary>In the order of the first write, because the order of a dictionary is not deterministic.</summary>
-        public List<Place> Places { get; } = [];
+        /// <summary>In the order of the first write, because the order of a plain dictionary is not deterministic.</summary>
+        public OrderedDictionary<Place, Expected> Known { get; } = [];
 
         /// <summary>The store may hold data that the model had to forget.</summary>
         public bool MayHoldMore { get; init; }

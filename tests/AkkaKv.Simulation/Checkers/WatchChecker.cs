@@ -22,10 +22,6 @@ internal sealed class WatchChecker(SimWorld world)
 
     public bool IsComplete => _owed.Count == 0;
 
-    public int Delivered { get; private set; }
-
-    public int Losses { get; private set; }
-
     public void Expect(WatchedWrite write) => _owed.Add(write);
 
     public void TakeEvent(WatchedWrite write)
@@ -35,12 +31,12 @@ internal sealed class WatchChecker(SimWorld world)
         _lastByNode[write.Node.Index] = write.Number;
         if (_owed.Find(one => one.Node == write.Node) is { } first && first.Number < write.Number)
             world.Fail(NoGap, $"{write} came without {first}");
-        Delivered += _owed.Remove(write) ? 1 : 0;
+        world.Counts.Add(RunCount.WatchedWrites, _owed.Remove(write) ? 1 : 0);
     }
 
     public void TakeLoss()
     {
-        Losses++;
+        world.Counts.Add(RunCount.WatchLosses);
         _owed.Clear();
         Array.Clear(_lastByNode);
     }

@@ -56,11 +56,7 @@ internal sealed class MeasuredCluster : IVirtualWorld
 
     private long[] Counted { get; } = new long[Enum.GetValues<Counter>().Length];
 
-    public static RepairCost Measure(RepairMeasurement what)
-    {
-        var cluster = new MeasuredCluster(what);
-        return cluster.Run();
-    }
+    public static RepairCost Measure(RepairMeasurement what) => new MeasuredCluster(what).Run();
 
     DateTimeOffset IVirtualWorld.WallOf(NodeId node) => DateTimeOffset.UnixEpoch + _runtime.Now;
 

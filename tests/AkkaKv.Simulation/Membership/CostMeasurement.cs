@@ -31,8 +31,8 @@ internal static class CostMeasurement
         foreach (int nodes in options.Nodes)
         {
             MembershipShape shape = options.ShapeOf(nodes, 0.01) with { CountsBytes = true };
-            var ages = new Percentiles();
-            var silences = new Percentiles();
+            var ages = new List<double>();
+            var silences = new List<double>();
             (double messages, double bytes) = Measure(shape, WarmUp, Length, world => Look(world, ages, silences));
             (double plainMessages, double plainBytes) = Measure(
                 shape with { Make = (members, made) => new MulticastHeartbeatActor(members, made) }, PlainWarmUp, PlainLength, null);
@@ -42,7 +42,7 @@ internal static class CostMeasurement
             output.WriteLine(string.Create(
                 System.Globalization.CultureInfo.InvariantCulture,
                 $"| {nodes:N0} | {messages:0.0} | {bytes:N0} | {packets:N0} | {ages.At(0.5):0.00} | {ages.At(0.99):0.00} | " +
-                    $"{silences.Mean:0.0} | {plainMessages:N0} | {plainBytes:N0} | {plainPackets:N0} | {plainPackets / packets:0.0} |"));
+                $"{silences.Average():0.0} | {plainMessages:N0} | {plainBytes:N0} | {plainPackets:N0} | {plainPackets / packets:0.0} |"));
         }
 
         return rows;
@@ -60,7 +60,7 @@ internal static class CostMeasurement
         return (world.Messages / nodeSeconds, world.Bytes / nodeSeconds);
     }
 
-    private static void Look(MembershipWorld world, Percentiles ages, Percentiles silences)
+    private static void Look(MembershipWorld world, List<double> ages, List<double> silences)
     {
         for (int observer = 0; observer < world.Shape.Nodes; observer++)
         {

@@ -22,8 +22,8 @@ internal static class DetectionMeasurement
 
     private static string Row(MeasurementOptions options, int nodes, double loss)
     {
-        var times = new Percentiles();
-        var expected = new Percentiles();
+        var times = new List<double>();
+        var expected = new List<double>();
         int runs = Math.Max(3, options.Runs * 10 / Math.Max(10, nodes * nodes / 10));
         int falseOnes = 0;
         for (int run = 0; run < runs; run++)
@@ -38,13 +38,13 @@ internal static class DetectionMeasurement
         return string.Create(
             System.Globalization.CultureInfo.InvariantCulture,
             $"| {nodes:N0} | {loss:0 %} | {runs:N0} | {times.At(0.5):0.00} | {times.At(0.99):0.00} | {times.At(1):0.00} | " +
-            $"{expected.Mean:0.00} | {falseOnes} | {nodeDays:0.0} | {rate} |");
+            $"{expected.Average():0.00} | {falseOnes} | {nodeDays:0.0} | {rate} |");
     }
 
     // The formula: phi reaches the threshold at the last arrival + the acceptable pause + the window's mean + y
     // deviations (y from phi(y) = threshold); the age of the last arrival at the death is subtracted; and it is
     // evaluated once per tick.
-    private static int Kill(MembershipShape shape, Percentiles times, Percentiles expected)
+    private static int Kill(MembershipShape shape, List<double> times, List<double> expected)
     {
         var world = new MembershipWorld(shape);
         var suspected = new bool[shape.Nodes];

@@ -2,7 +2,6 @@ using System.Buffers;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Membership;
 using AkkaKv.Simulation.Virtual;
-using AkkaKv.Simulation.World;
 using AkkaKv.Wire.Codec;
 using AkkaKv.Wire.Frames;
 
@@ -14,9 +13,6 @@ namespace AkkaKv.Simulation.Membership;
 /// <param name="Loss">The probability that a message is lost, 0 to 1.</param>
 internal sealed record MembershipShape(ulong Seed, int Nodes, double Loss)
 {
-    /// <summary>The shortest latency of a message; each takes from this to three times as long.</summary>
-    public TimeSpan Latency { get; init; } = TimeSpan.FromMilliseconds(1);
-
     /// <summary>Messages go through the real codec and are counted as bytes.</summary>
     public bool CountsBytes { get; init; }
 
@@ -36,12 +32,18 @@ internal sealed record MembershipShape(ulong Seed, int Nodes, double Loss)
 /// </summary>
 internal sealed class MembershipWorld : IVirtualWorld
 {
+    // Each message takes from this to three times as long.
+    private const long LatencyTicks = TimeSpan.TicksPerMillisecond;
+
     private static readonly DateTimeOffset Epoch = new(2026, 1, 1, 0, 0, 0, TimeSpan.Zero);
 
     private readonly VirtualRuntime _runtime;
     private readonly RandomSource _network;
-    private readonly MeasuredMember[] _nodes;
+    private readonly VirtualProcess[] _processes;
+    private readonly RandomSource[] _randoms;
     private readonly ArrayBufferWriter<byte> _buffer = new();
+    private MembershipStatusResponse? _told;
+    private bool _isConnecting;
 
     public MembershipWorld(MembershipShape shape)
     {
@@ -51,11 +53,10 @@ internal sealed class MembershipWorld : IVirtualWorld
         Draws = streams.Of("measurement");
         Members = [.. Enumerable.Range(1, shape.Nodes).Select(i => new NodeId($"node-{i}")).Order()];
         _runtime = new VirtualRuntime(this);
-        _nodes = new MeasuredMember[shape.Nodes];
-        for (int i = 0; i < _nodes.Length; i++)
-            _nodes[i] = new MeasuredMember(i, new VirtualProcess(_runtime, Members[i]), streams.Of("node", i));
-        foreach (MeasuredMember node in _nodes)
-            At((long)(shape.Options.Tick.Ticks * Draws.NextDouble()), () => Start(node));
+        _processes = Array.ConvertAll(Members, member => new VirtualProcess(_runtime, member));
+        _randoms = [.. Enumerable.Range(0, shape.Nodes).Select(node => streams.Of("node", node))];
+        foreach (int node in Enumerable.Range(0, shape.Nodes))
+            _runtime.At((long)(shape.Options.Tick.Ticks * Draws.NextDouble()), () => Start(node));
     }
 
     public MembershipShape Shape { get; }
@@ -75,43 +76,39 @@ internal sealed class MembershipWorld : IVirtualWorld
     /// <summary>Called at each change of a node's opinion, with the index of that node.</summary>
     public Action<int, ReachabilitySnapshot> OpinionChanged { get; set; } = static (_, _) => { };
 
-    public void At(long due, Action run) => _runtime.At(due, run);
-
     public void Run(TimeSpan length) => _runtime.Advance(length);
 
-    public void Kill(int node) => _nodes[node].Process.End();
+    public void Kill(int node) => _processes[node].End();
 
-    public bool IsAlive(int node) => !_nodes[node].Process.IsOver;
+    public bool IsAlive(int node) => !_processes[node].IsOver;
 
-    public void Post(int node, Message message) => _nodes[node].Deliver(message);
+    public void Post(int node, Message message) =>
+        _processes[node].TryDeliver(new Address(Members[node], ActorRole.Membership, 0), message);
 
     public IReadOnlyList<MemberStatus> Ask(int node)
     {
-        MeasuredMember asked = _nodes[node];
-        asked.Told = null;
-        asked.Deliver(new MembershipStatusRequest(new Address(Members[node], ActorRole.Caller, 0)));
-        return asked.Told!.Members;
+        _told = null;
+        Post(node, new MembershipStatusRequest(new Address(Members[node], ActorRole.Caller, 0)));
+        return _told!.Members;
     }
 
     DateTimeOffset IVirtualWorld.WallOf(NodeId node) => Epoch.AddTicks(Now);
 
-    RandomSource IVirtualWorld.RandomOf(Address actor) => NodeOf(actor.Node).Random;
+    RandomSource IVirtualWorld.RandomOf(Address actor) => _randoms[IndexOf(actor.Node)];
 
     void IVirtualWorld.Send(VirtualProcess process, Address from, Address to, Message message)
     {
-        MeasuredMember sender = NodeOf(from.Node);
         if (to.Role != ActorRole.Caller)
-            Travel(sender, to, message);
+            Travel(from.Node, to, message);
         else if (message is MembershipStatusResponse told)
-            sender.Told = told;
+            _told = told;
         else if (message is ReachabilityChanged changed)
-            OpinionChanged(sender.Index, changed.Snapshot);
+            OpinionChanged(IndexOf(from.Node), changed.Snapshot);
     }
 
-    private void Travel(MeasuredMember from, Address to, Message message)
+    private void Travel(NodeId sender, Address to, Message message)
     {
         Messages++;
-        NodeId sender = Members[from.Index];
         if (Shape.CountsBytes)
         {
             _buffer.ResetWrittenCount();
@@ -119,7 +116,7 @@ internal sealed class MembershipWorld : IVirtualWorld
             Bytes += FrameCodec.HeaderBytes + _buffer.WrittenCount;
         }
 
-        if (from.IsConnecting || _network.Chance(Shape.Loss))
+        if (_isConnecting || _network.Chance(Shape.Loss))
             return;
         if (Shape.CountsBytes)
         {
@@ -127,25 +124,21 @@ internal sealed class MembershipWorld : IVirtualWorld
             message = received.Message;
         }
 
-        MeasuredMember target = NodeOf(to.Node);
-        At(Now + (long)(Shape.Latency.Ticks * (1 + (2 * _network.NextDouble()))), () => target.Deliver(message));
+        _runtime.At(Now + (long)(LatencyTicks * (1 + (2 * _network.NextDouble()))), () => Post(IndexOf(to.Node), message));
     }
 
-    private MeasuredMember NodeOf(NodeId id) => _nodes[Array.BinarySearch(Members, id)];
+    private int IndexOf(NodeId id) => Array.BinarySearch(Members, id);
 
     // At the start every node greets every other at once. That is not what is measured, so those messages are lost.
-    private void Start(MeasuredMember node)
+    private void Start(int node)
     {
-        node.IsConnecting = true;
-        node.Start(Shape.Make(Members, Shape.Options), Shape.AgeTicks);
-        foreach (NodeId peer in Members)
-        {
-            if (peer != Members[node.Index])
-                node.Deliver(new PeerConnected(peer));
-        }
-
-        node.IsConnecting = false;
-        node.Deliver(new SubscribeReachability(new Address(Members[node.Index], ActorRole.Caller, 0)));
+        _isConnecting = true;
+        _processes[node].Start(ActorRole.Membership, 0, Shape.Make(Members, Shape.Options));
+        _processes[node].FireAtOnce(Shape.AgeTicks);
+        foreach (NodeId peer in Members.Where(peer => peer != Members[node]))
+            Post(node, new PeerConnected(peer));
+        _isConnecting = false;
+        Post(node, new SubscribeReachability(new Address(Members[node], ActorRole.Caller, 0)));
         Messages = Bytes = 0;
     }
 }

@@ -21,20 +21,20 @@ internal static class RoundsMeasurement
         output.WriteLine("|---|---|---|---|---|---|");
         foreach (int nodes in options.RoundsNodes)
         {
-            var half = new Percentiles();
-            var all = new Percentiles();
+            var half = new List<double>();
+            var all = new List<double>();
             int runs = Math.Clamp(options.Runs * 10 / nodes, 5, 200);
             for (int run = 0; run < runs; run++)
                 Spread(options.ShapeOf(nodes, 0.01, run), half, all);
             rows.Add(new RoundsRow(nodes, runs, all.At(0.5)));
             output.WriteLine(FormattableString.Invariant(
-                $"| {nodes:N0} | {runs} | {half.Mean:0.0} | {all.At(0.5):0.0} | {all.At(1):0.0} | {Math.Log2(nodes):0.0} |"));
+                $"| {nodes:N0} | {runs} | {half.Average():0.0} | {all.At(0.5):0.0} | {all.At(1):0.0} | {Math.Log2(nodes):0.0} |"));
         }
 
         return rows;
     }
 
-    private static void Spread(MembershipShape shape, Percentiles half, Percentiles all)
+    private static void Spread(MembershipShape shape, List<double> half, List<double> all)
     {
         var world = new MembershipWorld(shape);
         world.Run(WarmUp);

@@ -87,10 +87,8 @@ internal sealed class SimNetwork : INodeNetwork
     public void Want(SimNode node, PeersWanted wanted)
     {
         _wanted[node.Index] = wanted;
-        foreach (SimNode peer in _world.Nodes)
+        foreach (SimNode peer in _world.PeersOf(node))
         {
-            if (peer == node)
-                continue;
             Want(Link(node.Index, peer.Index));
             Want(Link(peer.Index, node.Index));
         }
@@ -118,10 +116,8 @@ internal sealed class SimNetwork : INodeNetwork
 
     public void NodeUp(SimNode node)
     {
-        foreach (SimNode peer in _world.Nodes)
+        foreach (SimNode peer in _world.PeersOf(node))
         {
-            if (peer == node)
-                continue;
             if (IsWantedOnceUp(Link(node.Index, peer.Index)))
                 Dial(Link(node.Index, peer.Index));
 
@@ -136,10 +132,8 @@ internal sealed class SimNetwork : INodeNetwork
 
     public void NodeDown(SimNode node, bool silently)
     {
-        foreach (SimNode peer in _world.Nodes)
+        foreach (SimNode peer in _world.PeersOf(node))
         {
-            if (peer == node)
-                continue;
             Reset(Link(node.Index, peer.Index), notify: false);
             SimLink back = Link(peer.Index, node.Index);
             int connection = back.Connection;

@@ -1,6 +1,5 @@
 using AkkaKv.Core.Backups;
 using AkkaKv.Core.Kernel;
-using AkkaKv.Simulation.Seeds;
 using AkkaKv.Simulation.World;
 using AkkaKv.Storage.Backup;
 

@@ -106,7 +106,7 @@ internal sealed class OperatorSession
         Ask(order, answer =>
         {
             if (answer is TopologyChangeResponse { IsDone: true })
-                _world.OrdersTaken++;
+                _world.Counts.Add(RunCount.ConfirmedOrders);
             Think();
         });
     }

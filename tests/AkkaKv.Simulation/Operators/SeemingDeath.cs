@@ -54,10 +54,8 @@ internal sealed class SeemingDeath(SimWorld world, SimNetwork network, SimNode n
     {
         if (_way == Way.Asleep)
             node.PausedUntil = Math.Max(node.PausedUntil, world.Now + ticks);
-        foreach (SimNode peer in world.Nodes)
+        foreach (SimNode peer in world.PeersOf(node))
         {
-            if (peer == node)
-                continue;
             if (_way is Way.CutOff or Way.Mute)
                 network.Block(network.Link(node.Index, peer.Index), ticks);
             if (_way is Way.CutOff or Way.Deaf)

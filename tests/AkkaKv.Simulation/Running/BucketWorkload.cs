@@ -11,20 +11,18 @@ using AkkaKv.Core.Operations;
 using AkkaKv.Core.Topology;
 using AkkaKv.Simulation.Checkers;
 using AkkaKv.Simulation.Network;
-using AkkaKv.Simulation.Seeds;
 using AkkaKv.Simulation.Workload;
 using AkkaKv.Simulation.World;
 
 namespace AkkaKv.Simulation.Running;
 
 /// <summary>Empties buckets while members are cut off, and uses them through these members before, meanwhile and on their return.</summary>
-internal sealed class BucketWorkload(SimWorld world, SimNetwork network, long durationTicks)
+internal sealed class BucketWorkload(SimWorld world, SimNetwork network, long durationTicks) : IWorkload
 {
     public const string Purged = "the keys of an emptied bucket leave every store";
 
-    private const long Second = TimeSpan.TicksPerSecond;
     private const int Rounds = 3;
-    private const int TriesMax = 200;
+    private const long PurgeTicksMax = 99_500 * TimeSpan.TicksPerMillisecond;
     private const string Prefix = "emptied-";
     private const string OrderedKey = "commands";
 
@@ -34,11 +32,8 @@ internal sealed class BucketWorkload(SimWorld world, SimNetwork network, long du
     private readonly EmptyingChecker[] _buckets = [new(world, Prefix + 1), new(world, Prefix + 2)];
     private int _open;
     private int _numbers;
-    private long _kept;
 
     public bool IsOver => _open == 0;
-
-    public BucketCounts Counts => new(_buckets.Sum(static one => one.Emptyings), _kept);
 
     // A node that has lost its disk, or was declared dead, is one more that does not know of an emptying.
     private bool IsIntact => world.Disks.Losses.Count == 0 && world.LivingDead.Count == 0;
@@ -56,13 +51,8 @@ internal sealed class BucketWorkload(SimWorld world, SimNetwork network, long du
 
     public void Check()
     {
-        for (int tries = 1; world.Violation is null && RetiredKey() is { } left; tries++)
-        {
-            if (tries == TriesMax)
-                world.Fail(Purged, $"{left} is still stored");
-            world.Wait(Second / 2);
-        }
-
+        if (world.Persists(() => RetiredKey() is not null, PurgeTicksMax, Second / 2))
+            world.Fail(Purged, $"{RetiredKey()} is still stored");
         foreach (EmptyingChecker bucket in _buckets.Where(one => IsIntact || IsLastEmptyingKnown(one.Bucket)))
             Array.ForEach(Keys, key => CheckAtEnd(bucket, key));
     }
@@ -173,7 +163,7 @@ internal sealed class BucketWorkload(SimWorld world, SimNetwork network, long du
             bucket.CheckGone(world.Now, found);
             bool isKept = IsIntact && world.Damaged.HowMany(stored, 0, world.Now) == 0;
             if (world.Excuses.Checks("keys of emptied buckets", isKept ? null : Excuses.LostCopies))
-                _kept += bucket.CheckKept(key, found);
+                bucket.CheckKept(key, found);
         });
         world.RunUntil(() => IsOver, long.MaxValue);
     }
@@ -207,6 +197,3 @@ internal sealed class BucketWorkload(SimWorld world, SimNetwork network, long du
         });
     }
 }
-
-/// <summary>The confirmed emptyings, and the later writes that were found at the end.</summary>
-public readonly record struct BucketCounts(long Emptyings, long Kept);

@@ -13,7 +13,6 @@ namespace AkkaKv.Simulation.Running;
 /// </summary>
 internal sealed class DeclaredDeadDrill(SimWorld world)
 {
-    private const long Second = TimeSpan.TicksPerSecond;
     private const int MembersMin = 3;
     private const long LeavesTicksMax = 60 * Second;
 

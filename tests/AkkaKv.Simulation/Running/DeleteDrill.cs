@@ -4,7 +4,6 @@ using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Ring;
 using AkkaKv.Simulation.Network;
-using AkkaKv.Simulation.Seeds;
 using AkkaKv.Simulation.Workload;
 using AkkaKv.Simulation.World;
 

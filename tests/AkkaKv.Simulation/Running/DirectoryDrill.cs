@@ -34,7 +34,6 @@ internal sealed class DirectoryDrill
     public const string VersionsRise = "versions rise after the loss of most copies, and the loss is reported";
     public const string NumbersDiffer = "no ticket and no increment repeats after a lost disk or a changed setting";
 
-    private const long Second = TimeSpan.TicksPerSecond;
     private const int TriesMax = 120;
     private const string StrongBucket = "strong:drill";
 

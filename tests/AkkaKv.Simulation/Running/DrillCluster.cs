@@ -9,11 +9,9 @@ using AkkaKv.Storage.Log;
 
 namespace AkkaKv.Simulation.Running;
 
-/// <summary>A small cluster in a world of its own, behind the API. Each call runs the world until it has its result.</summary>
-internal sealed class DrillCluster : IKeyValueStore
+/// <summary>A small cluster in a world of its own. Each call runs the world until it has its result.</summary>
+internal sealed class DrillCluster
 {
-    private const long Second = TimeSpan.TicksPerSecond;
-
     private readonly RandomSource _random;
     private readonly SimNetwork _network;
 
@@ -30,19 +28,17 @@ internal sealed class DrillCluster : IKeyValueStore
             SegmentBytes = 4096,
             PendingBytesMax = 1 << 20,
             UnderWayMax = 1024,
-            SiblingsMax = Limits.SiblingsMax,
+            SiblingsMax = new KvLimits().SiblingsMax,
             TreeLeaves = 32,
         };
         World = new SimWorld(streams, reshape?.Invoke(shape) ?? shape, seams ?? new WorldSeams());
         World.Network = _network = new SimNetwork(World);
-        World.Reply = (number, message) => World.Calls.Answer(number, message);
+        World.Reply = World.Calls.Answer;
         prepare?.Invoke(World);
         StartAll();
     }
 
     public SimWorld World { get; }
-
-    public KvLimits Limits { get; } = new();
 
     /// <summary>The chance that a node crashes during a call, or loses its power within a call to its disk.</summary>
     public double CrashChance { get; set; }
@@ -77,16 +73,6 @@ internal sealed class DrillCluster : IKeyValueStore
 
     public KvResult<WriteReceipt> Delete(EntryKey key, CausalContext? context, RequestOptions? options = null) =>
         Write(replyTo => new GatewayDeleteRequest(key, context, options ?? RequestOptions.Default, replyTo));
-
-    ValueTask<KvResult<EntrySnapshot>> IKeyValueStore.GetAsync(
-        EntryKey key, RequestOptions? options, CancellationToken cancellationToken) => new(Get(key, options));
-
-    ValueTask<KvResult<WriteReceipt>> IKeyValueStore.PutAsync(
-        EntryKey key, PutRequest put, RequestOptions? options, CancellationToken cancellationToken) => new(Put(key, put, options));
-
-    ValueTask<KvResult<WriteReceipt>> IKeyValueStore.DeleteAsync(
-        EntryKey key, CausalContext? context, RequestOptions? options, CancellationToken cancellationToken) =>
-        new(Delete(key, context, options));
 
     private static KvError Silence => new(KvErrorCode.NotReady, "The node did not respond.", KvOutcome.Indeterminate);
 

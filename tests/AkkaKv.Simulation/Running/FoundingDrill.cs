@@ -27,7 +27,6 @@ internal sealed class FoundingDrill
     public const string GetsReady = "the founders become ready once all have met, or an operator has given up the missing one";
     public const string ReadyMeansReady = "once all founders are ready, commands are served without any one of them";
 
-    private const long Second = TimeSpan.TicksPerSecond;
     private const int SetsAfterDeath = 30;
 
     private readonly FoundingFault _fault;

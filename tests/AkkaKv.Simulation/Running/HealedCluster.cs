@@ -27,7 +27,6 @@ internal sealed class HealedCluster(
     /// <summary>The promise about damaged files.</summary>
     public const string DamageIsRemoved = "a damaged file is replaced once its keys are healed";
 
-    private const long Second = TimeSpan.TicksPerSecond;
     private const long RepairTicksMax = 120 * Second;
     private const int TriesMax = 5;
 
@@ -114,16 +113,10 @@ internal sealed class HealedCluster(
         new SettledCluster(world).Wait();
     }
 
-    // Evaluated at intervals, because it reads every store.
     private void WaitUntil(Func<bool> done, string promise, string story)
     {
-        long deadline = world.Now + RepairTicksMax;
-        while (world.Violation is null && !done())
-        {
-            if (world.Now >= deadline)
-                world.Fail(promise, $"{story} {RepairTicksMax / Second} s after healing");
-            world.Wait(Second / 4);
-        }
+        if (world.Persists(() => !done(), RepairTicksMax, Second / 4))
+            world.Fail(promise, $"{story} {RepairTicksMax / Second} s after healing");
     }
 
     // Anti-entropy knows the cluster's own N; further owners of a larger N are repaired by reads.
@@ -255,12 +248,7 @@ internal sealed class HealedCluster(
 
     // A member that returned from a backup, or is alive after it was declared dead, clears late, and no change waits
     // for it. The checker reports what is left then.
-    private void WaitForClearing()
-    {
-        long deadline = world.Now + RepairTicksMax;
-        while (world.Violation is null && world.Now < deadline && FindStrays().Count > 0)
-            world.Wait(Second / 4);
-    }
+    private void WaitForClearing() => world.Persists(() => FindStrays().Count > 0, RepairTicksMax, Second / 4);
 
     private List<StrayObject> FindStrays()
     {

@@ -16,7 +16,6 @@ internal sealed class IdRevival(SimWorld world)
 {
     public const string Promise = "after healing, unique ids are issued again within bounded time";
 
-    private const long Second = TimeSpan.TicksPerSecond;
     private const int SecondsMax = 30;
 
     private readonly RandomSource _random = world.Streams.Of("id-revival");

@@ -3,7 +3,6 @@ using AkkaKv.Core.Backups;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Simulation.Checkers;
 using AkkaKv.Simulation.Operators;
-using AkkaKv.Simulation.Seeds;
 using AkkaKv.Simulation.Workload;
 using AkkaKv.Simulation.World;
 using AkkaKv.Storage.Backup;
@@ -12,7 +11,7 @@ namespace AkkaKv.Simulation.Running;
 
 /// <summary>Takes backups of one instant under all faults, beside a chain of writes, uploads, and the run's transactions.</summary>
 /// <param name="bank">Null in a run without transactions.</param>
-internal sealed class InstantWorkload(SimWorld world, Bank? bank, long durationTicks) : IWorldObserver
+internal sealed class InstantWorkload(SimWorld world, Bank? bank, long durationTicks) : IWorkload, IWorldObserver
 {
     private const int Backups = 4;
     private const int LinksOfBackup = 6;

@@ -6,16 +6,16 @@ using AkkaKv.Simulation.World;
 namespace AkkaKv.Simulation.Running;
 
 /// <summary>Lists and counts the keys of the other workloads while the faults last. See <see cref="Checkers.ListingChecker"/>.</summary>
-internal sealed class ListingWorkload(SimWorld world)
+internal sealed class ListingWorkload(SimWorld world, long durationTicks) : IWorkload
 {
     private const int Queries = 40;
 
     private readonly RandomSource _random = world.Streams.Of("listings");
 
-    public void Start(long ticks)
+    public void Start()
     {
         for (int query = 0; query < Queries; query++)
-            world.After(1 + (long)(_random.NextDouble() * ticks), Ask);
+            world.After(1 + (long)(_random.NextDouble() * durationTicks), Ask);
     }
 
     private void Ask()

@@ -13,11 +13,10 @@ namespace AkkaKv.Simulation.Running;
 
 /// <summary>Clients of commands and of conditional puts, beside the other clients; and their checks after healing.</summary>
 /// <param name="isolates">One member after the other is cut off, so that owners with old copies become primaries.</param>
-internal sealed class OrderedWorkload(SimWorld world, SimNetwork network, long durationTicks, bool isolates)
+internal sealed class OrderedWorkload(SimWorld world, SimNetwork network, long durationTicks, bool isolates) : IWorkload
 {
     public const string Available = "ordered writes succeed after healing, and with one link cut";
 
-    private const long Second = TimeSpan.TicksPerSecond;
     private const int Bursts = 10;
     private const int TriesMax = 100;
 
@@ -35,15 +34,10 @@ internal sealed class OrderedWorkload(SimWorld world, SimNetwork network, long d
     private readonly OrderedCalls[] _young =
         [.. Enumerable.Range(0, Bursts).Select(at => new OrderedCalls(world, $"young-{at}", merges: false))];
     private readonly PipelineWorkload _pipelines = new(world);
+    private readonly BurstSessions _sessions = new(world, durationTicks, Bursts, continueChance: 0.5);
     private long _end;
-    private int _sessions;
 
-    public bool IsOver => _sessions == 0 && _pipelines.IsOver;
-
-    public StrongCounts Counts => new(
-        All.Sum(static calls => calls.History.Count(static one => one.Reply is not null)),
-        All.Length,
-        All.Count(static calls => calls.History is [.., { Reply: not null }]));
+    public bool IsOver => _sessions.AreOver && _pipelines.IsOver;
 
     private OrderedCalls[] All => [_log, _swapped, _register, _queue, _counter, _hash, _weak];
 
@@ -98,22 +92,13 @@ internal sealed class OrderedWorkload(SimWorld world, SimNetwork network, long d
         End(_log, "getex").CheckLog();
         foreach (OrderedCalls calls in All)
             world.Excuses.Checks("ordered keys, to their end", calls.Excuse ?? (CanOrder ? null : Excuses.NoOrder));
+        world.Counts.Add(RunCount.OrderedResults, All.Sum(static calls => calls.History.Count(static one => one.Reply is not null)));
     }
 
-    // The clients of a key start their bursts together.
     private void Begin(int sessions, OrderedCalls calls, Action<Action> step)
     {
-        long period = durationTicks / Bursts;
-        for (_sessions += sessions; sessions > 0; sessions--)
-            Continue();
-
-        void Continue()
-        {
-            if (world.Now >= _end || !calls.IsIntact)
-                _sessions--;
-            else
-                world.After((_random.Chance(0.5) ? 0 : period - (world.Now % period)) + _random.Micros(10, 20_000), () => step(Continue));
-        }
+        for (; sessions > 0; sessions--)
+            _sessions.Start(_random, () => calls.IsIntact, step);
     }
 
     private void AppendToYoung(Action next)

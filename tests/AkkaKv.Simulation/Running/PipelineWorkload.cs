@@ -4,7 +4,6 @@ using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Operations;
 using AkkaKv.Simulation.Checkers;
-using AkkaKv.Simulation.Seeds;
 using AkkaKv.Simulation.Workload;
 using AkkaKv.Simulation.World;
 
@@ -72,7 +71,7 @@ internal sealed class PipelineWorkload
         int first = _history.Count;
         PipelineStep[] steps = [.. commands.Select((one, at) => new PipelineStep(first + at, first, one.Key, one.Writes, _world.Now))];
         _history.AddRange(steps);
-        int? majority = _world.Shape.Resizes ? null : (_world.Shape.Replicas / 2) + 1;
+        int? majority = _world.Shape.Majority;
         var options = new RequestOptions(N: null, majority, majority, Timeout: TimeSpan.FromMilliseconds(_random.Of(50, 300, 1500)))
         {
             WithoutContext = true,

@@ -21,13 +21,4 @@ public sealed record RunResult(
     IReadOnlyList<int> Planned,
     IReadOnlyList<long> Counted,
     IReadOnlyList<string> Transcript,
-    Excuses Excuses,
-    StrongCounts Strong = default,
-    StrongCounts Ordered = default,
-    StrongCounts Transfers = default,
-    WatchCounts Watches = default,
-    BucketCounts Buckets = default);
-
-/// <summary>The outcomes of the operations and other counts.</summary>
-public sealed record RunCounts(long Operations, long Succeeded, long NotAttempted, long Indeterminate, long NewThenOld, long SessionMisses,
-    long LostDisks, long OrdersTaken, long Changes, long LivingDead, long Compactions, long RetiredKeys = 0);
+    Excuses Excuses);

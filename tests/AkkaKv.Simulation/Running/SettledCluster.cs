@@ -14,7 +14,6 @@ internal sealed class SettledCluster(SimWorld world)
 {
     public const string Promise = "a change ends after healing";
 
-    private const long Second = TimeSpan.TicksPerSecond;
     private const long TicksMax = 180 * Second;
 
     private readonly SortedDictionary<int, string> _waiting = [];

@@ -12,8 +12,6 @@ namespace AkkaKv.Simulation.Running;
 /// </summary>
 internal sealed class SilenceDrill(SimWorld world, SimNetwork network, ReachabilityChecker reachability)
 {
-    private const long Second = TimeSpan.TicksPerSecond;
-
     // The limit without progress, one tick for the last heartbeats in transit, and one until it is evaluated.
     private static readonly long SilenceTicksMax = new MembershipOptions().Phi.NoProgressMax.Ticks + (3 * Second);
 
@@ -50,10 +48,8 @@ internal sealed class SilenceDrill(SimWorld world, SimNetwork network, Reachabil
                 break;
             default:
                 // A node that waits to join relays gossip, too.
-                foreach (SimNode peer in world.Nodes)
+                foreach (SimNode peer in world.PeersOf(silent))
                 {
-                    if (peer == silent)
-                        continue;
                     network.Block(network.Link(silent.Index, peer.Index), 2 * SilenceTicksMax);
                     if (way == Silence.CutOff)
                         network.Block(network.Link(peer.Index, silent.Index), 2 * SilenceTicksMax);

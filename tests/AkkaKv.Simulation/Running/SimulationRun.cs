@@ -15,8 +15,6 @@ namespace AkkaKv.Simulation.Running;
 /// </summary>
 public sealed class SimulationRun
 {
-    private const long Second = TimeSpan.TicksPerSecond;
-
     private readonly SimulationOptions _options;
     private readonly SimWorld _world;
     private readonly SimNetwork _network;
@@ -29,15 +27,9 @@ public sealed class SimulationRun
     private readonly List<PlannedFault> _schedule;
     private readonly OperatorSession[] _operators;
     private readonly HealedCluster _healed;
-    private readonly WatchWorkload? _watches;
-    private readonly BucketWorkload? _buckets;
     private readonly BackupDrill _backups;
     private readonly IdSession[] _idSessions;
-    private readonly StructureWorkload? _structures;
-    private readonly StrongWorkload? _strong;
-    private readonly TransferWorkload? _transfers;
-    private readonly OrderedWorkload? _ordered;
-    private readonly InstantWorkload? _instants;
+    private readonly IWorkload[] _workloads;
 
     private SimulationRun(SimulationOptions options, WorldSeams seams)
     {
@@ -68,16 +60,27 @@ public sealed class SimulationRun
         _schedule.RemoveAll(fault => options.Without.Contains(fault.Index));
         _operators = shape.Changes ? [new OperatorSession(_world, _network, 0), new OperatorSession(_world, _network, 1)] : [];
         _healed = new HealedCluster(_world, _network, _checkers.Reachability, _plan, _clients, _history);
-        _watches = shape.Watches ? new WatchWorkload(_world) : null;
-        _buckets = options.Buckets ? new BucketWorkload(_world, _network, _plan.FaultTicks) : null;
         _backups = new BackupDrill(_world);
-        _structures = options.Structures ? new StructureWorkload(_world, _plan.FaultTicks, isVaried: options.Seed % 2 == 1) : null;
-        _transfers = options.Transfers ? new TransferWorkload(_world, _network, _plan.FaultTicks) : null;
-        _strong = options.Strong ? new StrongWorkload(_world, _plan.FaultTicks) : null;
-        _ordered = options.Ordered ? new OrderedWorkload(_world, _network, _plan.FaultTicks, isolates: options.Seed % 2 == 1) : null;
-        _instants = options.Backups ? new InstantWorkload(_world, _transfers?.Bank, _plan.FaultTicks) : null;
+        _workloads = [.. WorkloadsOf(options, _plan.FaultTicks).OfType<IWorkload>()];
         _idSessions =
             shape.Ids is { } ids ? [.. Enumerable.Range(0, ids.Sessions).Select(number => new IdSession(_world, ids, number))] : [];
+    }
+
+    // They start and are checked in this order.
+    private IWorkload?[] WorkloadsOf(SimulationOptions options, long ticks)
+    {
+        TransferWorkload? transfers = options.Transfers ? new TransferWorkload(_world, _network, ticks) : null;
+        return
+        [
+            options.Buckets ? new BucketWorkload(_world, _network, ticks) : null,
+            _world.Shape.Lists ? new ListingWorkload(_world, ticks) : null,
+            _world.Shape.Watches ? new WatchWorkload(_world) : null,
+            options.Structures ? new StructureWorkload(_world, ticks, isVaried: options.Seed % 2 == 1) : null,
+            options.Strong ? new StrongWorkload(_world, ticks) : null,
+            transfers,
+            options.Ordered ? new OrderedWorkload(_world, _network, ticks, isolates: options.Seed % 2 == 1) : null,
+            options.Backups ? new InstantWorkload(_world, transfers?.Bank, ticks) : null,
+        ];
     }
 
     private static WorldShape ShapeOf(SimulationOptions options, SeedStreams streams)
@@ -132,10 +135,9 @@ public sealed class SimulationRun
 
     private RunResult Run()
     {
-        RunEvidence? evidence = null;
         if (BeginQuietly() && WorkUnderFaults() && _healed.Converge(_faults))
         {
-            evidence = new RunEvidence(_world, _checkers.Dots, _plan.Keys, _history, _healed.Final);
+            var evidence = new RunEvidence(_world, _checkers.Dots, _plan.Keys, _history, _healed.Final);
             foreach (IRunChecker checker in RunCheckers.All)
             {
                 checker.Check(evidence, story => _world.Fail(checker.Promise, story));
@@ -143,49 +145,39 @@ public sealed class SimulationRun
                     break;
             }
 
-            _buckets?.Check();
-            _watches?.Check();
-            _structures?.Check();
-            _strong?.Check();
-            _transfers?.Check();
-            _ordered?.Check();
+            foreach (IWorkload workload in _workloads)
+                workload.Check();
             if (_options.Pages)
                 new PageChecker(_world).Check();
             RunDrills();
         }
 
-        return ResultOf(evidence?.NewThenOld ?? 0, evidence?.SessionMisses ?? 0);
+        return Result();
     }
 
     private void RunDrills()
     {
         // The last checks of these workloads cut links and restart nodes.
-        if (_ordered is not null || _transfers is not null)
+        if (_options.Ordered || _options.Transfers)
             _healed.Reconnect();
         new IdRevival(_world).Run();
         new SilenceDrill(_world, _network, _checkers.Reachability).Run();
         new DeclaredDeadDrill(_world).Run();
-        if (_options.Resets && _world.Violation is null)
-            RunDirectoryDrill();
-        if (_options.Founders && _world.Violation is null)
-            RunFoundingDrill();
+        if (_options.Resets)
+            RunDrill<DirectoryFault>("directory-drill", fault => new DirectoryDrill(_options.Seed, _world.Seams).Run(fault));
+        if (_options.Founders)
+            RunDrill<FoundingFault>("founding-drill", fault => new FoundingDrill(_options.Seed, fault, _world.Seams).Run());
         if (_options.NoRestore)
             return;
         new BackupCrashDrill(_world, _backups.Checkpoints).Run();
         new RestoreDrill(_world).Run();
     }
 
-    private void RunDirectoryDrill()
+    private void RunDrill<TFault>(string stream, Func<TFault, Violation?> run)
+        where TFault : struct, Enum
     {
-        DirectoryFault fault = _world.Streams.Of("directory-drill").Of<DirectoryFault>(Enum.GetValues<DirectoryFault>());
-        if (new DirectoryDrill(_options.Seed, _world.Seams).Run(fault) is { } broken)
-            _world.Fail(broken.Promise, $"in the drill {fault}: {broken.Story}");
-    }
-
-    private void RunFoundingDrill()
-    {
-        FoundingFault fault = _world.Streams.Of("founding-drill").Of<FoundingFault>(Enum.GetValues<FoundingFault>());
-        if (new FoundingDrill(_options.Seed, fault, _world.Seams).Run() is { } broken)
+        TFault fault = _world.Streams.Of(stream).Of<TFault>(Enum.GetValues<TFault>());
+        if (_world.Violation is null && run(fault) is { } broken)
             _world.Fail(broken.Promise, $"in the drill {fault}: {broken.Story}");
     }
 
@@ -193,8 +185,8 @@ public sealed class SimulationRun
     {
         foreach (SimNode node in _world.Deployed)
             _world.Boot(node);
-        bool areConnected = _world.RunUntil(() => _network.IsWhole, 10 * Second);
-        Require(areConnected, "nodes that are up connect", "the nodes did not find each other in 10 s");
+        if (!_world.RunUntil(() => _network.IsWhole, 10 * Second))
+            _world.Fail("nodes that are up connect", "the nodes did not find each other in 10 s");
 
         // The first reports on the directories take a sync and two round trips.
         if (_world.Shape.ChecksDirectories)
@@ -230,23 +222,12 @@ public sealed class SimulationRun
             one.Start();
         foreach (IdSession session in _idSessions)
             session.Start();
-        _buckets?.Start();
-        if (_world.Shape.Lists)
-            new ListingWorkload(_world).Start(_plan.FaultTicks);
-        _watches?.Start();
-        _structures?.Start();
-        _strong?.Start();
-        _transfers?.Start();
-        _ordered?.Start();
-        _instants?.Start();
+        foreach (IWorkload workload in _workloads)
+            workload.Start();
         long end = _world.Now + _plan.FaultTicks;
         long deadline = end + (3_600 * Second);
-        bool areOver = _world.RunUntil(
-            () => Array.TrueForAll(_sessions, session => session.IsOver) && _buckets?.IsOver is not false
-                && _structures?.IsOver is not false && _strong?.IsOver is not false && _transfers?.IsOver is not false
-                && _ordered?.IsOver is not false && _instants?.IsOver is not false,
-            deadline);
-        Require(areOver, "every session ends", "clients were still at work after an hour");
+        if (!_world.RunUntil(() => _sessions.All(static one => one.IsOver) && _workloads.All(static one => one.IsOver), deadline))
+            _world.Fail("every session ends", "clients were still at work after an hour");
         _world.RunUntil(static () => false, Math.Max(end, _world.Now));
         foreach (OperatorSession one in _operators)
             one.Stop();
@@ -257,24 +238,19 @@ public sealed class SimulationRun
 
     private int CountOf(OperationOutcome outcome) => _history.Operations.Count(operation => operation.Outcome == outcome);
 
-    private void Require(bool condition, string promise, string story)
+    private RunResult Result()
     {
-        if (!condition)
-            _world.Fail(promise, story);
-    }
-
-    private RunResult ResultOf(long newThenOld, long sessionMisses)
-    {
-        var counts = new RunCounts(
-            _history.Operations.Count, CountOf(OperationOutcome.Ok), CountOf(OperationOutcome.NotAttempted),
-            CountOf(OperationOutcome.Indeterminate), newThenOld, sessionMisses, _world.Disks.Losses.Count,
-            _world.OrdersTaken, _world.Line.Changes, _world.LivingDead.Count, _world.Compactions, _world.KeyFiles?.Retired ?? 0);
+        RunCounts counts = _world.Counts;
+        counts.Add(RunCount.Operations, _history.Operations.Count);
+        counts.Add(RunCount.Succeeded, CountOf(OperationOutcome.Ok));
+        counts.Add(RunCount.NotAttempted, CountOf(OperationOutcome.NotAttempted));
+        counts.Add(RunCount.Indeterminate, CountOf(OperationOutcome.Indeterminate));
+        counts.Add(RunCount.LostDisks, _world.Disks.Losses.Count);
+        counts.Add(RunCount.LivingDead, _world.LivingDead.Count);
         int[] planned = [.. _schedule.Select(static fault => fault.Index)];
         string[] transcript = _world.Violation is null ? [] : [.. _world.Trace.LastLines()];
         return new RunResult(
             _options, _world.Violation, _world.Shape.ToString(), _world.Trace.Hash, _world.Trace.Events, _world.Now, counts,
-                _faults.Injected, planned, _world.Counted, transcript, _world.Excuses,
-            _strong?.Counts ?? default,
-            _ordered?.Counts ?? default, _transfers?.Counts ?? default, _watches?.Counts ?? default, _buckets?.Counts ?? default);
+            _faults.Injected, planned, _world.Counted, transcript, _world.Excuses);
     }
 }

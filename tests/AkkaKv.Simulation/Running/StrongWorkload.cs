@@ -1,3 +1,4 @@
+using System.Text;
 using AkkaKv.Api;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Simulation.Checkers;
@@ -7,13 +8,13 @@ using AkkaKv.Simulation.World;
 namespace AkkaKv.Simulation.Running;
 
 /// <summary>Clients of a strong key, of a pair of keys and of a lock, beside the other clients; and their checks after healing.</summary>
-internal sealed class StrongWorkload
+internal sealed class StrongWorkload : IWorkload
 {
     public const string Available = "after healing strong keys can be read and written";
     public const string Reaped = "a deleted strong key is removed from its owners";
     public const string Expires = "a lease that is not renewed ends within its bound";
 
-    private const long Second = TimeSpan.TicksPerSecond;
+    private const int Bursts = 16;
     private const int TriesMax = 200;
 
     private readonly SimWorld _world;
@@ -21,32 +22,33 @@ internal sealed class StrongWorkload
     private readonly StrongCalls[] _keys;
     private readonly StrongCalls _lock;
     private readonly StrongCalls _abandoned;
-    private readonly StrongSession[] _sessions;
     private readonly StrongCalls? _list;
-    private readonly StrongListSession[] _appenders;
+    private readonly BurstSessions _sessions;
+    private readonly BurstSessions _appenders;
+    private readonly long _burstTicks;
 
     public StrongWorkload(SimWorld world, long durationTicks)
     {
-        (_world, _random) = (world, world.Streams.Of("strong"));
+        (_world, _random, _burstTicks) = (world, world.Streams.Of("strong"), durationTicks / Bursts);
         _keys = [Register([.. "only"u8]), Register([.. "{pair}a"u8], [.. "{pair}b"u8])];
         (_lock, _abandoned) = (Register([.. "lock"u8]), Register([.. "abandoned"u8]));
-        StrongCalls[] used = [_keys[0], _keys[0], _keys[0], _keys[1], _keys[1], _lock, _lock];
-        _sessions = [.. used.Select((calls, number) => new StrongSession(world, calls, calls == _lock, number, durationTicks))];
         _list = world.Shape.HasTinyPages ? Register([.. "list"u8]) : null;
-        _appenders = _list is null ? [] : [new(world, _list, 0, durationTicks), new(world, _list, 1, durationTicks)];
+        _sessions = new BurstSessions(world, durationTicks, Bursts, continueChance: 0.5);
+        _appenders = new BurstSessions(world, durationTicks, bursts: 10, continueChance: 0.4);
     }
 
-    public bool IsOver => _sessions.All(static session => session.IsOver) && _appenders.All(static session => session.IsOver);
-
-    public StrongCounts Counts => new(
-        _keys.Append(_lock).Sum(static calls => calls.History.Count(static call => call.Result is not null)),
-        _keys.Length + 1,
-        _keys.Append(_lock).Count(static calls => calls.IsIntact));
+    public bool IsOver => _sessions.AreOver && _appenders.AreOver;
 
     public void Start()
     {
-        Array.ForEach(_sessions, static session => session.Start());
-        Array.ForEach(_appenders, static session => session.Start());
+        StrongCalls[] used = [_keys[0], _keys[0], _keys[0], _keys[1], _keys[1], _lock, _lock];
+        foreach ((int number, StrongCalls calls) in used.Index())
+            new StrongSession(_world, calls, number, _burstTicks).Start(_sessions, isLock: calls == _lock);
+        for (int number = 0; _list is { } list && number < 2; number++)
+        {
+            RandomSource random = _world.Streams.Of("strong-list-session", number);
+            _appenders.Start(random, () => list.IsIntact, next => list.Send(PushTo(list), id: null, tries: 1, random, _ => next()));
+        }
     }
 
     public void Check()
@@ -67,8 +69,16 @@ internal sealed class StrongWorkload
         new StrongChecker(_world, _lock).CheckLock();
         foreach (StrongCalls calls in _keys.Append(_lock))
             _world.Excuses.Checks("strong registers, to their end", calls.IsIntact ? null : Excuses.LostMajority);
+        _world.Counts.Add(RunCount.StrongResults, _keys.Append(_lock).Sum(calls => calls.History.Count(call => call.Result is not null)));
         AbandonLock();
     }
+
+    // Each call appends its number, so that votes carry changes of pages.
+    private static StrongStep PushTo(StrongCalls list) => new(StepKind.Put, default)
+    {
+        Value = Encoding.ASCII.GetBytes($$"""[{"op":"push","path":"","values":[{{list.History.Count}}]}]"""),
+        ContentType = ContentTypes.Update,
+    };
 
     private StrongCalls Register(byte[] key, params byte[][] others) => new(_world, [key, .. others]);
 
@@ -76,13 +86,8 @@ internal sealed class StrongWorkload
     {
         if (Call(calls, new StrongStep(StepKind.Delete, default), id: "delete") is null)
             return;
-        long deadline = _world.Now + (120 * Second);
-        while (_world.Violation is null && _world.Members.Any(node => !node.Life!.Store.Look(calls.Register).Object.IsEmpty))
-        {
-            if (_world.Now > deadline)
-                _world.Fail(Reaped, $"{calls.Register} is still stored after 120 s");
-            _world.Wait(Second);
-        }
+        if (_world.Persists(() => _world.Members.Any(node => !node.Life!.Store.Look(calls.Register).Object.IsEmpty), 121 * Second, Second))
+            _world.Fail(Reaped, $"{calls.Register} is still stored after 120 s");
     }
 
     // The slowest owner may store the lease a few round trips after the client has its response. One that was busy may have missed it.
@@ -105,11 +110,4 @@ internal sealed class StrongWorkload
             _world.Fail(Available, $"a {step.Kind} of {calls.Register} failed {TriesMax} times");
         return result;
     }
-}
-
-/// <param name="Results">The responses that were checked.</param>
-/// <param name="Intact">The registers that were checked to the end, because they never lost a majority of their copies.</param>
-public readonly record struct StrongCounts(long Results, long Registers, long Intact)
-{
-    public StrongCounts Plus(StrongCounts other) => new(Results + other.Results, Registers + other.Registers, Intact + other.Intact);
 }

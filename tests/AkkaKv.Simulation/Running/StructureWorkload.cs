@@ -9,7 +9,7 @@ using AkkaKv.Simulation.World;
 namespace AkkaKv.Simulation.Running;
 
 /// <summary>Clients that update structured values beside the other clients, and the check of these values after healing.</summary>
-internal sealed class StructureWorkload
+internal sealed class StructureWorkload : IWorkload
 {
     private const int ReadsMax = 60;
 

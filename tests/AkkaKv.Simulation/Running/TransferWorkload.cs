@@ -6,33 +6,30 @@ using AkkaKv.Core.Topology;
 using AkkaKv.Core.Versions;
 using AkkaKv.Simulation.Checkers;
 using AkkaKv.Simulation.Network;
-using AkkaKv.Simulation.Seeds;
 using AkkaKv.Simulation.Workload;
 using AkkaKv.Simulation.World;
 
 namespace AkkaKv.Simulation.Running;
 
 /// <summary>Clients that race transactions and single commands on a few keys, and their checks after healing.</summary>
-internal sealed class TransferWorkload(SimWorld world, SimNetwork network, long durationTicks)
+internal sealed class TransferWorkload(SimWorld world, SimNetwork network, long durationTicks) : IWorkload
 {
     public const string Whole = "a client that reads key by key sees no part of a transaction";
     public const string Unblocked = "a dead coordinator blocks no key for more than a few seconds";
     public const string Swept = "intents and decision records are removed without a client";
 
-    private const long Second = TimeSpan.TicksPerSecond;
     private const int Bursts = 6;
+    private const int Sessions = 4;
 
     private readonly RandomSource _random = world.Streams.Of("transfers");
     private readonly Bank _bank = new(world);
+    private readonly BurstSessions _sessions = new(world, durationTicks, Bursts, continueChance: 0.75, pauseMicrosMax: 10_000);
     private double _resetChance;
     private long _end;
-    private int _sessions = 4;
 
     public Bank Bank => _bank;
 
-    public bool IsOver => _sessions == 0;
-
-    public StrongCounts Counts => new(_bank.History.Count(static one => one.CommittedAt is not null), 1, _bank.Excuse is null ? 1 : 0);
+    public bool IsOver => _sessions.AreOver;
 
     private bool CanCommit => world.Violation is null && _bank.Excuse is null && world.Members.Count > world.Ring.ReplicaCount / 2
         && world.Ring.Topology.IsFounded;
@@ -45,8 +42,8 @@ internal sealed class TransferWorkload(SimWorld world, SimNetwork network, long 
     public void Start()
     {
         (_end, _resetChance) = (world.Now + durationTicks, _random.Of(0, 0.15, 0.4));
-        for (int session = _sessions; session > 0; session--)
-            Continue();
+        for (int session = 0; session < Sessions; session++)
+            _sessions.Start(_random, () => _bank.Excuse is null, Step);
 
         for (int burst = 1; burst < Bursts; burst++)
             world.After(burst * durationTicks / Bursts, new SplitRaces(world, network, _bank, burst, durationTicks / Bursts / 2).Begin);
@@ -73,6 +70,7 @@ internal sealed class TransferWorkload(SimWorld world, SimNetwork network, long 
         }
 
         _bank.EndOpenBookings();
+        world.Counts.Add(RunCount.TransactionResults, _bank.History.Count(static one => one.CommittedAt is not null));
         world.Excuses.Checks("runs of transactions, to their end", _bank.Excuse);
         if (world.Violation is null && new TransactionChecker(_bank.History).Check() is { } broken)
             world.Fail(broken.Promise, broken.Story);
@@ -86,26 +84,16 @@ internal sealed class TransferWorkload(SimWorld world, SimNetwork network, long 
         : account.Kind == AccountKind.Text ? _random.Of(StepVerb.Set, StepVerb.Set, StepVerb.Swap, StepVerb.Delete)
         : _random.Of(StepVerb.Append, StepVerb.Delete);
 
-    // The clients start their bursts together.
-    private void Continue()
-    {
-        long period = durationTicks / Bursts;
-        if (world.Now >= _end || _bank.Excuse is not null)
-            _sessions--;
-        else
-            world.After((_random.Chance(0.75) ? 0 : period - (world.Now % period)) + _random.Micros(10, 10_000), Step);
-    }
-
-    private void Step()
+    private void Step(Action next)
     {
         Account[] keys = Shuffled;
         switch (_random.Next(14))
         {
-            case < 6: _bank.Transact(AnyNode, TransactionOn(keys), _ => Continue(), retries: true); break;
-            case < 9: WriteThenRead(keys[0], _random.Of(keys)); break;
-            case < 12: _bank.Pipe(AnyNode, [.. Reads(keys[.._random.Between(2, 4)])], isAtomic: true, Continue); break;
-            case < 13: _bank.Pipe(AnyNode, [.. Writes(keys[.._random.Next(3)]), .. Reads(keys[1..3])], isAtomic: false, Continue); break;
-            default: ReadBoth(Continue); break;
+            case < 6: _bank.Transact(AnyNode, TransactionOn(keys), _ => next(), retries: true); break;
+            case < 9: WriteThenRead(keys[0], _random.Of(keys), next); break;
+            case < 12: _bank.Pipe(AnyNode, [.. Reads(keys[.._random.Between(2, 4)])], isAtomic: true, next); break;
+            case < 13: _bank.Pipe(AnyNode, [.. Writes(keys[.._random.Next(3)]), .. Reads(keys[1..3])], isAtomic: false, next); break;
+            default: ReadBoth(next); break;
         }
     }
 
@@ -123,8 +111,8 @@ internal sealed class TransferWorkload(SimWorld world, SimNetwork network, long 
     };
 
     // The read must find each transaction that the write has followed.
-    private void WriteThenRead(Account written, Account read) =>
-        _bank.Run(AnyNode, written, WriteOf(written, 2 * _resetChance), () => _bank.Run(AnyNode, read, StepVerb.Read, Continue));
+    private void WriteThenRead(Account written, Account read, Action next) =>
+        _bank.Run(AnyNode, written, WriteOf(written, 2 * _resetChance), () => _bank.Run(AnyNode, read, StepVerb.Read, next));
 
     // A plain read does not show the entries of a stream as text.
     private static Account[] AddedTo(Booking? booking) => [.. (booking?.Steps ?? [])
@@ -225,12 +213,8 @@ internal sealed class TransferWorkload(SimWorld world, SimNetwork network, long 
             [.. world.Members.Union(world.Nodes.Where(node => world.Line.Newest.Staged.Any(change => change.Member?.Node == node.Id)))];
         long now = voters.Select(static node => node.Clock.GetUtcNow().ToUnixTimeMilliseconds())
             .OrderDescending().ElementAt(voters.Length / 2);
-        for (int tries = 1; CanCommit && world.Members.SelectMany(LeftOn).Any(); tries++)
-        {
-            if (tries == 30)
-                world.Fail(Swept, $"still stored after five minutes: {string.Join(", ", world.Members.SelectMany(LeftOn))}");
-            world.Wait(10 * Second);
-        }
+        if (world.Persists(() => CanCommit && world.Members.SelectMany(LeftOn).Any(), 290 * Second, 10 * Second))
+            world.Fail(Swept, $"still stored after five minutes: {string.Join(", ", world.Members.SelectMany(LeftOn))}");
 
         IEnumerable<string> LeftOn(SimNode node) =>
             node.Life!.Store.KeysOf(StoreSpace.Objects).Where(key => IsLeft(node, key)).Select(key => $"{key} on {node.Id}");

@@ -12,10 +12,8 @@ using AkkaKv.Simulation.World;
 namespace AkkaKv.Simulation.Running;
 
 /// <summary>Watchers of the other clients' keys. It also passes the writes to the event logs, as the host of a real node does.</summary>
-internal sealed class WatchWorkload : IWorldObserver
+internal sealed class WatchWorkload : IWorkload, IWorldObserver
 {
-    private const long Second = TimeSpan.TicksPerSecond;
-
     private readonly SimWorld _world;
     private readonly RandomSource _random;
     private readonly Watcher[] _watchers;
@@ -35,8 +33,6 @@ internal sealed class WatchWorkload : IWorldObserver
         _watchers = [new(new WatchQuery(null), new(world)), new(narrow, new(world))];
         world.Observers.Add(this);
     }
-
-    public WatchCounts Counts => new(_watchers.Sum(static one => one.Checker.Delivered), _watchers.Sum(static one => one.Checker.Losses));
 
     public void Start() => Array.ForEach(_watchers, watcher => Poll(watcher, node: null));
 
@@ -135,6 +131,3 @@ internal sealed class WatchWorkload : IWorldObserver
             && (!Query.IsExact || key.Name.Length == Query.Prefix.Length);
     }
 }
-
-/// <summary>The acknowledged writes that watchers have received, and their notices of a loss.</summary>
-public readonly record struct WatchCounts(long Delivered, long Losses);

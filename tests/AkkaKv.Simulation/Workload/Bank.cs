@@ -6,7 +6,6 @@ using AkkaKv.Core.Operations;
 using AkkaKv.Core.Registers;
 using AkkaKv.Core.Replica;
 using AkkaKv.Core.Ring;
-using AkkaKv.Simulation.Seeds;
 using AkkaKv.Simulation.World;
 
 namespace AkkaKv.Simulation.Workload;
@@ -60,18 +59,16 @@ internal sealed class Bank : IWorldObserver
     public Action<SimNode>? Stores { get; set; }
 
     /// <summary>Majorities. Where the cluster refuses, they are sloppy as those of Redis: no fallback may decide a reply.</summary>
-    public RequestOptions Options => (_world.Shape.Resizes ? (int?)null : (_world.Shape.Replicas / 2) + 1) switch
-    {
-        var majority => new(N: null, majority, DrawW(majority), Mode, TimeSpan.FromMilliseconds(_random.Of(300, 1500, 1500))),
-    };
+    public RequestOptions Options => new(
+        N: null, _world.Shape.Majority, DrawW(), Mode, TimeSpan.FromMilliseconds(_random.Of(300, 1500, 1500)));
 
     private bool Refuses => _world.Shape.Refuses;
 
     private QuorumMode Mode => Refuses ? QuorumMode.Sloppy : QuorumMode.Strict;
 
-    private int? DrawW(int? majority) => _world.Shape.WritesAlone ? 1
+    private int? DrawW() => _world.Shape.WritesAlone ? 1
         : _world.Shape.Datacenters is not null && _random.Chance(0.3) ? Quorums.Each
-        : majority;
+        : _world.Shape.Majority;
 
     public static OperationOutcome OutcomeOf(Message? reply, KvError? error) =>
         error is { Outcome: KvOutcome.NotAttempted } ? OperationOutcome.NotAttempted
@@ -165,15 +162,9 @@ internal sealed class Bank : IWorldObserver
         });
     }
 
-    // As a read whose reply is too large for a primary. Below this level it only proves that there is a majority.
+    // As a read whose reply is too large for a primary.
     private void ReadLarge(SimNode node, Account account, Action done)
     {
-        if (!_world.Line.KnowsFounding(node))
-        {
-            RunAlone(node, account, StepVerb.Read, done);
-            return;
-        }
-
         Booking booking = Begin("a large read", node, [(account, StepVerb.Read)]);
         Ask(node, account, to => new GatewayGetRequest(account.Key, Options, to) { IsCommand = true }, reply =>
         {
@@ -246,7 +237,7 @@ internal sealed class Bank : IWorldObserver
         return History[^1];
     }
 
-    private Booking End(Booking booking, OperationOutcome outcome, KvError? error)
+    private void End(Booking booking, OperationOutcome outcome, KvError? error)
     {
         LastError = error;
         _open.Remove(booking.Number);
@@ -259,10 +250,9 @@ internal sealed class Bank : IWorldObserver
         string? failure = outcome == OperationOutcome.Ok ? null : outcome == OperationOutcome.NotAttempted ? "refused" : "unknown outcome";
         _world.Excuses.Checks($"replies to {booking.Way}", Excuse ?? failure);
         if (Excuse is not null)
-            return booking;
+            return;
         booking.CommittedAt = outcome == OperationOutcome.Ok ? _world.Now : null;
         booking.IsRefused = outcome == OperationOutcome.NotAttempted || (booking.IsRefused && outcome != OperationOutcome.Ok);
         _world.Trace.Tell?.Invoke($"{booking} {error?.Detail}");
-        return booking;
     }
 }

@@ -3,7 +3,6 @@ using AkkaKv.Core.Coordination;
 using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Registers;
-using AkkaKv.Simulation.Seeds;
 using AkkaKv.Simulation.World;
 
 namespace AkkaKv.Simulation.Workload;
@@ -44,7 +43,7 @@ internal sealed class ChainSession(SimWorld world)
     public void Put(EntryKey key, PutRequest put, Action<bool> done)
     {
         SimNode node = _random.Of<SimNode>([.. world.Members.Where(static one => one.IsUp).DefaultIfEmpty(world.Nodes[0])]);
-        var options = new RequestOptions(W: world.Shape.Resizes ? null : (world.Shape.Replicas / 2) + 1, Timeout: new(PatienceTicks));
+        var options = new RequestOptions(W: world.Shape.Majority, Timeout: new(PatienceTicks));
         var step = new StrongStep(StepKind.Put, key.Name) { Value = put.Value, ContentType = put.ContentType };
         world.Calls.Ask(
             node,

@@ -91,7 +91,7 @@ internal sealed class ClientPool
     private void OnReply(int number, Message message)
     {
         if (number < 0)
-            _ = _world.Calls.Answer(number, message);
+            _world.Calls.Answer(number, message);
         if (!_pending.Remove(number, out var pending))
             return; // The client had timed out, or the response arrived twice.
         Operation operation = pending.Operation;

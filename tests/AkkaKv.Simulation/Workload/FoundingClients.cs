@@ -18,7 +18,6 @@ internal sealed class FoundingClients(SimWorld world)
     public const string IsOrdered = "across a founding no transaction is seen in part, and no condition succeeds twice";
 
     private const string Bucket = "founding";
-    private const long Second = TimeSpan.TicksPerSecond;
     private const long PatienceTicks = 10 * Second;
     private const int ClientCount = 4;
 

@@ -135,7 +135,7 @@ internal sealed class OrderedCalls : IWorldObserver
     private void Ask(Func<RequestOptions, Address, Message> request, Action<Message?, bool> answered)
     {
         SimNode node = Through ?? _random.Of<SimNode>([.. _random.Chance(0.2) && _world.Deployed.Any() ? _world.Deployed : _world.Members]);
-        int? majority = _world.Shape.Resizes ? null : (_world.Shape.Replicas / 2) + 1;
+        int? majority = _world.Shape.Majority;
         var timeout = TimeSpan.FromMilliseconds(Through is null ? _random.Of(50, 300, 1500) : 1500);
         var options = new RequestOptions(N: null, majority, majority, _merges ? QuorumMode.Sloppy : QuorumMode.Strict, timeout);
         if (_world.Shape.Datacenters is not null && Through is null && _random.Chance(0.3))

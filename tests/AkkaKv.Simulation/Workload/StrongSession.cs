@@ -5,51 +5,40 @@ using AkkaKv.Simulation.World;
 
 namespace AkkaKv.Simulation.Workload;
 
-/// <summary>A client of one register, which is keys or a lock. The clients of a register start their bursts together.</summary>
-internal sealed class StrongSession(SimWorld world, StrongCalls calls, bool isLock, int number, long durationTicks)
+/// <summary>A client of one register, which is keys or a lock.</summary>
+internal sealed class StrongSession(SimWorld world, StrongCalls calls, int number, long burstTicks)
 {
-    private const int Bursts = 16;
-
     private readonly RandomSource _random = world.Streams.Of("strong-session", number);
-    private long _end;
     private long _version;
     private int _acquisitions;
     private bool _holds;
 
-    public bool IsOver { get; private set; }
+    public void Start(BurstSessions sessions, bool isLock) => sessions.Start(_random, () => calls.IsIntact, isLock ? UseLock : UseKeys);
 
-    public void Start()
-    {
-        _end = world.Now + durationTicks;
-        Continue();
-    }
-
-    private void Continue()
-    {
-        long period = durationTicks / Bursts;
-        IsOver = world.Now >= _end || !calls.IsIntact;
-        if (!IsOver)
-            world.After((_random.Chance(0.5) ? 0 : period - (world.Now % period)) + _random.Micros(10, 20_000), isLock ? UseLock : UseKeys);
-    }
-
-    private void UseKeys()
+    private void UseKeys(Action next)
     {
         if (calls.Keys.Count == 1 && _random.Chance(0.3))
-            RunCommand();
+            RunCommand(OnResult);
         else
-            RunStep();
+            RunStep(OnResult);
+
+        void OnResult(StrongResult? result)
+        {
+            _version = result?.Steps[0].Version ?? _version;
+            next();
+        }
     }
 
     private StrongStep NextPut() => new(StepKind.Put, default) { Value = BitConverter.GetBytes(calls.History.Count + 1L) };
 
-    private void RunCommand()
+    private void RunCommand(Action<StrongResult?> done)
     {
         StrongStep put = NextPut();
         var command = new CommandOperation([[.. "getset"u8], calls.Keys[0], put.Value.ToArray()], IsResp3: false);
-        calls.Send(put, id: null, tries: 1, _random, OnKeys, command);
+        calls.Send(put, id: null, tries: 1, _random, done, command);
     }
 
-    private void RunStep()
+    private void RunStep(Action<StrongResult?> done)
     {
         long value = calls.History.Count + 1;
 
@@ -62,21 +51,15 @@ internal sealed class StrongSession(SimWorld world, StrongCalls calls, bool isLo
             IfVersion = kind != StepKind.Get && _random.Chance(0.6) ? _version : null,
         };
         string? id = _random.Chance(0.25) ? $"{value}" : null;
-        calls.Send(step, id, tries: id is null ? 1 : 3, _random, OnKeys);
+        calls.Send(step, id, tries: id is null ? 1 : 3, _random, done);
     }
 
-    private void OnKeys(StrongResult? result)
-    {
-        _version = result?.Steps[0].Version ?? _version;
-        Continue();
-    }
-
-    private void UseLock()
+    private void UseLock(Action next)
     {
         StepKind kind = _holds ? _random.Of(StepKind.Renew, StepKind.Release, StepKind.Acquire) : StepKind.Acquire;
         var step = new StrongStep(kind, default) { Owner = $"{number}-{_acquisitions}" };
         if (kind == StepKind.Acquire)
-            step = step with { Lease = new TimeSpan(durationTicks / Bursts * (1 + (number % 2))), Waits = _random.Chance(0.5) };
+            step = step with { Lease = new TimeSpan(burstTicks * (1 + (number % 2))), Waits = _random.Chance(0.5) };
         calls.Send(step, id: null, tries: 1, _random, result =>
         {
             // Some clients die with the lock, or in its queue.
@@ -85,9 +68,9 @@ internal sealed class StrongSession(SimWorld world, StrongCalls calls, bool isLo
             _acquisitions += isGone ? 1 : 0;
             var wait = new StrongStep(StepKind.Inspect, default) { Owner = step.Owner, WaitTime = step.Lease / 2 };
             if (step.Waits && !_holds && _random.Chance(0.7))
-                calls.Send(wait, id: null, tries: 1, _random, _ => Continue());
+                calls.Send(wait, id: null, tries: 1, _random, _ => next());
             else
-                Continue();
+                next();
         });
     }
 }

@@ -10,11 +10,10 @@ namespace AkkaKv.Simulation.Workload;
 /// Also gets last-write-wins writes and deletes without context, which replace values that their writer never read.
 /// </param>
 /// <param name="Varies">Each request has an N of its own, from 1 to <paramref name="Replicas"/>.</param>
-/// <param name="Owner">The one session that uses it in the fault-free start; −1 for all.</param>
-internal sealed record WorkloadKey(int Index, EntryKey Entry, int Replicas, bool IsLoose, bool Varies, int Owner)
+internal sealed record WorkloadKey(int Index, EntryKey Entry, int Replicas, bool IsLoose, bool Varies)
 {
     public StoreKey Store { get; } = StoreKey.Of(Entry.Bucket, Entry.Name.Span);
 
-    public static WorkloadKey Named(int index, string name, int replicas, bool isLoose = false, bool varies = false, int owner = -1) =>
-        new(index, EntryKey.FromText("sim", name), replicas, isLoose, varies, owner);
+    public static WorkloadKey Named(int index, string name, int replicas, bool isLoose = false, bool varies = false) =>
+        new(index, EntryKey.FromText("sim", name), replicas, isLoose, varies);
 }

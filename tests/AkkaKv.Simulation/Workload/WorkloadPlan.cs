@@ -58,7 +58,7 @@ internal sealed record WorkloadPlan
         }
 
         for (int session = 0; session < sessions; session++)
-            keys.Add(WorkloadKey.Named(keys.Count, "quiet-" + session, shape.Replicas, owner: session));
+            keys.Add(WorkloadKey.Named(keys.Count, "quiet-" + session, shape.Replicas));
         int millis = shape.Churns ? random.Between(30_000, 45_000)
             : shape.Changes ? random.Between(6_000, 25_000)
             : shape.IsLong ? random.Between(20_000, 80_000)

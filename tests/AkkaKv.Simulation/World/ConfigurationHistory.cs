@@ -47,9 +47,6 @@ internal sealed class ConfigurationHistory
     /// <summary>All rings so far, the oldest first.</summary>
     public List<RingSnapshot> Rings { get; } = [];
 
-    /// <summary>The number of finished changes of members, aborted ones included.</summary>
-    public long Changes { get; private set; }
-
     /// <summary>Observes a message that an actor sends.</summary>
     public void Sent(NodeLifecycle life, Message message)
     {
@@ -85,7 +82,7 @@ internal sealed class ConfigurationHistory
         _world.LivingDead.Decided(configuration);
         if (configuration.Epoch < Newest.Epoch)
             return;
-        Changes += Newest.Phase != TopologyPhase.Settled && configuration.Phase == TopologyPhase.Settled ? 1 : 0;
+        _world.Counts.Add(RunCount.Changes, Newest.Phase != TopologyPhase.Settled && configuration.Phase == TopologyPhase.Settled ? 1 : 0);
         Newest = configuration;
         Members = MembersOf(Newest);
         Ring = RingSnapshot.Of(configuration.Ring);
@@ -138,7 +135,4 @@ internal sealed class ConfigurationHistory
 
     /// <summary>Whether it was ever a member.</summary>
     public bool WasMember(SimNode node) => _everMembers.Contains(node.Index);
-
-    /// <summary>Whether the node owns the partition in either ring of the newest configuration.</summary>
-    public bool Owns(NodeId node, int partition) => Ring.OwnsInEitherHalf(node, partition);
 }

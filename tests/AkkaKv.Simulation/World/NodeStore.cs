@@ -2,7 +2,6 @@ using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Pages;
 using AkkaKv.Core.Versions;
 using AkkaKv.Simulation.Disk;
-using AkkaKv.Simulation.Seeds;
 using AkkaKv.Storage;
 using AkkaKv.Storage.Backup;
 
@@ -224,7 +223,7 @@ internal sealed class NodeStore
     {
         long runs = _store!.Progress.Compactions;
         TimeSpan? next = _store.RunCompaction();
-        World.Compactions += _store.Progress.Compactions - runs;
+        World.Counts.Add(RunCount.Compactions, _store.Progress.Compactions - runs);
         CompleteAll();
         // It may wait for the writer.
         _staged |= next is null;

@@ -13,7 +13,6 @@ using AkkaKv.Core.Transfer;
 using AkkaKv.Core.Trees;
 using AkkaKv.Core.Versions;
 using AkkaKv.Core.Watching;
-using AkkaKv.Simulation.Seeds;
 using AkkaKv.Storage.Backlog;
 using AkkaKv.Storage.Log;
 

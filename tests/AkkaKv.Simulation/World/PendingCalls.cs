@@ -33,14 +33,10 @@ internal sealed class PendingCalls(SimWorld world)
         node.Life?.Post(place, question(new Address(node.Id, ActorRole.Caller, unchecked((ulong)number))), 0);
     }
 
-    /// <returns>False when no call of that number waits for it.</returns>
-    public bool Answer(int number, Message? answer)
+    public void Answer(int number, Message? answer)
     {
-        if (!_waiting.Remove(number, out Action<Message?>? answered))
-            return false;
-
         // After the responding turn, because the operator's next action may stop that process.
-        world.After(TimeSpan.TicksPerMicrosecond, () => answered(answer));
-        return true;
+        if (_waiting.Remove(number, out Action<Message?>? answered))
+            world.After(TimeSpan.TicksPerMicrosecond, () => answered(answer));
     }
 }

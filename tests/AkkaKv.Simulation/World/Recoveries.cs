@@ -8,11 +8,8 @@ namespace AkkaKv.Simulation.World;
 /// <summary>A drill adds one fault, so it first waits for members that recover from an earlier one.</summary>
 internal static class Recoveries
 {
-    public static void AwaitMembers(SimWorld world, Func<SimNode, bool> isReady, int secondsMax)
-    {
-        for (int seconds = 0; seconds < secondsMax && world.Violation is null && !world.Members.All(isReady); seconds++)
-            world.Wait(TimeSpan.TicksPerSecond);
-    }
+    public static void AwaitMembers(SimWorld world, Func<SimNode, bool> isReady, int secondsMax) =>
+        world.Persists(() => !world.Members.All(isReady), secondsMax * Second, Second);
 
     public static bool HasCaughtUp(SimNode node) => node.IsUp
         && node.Life!.Store.Log.TryReadFact(RecoveryActor.FactName, out ReadOnlyMemory<byte> voter) && voter.Length == sizeof(ulong);

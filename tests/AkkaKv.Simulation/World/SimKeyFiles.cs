@@ -17,9 +17,6 @@ internal sealed class SimKeyFiles(SimWorld world)
     /// <summary>All keys that were ever made, as backups need them; null before the first.</summary>
     public KeyRing? Archive => _archive.Count == 0 ? null : new KeyRing("the archive", _archive);
 
-    /// <summary>The number of keys that were removed from a file.</summary>
-    public long Retired { get; private set; }
-
     /// <summary>The options of a process that starts now; null while the machine has no key file.</summary>
     public EncryptionOptions? OptionsOf(SimNode node)
     {
@@ -48,7 +45,7 @@ internal sealed class SimKeyFiles(SimWorld world)
     {
         if (node.Life!.Store.Log.Status.Encryption is { OlderKeys.Count: 0, Fault: null } status && status.CurrentKey == file[0].ToString())
         {
-            Retired += file.Count - 1;
+            world.Counts.Add(RunCount.RetiredEncryptionKeys, file.Count - 1);
             _retired[node.Index] = [.. _retired.GetValueOrDefault(node.Index, []), .. file.Skip(1)];
             file.RemoveRange(1, file.Count - 1);
         }

@@ -112,11 +112,8 @@ internal sealed class SimWorld
     /// <summary>The counters of the actors of all nodes, by <see cref="Counter"/>.</summary>
     public long[] Counted { get; } = new long[Enum.GetValues<Counter>().Length];
 
-    /// <summary>Operator commands that were confirmed.</summary>
-    public long OrdersTaken { get; set; }
-
-    /// <summary>The number of times that a store has replaced files of its log by a compacted one.</summary>
-    public long Compactions { get; set; }
+    /// <summary>What the simulator itself counts.</summary>
+    public RunCounts Counts { get; } = new();
 
     /// <summary>Messages to actors and nodes that do not exist.</summary>
     public long DroppedUnknownAddress { get; set; }
@@ -138,6 +135,8 @@ internal sealed class SimWorld
     public void After(long delay, Action run) => At(Now + delay, run);
 
     public SimNode NodeOf(NodeId node) => Nodes[SimNode.IndexOf(node)];
+
+    public IEnumerable<SimNode> PeersOf(SimNode node) => Nodes.Where(peer => peer != node);
 
     public SimNode[] OwnersOf(StoreKey key) => [.. Ring.OwnersOf(Ring.PartitionOf(key)).Select(NodeOf)];
 
@@ -168,6 +167,19 @@ internal sealed class SimWorld
     }
 
     public void Wait(long ticks) => RunUntil(static () => false, Now + ticks);
+
+    /// <summary>Evaluates a costly condition at intervals, until it is false or a promise is broken.</summary>
+    /// <returns>True when it still holds after the limit.</returns>
+    public bool Persists(Func<bool> condition, long limitTicks, long intervalTicks)
+    {
+        for (long deadline = Now + limitTicks; Violation is null && condition(); Wait(intervalTicks))
+        {
+            if (Now >= deadline)
+                return true;
+        }
+
+        return false;
+    }
 
     /// <summary>Starts a call, and runs until it reports its result. Returns the default if a promise is broken first.</summary>
     public T? Await<T>(Action<Action<T>> start)

@@ -167,6 +167,9 @@ internal sealed record WorldShape
     /// <summary>Replicas converge without reads, through anti-entropy.</summary>
     public required bool RepairsItself { get; init; }
 
+    /// <summary>The R or W with which a client asks for a majority. Where N changes it is null, the default.</summary>
+    internal int? Majority => Resizes ? null : (Replicas / 2) + 1;
+
     /// <summary>The limits cause Busy without any fault.</summary>
     public bool IsCrowded => PendingBytesMax < 64 << 10 || UnderWayMax < 1000;
 
