@@ -1,5 +1,6 @@
 using AkkaKv.Api;
 using AkkaKv.ClusterClient.Messages;
+using Google.Protobuf.Reflection;
 using Body = AkkaKv.ClusterClient.V1.Envelope.BodyOneofCase;
 
 namespace AkkaKv.ClusterClient.Serialization;
@@ -37,38 +38,37 @@ internal static class KvMessageKinds
 
     private static readonly KvMessageKind[] All =
     [
-        Of<KvGet>("get1", Body.GetRequest, SmallBytesMax, FieldsMax, RequestParts.Write, RequestParts.ReadGet),
-        Of<KvPut>("put1", Body.PutRequest, PutBytesMax, FieldsMax, RequestParts.Write, RequestParts.ReadPut),
-        Of<KvDelete>("delete1", Body.DeleteRequest, SmallBytesMax, FieldsMax, RequestParts.Write, RequestParts.ReadDelete),
-        Of<KvNextIds>("ids1", Body.IdsRequest, SmallBytesMax, FieldsMax, RequestParts.Write, RequestParts.ReadIds),
-        Of<KvConfigurationRequest>(
-            "config1", Body.ConfigurationRequest, SmallBytesMax, FieldsMax, MemberParts.Write, _ => new KvConfigurationRequest()),
-        Of<KvMemberRequest>("member1", Body.MemberRequest, SmallBytesMax, FieldsMax, MemberParts.Write, _ => new KvMemberRequest()),
-        Of<KvLeaseWorker>("lease1", Body.LeaseRequest, SmallBytesMax, FieldsMax, WorkerParts.Write, WorkerParts.ReadLease),
-        Of<KvReleaseWorker>("release1", Body.ReleaseRequest, SmallBytesMax, FieldsMax, WorkerParts.Write, WorkerParts.ReadRelease),
-        Of<KvExecute>("execute1", Body.ExecuteRequest, PutBytesMax, ItemsMax, StrongParts.Write, StrongParts.ReadRequest),
-        Of<KvListKeys>("list1", Body.ListRequest, SmallBytesMax, FieldsMax, QueryParts.Write, QueryParts.ReadList),
-        Of<KvDecodeId>("decode1", Body.DecodeRequest, SmallBytesMax, FieldsMax, QueryParts.Write, QueryParts.ReadDecode),
-        Of<KvPollEvents>("poll1", Body.PollRequest, SmallBytesMax, FieldsMax, WatchParts.Write, WatchParts.ReadPoll),
-        Of<KvSubscribe>("subscribe1", Body.Subscribe, SmallBytesMax, FieldsMax, WatchParts.Write, WatchParts.ReadSubscribe),
-        Of<KvUnsubscribe>("unsubscribe1", Body.Unsubscribe, SmallBytesMax, FieldsMax, WatchParts.Write, WatchParts.ReadUnsubscribe),
-        Of<KvGetResponse>(
-            "get1r", Body.GetResponse, GetResponseBytesMax, FieldsMax + SiblingsMax, ResponseParts.Write, ResponseParts.ReadGet),
-        Of<KvWriteResponse>("write1r", Body.WriteResponse, SmallBytesMax, FieldsMax, ResponseParts.Write, ResponseParts.ReadWrite),
-        Of<KvIdsResponse>(
-            "ids1r", Body.IdsResponse, IdsBytesMax, FieldsMax + IIdService.CountMax, ResponseParts.Write, ResponseParts.ReadIds),
-        Of<KvConfigurationResponse>(
-            "config1r", Body.ConfigurationResponse, ConfigurationBytesMax, FieldsMax, MemberParts.Write, MemberParts.ReadConfiguration),
-        Of<KvMemberResponse>("member1r", Body.MemberResponse, SmallBytesMax, FieldsMax, MemberParts.Write, MemberParts.ReadMember),
-        Of<KvWorkerResponse>("worker1r", Body.WorkerResponse, SmallBytesMax, FieldsMax, WorkerParts.Write, WorkerParts.ReadResponse),
-        Of<KvExecuteResponse>(
-            "execute1r", Body.ExecuteResponse, GetResponseBytesMax, ItemsMax, StrongParts.Write, StrongParts.ReadResponse),
-        Of<KvKeysResponse>("list1r", Body.ListResponse, GetResponseBytesMax, ItemsMax, QueryParts.Write, QueryParts.ReadKeys),
-        Of<KvDecodeResponse>("decode1r", Body.DecodeResponse, SmallBytesMax, FieldsMax, QueryParts.Write, QueryParts.ReadDecoded),
-        Of<KvEventsResponse>("poll1r", Body.PollResponse, PutBytesMax, ItemsMax, WatchParts.Write, WatchParts.ReadEvents),
-        Of<KvChanged>("changed1r", Body.Changed, SmallBytesMax, ItemsMax, WatchParts.Write, WatchParts.ReadChanged),
-        Of<KvUnsubscribed>("unsubscribe1r", Body.Unsubscribed, SmallBytesMax, FieldsMax, WatchParts.Write, WatchParts.ReadUnsubscribed),
-        Of<KvFailure>("failure1r", Body.Failure, SmallBytesMax, FieldsMax, ResponseParts.Write, ResponseParts.ReadFailure),
+        Of<KvGet, V1.GetRequest>("get1", Body.GetRequest, Protos.Of, Requests.Read),
+        Of<KvPut, V1.PutRequest>("put1", Body.PutRequest, Protos.Of, Requests.Read, PutBytesMax),
+        Of<KvDelete, V1.DeleteRequest>("delete1", Body.DeleteRequest, Protos.Of, Requests.Read),
+        Of<KvNextIds, V1.IdsRequest>("ids1", Body.IdsRequest, Protos.Of, Requests.Read),
+        Of<KvConfigurationRequest, V1.ConfigurationRequest>("config1", Body.ConfigurationRequest, _ => new(), _ => new()),
+        Of<KvMemberRequest, V1.MemberRequest>("member1", Body.MemberRequest, _ => new(), _ => new()),
+        Of<KvLeaseWorker, V1.WorkerRequest>("lease1", Body.LeaseRequest, Protos.Of, Requests.ReadLease),
+        Of<KvReleaseWorker, V1.WorkerRequest>("release1", Body.ReleaseRequest, Protos.Of, Requests.ReadRelease),
+        Of<KvExecute, V1.ExecuteRequest>("execute1", Body.ExecuteRequest, Protos.Of, Requests.Read, PutBytesMax, ItemsMax),
+        Of<KvListKeys, V1.ListRequest>("list1", Body.ListRequest, Protos.Of, Requests.Read),
+        Of<KvDecodeId, V1.DecodeRequest>("decode1", Body.DecodeRequest, Protos.Of, Requests.Read),
+        Of<KvPollEvents, V1.Watch>("poll1", Body.PollRequest, Protos.Of, Requests.Read),
+        Of<KvSubscribe, V1.Watch>("subscribe1", Body.Subscribe, one => Protos.Of(one.Query), watch => new(Requests.QueryOf(watch))),
+        Of<KvUnsubscribe, V1.Watch>("unsubscribe1", Body.Unsubscribe, one => Protos.Of(one.Query), watch => new(Requests.QueryOf(watch))),
+        Of<KvGetResponse, V1.GetResponse>(
+            "get1r", Body.GetResponse, Protos.Of, Responses.Read, GetResponseBytesMax, FieldsMax + SiblingsMax),
+        Of<KvWriteResponse, V1.WriteResponse>("write1r", Body.WriteResponse, Protos.Of, Responses.Read),
+        Of<KvIdsResponse, V1.IdsResponse>(
+            "ids1r", Body.IdsResponse, Protos.Of, Responses.Read, IdsBytesMax, FieldsMax + IIdService.CountMax),
+        Of<KvConfigurationResponse, V1.ConfigurationResponse>(
+            "config1r", Body.ConfigurationResponse, Protos.Of, Responses.Read, ConfigurationBytesMax),
+        Of<KvMemberResponse, V1.MemberResponse>("member1r", Body.MemberResponse, Protos.Of, Responses.Read),
+        Of<KvWorkerResponse, V1.WorkerResponse>("worker1r", Body.WorkerResponse, Protos.Of, Responses.Read),
+        Of<KvExecuteResponse, V1.ExecuteResponse>(
+            "execute1r", Body.ExecuteResponse, Protos.Of, Responses.Read, GetResponseBytesMax, ItemsMax),
+        Of<KvKeysResponse, V1.ListResponse>("list1r", Body.ListResponse, Protos.Of, Responses.Read, GetResponseBytesMax, ItemsMax),
+        Of<KvDecodeResponse, V1.DecodeResponse>("decode1r", Body.DecodeResponse, Protos.Of, Responses.Read),
+        Of<KvEventsResponse, V1.PollResponse>("poll1r", Body.PollResponse, Protos.Of, Responses.Read, PutBytesMax, ItemsMax),
+        Of<KvChanged, V1.KeyEvent>("changed1r", Body.Changed, one => Protos.Of(one.Event), Responses.Read, SmallBytesMax, ItemsMax),
+        Of<KvUnsubscribed, V1.Unsubscribed>("unsubscribe1r", Body.Unsubscribed, Protos.Of, Responses.Read),
+        Of<KvFailure, V1.Failure>("failure1r", Body.Failure, Protos.Of, Responses.Read),
     ];
 
     private static readonly Dictionary<string, KvMessageKind> Manifests =
@@ -99,13 +99,18 @@ internal static class KvMessageKinds
             && !name[letters..].ContainsAnyExceptInRange('0', '9');
     }
 
-    private static KvMessageKind Of<T>(
-        string manifest,
-        Body body,
-        int bytesMax,
-        int fieldsMax,
-        Action<T, V1.Envelope> write,
-        Func<V1.Envelope, IKvMessage?> read)
-        where T : IKvMessage => new(
-            manifest, typeof(T), body, bytesMax, fieldsMax, (message, envelope) => write((T)message, envelope), read);
+    private static KvMessageKind Of<T, TBody>(
+        string manifest, Body body, Func<T, TBody> write, Func<TBody, T?> read, int bytesMax = SmallBytesMax, int fieldsMax = FieldsMax)
+        where T : class, IKvMessage
+    {
+        IFieldAccessor field = V1.Envelope.Descriptor.FindFieldByNumber((int)body).Accessor;
+        return new(
+            manifest,
+            typeof(T),
+            body,
+            bytesMax,
+            fieldsMax,
+            (message, envelope) => field.SetValue(envelope, write((T)message)),
+            envelope => read((TBody)field.GetValue(envelope)));
+    }
 }
