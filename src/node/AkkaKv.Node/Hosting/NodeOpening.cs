@@ -1,6 +1,7 @@
 using System.Net;
 using AkkaKv.Api;
 using AkkaKv.Core.Directories;
+using AkkaKv.Core.Ring;
 using AkkaKv.Core.Topology;
 using AkkaKv.Node.Events;
 using AkkaKv.Node.Options;
@@ -86,6 +87,9 @@ internal static class NodeOpening
                 plan = With(settings, plan, configuration, log) with { IsJoining = isJoining };
             if (configuration is not null && store.Configuration is null)
             {
+                if (isJoining && configuration.Formats.Active < FormatLevels.Previous)
+                    await ReleaseCheck.MeetsEarlierReleaseAsync(new(plan, RuntimeOf(settings, plan, isInProgram)), configuration);
+
                 // The store is opened again with the cluster's number of partitions, which is fast because it is empty.
                 store.Dispose();
                 store = NodeStore.Open(plan = Fenced(plan, !configuration.AdmitsPreviousRelease));

@@ -33,17 +33,24 @@ internal static class ReleaseCheck
         if (stored?.Formats.Active >= FormatLevels.Previous)
             return !stored.Formats.AdmitsPreviousRelease;
 
-        RuntimeOptions runtime = plan.RuntimeIn(stored);
-        Hello?[] answers = await Task.WhenAll(
-            runtime.Peers.Where(static peer => peer.Port != 0).Select(peer => PeerProbe.AskAsync(peer, runtime, plan.Node.Security?.Tls)));
-        Hello[] earlier = [.. answers.OfType<Hello>().Where(hello => hello.IsOfEarlierRelease && hello.Cluster == runtime.Cluster)];
-        bool isFounded = stored is { ClusterId: not 0 };
-        if (Array.Find(earlier, hello => isFounded || hello.IsBelowPreviousLevel) is { } member)
-            throw new NodeRefusedException(NodeRefusal.Cluster, Hello.BesideEarlierRelease(member.Node));
+        bool meetsEarlier = await MeetsEarlierReleaseAsync(plan, stored);
 
         // Without a configuration, the node may still become a member at the shared level, and be rolled back.
         bool foundsAtSharedLevel = preview.IsNew && plan.Node.Actors.TopologyOptions.FormatsMax == FormatLevels.Previous;
-        return isFounded || !(joins || earlier.Length > 0 || foundsAtSharedLevel);
+        return stored is { ClusterId: not 0 } || !(joins || meetsEarlier || foundsAtSharedLevel);
+    }
+
+    /// <summary>Asks each member of a configuration below the shared level, or of the settings, for its release.</summary>
+    /// <exception cref="NodeRefusedException">A member runs an earlier release below the shared level.</exception>
+    public static async Task<bool> MeetsEarlierReleaseAsync(KvNodePlan plan, ClusterConfiguration? known)
+    {
+        RuntimeOptions runtime = plan.RuntimeIn(known);
+        Hello?[] answers = await Task.WhenAll(
+            runtime.Peers.Where(static peer => peer.Port != 0).Select(peer => PeerProbe.AskAsync(peer, runtime, plan.Node.Security?.Tls)));
+        Hello[] earlier = [.. answers.OfType<Hello>().Where(hello => hello.IsOfEarlierRelease && hello.Cluster == runtime.Cluster)];
+        return Array.Find(earlier, hello => known is { ClusterId: not 0 } || hello.IsBelowPreviousLevel) is { } member
+            ? throw new NodeRefusedException(NodeRefusal.Cluster, Hello.BesideEarlierRelease(member.Node))
+            : earlier.Length > 0;
     }
 
     /// <param name="formats">From the status of that member; null from a release without levels.</param>

@@ -73,10 +73,10 @@ internal sealed class AkkaMembers(Cluster cluster)
     public static Task<KvMemberResponse?> DescribeAsync(ActorSystem system, Akka.Actor.Address address) =>
         AkkaKvGateway.AskAsync<KvMemberResponse>(system, address, new KvMemberRequest(), AskTimeout);
 
-    /// <summary>True when the member's node knows no founded cluster: it is starting, or was started as a founder.</summary>
+    /// <summary>True until the member's node has shown a founded cluster. Else it is silent, starting, or one of the founders.</summary>
     public static async Task<bool> AwaitsFoundingAsync(ActorSystem system, Akka.Actor.Address address) =>
         await AkkaKvGateway.AskAsync<KvConfigurationResponse>(system, address, new KvConfigurationRequest(), AskTimeout)
-            is { Configuration.IsEmpty: true };
+            is not { Configuration.IsEmpty: false };
 
     private async Task AskAsync(ActorSystem system, Member member)
     {

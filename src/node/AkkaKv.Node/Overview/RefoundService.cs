@@ -75,7 +75,8 @@ internal sealed class RefoundService(GatewayCalls calls, NodePlan node, TimeProv
 
     private static IEnumerable<string> RisksOfFounding(ClusterConfiguration next) =>
     [
-        "The cluster was never founded. The survivors keep their data. Writes that only the lost founders have are given up.",
+        "As far as these nodes know, the cluster was never founded. If they have lost their disks, start the missing members instead.",
+        "The survivors keep their data. Writes that only the lost founders have are given up.",
         $"The cluster begins at format level {(int)next.Formats.Active}, so a rollback to a release without it is impossible.",
     ];
 
