@@ -13,7 +13,8 @@ internal sealed record SweepWanted(IReadOnlyList<StoreKey> Keys) : Message, IPag
 /// <summary>Frees the unused pages of one key: marks those in use, lists all, and removes the rest. It reads no leaf.</summary>
 /// <remarks>
 /// Every later version is made from one that is known at the start, so it has only marked pages and those with later numbers. A fetch has
-/// pages of its own, so none may run at the start.
+/// pages of its own, so none may run at the start. Snapshots are marked last: one may outlive the healing of its value, and its damaged
+/// page must not make the replica give up the healed copy with the writes that it has taken since.
 /// </remarks>
 /// <param name="suspect">A page that could not be read; null for none.</param>
 internal sealed class SweepCoordinator(PageStore pages, StoreKey key, StoreKey? suspect, TimeSpan grace, Address replica) : Actor
@@ -35,6 +36,10 @@ internal sealed class SweepCoordinator(PageStore pages, StoreKey key, StoreKey? 
     private int _pageMisses;
     private bool _leavesPages;
 
+    // Null once their marking has begun.
+    private EntryTree[]? _snapshots = [];
+    private StoreKey? _damaged;
+
     public override void Start(IActorContext context) => Receive(context, new StepDue(Begin));
 
     public override void Receive(IActorContext context, Message message)
@@ -51,7 +56,9 @@ internal sealed class SweepCoordinator(PageStore pages, StoreKey key, StoreKey? 
         }
         catch (PageUnavailableException failure)
         {
-            context.Send(replica, new SweepMarked(key, failure.Page));
+            context.Send(replica, new SweepMarked(key, _snapshots is null ? _damaged : failure.Page));
+            if (_snapshots is null)
+                context.Send(replica, new SweepWanted([key]));
             context.Stop();
         }
     }
@@ -73,9 +80,8 @@ internal sealed class SweepCoordinator(PageStore pages, StoreKey key, StoreKey? 
         pages.Unfinished.FindAll(tree => tree.Key.Equals(key)).ForEach(tree => Add(tree.Entries));
         foreach (DraftTree draft in pages.DraftsOf(key))
             Add(draft.Replaced);
-        EntryTree[] snapshots = pages.Snapshots.TreesOf(context, key);
-        Array.ForEach(snapshots, Add);
-        _leavesPages = snapshots.Length > 0 || value is { ChangeList: not null, Durable: null }
+        _snapshots = pages.Snapshots.TreesOf(context, key);
+        _leavesPages = _snapshots.Length > 0 || value is { ChangeList: not null, Durable: null }
             || value?.Versions.Exists(version => version.Base != value.ChangeList?.Base.Tree) is true;
         Mark(context);
     }
@@ -108,6 +114,12 @@ internal sealed class SweepCoordinator(PageStore pages, StoreKey key, StoreKey? 
             Array.ForEach(_open.Pop().Children, Add);
         }
 
+        if (_open.Count == 0 && _snapshots is { } snapshots)
+        {
+            (_snapshots, _damaged) = (null, suspect is not null && _marked.Contains(PageKeys.NumberOf(suspect)) ? suspect : null);
+            Array.ForEach(snapshots, Add);
+        }
+
         if (_open.Count > 0)
             context.StartTimer(Pause, new StepDue(Mark));
         else
@@ -136,10 +148,9 @@ internal sealed class SweepCoordinator(PageStore pages, StoreKey key, StoreKey? 
             return;
         }
 
-        bool isUnused = suspect is not null && !_marked.Contains(PageKeys.NumberOf(suspect));
-        if (isUnused)
-            pages.ForgetDamage(key, suspect!);
-        context.Send(replica, new SweepMarked(key, isUnused ? null : suspect));
+        if (suspect is not null && _damaged is null)
+            pages.ForgetDamage(key, suspect);
+        context.Send(replica, new SweepMarked(key, _damaged));
         if (_unused.Count > 0)
             pages.BeingFreed.Add(key);
         _marked = [];
