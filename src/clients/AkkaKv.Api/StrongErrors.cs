@@ -8,9 +8,7 @@ internal static class StrongErrors
 
     public static KvError StepCount(int found) => Invalid($"A request must have 1 to {StrongRequest.StepsMax} steps; found {found}.");
 
-    public static KvError OtherTag(int step) => Invalid(
-        $"Step {step} has another tag than the first. Until all nodes are upgraded, give the keys the "
-        + "same tag, as in {show-1}:a and {show-1}:b.");
+    public static KvError OtherTag(int step) => Invalid($"Step {step} is about another register than the first.");
 
     public static KvError AcquireAlone() => Invalid("An acquire must be the only step, and takes no id: its owner identifies it.");
 
