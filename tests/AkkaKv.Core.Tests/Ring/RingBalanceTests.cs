@@ -81,7 +81,7 @@ public class RingBalanceTests(ITestOutputHelper output)
         RingSnapshot ring = RingSnapshot.Of(topology);
         foreach (RingMember member in ring.MembersInOrder)
             output.WriteLine($"{member.Node} weight {member.Weight}: {ring.ReplicasOf(member.Node)} slots, "
-                + $"{ring.PrimariesOf(member.Node)} first");
+                + $"{Rings.PrimariesOf(ring, member.Node)} first");
         Rings.Evenness(ring).ShouldBeGreaterThanOrEqualTo(EvennessMin);
     }
 

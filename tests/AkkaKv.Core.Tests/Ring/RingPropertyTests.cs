@@ -84,7 +84,6 @@ public class RingPropertyTests(ITestOutputHelper output)
             IReadOnlyList<int> partitions = ring.PartitionsOf(member.Node);
             partitions.Where(p => !ring.Owns(member.Node, p)).ShouldBeEmpty();
             partitions.Count.ShouldBe(ring.ReplicasOf(member.Node));
-            partitions.Count(p => ring.OwnersOf(p)[0] == member.Node).ShouldBe(ring.PrimariesOf(member.Node));
         }
     });
 

@@ -61,7 +61,6 @@ public class RingSnapshotTests
         ring.IsMember(stranger).ShouldBeFalse();
         ring.Owns(stranger, 0).ShouldBeFalse();
         ring.ReplicasOf(stranger).ShouldBe(0);
-        ring.PrimariesOf(stranger).ShouldBe(0);
         ring.PartitionsOf(stranger).ShouldBeEmpty();
     }
 

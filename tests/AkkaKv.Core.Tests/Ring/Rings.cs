@@ -22,7 +22,9 @@ internal static class Rings
     public static double Evenness(RingSnapshot ring) => Evenness(ring, ring.ReplicasOf);
 
     /// <summary>Mean ÷ hottest of the first ranks per weight.</summary>
-    public static double PrimaryEvenness(RingSnapshot ring) => Evenness(ring, ring.PrimariesOf);
+    public static double PrimaryEvenness(RingSnapshot ring) => Evenness(ring, node => PrimariesOf(ring, node));
+
+    public static int PrimariesOf(RingSnapshot ring, NodeId node) => ring.PartitionsOf(node).Count(one => ring.OwnersOf(one)[0] == node);
 
     /// <summary>Slots whose owner in the second ring did not own the partition in the first.</summary>
     public static int Moved(RingSnapshot from, RingSnapshot to)

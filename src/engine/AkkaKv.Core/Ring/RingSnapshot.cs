@@ -20,7 +20,6 @@ public sealed class RingSnapshot
     private readonly NodeId[]?[] _walks;
     private readonly Dictionary<NodeId, int> _indexes;
     private readonly int[] _replicas;
-    private readonly int[] _primaries;
 
     private RingSnapshot(RingTopology topology, RingMember[] members, RingSnapshot? before)
     {
@@ -35,7 +34,7 @@ public sealed class RingSnapshot
         if (before?.WithSamePlaces(topology, members) is { } same)
         {
             (_placement, _owners, _walks, _indexes) = (same._placement, same._owners, same._walks, same._indexes);
-            (_replicas, _primaries) = (same._replicas, same._primaries);
+            _replicas = same._replicas;
             return;
         }
 
@@ -44,7 +43,6 @@ public sealed class RingSnapshot
         _walks = new NodeId[topology.Partitions][];
         _indexes = [];
         _replicas = new int[members.Length];
-        _primaries = new int[members.Length];
         for (int i = 0; i < members.Length; i++)
             _indexes.Add(members[i].Node, i);
         for (int slot = 0; slot < _owners.Length; slot++)
@@ -181,9 +179,6 @@ public sealed class RingSnapshot
     /// <summary>The number of default preference lists that contain the node; 0 if it is not a member.</summary>
     public int ReplicasOf(NodeId node) => _indexes.TryGetValue(node, out int index) ? _replicas[index] : 0;
 
-    /// <summary>The number of default preference lists in which the node is first; 0 if it is not a member.</summary>
-    public int PrimariesOf(NodeId node) => _indexes.TryGetValue(node, out int index) ? _primaries[index] : 0;
-
     /// <summary>The partitions that the node owns by default, ascending. Walks the whole ring.</summary>
     public IReadOnlyList<int> PartitionsOf(NodeId node) => [.. Enumerable.Range(0, Partitions).Where(partition => Owns(node, partition))];
 
@@ -201,8 +196,6 @@ public sealed class RingSnapshot
     {
         _owners[slot] = MembersInOrder[member].Node;
         _replicas[member]++;
-        if (slot % OwnersPerPartition == 0)
-            _primaries[member]++;
     }
 
     private NodeId[] WalkOf(int partition) => Volatile.Read(ref _walks[partition]) ?? MakeWalk(partition);

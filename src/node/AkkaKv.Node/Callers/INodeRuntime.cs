@@ -24,9 +24,6 @@ internal interface INodeRuntime
     /// <summary>A text for people: each unreachable peer and the reason. Empty when all are reachable.</summary>
     string PeerProblems { get; }
 
-    /// <summary>The names of the other members.</summary>
-    IReadOnlyList<string> PeerNames { get; }
-
     /// <summary>Sends a message to an actor of this node, from outside of the actors.</summary>
     /// <returns>False when its inbox is full or the node has stopped. The caller then responds "busy".</returns>
     bool TryPost(Address to, Message message);

@@ -182,9 +182,6 @@ internal sealed class NodeRuntime : INodeRuntime, IAsyncDisposable
         PeerStatuses().Where(peer => !peer.Connected)
             .Select(peer => $"{peer.Node} at {peer.Endpoint}: {peer.Trouble?.TrimEnd('.') ?? "connecting"}."));
 
-    /// <inheritdoc/>
-    public IReadOnlyList<string> PeerNames => _peers.Names;
-
     /// <summary>The status of the connections to each peer.</summary>
     public IReadOnlyList<PeerStatus> PeerStatuses() => [.. _peers.Links.Select(link => link.Status())];
 
