@@ -62,6 +62,11 @@ public sealed class Entry<T>(EntryKey key, EntrySnapshot snapshot, IValueSeriali
         ? null
         : snapshot.Siblings.Max(static sibling => sibling.ExpiresAt);
 
+    /// <summary>The stored values from which <see cref="Value"/> is made.</summary>
+    internal ReadOnlyMemory<byte>[] Sources => snapshot.Siblings.Count > 1 && resolver is not null && !ConflictResolver.Merges(resolver)
+        ? [snapshot.Siblings.OrderBy(static sibling => sibling.WrittenAt).Last().Value]
+        : [.. snapshot.Siblings.Select(static sibling => sibling.Value)];
+
     // The resolver gets objects of its own, because it may merge into one of them.
     private T? Resolve() => snapshot.Siblings switch
     {
@@ -77,15 +82,5 @@ public sealed class Entry<T>(EntryKey key, EntrySnapshot snapshot, IValueSeriali
     private Sibling<T>[] ReadSiblings() =>
         [.. snapshot.Siblings.Select(sibling => new Sibling<T>(Read(sibling), sibling.WrittenAt, sibling.ExpiresAt))];
 
-    private T Read(Sibling sibling)
-    {
-        try
-        {
-            return serializer.Deserialize(sibling.Value);
-        }
-        catch (Exception invalid) when (invalid is not OutOfMemoryException)
-        {
-            throw BucketErrors.Unreadable(key, typeof(T), invalid);
-        }
-    }
+    private T Read(Sibling sibling) => new ValueCodec<T>(serializer).Decode(key, sibling.Value);
 }

@@ -9,12 +9,15 @@ internal sealed class TypedBucket<T>(IAkkaKvClient client, string name, BucketOp
 {
     private const int PauseMillisMax = 500;
 
-    private readonly IValueSerializer<T> _serializer = options.Serializer ?? ValueSerializer.DefaultOf<T>();
     private readonly RequestOptions _concurrent = WritesOf(options, WriteOrder.Concurrent);
     private readonly RequestOptions _replacing = WritesOf(options, WriteOrder.Replace);
     private readonly RequestOptions _updating = WritesOf(options, WriteOrder.IfUnchanged);
 
     public string Name => name;
+
+    public BucketOptions<T> Options => options;
+
+    public ValueCodec<T> Codec { get; } = new(options.Serializer);
 
     // An ordered or strong write replaces all values without one.
     private bool NeedsContext => _replacing.Order == WriteOrder.Concurrent && !StrongNames.IsStrong(name);
@@ -29,18 +32,18 @@ internal sealed class TypedBucket<T>(IAkkaKvClient client, string name, BucketOp
     }
 
     public ValueTask PutAsync(string key, T value, CancellationToken cancellationToken = default) =>
-        ReplaceAsync(KeyOf(key), BytesOf(value), options.TimeToLive, cancellationToken);
+        ReplaceAsync(KeyOf(key), Codec.Encode(value), options.TimeToLive, cancellationToken);
 
     public ValueTask PutAsync(string key, T value, TimeSpan timeToLive, CancellationToken cancellationToken = default)
     {
         ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(timeToLive, TimeSpan.Zero);
-        return ReplaceAsync(KeyOf(key), BytesOf(value), timeToLive, cancellationToken);
+        return ReplaceAsync(KeyOf(key), Codec.Encode(value), timeToLive, cancellationToken);
     }
 
     public async ValueTask PutAsync(Entry<T> entry, T value, CancellationToken cancellationToken = default)
     {
         EntryKey key = KeyOf(entry);
-        PutRequest put = PutOf(BytesOf(value), entry.Snapshot.Context, options.TimeToLive);
+        PutRequest put = PutOf(Codec.Rewrite(key, value, entry.Sources), entry.Snapshot.Context, options.TimeToLive);
         _ = (await client.PutAsync(key, put, _concurrent, cancellationToken).ConfigureAwait(false)).Value;
     }
 
@@ -51,7 +54,7 @@ internal sealed class TypedBucket<T>(IAkkaKvClient client, string name, BucketOp
         {
             Entry<T> entry = await GetEntryAsync(key, cancellationToken).ConfigureAwait(false);
             T value = update(entry.Value);
-            PutRequest put = PutOf(BytesOf(value), entry.Snapshot.Context, options.TimeToLive);
+            PutRequest put = PutOf(Codec.Rewrite(entry.StoredKey, value, entry.Sources), entry.Snapshot.Context, options.TimeToLive);
             if (put.ExpiresAt is null && entry.ExpiresAt is { } expiry)
                 put = put with { ExpiresAt = expiry, HasStoredExpiry = true };
             if (await TryPutAsync(entry.StoredKey, put, _updating, attempt, cancellationToken).ConfigureAwait(false))
@@ -83,7 +86,7 @@ internal sealed class TypedBucket<T>(IAkkaKvClient client, string name, BucketOp
 
     public ValueTask PutManyAsync(IEnumerable<KeyValuePair<string, T>> values, CancellationToken cancellationToken = default)
     {
-        Dictionary<EntryKey, ReadOnlyMemory<byte>> bytes = values.ToDictionary(pair => KeyOf(pair.Key), pair => BytesOf(pair.Value));
+        Dictionary<EntryKey, ReadOnlyMemory<byte>> bytes = values.ToDictionary(pair => KeyOf(pair.Key), pair => Codec.Encode(pair.Value));
         var write = new BatchWrite<BatchPut>(
             client, _replacing, (key, context) => new(key, PutOf(bytes[key], context, options.TimeToLive)), client.PutManyAsync)
         {
@@ -223,13 +226,9 @@ internal sealed class TypedBucket<T>(IAkkaKvClient client, string name, BucketOp
     }
 
     private PutRequest PutOf(ReadOnlyMemory<byte> bytes, CausalContext? context, TimeSpan? timeToLive) =>
-        new(bytes, _serializer.ContentType, context, timeToLive is null ? null : client.Clock.GetUtcNow() + timeToLive);
+        new(bytes, Codec.ContentType, context, timeToLive is null ? null : client.Clock.GetUtcNow() + timeToLive);
 
-    private ReadOnlyMemory<byte> BytesOf(T value) => value is null
-        ? throw new ArgumentNullException(nameof(value), "A value must not be null. To remove a key, use DeleteAsync.")
-        : _serializer.Serialize(value);
-
-    private Entry<T> EntryOf(EntryKey key, KvResult<EntrySnapshot> read) => new(key, read.Value, _serializer, options.Resolver);
+    private Entry<T> EntryOf(EntryKey key, KvResult<EntrySnapshot> read) => new(key, read.Value, Codec.Serializer, options.Resolver);
 
     private KeyQuery QueryOf(string prefix, ulong cursor = 0) => new(name) { Prefix = StrictText.Encode(prefix), Cursor = cursor };
 
