@@ -60,13 +60,13 @@ public sealed class ConditionTests
     }
 
     [Fact]
-    public async Task A_conditional_delete_of_a_key_without_a_value_writes_nothing()
+    public async Task A_conditional_delete_of_a_key_without_a_value_is_ordered_like_any_other()
     {
         await using var server = await TestServer.StartAsync();
 
         ((int)(await server.SendAsync("DELETE", Key, null, ("If-None-Match", "*"))).StatusCode).ShouldBe(204);
 
-        (await (await server.GetAsync(Key)).ProblemAsync(404, "not-found")).GetProperty("deleted").GetBoolean().ShouldBeFalse();
+        (await (await server.GetAsync(Key)).ProblemAsync(404, "not-found")).GetProperty("deleted").GetBoolean().ShouldBeTrue();
     }
 
     [Theory]
@@ -77,16 +77,16 @@ public sealed class ConditionTests
         int reads = 0;
         CheckedWrite write = new(EntryKey.FromText("b", "k"), own: null, RequestOptions.Default)
         {
-            Holds = _ => true, NamesValues = false, IsDelete = false,
+            Holds = _ => true, NamesValues = false,
         };
 
         KvResult<WriteReceipt> result = await write.RunAsync(
-            () =>
+            _ =>
             {
                 reads++;
                 return new(new EntrySnapshot([], Context: null, Quorum: null));
             },
-            (_, _) => new(OrderErrors.Changed() with { Outcome = outcome }));
+            _ => new(OrderErrors.Changed() with { Outcome = outcome }));
 
         (result.Error!.Code, result.Error.Outcome, reads).ShouldBe((code, outcome, attempts));
     }

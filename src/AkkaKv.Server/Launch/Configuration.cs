@@ -28,7 +28,7 @@ internal static class Configuration
                 + "--config FILE.");
         }
 
-        return result with { Notes = [.. result.Notes, .. notes] };
+        return result with { Notes = notes };
     }
 
     /// <summary>The full path of the configuration file; null when there is none.</summary>

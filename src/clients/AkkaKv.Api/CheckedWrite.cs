@@ -13,19 +13,19 @@ internal sealed class CheckedWrite(EntryKey key, CausalContext? own, RequestOpti
     /// <summary>The condition holds only for values that the writer knows.</summary>
     public required bool NamesValues { get; init; }
 
-    public required bool IsDelete { get; init; }
-
     /// <summary>The values for which the condition has failed; else null.</summary>
     public IReadOnlyList<Sibling>? Mismatch { get; private set; }
 
+    /// <param name="read">Reads the key in this mode. A fallback could lack the key, and so fail a condition that holds.</param>
+    /// <param name="write">Writes with this context, as <see cref="WriteOrder.IfUnchanged"/>.</param>
     public async ValueTask<KvResult<WriteReceipt>> RunAsync(
-        Func<ValueTask<KvResult<EntrySnapshot>>> read, Func<CausalContext?, WriteOrder, ValueTask<KvResult<WriteReceipt>>> write)
+        Func<QuorumMode, ValueTask<KvResult<EntrySnapshot>>> read, Func<CausalContext?, ValueTask<KvResult<WriteReceipt>>> write)
     {
         if (OrderErrors.RefusalOf(asked) is { } undefined)
             return undefined;
         for (int attempt = 1; attempt <= AttemptsMax; attempt++)
         {
-            if (!(await read().ConfigureAwait(false)).TryGetValue(out EntrySnapshot? entry, out KvError? error))
+            if (!(await read(QuorumMode.Strict).ConfigureAwait(false)).TryGetValue(out EntrySnapshot? entry, out KvError? error))
                 return error;
             if (!Holds(entry.Siblings))
             {
@@ -33,15 +33,11 @@ internal sealed class CheckedWrite(EntryKey key, CausalContext? own, RequestOpti
                 return RequestErrors.PreconditionFailed(entry.Siblings);
             }
 
-            // A delete might have no context, and would remove a value written since.
-            if (IsDelete && !entry.Found)
-                return new WriteReceipt(Tag: null, entry.Context, Siblings: 0, Quorum: null);
-
             // The writer's context is out of date, and nothing else permits it to replace the values that it has not read.
             if (attempt > 1 && own is not null && entry.Found && !NamesValues && asked.Order != WriteOrder.Replace)
-                return await write(own, asked.Order).ConfigureAwait(false);
+                return OrderErrors.Changed();
             CausalContext? context = attempt == 1 ? own ?? entry.Context : entry.Context;
-            KvResult<WriteReceipt> written = await write(context, WriteOrder.IfUnchanged).ConfigureAwait(false);
+            KvResult<WriteReceipt> written = await write(context).ConfigureAwait(false);
             if (written.Error is not { Code: KvErrorCode.PreconditionFailed, Outcome: KvOutcome.NotAttempted }
                 || StrongNames.IsStrong(key.Bucket))
                 return written;

@@ -45,12 +45,12 @@ public static class ConditionalWrites
         {
             Holds = found => found.Select(static sibling => sibling.Tag).ToHashSet(StringComparer.Ordinal).SetEquals(tags),
             NamesValues = true,
-            IsDelete = put is null,
         };
+        RequestOptions ifUnchanged = options with { Order = WriteOrder.IfUnchanged };
         return write.RunAsync(
-            () => store.GetAsync(key, options with { WithoutValues = true, WithoutContext = false }, cancellation),
-            (context, order) => put is null
-                ? store.DeleteAsync(key, context, options with { Order = order }, cancellation)
-                : store.PutAsync(key, put with { Context = context }, options with { Order = order }, cancellation));
+            mode => store.GetAsync(key, options with { Mode = mode, WithoutValues = true, WithoutContext = false }, cancellation),
+            context => put is null
+                ? store.DeleteAsync(key, context, ifUnchanged, cancellation)
+                : store.PutAsync(key, put with { Context = context }, ifUnchanged, cancellation));
     }
 }

@@ -12,8 +12,8 @@ public enum QuorumMode
 
 /// <summary>How a write to an ordinary bucket relates to the other writes of its key. See docs/concepts/guarantees.md.</summary>
 /// <remarks>
-/// An ordered write needs the cluster's N and a majority of the key's owners. Without them it still succeeds, and a
-/// concurrent write becomes its sibling.
+/// An ordered write needs a majority of the key's owners. In the buckets of Redis and memcached every write is ordered: one with a context
+/// is <see cref="IfUnchanged"/>, and one without is a SET or a DEL.
 /// </remarks>
 public enum WriteOrder
 {
@@ -21,11 +21,13 @@ public enum WriteOrder
     Concurrent = 0,
 
     /// <summary>It takes its turn at the key's primary, and replaces all values. It needs no context.</summary>
+    /// <remarks>Without a majority, or with its own N, it still succeeds. A concurrent write is then its sibling.</remarks>
     Replace = 1,
 
     /// <summary>
     /// As <see cref="Replace"/>, if the key is as the read of its context has found it; without a context, if the key has no value.
     /// Otherwise the error is <see cref="KvErrorCode.PreconditionFailed"/>: read again. A change of the primary can cause that too.
+    /// Without a majority it is refused.
     /// </summary>
     IfUnchanged = 2,
 }
@@ -64,6 +66,9 @@ public sealed record RequestOptions(int? N = null, int? R = null, int? W = null,
 
     /// <summary>The value of an unordered put ranks below a concurrent ordered write.</summary>
     internal bool Yields { get; init; }
+
+    /// <summary>The write runs at any owner and keeps siblings, whatever its bucket and its <see cref="Order"/> are.</summary>
+    internal bool KeepsSiblings { get; init; }
 
     /// <summary>A read leaves out the JSON of a structured value, and sets <see cref="Sibling.Entries"/>.</summary>
     internal bool ForCommands { get; init; }

@@ -8,7 +8,6 @@ internal static class ErrorCauses
 
     private static KvErrorCause CauseOf(KvError error) => error switch
     {
-        _ when Begins(error, "The number is a string of Redis, and only the key's primary") => KvErrorCause.NeedsPrimary,
         _ when Begins(error, "The command cannot go through this collection in one step.") => KvErrorCause.NeedsPieces,
         _ when Has(error, " has a new data directory, and does not vote on a strong key") => KvErrorCause.Recovering,
         { Code: KvErrorCode.InvalidMetadata } when Has(error, "An expiry must lie in the future") => KvErrorCause.Expired,

@@ -112,9 +112,6 @@ internal enum KvErrorCause : byte
     /// <summary>The owner has a new data directory, and does not vote until it has caught up.</summary>
     Recovering,
 
-    /// <summary>Only the key's primary can apply the update.</summary>
-    NeedsPrimary,
-
     /// <summary>The transaction must run again, and go through its collections in pieces.</summary>
     NeedsPieces,
 

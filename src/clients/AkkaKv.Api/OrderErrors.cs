@@ -12,7 +12,7 @@ internal static class OrderErrors
 
     public static KvError NoMajority() => new(
         KvErrorCode.NotEnoughReplicas,
-        "Too few owners of the key can vote, so the result of this command could be lost. Nothing was changed. Retry when they are back.",
+        "Too few owners of the key can vote, so this request cannot be ordered. Nothing was changed. Retry when they are back.",
         Retryable: true);
 
     public static KvError NoMajorityBeforeUpgrade() => new(
@@ -25,6 +25,14 @@ internal static class OrderErrors
         KvErrorCode.InvalidQuorum,
         $"The bucket {bucket} has its own N, so at format level 4 a member of the previous release could undo this command. Nothing was "
             + "changed. Finish the upgrade, or choose the rule 'refuse' ('akkakv cluster without-majority refuse').");
+
+    public static KvError OtherN(int n) => new(
+        KvErrorCode.InvalidQuorum,
+        $"This write must be ordered, so its N must be that of its bucket; found {n}. Nothing was changed. Leave N out.");
+
+    public static KvError MoreThanVoters(int w, int voters) => new(
+        KvErrorCode.InvalidQuorum,
+        $"This write must be ordered, and only {voters} owners vote. So W must be at most {voters}; found {w}. Nothing was changed.");
 
     /// <param name="missing">The founders that this node does not reach.</param>
     public static KvError NotFounded(IReadOnlyList<string> missing) => new(
@@ -44,6 +52,11 @@ internal static class OrderErrors
     public static KvError NotBegun() => new(
         KvErrorCode.QuorumNotReached,
         "No primary of the key began the write in time. Nothing was changed. Retry.",
+        Retryable: true);
+
+    public static KvError Overtaken() => new(
+        KvErrorCode.QuorumNotReached,
+        "The key's primary did not take this command, and a later one of the pipeline may have run. This one has changed nothing. Retry.",
         Retryable: true);
 
     public static KvError NotConfirmed(string primary) => new(

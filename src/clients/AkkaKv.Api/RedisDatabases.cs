@@ -1,3 +1,5 @@
+using System.Collections.Frozen;
+
 namespace AkkaKv.Api;
 
 /// <summary>The buckets that Redis clients see. A value does not record its protocol, so all their values count as Redis's.</summary>
@@ -7,7 +9,9 @@ internal static class RedisDatabases
     public static IReadOnlyList<string> Buckets { get; } =
         [.. Enumerable.Range(0, 32).Select(static database => $"{(database < 16 ? "" : StrongNames.Prefix)}db{database}")];
 
-    public static bool Contains(string bucket) => Buckets.Contains(bucket);
+    private static FrozenSet<string> Names { get; } = Buckets.ToFrozenSet(StringComparer.Ordinal);
+
+    public static bool Contains(string bucket) => Names.Contains(bucket);
 
     /// <summary>True also for the bucket of memcached.</summary>
     public static bool TakesCommands(string bucket) => bucket == "memcached" || Contains(bucket);

@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using AkkaKv.Api;
+using AkkaKv.Api.Structures;
 using AkkaKv.AspNetCore.Connections;
 using AkkaKv.Serving;
 using AkkaKv.Serving.Budget;
@@ -50,12 +51,13 @@ internal sealed class KvWrites(
             bool isStrong = StrongNames.IsStrong(key.Bucket);
 
             var put = new PutRequest(body.Bytes, context.Request.ContentType, seen, expiry, query.LastWriteWins) { WrittenAt = writtenAt };
-            if (!StructuredBodies.Adapt(context.Request, query, put).TryGetValue(out PutRequest? adapted, out KvError? malformed))
+            if (!StructuredBodies.Adapt(context.Request, query, put).TryGetValue(out PutRequest? adapted, out KvError? malformed)
+                || !Update.AddId(adapted, key, context.Request.Headers[KvHeaders.Id]).TryGetValue(out adapted, out malformed))
                 await ProblemWriter.WriteAsync(context, Problems.Of(malformed));
             else if (isStrong)
                 await Strong.WriteAsync(context, key, adapted, seen, condition, query.Options);
             else if (condition is not null)
-                await WriteIfAsync(context, key, adapted, condition.WriteOf(key, seen, query.Options, isDelete: false), query.Options);
+                await WriteIfAsync(context, key, adapted, condition.WriteOf(key, seen, query.Options), query.Options);
             else
                 await AnswerAsync(context, await StoreAsync(key, adapted, query.Options, TokenOf(context, adapted)), tagged: true);
             refusals.Apply(context, body.Bytes.Length);
@@ -80,22 +82,22 @@ internal sealed class KvWrites(
             return;
         }
 
-        if (condition is not null)
-        {
-            await WriteIfAsync(context, key, put: null, condition.WriteOf(key, seen, query.Options, isDelete: true), query.Options);
-            return;
-        }
-
-        await AnswerAsync(context, await store.DeleteAsync(key, seen, query.Options, context.RequestAborted), tagged: false);
+        if (context.Request.Headers.ContainsKey(KvHeaders.Id))
+            await ProblemWriter.WriteAsync(context, Problems.Of(RequestId.NotKept));
+        else if (condition is not null)
+            await WriteIfAsync(context, key, put: null, condition.WriteOf(key, seen, query.Options), query.Options);
+        else
+            await AnswerAsync(context, await store.DeleteAsync(key, seen, query.Options, context.RequestAborted), tagged: false);
     }
 
     private async Task WriteIfAsync(HttpContext context, EntryKey key, PutRequest? put, CheckedWrite write, RequestOptions options)
     {
+        RequestOptions ifUnchanged = options with { Order = WriteOrder.IfUnchanged };
         KvResult<WriteReceipt> result = await write.RunAsync(
-            () => reads.SummaryAsync(key, options, StreamBudget.TokenOfLargeWork(context)),
-            async (seen, order) => put is null
-                ? await store.DeleteAsync(key, seen, options with { Order = order }, context.RequestAborted)
-                : await StoreAsync(key, put with { Context = seen }, options with { Order = order }, TokenOf(context, put)));
+            mode => reads.SummaryAsync(key, options with { Mode = mode }, StreamBudget.TokenOfLargeWork(context)),
+            seen => put is null
+                ? store.DeleteAsync(key, seen, ifUnchanged, context.RequestAborted)
+                : StoreAsync(key, put with { Context = seen }, ifUnchanged, TokenOf(context, put)));
         if (write.Mismatch is { } found)
         {
             context.Response.Headers[KvHeaders.Siblings] = QuorumText.OfCount(found.Count);

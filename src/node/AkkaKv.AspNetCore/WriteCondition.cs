@@ -27,11 +27,10 @@ internal sealed record WriteCondition(IList<EntityTagHeaderValue>? IfMatch, ILis
             : Problems.Of(new KvError(KvErrorCode.PreconditionFailed, "The key has another ETag than If-Match names. Read it without.")));
 
     /// <summary>A write to an ordinary bucket under this condition.</summary>
-    public CheckedWrite WriteOf(EntryKey key, CausalContext? seen, RequestOptions options, bool isDelete) => new(key, seen, options)
+    public CheckedWrite WriteOf(EntryKey key, CausalContext? seen, RequestOptions options) => new(key, seen, options)
     {
         Holds = HoldsFor,
         NamesValues = IfMatch is not null && !IfMatch.Contains(EntityTagHeaderValue.Any),
-        IsDelete = isDelete,
     };
 
     /// <summary>Whether a key with these values may be written.</summary>

@@ -1,4 +1,5 @@
 using AkkaKv.Api;
+using AkkaKv.Api.Structures;
 using AkkaKv.AspNetCore;
 using AkkaKv.Serving;
 using AkkaKv.Serving.Budget;
@@ -9,9 +10,14 @@ namespace AkkaKv.Grpc;
 /// <summary>An authorized write of one key. Without a put it is a delete.</summary>
 internal sealed record KeyWrite(EntryKey Key, PutRequest? Put, CausalContext? Seen, WriteCondition? Condition)
 {
-    public async Task<V1.WriteResponse> RunAsync(string idempotencyKey, V1.Options? options, ServerCallContext context)
+    public Task<V1.WriteResponse> RunAsync(string id, V1.Options? options, ServerCallContext context) =>
+        id.Length == 0 ? WriteAsync(id: null, options, context)
+        : Put is not null ? (this with { Put = Update.AddId(Put, Key, id).OrThrow() }).WriteAsync(id, options, context)
+        : StrongNames.IsStrong(Key.Bucket) ? WriteAsync(id, options, context)
+        : throw CallErrors.ExceptionOf(Problems.Of(RequestId.NotKept));
+
+    private async Task<V1.WriteResponse> WriteAsync(string? id, V1.Options? options, ServerCallContext context)
     {
-        string? id = Requests.IdempotencyKeyOf(idempotencyKey, Key);
         KvResult<WriteReceipt> written = StrongNames.IsStrong(Key.Bucket)
             ? await WriteStrongAsync(CallState.Of(context).Entries.Writes.Strong, id, Requests.OptionsOf(options, context))
             : Condition is null ? await SendAsync(CallState.Of(context), Seen, Requests.OptionsOf(options, context))
@@ -33,9 +39,9 @@ internal sealed record KeyWrite(EntryKey Key, PutRequest? Put, CausalContext? Se
 
         // Each step has the time that the ones before it have left.
         var reads = new LargeReads(call.Node, call.Gate.Responses);
-        return await condition.WriteOf(Key, Seen, options, isDelete: Put is null).RunAsync(
-            () => reads.SummaryAsync(Key, Requests.OptionsOf(given, context), CancellationToken.None),
-            (seen, order) => SendAsync(call, seen, Requests.OptionsOf(given, context) with { Order = order }));
+        return await condition.WriteOf(Key, Seen, options).RunAsync(
+            mode => reads.SummaryAsync(Key, Requests.OptionsOf(given, context) with { Mode = mode }, CancellationToken.None),
+            seen => SendAsync(call, seen, Requests.OptionsOf(given, context) with { Order = WriteOrder.IfUnchanged }));
     }
 
     private ValueTask<KvResult<WriteReceipt>> SendAsync(CallState call, CausalContext? seen, RequestOptions options) => Put is null

@@ -58,10 +58,6 @@ internal static class Requests
         _ => throw Invalid("A condition must have \"exists\", or the tag of an earlier response."),
     };
 
-    public static string? IdempotencyKeyOf(string id, EntryKey key) => id.Length == 0 || StrongNames.IsStrong(key.Bucket)
-        ? OrNull(id)
-        : throw Invalid("Only a strong bucket takes an idempotency_key.");
-
     public static KeyQuery QueryOf(V1.ScanRequest scan)
     {
         var query = new KeyQuery(scan.Bucket)

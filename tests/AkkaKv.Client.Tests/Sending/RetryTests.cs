@@ -148,13 +148,13 @@ public sealed class RetryTests : IDisposable
     }
 
     [Theory]
-    [InlineData("", 1)]
-    [InlineData("/field", 2)]
-    public async Task An_unknown_change_of_only_a_keys_expiry_is_not_repeated_despite_its_id(string path, int attempts)
+    [InlineData(null, 1)]
+    [InlineData("id", 2)]
+    public async Task An_unknown_change_of_a_keys_expiry_is_repeated_only_with_an_id(string? id, int attempts)
     {
         _store.Before = _ => FakeAnswer.Problem(503, "quorum-not-reached", "indeterminate", retryable: true);
         using var client = Client(options => options with { RetryIndeterminate = true, AttemptsMax = 2 });
-        PutRequest expire = new Update { Id = "id" }.Expire(path, TimeSpan.FromHours(1)).ToPut();
+        PutRequest expire = new Update { Id = id }.Expire("", TimeSpan.FromHours(1)).ToPut();
 
         (await client.PutAsync(Key, expire, Plain, CancellationToken.None)).Error!.Outcome.ShouldBe(KvOutcome.Indeterminate);
 

@@ -95,25 +95,72 @@ public sealed class MixedProtocolTests(ITestOutputHelper output, SharedCluster s
         }
     });
 
+    [Fact]
+    public Task A_put_beside_a_command_is_kept_or_refused() => shared.RunAsync(output, async cluster =>
+    {
+        using var client = AkkaKvClient.Connect(cluster.Nodes[1].Url);
+        using var redis = new RawClient(cluster.Nodes[0].ClientPort());
+        for (int round = 0; round < 100; round++)
+        {
+            redis.Ask("set k 5");
+            CausalContext? read = (await client.GetAsync(KeyOf(0))).Value.Context;
+
+            ValueTask<KvResult<WriteReceipt>> put = client.PutAsync(KeyOf(0), new PutRequest("100"u8.ToArray(), Context: read));
+            string incremented = redis.Ask("incr k");
+
+            (incremented, (await put).Error?.Code, redis.Ask("get k")).ShouldBeOneOf((":101", null, "$101"), (":6", KvErrorCode.PreconditionFailed, "$6"));
+        }
+    });
+
+    [Fact]
+    public Task Only_KV_SET_makes_siblings_in_a_database() => shared.RunAsync(output, async cluster =>
+    {
+        using var redis = new RawClient(cluster.Nodes[0].ClientPort());
+        redis.Pipeline("set k a", "kv.set k b")[1].ShouldEndWith("$siblings :2");
+
+        (await cluster.Nodes[1].Http.PutAsync("/kv/db0/k", "c")).Status.ShouldBe(204);
+
+        redis.Ask("kv.get k").ShouldEndWith("$values *1 $c");
+    });
+
+    [Theory]
+    [InlineData(2)]
+    [InlineData(100)]
+    public Task A_pipeline_in_a_strong_database_keeps_its_order(int keys) => shared.RunAsync(output, cluster => Task.Run(() =>
+    {
+        using RawClient writer = new(cluster.Nodes[0].ClientPort()), reader = new(cluster.Nodes[1].ClientPort());
+        (writer.Ask("select 16"), reader.Ask("select 16")).ShouldBe(("+OK", "+OK"));
+        string[] names = [.. Enumerable.Range(0, keys).Select(key => $"ordered-{keys}-{key}")];
+        for (int round = 1; round <= 10; round++)
+        {
+            // The first write takes longest, because it is large.
+            writer.Send(names.Select((name, at) => RawClient.Resp("set", name, $"{round}".PadRight(at == 0 ? 50_000 : 0))));
+            while (reader.Ask($"get {names[^1]}") != $"${round}")
+                continue;
+
+            reader.Pipeline([.. names.Select(name => $"get {name}")]).Select(reply => reply.TrimEnd()).ShouldAllBe(reply => reply == $"${round}");
+            names.Select(_ => writer.Read()).ShouldAllBe(reply => reply == "+OK");
+        }
+
+        writer.Pipeline($"lpush {names[0]} a", $"incr {names[1]}", "del s1", "sadd s2 a", "srem s2 a").Select(reply => reply.Split(' ')[0])
+            .ShouldBe(["-WRONGTYPE", ":11", ":0", ":1", ":1"]);
+    }));
+
     [Theory]
     [InlineData(ContentTypes.Structured, """{"name":"Ann","age":7}""", "/name")]
     [InlineData(ContentTypes.Structured, """{"name":"Ann","age":7}""", "")]
-    [InlineData(ContentTypes.Structured, """[{"a":"b"}]""", "/0")]
     [InlineData("text/plain", "tea", "")]
-    public Task A_document_of_HTTP_keeps_a_value_of_another_type_as_in_any_bucket(string type, string document, string path) =>
+    public Task A_value_of_HTTP_gets_no_second_type_that_a_command_would_discard(string type, string document, string path) =>
         shared.RunAsync(output, async cluster =>
         {
             using var client = AkkaKvClient.Connect(cluster.Nodes[0].Url);
-            var results = new List<string>();
-            foreach (EntryKey key in new[] { "db0", "documents" }.Select(bucket => EntryKey.FromText(bucket, $"{document}{path}")))
-            {
-                (await client.PutAsync(key, new PutRequest(Encoding.UTF8.GetBytes(document), type), new RequestOptions(W: 3))).Error.ShouldBeNull();
-                (await client.UpdateAsync(key, new Update().Include(path, "x"))).Error.ShouldBeNull();
-                results.Add(string.Join(" beside ", (await client.GetAsync(key)).Value.Siblings.Select(one => Encoding.UTF8.GetString(one.Value.Span))));
-            }
+            var key = EntryKey.FromText("db0", $"{document}{path}");
+            (await client.PutAsync(key, new PutRequest(Encoding.UTF8.GetBytes(document), type))).Error.ShouldBeNull();
+            Sibling before = (await client.GetAsync(key)).Value.Siblings.ShouldHaveSingleItem();
 
-            results[0].ShouldMatch(@"\$conflict| beside ");
-            results[0].ShouldBe(results[1]);
+            (await client.UpdateAsync(key, new Update().Include(path, "x"))).Error!.Code.ShouldBe(KvErrorCode.UpdateFailed);
+
+            (await client.GetAsync(key)).Value.Siblings.ShouldHaveSingleItem().Tag.ShouldBe(before.Tag);
         });
 
     private static EntryKey KeyOf(int database) => EntryKey.FromText(database < 16 ? $"db{database}" : $"strong:db{database}", "k");

@@ -1,5 +1,6 @@
 using System.Globalization;
 using AkkaKv.Api;
+using AkkaKv.Api.Buckets;
 using AkkaKv.Client;
 using AkkaKv.Cluster.Tests.Faults.Networks;
 using AkkaKv.Cluster.Tests.Http;
@@ -31,21 +32,61 @@ public sealed class SplitClusterTests(ITestOutputHelper output)
             var outcomes = new (string Pair, string Names)[Keys];
             await ForEachKeyAsync(key => Task.FromResult(outcomes[key] = ChangeTwoKeys(sides, key)));
             string shared = KvHttp.PathOf("db0", $"k{Array.IndexOf(serving, 0)}");
-            foreach (NodeProcess side in sides)
-                (await side.Http.PutAsync(shared, side.Name)).Status.ShouldBe(204);
+            (await sides[0].Http.PutAsync(shared, "2")).Status.ShouldBe(204);
+            (await sides[1].Http.PutAsync(shared, "lost")).Status.ShouldBe(503);
 
             mesh.Heal();
             await cluster.WaitWholeAsync();
-            (await sides[0].Http.GetAsync(shared + "?r=3")).Texts.ShouldBe(["2", sides[0].Name, sides[1].Name]);
+            (await sides[0].Http.GetAsync(shared + "?r=3")).Texts.ShouldBe(["2"]);
             await ForEachKeyAsync(async key =>
             {
                 (await AnswerAsync(sides[0], "select 1", $"mget x{key} y{key}")).ShouldBe(outcomes[key].Pair);
                 (await AnswerAsync(sides[0], "select 1", $"mget old{key} new{key}")).ShouldBe(outcomes[key].Names);
-                if (key != Array.IndexOf(serving, 0))
-                    (await AnswerAsync(sides[1 - serving[key]], $"get k{key}")).ShouldBe("$2");
+                (await AnswerAsync(sides[1 - serving[key]], $"get k{key}")).ShouldBe("$2");
             });
             outcomes.Select(one => one.Names).Distinct().Count().ShouldBe(2);
         });
+
+    [Fact]
+    public Task Conditions_hold_in_a_split_and_plain_puts_succeed_on_both_sides() => RunAsync(nodes: 5, [], async (cluster, mesh) =>
+    {
+        NodeProcess[] sides = [cluster.Nodes[0], cluster.Nodes[2]];
+        using AkkaKvClient two = Connect(sides[0]), three = Connect(sides[1]);
+        AkkaKvClient[] clients = [two, three];
+        await ForEachKeyAsync(key => two.Bucket<int>("counts").PutAsync($"{key}", 5).AsTask());
+        await SplitAsync(cluster, mesh, 2);
+
+        (int[] winners, int[] increments, bool[] isShared) = (new int[Keys], new int[Keys], new bool[Keys]);
+        await ForEachKeyAsync(async key =>
+        {
+            string name = KvHttp.PathOf("names", $"{key}", "?timeout=20s");
+            int[] statuses = await Task.WhenAll(sides.Select(async side => (await side.Http.PutIfAbsentAsync(name, side.Name)).Status));
+            statuses.ShouldBe([204, 503], ignoreOrder: true);
+            winners[key] = Array.IndexOf(statuses, 204);
+            increments[key] = (await Task.WhenAll(clients.Concat(clients).Select(client => TryIncrementAsync(client, $"{key}")))).Count(done => done);
+
+            // A put needs one owner on its side.
+            var plain = EntryKey.FromText("plain", $"{key}");
+            int near = (await two.Diagnostics.PlacementAsync(plain)).Value.Owners.Count(owner => cluster.Nodes.Take(2).Any(node => node.Name == owner.Name));
+            isShared[key] = near > 0;
+            foreach (NodeProcess side in isShared[key] ? sides : [])
+                (await side.Http.PutAsync(KvHttp.PathOf("plain", $"{key}"), side.Name)).Status.ShouldBe(204);
+        });
+
+        mesh.Heal();
+        await cluster.WaitWholeAsync();
+        output.WriteLine($"names of the two nodes: {winners.Count(side => side == 0)}; increments: {increments.Sum()}; plain keys: {isShared.Count(one => one)}");
+        winners.Distinct().Order().ShouldBe([0, 1]);
+        increments.ShouldAllBe(count => count == 2);
+        isShared.Count(one => one).ShouldBeGreaterThan(Keys / 2);
+        await ForEachKeyAsync(async key =>
+        {
+            (await sides[0].Http.GetAsync(KvHttp.PathOf("names", $"{key}", "?r=3"))).Texts.ShouldBe([sides[winners[key]].Name]);
+            (await sides[0].Http.GetAsync(KvHttp.PathOf("counts", $"{key}", "?r=3"))).Texts.ShouldBe(["7"]);
+            if (isShared[key])
+                (await sides[0].Http.GetAsync(KvHttp.PathOf("plain", $"{key}", "?r=3"))).Texts.ShouldBe([sides[0].Name, sides[1].Name], ignoreOrder: true);
+        });
+    });
 
     [Fact]
     [Trait(Tier.Name, Tier.Full)]
@@ -67,6 +108,19 @@ public sealed class SplitClusterTests(ITestOutputHelper output)
             client.Pipeline("mset a 2 b 2", "append a x", "rename a c", "eval \"return redis.call('incr', 'n')\" 0")
                 .ShouldAllBe(reply => KindOf(reply) == Refused);
         });
+
+    private static async Task<bool> TryIncrementAsync(AkkaKvClient client, string key)
+    {
+        try
+        {
+            await client.Bucket<int>("counts").UpdateAsync(key, count => count + 1);
+            return true;
+        }
+        catch (AkkaKvUnavailableException)
+        {
+            return false;
+        }
+    }
 
     /// <returns>The side that serves the key.</returns>
     private static async Task<int> CheckOneKeyAsync(NodeProcess[] sides, string key)

@@ -19,7 +19,7 @@ public sealed class EarlyCopyTests
         _world.Trace.Clear();
     }
 
-    private static EntryKey Key => OrderWorld.Key;
+    private static EntryKey Key => EntryKey.FromText("b", "k");
 
     private NodeId Node => _world.Nodes[0];
 
@@ -51,7 +51,7 @@ public sealed class EarlyCopyTests
         (Own.Holds, Own.WriteOutcome) = (false, StoreOutcome.Done);
         _world.Put(Node, Key, "third");
 
-        _world.Heal().ShouldBe(["first", "second", "third"], ignoreOrder: true);
+        _world.Heal(Key).ShouldBe(["first", "second", "third"], ignoreOrder: true);
     }
 
     [Fact]

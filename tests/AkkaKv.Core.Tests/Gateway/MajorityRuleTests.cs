@@ -37,7 +37,8 @@ public sealed class MajorityRuleTests
 
         (world.Run(owners[1], "set k a"), world.Run(owners[0], "set k b")).ShouldBe(("OK", reply));
         (world.Run(owners[0], "append k c"), world.Run(owners[0], "set k c nx")).ShouldBe((Refused, Refused));
-        world.Wait<PutResponse>(world.StartPut(owners[0], Key, "plain")).Result.Error.ShouldBeNull();
+        (world.Wait<PutResponse>(world.StartPut(owners[0], Key, "put")).Result.Error?.Outcome.ToString() ?? "OK").ShouldBe(reply);
+        world.Wait<PutResponse>(world.StartPut(owners[0], Key, "plain", options: Unordered)).Result.Error.ShouldBeNull();
         var isCut = world.Loses;
         AttemptTransaction(world, new TestPrograms(world) { Delays = isCut }, owners[0]).ShouldBeNull();
     }
@@ -192,7 +193,8 @@ public sealed class MajorityRuleTests
             TestWorld world = Found(Unset, rule, new());
             NodeId node = world.CandidatesOf(Key)[1];
             world.RunAll(node, "set k first");
-            Action[] requests = [() => world.RunAll(node, "set k v"), () => world.RunAll(node, "get k"), () => world.Put(node, Key, "v")];
+            var plain = EntryKey.FromText("b", "k");
+            Action[] requests = [() => world.RunAll(node, "set k v"), () => world.RunAll(node, "get k"), () => world.Put(world.OwnersOf(plain)[1], plain, "v")];
             return Array.ConvertAll(requests, request =>
             {
                 world.Trace.Clear();

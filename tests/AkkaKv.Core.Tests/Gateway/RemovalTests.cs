@@ -5,6 +5,7 @@ using AkkaKv.Core.Coordination;
 using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Holds;
 using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Replica;
 using AkkaKv.Core.Ring;
 using AkkaKv.Core.Tests.Harness;
 using AkkaKv.Core.Tests.Transactions;
@@ -83,19 +84,6 @@ public sealed class RemovalTests
         value.ShouldNotContain("milk");
     }
 
-    [Fact]
-    public void Without_a_majority_a_pop_and_a_delete_still_run()
-    {
-        NodeId owner = _world.OwnersOf(Plain).Intersect(_world.OwnersOf(Key)).First();
-        ResultsOf(Send(owner, """[{"op":"push","path":"","values":[1,2]}]"""));
-
-        _world.Split(owner, _world.Nodes.Except(_world.OwnersOf(Plain)).First());
-        ResultsOf(Pop(owner)).ShouldBe("[[2]]");
-        _world.Heal();
-        _world.Split(owner, _world.Nodes.Except(_world.OwnersOf(Key)).First());
-        _world.Wait<PutResponse>(Delete(owner, Key, context: null)).Result.Error.ShouldBeNull();
-    }
-
     [Theory]
     [InlineData(10)]
     [InlineData(10_000)]
@@ -128,33 +116,69 @@ public sealed class RemovalTests
         _world.Get(owners[0], Plain, new(R: 3)).Value.Found.ShouldBeFalse();
     }
 
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public void A_pop_never_ignores_a_push_that_its_context_covers(bool isOwnerBack)
+    [Fact]
+    public void A_pop_never_ignores_a_push_that_its_context_covers()
     {
         (NodeId primary, NodeId lone) = (_world.CandidatesOf(Plain)[0], _world.CandidatesOf(Plain)[2]);
         ResultsOf(Send(primary, """[{"op":"push","path":"","values":[1]}]"""));
         _world.Split(lone, _world.Nodes.Except(_world.OwnersOf(Plain)).First());
         CausalContext? pushed = _world.Wait<PutResponse>(Send(lone, """[{"op":"push","path":"","values":[2]}]""")).Result.Value.Context;
-        if (isOwnerBack)
-        {
-            _world.Loses = (from, to, _) => from.Role == ActorRole.Hints || (from.Role == ActorRole.Order && to.Node == lone);
-            Array.ForEach(_world.CandidatesOf(Plain)[..2], other => _world.Connect(lone, other));
-        }
 
-        ulong pop = Send(primary, """[{"op":"pop","path":""}]""", pushed);
+        _world.Wait<PutResponse>(Pop(primary, pushed)).Result.Error.ShouldBe(UpdateErrors.Behind());
+        _world.Heal();
+        ResultsOf(Pop(primary, pushed)).ShouldBe("[[2]]");
+    }
 
-        if (isOwnerBack)
-            ResultsOf(pop).ShouldBe("[[2]]");
-        else
-            _world.Wait<PutResponse>(pop).Result.Error.ShouldBe(UpdateErrors.Behind());
+    [Theory]
+    [InlineData(10, WriteOrder.Concurrent)]
+    [InlineData(10, WriteOrder.Replace)]
+    [InlineData(10_000, WriteOrder.Concurrent)]
+    public void A_put_replaces_the_value_that_it_has_read_although_that_was_prolonged_since(int bytes, WriteOrder first)
+    {
+        NodeId[] owners = _world.OwnersOf(Plain);
+        _world.Wait<PutResponse>(_world.StartPut(owners[0], Plain, new string('v', bytes), options: new() { Order = first }));
+        CausalContext? read = _world.Get(owners[0], Plain).Value.Context;
+        Prolong(owners[1]);
+        Prolong(owners[0]);
+
+        _world.Put(owners[2], Plain, "new", read).Value.Siblings.ShouldBe(1);
+
+        ValuesOf(owners[0]).ShouldBe(["new"]);
     }
 
     [Fact]
-    public void A_prolonged_value_keeps_its_bytes()
+    public void A_put_keeps_a_prolonged_value_that_it_has_not_read()
     {
-        byte[] stored = Convert.FromHexString("0101070000000000000002010002420100000000000000E8030000000000000176");
+        NodeId node = _world.OwnersOf(Plain)[0];
+        CausalContext? read = _world.Put(node, Plain, "read").Value.Context;
+        _world.Put(node, Plain, "unread", read);
+        Prolong(node);
+
+        _world.Put(node, Plain, "new", read);
+
+        ValuesOf(node).ShouldBe(["unread", "new"], ignoreOrder: true);
+    }
+
+    [Theory]
+    [InlineData(FormatLevels.Previous, false)]
+    [InlineData(FormatLevels.Newest, true)]
+    public void A_prolonged_value_names_its_first_write_only_when_all_members_read_that(FormatLevel formats, bool hasOrigin)
+    {
+        _world = Of(nodes: 3, formats: formats);
+        _world.Put(_world.Nodes[0], Plain, "v");
+
+        Prolong(_world.Nodes[0]);
+
+        SiblingSetCodec.TryDecode(_world.Trace.Select(sent => sent.Message).OfType<ReplicaMergeRequest>().Last().Object, out SiblingSet sent).ShouldBeTrue();
+        (sent.Plain[0].Content.IsRenewed, sent.Plain[0].Content is RenewedContent).ShouldBe((true, hasOrigin));
+    }
+
+    [Theory]
+    [InlineData("0101070000000000000002010002420100000000000000E8030000000000000176")]
+    [InlineData("0101070000000000000002010002C20700000000000000010100000000000000E8030000000000000176")]
+    public void A_prolonged_value_keeps_its_bytes(string hex)
+    {
+        byte[] stored = Convert.FromHexString(hex);
 
         SiblingSetCodec.TryDecode(stored, out SiblingSet set).ShouldBeTrue();
         (set.Plain[0].Content.IsRenewed, set.Plain[0].Content.ExpiresAtMillis).ShouldBe((true, 1000));
@@ -193,6 +217,10 @@ public sealed class RemovalTests
 
         string Execute(string lines) => new TestTransaction(_world, _world.Nodes[0], "strong:db16", ++number).Execute(lines.Split(';'));
     }
+
+    private void Prolong(NodeId node) => ResultsOf(Send(node, """[{"op":"expire","path":"","ttl":"30m"}]""", _world.Get(node, Plain).Value.Context));
+
+    private IEnumerable<string> ValuesOf(NodeId node) => _world.Get(node, Plain, new(R: 3)).Value.Siblings.Select(one => Encoding.ASCII.GetString(one.Value.Span));
 
     private ulong Delete(NodeId node, EntryKey key, CausalContext? context) =>
         _world.Ask(node, to => new GatewayDeleteRequest(key, context, RequestOptions.Default, to));

@@ -57,21 +57,6 @@ public sealed class WithoutMajorityTests
     }
 
     [Theory]
-    [InlineData(WriteOrder.Concurrent)]
-    [InlineData(WriteOrder.Replace)]
-    public void Puts_succeed_on_both_sides_of_a_refusing_cluster(WriteOrder order)
-    {
-        TestWorld world = Of(nodes: 5, WithoutMajority.Refuse, FormatLevels.Newest);
-        NodeId[] owners = world.OwnersOf(Key);
-        world.Split(owners[0], world.Nodes.Except(owners).First());
-
-        foreach (int side in (int[])[0, 1])
-            world.Wait<PutResponse>(world.StartPut(owners[side], Key, $"{side}", options: new() { Order = order })).Result.Error.ShouldBeNull();
-
-        world.Heal().ShouldBe(["0", "1"], ignoreOrder: true);
-    }
-
-    [Theory]
     [InlineData(1, 1)]
     [InlineData(1, 2)]
     [InlineData(2, 1)]
@@ -150,7 +135,9 @@ public sealed class WithoutMajorityTests
         NodeId node = world.Nodes[0];
 
         (world.Run(node, "set k v"), Read(world, node), world.RunAll(node, "set k v")[0]).ShouldBe((Refused, Refused, Alone));
-        world.Put(node, Key, "p", options: new() { Order = WriteOrder.Replace }).Error.ShouldBeNull();
+        world.Put(node, Key, "p").Error!.Code.ShouldBe(KvErrorCode.NotReady);
+        world.Put(node, EntryKey.FromText("b", "k"), "p", options: new() { Order = WriteOrder.Replace }).Error.ShouldBeNull();
+        world.Put(node, Key, "p", options: Unordered).Error.ShouldBeNull();
         world.Adopt(world.Topology with { Epoch = 3, Formats = FormatLevels.Newest });
         world.Run(node, "append k v").ShouldBe("2");
     }

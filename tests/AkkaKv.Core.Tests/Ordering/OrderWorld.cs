@@ -16,6 +16,9 @@ internal static class OrderWorld
 
     public static EntryKey Key { get; } = EntryKey.FromText("db0", "k");
 
+    /// <summary>The options of KV.SET, whose put passes no primary.</summary>
+    public static RequestOptions Unordered { get; } = new() { KeepsSiblings = true };
+
     public static TestWorld Of(int nodes, WithoutMajority? choice = null, FormatLevel formats = FormatLevels.Newest, int loops = 1)
     {
         var gateway = new GatewayOptions { ContextSecret = "test"u8.ToArray(), Places = [], WithoutMajority = choice, Gateways = loops };
@@ -66,12 +69,12 @@ internal static class OrderWorld
     }
 
     /// <summary>Mends all links, and returns the key's values on all owners.</summary>
-    public static string[] Heal(this TestWorld world)
+    public static string[] Heal(this TestWorld world, EntryKey? key = null)
     {
         world.Loses = (_, _, _) => false;
         foreach (NodeId node in world.Nodes)
             Array.ForEach([.. world.Nodes.Where(other => other > node)], other => world.Connect(node, other));
         world.Advance(TimeSpan.FromSeconds(5));
-        return [.. world.Get(world.Nodes[0], Key, new RequestOptions(R: 3)).Value.Siblings.Select(one => Encoding.UTF8.GetString(one.Value.Span))];
+        return [.. world.Get(world.Nodes[0], key ?? Key, new RequestOptions(N: 3, R: 3)).Value.Siblings.Select(one => Encoding.UTF8.GetString(one.Value.Span))];
     }
 }

@@ -122,7 +122,7 @@ public sealed class OrderedWriteTests
         _world.Run(First, "set k a");
         _world.Loses = (_, to, message) => to.Node != First && message is AcceptsRequest or OrderVoteRequest;
         ulong append = _world.Start(First, OrderWorld.CommandOf("append k x"));
-        _world.Put(Second, Key, "ax!", _world.Get(First, Key, new RequestOptions(R: 3)).Value.Context);
+        _world.Put(Second, Key, "ax!", _world.Get(First, Key, new RequestOptions(R: 3)).Value.Context, OrderWorld.Unordered);
 
         _world.Heal().ShouldBe(["ax!"]);
         _world.Finish(append).ShouldBe("2");
@@ -290,16 +290,16 @@ public sealed class OrderedWriteTests
     }
 
     [Fact]
-    public void Of_two_conditional_puts_one_succeeds_and_without_a_majority_both_are_kept()
+    public void Of_two_conditional_puts_one_succeeds_and_without_a_majority_none_does()
     {
         CausalContext? read = Put(Other, "a", null, WriteOrder.Replace).Value.Context;
         CausalContext? written = Put(Second, "b", read, WriteOrder.IfUnchanged).Value.Context;
         Put(Third, "c", read, WriteOrder.IfUnchanged).Error!.Code.ShouldBe(KvErrorCode.PreconditionFailed);
 
         _world.Split(First, Other);
-        Put(Other, "minority", written, WriteOrder.IfUnchanged).IsSuccess.ShouldBeTrue();
+        Put(Other, "minority", written, WriteOrder.IfUnchanged).Error.ShouldBe(OrderErrors.NoMajority());
         Put(Second, "majority", written, WriteOrder.IfUnchanged).IsSuccess.ShouldBeTrue();
-        _world.Heal().ShouldBe(["minority", "majority"]);
+        _world.Heal().ShouldBe(["majority"]);
     }
 
     [Fact]

@@ -54,6 +54,22 @@ public sealed class RegisterChangeTests
     }
 
     [Fact]
+    public void A_dated_id_that_the_key_has_forgotten_is_refused()
+    {
+        string dated = $"@{_world.WallNow.ToUnixTimeMilliseconds()}-a";
+        _world.Execute(0, Put("a"), dated).Value.Succeeded.ShouldBeTrue();
+        _world.WallNow += TimeSpan.FromMinutes(2);
+        _world.Advance(TimeSpan.FromMinutes(2));
+        _world.Execute(1, Put("a"), dated).Value.Succeeded.ShouldBeTrue();
+        for (int id = 0; id < 200; id++)
+            _world.Execute(0, Put("b"), $"{id}");
+
+        _world.Execute(1, Put("a"), dated).Error!.Detail.ShouldContain("more than 30 s from the cluster's");
+
+        _world.Read(2).ShouldBe("b");
+    }
+
+    [Fact]
     public void An_id_keeps_its_first_outcome_when_a_clock_is_behind()
     {
         _world.Execute(0, Put("a"), "first");

@@ -31,7 +31,7 @@ public sealed class ClusterSizeTests(ITestOutputHelper output)
         [
             () => world.RunAll(client, $"set k {value}").ShouldBe(["OK"]),
             () => world.RunAll(client, "get k").ShouldBe([value]),
-            () => world.Put(client, OrderWorld.Key, value).IsSuccess.ShouldBeTrue(),
+            () => world.Put(client, OrderWorld.Key, value, options: OrderWorld.Unordered).IsSuccess.ShouldBeTrue(),
         ];
 
         // The cheapest of three has neither an election nor a sampled repair.

@@ -30,6 +30,17 @@ public sealed class PlainExpiryTests
     }
 
     [Fact]
+    public void A_repetition_with_the_same_id_does_not_prolong_the_value_again()
+    {
+        _a.Write(Expire, _a.Set.Seen).Refusal.ShouldBeNull();
+        _a.Now += 1000;
+
+        _a.Write(Expire, _a.Set.Seen).Refusal.ShouldBeNull();
+
+        _a.Set.WithoutHidden(_a.Now).Plain.ToArray().ShouldHaveSingleItem().Content.ExpiresAtMillis.ShouldBe(Owner.Start + 60_000);
+    }
+
+    [Fact]
     public void The_value_that_the_owner_holds_gets_the_expiry_and_stays_as_it_was_written()
     {
         VersionVector read = _a.Set.Seen;
@@ -40,7 +51,7 @@ public sealed class PlainExpiryTests
         _a.Write(Expire, read).Refusal.ShouldBeNull();
 
         Owner.Sync(_a, _b);
-        ValueContent changed = _b.Set.Values.ToArray().ShouldHaveSingleItem().Content;
+        ValueContent changed = _b.Set.Plain.ToArray().ShouldHaveSingleItem().Content;
         Owner.Text(changed.Payload).ShouldBe("new");
         changed.ShouldBe(written with { Payload = changed.Payload, ExpiresAtMillis = _a.Now + 60_000, IsRenewed = true });
     }

@@ -123,7 +123,7 @@ public sealed class BatchedWriteTests
     public void A_commit_runs_again_on_an_unordered_write_that_its_primary_has_missed()
     {
         _programs.Delays = (from, to, _) => from.Node != to.Node && to.Node == _owners[0];
-        _world.Put(_owners[1], OrderWorld.Key, "40", _world.Get(_owners[1], OrderWorld.Key, new RequestOptions(R: 1)).Value.Context).IsSuccess.ShouldBeTrue();
+        _world.Put(_owners[1], OrderWorld.Key, "40", _world.Get(_owners[1], OrderWorld.Key, new RequestOptions(R: 1)).Value.Context, OrderWorld.Unordered).IsSuccess.ShouldBeTrue();
         _programs.Delays = (_, _, _) => false;
 
         _programs.Run(_owners[0], Both).ShouldBe("41,2");

@@ -253,8 +253,8 @@ public sealed class ParallelCommitTests
         _programs.Delays = (_, _, message) => VerbOf(message) == TransactionVerb.DecideCommit;
         _programs.Run(Other, "incr k;append b x").ShouldBe("2,100001");
 
-        // With this W it does not ask the primary.
-        ulong delete = _world.Ask(Primary, to => new GatewayDeleteRequest(EntryKey.FromText("db0", "b"), null, new RequestOptions(W: 1), to));
+        // The previous release does not ask the primary for every delete.
+        ulong delete = _world.Ask(Primary, to => new GatewayDeleteRequest(EntryKey.FromText("db0", "b"), null, OrderWorld.Unordered with { W = 1 }, to));
         _world.Wait<PutResponse>(delete).Result.Error.ShouldBeNull();
         Resume();
 

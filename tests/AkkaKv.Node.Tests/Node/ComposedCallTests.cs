@@ -9,7 +9,7 @@ public sealed class ComposedCallTests : IAsyncLifetime
     private static readonly EntryKey Key = EntryKey.FromText("b", "k");
     private static readonly PutRequest Value = new("v"u8.ToArray());
 
-    private readonly KvNode _node = OpenNode.Of(loops: 2);
+    private readonly KvNode _node = OpenNode.Voting(loops: 2);
 
     private IKeyValueStore Store => _node;
 
@@ -38,7 +38,7 @@ public sealed class ComposedCallTests : IAsyncLifetime
         (await Store.PutManyAsync([new(Key, Value), new(Key, Value)])).Count(put => put.Error?.Code == KvErrorCode.InvalidKey).ShouldBe(2);
         await Should.ThrowAsync<ArgumentException>(async () => await Store.PutManyAsync([new(Key, Value), new(others[0].Key, null!)]));
 
-        (await Store.GetAsync(Key)).Value.Context.ShouldBeNull();
+        (await Store.GetAsync(Key)).Value.Found.ShouldBeFalse();
     }
 
     [Fact]
@@ -56,9 +56,9 @@ public sealed class ComposedCallTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_conditional_delete_of_a_key_without_a_value_writes_nothing()
+    public async Task A_conditional_delete_of_a_key_without_a_value_succeeds()
     {
         (await Store.DeleteIfReadMatchesAsync(Key, [])).Error.ShouldBeNull();
-        (await Store.GetAsync(Key)).Value.Context.ShouldBeNull();
+        (await Store.GetAsync(Key)).Value.Found.ShouldBeFalse();
     }
 }

@@ -17,7 +17,12 @@ internal static class OpenNode
 {
     public static KvNode Of(int loops, params PeerEndpoint[] peers) => Of(loops, TimeProvider.System, peers);
 
-    public static KvNode Of(int loops, TimeProvider clock, params PeerEndpoint[] peers)
+    public static KvNode Of(int loops, TimeProvider clock, params PeerEndpoint[] peers) => Of(loops, clock, votes: false, peers);
+
+    /// <summary>It also orders writes.</summary>
+    public static KvNode Voting(int loops) => Of(loops, TimeProvider.System, votes: true, []);
+
+    private static KvNode Of(int loops, TimeProvider clock, bool votes, PeerEndpoint[] peers)
     {
         var self = new NodeId("a");
         var gateway = new GatewayOptions
@@ -30,7 +35,7 @@ internal static class OpenNode
         RingMember[] members = [new RingMember(self), .. peers.Select(peer => new RingMember(peer.Node))];
         var plan = new KvNodePlan(
             new NodePlan(
-                new NodeOptions(self, new RingTopology(1, 64, 1, members), gateway, new ReplicaOptions()),
+                new NodeOptions(self, new RingTopology(1, 64, 1, members), gateway, new ReplicaOptions()) { Votes = votes },
                 loops,
                 new StoreOptions { Node = "a", Cluster = "test", Time = TimeProvider.System, DrawId = () => 7 },
                 DataDirectory: null,

@@ -59,15 +59,8 @@ public sealed partial class OptionsTests : IDisposable
     }
 
     [Fact]
-    public void A_buckets_own_N_is_named_at_the_start() =>
-        Read("--Buckets:cache:N=2").Notes.ShouldHaveSingleItem().ShouldContain("Buckets:cache:N");
-
-    [Fact]
     public void A_format_level_below_4_cannot_be_held() =>
         Read("--Cluster:FormatLevelMax=3").Errors.ShouldHaveSingleItem().ShouldContain("Cluster:FormatLevelMax");
-
-    [Fact]
-    public void Low_quorums_alone_cause_no_warning() => Read("--Cluster:R=1", "--Buckets:cache:W=1", "--Buckets:cache:N=3").Notes.ShouldBeEmpty();
 
     [Theory]
     [InlineData("--Clustr:N=3", "Unknown setting Clustr:N (flag --Clustr:N). Did you mean Cluster:N?")]

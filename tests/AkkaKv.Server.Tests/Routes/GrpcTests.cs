@@ -100,6 +100,18 @@ public sealed class GrpcTests(ServedNode node)
     }
 
     [Fact]
+    public async Task An_update_of_an_ordinary_key_counts_once()
+    {
+        await using RoutesServer server = await StartAsync(node.Facade());
+        PutRequest once = new() { Key = KeyOf("counted"), IdempotencyKey = "order-1" };
+        (once.Value, once.ContentType) = (ByteString.CopyFromUtf8("""[{"op":"increment","path":""}]"""), Api.ContentTypes.Update);
+        await server.Kv.PutAsync(once);
+        await server.Kv.PutAsync(once);
+
+        (await server.Kv.GetAsync(new() { Key = once.Key })).Siblings.ShouldHaveSingleItem().Value.ToStringUtf8().ShouldBe("""{"$counter":1}""");
+    }
+
+    [Fact]
     public async Task Each_key_of_a_batch_has_its_own_result_and_a_scan_lists_the_keys()
     {
         await using RoutesServer server = await StartAsync(node.Facade());
@@ -177,7 +189,7 @@ public sealed class GrpcTests(ServedNode node)
     [InlineData("'ttl':'3000000000s'", "'ttl':'300000000000s'", "invalid-body")]
     [InlineData("'expiresAt':'2999-01-01T00:00:00Z'", "'expiresAt':'1999-01-01T00:00:00Z'", "invalid-metadata")]
     [InlineData("'condition':{'exists':false}", "'condition':{}", "invalid-body")]
-    [InlineData("'idempotencyKey':''", "'idempotencyKey':'a'", "invalid-body")]
+    [InlineData("'idempotencyKey':''", "'idempotencyKey':'a'", "invalid-metadata")]
     public async Task An_invalid_field_is_refused_and_a_valid_one_is_accepted(string valid, string invalid, string type)
     {
         await using RoutesServer server = await StartAsync(node.Facade());

@@ -122,7 +122,7 @@ public sealed class WriteOrderTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_condition_that_still_holds_is_no_conflict_and_an_old_context_keeps_later_values()
+    public async Task A_condition_that_still_holds_is_no_conflict_and_an_old_context_is_refused()
     {
         string old = (await _client.PutAsync(Key, Put)).Value.Context!.ToString();
 
@@ -130,8 +130,8 @@ public sealed class WriteOrderTests : IAsyncLifetime
         (await _client.HeadAsync(Key)).Value.Siblings.ShouldBe(1);
 
         (await PutAsync(("X-AkkaKv-Order", "if-unchanged"), ("X-AkkaKv-Context", old))).ShouldBe(412);
-        (await PutAsync(("If-Match", "*"), ("X-AkkaKv-Context", old))).ShouldBe(204);
-        (await _client.HeadAsync(Key)).Value.Siblings.ShouldBe(2);
+        (await PutAsync(("If-Match", "*"), ("X-AkkaKv-Context", old))).ShouldBe(412);
+        (await _client.HeadAsync(Key)).Value.Siblings.ShouldBe(1);
     }
 
     [Fact]

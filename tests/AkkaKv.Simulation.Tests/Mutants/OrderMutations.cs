@@ -8,6 +8,7 @@ using AkkaKv.Core.Replica;
 using AkkaKv.Core.Versions;
 using AkkaKv.Simulation.Checkers;
 using AkkaKv.Simulation.Running;
+using AkkaKv.Simulation.Workload;
 using AkkaKv.Simulation.World;
 
 namespace AkkaKv.Simulation.Tests.Mutants;
@@ -28,9 +29,18 @@ internal static class OrderMutants
         Of("replaces unordered updates", OrderChecker.Merged, ActorRole.Order, () => new DropsUnordered()),
         Of("appends without a majority when W is 1", OrderChecker.Once, ActorRole.Runs, () => new Unchanged(),
             static actor => actor is UnorderedCoordinator ? new AppendsWithoutMajority() : null),
+        Of("runs a condition without a majority", OrderChecker.Once, ActorRole.Runs, () => new ChangesInput(static (_, message) =>
+            message is OrderedCall { Request: GatewayPutRequest { Key.NameText: "swapped" } } put ? put with { Need = OrderNeed.Optional } : message)),
+        Of("puts past the commands of its key", OrderChecker.Once, ActorRole.Gateway, () => WritesAtAnyOwner(MixedClients.Database, "log")),
+        Of("tests at any owner", OrderChecker.Once, ActorRole.Gateway, () => WritesAtAnyOwner(OrderedCalls.Bucket, "tested")),
         Of("takes no detour", OrderedWorkload.Available, ActorRole.Order, () => new ChangesInput(static (_, message) =>
             message is PrimaryRequest { Route.Via: not null } or PrimaryResponse { Route.Via: not null } ? null : message)),
     ];
+
+    private static ChangesInput WritesAtAnyOwner(string bucket, string key) => new((_, message) =>
+        message is GatewayPutRequest put && put.Key == EntryKey.FromText(bucket, key)
+            ? put with { Options = put.Options with { KeepsSiblings = true } }
+            : message);
 
     // Terms change most often in long runs.
     private static Mutant Of(string name, string promise, ActorRole role, Func<Mutation> make, Func<Actor, Mutation?>? ofSpawned = null) =>

@@ -53,7 +53,7 @@ internal static class TransactionMutants
         Of("never settles", TransferWorkload.Unblocked, Dropping<IntentAbandoned>, ActorRole.Transactions),
         Of("never sweeps", TransferWorkload.Swept, Dropping<IntentDue>, ActorRole.Transactions),
         Of("reads past an intent", TransferWorkload.Whole, () => new ReadsPastIntents(), ActorRole.Transactions),
-        Of("deletes past the primary", DeleteDrill.Gone, () => new ChangesInput(DeleteUnordered), ActorRole.Runs),
+        Of("deletes past the primary", DeleteDrill.Gone, () => new ChangesInput(DeleteUnordered)),
         WithWeakQuorums(Of("commits a batch by its own vote when W is 1", TransactionChecker.Serial, () => new CommitsAlone(), ActorRole.Batches)),
     ];
 
@@ -70,13 +70,8 @@ internal static class TransactionMutants
         Scenario = options => mutant.Scenario(options) with { Refuse = false, Formats = FormatScenario.Newest },
     };
 
-    private static Message? DeleteUnordered(IActorContext context, Message message)
-    {
-        if (message is not OrderedCall { Plain: not null } call)
-            return message;
-        call.HandBack(context, spent: default);
-        return null;
-    }
+    private static Message DeleteUnordered(IActorContext context, Message message) =>
+        message is GatewayDeleteRequest delete ? delete with { Options = delete.Options with { KeepsSiblings = true } } : message;
 
     private static Mutant WithTrustingSuccessors(Mutant mutant) => mutant with
     {

@@ -37,7 +37,7 @@ internal sealed class DotChecker(SimWorld world) : IWorldObserver
     {
         // An update has no single value that its dot could name.
         if (message is ReplicaPutRequest { Content.ContentType: not ContentTypes.Update } put
-            && put.Key.Bucket is not (OrderedCalls.Bucket or Bank.Bucket or Bank.Database))
+            && put.Key.Bucket is not (OrderedCalls.Bucket or MixedClients.Database or Bank.Bucket or Bank.Database))
         {
             var asked = new Asked(OwnOperation(operation, put.Key), put, to.Node, MillisOf(process.Node));
             _asked[QuorumOf(put.ReplyTo, put.Ticket)] = asked;

@@ -51,11 +51,7 @@ internal sealed class DeleteDrill(SimWorld world, SimNetwork network, Bank bank)
     private bool Delete(SimNode node) => world.Await<bool>(done => world.Calls.Ask(
         node,
         _deleted.Stored,
-        to => new GatewayDeleteRequest(_deleted.Key, Context: null, DeleteOptions(), to),
+        to => new GatewayDeleteRequest(_deleted.Key, Context: null, bank.Options, to),
         PatienceTicks,
         reply => done(reply is PutResponse { Result.IsSuccess: true })));
-
-    // A plain delete goes to the primary only if its W is a majority.
-    private RequestOptions DeleteOptions() =>
-        world.Shape.WritesAlone ? bank.Options with { W = (world.Ring.ReplicaCount / 2) + 1 } : bank.Options;
 }

@@ -275,7 +275,7 @@ internal sealed class HealedCluster(
             if (world.Ring.Buckets.IsRetired(held) || (BucketWorkload.Uses(held) && world.Ring.Owns(node.Id, world.Ring.PartitionOf(held))))
                 continue;
             WorkloadKey? key = plan.Keys.FirstOrDefault(candidate => candidate.Store.Equals(held));
-            if ((held.Bucket is StructureSession.Bucket or OrderedCalls.Bucket || held.IsStrong
+            if ((held.Bucket is StructureSession.Bucket or OrderedCalls.Bucket or MixedClients.Database || held.IsStrong
                 || held.IsDecision || held.Bucket is Bank.Bucket or Bank.Database or ChainSession.Bucket)
                 && world.Ring.Owns(node.Id, world.Ring.PartitionOf(held)))
                 continue;

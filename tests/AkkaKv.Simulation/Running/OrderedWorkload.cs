@@ -1,4 +1,3 @@
-using System.Text;
 using System.Text.Json.Nodes;
 using AkkaKv.Api;
 using AkkaKv.Api.Structures;
@@ -11,7 +10,7 @@ using AkkaKv.Simulation.World;
 
 namespace AkkaKv.Simulation.Running;
 
-/// <summary>Clients of commands and of conditional puts, beside the other clients; and their checks after healing.</summary>
+/// <summary>Clients of commands and of other ordered writes, beside the other clients; and their checks after healing.</summary>
 /// <param name="isolates">One member after the other is cut off, so that owners with old copies become primaries.</param>
 internal sealed class OrderedWorkload(SimWorld world, SimNetwork network, long durationTicks, bool isolates) : IWorkload
 {
@@ -23,23 +22,21 @@ internal sealed class OrderedWorkload(SimWorld world, SimNetwork network, long d
     private readonly RandomSource _random = world.Streams.Of("ordered");
     private readonly OrderedCalls _log = new(world, "log", merges: false);
     private readonly OrderedCalls _expiries = new(world, "log", merges: false);
-    private readonly OrderedCalls _swapped = new(world, "swapped", merges: false);
-    private readonly OrderedCalls _register = new(world, "register", merges: false);
-    private readonly OrderedCalls _weak = new(world, "weak", merges: false) { WeakensQuorums = true, OnlyAppends = true };
-    private readonly OrderedCalls _queue = new(world, "queue", merges: true);
+    private readonly OrderedCalls _weak = new(world, "weak", merges: false) { WeakensQuorums = true, IsAlwaysOrdered = true };
     private readonly OrderedCalls _counter = new(world, "counter", merges: true);
     private readonly OrderedCalls _hash = new(world, "hash", merges: true);
 
     // Each burst begins a key, so an owner that is cut off meanwhile has no record of it.
     private readonly OrderedCalls[] _young =
         [.. Enumerable.Range(0, Bursts).Select(at => new OrderedCalls(world, $"young-{at}", merges: false))];
+    private readonly MixedClients _mixed = new(world);
     private readonly PipelineWorkload _pipelines = new(world);
     private readonly BurstSessions _sessions = new(world, durationTicks, Bursts, continueChance: 0.5);
     private long _end;
 
     public bool IsOver => _sessions.AreOver && _pipelines.IsOver;
 
-    private OrderedCalls[] All => [_log, _swapped, _register, _queue, _counter, _hash, _weak];
+    private OrderedCalls[] All => [_log, _counter, _hash, _weak, .. _mixed.All];
 
     private bool CanOrder => world.Members.Count > world.Ring.ReplicaCount / 2 && world.Ring.Topology.IsFounded;
 
@@ -54,9 +51,11 @@ internal sealed class OrderedWorkload(SimWorld world, SimNetwork network, long d
         if (world.Shape.HasTinyPages)
             Begin(1, _log, next => _expiries.Run(_random.Of("expireat 400000000#", "expireat 400000000#", "persist"), next));
         Begin(2, _weak, next => _weak.Run("append #,", next));
-        Begin(2, _swapped, Swap);
-        Begin(2, _register, next => _register.Run(_random.Of("set #", "setnx #", "setnx #", "getset #", "getdel", "del"), next));
-        Begin(2, _queue, next => _queue.Run(_random.Of("rpush #", "lpop"), next));
+        Begin(2, _mixed.Swapped, _mixed.UseSwapped);
+        Begin(2, _mixed.Tested, _mixed.UseTested);
+        Begin(2, _mixed.Queue, _mixed.UseQueue);
+        Begin(2, _mixed.Log, _mixed.UseLog);
+        Begin(2, _mixed.Register, _mixed.UseRegister);
         Begin(1, _counter, next => _counter.Run("incr", next));
         Begin(2, _hash, next => _hash.Run(_random.Of("hincrbyfloat sum 1", "hsetnx # value"), next));
         Begin(1, _hash, UpdateUnordered);
@@ -71,9 +70,12 @@ internal sealed class OrderedWorkload(SimWorld world, SimNetwork network, long d
 
     public void Check()
     {
-        End(_swapped, "getex").CheckLog();
-        End(_register, "getset #").CheckRegister();
-        End(_queue, "lrange 0 -1").CheckQueue();
+        End(_mixed.Swapped, "getex").CheckLog();
+        End(_mixed.Tested, "hsetnx log 0,");
+        End(_mixed.Tested, "hget log").CheckLog();
+        End(_mixed.Log, "getex").CheckLog();
+        End(_mixed.Register, "getset #").CheckRegister();
+        End(_mixed.Queue, "lrange 0 -1").CheckQueue();
         End(_counter, "incr").CheckSum("incr", isAlwaysOrdered: false);
         End(_hash, "hincrbyfloat sum 1").CheckSum("hincrbyfloat", isAlwaysOrdered: true);
         End(_hash, "hkeys").CheckFields();
@@ -120,17 +122,6 @@ internal sealed class OrderedWorkload(SimWorld world, SimNetwork network, long d
         if (world.Members.Count > owners.Length)
             network.Cut(link => owners.Contains(link.From) && owners.Contains(link.To), Math.Min(_end - world.Now, durationTicks / 3));
     }
-
-    private void Swap(Action next) => _swapped.Read(read =>
-    {
-        string log = read is { Siblings: [var only, ..] } ? Encoding.ASCII.GetString(only.Value.Span) : "";
-        if (read is null)
-            next();
-        else
-            _swapped.Put("swap", PutOf, WriteOrder.IfUnchanged, next);
-
-        PutRequest PutOf(int number) => new(Encoding.ASCII.GetBytes($"{log}{number},"), null, read.Context);
-    });
 
     // It removes only fields that were acknowledged before its read. A command in flight may run again.
     private void UpdateUnordered(Action next)

@@ -41,13 +41,12 @@ internal sealed class OrderedCalls : IWorldObserver
     private readonly EntryKey _key;
     private readonly bool _merges;
     private readonly HashSet<Message> _unorderedMisses = new(ReferenceEqualityComparer.Instance);
-    private bool _hasBypassedOrder;
 
     /// <param name="merges">The key's promises also cover writes without an order.</param>
-    public OrderedCalls(SimWorld world, string name, bool merges)
+    public OrderedCalls(SimWorld world, string name, bool merges, string bucket = Bucket)
     {
-        (_world, _random, _key, _merges) = (world, world.Streams.Of($"ordered-{name}"), EntryKey.FromText(Bucket, name), merges);
-        Key = StoreKey.Of(Bucket, _key.Name.Span);
+        (_world, _random, _key, _merges) = (world, world.Streams.Of($"ordered-{name}"), EntryKey.FromText(bucket, name), merges);
+        Key = StoreKey.Of(bucket, _key.Name.Span);
         _copies = VoterCopies.OfOrdered(world, Key);
         world.Observers.Add(this);
     }
@@ -67,13 +66,12 @@ internal sealed class OrderedCalls : IWorldObserver
     /// <summary>Its requests have a W of 1, and often a smaller N than the cluster's.</summary>
     public bool WeakensQuorums { get; set; }
 
-    /// <summary>No rule lets its commands run without a majority, so a write without an order is no excuse.</summary>
-    public bool OnlyAppends { get; init; }
+    /// <summary>No rule lets its writes run without a majority, so a write without an order is no excuse.</summary>
+    public bool IsAlwaysOrdered { get; init; }
 
     public KvError? LastError { get; private set; }
 
-    // Puts are never refused for lack of a majority.
-    private bool MayBeUnordered => !OnlyAppends && (_hasBypassedOrder || !_world.Shape.Refuses);
+    private bool MayBeUnordered => !IsAlwaysOrdered && !_world.Shape.Refuses;
 
     public void MessageSent(NodeLifecycle process, Address from, Address to, Message message, int operation)
     {
@@ -81,8 +79,9 @@ internal sealed class OrderedCalls : IWorldObserver
             Excuse ??= Excuses.Unordered;
 
         // Without a majority, a delete that finds nothing writes nothing. It is no part of the order.
-        if (!_merges && from.Role == ActorRole.Request && message is GatewayOperationResponse { Result.ValueOrDefault: { Change: null } }
-            && MayBeUnordered)
+        if (!_merges && from.Role == ActorRole.Request && MayBeUnordered
+            && message is GatewayOperationResponse { Result.ValueOrDefault: { Change: null } }
+                or PutResponse { Result.ValueOrDefault: { Quorum: null } })
             _unorderedMisses.Add(message);
     }
 
@@ -98,10 +97,11 @@ internal sealed class OrderedCalls : IWorldObserver
     /// <summary>A put with the number of its command.</summary>
     public void Put(string name, Func<int, PutRequest> putOf, WriteOrder order, Action done)
     {
-        _hasBypassedOrder = true;
         PutRequest put = putOf(History.Count + 1);
         Record(name, (options, to) => new GatewayPutRequest(_key, put, options with { Order = order }, to), done);
     }
+
+    public void Delete(Action done) => Record("del", (options, to) => new GatewayDeleteRequest(_key, Context: null, options, to), done);
 
     public void Read(Action<EntrySnapshot?> done) =>
         Ask((options, to) => new GatewayGetRequest(_key, options, to), (reply, _) => done((reply as GetResponse)?.Result.ValueOrDefault));
@@ -109,6 +109,11 @@ internal sealed class OrderedCalls : IWorldObserver
     // The items of an array are joined by spaces.
     private static string TextOf(ReadOnlyMemory<byte> reply) => string.Join(' ', Encoding.ASCII.GetString(reply.Span)
         .Split("\r\n", StringSplitOptions.RemoveEmptyEntries).Where(static line => line[0] is not ('$' or '*'))).TrimStart(':', '+');
+
+    // The results of an update with one pop are [[element]], or [[]].
+    private static string PoppedBy(string name, Message? reply) => name == "lpop" && reply is PutResponse popped
+        ? Encoding.ASCII.GetString(popped.Result.Value.Results.Span).Trim('[', ']', '"')
+        : "";
 
     private void Record(string name, Func<RequestOptions, Address, Message> request, Action done)
     {
@@ -125,7 +130,7 @@ internal sealed class OrderedCalls : IWorldObserver
             {
                 Returned = _world.Now,
                 Deadline = reply is null ? long.MaxValue : _world.Now + PatienceTicks,
-                Reply = isKnown ? TextOf(result.ValueOrDefault?.Reply ?? default) : null,
+                Reply = isKnown ? TextOf(result.ValueOrDefault?.Reply ?? default) + PoppedBy(name, reply) : null,
                 IsRefused = !wasUp || isMiss || LastError is { Outcome: KvOutcome.NotAttempted },
             };
             done();

@@ -159,7 +159,7 @@ public sealed class WireCodecTests(ITestOutputHelper output)
     {
         KvError[] errors =
         [
-            StrongErrors.Recovering("node-2"), UpdateErrors.NeedsPrimary, TransactionErrors.NeedsPieces,
+            StrongErrors.Recovering("node-2"), TransactionErrors.NeedsPieces,
             RequestErrors.Expired(DateTimeOffset.UnixEpoch, DateTimeOffset.UnixEpoch), StrongErrors.NotOwner("node-2"),
         ];
         errors.Select(error => error.Cause).ShouldBe(Enum.GetValues<KvErrorCause>(), ignoreOrder: true);

@@ -20,7 +20,8 @@ internal sealed class TypedBucket<T>(IAkkaKvClient client, string name, BucketOp
     public ValueCodec<T> Codec { get; } = new(options.Serializer);
 
     // An ordered or strong write replaces all values without one.
-    private bool NeedsContext => _replacing.Order == WriteOrder.Concurrent && !StrongNames.IsStrong(name);
+    private bool NeedsContext =>
+        _replacing.Order == WriteOrder.Concurrent && !StrongNames.IsStrong(name) && !RedisDatabases.TakesCommands(name);
 
     public async ValueTask<T?> GetAsync(string key, CancellationToken cancellationToken = default) =>
         (await GetEntryAsync(key, cancellationToken).ConfigureAwait(false)).Value;

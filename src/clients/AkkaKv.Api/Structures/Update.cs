@@ -25,6 +25,7 @@ public sealed class Update
     public static TimeSpan IdLifetime { get; } = TimeSpan.FromMinutes(10);
 
     /// <summary>Names the update among those of its key, so that it can be repeated after an unknown outcome. Null for none.</summary>
+    /// <remarks>One from <see cref="RequestId.New()"/> never counts twice, however late the repetition is.</remarks>
     public string? Id { get; init; }
 
     /// <summary>
@@ -99,13 +100,9 @@ public sealed class Update
     /// <summary>The update as a write, for the cluster client.</summary>
     public PutRequest ToPut() => new(Notation.Write(WriteTo), ContentTypes.Update, Context);
 
-    /// <summary>
-    /// True when a write that runs twice has no hidden effect: it has a plain value, or is an update with an id. An update of only the
-    /// expiry may meet a plain value, which stores no ids.
-    /// </summary>
-    internal static bool MayRepeat(PutRequest put) => put.ContentType == ContentTypes.Update
-        ? BodyHolds(put, static body => body.ValueKind == JsonValueKind.Object && body.TryGetProperty("id", out _)) && !IsOnlyExpiry(put)
-        : put.ContentType != ContentTypes.Structured;
+    /// <summary>True when a write that runs twice has no hidden effect: it has a plain value, or is an update with an id.</summary>
+    internal static bool MayRepeat(PutRequest put) =>
+        put.ContentType == ContentTypes.Update ? IdOf(put.Value) is not null : put.ContentType != ContentTypes.Structured;
 
     /// <summary>True when an update changes nothing but the expiry of its key.</summary>
     internal static bool IsOnlyExpiry(PutRequest put) => BodyHolds(put, static body =>
@@ -121,6 +118,31 @@ public sealed class Update
             && (id = text.GetString()) is not null)
             ? id
             : null;
+    }
+
+    /// <summary>Gives a write the id that its request has beside the body.</summary>
+    /// <returns>The write of a strong key stays as it is, because its request takes the id.</returns>
+    internal static KvResult<PutRequest> AddId(PutRequest put, EntryKey key, string? id)
+    {
+        if (id is null)
+            return put;
+        bool isUpdate = put.ContentType == ContentTypes.Update;
+        if (isUpdate && IdOf(put.Value) is { } own)
+            return own == id ? put : UpdateErrors.TwoIds();
+        return StrongNames.IsStrong(key.Bucket) ? put : isUpdate ? put with { Value = WithId(put.Value, id) } : RequestId.NotKept;
+    }
+
+    // A malformed body stays malformed, for its owner to refuse.
+    private static ReadOnlyMemory<byte> WithId(ReadOnlyMemory<byte> update, string id)
+    {
+        byte[] member = [.. "{\"id\":\""u8, .. JsonEncodedText.Encode(id).EncodedUtf8Bytes, .. "\","u8];
+        return update.Span.TrimStart(" \t\r\n"u8) switch
+        {
+            [(byte)'{', .. var members] => (byte[])[.. member, .. members],
+            _ when BodyHolds(new PutRequest(update), static body => body.ValueKind == JsonValueKind.Array) =>
+                (byte[])[.. member, .. "\"operations\":"u8, .. update.Span, (byte)'}'],
+            _ => update,
+        };
     }
 
     private static bool BodyHolds(PutRequest put, Func<JsonElement, bool> holds)

@@ -14,10 +14,10 @@ internal static class UpdateErrors
         "disable", "push", "pop", "splice", "expire", "assign",
     ];
 
-    /// <summary>A node that receives it sends the update again as an ordered write.</summary>
+    /// <summary>The previous release finds this sentence, and then sends the update again as an ordered write.</summary>
     public static KvError NeedsPrimary { get; } = Failed(
         $"The number is a string of Redis, and only the key's primary can turn it into a counter. {Unchanged} Try again when a majority "
-            + "of its owners is reachable, with the default quorums.") with { Cause = KvErrorCause.NeedsPrimary };
+            + "of its owners is reachable.");
 
     public static KvError RedisType(int index, string path) => Failed(
         $"Operation {index} at \"{Shown(path)}\" does not fit the type of this value of Redis, and its clients could no longer read it. "
@@ -28,6 +28,8 @@ internal static class UpdateErrors
 
     public static KvError Json(Exception malformed) =>
         Invalid($"The body must be JSON, and must not repeat names. {Shown(JsonErrorText.Of(malformed), 300)}");
+
+    public static KvError TwoIds() => Invalid("The request and its update must not have different ids.");
 
     public static KvError NotUtf8() => Invalid("The body must be JSON in UTF-8; found other bytes.");
 

@@ -162,7 +162,8 @@ public sealed class ExpiryActor(TimeSpan interval, GatewayOptions gateway) : Act
         StoreKey key = _forQuorum.Peek();
         if (read.ValueOrDefault is { Context: { } seen } entry && (!entry.Found || IsEmptyHash(key, entry)) && _ring!.Second is null)
         {
-            var delete = new GatewayDeleteRequest(new EntryKey(key.Bucket, key.Name), seen, RequestOptions.Default, context.Self, key);
+            var plain = new RequestOptions { KeepsSiblings = true };
+            var delete = new GatewayDeleteRequest(new EntryKey(key.Bucket, key.Name), seen, plain, context.Self, key);
             context.Send(GatewayOf(context), delete with { KeepsUnseen = true });
         }
         else

@@ -8,10 +8,10 @@ namespace AkkaKv.Core.Gateway;
 /// <summary>Decides what a cluster serves until all its founders have met. No owner votes before that. See ADR 135.</summary>
 internal static class FoundingPolicy
 {
-    /// <summary>False for what a plain read and a plain write can do: a write without a condition, and a read that may be old.</summary>
+    /// <summary>False for what plain requests can do: a write that may leave siblings, and a read that may be old.</summary>
     public static bool NeedsVotes(OrderedOperation operation, OrderNeed need) => operation switch
     {
-        WriteOperation write => write.Requires != WriteRequirement.None,
+        WriteOperation => need > OrderNeed.Optional,
         CommandOperation { IsRead: true } => need == OrderNeed.Required,
         _ => true,
     };

@@ -2,7 +2,6 @@ using AkkaKv.Api;
 using AkkaKv.Core.Coordination;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Membership;
-using AkkaKv.Core.Operations;
 using AkkaKv.Core.Registers;
 using AkkaKv.Core.Ring;
 using AkkaKv.Core.Versions;
@@ -61,7 +60,7 @@ public sealed class GatewayActor : Actor
             case GatewayRunRequest run: OnRun(context, run); break;
             case GatewayGetRequest get: OnGet(context, get); break;
             case GatewayPutRequest put: OnPut(context, put); break;
-            case GatewayDeleteRequest delete: OnDelete(context, delete); break;
+            case GatewayDeleteRequest delete: Write(context, ClientWrite.Of(delete, Options, context.ClusterNow)); break;
             case GatewayOperationRequest operation: OnOperation(context, operation); break;
             case GatewayStrongRequest strong: OnStrong(context, strong); break;
             case GatewayTrialRequest trial: OnTrial(context, trial); break;
@@ -87,7 +86,8 @@ public sealed class GatewayActor : Actor
             case ReachabilityChanged changed: _planner.Reachability = changed.Snapshot; break;
             case PeerClocksChanged changed: _planner.Clocks.Take(changed); break;
             default: throw new InvariantException($"a gateway does not handle {message.GetType().Name}");
-        }    }
+        }
+    }
 
     private void OnGet(IActorContext context, GatewayGetRequest get)
     {
@@ -152,7 +152,7 @@ public sealed class GatewayActor : Actor
 
     private void OnPut(IActorContext context, GatewayPutRequest put)
     {
-        put = DefaultExpiry.AddTo(ClientWrites.WithNewItemVersion(put), Options.Agreed, context);
+        put = DefaultExpiry.AddTo(ClientWrite.WithNewItemVersion(put), Options.Agreed, context);
         if ((RequestChecks.CheckPut(put.Put, Options.Limits, context.ClusterNow)
             ?? _planner.CheckClock(context, put.Put.ExpiresAt)) is { } fault)
         {
@@ -160,55 +160,55 @@ public sealed class GatewayActor : Actor
             return;
         }
 
-        ValueContent content = ClientWrites.ContentOf(put, context.ClusterNow);
-        Write(context, put, put.Put.Context, content, ClientWrites.ReplacesAll(put, Options));
+        Write(context, ClientWrite.Of(put, Options, context.ClusterNow));
     }
 
-    private void OnDelete(IActorContext context, GatewayDeleteRequest delete) =>
-        Write(context, delete, delete.Context, ClientWrites.TombstoneAt(context.ClusterNow), ClientWrites.ReplacesAll(delete, Options));
-
-    private void Write(IActorContext context, IKeyRequest request, CausalContext? token, ValueContent content, bool lastWriteWins)
+    private void Write(IActorContext context, ClientWrite write)
     {
-        if (_planner.Admit(context, request, out StoreKey key, out Quorum quorum) is { } error)
+        (IKeyRequest request, WriteWay way) = (write.Request, WritePolicy.WayOf(write));
+        if (_planner.Admit(context, request, way, out StoreKey key, out Quorum quorum) is { } error)
         {
             context.Send(request.ReplyTo, new PutResponse(error));
             return;
         }
 
-        if (!_planner.Seal.TryOpen(key, token, out VersionVector seen, out KvError? fault)
-            || (ContextSeal.IsOnlyForUpdates(token) && content.ContentType != ContentTypes.Update))
+        if (!_planner.Seal.TryOpen(key, write.Context, out VersionVector seen, out KvError? fault)
+            || (ContextSeal.IsOnlyForUpdates(write.Context) && !write.IsUpdate))
         {
             context.Send(request.ReplyTo, new PutResponse(fault ?? ReplicaErrors.ContextOfUpdate()));
             return;
         }
 
-        RequestPlan plan = _planner.PlanOf(context, key, quorum, request.ReplyTo, content: content);
-        if (OrderedCall.OperationOf(request.Options, content, seen) is { } ordered)
+        RequestPlan plan = _planner.PlanOf(context, key, quorum, request.ReplyTo, content: write.Content);
+        if (way != WriteWay.Plain)
         {
-            Order(context, request, ordered, plan);
+            OrderNeed need = OrderPolicy.NeedOf(Options, request, way, plan);
+            Order(context, new OrderedCall(request, WritePolicy.OperationOf(write, seen), plan, need));
             return;
         }
 
-        var write = new WriteContent(seen, content, lastWriteWins)
+        var plain = new WriteContent(seen, write.Content, write.ReplacesAll)
         {
             IsClockAhead = _planner.IsClockAhead(context, out _),
             WithoutContext = request.Options.WithoutContext,
-            CopiedAtMillis = request is GatewayPutRequest { Put.WrittenAt: not null } ? CopyDots.MillisOf(context) : 0,
+            CopiedAtMillis = write.IsCopy ? CopyDots.MillisOf(context) : 0,
         };
-        if (RemovalPolicy.OrderOf(Options, request, plan, write, ContextSeal.IsOfRead(token)) is var (removal, atPrimary))
-            Order(context, request, removal, atPrimary, new PlainWrite(plan, write));
-        else if (CopyCheckCoordinator.Serves(plan, write))
-            Adoption.Begin(context, new CopyCheckCoordinator(request.Key, plan, write));
+        if (CopyCheckCoordinator.Serves(plan, plain))
+            Adoption.Begin(context, new CopyCheckCoordinator(request.Key, plan, plain));
         else
-            _router.Route(context, plan, write);
+            _router.Route(context, plan, plain);
     }
 
     private void OnOperation(IActorContext context, GatewayOperationRequest request)
     {
         if (_planner.Admit(context, request, out StoreKey key, out Quorum quorum) is { } error)
+        {
             context.Send(request.ReplyTo, new GatewayOperationResponse(error) { Ticket = request.Ticket });
-        else
-            Order(context, request, request.Operation, _planner.PlanOf(context, key, quorum, request.ReplyTo, request.Ticket));
+            return;
+        }
+
+        RequestPlan plan = _planner.PlanOf(context, key, quorum, request.ReplyTo, request.Ticket);
+        Order(context, new OrderedCall(request, request.Operation, plan, OrderPolicy.NeedOf(Options, request, plan)));
     }
 
     // A command that runs alone gets the error that applies to it.
@@ -228,18 +228,17 @@ public sealed class GatewayActor : Actor
         context.Send(context.Self with { Role = ActorRole.Runs }, new OrderedRun(run, _runs));
     }
 
-    private void Order(IActorContext context, IKeyRequest request, OrderedOperation operation, RequestPlan plan, PlainWrite? plain = null)
+    private void Order(IActorContext context, OrderedCall call)
     {
-        var call = new OrderedCall(request, operation, plan, OrderPolicy.NeedOf(Options, request, operation, plan)) { Plain = plain };
         Adoption.Begin();
-        if (_planner.NotFounded() is { } unfounded && FoundingPolicy.NeedsVotes(operation, call.Need))
+        if (_planner.NotFounded() is { } unfounded && FoundingPolicy.NeedsVotes(call.Operation, call.Need))
         {
             call.Fail(context, unfounded);
             return;
         }
 
         TimeSpan deadline = context.Now + call.Plan.Quorum.Timeout;
-        if (call.Need != OrderNeed.None && _planner.HasPrimaryFor(plan.Quorum))
+        if (call.Need != OrderNeed.None && _planner.HasPrimaryFor(call.Plan.Quorum))
             context.Send(context.Self with { Role = ActorRole.Runs }, call);
         else
             context.Spawn(ActorRole.Request, new UnorderedCoordinator(call, Options, deadline));

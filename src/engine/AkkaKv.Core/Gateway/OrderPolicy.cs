@@ -8,10 +8,10 @@ namespace AkkaKv.Core.Gateway;
 /// <summary>How much a request depends on the primary of its key, and so on a majority of the owners.</summary>
 public enum OrderNeed : byte
 {
-    /// <summary>A read, or a conditional put or delete, that never asks a primary.</summary>
+    /// <summary>A read, or a write that replaces all values, that never asks a primary.</summary>
     None,
 
-    /// <summary>A read, or a conditional put or delete, that runs unordered without a majority.</summary>
+    /// <summary>A read, or a write that replaces all values, that runs unordered without a majority.</summary>
     Optional,
 
     /// <summary>Without a majority, a command runs only if it is a plain set or delete, or its effect survives a merge.</summary>
@@ -53,18 +53,24 @@ public readonly record struct OrderPolicy(OrderNeed Writes, OrderNeed Reads)
         settings.WithoutMajorityOf(bucket) is { } chosen ? chosen == WithoutMajority.Refuse : settings.CommandsNeedMajority && !writesAlone;
 
     /// <param name="plan">Has the quorum of the request.</param>
-    internal static OrderNeed NeedOf(GatewayOptions settings, IKeyRequest request, OrderedOperation operation, RequestPlan plan)
+    internal static OrderNeed NeedOf(GatewayOptions settings, GatewayOperationRequest request, RequestPlan plan)
     {
-        switch (operation)
-        {
-            // Its client sees siblings, so it loses nothing without an order. Only the ring's owners vote.
-            case WriteOperation:
-                return settings.Votes && plan.Quorum.N == plan.Ring.ReplicaCount ? OrderNeed.Optional : OrderNeed.None;
-            case CommandOperation command:
-                OrderPolicy policy = Of(settings, plan.Ring, request.Key.Bucket, request.Options);
-                return command.IsRead ? policy.Reads : policy.Writes;
-            default: // A step of a transaction.
-                return plan.Quorum.N == plan.Ring.ReplicaCount ? OrderNeed.Required : OrderNeed.UntilUpgrade;
-        }
+        if (request.Operation is not CommandOperation command)
+            return AlwaysOrdered(plan); // A step of a transaction.
+        OrderPolicy policy = Of(settings, plan.Ring, request.Key.Bucket, request.Options);
+        return command.IsRead ? policy.Reads : policy.Writes;
     }
+
+    /// <summary>The same for a put or a delete.</summary>
+    internal static OrderNeed NeedOf(GatewayOptions settings, IKeyRequest request, WriteWay way, RequestPlan plan) => way switch
+    {
+        WriteWay.Condition => AlwaysOrdered(plan),
+        WriteWay.Command => Of(settings, plan.Ring, request.Key.Bucket, request.Options).Writes,
+
+        // Its client sees siblings, so it loses nothing without an order. Only the ring's owners vote.
+        _ => settings.Votes && plan.Quorum.N == plan.Ring.ReplicaCount ? OrderNeed.Optional : OrderNeed.None,
+    };
+
+    private static OrderNeed AlwaysOrdered(RequestPlan plan) =>
+        plan.Quorum.N == plan.Ring.ReplicaCount ? OrderNeed.Required : OrderNeed.UntilUpgrade;
 }

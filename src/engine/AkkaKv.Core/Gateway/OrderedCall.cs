@@ -1,4 +1,5 @@
 using AkkaKv.Api;
+using AkkaKv.Api.Structures;
 using AkkaKv.Core.Coordination;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Operations;
@@ -21,26 +22,12 @@ public sealed record GatewayOperationResponse(KvResult<OperationResult> Result, 
     public ulong Ticket { get; init; }
 }
 
-/// <summary>A write that needs no primary, with the bucket's own quorum.</summary>
-public sealed record PlainWrite(RequestPlan Plan, WriteContent Write);
-
 /// <summary>A checked request for an ordered write, from the gateway to the coordinator on its loop.</summary>
 public sealed record OrderedCall(IKeyRequest Request, OrderedOperation Operation, RequestPlan Plan, OrderNeed Need) : Message
 {
-    /// <summary>The write to make if no primary takes it, for a request of the <see cref="RemovalPolicy"/>; else null.</summary>
-    public PlainWrite? Plain { get; init; }
-
     /// <summary>The smallest quorum with an order.</summary>
     internal static Quorum MajorityOf(RingSnapshot ring, TimeSpan timeout) =>
         new(ring.ReplicaCount, (ring.ReplicaCount / 2) + 1, (ring.ReplicaCount / 2) + 1, Strict: true, timeout);
-
-    /// <returns>Null for a write that asks for no order.</returns>
-    internal static WriteOperation? OperationOf(RequestOptions options, ValueContent content, VersionVector seen) => options switch
-    {
-        { Order: WriteOrder.Replace } => new(content, VersionVector.Empty, WriteRequirement.None),
-        { Order: WriteOrder.IfUnchanged } => new(content, seen, WriteRequirement.Unchanged),
-        _ => null,
-    };
 
     /// <summary>For a write that no primary took: the error if only its W of each stood in the way. It must not run unordered.</summary>
     internal static KvError? DatacenterRefusalOf(RequestPlan plan) =>
@@ -50,18 +37,14 @@ public sealed record OrderedCall(IKeyRequest Request, OrderedOperation Operation
 
     internal KvError? DatacenterRefusal() => Operation is CommandOperation { IsRead: true } ? null : DatacenterRefusalOf(Plan);
 
-    /// <summary>The context of a removal covers a write that no majority has. Only the plain write finds the owner with it.</summary>
-    internal bool IsAheadOfPrimary(KvError? error) => Plain is not null && error?.Code == KvErrorCode.PreconditionFailed;
-
-    /// <summary>Gives the <see cref="Plain"/> write to the gateway.</summary>
-    public void HandBack(IActorContext context, TimeSpan spent)
+    internal Message ResponseOf(KvError error) => Operation switch
     {
-        context.Send(Plan.Gateway, new WriteHandBack(Plain!.Plan, Plain.Write, spent, IsElsewhere: false));
-        context.Send(Plan.Gateway, new RequestEnded(RequestKind.Forward, null, Plan.Epoch));
-    }
-
-    internal Message ResponseOf(KvError error) =>
-        Operation is WriteOperation ? new PutResponse(error) : new GatewayOperationResponse(error) { Ticket = Plan.ReplyTicket };
+        // The only condition of such an update is that a majority has the writes that its context covers.
+        WriteOperation { Requires: not WriteRequirement.Unchanged } when error.Code == KvErrorCode.PreconditionFailed =>
+            new PutResponse(UpdateErrors.Behind()),
+        WriteOperation => new PutResponse(error),
+        _ => new GatewayOperationResponse(error) { Ticket = Plan.ReplyTicket },
+    };
 
     internal void Fail(IActorContext context, KvError error) => End(context, ResponseOf(error), latency: null);
 

@@ -95,6 +95,20 @@ internal sealed class RequestPlanner(GatewayOptions options)
         return Shed(context) ?? Resolve(request, out key, out quorum);
     }
 
+    /// <summary>The same for a put or a delete. One that must be ordered takes the quorum of a command.</summary>
+    public KvError? Admit(IActorContext context, IKeyRequest request, WriteWay way, out StoreKey key, out Quorum quorum)
+    {
+        KvError? error = Admit(context, request, out key, out quorum);
+        if (error is not null || way < WriteWay.Command || quorum.N == Ring.ReplicaCount)
+            return error;
+
+        // The voters meet only the plain requests that have the bucket's N. No other owner gets the write before the reply.
+        if (request.Options.N is { } named && named != Options.DefaultsOf(request.Key.Bucket).N)
+            return OrderErrors.OtherN(named);
+        quorum = CommandQuorums.OfCommand(Options, Ring, request.Key.Bucket, request.Options);
+        return request.Options.W > Ring.ReplicaCount ? OrderErrors.MoreThanVoters(request.Options.W.Value, Ring.ReplicaCount) : null;
+    }
+
     /// <param name="content">The content of a write; null for a read.</param>
     public RequestPlan PlanOf(
         IActorContext context, StoreKey key, Quorum quorum, Address replyTo, ulong ticket = 0, ValueContent? content = null) =>

@@ -20,11 +20,8 @@ public sealed class UnorderedCoordinator(OrderedCall call, GatewayOptions settin
 
     private RequestPlan Plan => call.Plan;
 
-    private bool ChangesKey => call.Operation is CommandOperation { IsRead: false };
-
-    // A majority is there, but does not vote yet, as during 'refound'. That is no split, so the condition must hold.
-    private bool IsConditionAheadOfVoters => call is { Need: OrderNeed.Optional, Request.Options.Order: WriteOrder.IfUnchanged }
-        && Plan.Targets.Majorities.IsReachedBy(Plan.ReachableRanks());
+    // A command that writes, or a write that counts as one.
+    private bool ChangesKey => call.Need == OrderNeed.UnlessMerging;
 
     private KvError Refusal => call.Need != OrderNeed.UntilUpgrade ? OrderErrors.NoMajority()
         : Plan.Quorum.N == Plan.Ring.ReplicaCount ? OrderErrors.NoMajorityBeforeUpgrade()
@@ -32,11 +29,11 @@ public sealed class UnorderedCoordinator(OrderedCall call, GatewayOptions settin
 
     public override void Start(IActorContext context)
     {
-        _seen = (call.Request as GatewayPutRequest)?.Put.Context ?? (call.Request as GatewayDeleteRequest)?.Context;
-        if (call.Need is OrderNeed.Required or OrderNeed.UntilUpgrade || IsConditionAheadOfVoters)
+        _seen = (call.Request as GatewayPutRequest)?.Put.Context;
+        if (call.Need is OrderNeed.Required or OrderNeed.UntilUpgrade)
             Fail(context, Refusal);
-        else if (call is { Operation: WriteOperation, Request.Options.Order: WriteOrder.IfUnchanged })
-            Write(context, (call.Request as GatewayPutRequest)?.Put);
+        else if (call.Request is GatewayPutRequest { Put.ContentType: ContentTypes.Update, Options.Order: WriteOrder.Concurrent } update)
+            Write(context, update.Put); // It merges, and its own context says what it removes.
         else
             Read(context);
     }
@@ -140,7 +137,8 @@ public sealed class UnorderedCoordinator(OrderedCall call, GatewayOptions settin
 
     private RequestOptions OptionsOf(IActorContext context) => call.Request.Options with
     {
-        Order = WriteOrder.Concurrent,
+        KeepsSiblings = true,
+        IsCommand = false,
         Timeout = deadline - context.Now > TimeoutMin ? deadline - context.Now : TimeoutMin,
     };
 

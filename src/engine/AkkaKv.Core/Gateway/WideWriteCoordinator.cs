@@ -41,12 +41,12 @@ internal sealed class WideWriteCoordinator(OrderedCall call, TimeSpan deadline) 
     public static bool Serves(OrderedCall call) =>
         call is { Operation: CommandOperation { IsRead: false } or WriteOperation, Plan: var plan }
         && plan.ReachableOwners < plan.Quorum.W && plan.Targets.Majorities.IsReachedBy(plan.ReachableRanks())
-        && (call.Plain is null || call.Plain.Plan.Quorum.N == plan.Quorum.N)
         && !plan.Quorum.Strict && plan.WriteShortage() is null;
 
     public override void Start(IActorContext context)
     {
-        RequestOptions options = call.Request.Options with { W = Plan.ReachableOwners, Mode = QuorumMode.Strict };
+        // This W may exceed a bucket's own N, which only the quorum of a command allows.
+        RequestOptions options = call.Request.Options with { W = Plan.ReachableOwners, Mode = QuorumMode.Strict, IsCommand = true };
         context.Send(Plan.Gateway, call.Request switch
         {
             GatewayPutRequest put => put with { Options = options, ReplyTo = context.Self },
@@ -116,7 +116,7 @@ internal sealed class WideWriteCoordinator(OrderedCall call, TimeSpan deadline) 
         if (_held != Plan.ReachableRanks())
             return;
         _object = default;
-        RequestOptions options = call.Request.Options with { Order = WriteOrder.Concurrent };
+        RequestOptions options = call.Request.Options with { KeepsSiblings = true };
         context.Send(Plan.Gateway, new GatewayPutRequest(call.Request.Key, new Update().ToPut(), options, context.Self, Plan.Key));
     }
 

@@ -210,5 +210,6 @@ internal sealed class OperationBatch
         PutRules.RefusalOf(Set, put, ballot) is { } refusal
             ? new WriteEffect(Set, 0) { Refusal = WriteRefusals.Of(ReplicaPutResponse.Refused(0, refusal), context.Self.Node) }
             : PutRules.EffectOf(
-                Set, Set.WithoutHidden(_nowMillis), put.In(_view.Ring.Buckets), ballot, _nowMillis, Bounds, RecentTimes.Of(context));
+                Set, Set.WithoutHidden(_nowMillis), put.In(_view.Ring.Buckets, _view.Ring.Formats), ballot, _nowMillis, Bounds,
+                RecentTimes.Of(context));
 }

@@ -77,6 +77,8 @@ internal sealed class RegisterChange(RegisterContent content, RegisterRequest ca
     {
         if (Content.Ids.FirstOrDefault(known => known.Id == id) is { } first)
             return first.StepsHash == hash || WasWithoutDefaultExpiry(first) ? Repeat(first) : StrongErrors.IdReused();
+        if (RequestId.RefusalOfUnknown(id, call.NowMillis, StrongRequest.IdLifetime) is { } undecidable)
+            return undecidable;
         RegisterContent before = Content;
         KvResult<StrongResult> result = RunWithinLimits();
         StrongResult? kept = result.ValueOrDefault is { Succeeded: false } failed ? failed with { Steps = [] } : result.ValueOrDefault;

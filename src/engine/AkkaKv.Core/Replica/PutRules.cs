@@ -42,6 +42,7 @@ internal static class PutRules
     {
         if (put.Content.IsTombstone && !put.LastWriteWins && MissesRenewal(visible, put.Context, put.IsClockAhead ? 0 : nowMillis))
             return new WriteEffect(staged, 0, Refusal: UpdateErrors.Renewed());
+        put = WithRenewals(put, visible);
         WriteEffect effect = VisibleEffectOf(staged, visible, put, dot, nowMillis, options, recent);
         if (effect.Refusal is not null)
             return effect;
@@ -64,6 +65,20 @@ internal static class PutRules
         return false;
     }
 
+    // A renewal needs the key's only value, so its dot covers no other value that the put has not read.
+    // A delete must not do the same: the one that frees an expired value would remove its prolongation.
+    private static ReplicaPutRequest WithRenewals(ReplicaPutRequest put, SiblingSet visible)
+    {
+        foreach (VersionedValue value in visible.Plain)
+        {
+            if (value.Content is RenewedContent { Origin: var origin } && put.Context.Covers(origin)
+                && put.Content is { IsTombstone: false, ContentType: not ContentTypes.Update })
+                put = put with { Context = put.Context.With(value.Dot) };
+        }
+
+        return put;
+    }
+
     private static bool IsPiece(ReplicaPutRequest put) =>
         put is { CopiedAtMillis: > 0, Content.ContentType: ContentTypes.Update } && put.Context.CounterOf(CopyDots.Writer) > 0;
 
@@ -80,6 +95,7 @@ internal static class PutRules
                 KeepsRedisTypes = put.Changes is null && RedisDatabases.Contains(put.Key.Bucket),
                 DefaultExpiryMillis = put.DefaultExpiryMillis,
                 DenseBytesMax = options.Work.DenseBytesMax,
+                KeepsOrigin = put.KeepsOrigin,
                 IsClockAhead = put.IsClockAhead,
                 Recent = recent,
                 UpdatedBytesMax = options.StructureBytesMax,

@@ -121,9 +121,16 @@ public sealed record ReplicaPutRequest(
     /// <summary>For an update of a value that has no expiry, in Unix milliseconds; 0 for none.</summary>
     internal long DefaultExpiryMillis { get; private init; }
 
-    /// <summary>The same write with the default lifetime of its bucket.</summary>
-    internal ReplicaPutRequest In(BucketCatalog buckets) =>
-        buckets.DefaultExpiryOf(Key, Content.WrittenAtMillis) is > 0 and var end ? this with { DefaultExpiryMillis = end } : this;
+    /// <summary>A value whose expiry it changes may name its first write, because all members read that.</summary>
+    internal bool KeepsOrigin { get; private init; }
+
+    /// <summary>The same write with the default lifetime of its bucket, and the formats of its cluster.</summary>
+    internal ReplicaPutRequest In(BucketCatalog buckets, FormatLevel formats)
+    {
+        long end = buckets.DefaultExpiryOf(Key, Content.WrittenAtMillis);
+        bool keepsOrigin = formats >= FormatLevel.OneProtocol && Content.ContentType == ContentTypes.Update;
+        return end > 0 || keepsOrigin ? this with { DefaultExpiryMillis = end, KeepsOrigin = keepsOrigin } : this;
+    }
 }
 
 /// <summary>The object of a put may go to the other owners although it is not durable yet. Sent only within a node.</summary>

@@ -66,10 +66,10 @@ internal sealed class ReplicaPuts(
         // By a clock that is far ahead, valid values would have expired.
         long now = context.ClusterNow.ToUnixTimeMilliseconds();
         SiblingSet visible = staged.WithoutHidden(put.IsClockAhead ? 0 : now);
+        put = put.In(fence.Buckets, fence.Formats);
         WriteEffect? effect = staged.IsPaged
-            ? pages.Deferred.EffectOf(
-                context, work, change, Later(staged, visible, put.In(fence.Buckets), dot, now, RecentTimes.Of(context)))
-            : PutRules.EffectOf(staged, visible, put.In(fence.Buckets), dot, now, options, RecentTimes.Of(context));
+            ? pages.Deferred.EffectOf(context, work, change, Later(staged, visible, put, dot, now, RecentTimes.Of(context)))
+            : PutRules.EffectOf(staged, visible, put, dot, now, options, RecentTimes.Of(context));
         if (effect is not var (changed, siblings, results, error))
             return;
         if (error is not null)

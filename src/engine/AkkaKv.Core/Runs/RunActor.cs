@@ -225,14 +225,10 @@ internal sealed class RunActor : Actor
     {
         if (run.Results[0].ValueOrDefault is { } done)
             call.Succeed(context, done, run.Steps[0].Route!.Way.Owner, context.Now - run.StartedAt);
-        else if (call.IsAheadOfPrimary(run.Results[0].Error))
-            call.HandBack(context, context.Now - run.StartedAt);
         else if ((run.Results[0].Error ?? call.DatacenterRefusal()) is { } error)
             call.Fail(context, error);
         else if (WideWriteCoordinator.Serves(call))
             context.Spawn(ActorRole.Request, new WideWriteCoordinator(call, run.Deadline));
-        else if (call.Plain is not null)
-            call.HandBack(context, context.Now - run.StartedAt);
         else
             context.Spawn(ActorRole.Request, new UnorderedCoordinator(call, _options, run.Deadline));
     }

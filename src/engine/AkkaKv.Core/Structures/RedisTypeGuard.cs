@@ -9,15 +9,9 @@ namespace AkkaKv.Core.Structures;
 /// <summary>Keeps a value readable for Redis clients, which see neither siblings nor conflicts, while an update changes it.</summary>
 /// <remarks>See ADR 107.</remarks>
 /// <param name="isOrdered">The update runs in turn with the key's commands.</param>
-/// <param name="hasContext">Commands without a primary write as updates too, and those have one.</param>
+/// <param name="hasContext">The previous release writes commands without a primary as updates too, and those have one.</param>
 internal sealed class RedisTypeGuard(Draft draft, bool isOrdered, bool hasContext)
 {
-    private const int ExaminedChildrenMax = 64;
-
-    /// <summary>True for a plain value that no command has written. Commands name no content type, or one of this product.</summary>
-    public static bool IsOfHttp(VersionedValue plain) => plain is { IsOrdered: false, Content.ContentType: { } type }
-        && !type.StartsWith("application/vnd.akkakv.", StringComparison.Ordinal);
-
     /// <summary>Turns a plain number into a counter, if the update counts on it.</summary>
     public bool TryAdopt(ValueContent plain, JsonElement operations)
     {
@@ -35,13 +29,13 @@ internal sealed class RedisTypeGuard(Draft draft, bool isOrdered, bool hasContex
     {
         CollectionType? before = CommandView.SourceOf(draft.Root)?.Type;
         bool isTyped = before is not null || ValueReader.ValuesOf(draft.Root) is [{ Type: Part.Counter }];
-        if (!isTyped || !ChangesContent(operation) || (before is CollectionType.Hash or CollectionType.List && IsDocument()))
+        if (!isTyped || !ChangesContent(operation))
         {
             runner.Run(operation);
             return;
         }
 
-        if (before == CollectionType.Stream && !hasContext)
+        if (before == CollectionType.Stream && (isOrdered || !hasContext))
             throw operation.Failed(UpdateErrors.Stream);
 
         // Commands show the values within a field or an element as JSON, whatever their types are.
@@ -83,11 +77,6 @@ internal sealed class RedisTypeGuard(Draft draft, bool isOrdered, bool hasContex
 
     // A field or an element that a command has written is a string or a counter.
     private static bool IsOfCommands(DotView slot) => slot[Part.Counter].Exists || Scalars.Of(slot).Any(static one => one.Span[0] == '"');
-
-    // No primary has written to it. A restored value of Redis looks the same, so it must also hold something that commands never write.
-    private bool IsDocument() => !isOrdered && !draft.Root.Tree.Any(draft.Root.Ranks, DotFilter.Ordered with { SkipsTombstones = true })
-        && CommandView.SourceOf(draft.Root)!.Container.Children().Take(ExaminedChildrenMax)
-            .Any(static child => child.View.Exists && !IsOfCommands(child.View));
 
     /// <returns>False when the operation would put another type beside the slot's value.</returns>
     private bool TryPrepare(DotView slot, Operation operation, bool isTarget)

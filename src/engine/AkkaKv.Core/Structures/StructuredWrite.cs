@@ -61,6 +61,9 @@ public sealed record StructuredWrite(ValueContent Content, VersionVector Context
     /// <summary>For a value that an update leaves without an expiry, in Unix milliseconds; 0 for none.</summary>
     internal long DefaultExpiryMillis { get; init; }
 
+    /// <summary>All members read a <see cref="RenewedContent"/>.</summary>
+    internal bool KeepsOrigin { get; init; }
+
     private int IdBytesMax => UpdatedBytesMax / 2;
 
     /// <summary>True when a write needs this class instead of <see cref="SiblingSet.Put"/>.</summary>
@@ -135,6 +138,8 @@ public sealed record StructuredWrite(ValueContent Content, VersionVector Context
             return operations; // A register keeps the ids of whole requests.
         draft.UpdateId = Encoding.UTF8.GetBytes(id);
         draft.IsRepetition = draft.Root[Part.UpdateIds][draft.UpdateId.Span].Count > 0;
+        if (!draft.IsRepetition && RequestId.RefusalOfUnknown(id, NowMillis, Update.IdLifetime) is { } undecidable)
+            throw new RefusedException(undecidable);
         draft.NeedsIdSpace = HasTooManyIds(draft);
         return operations;
     }
@@ -155,13 +160,10 @@ public sealed record StructuredWrite(ValueContent Content, VersionVector Context
         SiblingSet plain = VisiblePlainOf(held);
         Func<VersionedValue, bool> isSeen = SeenIn(held);
         RedisTypeGuard? guard = KeepsRedisTypes && earlier is null
-            ? new(draft, isOrdered: HasOneValue || Dot.Writer == OrderBallot.Writer, hasContext: !HasOneValue && !Context.IsEmpty)
+            ? new(draft, isOrdered: HasOneValue || Dot.Writer == OrderBallot.Writer, hasContext: !Context.IsEmpty)
             : null;
         if (plain.Values is [var only] && isSeen(only) && guard?.TryAdopt(only.Content, operations) is true)
             plain = SiblingSet.Empty;
-        if (guard is not null && !HasOneValue && !draft.Root.Exists && plain.Count > 0
-            && plain.Values.ToArray().All(RedisTypeGuard.IsOfHttp))
-            guard = null;
         draft.HasPlainValue = plain.Count > 0;
         ReadOnlyMemory<byte> results = earlier?.Content.Payload ?? Run(draft, operations, isSeen, guard);
         RequireSize(draft.Summary, before);
@@ -201,9 +203,10 @@ public sealed record StructuredWrite(ValueContent Content, VersionVector Context
     {
         if (plain.Values is not [var value])
             throw new RefusedException(UpdateErrors.ExpiryOfSiblings(plain.Count));
-        return ReplacesAll
-            ? throw new RefusedException(UpdateErrors.ExpiryWithoutRead())
-            : new VersionedValue(Dot, value.Content with { ExpiresAtMillis = atMillis, IsRenewed = true });
+        if (ReplacesAll)
+            throw new RefusedException(UpdateErrors.ExpiryWithoutRead());
+        ValueContent renewed = value.Content with { ExpiresAtMillis = atMillis, IsRenewed = true };
+        return new VersionedValue(Dot, KeepsOrigin && renewed is not RenewedContent ? new RenewedContent(renewed, value.Dot) : renewed);
     }
 
     // A write that has only removed leaves a tombstone. So no merge is empty, and a key without a value can be reaped.
@@ -251,8 +254,7 @@ public sealed record StructuredWrite(ValueContent Content, VersionVector Context
                 : throw new RefusedException(UpdateErrors.NothingToExpire());
         }
 
-        // With an id, the key would no longer be plain, and an owner that is behind would refuse writes with a context.
-        if (!draft.UpdateId.IsEmpty && (draft.PlainExpiryMillis is null || draft.Root.Exists))
+        if (!draft.UpdateId.IsEmpty)
             draft.AddBookkeeping(draft.Root[Part.UpdateIds][draft.UpdateId.Span], results);
         Finish(draft, takesDefault ? DefaultExpiryMillis : 0);
         return results;

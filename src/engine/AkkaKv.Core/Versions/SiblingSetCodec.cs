@@ -13,6 +13,8 @@ namespace AkkaKv.Core.Versions;
 /// Times are Unix milliseconds as 8 bytes. A set with paths has format byte 2, and flag 16 adds a length and a path after the flags.
 /// A summary is a set without payloads, for readers that need none: flag 8 marks a payload of which only the length is there. It is
 /// refused wherever a set is stored or merged. An intent follows the values, as a length and its bytes.
+/// Flag 64 marks a value whose expiry was changed. From format level 5 on, flag 128 adds the writer id and the counter of the value's
+/// first write after the flags.
 /// </remarks>
 public static class SiblingSetCodec
 {
@@ -45,7 +47,8 @@ public static class SiblingSetCodec
     private const byte YieldsFlag = 32;
 
     private const byte RenewedFlag = 64;
-    private const byte StoredFlags = TombstoneFlag | ExpiryFlag | ContentTypeFlag | PathFlag | YieldsFlag | RenewedFlag;
+    private const byte OriginFlag = 128;
+    private const byte StoredFlags = TombstoneFlag | ExpiryFlag | ContentTypeFlag | PathFlag | YieldsFlag | RenewedFlag | OriginFlag;
 
     private static readonly string[] FrequentTypes =
         ["application/octet-stream", "application/json", "text/plain", "text/plain; charset=utf-8", "application/json; charset=utf-8"];
@@ -226,7 +229,14 @@ public static class SiblingSetCodec
             | (content.OmittedBytes != 0 ? OmittedFlag : 0)
             | (content.Yields ? YieldsFlag : 0)
             | (content.IsRenewed ? RenewedFlag : 0)
+            | (content is RenewedContent ? OriginFlag : 0)
             | (value.Path.IsEmpty ? 0 : PathFlag)));
+        if (content is RenewedContent { Origin: var origin })
+        {
+            writer.UInt64(origin.Writer);
+            writer.VarInt(origin.Counter);
+        }
+
         if (!value.Path.IsEmpty)
             writer.Block(value.Path.Span);
         writer.UInt64((ulong)content.WrittenAtMillis);
@@ -262,6 +272,7 @@ public static class SiblingSetCodec
         byte flags = reader.Byte();
         if (reader.Failed || (flags & ~knownFlags) != 0)
             return false;
+        Dot? origin = (flags & OriginFlag) != 0 ? new Dot(reader.UInt64(), reader.VarInt()) : null;
         ReadOnlyMemory<byte> path = (flags & PathFlag) != 0 ? reader.Block(int.MaxValue) : default;
         long writtenAt = (long)reader.UInt64();
         long expiresAt = (flags & ExpiryFlag) != 0 ? (long)reader.UInt64() : 0;
@@ -280,7 +291,7 @@ public static class SiblingSetCodec
             Yields = (flags & YieldsFlag) != 0,
             IsRenewed = (flags & RenewedFlag) != 0,
         };
-        value = new VersionedValue(dot, content) { Path = path };
+        value = new VersionedValue(dot, origin is { } first ? new RenewedContent(content, first) : content) { Path = path };
         return content.HasCalendarTimes;
     }
 

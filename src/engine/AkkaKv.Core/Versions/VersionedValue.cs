@@ -8,7 +8,7 @@ namespace AkkaKv.Core.Versions;
 /// When the value expires, Unix milliseconds; 0 for never. Part of the version, so that all replicas agree.
 /// </param>
 /// <param name="IsTombstone">True for a delete.</param>
-public sealed record ValueContent(
+public record ValueContent(
     ReadOnlyMemory<byte> Payload,
     string? ContentType,
     long WrittenAtMillis,
@@ -41,6 +41,16 @@ public sealed record ValueContent(
     public DateTimeOffset? ExpiryTime() => ExpiresAtMillis == 0 ? null : DateTimeOffset.FromUnixTimeMilliseconds(ExpiresAtMillis);
 
     private static bool IsCalendarTime(long millis) => millis is >= YearOneMillis and < YearTenThousandMillis;
+}
+
+/// <summary>A renewed value that names the write of its bytes. A put that has read that write replaces this value too.</summary>
+/// <remarks>It is a type of its own, so that no other value takes the memory for that dot.</remarks>
+internal sealed record RenewedContent : ValueContent
+{
+    public RenewedContent(ValueContent content, Dot origin)
+        : base(content) => Origin = origin;
+
+    public Dot Origin { get; }
 }
 
 /// <summary>One of a key's concurrent plain values, or one entry of its structured value. A dot and a path name it permanently.</summary>

@@ -25,7 +25,9 @@ internal sealed class KeyRingStore(IStrongBucket bucket, string key) : IXmlRepos
     // The id lets the client repeat the write after an unknown outcome.
     public void StoreElement(XElement element, string friendlyName)
     {
-        Update append = new Update { Id = $"{Guid.NewGuid():N}" }.Push("", element.ToString(SaveOptions.DisableFormatting));
-        _ = Blocking.Run(() => bucket.UpdateAsync(key, append).AsTask()).Value;
+        string xml = element.ToString(SaveOptions.DisableFormatting);
+        _ = Blocking.Run(() => RequestId.SendAsync(TimeProvider.System, AppendAsync).AsTask()).Value;
+
+        ValueTask<KvResult<StrongResult>> AppendAsync(string id) => bucket.UpdateAsync(key, new Update { Id = id }.Push("", xml));
     }
 }

@@ -20,7 +20,7 @@ internal static class Parameters
         KvHeaders.Context => Of(Text(), "Names the values that the client has seen. A write with it replaces them."),
         KvHeaders.Coordinator => Of(Text(), "The node that coordinated the request."),
         KvHeaders.Expires => Of(Text("date-time"), "When the value stops being visible."),
-        KvHeaders.Id => Of(Text(), "In a strong bucket, a write that is repeated with this key takes effect once."),
+        KvHeaders.Id => Of(Text(), "A write that is repeated with this id takes effect once. For updates and strong keys."),
         KvHeaders.Node => Of(Text(), "The name of the node that responds."),
         KvHeaders.OriginalTime => Of(Text("date-time"), "When a copied value was first written."),
         KvHeaders.Problem => Of(Text(), "For HEAD: the problem, in base64."),

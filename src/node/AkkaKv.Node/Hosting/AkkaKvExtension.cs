@@ -102,8 +102,6 @@ public sealed class AkkaKvExtension : IExtension
         if (options.Settings.Store.RepairDamaged)
             throw new AkkaKvConfigurationException(["Store:RepairDamaged is for AkkaKv's server. In an actor system, move a damaged data "
                 + "directory away and start the node with Akka:Join."]);
-        foreach (string warning in options.Warnings)
-            _system.Log.Warning("{0}", warning);
         if (options.Settings.Self?.Datacenter is { } datacenter && DatacenterDowning.EndangersStores(_system.Settings.Config, datacenter))
             _system.Log.Warning("A long cut between datacenters would down one side of this Akka cluster, and stop its stores. Call "
                 + "WithAkkaKv after WithClustering, or add the HOCON of docs/operating/datacenters.md.");

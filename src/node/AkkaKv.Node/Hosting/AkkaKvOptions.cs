@@ -20,9 +20,6 @@ public sealed record AkkaKvOptions
     /// </summary>
     public INodePersistence? Persistence { get; init; }
 
-    /// <summary>Logged when the node starts.</summary>
-    internal IReadOnlyList<string> Warnings { get; private init; } = [];
-
     /// <summary>Reads settings by their names with colons, as in <c>Node:Name</c>.</summary>
     /// <exception cref="AkkaKvConfigurationException">Names everything that is wrong.</exception>
     public static AkkaKvOptions Of(IEnumerable<KeyValuePair<string, string>> settings, string origin = "options")
@@ -73,7 +70,7 @@ public sealed record AkkaKvOptions
         node.NodeName = node.Settings["Node:Name"];
         AkkaKvOptions read = node.Build(system: null);
         return read.Settings is { Cluster.N: 1, Akka.Join: false }
-            ? new AkkaKvOptions(read.Settings with { IsSingle = true }) { Warnings = read.Warnings }
+            ? new AkkaKvOptions(read.Settings with { IsSingle = true })
             : throw new AkkaKvConfigurationException(["A single node takes neither Cluster:N nor Akka:Join. A cluster needs WithAkkaKv."]);
     }
 
@@ -81,7 +78,7 @@ public sealed record AkkaKvOptions
     {
         OptionsResult result = OptionsReader.Read(settings, [], isEmbedded: true);
         return result.Options is { } options
-            ? Of(options) with { Warnings = result.Notes }
+            ? Of(options)
             : throw new AkkaKvConfigurationException(result.Errors);
     }
 }

@@ -41,7 +41,7 @@ internal sealed class GuaranteeReport(NodePlan plan, RingSnapshot ring)
 
     private IEnumerable<string> OfCommands(string bucket)
     {
-        if (plan.CommandBuckets.Count == 0 || ring.MembersInOrder.Count == 1 || (bucket != Others && !RedisDatabases.TakesCommands(bucket)))
+        if (!plan.TakesCommands || ring.MembersInOrder.Count == 1 || (bucket != Others && !RedisDatabases.TakesCommands(bucket)))
             yield break;
         Quorum quorum = CommandQuorums.OfCommand(_settings, ring, bucket, RequestOptions.Default);
         OrderPolicy policy = OrderPolicy.Of(_settings, ring, bucket, RequestOptions.Default);
@@ -75,11 +75,8 @@ internal sealed class GuaranteeReport(NodePlan plan, RingSnapshot ring)
     {
         Quorum quorum = _settings.QuorumOf(bucket, RequestOptions.Default, ring.ReplicaCount);
         BucketDefaults own = _settings.DefaultsOf(bucket);
-        if (quorum.N != ring.ReplicaCount)
-            yield return $"N is {quorum.N}, unlike the cluster's. Two conditional writes by HTTP can both succeed, and make siblings.";
-        Quorum ordered = CommandQuorums.OfCommand(_settings, ring, bucket, RequestOptions.Default);
-        if (!RemovalPolicy.AllowsPrimary(quorum, ordered, ring))
-            yield return "N or W keeps a pop from the primary. Two clients can pop the same element while an owner is slow.";
+        if (CommandQuorums.OfCommand(_settings, ring, bucket, RequestOptions.Default).N != ring.ReplicaCount)
+            yield return $"N is {quorum.N}, unlike the cluster's. Conditional writes are refused while the format level is 4.";
         if (quorum.W == 1 && ring.ReplicaCount > 1)
             yield return "W is 1. The loss of one disk can lose an acknowledged put.";
         if (!quorum.Overlapping)

@@ -45,8 +45,7 @@ internal static class OptionsReader
         if (errors.Count == 0)
             errors.AddRange(MemberPattern.Faults(values, isEmbedded));
         var options = errors.Count == 0 ? new OptionsBuilder(values, errors, isEmbedded).Build() : null;
-        string[] notes = errors.Count == 0 ? [.. OrderWarnings.Of(options!)] : [];
-        return new OptionsResult(errors.Count == 0 ? options : null, Ordered(values), errors) { Notes = notes };
+        return new OptionsResult(errors.Count == 0 ? options : null, Ordered(values), errors);
     }
 
     private static void Take(

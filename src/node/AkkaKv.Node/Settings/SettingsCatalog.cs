@@ -71,7 +71,7 @@ internal static class SettingsCatalog
         .. RequestLimitSettings.All,
         .. UpkeepSettings.All,
         new("Buckets:*:N", null, SettingRule.Whole(1, 15),
-            "A bucket's own N. Unless it is the cluster's, conditional puts and deletes have no order."),
+            "A bucket's own N. Its ordered writes still use the cluster's owners."),
         new("Buckets:*:R", null, DatacenterSettings.ReadQuorum, "A bucket's own Cluster:R."),
         new("Buckets:*:W", null, DatacenterSettings.WriteQuorum, "A bucket's own Cluster:W."),
         new("Buckets:*:LastWriteWins", null, SettingRule.OneOf("true", "false"),

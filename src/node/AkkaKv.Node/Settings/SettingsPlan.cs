@@ -67,7 +67,7 @@ internal static class SettingsPlan
         string? directory = settings.Store.Kind == StoreKind.Memory ? null : settings.Node.DataDirectory;
         return new NodePlan(ActorsOf(settings, self, loops), loops, store, directory, settings.Limits.SiblingsWarn, log)
         {
-            CommandBuckets = [.. OrderWarnings.CommandBucketsOf(settings)],
+            TakesCommands = settings.Node.RedisListen is not null || settings.Node.MemcachedListen is not null,
             ServesHttps = settings.Tls is not null
                 && settings.Cluster.Members.Select(static member => member.Http).OfType<string>().DefaultIfEmpty("")
                     .All(static url => url.StartsWith("https:", StringComparison.OrdinalIgnoreCase)),

@@ -39,8 +39,8 @@ internal sealed record NodePlan(
     /// <summary>The node has TLS, and its settings list its members with https only.</summary>
     internal bool ServesHttps { get; init; }
 
-    /// <summary>The default buckets of its ports for Redis and memcached.</summary>
-    internal IReadOnlyList<string> CommandBuckets { get; init; } = [];
+    /// <summary>The node has a port for Redis or memcached.</summary>
+    internal bool TakesCommands { get; init; }
 
     /// <summary>The plan for a node with this store. The configuration in the store takes precedence.</summary>
     internal NodePlan With(NodeStore store)

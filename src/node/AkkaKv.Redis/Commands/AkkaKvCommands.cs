@@ -33,9 +33,9 @@ internal static class AkkaKvCommands
             throw RedisException.Syntax;
         if (request.Count == 5 && !CausalContext.TryParse(Encoding.Latin1.GetString(request[4]), out context))
             return Reply.Error($"ERR the context must be one that KV.GET returned for this key; found '{request.Shown(4)}'");
-        var put = new PutRequest(request[2], Context: context);
+        (var put, RequestOptions plain) = (new PutRequest(request[2], Context: context), client.Options with { KeepsSiblings = true });
         WriteReceipt receipt = RedisException.Unless(await client.Node.AdmitAsync(
-            () => client.Node.Api.PutAsync(client.KeyOf(request[1]), put, client.Options, CancellationToken.None)));
+            () => client.Node.Api.PutAsync(client.KeyOf(request[1]), put, plain, CancellationToken.None)));
         return client.Resp.Map("context", Show(client, receipt.Context), "siblings", receipt.Siblings);
     }
 

@@ -89,9 +89,11 @@ internal sealed class AccessStore(IStrongStore store, AccessSnapshot? copy, Func
         }
     }
 
-    private async Task<KvResult<StrongResult>> WriteAsync(AccessDocument document, long version)
+    private ValueTask<KvResult<StrongResult>> WriteAsync(AccessDocument document, long version) =>
+        RequestId.SendAsync(clock, id => WriteAsync(document.Encode(), version, id));
+
+    private async ValueTask<KvResult<StrongResult>> WriteAsync(byte[] bytes, long version, string id)
     {
-        (byte[] bytes, string id) = (document.Encode(), Guid.NewGuid().ToString("N"));
         KvResult<StrongResult> result = await OffLoopAsync(_bucket.PutAsync(Key, bytes, version, id));
         for (int repeats = 0; result.Error?.Outcome == KvOutcome.Indeterminate && repeats < RepeatsMax; repeats++)
         {

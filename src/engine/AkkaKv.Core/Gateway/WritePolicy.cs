@@ -1,0 +1,80 @@
+using System.Text.Json;
+using AkkaKv.Api;
+using AkkaKv.Core.Operations;
+using AkkaKv.Core.Versions;
+
+namespace AkkaKv.Core.Gateway;
+
+/// <summary>The way of a put, an update or a delete to an ordinary bucket.</summary>
+internal enum WriteWay : byte
+{
+    /// <summary>It runs at any owner, and keeps siblings.</summary>
+    Plain,
+
+    /// <summary>It replaces all values at the primary. Without one it is a read and a plain write.</summary>
+    Replace,
+
+    /// <summary>It takes its turn with the commands of its key, and follows their rule without a majority.</summary>
+    Command,
+
+    /// <summary>Its success is a promise about other writes, so it runs at the primary or is refused.</summary>
+    Condition,
+}
+
+/// <summary>Decides which writes of HTTP, gRPC and .NET need the primary of their key. See ADR 121.</summary>
+/// <remarks>The decision depends on the request alone, never on settings or on who is reachable.</remarks>
+internal static class WritePolicy
+{
+    public static WriteWay WayOf(ClientWrite write)
+    {
+        RequestOptions options = write.Request.Options;
+        if (options.KeepsSiblings)
+            return WriteWay.Plain;
+        if (options.Order == WriteOrder.IfUnchanged || (write.IsUpdate && TestsOrPops(write.Content.Payload.Span)))
+            return WriteWay.Condition;
+
+        // The next command would discard a sibling. Only a copy keeps its own, because a restore must write them all.
+        if (!RedisDatabases.TakesCommands(write.Request.Key.Bucket) || (write.IsCopy && options.Order == WriteOrder.Concurrent))
+            return options.Order == WriteOrder.Replace ? WriteWay.Replace : WriteWay.Plain;
+        return ReplacesOnlyItsRead(write) ? WriteWay.Condition : WriteWay.Command;
+    }
+
+    /// <summary>What the primary runs for a write that is not <see cref="WriteWay.Plain"/>.</summary>
+    /// <param name="seen">The vector of its context.</param>
+    public static WriteOperation OperationOf(ClientWrite write, VersionVector seen) => write.Request.Options.Order switch
+    {
+        WriteOrder.IfUnchanged => new(write.Content, seen, WriteRequirement.Unchanged),
+        WriteOrder.Concurrent when write.IsUpdate =>
+            new(write.Content, seen, write.ReplacesAll ? WriteRequirement.None : WriteRequirement.Read),
+        _ when ReplacesOnlyItsRead(write) => new(write.Content, seen, WriteRequirement.Unchanged),
+        _ => new(write.Content, VersionVector.Empty, WriteRequirement.None),
+    };
+
+    private static bool ReplacesOnlyItsRead(ClientWrite write) =>
+        write is { Context: not null, IsUpdate: false, ReplacesAll: false, Request.Options.Order: WriteOrder.Concurrent };
+
+    private static bool TestsOrPops(ReadOnlySpan<byte> update)
+    {
+        // Most updates have neither word, and no escape that could spell one.
+        if (update.IndexOf("\"pop\""u8) < 0 && update.IndexOf("\"test\""u8) < 0 && update.IndexOf("\\u00"u8) < 0)
+            return false;
+        var json = new Utf8JsonReader(update);
+        try
+        {
+            int depth = json.Read() && json.TokenType == JsonTokenType.StartArray ? 2 : 3;
+            while (json.Read())
+            {
+                if (json.CurrentDepth == depth && json.TokenType == JsonTokenType.PropertyName && json.ValueTextEquals("op"u8)
+                    && json.Read() && (json.ValueTextEquals("pop"u8) || json.ValueTextEquals("test"u8)))
+                    return true;
+            }
+        }
+        catch (Exception malformed) when (malformed is JsonException or InvalidOperationException)
+        {
+            // The owner names the fault.
+            return false;
+        }
+
+        return false;
+    }
+}
