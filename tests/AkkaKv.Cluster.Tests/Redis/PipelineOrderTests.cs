@@ -11,11 +11,13 @@ public sealed class PipelineOrderTests(ITestOutputHelper output)
     private const int Pairs = 20;
 
     [Theory]
-    [InlineData(3, 1)]
-    [InlineData(5, 2)]
-    public Task The_writes_of_a_connection_become_visible_in_their_order(int nodes, int loops) => RunAsync(nodes, loops, cluster =>
+    [InlineData(3, 1, 0)]
+    [InlineData(5, 2, 0)]
+    [InlineData(5, 2, 16)]
+    public Task The_writes_of_a_connection_become_visible_in_their_order(int nodes, int loops, int database) => RunAsync(nodes, loops, cluster =>
     {
         RawClient[] clients = [.. cluster.Nodes.Select(node => new RawClient(node.ClientPort()))];
+        Array.ForEach(clients, client => client.Ask($"select {database}"));
         for (int round = 1; round <= Rounds; round++)
         {
             (RawClient writer, RawClient reader) = (clients[round % nodes], clients[(round + 1 + (round / nodes % (nodes - 1))) % nodes]);

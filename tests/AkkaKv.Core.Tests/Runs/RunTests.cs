@@ -111,6 +111,38 @@ public sealed class RunTests
     }
 
     [Fact]
+    public void A_write_that_a_later_one_has_passed_during_a_change_of_its_primary_fails_and_never_runs()
+    {
+        Delay((to, message) => to.Node == PrimaryOf("a") && message is BatchDecided);
+        ulong call = _world.StartAll(Client, "set a 1", $"set {_b} 1");
+        _world.RunAll(PrimaryOf(_b), $"get {_b}").ShouldBe(["1"]);
+
+        _world.Loses = (_, _, _) => false;
+
+        _world.FinishAll(call).ShouldBe(["NotAttempted", "OK"]);
+        _world.RunAll(Client, "get a").ShouldBe(["0"]);
+    }
+
+    [Theory]
+    [InlineData(typeof(BatchDecided))]
+    [InlineData(typeof(AcceptsResponse))]
+    public void A_primary_that_stops_finishes_the_pipelines_that_it_has_taken(Type late)
+    {
+        Delay((to, message) => to.Node == PrimaryOf("a") && message.GetType() == late);
+        ulong earlier = _world.StartAll(PrimaryOf("a"), "append a 1");
+        ulong call = _world.StartAll(Client, "append a 2", $"set {_b} 1");
+        var order = new Address(PrimaryOf("a"), ActorRole.Order, (ulong)_world.Ring.PartitionOf(StoreKey.Of("db0", "a"u8)));
+        _world.Ask(order, to => new GatewayDrainRequest(to));
+
+        Resume();
+
+        _world.FinishAll(earlier).ShouldBe(["2"]);
+        _world.FinishAll(call).ShouldBe(["3", "OK"]);
+        _world.Advance(TimeSpan.FromMilliseconds(100));
+        _world.Trace.ShouldContain(sent => sent.Message is TermEnded);
+    }
+
+    [Fact]
     public void Only_the_first_read_waits_for_a_primary_that_hangs()
     {
         Delay((to, _) => to.Node == PrimaryOf("a") && to.Role != ActorRole.Membership);

@@ -35,7 +35,7 @@ public sealed record GatewayRunResponse(KvResult<OperationResult>[] Results) : M
     /// <summary>One for each result with a change; null when the request needs no context.</summary>
     public WriteReceipt?[]? Receipts { get; init; }
 
-    /// <summary>A primary has changed, so a command had to be sent again after a later one had run.</summary>
+    /// <summary>A read had to be sent again after a later write of another key had run.</summary>
     public bool IsReordered { get; init; }
 }
 

@@ -70,6 +70,9 @@ internal sealed class Election(PartitionView view, Action<IActorContext> confirm
 
     public TimeSpan? HandsOverSince { get; private set; }
 
+    /// <summary>It hands over only because it stops or another owner is preferred, so its term could still commit writes.</summary>
+    public bool HandsOverByChoice { get; private set; }
+
     public bool IsBusy => _stage != Stage.Idle;
 
     private bool OthersHaveMajority => view.Owners.Majorities.CanBeReachedWithout(view.Unreachable | (1u << view.OwnRank));
@@ -134,18 +137,21 @@ internal sealed class Election(PartitionView view, Action<IActorContext> confirm
         _ => TryStepAside(context) ? null : StrongErrors.CannotVote(context.Self.Node.Name),
     };
 
-    /// <inheritdoc cref="TryStepAside(IActorContext, TimeSpan)"/>
-    public bool TryStepAside(IActorContext context) => TryStepAside(context, context.Now + AsidePause);
-
+    /// <summary>Hands over after a failure of this owner.</summary>
     /// <returns>False when no other owner was willing either, so this one stays.</returns>
-    public bool TryStepAside(IActorContext context, TimeSpan until)
+    public bool TryStepAside(IActorContext context) => TryStepAside(context, context.Now + AsidePause, isByChoice: false);
+
+    /// <summary>The node stops soon.</summary>
+    public void OnDrain(IActorContext context) => TryStepAside(context, until: TimeSpan.MaxValue, isByChoice: true);
+
+    private bool TryStepAside(IActorContext context, TimeSpan until, bool isByChoice)
     {
         bool stays = Term > 0 && _isLastResort && context.Now < _unwillingUntil
             && !(until == TimeSpan.MaxValue && OthersHaveMajority);
         if (!stays || until == TimeSpan.MaxValue)
             _unwillingUntil = until > _unwillingUntil ? until : _unwillingUntil;
         if (!stays)
-            HandOver(context);
+            HandOver(context, isByChoice);
         return !stays;
     }
 
@@ -155,7 +161,7 @@ internal sealed class Election(PartitionView view, Action<IActorContext> confirm
     {
         (int rank, int own) = (Array.IndexOf(view.Candidates, candidate), Array.IndexOf(view.Candidates, context.Self.Node));
         if (Term > 0 && rank >= 0 && rank < own && context.Now - _wonAt > TenureMin)
-            TryStepAside(context, context.Now + HandOverTime + view.Ring.FarPatience);
+            TryStepAside(context, context.Now + HandOverTime + view.Ring.FarPatience, isByChoice: true);
         else if (Term > 0 && !IsHandingOver && IsUncontested(context))
             Poll(context);
     }
@@ -163,7 +169,7 @@ internal sealed class Election(PartitionView view, Action<IActorContext> confirm
     public void Resign(IActorContext context)
     {
         var ended = new TermEnded(context.Self.Node, Term);
-        (Term, HandsOverSince) = (0, null);
+        (Term, HandsOverSince, HandsOverByChoice) = (0, null, false);
         foreach (RingMember member in view.Ring.MembersInOrder)
         {
             if (view.Reachability.IsReachable(member.Node))
@@ -373,9 +379,9 @@ internal sealed class Election(PartitionView view, Action<IActorContext> confirm
             HandOver(context);
     }
 
-    private void HandOver(IActorContext context)
+    private void HandOver(IActorContext context, bool isByChoice = false)
     {
         if (Term > 0)
-            HandsOverSince ??= context.Now;
+            (HandsOverByChoice, HandsOverSince) = (isByChoice && (HandsOverByChoice || !IsHandingOver), HandsOverSince ?? context.Now);
     }
 }

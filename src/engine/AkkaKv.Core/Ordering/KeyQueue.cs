@@ -23,8 +23,13 @@ internal sealed class KeyQueue
     /// <summary>Null between two writes.</summary>
     public OrderedWrite? Write { get; set; }
 
-    /// <summary>It has taken a write of a pipeline.</summary>
-    public bool IsPipelined { get; set; }
+    /// <summary>The last write of a pipeline that it has taken; null for none.</summary>
+    public OrderRequest? LastPipelined { get; set; }
+
+    public bool IsPipelined => LastPipelined is not null;
+
+    /// <summary>A write of a pipeline has not begun, although later ones may have.</summary>
+    public bool HoldsUpPipeline => IsPipelined && Waiting.Contains(LastPipelined, ReferenceEqualityComparer.Instance);
 
     /// <summary>No write begins before <see cref="PageArrived"/>.</summary>
     public bool AwaitsPage { get; set; }
@@ -40,7 +45,7 @@ internal sealed class KeyQueue
     }
 
     /// <summary>Prepares an empty queue for another key.</summary>
-    public void Clear() => (Key, IsPipelined, AwaitsPage, _pageMisses, _separated) = (null!, false, false, 0, 0);
+    public void Clear() => (Key, LastPipelined, AwaitsPage, _pageMisses, _separated) = (null!, null, false, 0, 0);
 
     /// <summary>Moves the operations of the next write into its list.</summary>
     public void TakeBatch(List<OrderRequest> batch)

@@ -227,7 +227,7 @@ internal sealed class OrderActor : Actor
 
     private void OnDrain(IActorContext context, GatewayDrainRequest drain)
     {
-        _election.TryStepAside(context, until: TimeSpan.MaxValue);
+        _election.OnDrain(context);
         context.Send(drain.ReplyTo, new GatewayDrainResponse(_sequencer.UnderWay));
     }
 

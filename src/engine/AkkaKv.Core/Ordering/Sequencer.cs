@@ -29,6 +29,9 @@ internal sealed class Sequencer(PartitionView view, Election election)
     /// <inheritdoc cref="Election.Term"/>
     public ulong Term => election.Term;
 
+    /// <summary>The commands of pipelines that have reserved their keys, and wait for the decision of their node.</summary>
+    public int Reserved { get; set; }
+
     public bool IsBusy => _queues.Count > 0;
 
     /// <summary>True when the operation would run before all that arrive later.</summary>
@@ -57,7 +60,8 @@ internal sealed class Sequencer(PartitionView view, Election election)
     {
         if (Enqueue(context, admitted.Request) is not { } queue)
             return;
-        queue.IsPipelined |= admitted.Request.Operation is not CommandOperation { IsRead: true };
+        if (admitted.Request.Operation is not CommandOperation { IsRead: true })
+            queue.LastPipelined = queue.Waiting.Count > 0 ? queue.Waiting[^1] : admitted.Request;
         if (admitted.IsLastOfKey)
             Continue(context, queue);
     }
@@ -209,9 +213,11 @@ internal sealed class Sequencer(PartitionView view, Election election)
     }
 
     /// <summary>Sends the waiting operations to the next primary, once no key is in use.</summary>
+    /// <remarks>A write of a pipeline fails if it is sent back after a later one has run. So a sound term finishes these first.</remarks>
     public bool TryClose(IActorContext context)
     {
-        if (_batched > 0 || _queues.Any(static queue => queue.Write is not null))
+        if (_batched > 0 || _queues.Any(static queue => queue.Write is not null)
+            || (election.HandsOverByChoice && (Reserved > 0 || _queues.Any(static queue => queue.HoldsUpPipeline))))
             return false;
         foreach (OrderRequest request in _queues.SelectMany(static queue => queue.Waiting))
             Answer(context, request, error: null);
@@ -316,7 +322,7 @@ internal sealed class Sequencer(PartitionView view, Election election)
             return;
         queue.IsStarting = true;
         while (queue is { Write: null, Waiting.Count: > 0, AwaitsPage: false } && view.OwnRank >= 0
-            && !election.IsHandingOver && election.TryUse(context))
+            && (!election.IsHandingOver || (election.HandsOverByChoice && queue.HoldsUpPipeline)) && election.TryUse(context))
         {
             queue.Write = view.Loop.Writes.Take();
             queue.Write.Take(context, view, election, this, queue);

@@ -105,7 +105,11 @@ internal sealed class BatchActor(LoopPartitions partitions) : Actor
     {
         int admitted = CountAdmitted(context, batch);
         foreach (OrderRequest request in batch.Requests.AsSpan(0, admitted))
+        {
             partitions.Reserved[request.Key] = null;
+            partitions.Of(request.Key).Sequencer!.Reserved++;
+        }
+
         if (admitted > 0)
             _reservations.Add(new Reservation(batch, admitted, context.Now + TickPeriod));
         Respond(context, batch, admitted);
@@ -164,6 +168,7 @@ internal sealed class BatchActor(LoopPartitions partitions) : Actor
     {
         foreach (OrderRequest request in _reservations[index].Requests)
         {
+            partitions.Of(request.Key).Sequencer!.Reserved--;
             if (!partitions.Reserved.Remove(request.Key, out List<Message>? waiting) || waiting is null)
                 continue;
             foreach (Message next in waiting)

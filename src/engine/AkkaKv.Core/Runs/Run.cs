@@ -178,7 +178,8 @@ internal sealed class Run
         Finish(index, error);
     }
 
-    /// <summary>Repeats the reads behind a step that has not run. The commands of one key never change places: the earlier fails.</summary>
+    /// <summary>Repeats the reads behind a step that has not run. Writes never change places: the earlier one fails.</summary>
+    /// <remarks>So does a read that a write of its own key has passed. Any other read may run after later writes.</remarks>
     /// <param name="first">The first step without a result.</param>
     public void SettleGaps(int first)
     {
@@ -186,11 +187,12 @@ internal sealed class Run
         for (int at = _count - 1; at >= first; at--)
         {
             ref Step step = ref _steps[at];
-            if (step.State != StepState.Done && written?.Contains(step.Key) is true)
-                Finish(at, OrderErrors.NotBegun());
+            bool isRead = step.Operation is CommandOperation { IsRead: true };
+            if (step.State != StepState.Done && written is not null && (!isRead || written.Contains(step.Key)))
+                Finish(at, OrderErrors.Overtaken());
             else if (step.State != StepState.Done)
                 IsReordered |= written is not null;
-            else if (step.Operation is CommandOperation { IsRead: true } && written?.Contains(step.Key) is not true)
+            else if (isRead && written?.Contains(step.Key) is not true)
                 (step.State, Results[at], IsReordered) = (StepState.Waiting, default, IsReordered || written is not null);
             else if (Results[at].Error is not { Outcome: KvOutcome.NotAttempted })
                 (written ??= []).Add(step.Key);

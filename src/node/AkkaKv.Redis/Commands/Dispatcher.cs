@@ -73,7 +73,9 @@ internal sealed class Dispatcher(RedisClient client)
     private ValueTask RunByRouterAsync(int first)
     {
         var run = _requests.Skip(first).TakeWhile((one, at) => MayJoinRun(first, first + at) && OnOneKey(one) is not null);
-        return client.Node.Router.RunAllAsync(run.Select(one => client.OperationOf(one)), ReplyToNextAsync);
+        return StrongNames.IsStrong(client.Bucket)
+            ? StrongPipeline.RunAsync(client, run, ReplyToNextAsync)
+            : client.Node.Router.RunAllAsync(run.Select(one => client.OperationOf(one)), ReplyToNextAsync);
     }
 
     // A write that needs pieces runs again after its run, so no later command may be in that run.
