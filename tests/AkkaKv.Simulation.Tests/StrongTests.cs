@@ -23,6 +23,19 @@ public sealed class StrongTests
         ],
     };
 
+    internal static SimulationOptions WithStock(SimulationOptions options) =>
+        options with { Stock = true, Operations = 20, Formats = FormatScenario.Newest };
+
+    [Fact]
+    [Trait(Tier.Name, Tier.Full)]
+    public void Orders_take_their_units_once_and_never_too_many_under_all_faults()
+    {
+        RunResult[] results = [.. ParallelEnumerable.Range(1, Seeds).Select(seed => SimulationRun.Of(WithStock(new((ulong)seed))))];
+
+        results.Where(result => result.Violation is not null).Select(result => $"{result.Options.Command}: {result.Violation}").ShouldBeEmpty();
+        results.Sum(result => result.Counts[RunCount.StockOrders]).ShouldBeGreaterThan(5 * Seeds);
+    }
+
     [Fact]
     public void An_owner_that_has_lost_its_disk_makes_no_majority_with_one_that_is_behind()
     {

@@ -13,13 +13,16 @@ public interface IStrongStore
     ValueTask<KvResult<StrongResult>> ExecuteAsync(StrongRequest request, CancellationToken cancellationToken = default);
 }
 
-/// <summary>Steps on keys of one bucket. Those with the same <c>{tag}</c> cost one write together; others are a transaction.</summary>
-/// <param name="Bucket">A name that starts with <c>strong:</c>.</param>
+/// <summary>Steps on strong keys. Those with the same bucket and <c>{tag}</c> cost one write together; others are a transaction.</summary>
+/// <param name="Bucket">A name that starts with <c>strong:</c>, for the steps that name no bucket.</param>
 /// <param name="Steps">1 to <see cref="StepsMax"/>. Each sees the effects of those before it.</param>
 public sealed record StrongRequest(string Bucket, IReadOnlyList<StrongStep> Steps)
 {
     /// <summary>The largest number of steps.</summary>
-    public const int StepsMax = 128;
+    public const int StepsMax = 1000;
+
+    /// <summary>The largest number of steps that the previous release reads.</summary>
+    internal const int StepsMaxOfLevel4 = 128;
 
     /// <summary>The longest id, and the longest name of a lock's owner. Both are visible ASCII.</summary>
     public const int NameCharsMax = 128;
@@ -37,9 +40,27 @@ public sealed record StrongRequest(string Bucket, IReadOnlyList<StrongStep> Step
     public long ObjectBytesMax { get; init; }
 
     /// <summary>True when no step changes anything.</summary>
-    public bool IsRead => Steps.All(static step => step.Kind is StepKind.Get or StepKind.Keys or StepKind.Inspect);
+    public bool IsRead => Steps.All(static step => step.Kind is StepKind.Get or StepKind.Keys or StepKind.Inspect or StepKind.Check);
+
+    /// <summary>True when all steps concern locks. The owner identifies such a request, so it may be repeated.</summary>
+    internal bool IsOfLocks => Steps.All(static step => step is { IsOfLock: true });
 
     internal TimeSpan WaitTime => Steps is [{ } only] ? only.WaitTime : TimeSpan.Zero;
+
+    internal EntryKey KeyOf(StrongStep step) => new(step.Bucket ?? Bucket, step.Key);
+
+    /// <summary>The same request in the bucket of its first step. Only the steps in other buckets name theirs.</summary>
+    internal StrongRequest InFirstBucket()
+    {
+        if (Steps.All(static step => step.Bucket is null))
+            return this;
+        string first = Steps[0].Bucket ?? Bucket;
+        return this with
+        {
+            Bucket = first,
+            Steps = [.. Steps.Select(step => step with { Bucket = (step.Bucket ?? Bucket) == first ? null : step.Bucket ?? Bucket })],
+        };
+    }
 
     // A tick remains, because only an inspection that waits may have an owner. An invalid time remains for its error.
     internal StrongRequest WaitingAtMost(TimeSpan time) => WaitTime > time && WaitTime <= StrongStep.WaiterLeaseMax
@@ -74,6 +95,12 @@ public enum StepKind
 
     /// <summary>Reads a lock, at once or after a <see cref="StrongStep.WaitTime"/>.</summary>
     Inspect = 7,
+
+    /// <summary>Requires <see cref="StrongStep.IfVersion"/> of a key, and does not return its value.</summary>
+    Check = 8,
+
+    /// <summary>Subtracts <see cref="StrongStep.Amount"/> from a whole number or a counter. It fails if the key has less.</summary>
+    Decrement = 9,
 }
 
 /// <summary>One step of a request. Properties that do not apply to its kind must have their defaults.</summary>
@@ -87,10 +114,13 @@ public sealed record StrongStep(StepKind Kind, ReadOnlyMemory<byte> Key)
     /// <summary>A waiter loses its place when it does not repeat its step for this long, or for its lease if that is shorter.</summary>
     public static TimeSpan WaiterLeaseMax { get; } = TimeSpan.FromSeconds(5);
 
-    /// <summary>For get, put and delete: the version that the key must have, or 0 if it must be absent. Null for any.</summary>
+    /// <summary>A strong bucket in place of the request's; null for that one.</summary>
+    public string? Bucket { get; init; }
+
+    /// <summary>For a step on one key: the version that the key must have, or 0 if it must be absent. Null for any.</summary>
     public long? IfVersion { get; init; }
 
-    /// <summary>For put and delete: fails if the key was written with a larger token. Null skips the check.</summary>
+    /// <summary>For put, delete and decrement: fails if the key was written with a larger token. Null skips the check.</summary>
     /// <remarks>A key forgets its token when it is deleted or expires.</remarks>
     public long? FencingToken { get; init; }
 
@@ -102,6 +132,9 @@ public sealed record StrongStep(StepKind Kind, ReadOnlyMemory<byte> Key)
 
     /// <summary>For put: when the value expires by the nodes' wall clocks; null for never.</summary>
     public DateTimeOffset? ExpiresAt { get; init; }
+
+    /// <summary>For decrement: 1 or more. An absent key counts as 0.</summary>
+    public long Amount { get; init; }
 
     /// <summary>For acquire, renew, release and an inspect that waits: a name that is new for each acquisition.</summary>
     public string? Owner { get; init; }
@@ -115,12 +148,19 @@ public sealed record StrongStep(StepKind Kind, ReadOnlyMemory<byte> Key)
     /// <summary>For put: when a copied value was first written; null for now. A later time counts as now.</summary>
     internal DateTimeOffset? WrittenAt { get; init; }
 
+    /// <inheritdoc cref="PutRequest.HasStoredExpiry"/>
+    internal bool HasStoredExpiry { get; init; }
+
     /// <summary>For get: reads this part instead of the value.</summary>
     internal PartQuery? Part { get; init; }
 
     /// <summary>For inspect, as the only step: it first waits up to this time until the lock is free for the owner.</summary>
     /// <remarks>At most <see cref="WaiterLeaseMax"/>, beside the timeout. The wait may end early. It keeps no place in the queue.</remarks>
     public TimeSpan WaitTime { get; init; }
+
+    internal bool IsOfLock => Kind is >= StepKind.Acquire and <= StepKind.Inspect;
+
+    internal bool WritesKey => Kind is StepKind.Put or StepKind.Delete or StepKind.Decrement;
 }
 
 /// <summary>The outcome of a request.</summary>
@@ -134,7 +174,7 @@ public sealed record StrongResult(bool Succeeded, IReadOnlyList<StepResult> Step
 /// </param>
 public sealed record StepResult(long Version)
 {
-    /// <summary>The value that was read, or the results of an update as a JSON array. Empty after other writes.</summary>
+    /// <summary>The value that was read, the results of an update as a JSON array, or the number after a decrement. Else empty.</summary>
     public ReadOnlyMemory<byte> Value { get; init; }
 
     /// <summary>The type of a value that was read.</summary>

@@ -95,7 +95,7 @@ public sealed partial class AkkaKvClient : IAkkaKvClient, IKeyScanner, IDisposab
     {
         ArgumentNullException.ThrowIfNull(request?.Bucket, nameof(request));
         var options = new RequestOptions(Timeout: request.Timeout);
-        bool mayRepeat = request.Id is not null || request.Steps.All(static step => step.Kind >= StepKind.Acquire);
+        bool mayRepeat = request.Id is not null || request.IsOfLocks;
         string target = "/strong" + RequestPath.QueryOf(options);
         var wait = new TimeSpan(Math.Clamp(request.WaitTime.Ticks, 0, StrongStep.WaiterLeaseMax.Ticks));
         var shape = new CallShape(HttpMethod.Post, target, request.IsRead, StrongAnswers, AttemptTimeout(options) + wait, mayRepeat)

@@ -46,7 +46,7 @@ public sealed partial class AkkaKvClusterClient
         ArgumentNullException.ThrowIfNull(request?.Bucket, nameof(request));
         if (RequestCheck.Of(request, Limits) is { } refusal)
             return refusal;
-        bool mayRepeat = request.IsRead || request.Id is not null || request.Steps.All(static step => step.Kind >= StepKind.Acquire);
+        bool mayRepeat = request.IsRead || request.Id is not null || request.IsOfLocks;
         TimeSpan wait = request.Steps is [{ WaitTime.Ticks: > 0 }] ? StrongStep.WaiterLeaseMax : TimeSpan.Zero;
         var shape = new CallShape(mayRepeat, request.Timeout) { IsRead = request.IsRead, Queues = true, Wait = wait };
         var execute = new KvExecute(request) { ResultBytesMax = Limits.ValueBytesMax };

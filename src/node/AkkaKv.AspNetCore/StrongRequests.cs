@@ -48,12 +48,13 @@ internal sealed class StrongRequests(IStrongStore store, RequestGate gate, Write
 
     // A failed request shows the value of each of its keys. The keys of a tag may have any prefix.
     private static ProblemDocument? Authorize(HttpContext context, StrongRequest request) => request.Steps
-        .Select(step => Caller.Check(context, PermissionsOf(step.Kind), request.Bucket, step.Kind == StepKind.Keys ? [] : step.Key.Span))
+        .Select(step => Caller.Check(
+            context, PermissionsOf(step.Kind), step.Bucket ?? request.Bucket, step.Kind == StepKind.Keys ? [] : step.Key.Span))
         .FirstOrDefault(static problem => problem is not null);
 
     private static Permissions PermissionsOf(StepKind kind) => kind switch
     {
-        StepKind.Get or StepKind.Keys or StepKind.Inspect => Permissions.Read,
+        StepKind.Get or StepKind.Keys or StepKind.Inspect or StepKind.Check => Permissions.Read,
         StepKind.Delete => Permissions.Read | Permissions.Delete,
         _ => Permissions.Read | Permissions.Write,
     };

@@ -24,6 +24,7 @@ public sealed class AuthorizationTests
     [InlineData("POST /strong {'bucket':'strong:b','steps':[{'op':'get','key':'eu-{t}'},{'op':'get','key':'#{t}'}]}", "eu-2", "us-")]
     [InlineData("POST /strong {'bucket':'strong:b','steps':[{'op':'#','key':'eu-{t}'}]}", "get", "keys")]
     [InlineData("POST /strong {'bucket':'strong:b','steps':[{'op':'#','key':'eu-1'}]}", "inspect", "delete")]
+    [InlineData("POST /strong {'bucket':'strong:b','steps':[{'op':'get','key':'eu-1'},{'op':'get','key':'eu-1','bucket':'strong:#'}]}", "b", "c")]
     public async Task A_request_reaches_no_key_outside_of_its_grants(string request, string inside, string outside)
     {
         using TestAccess test = await TestAccess.StartAsync();
@@ -48,6 +49,7 @@ public sealed class AuthorizationTests
             "GET /kv/strong:_akkakv/access", "PUT /kv/strong%3A%5Fakkakv/access {}", "GET /keys/strong:_akkakv",
             "POST /batch/delete [{'bucket':'strong:_akkakv','key':'access'}]",
             "POST /strong {'bucket':'strong:_akkakv','steps':[{'op':'get','key':'access'}]}",
+            "POST /strong {'bucket':'strong:b','steps':[{'op':'get','key':'access','bucket':'strong:_akkakv'}]}",
         ];
         foreach (string request in requests)
             await (await server.SendAsAsync("admin", request)).ProblemAsync(403, "forbidden");

@@ -34,6 +34,8 @@ internal static class AllMessages
         WaitTime = TimeSpan.FromSeconds(2),
     };
 
+    public static StrongStep StepInBucket { get; } = Step with { Bucket = "c", Amount = 3 };
+
     public static StepResult Result { get; } =
         new(7) { Value = Key.Name, ContentType = "t", WrittenAt = Time, ExpiresAt = Time, Holder = "o", Waiters = 1, Keys = [Key.Name] };
 
@@ -100,6 +102,7 @@ internal static class AllMessages
         ["summary"] = new KvGetResponse([new("1.7", default, null, null, null) { OmittedBytes = 9 }], null, null) { Key = Key },
         ["mismatch"] = KvWriteResponse.Failed(new(KvErrorCode.PreconditionFailed, "") { Tags = [] }) with { Key = Key, CorrelationId = "" },
         ["execute"] = new KvExecute(new("b", [Step]) { Id = "i", Timeout = Options.Timeout }) { ResultBytesMax = 9 },
+        ["execute in another bucket"] = new KvExecute(new("b", [StepInBucket]) { Id = "i", Timeout = Options.Timeout }) { ResultBytesMax = 9 },
         ["executed"] = new KvExecuteResponse(new(true, [Result, new(0)])) { Key = Key },
         ["list"] = new KvListKeys(new("b") { Prefix = Key.Name, Limit = 5, Cursor = 6 }) { ResultBytesMax = 9 },
         ["keys"] = new KvKeysResponse(new([Key], 6)),

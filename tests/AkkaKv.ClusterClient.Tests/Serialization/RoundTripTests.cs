@@ -50,7 +50,7 @@ public sealed class RoundTripTests() : TestKit(Settings)
     [Fact]
     public void Every_property_of_a_step_and_of_its_result_is_tested()
     {
-        UnsetOf(AllMessages.Step, new StrongStep(default, default)).ShouldBeEmpty();
+        UnsetOf(AllMessages.StepInBucket, new StrongStep(default, default)).ShouldBeEmpty();
         UnsetOf(AllMessages.Result, new StepResult(0)).ShouldBeEmpty();
 
         static IEnumerable<string> UnsetOf<T>(T sample, T empty) =>

@@ -17,7 +17,7 @@ public sealed class RegisterChangeTests
         StrongResult result = _world.Await(_world.Start(1, [Put("mine", "{show}a"), Put("mine", "{show}b") with { IfVersion = 0 }])).Value;
 
         (result.Succeeded, result.Steps[1].Value.Length, _world.Read(2, "{show}a")).ShouldBe((false, "taken".Length, ""));
-        _world.Await(_world.Start(1, [Put("", "{one}a"), Put("", "{two}a")])).Error.ShouldBe(OrderErrors.NotFounded([]));
+        _world.Await(_world.Start(1, [Put("", "{one}a"), Put("", "{two}a")])).Error.ShouldBe(StrongErrors.OtherTag(1));
     }
 
     [Fact]

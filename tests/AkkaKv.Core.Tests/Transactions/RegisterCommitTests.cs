@@ -156,9 +156,9 @@ public sealed class RegisterCommitTests
         _world.Run();
         var commits = all.Zip(attempts[1..], (parts, attempt) =>
         {
-            TransactionStep[] steps = [.. parts.Registers.Select((key, at) => new TransactionStep(key, new(parts.CommandOf(at, StepsMode.Run), false)))];
-            StepsOutcome[] outcomes = [.. _world.Wait<TransactionResponse>(Ask(attempt, TransactionAction.Run, steps)).Replies.Select(reply => RegisterSteps.OutcomeOf(reply)!)];
-            return (parts, pending: parts.Join(outcomes[0].Result.Succeeded, outcomes), call: Ask(attempt, TransactionAction.Commit, []));
+            TransactionStep[] steps = [.. parts.Registers.Select((key, at) => new TransactionStep(key, new(parts.CommandOf(new(at, StepsMode.Run)), false)))];
+            StepsDecision ran = parts.Decide(_world.Wait<TransactionResponse>(Ask(attempt, TransactionAction.Run, steps)).Replies).Value;
+            return (parts, pending: parts.Join(ran, replies: []).Value, call: Ask(attempt, TransactionAction.Commit, []));
         }).ToArray();
         return [.. commits.Select(one => one.parts.WithVersions(_world.Wait<TransactionResponse>(one.call).Result!.Value, one.pending)!)];
 

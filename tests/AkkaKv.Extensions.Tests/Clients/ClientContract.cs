@@ -20,7 +20,7 @@ public sealed class ClusterClientContractTests(ClusterFixture cluster) : ClientC
 public sealed class TestStoreContractTests(ClusterFixture cluster) : ClientContract(cluster.InMemory.Client);
 
 /// <summary>The behaviour that all clients share, beside that of typed buckets.</summary>
-public abstract class ClientContract(IAkkaKvClient client)
+public abstract partial class ClientContract(IAkkaKvClient client)
 {
     private static readonly PutRequest Milk = new("milk"u8.ToArray(), "text/plain");
     private static readonly RequestOptions All = new(R: 3, W: 3);

@@ -193,6 +193,8 @@ public sealed record Mutant(string Name, string Promise, WorldSeams Seams)
         OfStrong("counts a vote without its pages", StrongChecker.Appended, ChangesInput.IgnoresForeignPages) with { Scenario = static options => options with { Pages = true } },
         OfStrong("ignores ids", StrongChecker.Linearizable, ChangesInput.IgnoresIds),
         OfStrong("writes one key of two", StrongChecker.Atomic, ChangesInput.WritesOneKey),
+        OfStock("decrements without its condition", StockChecker.Bounded, ActorRole.Replica, ChangesInput.DecrementsAlways),
+        OfStock("ignores the id of a transaction", StockChecker.Once, ActorRole.Transactions, ChangesInput.IgnoresIdsOfTransactions),
         OfStrong("keeps no floor", StrongChecker.Versions, ChangesInput.KeepsNoFloor),
         OfStrong("never votes", StrongWorkload.Available, ChangesInput.NeverVotes),
         OfStrong("never reaps", StrongWorkload.Reaped, ChangesInput.NeverReaps),
@@ -282,6 +284,9 @@ public sealed record Mutant(string Name, string Promise, WorldSeams Seams)
 
     private static Mutant OfStrong(string name, string promise, Func<Mutation> make) =>
         OfActor($"strong: {name}", promise, ActorRole.Replica, make) with { Strong = true };
+
+    private static Mutant OfStock(string name, string promise, ActorRole role, Func<Mutation> make) =>
+        OfActor($"stock: {name}", promise, role, make) with { Scenario = StrongTests.WithStock };
 
     private static Mutant OfChange(string name, string promise, ActorRole role, Func<Mutation> make) =>
         OfActor(name, promise, role, make) with { Changes = Occurrence.Always };

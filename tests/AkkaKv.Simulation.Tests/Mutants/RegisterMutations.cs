@@ -1,9 +1,11 @@
 using AkkaKv.Api;
+using AkkaKv.Api.Structures;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Operations;
 using AkkaKv.Core.Registers;
 using AkkaKv.Core.Replica;
 using AkkaKv.Core.Ring;
+using AkkaKv.Core.Transactions;
 using AkkaKv.Core.Versions;
 
 namespace AkkaKv.Simulation.Tests.Mutants;
@@ -46,6 +48,13 @@ internal sealed class ChangesInput(Func<IActorContext, Message, Message?> change
 
     public static Mutation IgnoresIds() => OfRequests(static request => request with { Id = null });
 
+    public static Mutation DecrementsAlways() => OfRequests(static request => request.Steps is [{ Kind: StepKind.Decrement } step]
+        ? request with { Steps = [new(StepKind.Put, step.Key) { Value = new Update().Increment("", -step.Amount).ToPut().Value, ContentType = ContentTypes.Update }] }
+        : request);
+
+    public static Mutation IgnoresIdsOfTransactions() => new ChangesInput(static (_, message) =>
+        message is TransactionRequest request ? request with { Steps = [.. request.Steps.Select(WithoutId)] } : message);
+
     public static Mutation WritesOneKey() => OfRequests(static request =>
         request with { Steps = [.. request.Steps.Select((step, index) => index == 0 ? step : new StrongStep(StepKind.Get, step.Key))] });
 
@@ -53,6 +62,12 @@ internal sealed class ChangesInput(Func<IActorContext, Message, Message?> change
         OfRequests(request => request with { Steps = [.. request.Steps.Select(step => step with { Lease = step.Lease * factor })] });
 
     public override Message? In(IActorContext context, Message message) => change(context, message);
+
+    // The steps of a register follow their mode, the length of their id, and the id.
+    private static TransactionStep WithoutId(TransactionStep step) =>
+        step.Command is { Parts: [var name, [var mode, var idBytes, .. var rest]] } && name.AsSpan().SequenceEqual("kv.steps"u8)
+            ? step with { Command = new CommandOperation([name, [mode, 0, .. rest[idBytes..]]], IsResp3: false) }
+            : step;
 
     private static ChangesInput OfRequests(Func<StrongRequest, StrongRequest> change) =>
         new((_, message) => message is RegisterRequest call ? call with { Request = change(call.Request) } : message);

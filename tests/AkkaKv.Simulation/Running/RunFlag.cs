@@ -17,6 +17,8 @@ internal sealed record RunFlag(
             "Structured values have tiny pages."),
         new("--strong", 0.2, run => run.Strong, (run, on) => run with { Strong = on },
             "Further clients use strong keys and a lock."),
+        new("--stock", 0.2, run => run.Stock, (run, on) => run with { Stock = on },
+            "Further clients decrement strong keys, also in two buckets at once."),
         new("--transactions", 0.8, run => run.Transfers, (run, on) => run with { Transfers = on },
             "Further clients run transactions, and commands on their keys.") { FormerName = "--transfers" },
         new("--refuse", 0.7, run => run.Refuse, (run, on) => run with { Refuse = on },

@@ -32,6 +32,8 @@ public sealed record SimulationOptions(ulong Seed, int Nodes = 5, int Operations
     /// <summary>Whether further clients use strong keys and a lock.</summary>
     public bool Strong { get; init; }
 
+    public bool Stock { get; init; }
+
     /// <summary>Further clients move money between keys, in transactions.</summary>
     public bool Transfers { get; init; }
 

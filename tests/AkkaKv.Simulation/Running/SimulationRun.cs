@@ -77,6 +77,7 @@ public sealed class SimulationRun
             _world.Shape.Watches ? new WatchWorkload(_world) : null,
             options.Structures ? new StructureWorkload(_world, ticks, isVaried: options.Seed % 2 == 1) : null,
             options.Strong ? new StrongWorkload(_world, ticks) : null,
+            options.Stock ? new StockWorkload(_world, ticks) : null,
             transfers,
             options.Ordered ? new OrderedWorkload(_world, _network, ticks, isolates: options.Seed % 2 == 1) : null,
             options.Backups ? new InstantWorkload(_world, transfers?.Bank, ticks) : null,
@@ -107,7 +108,7 @@ public sealed class SimulationRun
             WritesAlone = options is { Refuse: false, Datacenters: false } && streams.Of("alone").Chance(0.3),
             HasLargerN = options.Changes == Occurrence.Never && streams.Of("larger").Chance(0.5),
             Ids = IdShape.Draw(streams.Of("ids"), shape, options.Resets ? Occurrence.Always : options.Ids),
-            Strong = options.Strong || options.Transfers || options.Ordered,
+            Strong = options.Strong || options.Stock || options.Transfers || options.Ordered,
             Formats = options.Formats,
         };
     }

@@ -28,6 +28,7 @@ public enum RunCount
     StrongResults,
     OrderedResults,
     TransactionResults,
+    StockOrders,
 }
 
 /// <summary>The counts of one run, or the sums of many.</summary>

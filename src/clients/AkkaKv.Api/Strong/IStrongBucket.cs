@@ -10,7 +10,7 @@ namespace AkkaKv.Api.Strong;
 /// </remarks>
 public interface IStrongBucket
 {
-    /// <summary>Runs steps on keys with one <c>{tag}</c>: all of them, or none.</summary>
+    /// <summary>Runs steps at one instant: all of them, or none.</summary>
     ValueTask<KvResult<StrongResult>> ExecuteAsync(
         IReadOnlyList<StrongStep> steps, string? id = null, CancellationToken cancellationToken = default);
 
@@ -40,6 +40,11 @@ public interface IStrongBucket
     ValueTask<KvResult<StrongResult>> DeleteAsync(
         string key, long? ifVersion = null, string? id = null, CancellationToken cancellationToken = default) =>
         ExecuteAsync([StepOf(StepKind.Delete, key) with { IfVersion = ifVersion }], id, cancellationToken);
+
+    /// <summary>Subtracts from a whole number or a counter if it is at least the amount. The step's value is the new number.</summary>
+    ValueTask<KvResult<StrongResult>> DecrementAsync(
+        string key, long amount = 1, string? id = null, CancellationToken cancellationToken = default) =>
+        ExecuteAsync([StepOf(StepKind.Decrement, key) with { Amount = amount }], id, cancellationToken);
 
     /// <summary>Changes a structured value. The step's value has the results of the operations.</summary>
     /// <exception cref="ArgumentException">The update has a context.</exception>

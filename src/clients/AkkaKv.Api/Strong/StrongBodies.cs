@@ -41,7 +41,10 @@ internal sealed record StepBody(
     string? Owner = null,
     string? Lease = null,
     bool Waits = false,
-    string? WaitTime = null)
+    string? WaitTime = null,
+    string? Bucket = null,
+    long Amount = 0,
+    DateTimeOffset? ExpiresAt = null)
 {
     public static StepBody Of(StrongStep step, DateTimeOffset now) => new(
         step.Kind,
@@ -50,19 +53,26 @@ internal sealed record StepBody(
         FencingToken: step.FencingToken,
         ValueBase64: step is { Kind: not StepKind.Put, Value.IsEmpty: true } ? null : step.Value.ToArray(),
         ContentType: step.ContentType,
-        Ttl: step.ExpiresAt is { } end ? TextOf(end - now) : null,
+        Ttl: step is { ExpiresAt: { } end, HasStoredExpiry: false } ? TextOf(end - now) : null,
         Owner: step.Owner,
         Lease: step.Lease <= TimeSpan.Zero ? null : TextOf(step.Lease),
         Waits: step.Waits,
-        WaitTime: step.WaitTime <= TimeSpan.Zero ? null : TextOf(step.WaitTime));
+        WaitTime: step.WaitTime <= TimeSpan.Zero ? null : TextOf(step.WaitTime),
+        Bucket: step.Bucket,
+        Amount: step.Amount,
+        ExpiresAt: step.HasStoredExpiry ? step.ExpiresAt : null);
 
     public StrongStep ToStep(DateTimeOffset now) => new(Op, JsonBytes.Read("key", Key, KeyBase64))
     {
+        Bucket = Bucket,
+        Amount = Amount,
         IfVersion = IfVersion,
         FencingToken = FencingToken,
         Value = this is { Op: not StepKind.Put, Value: null, ValueBase64: null } ? default : JsonBytes.Read("value", Value, ValueBase64),
         ContentType = ContentType,
-        ExpiresAt = now + DurationOf("ttl", Ttl, now),
+        ExpiresAt = ExpiresAt is null ? now + DurationOf("ttl", Ttl, now)
+            : Ttl is null ? ExpiresAt
+            : throw new JsonException("A step must not have both \"ttl\" and \"expiresAt\"."),
         Owner = Owner,
         Lease = DurationOf("lease", Lease, now) ?? TimeSpan.Zero,
         Waits = Waits,

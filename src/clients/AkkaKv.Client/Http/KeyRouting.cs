@@ -8,7 +8,7 @@ internal static class KeyRouting
 {
     public static ulong? HashOf(EntryKey key) => HashOf(key.Bucket, key.Name.Span);
 
-    public static ulong? HashOf(StrongRequest request) => request.Steps is [var first, ..] ? HashOf(request.Bucket, first.Key.Span) : null;
+    public static ulong? HashOf(StrongRequest request) => request.Steps is [var first, ..] ? HashOf(request.KeyOf(first)) : null;
 
     private static ulong? HashOf(string bucket, ReadOnlySpan<byte> name)
     {

@@ -1,4 +1,5 @@
 using AkkaKv.Api;
+using AkkaKv.ClusterClient.Messages;
 
 namespace AkkaKv.ClusterClient.Sending;
 
@@ -27,12 +28,13 @@ internal static class RequestCheck
     }
 
     public static KvError? Of(StrongRequest request, KvLimits limits) => request.Steps.Count > StrongRequest.StepsMax
-        ? new KvError(KvErrorCode.InvalidUpdate, $"A request must have 1 to {StrongRequest.StepsMax} steps; found {request.Steps.Count}.")
-        : request.Steps.Select(step => Of(new EntryKey(request.Bucket, step.Key), null, limits)).FirstOrDefault(error => error is not null)
-            ?? OfBytes((request.Id?.Length ?? 0) + request.Steps.Sum(BytesOf), limits);
+        ? StrongErrors.StepCount(request.Steps.Count)
+        : request.Steps.Select(step => Of(request.KeyOf(step), null, limits)).FirstOrDefault(error => error is not null)
+            ?? OfBytes((request.Id?.Length ?? 0) + request.Steps.Sum(BytesOf) + KvExecute.OverheadOf(request.Steps.Count), limits);
 
     private static long BytesOf(StrongStep step) =>
-        (long)step.Key.Length + step.Value.Length + (step.ContentType?.Length ?? 0) + (step.Owner?.Length ?? 0);
+        (long)step.Key.Length + step.Value.Length + (step.ContentType?.Length ?? 0) + (step.Owner?.Length ?? 0)
+        + (step.Bucket?.Length ?? 0);
 
     public static KvError? OfBytes(long bytes, KvLimits limits) => bytes <= limits.ValueBytesMax ? null : new KvError(
         KvErrorCode.ValueTooLarge,

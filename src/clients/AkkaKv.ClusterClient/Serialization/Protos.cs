@@ -10,6 +10,9 @@ namespace AkkaKv.ClusterClient.Serialization;
 [Mapper(AllowNullPropertyAssignment = false, RequiredMappingStrategy = RequiredMappingStrategy.Target)]
 internal static partial class Protos
 {
+    /// <summary>Marks the kind of a step with a bucket. The previous release would ignore the bucket, but refuses such a kind.</summary>
+    public const int KindWithBucket = 1 << 8;
+
     private const int RepeatedKeyBytesMax = 80 << 10;
 
     public static partial V1.GetRequest Of(KvGet get);
@@ -104,7 +107,11 @@ internal static partial class Protos
     [MapProperty("ExpiresAt", "ExpiresAtMillis")]
     [MapProperty("Lease", "LeaseMillis")]
     [MapProperty("WaitTime", "WaitMillis")]
+    [MapPropertyFromSource("Kind", Use = nameof(KindOf))]
     private static partial V1.Step Of(StrongStep step);
+
+    [UserMapping(Default = false)]
+    private static int KindOf(StrongStep step) => (int)step.Kind | (step.Bucket is null ? 0 : KindWithBucket);
 
     [MapProperty("WrittenAt", "WrittenAtMillis")]
     [MapProperty("ExpiresAt", "ExpiresAtMillis")]

@@ -81,8 +81,10 @@ internal static class Requests
         Wait = SpanOf(watch.WaitMillis),
     };
 
-    private static StrongStep StepOf(V1.Step step) => new((StepKind)step.Kind, step.Key.Memory)
+    private static StrongStep StepOf(V1.Step step) => new((StepKind)(step.Kind & ~Protos.KindWithBucket), step.Key.Memory)
     {
+        Bucket = step.HasBucket ? step.Bucket : null,
+        Amount = step.Amount,
         IfVersion = step.HasIfVersion ? step.IfVersion : null,
         FencingToken = step.HasFencingToken ? step.FencingToken : null,
         Value = step.Value.Memory,

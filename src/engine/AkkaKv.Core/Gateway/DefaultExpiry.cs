@@ -15,14 +15,16 @@ internal static class DefaultExpiry
             ? put with { Put = put.Put with { ExpiresAt = context.ClusterNow + ttl } }
             : put;
 
-    public static StrongRequest AddTo(StrongRequest request, BucketCatalog buckets, DateTimeOffset now) =>
-        buckets.Find(request.Bucket)?.Settings?.DefaultTtl is { } ttl ? EndingAt(request, now + ttl) : request;
-
-    private static StrongRequest EndingAt(StrongRequest request, DateTimeOffset end) => request with
+    public static StrongRequest AddTo(StrongRequest request, BucketCatalog buckets, DateTimeOffset now)
     {
-        Steps = [.. request.Steps.Select(
-            step => step is { Kind: StepKind.Put, ExpiresAt: null, WrittenAt: null, ContentType: not ContentTypes.Update }
-                ? step with { ExpiresAt = end }
-                : step)],
-    };
+        StrongStep[]? steps = null;
+        for (int at = 0; at < request.Steps.Count; at++)
+        {
+            if (request.Steps[at] is { Kind: StepKind.Put, ExpiresAt: null, WrittenAt: null, ContentType: not ContentTypes.Update } put
+                && buckets.Find(put.Bucket ?? request.Bucket)?.Settings?.DefaultTtl is { } ttl)
+                (steps ??= [.. request.Steps])[at] = put with { ExpiresAt = now + ttl };
+        }
+
+        return steps is null ? request : request with { Steps = steps };
+    }
 }

@@ -109,10 +109,8 @@ public sealed class GatewayActor : Actor
     {
         StrongRequest request = _offers.IsDraining ? strong.Request.WaitingAtMost(TimeSpan.Zero) : strong.Request;
         request = DefaultExpiry.AddTo(request, Options.Agreed, context.ClusterNow);
-
-        // Several tags need a transaction. They arrive here only if their caller has seen no founded ring.
-        KvError? error = StrongChecks.Check(request, Options.Limits, spansTags: true) ?? _planner.NotServing() ?? _planner.Shed(context)
-            ?? _planner.NotFounded() ?? (RegisterParts.AreSeveral(request) ? OrderErrors.NotFounded([]) : null)
+        KvError? error = StrongChecks.Check(request, Options.Limits) ?? _planner.NotServing() ?? _planner.Shed(context)
+            ?? _planner.NotFounded() ?? StrongChecks.CheckLevel(request, Ring.Formats)
             ?? _planner.CheckClock(context, request.Steps.Max(static step => step.ExpiresAt));
         if (error is not null)
         {

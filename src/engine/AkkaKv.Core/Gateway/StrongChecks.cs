@@ -2,6 +2,7 @@ using AkkaKv.Api;
 using AkkaKv.Api.Backups;
 using AkkaKv.Api.Structures;
 using AkkaKv.Core.Coordination;
+using AkkaKv.Core.Ring;
 
 namespace AkkaKv.Core.Gateway;
 
@@ -11,8 +12,8 @@ public static class StrongChecks
     /// <returns>Null when the request is valid.</returns>
     public static KvError? Check(StrongRequest request, KvLimits limits, bool spansTags = false)
     {
-        if (!StrongNames.IsStrong(request.Bucket))
-            return RequestChecks.CheckBucket(request.Bucket) ?? StrongErrors.NotStrong(request.Bucket);
+        if (CheckStrong(request.Bucket) is { } ordinary)
+            return ordinary;
         if (request.Steps.Count is 0 or > StrongRequest.StepsMax)
             return StrongErrors.StepCount(request.Steps.Count);
         if (request.Id is { } id && !IsName(id))
@@ -32,16 +33,28 @@ public static class StrongChecks
         return bytes > max ? RequestErrors.ValueTooLarge(bytes, limits.ValueBytesMax) : null;
     }
 
+    /// <summary>Refuses what a member of the previous release could neither run, nor replay from an intent.</summary>
+    public static KvError? CheckLevel(StrongRequest request, FormatLevel active) => active < FormatLevel.OneProtocol
+        && (request.Steps.Count > StrongRequest.StepsMaxOfLevel4
+            || request.Steps.Any(static step => step is { Kind: > StepKind.Inspect } or { Bucket: not null }))
+        ? StrongErrors.BeforeUpgrade()
+        : null;
+
+    private static KvError? CheckStrong(string bucket) =>
+        StrongNames.IsStrong(bucket) ? null : RequestChecks.CheckBucket(bucket) ?? StrongErrors.NotStrong(bucket);
+
     // An expiry in the past is valid: a repeated request must still find its id.
     private static KvError? CheckStep(StrongRequest request, int index, KvLimits limits, bool spansTags)
     {
         StrongStep step = request.Steps[index];
         if (InvalidFieldOf(step) is { } field)
             return StrongErrors.Field(index, field);
-        if (!spansTags && !StrongNames.ShareRegister(step.Key.Span, request.Steps[0].Key.Span))
+        if (step.Bucket is { } bucket && CheckStrong(bucket) is { } ordinary)
+            return ordinary;
+        if (!spansTags && (step.Bucket is not null || !StrongNames.ShareRegister(step.Key.Span, request.Steps[0].Key.Span)))
             return StrongErrors.OtherTag(index);
         bool stores = step.Kind is StepKind.Put or StepKind.Acquire;
-        return RequestChecks.CheckKey(new EntryKey(request.Bucket, step.Key), limits, stores) ?? step.Kind switch
+        return RequestChecks.CheckKey(request.KeyOf(step), limits, stores) ?? step.Kind switch
         {
             StepKind.Put => RequestChecks.CheckPut(new(step.Value, step.ContentType) { WrittenAt = step.WrittenAt }, limits, now: default),
             StepKind.Acquire or StepKind.Renew or StepKind.Release when !IsName(step.Owner) => StrongErrors.Owner(index),
@@ -57,9 +70,11 @@ public static class StrongChecks
 
     private static string? InvalidFieldOf(StrongStep step) => step switch
     {
-        { Kind: < StepKind.Get or > StepKind.Inspect } => nameof(step.Kind),
-        { IfVersion: < 0 } or { IfVersion: not null, Kind: > StepKind.Delete } => nameof(step.IfVersion),
-        { FencingToken: < 1 } or { FencingToken: > 0, Kind: not (StepKind.Put or StepKind.Delete) } => nameof(step.FencingToken),
+        { Kind: < StepKind.Get or > StepKind.Decrement } => nameof(step.Kind),
+        { IfVersion: < 0 } or { IfVersion: null, Kind: StepKind.Check } => nameof(step.IfVersion),
+        { IfVersion: not null, Kind: > StepKind.Delete and < StepKind.Check } => nameof(step.IfVersion),
+        { Amount: < 1, Kind: StepKind.Decrement } or { Amount: not 0, Kind: not StepKind.Decrement } => nameof(step.Amount),
+        { FencingToken: < 1 } or { FencingToken: > 0, WritesKey: false } => nameof(step.FencingToken),
         { Value.IsEmpty: false, Kind: not StepKind.Put } => nameof(step.Value),
         { ContentType: not null, Kind: not StepKind.Put } => nameof(step.ContentType),
         { ExpiresAt: { } end } when step.Kind != StepKind.Put || end.ToUnixTimeMilliseconds() <= 0 => nameof(step.ExpiresAt),

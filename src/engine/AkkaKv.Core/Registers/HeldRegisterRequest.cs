@@ -20,7 +20,7 @@ internal sealed class HeldRegisterRequest(Proposer proposer, RegisterRequest cal
     // A request that uses all its time makes its node avoid this proposer.
     public override TimeSpan Deadline => since + (call.Request.Timeout!.Value * 0.8);
 
-    public override bool Writes => Step?.Writes ?? call.Request.Steps.Any(static step => step.Kind is StepKind.Put or StepKind.Delete);
+    public override bool Writes => Step?.Writes ?? call.Request.Steps.Any(static step => step.WritesKey);
 
     // A lease must not run out behind a hold.
     public override bool KeepsOrder => Writes;

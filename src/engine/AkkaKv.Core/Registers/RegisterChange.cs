@@ -110,6 +110,7 @@ internal sealed class RegisterChange(RegisterContent content, RegisterRequest ca
     {
         string fields = FormattableString.Invariant(
             $"{(int)step.Kind},{step.ExpiresAt.HasValue},{step.IfVersion},{step.FencingToken},{step.Owner}{step.ContentType}");
+        seed += (ulong)step.Amount;
         return StableHash.Of(step.Value.Span, StableHash.Of(step.Key.Span, StableHash.Of(Encoding.ASCII.GetBytes(fields), seed)));
     }
 
@@ -188,13 +189,15 @@ internal sealed class RegisterChange(RegisterContent content, RegisterRequest ca
             return Content.LockOf(step.Key)?.Holder == step.Owner;
         KeyEntry? key = Content.KeyOf(step.Key);
         return (step.IfVersion is null || (step.IfVersion == (key?.Version ?? 0) && step.IfVersion < FirstUnseenVersion))
-            && (step.FencingToken is null || step.FencingToken >= (key?.FencingToken ?? 0));
+            && (step.FencingToken is null || step.FencingToken >= (key?.FencingToken ?? 0))
+            && (step.Kind != StepKind.Decrement || !(WholeNumbers.Of(key) < step.Amount));
     }
 
     private KvResult<StepResult> RunStep(StrongStep step) => step.Kind switch
     {
         StepKind.Put => Put(step),
         StepKind.Delete => Store(step, value: null),
+        StepKind.Decrement => Decrement(step),
         StepKind.Renew => ChangeLock(step, entry => LockRules.Renew(entry, version)),
         StepKind.Release => ChangeLock(step, entry => LockRules.Release(entry, step.Owner!)),
         StepKind.Keys => ListKeys(step),
@@ -217,6 +220,18 @@ internal sealed class RegisterChange(RegisterContent content, RegisterRequest ca
         WriteEffect effect = _keys.Update(ref changed, step, value, Changes);
         Content = changed;
         return effect.Refusal is { } refusal ? refusal : new StepResult(changed.KeyOf(step.Key)?.Version ?? 0) { Value = effect.Results };
+    }
+
+    // A plain number keeps its type and its expiry, so its writer can still read it.
+    private KvResult<StepResult> Decrement(StrongStep step)
+    {
+        if (Content.KeyOf(step.Key) is not { Value: var old } key || WholeNumbers.Of(key) is not { } number)
+            return StrongErrors.NotWhole();
+        byte[] left = WholeNumbers.TextOf(number - step.Amount);
+        StrongStep put = old.ContentType == ContentTypes.Structured
+            ? step with { Value = WholeNumbers.IncrementBy(-step.Amount), ContentType = ContentTypes.Update }
+            : step with { Value = left, ContentType = old.ContentType, ExpiresAt = old.ExpiryTime() };
+        return Put(put).TryGetValue(out StepResult? written, out KvError? error) ? written with { Value = left } : error;
     }
 
     private StepResult Store(StrongStep step, ValueContent? value)
@@ -303,7 +318,8 @@ internal sealed class RegisterChange(RegisterContent content, RegisterRequest ca
     private StepResult Describe(StrongStep step) => step.Kind switch
     {
         StepKind.Keys => ListKeys(step).ValueOrDefault ?? new StepResult(0),
-        >= StepKind.Acquire => LockRules.Describe(Content.LockOf(step.Key), step.Owner),
+        StepKind.Check => new StepResult(Content.KeyOf(step.Key)?.Version ?? 0),
+        _ when step.IsOfLock => LockRules.Describe(Content.LockOf(step.Key), step.Owner),
         _ => Describe(Content.KeyOf(step.Key), JsonOf(Content.KeyOf(step.Key)) ?? default),
     };
 

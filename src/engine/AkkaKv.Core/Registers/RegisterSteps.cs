@@ -50,6 +50,8 @@ public static class RegisterSteps
             output.Text(step.ContentType ?? "");
             output.VarInt((ulong)(step.ExpiresAt?.ToUnixTimeMilliseconds() ?? 0));
             output.Text(step.Owner ?? "");
+            if (step.Kind == StepKind.Decrement)
+                output.VarInt((ulong)step.Amount);
         }
 
         return [Encoding.ASCII.GetBytes(CommandName), output.Written.ToArray()];
@@ -72,7 +74,8 @@ public static class RegisterSteps
         (mode, string? id, List<StrongStep> steps) = ((StepsMode)input.Count((int)StepsMode.Describe), ReadOptional(ref input), []);
         while (input is { Left: > 0, Failed: false } && steps.Count < StrongRequest.StepsMax)
         {
-            steps.Add(new StrongStep((StepKind)input.Count((int)StepKind.Inspect), input.Block(StoreKey.BytesMax))
+            var kind = (StepKind)input.Count((int)StepKind.Decrement);
+            steps.Add(new StrongStep(kind, input.Block(StoreKey.BytesMax))
             {
                 IfVersion = input.VarInt() is > 0 and var next ? (long)(next - 1) : null,
                 FencingToken = input.VarInt() is > 0 and var token ? (long)token : null,
@@ -82,11 +85,13 @@ public static class RegisterSteps
                     ? DateTimeOffset.FromUnixTimeMilliseconds((long)end)
                     : null,
                 Owner = ReadOptional(ref input),
+                Amount = kind == StepKind.Decrement ? (long)input.VarInt() : 0,
             });
         }
 
         bool isValid = input.IsComplete && !steps.Exists(static step =>
-            step is { Key.IsEmpty: true } or { Kind: StepKind.Acquire } or { Kind: StepKind.Renew or StepKind.Release, Owner: null });
+            step is { Key.IsEmpty: true } or { Kind: StepKind.Acquire } or { Kind: StepKind.Renew or StepKind.Release, Owner: null }
+                or { Kind: StepKind.Decrement, Amount: < 1 });
         return isValid ? new StrongRequest(bucket, steps) { Id = id } : null;
     }
 

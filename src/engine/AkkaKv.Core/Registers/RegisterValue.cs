@@ -131,7 +131,7 @@ internal sealed record RegisterValue(RegisterContent Content, RegisterRequest Or
     }
 
     private static StrongStep DescriptionOf(StrongStep step) =>
-        new(step.Kind > StepKind.Keys ? StepKind.Inspect : step.Kind == StepKind.Keys ? step.Kind : StepKind.Get, step.Key);
+        new(step.IsOfLock ? StepKind.Inspect : step.WritesKey ? StepKind.Get : step.Kind, step.Key);
 
     private KvResult<HeldValue> Run(
         IActorContext context, IReadOnlyList<CommandOperation> commands, List<CommandResult> results, long? preparedVersion)

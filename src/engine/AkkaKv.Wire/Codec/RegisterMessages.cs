@@ -82,6 +82,7 @@ internal static class RegisterMessages
         WaitTicks = step.WaitTime.Ticks,
         Part = Fields.Opaque(step.Part is { } query ? PartCodec.Encode(query) : []),
         Waits = step.Waits,
+        Amount = step.Amount,
     };
 
     private static StrongStep FromProto(V1.RegisterStep step) => new((StepKind)step.Kind, step.Key.Memory)
@@ -97,6 +98,7 @@ internal static class RegisterMessages
         WaitTime = new TimeSpan(step.WaitTicks),
         Part = step.Part.IsEmpty ? null : QueryOf(step.Part.ToByteArray()),
         Waits = step.Waits,
+        Amount = step.Amount,
     };
 
     [Converts]

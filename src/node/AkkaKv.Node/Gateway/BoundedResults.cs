@@ -21,7 +21,7 @@ internal sealed class BoundedResults(IAkkaKvNode node)
         KvResult<StrongResult> result = await node.ExecuteAsync(request with { ObjectBytesMax = ResponseBudget.SmallBytes });
         if (request.IsRead && result.Error is { Code: KvErrorCode.ObjectTooLarge } large)
             result = lease.TryHold(large.ObjectBytes) ? await node.ExecuteAsync(request.WaitingAtMost(TimeSpan.Zero)) : budget.Busy();
-        long bytes = result.ValueOrDefault?.Steps.Sum(BytesOf) ?? 0;
+        long bytes = result.ValueOrDefault is { Steps: var steps } ? steps.Sum(BytesOf) + KvExecute.OverheadOf(steps.Count) : 0;
         if (execute.ResultBytesMax is not { } bytesMax || bytes <= bytesMax || !result.IsSuccess)
             return result;
         KvError error = KvGetResponse.TooLarge(bytes, bytesMax).Error!;

@@ -64,7 +64,7 @@ internal sealed class InProcessClient(Func<IAkkaKvClient> node, Func<bool> hasEn
         ArgumentNullException.ThrowIfNull(request);
 
         // A renewal must not lose its lock behind a burst of writes.
-        bool isOfLocks = request.Steps.All(static step => step?.Kind is >= StepKind.Acquire and <= StepKind.Inspect);
+        bool isOfLocks = request.IsOfLocks;
         var shape = new CallShape(request.Timeout, SkipsQueue: isOfLocks, IsIdempotent: isOfLocks || request.Id is not null);
         string? operation = request.WaitTime > TimeSpan.Zero ? null : "execute";
         return MeasureAsync(
@@ -113,8 +113,11 @@ internal sealed class InProcessClient(Func<IAkkaKvClient> node, Func<bool> hasEn
 
     private static StrongRequest ByClusterTime(IAkkaKvClient to, StrongRequest request) =>
         to is ILocalNode { ClockCorrection: { Ticks: not 0 } correction } && !request.Steps.Contains(null)
-            ? request with { Steps = [.. request.Steps.Select(step => step with { ExpiresAt = Shifted(step.ExpiresAt, correction) })] }
+            ? request with { Steps = [.. request.Steps.Select(step => Shifted(step, correction))] }
             : request;
+
+    private static StrongStep Shifted(StrongStep step, TimeSpan by) =>
+        step.HasStoredExpiry ? step : step with { ExpiresAt = Shifted(step.ExpiresAt, by) };
 
     private static DateTimeOffset? Shifted(DateTimeOffset? expiry, TimeSpan by) => expiry is { UtcTicks: var ticks }
         ? new DateTimeOffset(Math.Clamp(ticks + by.Ticks, 0, DateTimeOffset.MaxValue.UtcTicks), TimeSpan.Zero)

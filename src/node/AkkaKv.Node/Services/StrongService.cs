@@ -27,7 +27,7 @@ internal sealed class StrongService(INodeRuntime runtime, GatewayCalls gateways,
 
     public required KvLimits Limits { get; init; }
 
-    /// <summary>The newest ring; null before the first, and on a host without transactions.</summary>
+    /// <summary>The newest ring; null before the first.</summary>
     public required Func<RingSnapshot?> Ring { get; init; }
 
     public required Func<DateTimeOffset> ClusterNow { get; init; }
@@ -39,7 +39,8 @@ internal sealed class StrongService(INodeRuntime runtime, GatewayCalls gateways,
         request = request with { Steps = [.. request.Steps.Select(CopyOf)] };
         if (request.Steps.Count == 0)
             return new(StrongErrors.StepCount(0));
-        if (request.Bucket == Principal.ReservedBucket && request.Steps.Any(static step => step.Key.Span.SequenceEqual(LeasesKey)))
+        request = request.InFirstBucket();
+        if (request.Steps.Any(step => step.Key.Span.SequenceEqual(LeasesKey) && request.KeyOf(step).Bucket == Principal.ReservedBucket))
             return new(ClientLeaseErrors.ReservedKey());
         if (cancellationToken.IsCancellationRequested)
             return ValueTask.FromCanceled<KvResult<StrongResult>>(cancellationToken);
@@ -113,10 +114,10 @@ internal sealed class StrongService(INodeRuntime runtime, GatewayCalls gateways,
     {
         var key = new EntryKey(request.Bucket, request.Steps[0].Key);
         using RequestSpan? span = RequestSpan.IsWanted && !IsReserved(key) ? RequestSpan.Start("execute", key) : null;
-        KvResult<StrongResult> result = RegisterParts.AreSeveral(request) && Ring() is { IsFounded: true } ring
-            ? StrongChecks.Check(request, Limits, spansTags: true) ?? await TransactAsync(request, ring)
+        KvResult<StrongResult> result = RegisterParts.AreSeveral(request)
+            ? StrongChecks.Check(request, Limits, spansTags: true) ?? await TransactAsync(request)
             : await new RegisterCalls(runtime, gateways).AskAsync(request, operation: null);
-        if (events.IsActive && !IsReserved(key) && result.ValueOrDefault is not { Succeeded: false })
+        if (events.IsActive && result.ValueOrDefault is not { Succeeded: false })
             Record(request, result);
         if (traffic.Keys is { } keys && !IsReserved(key) && result.ValueOrDefault is { } done)
             keys.Add(key, done.Succeeded ? BytesOf(request.Steps[0], done.Steps[0]) : null);
@@ -124,8 +125,18 @@ internal sealed class StrongService(INodeRuntime runtime, GatewayCalls gateways,
         return result;
     }
 
-    private Task<KvResult<StrongResult>> TransactAsync(StrongRequest request, RingSnapshot ring) =>
-        TransactionOf(DefaultExpiry.AddTo(request, ring.Buckets, ClusterNow())).RunAsync(Limits, clock);
+    private async Task<KvResult<StrongResult>> TransactAsync(StrongRequest request)
+    {
+        if (Ring() is { IsFounded: true } ring)
+        {
+            return StrongChecks.CheckLevel(request, ring.Formats)
+                ?? await TransactionOf(DefaultExpiry.AddTo(request, ring.Buckets, ClusterNow())).RunAsync(Limits, clock);
+        }
+
+        // The gateway's refusal of a read names the founders that are missing.
+        StrongRequest read = request with { Steps = [new StrongStep(StepKind.Get, request.Steps[0].Key)], ObjectBytesMax = 0 };
+        return (await new RegisterCalls(runtime, gateways).AskAsync(read, operation: null)).Error ?? OrderErrors.NotFounded([]);
+    }
 
     private StrongTransaction TransactionOf(StrongRequest request) => new(runtime, gateways, new RegisterParts(request));
 
@@ -148,12 +159,12 @@ internal sealed class StrongService(INodeRuntime runtime, GatewayCalls gateways,
 
     private void Record(StrongRequest request, KvResult<StrongResult> result)
     {
-        foreach (var (index, step) in request.Steps.Index().Where(static one => one.Item.Kind is StepKind.Put or StepKind.Delete))
+        foreach (var (index, step) in request.Steps.Index().Where(static one => one.Item.WritesKey))
         {
             UploadVerb? upload = UploadStep.VerbOf(step.ContentType, step.Value);
-            if (upload is not (null or UploadVerb.Commit))
+            EntryKey key = request.KeyOf(step);
+            if (upload is not (null or UploadVerb.Commit) || IsReserved(key))
                 continue;
-            var key = new EntryKey(request.Bucket, step.Key);
             KeyEventKind kind = step.Kind == StepKind.Delete ? KeyEventKind.Delete
                 : step.ContentType == ContentTypes.Update && upload is null ? KeyEventKind.Update : KeyEventKind.Put;
             events.Record(kind, key, result.Error is { } error ? error : StrongKeys.ReceiptOf(key, result.Value.Steps[index]));

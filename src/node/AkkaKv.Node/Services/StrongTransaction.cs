@@ -7,8 +7,7 @@ using AkkaKv.Serving;
 
 namespace AkkaKv.Node.Services;
 
-/// <summary>Runs a request on strong keys with different tags, as a transaction with a part for each register.</summary>
-/// <remarks>Each register that takes part in the outcome records the request's id, so a repetition finds that outcome.</remarks>
+/// <summary>Runs a request on strong keys with different tags or buckets, as a transaction with a part for each register.</summary>
 internal sealed class StrongTransaction(INodeRuntime runtime, GatewayCalls gateways, RegisterParts parts)
 {
     // That of the present attempt, once its steps have run on this node.
@@ -83,26 +82,15 @@ internal sealed class StrongTransaction(INodeRuntime runtime, GatewayCalls gatew
 
     private async ValueTask<KvResult<StrongResult>> RunStepsAsync(NodeTransaction transaction)
     {
-        if (!OutcomesOf(await transaction.RunAsync(StepsOf(static _ => StepsMode.Try))).TryGetValue(out var tried, out KvError? error))
+        if (!(await transaction.RunAsync(StepsOf(parts.Tries))).TryGetValue(out ReadOnlyMemory<byte>[]? replies, out KvError? error)
+            || !parts.Decide(replies).TryGetValue(out StepsDecision? decision, out error))
             return error;
-        bool succeeds = Array.TrueForAll(tried, static part => part.Result.Succeeded);
-        if (tried.Any(static part => part is { IsRepeated: true, Result.Succeeded: true }) && !tried.All(static part => part.IsRepeated))
-            return StrongErrors.IdReused();
-        if (Request.IsRead)
-            return parts.Join(succeeds, tried);
-
-        // After a failed condition only its own register runs its steps, to record the failure.
-        CommandStep[] steps = StepsOf(at => tried[at].Result.Succeeded == succeeds ? StepsMode.Run : StepsMode.Describe);
-        KvResult<StepsOutcome[]> run = succeeds && transaction.TryDefer(steps) ? tried : OutcomesOf(await transaction.RunAsync(steps));
-        return run.Error is { } failure ? failure : parts.Join(succeeds, run.Value);
+        CommandStep[] steps = StepsOf(decision.Next);
+        if (steps.Length == 0 || (decision.Succeeds && transaction.TryDefer(steps)))
+            return parts.Join(decision, replies: []);
+        return (await transaction.RunAsync(steps)).TryGetValue(out replies, out error) ? parts.Join(decision, replies) : error;
     }
 
-    private CommandStep[] StepsOf(Func<int, StepsMode> modeOf) =>
-        [.. parts.Registers.Select((register, at) => new CommandStep(register, parts.CommandOf(at, modeOf(at))))];
-
-    private KvResult<StepsOutcome[]> OutcomesOf(KvResult<ReadOnlyMemory<byte>[]> replies)
-    {
-        StepsOutcome[] outcomes = [.. (replies.ValueOrDefault ?? []).Select(RegisterSteps.OutcomeOf).OfType<StepsOutcome>()];
-        return outcomes.Length == parts.Registers.Length ? outcomes : replies.Error ?? TransactionErrors.Unreadable();
-    }
+    private CommandStep[] StepsOf(IEnumerable<PartStep> steps) =>
+        [.. steps.Select(step => new CommandStep(parts.Registers[step.Part], parts.CommandOf(step)))];
 }
