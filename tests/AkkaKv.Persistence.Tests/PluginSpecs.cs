@@ -282,6 +282,7 @@ public abstract class PluginSpecs(IStrongStore store) : TestKit(SetupOf(store))
         (await LoadAsync(new(2, Day(9), 0, Day(3)))).ShouldBeNull();
         await Snapshots.Ask<DeleteSnapshotSuccess>(new DeleteSnapshot(new(Id, 4, DateTime.MinValue)), RemainingOrDefault);
         await Snapshots.Ask<DeleteSnapshotSuccess>(new DeleteSnapshot(new(Id, 3, Day(2))), RemainingOrDefault);
+        await Snapshots.Ask<DeleteSnapshotSuccess>(new DeleteSnapshot(new(Id, 3, Day(4))), RemainingOrDefault);
         await Snapshots.Ask<DeleteSnapshotsSuccess>(new DeleteSnapshots(Id, new(3, Day(2))), RemainingOrDefault);
         (await LoadAsync(new(Max))).ShouldBe("s3");
         (await LoadAsync(new(2))).ShouldBeNull();

@@ -16,7 +16,8 @@ internal sealed class JournalActor(Config config) : AsyncWriteJournal
 
     // Akka names a plugin's actor by the plugin's id.
     private readonly PayloadCodec _codec = new(Context.System, Context.Self.Path.Name);
-    private readonly WriteQueues _writes = new();
+    private readonly WriteQueues<string> _writes = new();
+    private readonly WriteQueues<IActorRef> _replies = new();
 
     public override Task<PersistenceHealthCheckResult> CheckHealthAsync(CancellationToken cancellationToken = default) =>
         _plugin.Health.CheckAsync(cancellationToken);
@@ -36,6 +37,18 @@ internal sealed class JournalActor(Config config) : AsyncWriteJournal
         long max,
         Action<IPersistentRepresentation> recoveryCallback) => _plugin.Events.ReplayAsync(
             _plugin.StreamOf(persistenceId), fromSequenceNr, toSequenceNr, max, stored => recoveryCallback(Decode(stored)));
+
+    // The base class sends the replies to all actors in the order of their requests. One actor whose log has no majority would then
+    // stop all others of the process. So writes pass the base class, and only the replies to the same actor keep their order.
+    protected override bool AroundReceive(Receive receive, object message)
+    {
+        if (message is not WriteMessages request)
+            return base.AroundReceive(receive, message);
+        Task<IImmutableList<Exception?>> writing = WriteMessagesAsync(PreparePersistentBatch(request.Messages), CancellationToken.None);
+        IActorRef self = Self;
+        _ = _replies.RunAsync(request.PersistentActor, () => JournalReplies.SendAsync(request, writing, self));
+        return true;
+    }
 
     protected override Task DeleteMessagesToAsync(string persistenceId, long toSequenceNr, CancellationToken cancellationToken) =>
         _writes.RunAsync(persistenceId, () => _plugin.Events.DeleteAsync(_plugin.StreamOf(persistenceId), toSequenceNr));

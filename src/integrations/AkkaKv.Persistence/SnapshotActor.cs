@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Akka.Configuration;
 using Akka.Persistence;
 using Akka.Persistence.Snapshot;
@@ -12,7 +13,10 @@ internal sealed class SnapshotActor : SnapshotStore
     private readonly PluginContext _plugin;
     private readonly PayloadCodec _codec;
     private readonly EntitySnapshots _entities;
-    private readonly WriteQueues _writes = new();
+    private readonly WriteQueues<string> _writes = new();
+
+    // The metadata of failed saves, by identity.
+    private readonly ConditionalWeakTable<SnapshotMetadata, object> _failedSaves = [];
 
     public SnapshotActor(Config config)
     {
@@ -51,10 +55,22 @@ internal sealed class SnapshotActor : SnapshotStore
         await _writes.RunAsync(id, () => _entities.SaveAsync(id, metadata.SequenceNr, metadata.Timestamp.Ticks, payload, _plugin.Stopping));
     }
 
+    // Akka shows a failed save here, and then deletes it by its metadata.
+    protected override bool ReceivePluginInternal(object message)
+    {
+        if (message is SaveSnapshotFailure failure)
+            _failedSaves.AddOrUpdate(failure.Metadata, this);
+        return false;
+    }
+
     protected override Task DeleteAsync(SnapshotMetadata metadata, CancellationToken cancellationToken)
     {
-        DateTime latest = metadata.Timestamp == DateTime.MinValue ? DateTime.MaxValue : metadata.Timestamp;
-        var criteria = new SnapshotSelectionCriteria(metadata.SequenceNr, latest, metadata.SequenceNr);
+        // A save is stored whole or not at all, so a failed one leaves nothing to delete. The snapshot with its number is either an
+        // earlier one, or this one after it has replaced that. In both cases it may be the only copy of the actor's state.
+        if (_failedSaves.Remove(metadata))
+            return Task.CompletedTask;
+        (long number, DateTime time) = (metadata.SequenceNr, metadata.Timestamp);
+        var criteria = new SnapshotSelectionCriteria(number, time == DateTime.MinValue ? DateTime.MaxValue : time, number, time);
         return DeleteAsync(metadata.PersistenceId, criteria, cancellationToken);
     }
 

@@ -1,26 +1,27 @@
 namespace AkkaKv.Persistence;
 
-/// <summary>Runs the writes of each persistence id in order, and lets a restarted actor wait for those of its predecessor.</summary>
-internal sealed class WriteQueues
+/// <summary>Runs the writes of each persistence id or actor in order, and lets a restarted actor wait for its predecessor.</summary>
+internal sealed class WriteQueues<TKey>
+    where TKey : notnull
 {
     private readonly Lock _gate = new();
-    private readonly Dictionary<string, Task> _last = [];
+    private readonly Dictionary<TKey, Task> _last = [];
 
     /// <summary>Completes when the present writes have ended, however they end.</summary>
-    public Task WhenIdle(string persistenceId)
+    public Task WhenIdle(TKey key)
     {
         lock (_gate)
-            return _last.GetValueOrDefault(persistenceId, Task.CompletedTask);
+            return _last.GetValueOrDefault(key, Task.CompletedTask);
     }
 
-    public async Task RunAsync(string persistenceId, Func<Task> write)
+    public async Task RunAsync(TKey key, Func<Task> write)
     {
         var done = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         Task before;
         lock (_gate)
         {
-            before = WhenIdle(persistenceId);
-            _last[persistenceId] = done.Task;
+            before = WhenIdle(key);
+            _last[key] = done.Task;
         }
 
         try
@@ -32,8 +33,8 @@ internal sealed class WriteQueues
         {
             lock (_gate)
             {
-                if (_last[persistenceId] == done.Task)
-                    _last.Remove(persistenceId);
+                if (_last[key] == done.Task)
+                    _last.Remove(key);
             }
 
             done.SetResult();
