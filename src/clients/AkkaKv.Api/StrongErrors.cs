@@ -84,6 +84,14 @@ internal static class StrongErrors
     public static KvError Contended() => new(
         KvErrorCode.Busy, "Other clients changed the key after each check of the condition. Nothing was changed. Retry.", Retryable: true);
 
+    public static KvError Conflicts(int attempts) => new(
+        KvErrorCode.PreconditionFailed,
+        $"Other clients changed a key of the transaction during each of its {attempts} attempts. Nothing was written. Make the "
+        + "function shorter, or raise BucketOptions.AttemptsMax.");
+
+    public static KvError TooManyKeysInTransaction() =>
+        Invalid($"A transaction must read or write at most {StrongRequest.StepsMax} keys. Nothing was written.");
+
     public static KvError ResultDropped() => new(
         KvErrorCode.Busy,
         "The request has run, but the node has no memory for its results (Limits:ResponseBytesInFlightMax). Read the keys.",

@@ -15,6 +15,8 @@ internal sealed class TypedBucket<T>(IAkkaKvClient client, string name, BucketOp
 
     public string Name => name;
 
+    public IAkkaKvClient Client => client;
+
     public BucketOptions<T> Options => options;
 
     public ValueCodec<T> Codec { get; } = new(options.Serializer);
