@@ -25,7 +25,7 @@ public sealed class ProjectArrowTests
         ["AkkaKv.Node"] =
             ["AkkaKv.Api", "AkkaKv.ClusterClient", "AkkaKv.Core", "AkkaKv.Ids", "AkkaKv.Security", "AkkaKv.Serving", "AkkaKv.Storage",
                 "AkkaKv.Backup", "AkkaKv.Wire"],
-        ["AkkaKv.Persistence"] = ["AkkaKv.Api"],
+        ["AkkaKv.Persistence"] = ["AkkaKv.Api", "AkkaKv.Locks"],
         ["AkkaKv.Persistence.Sql"] = ["AkkaKv.Core", "AkkaKv.Node", "AkkaKv.Storage"],
         ["AkkaKv.Management"] = ["AkkaKv.Api", "AkkaKv.Node", "AkkaKv.Security"],
         ["AkkaKv.Testing"] = ["AkkaKv.Api", "AkkaKv.Core", "AkkaKv.Node", "AkkaKv.Serving", "AkkaKv.Storage", "AkkaKv.Wire"],

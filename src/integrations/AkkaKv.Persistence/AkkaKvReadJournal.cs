@@ -101,12 +101,32 @@ public sealed class AkkaKvReadJournal :
     public Task DeleteEventsByTagAsync(string tag, Offset toOffset, CancellationToken cancellationToken = default) =>
         _plugin.Events.DeleteAsync(_plugin.Bucket.KeyOf(StreamNames.Tags, tag), PositionOf(toOffset)).WaitAsync(cancellationToken);
 
+    /// <summary>The live query of a projection. The parts into which an adapter splits an event stay together.</summary>
+    /// <param name="tag">Null for all events.</param>
+    /// <param name="after">The offset of the last event that the projection has.</param>
+    /// <param name="cancellation">Ends the query.</param>
+    internal IAsyncEnumerable<ProjectedEvent> FollowAsync(string? tag, long after, CancellationToken cancellation) => _plugin.Events
+        .QueryAsync(StreamOf(tag), after + 1, long.MaxValue, _refresh, cancellation)
+        .Select(stored => new ProjectedEvent(stored.Offset, [.. Envelopes(stored)]));
+
+    /// <summary>The age of the first event after an offset; zero if there is none.</summary>
+    internal async Task<TimeSpan> AgeOfNextAsync(string? tag, long after, CancellationToken cancellation)
+    {
+        IAsyncEnumerable<StoredEvent> rest = _plugin.Events.QueryAsync(StreamOf(tag), after + 1, long.MaxValue, null, cancellation);
+        StoredEvent? next = await rest.FirstOrDefaultAsync(cancellation);
+
+        // The event has the time of its writer's clock, which may be ahead. A tick still shows that it waits.
+        return next is null ? TimeSpan.Zero : new TimeSpan(Math.Max(1, _plugin.Bucket.Clock.GetUtcNow().UtcTicks - next.Ticks));
+    }
+
     private static long PositionOf(Offset? offset) => offset switch
     {
         null or NoOffset => 0,
         Sequence sequence => Math.Min(sequence.Value, long.MaxValue - 1),
         _ => throw new ArgumentException($"The offset must be NoOffset or a Sequence; found {offset.GetType().Name}.", nameof(offset)),
     };
+
+    private string StreamOf(string? tag) => tag is null ? StreamNames.All : _plugin.Bucket.KeyOf(StreamNames.Tags, tag);
 
     private Source<string, NotUsed> Ids(TimeSpan? refresh) =>
         Query(StreamNames.Ids, 0, long.MaxValue, refresh, static stored => new[] { stored.PersistenceId });

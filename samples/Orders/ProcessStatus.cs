@@ -1,0 +1,3 @@
+namespace Orders;
+
+public sealed record ProcessStatus(bool IsLeader, double LagSeconds, int ReservationAttempts);
