@@ -35,6 +35,7 @@ public sealed class CopyTests
         var stored = new ProjectionOffset("red", (await source.Events("red").ElementAtAsync(16)).Offset);
         JournalCopyResult moved = await system.CopyJournalAsync(new(first, sql) { Offsets = [stored] });
         var inSql = new ProjectionOffset("red", moved.Offsets[stored].Offset);
+        (await Should.ThrowAsync<ArgumentException>(() => system.CopyJournalAsync(new(sql, back)))).Message.ShouldContain("Set MoreIds");
         JournalCopyResult returned = await system.CopyJournalAsync(new(sql, back) { Offsets = [inSql], MoreIds = ["emptied"] });
 
         (moved.Written, returned.Written, returned.Events, returned.Entities, returned.Snapshots).ShouldBe((20L, 37L, 37L, 3L, 1L));

@@ -10,7 +10,7 @@ public static class JournalCopy
     /// <param name="system">With both plugins and the serializers of the events, and without event adapters.</param>
     /// <param name="options">The two sides, and the offsets to translate.</param>
     /// <param name="cancellationToken">Ends the copy. What it has written stays.</param>
-    /// <exception cref="ArgumentException">A plugin is missing or unsuitable.</exception>
+    /// <exception cref="ArgumentException">A plugin is missing or unsuitable, or the source needs <c>MoreIds</c>.</exception>
     /// <exception cref="InvalidDataException">The sides differ, for example because the source's actors still run.</exception>
     public static async Task<JournalCopyResult> CopyJournalAsync(
         this ActorSystem system, JournalCopyOptions options, CancellationToken cancellationToken = default)
@@ -19,6 +19,14 @@ public static class JournalCopy
         ArgumentNullException.ThrowIfNull(options);
         if (options.From.Journal == options.To.Journal)
             throw new ArgumentException($"From and To must be two journals; found {options.To.Journal} twice.", nameof(options));
+        if (!options.HasMoreIds && IsSql(system, options.From))
+        {
+            throw new ArgumentException(
+                "Akka.Persistence.Sql does not list entities whose events are all deleted, so their snapshots would stay behind. Set "
+                + "MoreIds to the result of 'select persistence_id from snapshot union select persistence_id from journal'.",
+                nameof(options));
+        }
+
         PluginClient source = new(system, options.From, cancellationToken), target = new(system, options.To, cancellationToken);
         JournalCopyResult result = await new Copier(source, target).RunAsync(options.MoreIds);
         var offsets = new Dictionary<ProjectionOffset, TranslatedOffset>();
@@ -26,6 +34,9 @@ public static class JournalCopy
             offsets[projection] = await OffsetTranslation.OfAsync(source, target, projection);
         return result with { Offsets = offsets };
     }
+
+    private static bool IsSql(ActorSystem system, PersistencePlugins plugins) =>
+        system.Settings.Config.GetString($"{plugins.Journal}.class", "").StartsWith("Akka.Persistence.Sql.", StringComparison.Ordinal);
 }
 
 /// <summary>The plugin ids of one side of a copy.</summary>
@@ -46,11 +57,15 @@ public sealed record PersistencePlugins(string Journal, string SnapshotStore, st
 /// <param name="To">It may have other entities, and an earlier copy.</param>
 public sealed record JournalCopyOptions(PersistencePlugins From, PersistencePlugins To)
 {
+    private readonly IReadOnlyList<string>? _moreIds;
+
     /// <summary>The stored offsets of projections.</summary>
     public IReadOnlyList<ProjectionOffset> Offsets { get; init; } = [];
 
-    /// <summary>Entities that the source does not list. Akka.Persistence.Sql leaves out those without an undeleted event.</summary>
-    public IReadOnlyList<string> MoreIds { get; init; } = [];
+    /// <summary>Entities that the source does not list. Required for Akka.Persistence.Sql, even if it is empty.</summary>
+    public IReadOnlyList<string> MoreIds { get => _moreIds ?? []; init => _moreIds = value; }
+
+    internal bool HasMoreIds => _moreIds is not null;
 }
 
 /// <summary>How far a projection has read the source.</summary>
