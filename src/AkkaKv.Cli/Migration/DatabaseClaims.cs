@@ -4,7 +4,8 @@ using AkkaKv.Cli.Shell;
 
 namespace AkkaKv.Cli.Migration;
 
-/// <summary>The databases that an unfinished migration may overwrite. One strong key has them, and the id of the latest run.</summary>
+/// <summary>The databases that this run may overwrite. One strong key has the id of the latest run, so earlier ones stop.</summary>
+/// <remarks>No run inherits a claim: programs may have begun to use the cluster since an earlier run was killed.</remarks>
 /// <param name="source">The name of that key.</param>
 /// <param name="replaces">It may also claim a database that has keys.</param>
 internal sealed class DatabaseClaims(MigrationSides sides, string source, bool replaces, CancellationToken stop)
@@ -12,8 +13,9 @@ internal sealed class DatabaseClaims(MigrationSides sides, string source, bool r
     public const string Bucket = "strong:migrations";
 
     private readonly EntryKey _key = EntryKey.FromText(Bucket, source);
-    private readonly string _run = $"{Guid.NewGuid():N}";
+    private readonly byte[] _run = Encoding.ASCII.GetBytes($"{Guid.NewGuid():N}");
     private int[] _databases = [];
+    private bool _hasBegun;
 
     public static UsageException TakenOver => new("another 'akkakv migrate' of this Redis has taken over, so this one stops");
 
@@ -22,17 +24,10 @@ internal sealed class DatabaseClaims(MigrationSides sides, string source, bool r
     /// <summary>Null unless the source is a Redis Cluster, which has many addresses.</summary>
     public MigrationLease? Lease { get; init; }
 
-    /// <summary>Takes over from an earlier run.</summary>
-    public async Task OpenAsync()
-    {
-        string[] earlier = await ReadAsync();
-        await SaveAsync([.. Enumerable.Range(0, RedisDatabases.Buckets.Count).Where(database => earlier.Contains($"{database}"))]);
-    }
-
     /// <exception cref="UsageException">One has other keys, or a later run has taken over.</exception>
     public async Task ClaimAsync(IEnumerable<int> databases)
     {
-        if (!(await ReadAsync()).Contains(_run))
+        if (_hasBegun && !await IsLatestAsync())
             throw TakenOver;
         if (Lease is not null)
             await Lease.ConfirmAsync();
@@ -43,13 +38,15 @@ internal sealed class DatabaseClaims(MigrationSides sides, string source, bool r
                 throw new UsageException($"Redis uses database {database}, which AkkaKv lacks. Name another, as in redis://HOST/0");
             if (!replaces && !await IsEmptyAsync(database))
             {
-                throw new UsageException($"database {database} of the cluster has keys. "
-                    + "With --replace it becomes equal to that of Redis, which overwrites or deletes them");
+                throw new UsageException($"database {database} of the cluster has keys, of programs or of an interrupted migration. "
+                    + "If no program has written there, add --replace, which overwrites or deletes them");
             }
         }
 
-        if (added.Length > 0)
-            await SaveAsync([.. _databases, .. added]);
+        // Only now, so that a refused run does not stop another one.
+        if (!_hasBegun)
+            _ = (await sides.Cluster.Store.PutAsync(_key, new PutRequest(_run, "text/plain"), null, stop)).Value;
+        (_databases, _hasBegun) = ([.. _databases, .. added], true);
     }
 
     public async Task<bool> IsEmptyAsync(int database) => (await sides.Target.RequireAsync(database, "randomkey")).Bytes is null;
@@ -69,7 +66,7 @@ internal sealed class DatabaseClaims(MigrationSides sides, string source, bool r
         return [.. surplus];
     }
 
-    /// <summary>From now on the keys belong to the programs, so a repeated command must not overwrite them.</summary>
+    /// <summary>Deletes the key, which also stops an earlier run that was only paused.</summary>
     public async Task ReleaseAsync() => _ = (await sides.Cluster.Store.DeleteAsync(_key, null, null, stop)).Value;
 
     /// <returns>Null when the server lacks the database, or the user may not read it.</returns>
@@ -85,14 +82,6 @@ internal sealed class DatabaseClaims(MigrationSides sides, string source, bool r
         }
     }
 
-    private async Task<string[]> ReadAsync() =>
-        (await sides.Cluster.Store.GetAsync(_key, null, stop)).Value.Siblings is [var only]
-            ? Encoding.UTF8.GetString(only.Value.Span).Split() : [];
-
-    private async Task SaveAsync(int[] databases)
-    {
-        var put = new PutRequest(Encoding.UTF8.GetBytes($"{_run} {string.Join(' ', databases)}"), "text/plain");
-        _ = (await sides.Cluster.Store.PutAsync(_key, put, null, stop)).Value;
-        _databases = databases;
-    }
+    private async Task<bool> IsLatestAsync() =>
+        (await sides.Cluster.Store.GetAsync(_key, null, stop)).Value.Siblings is [var only] && only.Value.Span.SequenceEqual(_run);
 }

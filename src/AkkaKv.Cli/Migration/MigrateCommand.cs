@@ -53,7 +53,8 @@ internal sealed class MigrateCommand(Terminal terminal, ConnectionFlags connecti
         using var stop = new CancellationTokenSource();
         await using var interruption = signal.Register(() => stop.CancelAfter(WasReady ? Timeout.Infinite : 0));
         (ClientSecurityOptions ofSentinels, RespValue info) = await _source.GreetAsync(url, security, stop.Token);
-        using SourceServers servers = new(security, terminal.Time, stop.Token), sentinels = new(ofSentinels, terminal.Time, stop.Token);
+        using SourceServers servers = new(security, url, terminal.Time, stop.Token);
+        using SourceServers sentinels = new(ofSentinels, url, terminal.Time, stop.Token);
         (var changes, ProgressLine progress) = (new ChangeSet(database), terminal.NewProgress());
         IMasterLocator locator = SourceFlags.IsSentinel(info)
             ? await SentinelLocator.OpenAsync(sentinels, url, parse.GetValue(_source.Master), terminal.Time)
@@ -81,9 +82,11 @@ internal sealed class MigrateCommand(Terminal terminal, ConnectionFlags connecti
                 return Report(parse, ofOther);
             var claims = new DatabaseClaims(sides, name, parse.GetValue(_replace), stop.Token) { Lease = _lease };
             renewing = _lease?.RenewAsync(() => WasReady, stop.Token) ?? renewing;
-            await claims.OpenAsync();
             var passes = new KeyPasses(sides, claims, changes, retries, stop.Token);
             await StartAsync(parse, sides, passes, retries);
+            string? leftover = source.HasFeeds ? await retries.RunAsync(() => SourceTraces.OfSentinelsAsync(source, locator)) : null;
+            if (leftover is not null)
+                progress.Announce(leftover);
             bool isProved = !source.HasFeeds || !parse.GetValue(_unproved);
             _run = new MigrationRun(sides, passes, changes, retries, stop.Token) { SkipsLastComparison = !isProved };
             await _run.RunAsync(() => MigrationLease.Shorter(Quiet(), _lease?.RequestedQuiet));
@@ -96,11 +99,13 @@ internal sealed class MigrateCommand(Terminal terminal, ConnectionFlags connecti
             await retries.RunAsync(claims.ReleaseAsync);
             if (_lease is not null)
                 await retries.RunAsync(() => _lease.ReleaseAsync(outcome));
+            if (leftover is not null)
+                progress.Announce(leftover);
             return Report(parse, outcome);
         }
         catch (MigrationException failure)
         {
-            progress.Announce($"akkakv: {failure.Message}. Do not switch: the cluster may differ from Redis. Start this command again");
+            progress.Announce($"akkakv: {failure.Message}. Do not switch: the cluster may differ from Redis. Repeat this with --replace");
             return ExitCode.Unavailable;
         }
         finally
@@ -129,6 +134,8 @@ internal sealed class MigrateCommand(Terminal terminal, ConnectionFlags connecti
         RespValue[] infos = await InfosOfAsync(source);
         if (HasFunctions(infos))
             progress.Announce("warning: the functions of this Redis are left out. AkkaKv has only scripts");
+        if (SourceTraces.OfIdleTimes(infos) is { } touched)
+            progress.Announce(touched);
         if (source.ReadsReplica)
             progress.Announce("warning: this server is a replica, so writes that it has not received yet are not copied");
         return infos.All(static info => Version.TryParse(info.Field("redis_version"), out Version? version) && version.Major >= 7);
@@ -146,10 +153,11 @@ internal sealed class MigrateCommand(Terminal terminal, ConnectionFlags connecti
         foreach (int database in await passes.FindSurplusAsync())
             sides.Progress.Announce($"warning: {MigrationOutcome.SurplusTextOf(database)}");
         sides.Progress.Announce($"connecting to {string.Join(", ", sides.Source.View.Layout.Masters.Select(static url => url.Authority))}");
-        string? refusal = parse.GetValue(_scan) ? "--scan" : await retries.RunAsync(sides.Source.StartFeedsAsync);
-        sides.Progress.Announce(refusal is null
+        if (!parse.GetValue(_scan) && await retries.RunAsync(sides.Source.StartFeedsAsync) is { } refusal)
+            throw new UsageException($"Redis takes no replica, so its writes cannot be followed ({refusal}). Stop them, and add --scan");
+        sides.Progress.Announce(sides.Source.HasFeeds
             ? "following Redis as a replica. Programs may keep writing to it"
-            : $"warning: copying by SCAN without replication ({refusal}). All writers must pause until this command has ended");
+            : "warning: copying by SCAN without replication. All writers must pause until this command has ended");
     }
 
     private async Task<RespConnection> ConnectToNodeAsync(ParseResult parse, AkkaKvClient client, CancellationToken stop)
@@ -160,7 +168,7 @@ internal sealed class MigrateCommand(Terminal terminal, ConnectionFlags connecti
             http.Scheme == Uri.UriSchemeHttps ? "rediss" : "redis",
             http.Host,
             port ?? throw new UsageException($"{node} names no Redis port. Set Node:RedisListen on all nodes")).Uri;
-        RespConnection? opened = await RespConnection.OpenAsync(url, connection.Read(parse).Security, terminal.Time, stop);
+        RespConnection? opened = await RespConnection.OpenAsync(url, connection.Read(parse).Security, alias: null, terminal.Time, stop);
         try
         {
             // Behind a mapping of ports, that number may be the one of Redis itself.

@@ -91,7 +91,7 @@ internal sealed class MigrationRun(MigrationSides sides, KeyPasses passes, Chang
     /// <returns>The number of changed keys; null after a gap.</returns>
     private async Task<long?> RunRoundAsync()
     {
-        (ReplicationFeed Feed, long Offset)[] received = await retries.RunAsync(sides.Source.CatchUpAsync);
+        await retries.RunAsync(sides.Source.CatchUpAsync);
         long changed = await passes.CopyAsync(changes.TakeKeys(), CopyMode.Update);
         if (changes.TakeGap() is { } gap)
         {
@@ -103,7 +103,6 @@ internal sealed class MigrationRun(MigrationSides sides, KeyPasses passes, Chang
             return null;
         }
 
-        Array.ForEach(received, static one => one.Feed.Applied = one.Offset);
         return changed;
     }
 

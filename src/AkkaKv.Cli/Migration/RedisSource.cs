@@ -79,10 +79,10 @@ internal sealed class RedisSource(
     }
 
     /// <summary>Waits until the set of changes has all writes so far of the present masters, or a gap.</summary>
-    public async Task<(ReplicationFeed Feed, long Offset)[]> CatchUpAsync()
+    public async Task CatchUpAsync()
     {
         await RefreshAsync();
-        return await Task.WhenAll(_view.Shards.Select(static async shard => (shard.Feed!, await shard.Feed!.CatchUpAsync(shard.Info))));
+        await Task.WhenAll(_view.Shards.Select(static shard => shard.Feed!.CatchUpAsync(shard.Info)));
     }
 
     /// <summary>The number of keys in each database that has some.</summary>

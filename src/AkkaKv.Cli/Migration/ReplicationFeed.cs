@@ -9,6 +9,10 @@ namespace AkkaKv.Cli.Migration;
 internal sealed class ReplicationFeed(SourceServers servers, Uri master, ChangeSet changes, ProgressLine progress, CancellationToken stop)
     : IAsyncDisposable
 {
+    // The command is no copy that Redis can fall back on. WAIT must not count it, and FAILOVER chooses any replica that confirms the
+    // master's offset. That offset can be 0, but never 1.
+    private const long ConfirmedOffset = 1;
+
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
 
@@ -26,9 +30,6 @@ internal sealed class ReplicationFeed(SourceServers servers, Uri master, ChangeS
 
     // Ends only by a cancellation or a lasting refusal.
     private Task _receiving = Task.CompletedTask;
-
-    /// <summary>The offset that Redis gets as confirmed, so that its WAIT counts only writes that the cluster has.</summary>
-    public long Applied { get; set; }
 
     /// <returns>Why Redis takes no replica; null once the feed has begun.</returns>
     public async Task<string?> TryStartAsync()
@@ -125,7 +126,7 @@ internal sealed class ReplicationFeed(SourceServers servers, Uri master, ChangeS
             case ["FULLRESYNC", var history, var digits] when long.TryParse(digits, CultureInfo.InvariantCulture, out long offset):
                 await SkipSnapshotAsync(connection);
                 changes.NoteGap("Redis no longer has all writes since the break");
-                (_received, Applied, _slotChangeOffset) = (new Position(history, offset), 0, 0);
+                (_received, _slotChangeOffset) = (new Position(history, offset), 0);
                 break;
             default:
                 throw new UsageException($"Redis has replied to PSYNC with '{reply.Text}'");
@@ -174,7 +175,7 @@ internal sealed class ReplicationFeed(SourceServers servers, Uri master, ChangeS
         while (true)
         {
             Task due = (_confirmationDue = new(TaskCreationOptions.RunContinuationsAsynchronously)).Task;
-            long offset = Math.Max(Applied, Volatile.Read(ref _slotChangeOffset));
+            long offset = Math.Max(ConfirmedOffset, Volatile.Read(ref _slotChangeOffset));
             await connection.SendAsync(RespConnection.RequestOf("replconf", "ack", offset));
             await await Task.WhenAny(due, Task.Delay(Pause, progress.Time, stop));
         }

@@ -1,6 +1,7 @@
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Authentication;
+using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using AkkaKv.Cli.Bench;
 using AkkaKv.Cli.Shell;
@@ -28,8 +29,10 @@ internal sealed class RespConnection(Stream stream, TimeProvider time, Cancellat
     private static IOException Malformed =>
         new("the reply is not in the protocol of Redis. Check the port, and whether it needs rediss://");
 
+    /// <param name="alias">A name that the certificate may have in the place of the URL's host; null for none.</param>
     /// <exception cref="UsageException">The login or the certificate was refused.</exception>
-    public static async Task<RespConnection> OpenAsync(Uri url, ClientSecurityOptions options, TimeProvider time, CancellationToken stop)
+    public static async Task<RespConnection> OpenAsync(
+        Uri url, ClientSecurityOptions options, string? alias, TimeProvider time, CancellationToken stop)
     {
         (Credentials? credentials, SslClientAuthenticationOptions tls) = BenchSecurity.Read(options, [url]);
         var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
@@ -40,6 +43,8 @@ internal sealed class RespConnection(Stream stream, TimeProvider time, Cancellat
             if (url.Scheme == "rediss")
             {
                 (stream, tls.TargetHost) = (new SslStream(stream), url.IdnHost);
+                if (alias is not null && alias != url.IdnHost)
+                    tls.RemoteCertificateValidationCallback = (_, certificate, _, errors) => IsValid(certificate, errors, alias);
                 await ((SslStream)stream).AuthenticateAsClientAsync(tls, stop).WaitAsync(ConnectTimeout, time, stop);
             }
 
@@ -155,6 +160,9 @@ internal sealed class RespConnection(Stream stream, TimeProvider time, Cancellat
     }
 
     public void Dispose() => stream.Dispose();
+
+    private static bool IsValid(X509Certificate? certificate, SslPolicyErrors errors, string alias) => errors == SslPolicyErrors.None
+        || (errors == SslPolicyErrors.RemoteCertificateNameMismatch && certificate is X509Certificate2 full && full.MatchesHostname(alias));
 
     private Memory<byte> Take(int count)
     {

@@ -91,7 +91,7 @@ internal sealed class SourceFlags(Terminal terminal)
 
         async Task<(ClientSecurityOptions, RespValue Info)> AskAsync(ClientSecurityOptions login)
         {
-            using var servers = new SourceServers(login, terminal.Time, stop);
+            using var servers = new SourceServers(login, url, terminal.Time, stop);
             return (login, await servers[url].RequireAsync(0, "info"));
         }
     }

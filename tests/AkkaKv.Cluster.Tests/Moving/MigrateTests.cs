@@ -61,12 +61,14 @@ public sealed class MigrateTests(ITestOutputHelper output, SharedCluster shared)
         await using ChildProcess migrate = await cluster.FollowAsync(redis.Url);
         migrate.Text.ShouldContain("brought 0 up to date", customMessage: migrate.Text);
         using var ours = new RawClient(cluster.Nodes[0].ClientPort());
-        redis.Run("expire biglist 3", "expire list 3", "wait 1 0");
+        redis.Run("expire biglist 3", "expire list 3");
+        await Wait.UntilAsync("the cluster has the expiries", () => ours.Pipeline("ttl list", "ttl biglist").All(ttl => ttl is ":1" or ":2" or ":3"));
         migrate.Signal(Signals.Stop);
         redis.Run("rpush biglist x", "rpush list x", "persist biglist", "persist list").ShouldBe(":1");
         await Wait.UntilAsync("the cluster hides the keys", () => ours.Ask("exists list biglist") == ":0");
         migrate.Signal(Signals.Continue);
-        redis.Run("save", "set unsaved 1", "rpush biglist unsaved", "wait 1 0");
+        redis.Run("save", "set unsaved 1", "rpush biglist unsaved");
+        await redis.WaitUntilCopiedAsync(cluster);
         redis.ShouldEqual(cluster.Nodes[0].ClientPort());
 
         await redis.StartAsync();
@@ -77,12 +79,13 @@ public sealed class MigrateTests(ITestOutputHelper output, SharedCluster shared)
 
     [Trait(Tier.Name, Tier.Full)]
     [ToolFact(RealRedis.IsInstalled)]
-    public Task Without_replication_it_scans_and_it_overwrites_other_keys_only_on_request() => shared.RunAsync(output, async cluster =>
+    public Task It_scans_and_it_overwrites_other_keys_only_on_request() => shared.RunAsync(output, async cluster =>
     {
         await using var redis = new RealRedis();
         await redis.StartAsync(settings: ["--rename-command", "psync", "", "--rename-command", "memory", ""]);
         redis.AddAllTypes(database: 0, size: 2000);
-        (await cluster.ExpectAsync(0, "migrate", redis.Url)).ShouldContain("writers must pause");
+        (await cluster.ExpectAsync(2, "migrate", redis.Url)).ShouldContain("add --scan");
+        (await cluster.ExpectAsync(0, "migrate", redis.Url, "--scan")).ShouldContain("writers must pause");
         redis.ShouldEqual(cluster.Nodes[0].ClientPort());
 
         using var ours = new RawClient(cluster.Nodes[0].ClientPort());
@@ -90,7 +93,7 @@ public sealed class MigrateTests(ITestOutputHelper output, SharedCluster shared)
         (await cluster.ExpectAsync(2, "migrate", redis.Url)).ShouldContain("database 0 of the cluster has keys");
         (await cluster.ExpectAsync(2, "migrate", redis.Url, "--replace", "--redis-endpoint", redis.Url)).ShouldContain("is not the Redis port");
         redis.Run($"set {new string('k', 2000)} 1");
-        (await cluster.ExpectAsync(7, "migrate", redis.Url, "--replace")).ShouldMatch("(?s)kkk.* cannot be copied.*brought 3 up to date");
+        (await cluster.ExpectAsync(7, "migrate", redis.Url, "--replace", "--scan")).ShouldMatch("(?s)kkk.* cannot be copied.*brought 3 up to date");
         redis.Run($"del {new string('k', 2000)}");
         redis.ShouldEqual(cluster.Nodes[0].ClientPort());
     });
@@ -131,9 +134,11 @@ public sealed class MigrateTests(ITestOutputHelper output, SharedCluster shared)
         using var source = new RawClient(redis.Port);
 
         // Only the two small keys are dumped again.
+        await redis.WaitUntilCopiedAsync(cluster);
         redis.Run("config resetstat");
         bool hasLmove = redis.MajorVersion > 5;
-        source.Pipeline(["multi", .. Some(Repeatable).Where(line => hasLmove || !line.StartsWith("lmove", StringComparison.Ordinal)), "exec", "wait 1 0"]);
+        source.Pipeline(["multi", .. Some(Repeatable).Where(line => hasLmove || !line.StartsWith("lmove", StringComparison.Ordinal)), "exec"]);
+        await redis.WaitUntilCopiedAsync(cluster);
         redis.Run("info commandstats").ShouldMatch("cmdstat_dump:calls=[12],");
         redis.ShouldEqual(cluster.Nodes[1].ClientPort());
         for (int round = 0; round < 3; round++)
@@ -141,7 +146,7 @@ public sealed class MigrateTests(ITestOutputHelper output, SharedCluster shared)
             source.Pipeline([.. Some([.. Repeatable, .. Others]), "client kill type replica", .. Some(Repeatable)]);
             using var ours = new RawClient(cluster.Nodes[round].ClientPort());
             ours.Ask("client kill type normal");
-            source.Ask("wait 1 0").ShouldBe(":1");
+            await redis.WaitUntilCopiedAsync(cluster);
         }
 
         await FinishAsync(migrate);

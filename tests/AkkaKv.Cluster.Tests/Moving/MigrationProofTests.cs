@@ -115,13 +115,16 @@ public sealed class MigrationProofTests(ITestOutputHelper output, SharedCluster 
         redis.Run($"eval \"{Fill}\" 0");
         await using ChildProcess migrate = await cluster.FollowAsync(redis.Url);
         using var source = new RawClient(redis.Port);
+        await redis.WaitUntilCopiedAsync(cluster);
         source.Pipeline("config resetstat", "hpexpire h 1 fields 1 77");
 
         // A reliable queue removes a job that the cluster has not seen yet.
-        source.Pipeline("multi", "rpush q a b c", "rpoplpush q l", "rpoplpush q l", "rpoplpush q l", "lrem l 1 b", "exec", "wait 1 0");
+        source.Pipeline("multi", "rpush q a b c", "rpoplpush q l", "rpoplpush q l", "rpoplpush q l", "lrem l 1 b", "exec");
+        await redis.WaitUntilCopiedAsync(cluster);
         for (int round = 0; round < 4; round++)
         {
-            source.Pipeline([.. random.GetItems(Edits, 40), "wait 1 0"]);
+            source.Pipeline(random.GetItems(Edits, 40));
+            await redis.WaitUntilCopiedAsync(cluster);
             redis.ShouldEqual(cluster.Nodes[0].ClientPort());
         }
 

@@ -85,6 +85,8 @@ internal sealed class RealRedis : IAsyncDisposable
         await _process.WaitForTextAsync("+monitor");
     }
 
+    public void Signal(int signal) => _process!.Signal(signal);
+
     public async Task KillAsync()
     {
         await _process!.DisposeAsync();
@@ -98,6 +100,18 @@ internal sealed class RealRedis : IAsyncDisposable
     {
         Run($"replicaof 127.0.0.1 {master.Port}");
         return WaitForAsync("info replication", "master_link_status:up");
+    }
+
+    /// <summary>Waits until a migration has copied the writes so far. Only the first call for a tag costs Redis a DUMP.</summary>
+    /// <remarks>A round may bring an append before the earlier writes of other keys, and so may the next. It brings only one of these.</remarks>
+    public async Task WaitUntilCopiedAsync(ProcessCluster cluster, string tag = "")
+    {
+        using var ours = new RawClient(cluster.Nodes[0].ClientPort());
+        for (int round = 0; round < 3; round++)
+        {
+            string length = Run($"setrange {tag}barrier 100000 x", $"append {tag}barrier x");
+            await Wait.UntilAsync("the cluster has the append", () => ours.Ask($"strlen {tag}barrier") == length);
+        }
     }
 
     /// <summary>Runs commands that must succeed, and returns the last reply.</summary>

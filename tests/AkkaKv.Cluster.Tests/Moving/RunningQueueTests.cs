@@ -34,7 +34,7 @@ public sealed class RunningQueueTests(ITestOutputHelper output)
             output.WriteLine($"{killed.Text}\nkilled after {clock.Elapsed}");
         }
 
-        await using var migrate = ChildProcess.Start(cluster.Akkakv("migrate", redis.Url), cluster.Work.Path);
+        await using var migrate = ChildProcess.Start(cluster.Akkakv("migrate", redis.Url, "--replace"), cluster.Work.Path);
         await Wait.UntilAsync("it is ready", () => migrate.HasExited || migrate.Text.Contains("ready to switch", StringComparison.Ordinal), Patience);
         TimeSpan ready = clock.Elapsed;
         queue.Signal(Signals.Terminate);

@@ -19,7 +19,9 @@ public sealed class ShardCommandTests(ITestOutputHelper output, SharedCluster sh
         waiting.Length.ShouldBe(2);
         foreach ((char tag, RealRedis master) in "bca".Zip(redis.Masters))
         {
-            master.Run("config resetstat", $"rpush {{{tag}}}list x y", "wait 2 0");
+            await master.WaitUntilCopiedAsync(cluster, $"{{{tag}}}");
+            master.Run("config resetstat", $"rpush {{{tag}}}list x y");
+            await master.WaitUntilCopiedAsync(cluster, $"{{{tag}}}");
             master.Run("info commandstats").ShouldNotContain("cmdstat_dump");
         }
 
@@ -32,7 +34,7 @@ public sealed class ShardCommandTests(ITestOutputHelper output, SharedCluster sh
         foreach (ChildProcess one in started)
         {
             (await one.WaitForExitAsync()).ShouldBe(0, one.Text);
-            one.Text.ShouldContain("switch now: the cluster is equal to Redis, which has 303 keys");
+            one.Text.ShouldContain("switch now: the cluster is equal to Redis, which has 306 keys");
         }
 
         ours.Ask("mget new k1").ShouldBe("*2 $1 $2");

@@ -61,6 +61,7 @@ public sealed class SourceFailoverTests(ITestOutputHelper output, SharedCluster 
         replica.Run("del key:1", "set key:5 changed", "select 3", "set later 1");
 
         await MigrateTests.FinishAsync(migrate);
+        migrate.Text.ShouldContain("SENTINEL RESET shop");
         Array.ForEach([0, 3], database => replica.ShouldEqual(cluster.Nodes[0].ClientPort(), database));
     });
 
@@ -74,7 +75,8 @@ public sealed class SourceFailoverTests(ITestOutputHelper output, SharedCluster 
         await former.ReplicateAsync(master);
         master.Run("select 3", "set k old");
         await Wait.UntilAsync("it is ready again", () => migrate.Text.Split("ready to switch").Length > 2);
-        master.Run("select 3", "set k new", "wait 2 0");
+        master.Run("select 3", "set k new");
+        await master.WaitUntilCopiedAsync(cluster);
         Array.ForEach([0, 3], database => master.ShouldEqual(cluster.Nodes[0].ClientPort(), database));
         await MigrateTests.FinishAsync(migrate);
 
