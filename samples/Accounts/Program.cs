@@ -85,7 +85,7 @@ app.MapGet("/members", async (IAkkaKvNode node) =>
 // A real program protects these routes.
 if (app.Configuration.GetValue("Admin", false))
 {
-    app.MapPost("/admin/backup", (IAkkaKvNode node) => node.BackupAsync("backups", new BackupOptions { RequireInstant = true }));
+    app.MapPost("/admin/backup", (IAkkaKvNode node) => node.BackupAsync("backups"));
     app.MapPost("/admin/restore", (IAkkaKvNode node) => node.RestoreAsync("backups", new RestoreOptions { DeleteOthers = true }));
     app.MapPost("/admin/migrate", async (ActorSystem system) =>
     {

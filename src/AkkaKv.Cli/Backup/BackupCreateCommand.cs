@@ -13,7 +13,11 @@ internal sealed class BackupCreateCommand(Terminal terminal, ConnectionFlags con
     private readonly Option<string> _to = new("--to") { Description = "The directory of the backups.", HelpName = "DIR", Required = true };
     private readonly Option<bool> _full = new("--full") { Description = "Copy every file, and share none with the previous backup." };
     private readonly WithoutOption _without = new();
-    private readonly Option<bool> _instant = new("--instant") { Description = "Fail unless the backup is of one instant." };
+    private readonly Option<bool> _instant = new("--instant") { Description = "The default. It overrides --best-effort." };
+    private readonly Option<bool> _bestEffort = new("--best-effort")
+    {
+        Description = "Keep a backup that may lack writes or have parts of transactions, if no whole one is possible.",
+    };
     private readonly Option<bool> _withoutUnreachable = new("--without-unreachable")
     {
         Description = "Leave out unreachable members, if they are fewer than W.",
@@ -25,7 +29,7 @@ internal sealed class BackupCreateCommand(Terminal terminal, ConnectionFlags con
 
     public Command Build() => new Verb("create", "Copies every node of a running cluster, and verifies the copies.", RunAsync)
     {
-        _to, _full, _without, _withoutUnreachable, _instant, _keep, _daily, _weekly, _monthly,
+        _to, _full, _without, _withoutUnreachable, _bestEffort, _instant, _keep, _daily, _weekly, _monthly,
     };
 
     private static Option<int> KeepOption(string name, string kept) =>
@@ -36,7 +40,7 @@ internal sealed class BackupCreateCommand(Terminal terminal, ConnectionFlags con
         var options = new BackupOptions
         {
             Full = parse.GetValue(_full),
-            RequireInstant = parse.GetValue(_instant),
+            RequireInstant = parse.GetValue(_instant) || !parse.GetValue(_bestEffort),
             Without = parse.GetValue(_without) ?? [],
             WithoutUnreachable = parse.GetValue(_withoutUnreachable),
             Keep = parse.GetValue(_keep),

@@ -1,6 +1,5 @@
 using System.CommandLine;
 using AkkaKv.Api.Backups;
-using AkkaKv.Arguments;
 using AkkaKv.Backup;
 using AkkaKv.Cli.Export;
 using AkkaKv.Cli.Output;
@@ -19,38 +18,24 @@ internal sealed class RestoreCommand(Terminal terminal, ConnectionFlags connecti
     private readonly WriteFlags _flags = new(terminal, connection);
     private readonly WithoutOption _without = new();
     private readonly KeyFileOption _keyFile = new();
-    private readonly Option<string[]> _skip = CheckedOption.Choice<string[]>(
-        "--skip",
-        "users|numbers|settings|keys",
-        "Leave out a part; repeatable. numbers: versions, fencing tokens and ids may then repeat.");
-    private readonly Option<long?> _ticketsFrom = new("--tickets-from")
-    {
-        Description = "The next ticket and increment in a new cluster. Default: a safe estimate of 14 digits or more.",
-        HelpName = "N",
-    };
-    private readonly Option<long> _sequenceGap = CheckedOption.Value(
-        "--sequence-gap", "N", "The numbers that each HiLo sequence skips in a new cluster.", new RestoreOptions().SequenceGap);
+    private readonly NumberFlags _numbers = new("users|numbers|settings|keys");
 
     public Command Build() => new Verb(
         "restore", "Writes the keys of a backup into a running cluster. Their values replace the present ones.", RunAsync)
     {
-        _backup, _bucket, _deleteOthers, _without, _flags.Resume, _flags.DryRun, _keyFile, _skip, _ticketsFrom, _sequenceGap,
+        _backup, _bucket, _deleteOthers, _without, _flags.Resume, _flags.DryRun, _keyFile, _numbers.All,
     };
 
     private async Task<int> RunAsync(ParseResult parse, CancellationToken cancellation)
     {
-        var options = new RestoreOptions
+        RestoreOptions options = _numbers.Read(parse) with
         {
             Bucket = parse.GetValue(_bucket),
             DeleteOthers = parse.GetValue(_deleteOthers),
             DryRun = parse.GetValue(_flags.DryRun),
             Without = parse.GetValue(_without) ?? [],
             KeyFiles = parse.GetValue(_keyFile) ?? [],
-            Skip = (parse.GetValue(_skip) ?? []).Aggregate(
-                BackupParts.None, static (all, part) => all | Enum.Parse<BackupParts>(part, ignoreCase: true)),
             Resume = parse.GetValue(_flags.Resume),
-            TicketsFrom = parse.GetValue(_ticketsFrom),
-            SequenceGap = parse.GetValue(_sequenceGap),
         };
         using AkkaKvClient client = connection.Connect(parse);
         var run = new RestoreRun(new HttpCluster(client), options, terminal.NewProgress(), _flags.ChangesOf(parse));

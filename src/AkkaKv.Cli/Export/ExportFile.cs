@@ -1,14 +1,13 @@
 using System.Text.Json;
 using AkkaKv.Api.Spelling;
-using AkkaKv.Cli.Rdb;
 using AkkaKv.Cli.Shell;
 using AkkaKv.Storage.Disk;
 
 namespace AkkaKv.Cli.Export;
 
 /// <summary>How far an export is: all keys before the cursor are in the first bytes of its file.</summary>
-/// <param name="ClusterId">Null in the position of an earlier release.</param>
-internal sealed record ExportPosition(string? Bucket, ulong Cursor, long Keys, long Failed, long Bytes, string? ClusterId = null);
+/// <param name="Version">That of the export. A position without one is refused, because its file lacks the first line.</param>
+internal sealed record ExportPosition(string? Bucket, ulong Cursor, long Keys, long Failed, long Bytes, string ClusterId, int Version);
 
 /// <summary>The file of an export. It gets its name only when it is complete, so that a part is never taken for the whole.</summary>
 internal sealed class ExportFile : IDisposable
@@ -26,18 +25,17 @@ internal sealed class ExportFile : IDisposable
         string partial = path + PartialExtension;
         if (Path.Exists(path))
             throw new UsageException($"{path} exists. Delete it, or choose another file");
-        if (File.Exists(partial) != resumes)
-        {
-            throw new UsageException(resumes
-                ? $"there is no {partial} to continue. Leave --resume out"
-                : $"{partial} is an interrupted export. Continue it with --resume, or delete it");
-        }
+        if (resumes && !File.Exists(partial))
+            throw new UsageException($"there is no {partial} to continue. Leave --resume out");
 
+        // A part without a position is of no use, and is overwritten.
+        if (!resumes && File.Exists(partial) && File.Exists(path + PositionExtension))
+            throw new UsageException($"{partial} is an interrupted export. Continue it with --key-by-key --resume, or delete it");
         (_disk, _name) = (new LocalDisk(Path.GetDirectoryName(Path.GetFullPath(path))!), Path.GetFileName(path));
         if (!resumes)
             _disk.Delete(_name + PositionExtension);
-        Start = ReadPosition(path + PositionExtension) ?? new ExportPosition(bucket, 0, 0, 0, 0, clusterId);
-        if ((Start.ClusterId ?? clusterId) != clusterId)
+        Start = ReadPosition(path + PositionExtension) ?? new ExportPosition(bucket, 0, 0, 0, 0, clusterId, ExportHeader.Newest);
+        if (Start.ClusterId != clusterId)
             throw new UsageException($"{partial} is an export of cluster {Start.ClusterId}. Give an --endpoint of that one, or delete it");
         if (Start.Bucket != bucket || Start.Bytes < 0 || (resumes && new FileInfo(partial).Length < Start.Bytes))
             throw new UsageException($"{partial} was begun with another --bucket, or was shortened since. Delete it, and start again");
@@ -50,10 +48,8 @@ internal sealed class ExportFile : IDisposable
 
     public Stream Output => _output;
 
-    /// <summary>Writes the keys of an RDB file; null for JSON Lines.</summary>
-    public RdbExport? Rdb { get; set; }
-
-    public string Directory => _disk.Directory;
+    /// <summary>A folder for the temporary backup. Its name is fixed, so the next export deletes what a killed one has left.</summary>
+    public string Scratch => Path.Combine(_disk.Directory, $"{_name}{PartialExtension}.backup");
 
     /// <summary>Keeps other exports away from the file, until it is disposed or the process ends.</summary>
     /// <exception cref="UsageException">Another export has the file.</exception>
@@ -70,24 +66,18 @@ internal sealed class ExportFile : IDisposable
         }
     }
 
-    /// <summary>Makes the lines durable and records where to continue; without a cursor, completes the file.</summary>
-    public void Save(ulong? cursor, long keys, long failed)
+    /// <summary>Makes the lines durable, and records where to continue.</summary>
+    public void Save(ulong cursor, long keys, long failed)
     {
-        // An RDB file cannot be continued.
-        if (Rdb is not null && cursor is not null)
-            return;
-        Rdb?.Complete();
-        _output.Flush();
-        // The sync of a stream hides errors.
-        using (IStoreFile file = _disk.Open(_name + PartialExtension))
-            file.Sync();
-        if (cursor is { } next)
-        {
-            ExportPosition position = Start with { Cursor = next, Keys = keys, Failed = failed, Bytes = _output.Position };
-            WholeFile.Replace(_disk, _name + PositionExtension, JsonSerializer.SerializeToUtf8Bytes(position));
-            return;
-        }
+        Sync();
+        ExportPosition position = Start with { Cursor = cursor, Keys = keys, Failed = failed, Bytes = _output.Position };
+        WholeFile.Replace(_disk, _name + PositionExtension, JsonSerializer.SerializeToUtf8Bytes(position));
+    }
 
+    /// <summary>Gives the file its name.</summary>
+    public void Complete()
+    {
+        Sync();
         _output.Dispose();
         _disk.Rename(_name + PartialExtension, _name);
         _disk.Delete(_name + PositionExtension);
@@ -103,6 +93,15 @@ internal sealed class ExportFile : IDisposable
 
     public void Dispose() => _output.Dispose();
 
+    private void Sync()
+    {
+        _output.Flush();
+
+        // The sync of a stream hides errors.
+        using IStoreFile file = _disk.Open(_name + PartialExtension);
+        file.Sync();
+    }
+
     private static ExportPosition? ReadPosition(string path)
     {
         try
@@ -114,7 +113,7 @@ internal sealed class ExportFile : IDisposable
         }
         catch (JsonException)
         {
-            throw new UsageException($"{path} is damaged. Delete it, and the export starts from the beginning");
+            throw new UsageException($"{path} is damaged, or of another release. Delete it, and the export starts from the beginning");
         }
     }
 }

@@ -30,13 +30,16 @@ internal sealed record ExportedEntry
 
     public string? Context { get; init; }
 
+    /// <inheritdoc cref="KeyValues.FencingToken"/>
+    public long? FencingToken { get; init; }
+
     public required IReadOnlyList<ExportedSibling> Siblings { get; init; }
 
     /// <summary>The structured value is only an outline, and an <see cref="ExportedPiece"/> follows.</summary>
     public bool? HasPieces { get; init; }
 
     /// <summary>Writes the line of a key.</summary>
-    public static void Write(Stream output, EntryKey key, EntrySnapshot entry, bool hasPieces = false)
+    public static void Write(Stream output, EntryKey key, EntrySnapshot entry, bool hasPieces = false, long fencingToken = 0)
     {
         (string? text, byte[]? bytes) = JsonBytes.Write(key.Name.Span);
         var line = new ExportedEntry
@@ -45,6 +48,7 @@ internal sealed record ExportedEntry
             Key = text,
             KeyBase64 = bytes,
             Context = entry.Context?.ToString(),
+            FencingToken = fencingToken == 0 ? null : fencingToken,
             Siblings = [.. entry.Siblings.Select(SiblingOf)],
             HasPieces = hasPieces ? true : null,
         };
@@ -71,6 +75,7 @@ internal sealed record ExportedEntry
                     WrittenAt = one.WrittenAt,
                 })])
         {
+            FencingToken = entry.FencingToken ?? 0,
             Pieces = entry.HasPieces is true ? AsyncEnumerable.Empty<ReadOnlyMemory<byte>>() : null,
         };
     }
@@ -81,7 +86,8 @@ internal sealed record ExportedEntry
         string reason = JsonErrorText.ReasonOf(failure);
         return VisibleText.Of(
             Says("could not be mapped") ? $"An export has no field {failure.Path}"
-            : Says("missing required") ? "It must have \"bucket\" and \"siblings\""
+            : Says("missing required") && failure.Path is "$" ? "It must have \"bucket\" and \"siblings\""
+            : Says("missing required") ? $"{failure.Path} lacks a field"
             : Says("Duplicate property") ? $"It has {failure.Path} twice"
             : Says("could not be converted") || Says("nullability") ? $"{failure.Path} must be {TypeAt(failure.Path ?? "$")}"
             : failure.Path is null or "$" ? reason : $"At {failure.Path}: {reason}");
@@ -92,6 +98,7 @@ internal sealed record ExportedEntry
     private static string TypeAt(string path) =>
         path is "$" or [.., ']'] ? "an object"
         : path.EndsWith("siblings", StringComparison.OrdinalIgnoreCase) ? "an array"
+        : path is "$.fencingToken" || path.StartsWith("$.e", StringComparison.Ordinal) ? "as an export has it"
         : path.EndsWith("Base64", StringComparison.OrdinalIgnoreCase) ? "a string in base64" : "a string of whole characters";
 
     private static ExportedSibling SiblingOf(Sibling sibling)

@@ -1,8 +1,4 @@
 using System.CommandLine;
-using System.Text;
-using System.Text.Json;
-using System.Text.Unicode;
-using AkkaKv.Api;
 using AkkaKv.Backup;
 using AkkaKv.Backup.Clusters;
 using AkkaKv.Backup.Entries;
@@ -17,12 +13,10 @@ namespace AkkaKv.Cli.Export;
 /// <summary><c>akkakv import</c>: writes the keys of an export, or of a snapshot of Redis.</summary>
 internal sealed class ImportCommand(Terminal terminal, ConnectionFlags connection)
 {
-    // The largest key with all its siblings fits, even if JSON escapes every character.
-    private const int LineBytesMax = 512 << 20;
-
     private readonly Argument<string> _file = new("FILE") { Description = "An export, or a dump.rdb of Redis; - for standard input." };
     private readonly WriteFlags _flags = new(terminal, connection);
     private readonly EncodingOption _encoding = new();
+    private readonly NumberFlags _numbers = new("numbers");
 
     private readonly Option<bool> _replaceJournals = new("--replace-journals")
     {
@@ -32,18 +26,22 @@ internal sealed class ImportCommand(Terminal terminal, ConnectionFlags connectio
     public Command Build() => new Verb(
         "import", "Writes the keys of an export or an RDB file. Their values replace the present ones.", RunAsync)
     {
-        _file, _flags.Resume, _flags.DryRun, _replaceJournals, _encoding,
+        _file, _flags.Resume, _flags.DryRun, _replaceJournals, _encoding, _numbers.All,
     };
 
     private async Task<int> RunAsync(ParseResult parse, CancellationToken cancellation)
     {
         string path = parse.GetRequiredValue(_file);
         if (path.EndsWith(".partial", StringComparison.Ordinal))
-            throw new UsageException($"{path} is an unfinished export. Complete it with 'akkakv export --resume', or rename it");
+            throw new UsageException($"{path} is an unfinished export. Export again, or rename it");
         AppendOnlyFiles.RefuseDirectory(path);
         await using FileStream? file = path == "-" ? null : File.OpenRead(path);
         using AkkaKvClient client = connection.Connect(parse);
         (var cluster, ProgressLine progress, var encoding) = (new HttpCluster(client), terminal.NewProgress(), _encoding.Read(parse));
+        var numbers = new NumberRestore(cluster, _numbers.Read(parse), progress)
+        {
+            Preview = parse.GetValue(_flags.DryRun) ? _flags.ChangesOf(parse) : null,
+        };
         EntryCheck check = await EntryCheck.OfAsync(cluster, progress, cancellation);
         (Stream input, bool isRdb) = await RdbImport.PeekAsync(file ?? terminal.In, cancellation);
         RdbImport? rdb = isRdb ? new RdbImport(input, progress, cancellation) : null;
@@ -59,14 +57,15 @@ internal sealed class ImportCommand(Terminal terminal, ConnectionFlags connectio
         };
         if (!isRdb && file is { CanSeek: true })
         {
-            await CheckAsync(check, journals.Note(Entries()), mustBeWhole: journals.Replaces, cancellation);
+            await CheckAsync(check, ReaderOf(static _ => { }), journals, cancellation);
             file.Position = 0;
         }
 
         IEntrySink sink = journals.IsDryRun
             ? new EntryPreview(cluster, check, progress, _flags.ChangesOf(parse))
             : new EntryWriter(cluster, check, progress) { Present = present };
-        await (rdb?.WriteAsync(sink, resume) ?? sink.WriteAsync(journals.Guard(Entries(), sink), resume, cancellation));
+        await (rdb?.WriteAsync(sink, resume, line => OnFrame(ExportFrame.OfProperty(line)))
+            ?? sink.WriteAsync(journals.Guard(ReaderOf(OnFrame).Entries().Select(numbers.Adjust), sink), resume, cancellation));
         await journals.OpenAsync(isWhole: sink.Failed == 0);
         long failed = sink.Failed + journals.LeftOut;
         if (connection.IsJson(parse))
@@ -75,80 +74,40 @@ internal sealed class ImportCommand(Terminal terminal, ConnectionFlags connectio
             await terminal.OutText.WriteLineAsync(_flags.SummaryOf(parse, "imported", sink.Written, failed, sink.Expired));
         return failed == 0 && rdb is not { HasLeftData: true } ? ExitCode.Ok : ExitCode.LoadIncomplete;
 
-        IEnumerable<KeyValues> Entries() => Read(new ByteSource(input) { Stop = cancellation, Encoding = encoding });
+        ExportReader ReaderOf(Action<ExportFrame> onFrame) =>
+            new(new ByteSource(input) { Stop = cancellation, Encoding = encoding }, onFrame);
+
+        // The sink reads its input synchronously.
+        void OnFrame(ExportFrame frame) => TakeAsync(frame, numbers, progress, cancellation).GetAwaiter().GetResult();
     }
 
-    // A truncated export may be all that is left of a cluster, so its first lines are still imported. It replaces no journal.
-    private async Task CheckAsync(EntryCheck check, IEnumerable<KeyValues> entries, bool mustBeWhole, CancellationToken cancellation)
+    private static async Task TakeAsync(ExportFrame frame, NumberRestore numbers, ProgressLine progress, CancellationToken cancellation)
+    {
+        if (frame.End is { Failed: > 0 and var failed })
+            progress.Announce($"warning: the export has left out {Shown.Count(failed)} keys that it could not read");
+        if (frame.Export is not { } header)
+            return;
+        if (!header.Instant)
+            progress.Announce("warning: the export is not of one instant, so it may have parts of transactions");
+
+        // Floors also grow with the calendar, which covers most clusters whose numbers are unknown.
+        await numbers.BeginAsync(header.Cluster, header.Time, () => header.Floors ?? new(0, 0, 0), cancellation);
+    }
+
+    // A faulty export changes nothing, because its first keys alone are no state of the cluster. Other lines count one by one.
+    private async Task CheckAsync(EntryCheck check, ExportReader reader, ImportFence journals, CancellationToken cancellation)
     {
         try
         {
-            await check.RunAsync(entries, cancellation);
+            await check.RunAsync(journals.Note(reader.Entries()), cancellation);
         }
-        catch (UsageException invalid) when (check.Keys > 0 && !mustBeWhole)
+        catch (UsageException invalid) when (reader.IsWithinExport)
+        {
+            throw new UsageException($"{invalid.Message}. Nothing was imported");
+        }
+        catch (UsageException invalid) when (check.Keys > 0 && !journals.Replaces)
         {
             await terminal.Error.WriteLineAsync($"warning: the import will stop early: {invalid.Message}");
-        }
-    }
-
-    private static IEnumerable<KeyValues> Read(ByteSource source)
-    {
-        bool hasKeys = false;
-        InputCheck.Require(source.Ahead());
-        using IEnumerator<JsonRecord> lines = new JsonRecords(source, LineBytesMax).Read().GetEnumerator();
-        while (lines.MoveNext())
-        {
-            (long number, ReadOnlyMemory<byte> text, bool isTooLong) = lines.Current;
-            if (isTooLong)
-                throw new UsageException($"line {number} must have at most {LineBytesMax} bytes; found more");
-            KeyValues entry = Parse(text.Span, number, isFirst: !hasKeys);
-            PieceLines? pieces = entry.Pieces is null ? null : new PieceLines(lines, entry.Key);
-            yield return pieces is null ? entry : entry with { Pieces = pieces.Remaining().ToAsyncEnumerable() };
-
-            // A key that is skipped or refused leaves its pieces unread.
-            _ = pieces?.Remaining().Count();
-            hasKeys = true;
-        }
-
-        if (!hasKeys)
-            throw new UsageException("the file is empty, so nothing was imported");
-    }
-
-    private static KeyValues Parse(ReadOnlySpan<byte> line, long number, bool isFirst)
-    {
-        if (!Utf8.IsValid(line))
-            throw new UsageException($"the import stopped at line {number}: {EncodingOption.NotUtf8}");
-        try
-        {
-            return ExportedEntry.Read(line);
-        }
-        catch (JsonException failure)
-        {
-            string remedy = isFirst
-                ? "Correct it, or use 'akkakv load' for other files"
-                : "The import is incomplete. Correct the file, and repeat it";
-            throw new UsageException(
-                $"line {number + (failure.LineNumber ?? 0)} is not a line of an export. {ExportedEntry.CauseOf(failure)}. {remedy}");
-        }
-    }
-
-    private sealed class PieceLines(IEnumerator<JsonRecord> lines, EntryKey key)
-    {
-        private long _read;
-        private bool _hasEnded;
-
-        public IEnumerable<ReadOnlyMemory<byte>> Remaining()
-        {
-            while (!_hasEnded)
-            {
-                (long line, long number) = (lines.Current.Line, ++_read);
-                ExportedPiece piece = (lines.MoveNext() ? ExportedPiece.Read(lines.Current.Text.Span, key, number) : null)
-                    ?? throw new UsageException(
-                        $"piece {number} of {key} must follow line {line}, so that key is incomplete. Import the whole file in its order");
-                _hasEnded = piece.Update is null;
-                if (piece.Update is { } update)
-                    yield return Encoding.UTF8.GetBytes(update);
-            }
         }
     }
 }

@@ -32,18 +32,30 @@ internal sealed class RdbExport
         _output.Bytes(new byte[RdbFile.HeaderBytes]);
     }
 
+    /// <summary>Writes the <see cref="RdbFile.ExportProperty"/>.</summary>
+    public void Begin(ReadOnlySpan<byte> header)
+    {
+        _output.Byte((int)RdbOpcode.Property);
+        _output.String(RdbFile.ExportProperty);
+        _output.String(header);
+    }
+
     /// <inheritdoc cref="ClusterValues.OfAsync"/>
     /// <returns>The numbers of written and of failed keys. A key that Redis clients do not see is neither.</returns>
     public async Task<(int Keys, int Failed)> AddAsync(
         EntryKey key, IReadOnlyList<Sibling> siblings, ValueSnapshot? large, CancellationToken cancellation)
     {
         (int database, long start) = (RedisDatabases.Buckets.TakeWhile(bucket => bucket != key.Bucket).Count(), _file.Position);
-        bool isDatabase = database < RedisDatabases.Buckets.Count;
-        if (!isDatabase && siblings.Count > 0 && _buckets.Add(key.Bucket))
-            _say($"warning: bucket '{key.Bucket}' is left out, because it is no database of Redis");
+        if (database == RedisDatabases.Buckets.Count && siblings.Count > 0)
+        {
+            if (_buckets.Add(key.Bucket))
+                _say($"akkakv: bucket '{key.Bucket}' is left out, because it is no database of Redis");
+            return (0, 1);
+        }
+
         try
         {
-            if (!isDatabase || await ClusterValues.OfAsync(siblings, large, cancellation) is not var (value, expiresAt))
+            if (await ClusterValues.OfAsync(siblings, large, cancellation) is not var (value, expiresAt))
                 return default;
 
             // A scan mixes the buckets.

@@ -36,6 +36,12 @@ internal sealed class RdbFile(Stream stream, Action<string> warn)
     /// <summary>It may be the base of append-only files, because those have no later writes.</summary>
     public bool AllowsBase { get; init; }
 
+    /// <summary>Receives the value of <see cref="ExportProperty"/>, before the keys of its snapshot.</summary>
+    public Action<byte[]>? OnExport { get; init; }
+
+    /// <summary>The property in which an export has the first line of its JSON form. Redis ignores it.</summary>
+    public static ReadOnlySpan<byte> ExportProperty => "akkakv-export"u8;
+
     public static bool Begins(ReadOnlySpan<byte> start) => start.StartsWith("REDIS"u8) || start.StartsWith("VALKEY"u8);
 
     /// <summary>The members of a key can be read until the next key is requested.</summary>
@@ -119,6 +125,8 @@ internal sealed class RdbFile(Stream stream, Action<string> warn)
     {
         if (name.AsSpan().SequenceEqual("aof-base"u8) && value is [(byte)'1'] && !AllowsBase)
             throw new UsageException($"this snapshot is the base of append-only files, and lacks their writes. {AppendOnlyFiles.Remedy}");
+        if (name.AsSpan().SequenceEqual(ExportProperty))
+            OnExport?.Invoke(value);
     }
 
     private bool TrySkip(RdbOpcode code, RdbValueReader values, bool isValkey)

@@ -42,7 +42,7 @@ internal sealed class RdbImport(Stream input, ProgressLine progress, Cancellatio
             return 0;
         try
         {
-            long keys = Keys("checked", static _ => { }).LongCount();
+            long keys = Keys("checked", static _ => { }, onExport: null).LongCount();
             input.Position = 0;
             return _file!.Snapshots == 1 ? keys : 0;
         }
@@ -52,11 +52,12 @@ internal sealed class RdbImport(Stream input, ProgressLine progress, Cancellatio
         }
     }
 
-    public async Task WriteAsync(IEntrySink sink, string? resume)
+    /// <param name="onExport">See <see cref="RdbFile.OnExport"/>.</param>
+    public async Task WriteAsync(IEntrySink sink, string? resume, Action<byte[]> onExport)
     {
         try
         {
-            var keys = Keys("read", text => progress.Announce($"warning: {text}"));
+            var keys = Keys("read", text => progress.Announce($"warning: {text}"), onExport);
             var entries = keys.Select(key => RdbEntries.Of(key.Database, key.Name, key.Value, progress.Time.GetUtcNow()));
             await sink.WriteAsync(sink is EntryPreview ? entries.Select(RdbEntries.Checked) : entries, resume, cancellation);
             if (_file!.Snapshots > 1)
@@ -73,11 +74,11 @@ internal sealed class RdbImport(Stream input, ProgressLine progress, Cancellatio
         ? $"{damage.Message}, in the key '{VisibleText.Of(name.AsSpan(0, Math.Min(name.Length, ShownNameBytesMax)))}'"
         : damage.Message;
 
-    private IEnumerable<(ulong Database, byte[] Name, TimedValue Value)> Keys(string verb, Action<string> warn)
+    private IEnumerable<(ulong Database, byte[] Name, TimedValue Value)> Keys(string verb, Action<string> warn, Action<byte[]>? onExport)
     {
         bool allowsBase = input is FileStream named && AppendOnlyFiles.HaveNoWrites(named.Name);
-        (RdbFile file, long percent) = (_file = new(new BufferedStream(input, BufferBytes), warn) { AllowsBase = allowsBase }, 0);
-        long length = input.CanSeek ? input.Length : long.MaxValue;
+        RdbFile file = _file = new(new BufferedStream(input, BufferBytes), warn) { AllowsBase = allowsBase, OnExport = onExport };
+        (long length, long percent) = (input.CanSeek ? input.Length : long.MaxValue, 0);
         foreach (var key in file.Keys())
         {
             cancellation.ThrowIfCancellationRequested();

@@ -37,7 +37,7 @@ internal static class NodeErrors
 
     /// <summary>The node's store has no files.</summary>
     public static KvError NoFiles(string node) => new(
-        KvErrorCode.NoCheckpoint, $"{node} keeps its data in memory, so it has no files to back up. Use 'akkakv export'.");
+        KvErrorCode.NoCheckpoint, $"{node} keeps its data in memory, so it has no files to back up. Use 'akkakv export --key-by-key'.");
 
     /// <summary>The disk failed to read a file of a checkpoint.</summary>
     public static KvError FileUnreadable(string node, string file, string reason) => new(

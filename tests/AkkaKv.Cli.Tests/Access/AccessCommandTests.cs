@@ -84,7 +84,7 @@ public sealed class AccessCommandTests : IDisposable
             _ => AsksAll(request) && !allRespond ? FakeAnswer.Problem(503, "not-enough-replicas", "not-attempted", retryable: false) : null,
         };
 
-        (await _shell.RunAsync($"export - -b default {_shell.Cluster}")).Error.ShouldContain("exported 1 keys");
+        (await _shell.RunAsync($"export - -b default --key-by-key {_shell.Cluster}")).Error.ShouldContain("exported 1 keys");
 
         AsksAll(_shell.Last).ShouldBe(allRespond);
     }
@@ -107,7 +107,7 @@ public sealed class AccessCommandTests : IDisposable
             _ => new FakeAnswer(403, []),
         };
 
-        (await _shell.RunAsync($"export - -b default {_shell.Cluster}")).Error.ShouldContain(warning);
+        (await _shell.RunAsync($"export - -b default --key-by-key {_shell.Cluster}")).Error.ShouldContain(warning);
 
         (_shell.Last.Path, AsksAll(_shell.Last)).ShouldBe(("/kv/default/l", asksAll));
     }

@@ -31,28 +31,20 @@ public sealed class ExportFileTests : IDisposable
         Should.Throw<UsageException>(() => new ExportFile(path, "c2", "carts", resumes: true)).Message.ShouldContain("of cluster c1");
         using (var file = new ExportFile(path, "c1", "carts", resumes: true))
         {
-            file.Start.ShouldBe(new ExportPosition("carts", Cursor: 7, Keys: 1, Failed: 3, Bytes: 6, "c1"));
+            file.Start.ShouldBe(new ExportPosition("carts", Cursor: 7, Keys: 1, Failed: 3, Bytes: 6, "c1", Version: 2));
             file.Output.Write("second\n"u8);
-            file.Save(cursor: null, keys: 2, failed: 3);
+            file.Complete();
         }
 
         File.ReadAllText(path).ShouldBe("first\nsecond\n");
         Should.Throw<UsageException>(() => new ExportFile(path, "c1", "carts", resumes: false)).Message.ShouldContain("exists");
     }
 
-    [Fact]
-    public void An_export_of_an_earlier_release_continues_without_the_id_of_its_cluster()
-    {
-        string partial = _scratch.Write("old.partial", "first\n"u8.ToArray());
-        _scratch.Write("old.position", """{"Bucket":null,"Cursor":7,"Keys":1,"Failed":0,"Bytes":6}"""u8.ToArray());
-        using var file = new ExportFile(Path.ChangeExtension(partial, null), "c1", null, resumes: true);
-        file.Start.Cursor.ShouldBe(7UL);
-    }
-
     [Theory]
     [InlineData("null")]
     [InlineData("{")]
-    public void A_damaged_position_is_refused(string position)
+    [InlineData("""{"Bucket":null,"Cursor":7,"Keys":1,"Failed":0,"Bytes":6,"ClusterId":"c1"}""")]
+    public void A_position_that_is_damaged_or_of_an_earlier_release_is_refused(string position)
     {
         string partial = _scratch.Write("old.partial", "first\n"u8.ToArray());
         _scratch.Write("old.position", Encoding.UTF8.GetBytes(position));

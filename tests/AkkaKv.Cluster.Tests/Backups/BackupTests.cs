@@ -121,11 +121,11 @@ public sealed class BackupTests(ITestOutputHelper output) : IDisposable
         (await RunAsync(cluster, "backup create --to backups", endpoint: proxy.Server.Url)).ShouldContain("is verified");
         reads.ShouldBeGreaterThan(5);
 
-        await InterruptAsync(proxy, "export all.jsonl", static request => request.Query == "cursor=8000000000000000", Signals.Kill);
+        await InterruptAsync(proxy, "export all.jsonl --key-by-key", static request => request.Query == "cursor=8000000000000000", Signals.Kill);
         File.Exists(_work.Of("all.jsonl")).ShouldBeFalse();
         await File.AppendAllTextAsync(_work.Of("all.jsonl.partial"), "half of a line");
         proxy.Server.Requests.Clear();
-        (await RunAsync(cluster, "export all.jsonl --resume", endpoint: proxy.Server.Url)).ShouldContain("exported 22 keys");
+        (await RunAsync(cluster, "export all.jsonl --key-by-key --resume", endpoint: proxy.Server.Url)).ShouldContain("exported 22 keys");
         proxy.Server.Requests.ShouldNotContain(request => request.Query == "cursor=0000000000000000");
         await SpoilAsync(cluster.Nodes[0].Http);
         (await RunAsync(cluster, "import all.jsonl")).ShouldContain("imported 22 keys");
@@ -194,10 +194,11 @@ public sealed class BackupTests(ITestOutputHelper output) : IDisposable
         foreach (string path in paths)
             await Wait.UntilAsync($"{path} is deleted", async () => (await node.Http.DeleteAsync(path, null)).Status == 204);
         (await RunAsync(cluster, "restore backups", Usage)).ShouldContain("Add --key-file");
-        (await RunAsync(cluster, "restore backups --key-file keys")).ShouldContain("users, roles and tokens are not restored");
+        (await RunAsync(cluster, "restore backups --key-file keys", Incomplete)).ShouldContain("users, roles and tokens are not restored");
         foreach (string path in paths)
             (await node.Http.GetAsync(path)).Texts.ShouldBe(["confidential"]);
-        await RunAsync(cluster, "export all.jsonl");
+        (await RunAsync(cluster, "export all.jsonl", Usage)).ShouldMatch("Add --key-file.*--key-by-key");
+        await RunAsync(cluster, "export all.jsonl --key-file keys");
         await node.TerminateAsync();
         (HasPlaintext(node.DataDirectory) || HasPlaintext(_work.Of("backups"))).ShouldBeFalse();
         Directory.GetFileSystemEntries(_work.Path, "*", SearchOption.AllDirectories).Append(node.DataDirectory)

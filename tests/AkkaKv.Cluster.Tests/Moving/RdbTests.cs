@@ -23,9 +23,9 @@ public sealed class RdbTests(ITestOutputHelper output, SharedCluster shared)
             : info.Contains("valkey_version", StringComparison.Ordinal) ? ["--rdb-version=80"]
             : info.Contains("redis_version:8.6", StringComparison.Ordinal) ? ["--rdb-version=12"]
             : redis.MajorVersion < 7 ? ["--rdb-version=9"]
-            : program == RealRedis.Programs[0] ? ["--instant", "--rdb-version=10"] : [];
+            : program == RealRedis.Programs[0] ? ["--key-by-key", "--rdb-version=10"] : [];
         await using var back = new RealRedis();
-        await cluster.ExpectAsync(0, ["export", back.File, .. flags]);
+        await ExportAsync(cluster, [back.File, .. flags]);
         await back.StartAsync(program, redis.MajorVersion > 5 ? ["--sanitize-dump-payload", "yes"] : []);
         Array.ForEach([0, 16], database => redis.ShouldEqual(back.Port, database));
     });
@@ -133,11 +133,19 @@ public sealed class RdbTests(ITestOutputHelper output, SharedCluster shared)
         using var ours = new RawClient(cluster.Nodes[0].ClientPort());
         ours.Pipeline("select 16", "set k 1", "flushdb", "select 17", "set k 1", "del k", "select 18", "set k 1");
 
-        string text = await cluster.ExpectAsync(0, "export", cluster.Work.Of("flushed.rdb"));
+        string text = await ExportAsync(cluster, cluster.Work.Of("flushed.rdb"));
 
         text.ShouldContain("database 18");
         text.ShouldNotMatch("database 1[67]");
     });
+
+    // Other tests leave buckets of their own in the shared cluster.
+    private static async Task<string> ExportAsync(ProcessCluster cluster, params string[] arguments)
+    {
+        (int code, string text) = await ChildProcess.RunAsync(cluster.Akkakv(["export", .. arguments]), cluster.Work.Path);
+        code.ShouldBe(text.Contains("is no database of Redis", StringComparison.Ordinal) ? 7 : 0, text);
+        return text;
+    }
 
     private static async Task<string> PipeAsync(ProcessCluster cluster, int exitCode, string producer)
     {

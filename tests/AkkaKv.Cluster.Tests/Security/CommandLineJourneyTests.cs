@@ -46,9 +46,10 @@ public sealed class CommandLineJourneyTests(ITestOutputHelper output)
             export AKKAKV_PROFILE=ann
             printf 'id\na\nb\n' > carts.csv
             akkakv load carts.csv --key id -b carts
-            akkakv export carts.jsonl -b carts
+            akkakv export carts.jsonl -b carts --key-by-key
             """);
         text.ShouldContain("exported 2 keys");
+        (await RunAsync(cluster, "akkakv export - -b carts --profile ann", AccessDenied)).ShouldContain("--key-by-key");
         await RunAsync(cluster, "akkakv status --profile ann", AccessDenied);
     }
 

@@ -66,6 +66,10 @@ public sealed class ReleasedCommandTests(ITestOutputHelper output)
     {
         string line = $"{command} -o json -e {cluster.Nodes[0].Url} --ca ~/certs/ca.crt --cert ~/certs/client.admin.pem";
         string[] arguments = [.. line.Split(' ').Select(word => word.Replace("~", cluster.Work.Path, StringComparison.Ordinal))];
+
+        // The first and the last line of an export have no key.
+        if (arguments is ["load", var export, ..])
+            await File.WriteAllLinesAsync(export, (await File.ReadAllLinesAsync(export))[1..^1]);
         using var limit = new CancellationTokenSource(Wait.Long);
         CliRun run = await CliRun.RunAsync(arguments, time: TimeProvider.System, cancellation: limit.Token);
 

@@ -116,7 +116,10 @@ public sealed class ReleasedDataTests(ITestOutputHelper output)
             using var files = new TempDirectory();
             fixture.Extract(files.Path);
             string[] keys = fixture.Has("encrypted") ? ["--key-file", files.Of("keys")] : [];
-            await cluster.RunToolAsync(0, [command, files.Of(source), .. keys]);
+
+            // This cluster has no logins.
+            string[] skipped = fixture.Has("users") && command == "restore" ? ["--skip", "users"] : [];
+            await cluster.RunToolAsync(0, [command, files.Of(source), .. keys, .. skipped]);
             await ReleasedData.CheckAndChangeAsync(cluster, fixture);
         });
     }

@@ -147,7 +147,7 @@ public sealed class RollingUpgradeTests(ITestOutputHelper output)
             await cluster.WaitWholeAsync();
 
             (await cluster.RunToolAsync(0, "backup", "create", "--to", "backups")).ShouldContain("it is of one instant");
-            await cluster.RunToolAsync(0, "export", "all.jsonl");
+            await cluster.RunToolAsync(0, "export", "all.jsonl", "--key-file", PreviousRelease.KeyFileOf(cluster.Nodes[1]));
 
             string[][] loads = [["restore", "backups", "--key-file", PreviousRelease.KeyFileOf(cluster.Nodes[1])], ["import", "all.jsonl"]];
             foreach (string[] load in loads)

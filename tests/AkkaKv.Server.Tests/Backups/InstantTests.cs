@@ -28,7 +28,7 @@ public sealed class InstantTests(ITestOutputHelper output) : IDisposable
     public Task Twenty_backups_of_five_nodes_under_load_restore_into_three() => CheckUnderLoadAsync(5, 20, ["backup", "create", "--to"], "restore");
 
     [Fact]
-    public async Task A_backup_is_of_one_instant_with_one_member_down_and_says_when_it_is_not()
+    public async Task A_backup_is_of_one_instant_with_one_member_down_and_is_less_only_on_request()
     {
         await using LocalCluster cluster = await LocalCluster.StartAsync(nodes: 3);
         await cluster.StopLastAsync();
@@ -37,9 +37,15 @@ public sealed class InstantTests(ITestOutputHelper output) : IDisposable
         await cluster.RunAsync("put", "k", "v");
         string[] create = ["backup", "create", "--to", Backups], alone = [.. create, "--without", "n1", "--without", "n2"];
 
-        (await cluster.RunAsync([.. create, "--instant", "--without-unreachable"])).ShouldMatch(@"(?s)values of 1 keys.*without n2\s+it is of one instant");
-        (await cluster.RunAsync(alone)).ShouldContain("it is not of one instant");
-        (await cluster.TryAsync([.. alone, "--instant"])).Code.ShouldBe(5);
+        (await cluster.RunAsync([.. create, "--without-unreachable"])).ShouldMatch(@"(?s)values of 1 keys.*without n2\s+it is of one instant");
+        (await cluster.RunAsync([.. alone, "--best-effort"])).ShouldContain("it is not of one instant");
+        (await cluster.TryAsync(alone)).Code.ShouldBe(5);
+        await Should.ThrowAsync<AkkaKvUnavailableException>(() => cluster.Api.BackupAsync(Backups, new BackupOptions { Without = ["n1", "n2"] }));
+        (await cluster.RunAsync("export", "-")).ShouldMatch("(?s)the export is of one instant.*exported 1 keys");
+
+        // The absent member may have acknowledged a write of this bucket alone.
+        await cluster.RunAsync("bucket", "set", "quick", "--w", "1");
+        (await cluster.TryAsync([.. create, "--without", "n2"])).Error.ShouldContain("leave out 0 members");
 
         (await cluster.RunAsync("backup", "list", Backups)).ShouldMatch(@"2 of 3.*yes\s+.*1 of 3.*no\s*$");
     }
@@ -66,7 +72,7 @@ public sealed class InstantTests(ITestOutputHelper output) : IDisposable
         (await cluster.RunAsync("status")).ShouldMatch("(?s)The last good backup began.*3 of 3 nodes are ready");
         cluster.Requests.Clear();
 
-        BackupResult made = await cluster.Nodes[2].BackupAsync(Backups, new BackupOptions { RequireInstant = true, Keep = 1 });
+        BackupResult made = await cluster.Nodes[2].BackupAsync(Backups, new BackupOptions { Keep = 1 });
         await cluster.RedisAsync("MSET k wrong later wrong");
         RestoreResult restored = await cluster.Nodes[1].RestoreAsync(Backups, new RestoreOptions { DeleteOthers = true });
 
@@ -80,7 +86,7 @@ public sealed class InstantTests(ITestOutputHelper output) : IDisposable
     public async Task The_age_of_the_last_backup_outlives_a_restart_and_an_export_is_no_backup()
     {
         await using LocalCluster cluster = await LocalCluster.StartAsync();
-        await cluster.RunAsync("export", _files.File("all"), "--instant");
+        await cluster.RunAsync("export", _files.File("all"));
         (await cluster.RunAsync("status")).ShouldNotContain("good backup");
         Directory.GetFileSystemEntries(Path.GetDirectoryName(Backups)!).ShouldBe([_files.File("all")]);
 
@@ -119,7 +125,7 @@ public sealed class InstantTests(ITestOutputHelper output) : IDisposable
             for (int copy = 0; copy < copies; copy++)
             {
                 acknowledged.Add(clients.Persisted);
-                await source.RunAsync([.. save, _files.File($"{copy}"), "--instant"]);
+                await source.RunAsync([.. save, _files.File($"{copy}")]);
             }
         }
 

@@ -69,7 +69,7 @@ public sealed class LargeValueTests(ITestOutputHelper output) : IDisposable
         await using LocalCluster cluster = await StartAsync();
         await cluster.RedisAsync($"SELECT {database}", FieldsOf("k", 5000));
         await cluster.RunAsync("export", _files.File("all"));
-        string cut = string.Join('\n', (await File.ReadAllLinesAsync(_files.File("all")))[..3]);
+        string cut = string.Join('\n', (await File.ReadAllLinesAsync(_files.File("all")))[..4]);
 
         CliRun run = await CliRun.RunAsync(
             ["import", isPiped ? "-" : _files.Write("cut", cut), "-e", cluster.Url], Encoding.UTF8.GetBytes(cut), time: TimeProvider.System);
@@ -182,8 +182,8 @@ public sealed class LargeValueTests(ITestOutputHelper output) : IDisposable
         List<string> before = await ReadAsync(old, names);
         before.ShouldNotBeEmpty();
         await old.RunAsync("backup", "create", "--to", Backups);
-        await old.RunAsync("export", _files.File("all"));
-        await old.RunAsync("export", _files.File("instant"), "--instant");
+        await old.RunAsync("export", _files.File("all"), "--key-by-key");
+        await old.RunAsync("export", _files.File("instant"));
         await using LocalCluster fresh = await StartAsync();
         foreach (var (cluster, command, source) in new[]
         {

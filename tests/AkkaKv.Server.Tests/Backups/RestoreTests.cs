@@ -101,23 +101,39 @@ public sealed class RestoreTests(ITestOutputHelper output) : IDisposable
     }
 
     [Fact]
-    public Task Numbers_continue_above_those_that_were_issued_after_the_backup() => CheckNumbersAsync(nodes: 1);
+    public async Task A_restore_that_leaves_the_users_out_says_so_by_its_exit_code()
+    {
+        using TestAccess authority = await TestAccess.StartAsync();
+        await using LocalCluster old = await LocalCluster.StartAsync(authority: authority.PathOf("own")), open = await LocalCluster.StartAsync();
+        await old.RunAsync("backup", "create", "--to", Backups);
+
+        CliRun run = await open.TryAsync("restore", Backups);
+
+        (run.Code, run.Error.Contains("--skip users", StringComparison.Ordinal)).ShouldBe((7, true), run.Error);
+    }
+
+    [Theory]
+    [InlineData("backup create --to", "restore")]
+    [InlineData("export", "import")]
+    public Task Numbers_continue_above_those_that_were_issued_after_the_copy(string save, string load) => CheckNumbersAsync(nodes: 1, save, load);
 
     [Fact]
     [Trait(Tier.Name, Tier.Full)]
-    public Task Numbers_continue_on_three_nodes() => CheckNumbersAsync(nodes: 3);
+    public Task Numbers_continue_on_three_nodes() => CheckNumbersAsync(nodes: 3, "backup create --to", "restore");
 
-    [Fact]
-    public async Task A_restore_into_the_same_cluster_sets_no_number_back_and_skips_none()
+    [Theory]
+    [InlineData("backup create --to", "restore")]
+    [InlineData("export", "import")]
+    public async Task A_copy_of_the_same_cluster_sets_no_number_back_and_skips_none(string save, string load)
     {
         await using LocalCluster cluster = await LocalCluster.StartAsync();
         long stale = (await IssueAsync(cluster))[0];
         await cluster.Node.PutAsync(Sequence, new PutRequest("100"u8.ToArray()));
-        await cluster.RunAsync("backup", "create", "--to", Backups);
+        await cluster.RunAsync([.. save.Split(' '), Backups]);
         await IssueAsync(cluster);
         await cluster.Node.PutAsync(Sequence, new PutRequest("200"u8.ToArray()));
 
-        await cluster.RunAsync("restore", Backups);
+        await cluster.RunAsync(load, Backups);
 
         (await WriteFencedAsync(cluster, stale)).Succeeded.ShouldBeFalse();
         (await TextAsync(cluster, Sequence), await NextAsync(cluster, IdScheme.Ticket)).ShouldBe(("200", 3L));
@@ -167,7 +183,9 @@ public sealed class RestoreTests(ITestOutputHelper output) : IDisposable
 
         await cluster.RestartAsync(new KvLimits(KeyBytesMax: 16, ValueBytesMax: 4096));
 
-        (await cluster.RunAsync("export", "-")).ShouldContain("exported 2 keys; 0 failed");
+        // The restart has changed the node's port, but not the URL that it announces.
+        (await cluster.RunAsync("export", "-")).ShouldMatch("(?s)its URL has failed.*exported 2 keys; 0 failed");
+        (await cluster.RunAsync("export", "-", "--key-by-key")).ShouldContain("exported 2 keys; 0 failed");
         (await cluster.RunAsync("import", ExportOf(200))).ShouldContain("imported 200 keys; 0 failed");
         (await cluster.RedisAsync($"GET {name}", $"DEL {name}")).ShouldBe("$1 v :1 +OK ");
     }
@@ -184,18 +202,18 @@ public sealed class RestoreTests(ITestOutputHelper output) : IDisposable
         return count;
     }
 
-    private async Task CheckNumbersAsync(int nodes)
+    private async Task CheckNumbersAsync(int nodes, string save, string load)
     {
         await using LocalCluster old = await LocalCluster.StartAsync(), fresh = await LocalCluster.StartAsync(nodes);
         long stale = (await IssueAsync(old))[0];
         await IssueAsync(old);
         await old.Node.PutAsync(Sequence, new PutRequest("100"u8.ToArray()));
-        await old.RunAsync("backup", "create", "--to", Backups);
+        await old.RunAsync([.. save.Split(' '), Backups]);
         await old.RestartAsync();
         long[] last = await IssueAsync(old);
         await fresh.RedisAsync("SET k of-a-low-term");
 
-        (await fresh.RunAsync("restore", Backups)).ShouldNotContain("warning");
+        (await fresh.RunAsync(load, Backups)).ShouldNotContain("warning");
 
         (await WriteFencedAsync(fresh, stale)).Succeeded.ShouldBeFalse();
         (await TextAsync(fresh, Sequence)).ShouldBe("10000100");

@@ -63,7 +63,7 @@ public sealed class RoundTripTests(ITestOutputHelper output)
         List<string> before = await ReadAsync(original);
         await original.RunAsync("backup", "create", "--to", files.File("backups"));
         await original.RunAsync("export", files.File("all"));
-        string[] lines = await File.ReadAllLinesAsync(files.File("all"));
+        string[] lines = (await File.ReadAllLinesAsync(files.File("all")))[1..^1];
         lines.Select(line => JsonElement.Parse(line).GetProperty("bucket").GetString()).ShouldNotContain(StrongNames.Prefix, "terms");
 
         foreach ((string command, string source) in new[] { ("restore", "backups"), ("import", "all") })

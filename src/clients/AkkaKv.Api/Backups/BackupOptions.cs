@@ -6,10 +6,10 @@ public sealed record BackupOptions
     /// <summary>Copies every file, and shares none with the previous backup.</summary>
     public bool Full { get; init; }
 
-    /// <summary>Fails unless the backup is of one instant.</summary>
-    public bool RequireInstant { get; init; }
+    /// <summary>Fails unless the backup is whole and of one instant. Default true; false acts as <c>--best-effort</c>.</summary>
+    public bool RequireInstant { get; init; } = true;
 
-    /// <summary>The members to leave out. Writes that only they have are missed.</summary>
+    /// <summary>The members to leave out. A backup of one instant can do without fewer than W.</summary>
     public IReadOnlyList<string> Without { get; init; } = [];
 
     /// <summary>Also leaves out unreachable members, if they are too few to have acknowledged a write alone.</summary>
@@ -30,7 +30,7 @@ public sealed record BackupOptions
 
 /// <summary>A complete and verified backup.</summary>
 /// <param name="Folder">Its path.</param>
-/// <param name="IsInstant">It is a state in which the whole cluster was at one moment.</param>
+/// <param name="IsInstant">It is a state in which the whole cluster was at one moment, with all acknowledged writes.</param>
 /// <param name="Without">The members that were left out.</param>
 /// <param name="BytesCopied">The bytes that came from the nodes.</param>
 /// <param name="BytesLinked">The bytes that it shares with the previous backup.</param>

@@ -39,4 +39,9 @@ internal sealed record BackupOrder(
 
 /// <summary>The checkpoints that were opened or closed, in the order of the members; or the bytes of a read.</summary>
 /// <remarks>It also says how many members a backup of one instant may leave out.</remarks>
-internal sealed record BackupReceipt(IReadOnlyList<CheckpointInfo> Checkpoints, byte[]? Bytes = null, int LeftOutMax = 0);
+internal sealed record BackupReceipt(IReadOnlyList<CheckpointInfo> Checkpoints, byte[]? Bytes = null, int LeftOutMax = 0)
+{
+    /// <summary>The wall clock of the node that passes the requests on, in milliseconds since 1970; 0 if it reports none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public long NowMillis { get; init; }
+}

@@ -55,7 +55,7 @@ public sealed record RestoreOptions
 
 /// <summary>What a restore has done, or what a dry run would do.</summary>
 /// <param name="Written">The keys that have the values of the backup now. A dry run counts only those that differ.</param>
-/// <param name="Failed">The keys that the cluster cannot take, and the journals that were left out. The progress names each.</param>
+/// <param name="Failed">The keys, journals, users and settings of buckets that were left out. The progress names each.</param>
 /// <param name="Expired">The keys that are absent, because all their values have expired.</param>
 /// <param name="Deleted">The keys that the backup lacks, and that were deleted.</param>
 /// <param name="Users">The cluster has taken the users, roles and tokens.</param>

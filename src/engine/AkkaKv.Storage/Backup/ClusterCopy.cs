@@ -87,14 +87,11 @@ public sealed class ClusterCopy(KeyRing? keys = null) : IDisposable
     }
 
     /// <summary>The highest round of a register, bound of a counter, and timestamp of a Snowflake id; 0 for none.</summary>
-    public (long Round, long Counter, long Millis) HighestNumbers()
-    {
-        NumberFloors highest = _nodes.SelectMany(static node => node.Entries.Where(static entry => entry.IsStrong)
-                .Select(node.KeyOf).Select(key => StoredNumbers.OfStrongKey(key, node.Read(key)))
-                .Append(StoredNumbers.OfFacts(node.FactOf)))
-            .Aggregate(NumberFloors.None, static (all, one) => all.Merge(one));
-        return ((long)highest.Round, highest.Counter, highest.Millis);
-    }
+    public NumberFloors HighestNumbers() => _nodes
+        .SelectMany(static node => node.Entries.Where(static entry => entry.IsStrong)
+            .Select(node.KeyOf).Select(key => StoredNumbers.OfStrongKey(key, node.Read(key)))
+            .Append(StoredNumbers.OfFacts(node.FactOf)))
+        .Aggregate(NumberFloors.None, static (all, one) => all.Merge(one));
 
     public void Dispose() => _nodes.ForEach(static node => node.Dispose());
 

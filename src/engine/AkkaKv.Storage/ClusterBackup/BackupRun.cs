@@ -19,6 +19,12 @@ internal sealed class BackupRun(IBackupCluster cluster, BackupOptions options, P
 
     private static readonly TimeSpan CutPause = TimeSpan.FromSeconds(1);
 
+    /// <summary>The last sentence of the error when no copy of one instant is possible.</summary>
+    public string Remedy { get; init; } = "With --best-effort the command keeps such a backup.";
+
+    /// <summary>After a copy: a time that had passed before its cut, by the clocks of both this machine and a node.</summary>
+    public DateTimeOffset PassedTime { get; private set; }
+
     /// <summary>Copies and verifies the cluster, reports that to its nodes, and deletes the backups that no rule keeps.</summary>
     /// <exception cref="AkkaKvException">A node failed, the members change, or a required instant was missed.</exception>
     /// <exception cref="IOException">An option is invalid, the disk failed, or the copy is damaged.</exception>
@@ -33,7 +39,9 @@ internal sealed class BackupRun(IBackupCluster cluster, BackupOptions options, P
         {
             AgeMillis = (long)progress.Time.GetElapsedTime(began).TotalMilliseconds,
         };
-        if ((await cluster.SendAsync(confirm, cancellation)).Error is { } error)
+
+        // A lesser backup must not silence the alert on old backups.
+        if (backup.Instant && (await cluster.SendAsync(confirm, cancellation)).Error is { } error)
             progress.Announce($"the status of some nodes will not show this backup: {error.Detail}");
         List<BackupFolder> surplus = [.. Retention.Surplus(BackupFolder.In(directory), backup.Manifest, options)];
         surplus.ForEach(static old => old.Delete());
@@ -45,25 +53,23 @@ internal sealed class BackupRun(IBackupCluster cluster, BackupOptions options, P
     {
         DateTimeOffset startedAt = progress.Time.GetUtcNow();
         (ClusterStatus status, RingInfo ring) = await SettledClusterAsync(stop);
-        KvResult<BackupReceipt> probe = await cluster.SendAsync(new BackupOrder(BackupAction.Probe, []), stop);
-        int leftOutMax = probe.ValueOrDefault?.LeftOutMax ?? status.N / 2;
-        IReadOnlyList<string> without = LeftOut(status, ring, leftOutMax);
+        BackupReceipt probe = (await cluster.SendAsync(new BackupOrder(BackupAction.Probe, []), stop)).Value;
+        PassedTime = DateTimeOffset.FromUnixTimeMilliseconds(Math.Min(probe.NowMillis, startedAt.ToUnixTimeMilliseconds()));
+        IReadOnlyList<string> without = LeftOut(status, ring, probe.LeftOutMax);
+        bool isInstant = Allows(GapOf(without, unfilled: [], probe.LeftOutMax));
         using var turns = new SemaphoreSlim(RelayedAtOnce);
         NodeDownload[] nodes =
         [
             .. status.Members.Where(member => !without.Contains(member.Name)).Select(member => new NodeDownload(
-                member.Name, cluster.CheckpointsOf(member) ?? new RelayedCheckpoints(cluster, member.Name, turns), progress)),
+                member.Name, cluster.CheckpointsOf(member), new RelayedCheckpoints(cluster, member.Name, turns), progress)),
         ];
         try
         {
             await Task.WhenAll(nodes.Select(node => node.OpenAsync(stop)));
-            string? obstacle = without.Count > leftOutMax
-                ? "The members that are left out can acknowledge writes without the others."
-                : await CutAsync(nodes, stop);
-            Report(obstacle);
+            isInstant = isInstant && Allows(await CutAsync(nodes, stop));
 
             // A slow node's checkpoint may be so much later that it lacks the decisions for the intents in the others.
-            if (obstacle is not null)
+            if (!isInstant)
                 await Task.WhenAll(nodes.Select(node => node.OpenAsync(stop)));
             (status, RingInfo later) = await SettledClusterAsync(stop);
             if (later.Epoch != ring.Epoch)
@@ -71,7 +77,7 @@ internal sealed class BackupRun(IBackupCluster cluster, BackupOptions options, P
             CheckpointInfo[] checkpoints = Array.ConvertAll(nodes, static node => node.Checkpoint!);
             var manifest = new BackupManifest(BackupFolder.SettlingFormat, startedAt, status.ClusterId, checkpoints, without);
             string folder = Path.Combine(new LocalDisk(directory).Directory, BackupFolder.NameOf(startedAt));
-            return await WriteAsync(new BackupFolder(folder, manifest, Instant: obstacle is null), nodes, stop);
+            return await WriteAsync(new BackupFolder(folder, manifest, isInstant), nodes, probe.LeftOutMax, stop);
         }
         finally
         {
@@ -82,13 +88,27 @@ internal sealed class BackupRun(IBackupCluster cluster, BackupOptions options, P
     private static AkkaKvException MembersChange() => AkkaKvException.From(new KvError(
         KvErrorCode.NotReady, "The members are changing, so no backup was made. Retry when 'akkakv cluster status' shows no change."));
 
+    /// <summary>Why the copies may lack acknowledged writes; null when they cannot.</summary>
+    /// <remarks>A node that has lost writes counts as left out. But the copies of all members have whatever the cluster has.</remarks>
+    private static string? GapOf(IReadOnlyList<string> without, IReadOnlyList<string> unfilled, int leftOutMax)
+    {
+        if (without.Count == 0 || without.Count + unfilled.Count <= leftOutMax)
+            return null;
+        string gap = $"Acknowledged writes may be only on {string.Join(", ", without)}";
+        return unfilled.Count > 0
+            ? $"{gap}, because {string.Join(", ", unfilled)} must still catch up with the other owners."
+            : $"{gap}, because the lowest W of the cluster and its buckets lets a copy leave out {leftOutMax} members.";
+    }
+
     private IReadOnlyList<string> LeftOut(ClusterStatus status, RingInfo ring, int leftOutMax)
     {
         IReadOnlyList<string> without = LeftOutNodes.Of(options.Without, [.. status.Members.Select(static member => member.Name)]);
         string[] away = [.. without.Union(ring.Members.Where(static member => !member.Reachable).Select(static member => member.Name))];
-        without = options.WithoutUnreachable && away.Length <= leftOutMax ? away : without;
+
+        // If too many are away, the copy still tries them: perhaps only their links to the responding node are cut.
+        without = options.WithoutUnreachable && (away.Length <= leftOutMax || !options.RequireInstant) ? away : without;
         if (without.Count > 0)
-            progress.Announce($"warning: the backup lacks the writes that only {string.Join(", ", without)} had");
+            progress.Announce($"warning: the copy lacks the writes that only {string.Join(", ", without)} had");
         return without;
     }
 
@@ -112,17 +132,21 @@ internal sealed class BackupRun(IBackupCluster cluster, BackupOptions options, P
         }
     }
 
-    private void Report(string? obstacle)
+    /// <summary>Whether the copy can still be of one instant.</summary>
+    /// <exception cref="AkkaKvException">It cannot, and the user has not asked for less.</exception>
+    private bool Allows(string? obstacle)
     {
         if (obstacle is null)
-            return;
+            return true;
+        string detail = $"No whole copy of one instant is possible now. {obstacle} {Remedy}";
         if (options.RequireInstant)
-            throw AkkaKvException.From(new(KvErrorCode.NoCheckpoint, $"No copy of one instant was made. {obstacle}", Retryable: true));
-        progress.Announce($"warning: the backup is not of one instant, so it may have parts of transactions. {obstacle}");
+            throw AkkaKvException.From(new(KvErrorCode.NoCheckpoint, detail, Retryable: true));
+        progress.Announce($"warning: the backup is not of one instant, so it may lack writes, and have parts of transactions. {obstacle}");
+        return false;
     }
 
     private async Task<(BackupFolder, BackupCheck, BackupResult)> WriteAsync(
-        BackupFolder backup, NodeDownload[] nodes, CancellationToken stop)
+        BackupFolder backup, NodeDownload[] nodes, int leftOutMax, CancellationToken stop)
     {
         BackupFolder? previous = options.Full ? null : BackupFolder.In(Path.GetDirectoryName(backup.Folder)!)
             .LastOrDefault(before => before.Manifest.ClusterId == backup.Manifest.ClusterId);
@@ -131,7 +155,7 @@ internal sealed class BackupRun(IBackupCluster cluster, BackupOptions options, P
         var writer = new BackupWriter(new LocalVolume(), backup.Folder, previous?.Folder);
         var check = new BackupCheck(backup, keys: null, progress);
         BackupSource[] sources = [.. nodes.Select(node => node.ToSource(previous, stop))];
-        if (!await writer.WriteAsync(sources, () => check.AreFilesWhole(stop), backup.EncodeManifest()))
+        if (!await writer.WriteAsync(sources, Verify, backup.EncodeManifest()))
         {
             string remedy = writer.BytesLinked > 0
                 ? "The damage may be in a file of the earlier backups: verify them, and back up with --full"
@@ -142,6 +166,15 @@ internal sealed class BackupRun(IBackupCluster cluster, BackupOptions options, P
         backup.SaveInstant();
         long copied = nodes.Sum(static node => node.BytesCopied);
         return (backup, check, new BackupResult(backup.Folder, backup.Instant, backup.Manifest.Without, copied, writer.BytesLinked, []));
+
+        // Only the copies show which nodes were filled at the moment of the cut.
+        bool Verify()
+        {
+            if (!check.AreFilesWhole(stop))
+                return false;
+            backup = backup with { Instant = backup.Instant && Allows(GapOf(backup.Manifest.Without, check.Unfilled, leftOutMax)) };
+            return true;
+        }
     }
 
     // While partitions move, a key may reach one node after its checkpoint and leave another before its checkpoint.

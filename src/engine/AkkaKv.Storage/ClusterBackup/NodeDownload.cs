@@ -6,11 +6,15 @@ using AkkaKv.Storage.Backup;
 namespace AkkaKv.Backup;
 
 /// <summary>Reads a checkpoint of one node for a backup, with retries and progress.</summary>
-internal sealed class NodeDownload(string name, ICheckpoints node, ProgressLine progress) : IAsyncDisposable
+/// <param name="direct">The way by the node's URL; null if it has none.</param>
+/// <param name="relayed">The slower way through another node.</param>
+internal sealed class NodeDownload(string name, ICheckpoints? direct, ICheckpoints relayed, ProgressLine progress) : IAsyncDisposable
 {
     private const int AttemptsMax = 10;
 
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(500);
+
+    private ICheckpoints _node = direct ?? relayed;
 
     public string Name => name;
 
@@ -24,11 +28,26 @@ internal sealed class NodeDownload(string name, ICheckpoints node, ProgressLine 
     public async Task OpenAsync(CancellationToken cancellation)
     {
         await DisposeAsync();
-        Checkpoint = await RetryAsync(() => node.OpenCheckpointAsync(cancellation), cancellation);
+        bool mayRelay = _node != relayed;
+        Checkpoint = await RetryAsync(OpenOnceAsync, cancellation);
         if (Checkpoint.Node != name)
         {
             throw new AkkaKvException(new KvError(
                 KvErrorCode.NoCheckpoint, $"{Checkpoint.Node} responds at the URL of {name}. Correct the URL with 'akkakv cluster move'."));
+        }
+
+        // Behind a mapping of ports or a proxy, the user reaches the cluster, but not the URLs that its members announce.
+        async ValueTask<KvResult<CheckpointInfo>> OpenOnceAsync()
+        {
+            KvResult<CheckpointInfo> opened = await _node.OpenCheckpointAsync(cancellation);
+            if (opened.Error is not { IsAccessDenied: false } || !mayRelay)
+                return opened;
+            mayRelay = false;
+            if ((await relayed.OpenCheckpointAsync(cancellation)).ValueOrDefault is not { } checkpoint)
+                return opened;
+            progress.Announce($"{name} is copied through another node, because its URL has failed: {opened.Error.Detail}");
+            _node = relayed;
+            return checkpoint;
         }
     }
 
@@ -49,7 +68,7 @@ internal sealed class NodeDownload(string name, ICheckpoints node, ProgressLine 
     public async ValueTask DisposeAsync()
     {
         if (Checkpoint is not null)
-            await node.CloseCheckpointAsync(Checkpoint.Id, CancellationToken.None);
+            await _node.CloseCheckpointAsync(Checkpoint.Id, CancellationToken.None);
     }
 
     private IReadOnlyList<CheckpointFile> FilesIn(BackupFolder? backup) =>
@@ -58,7 +77,7 @@ internal sealed class NodeDownload(string name, ICheckpoints node, ProgressLine 
     private async Task<byte[]> ReadAsync(int index, long offset, CancellationToken cancellation)
     {
         string file = Checkpoint!.Files[index].Name;
-        byte[] part = await RetryAsync(() => node.ReadCheckpointAsync(Checkpoint.Id, file, offset, cancellation), cancellation);
+        byte[] part = await RetryAsync(() => _node.ReadCheckpointAsync(Checkpoint.Id, file, offset, cancellation), cancellation);
         BytesCopied += part.Length;
         progress.Update($"{name}: file {index + 1} of {Checkpoint.Files.Count}, {Shown.Count(BytesCopied)} bytes copied");
         return part;

@@ -19,11 +19,10 @@ internal sealed class RestoreRun(IBackupCluster cluster, RestoreOptions options,
     /// <exception cref="IOException">An option is invalid, or the backup cannot be used.</exception>
     public async Task<RestoreResult> RunAsync(string path, CancellationToken cancellation)
     {
-        BackupFolder backup = BackupFolder.Find(path);
+        var numbers = new NumberRestore(cluster, options, progress) { Preview = options.DryRun ? changes : null };
+        BackupFolder backup = Choose(path);
         IReadOnlyList<string> without = LeftOutNodes.Of(options.Without, [.. backup.Manifest.Nodes.Select(static node => node.Node)]);
         Check([.. backup.Manifest.Without.Union(without)]);
-        if (!backup.Instant)
-            progress.Announce("the backup is not of one instant, so it may have parts of transactions");
         using var reader = new BackupReader(backup, without, KeyFile.ReadAll(options.KeyFiles), progress, cancellation);
         var journals = new JournalFence(cluster.Store, progress);
         IEnumerable<KeyValues> entries =
@@ -37,10 +36,8 @@ internal sealed class RestoreRun(IBackupCluster cluster, RestoreOptions options,
 
         // Before the keys, so that no revoked credential reads them and no stale version matches them.
         var state = new StateRestore(cluster, reader.Copy, progress) { Preview = options.DryRun ? changes : null };
-        (bool users, bool numbers, long gap) = await RestoreStateAsync(state, backup.Manifest, cancellation);
-
-        // Without the floors, an old token would shut out the new holders of a lock.
-        entries = entries.Select(entry => Sequences.Advance(numbers ? entry : entry with { FencingToken = 0 }, gap));
+        bool users = await RestoreStateAsync(state, numbers, backup.Manifest, reader, cancellation);
+        entries = entries.Select(numbers.Adjust);
         await CloseAsync(journals, found, key => !reader.EntryOf(key).IsAbsent, cancellation);
         IEntrySink sink = await SinkAsync(check, cancellation);
         await sink.WriteAsync(entries.Where(entry => !journals.LeftOut.Contains(entry.Key.Bucket)), options.Resume, cancellation);
@@ -50,15 +47,26 @@ internal sealed class RestoreRun(IBackupCluster cluster, RestoreOptions options,
         // After the keys, so that last-write-wins drops none of their siblings.
         if (Restores(BackupParts.Settings))
             await state.RestoreSettingsAsync(options.Bucket, cancellation);
-        return new RestoreResult(sink.Written, sink.Failed + journals.LeftOut.Count, sink.Expired, deleted, users, numbers);
+        long failed = sink.Failed + journals.LeftOut.Count + state.Failed;
+        return new RestoreResult(sink.Written, failed, sink.Expired, deleted, users, numbers.Continues);
+    }
+
+    // Between a newer backup and a whole one, only the user can choose.
+    private BackupFolder Choose(string path)
+    {
+        BackupFolder newest = BackupFolder.Find(path);
+        if (newest.Instant)
+            return newest;
+        if (newest.Folder != path && BackupFolder.In(path).LastOrDefault(static one => one.Instant) is { } whole)
+            throw new BackupException($"{newest.Folder} is not of one instant, and the older {whole.Folder} is. Name one of them");
+        progress.Announce("warning: the backup is not of one instant, so it may lack writes, and have parts of transactions");
+        return newest;
     }
 
     private bool Restores(BackupParts part) => !options.Skip.HasFlag(part);
 
     private void Check(IReadOnlyList<string> leftOut)
     {
-        if (options.SequenceGap < 0)
-            throw new BackupException($"--sequence-gap must be at least 0; found {options.SequenceGap}");
         if (!Restores(BackupParts.Keys) && options.DeleteOthers)
             throw new BackupException("--skip keys and --delete-others contradict each other. Leave one out");
         string nodes = string.Join(", ", leftOut);
@@ -92,17 +100,15 @@ internal sealed class RestoreRun(IBackupCluster cluster, RestoreOptions options,
             _ => journals.CloseUnmixedAsync(found, has, "--delete-others", stop),
         };
 
-    private async Task<(bool Users, bool Numbers, long Gap)> RestoreStateAsync(
-        StateRestore state, BackupManifest manifest, CancellationToken cancellation)
+    /// <returns>Whether the cluster has taken the users.</returns>
+    private async Task<bool> RestoreStateAsync(
+        StateRestore state, NumberRestore numbers, BackupManifest manifest, BackupReader reader, CancellationToken cancellation)
     {
-        bool isSame = manifest.ClusterId.Length > 0 && manifest.ClusterId == await cluster.IdentityAsync(cancellation);
-        if (options.Bucket is not null && !isSame)
-            progress.Announce("--bucket restores no users and no revocations. For those, restore with --skip keys");
         bool users = options.Bucket is null && Restores(BackupParts.Users) && await state.RestoreUsersAsync(cancellation);
-        if (isSame || !Restores(BackupParts.Numbers))
-            return (users, isSame, 0);
-        await state.RaiseFloorsAsync(manifest.StartedAt, options.TicketsFrom, cancellation);
-        return (users, true, options.SequenceGap);
+        await numbers.BeginAsync(manifest.ClusterId, manifest.StartedAt, reader.HighestNumbers, cancellation);
+        if (options.Bucket is not null && !numbers.IsSameCluster)
+            progress.Announce("--bucket restores no users and no revocations. For those, restore with --skip keys");
+        return users;
     }
 
     private async Task<IEntrySink> SinkAsync(EntryCheck check, CancellationToken cancellation) => options.DryRun

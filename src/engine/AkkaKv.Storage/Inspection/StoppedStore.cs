@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.Text;
 using AkkaKv.Api;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Storage.Compaction;
@@ -18,6 +19,7 @@ public sealed class StoppedStore : IDisposable
     private readonly IStoreDisk _disk;
     private readonly IDisposable _held;
     private readonly List<StoreDamage> _damage = [];
+    private readonly Dictionary<string, byte[]> _facts = new(StringComparer.Ordinal);
     private readonly IReadOnlyList<LogFileName> _files;
     private readonly ulong _storeId;
     private readonly LogPosition _synced;
@@ -89,10 +91,15 @@ public sealed class StoppedStore : IDisposable
             unfinished ??= file.Unfinished;
             records += file.Records.Count;
             bytes += LengthOf(name.ToString()) + CheckIndex(name, damage);
+            foreach (FoundRecord fact in file.Records.Where(static record => record.Type == RecordType.Fact))
+                _facts[Encoding.ASCII.GetString(file.KeyOf(fact).Span)] = file.ObjectOf(fact).ToArray();
         }
 
         return new StoreCheck(records, bytes, damage, unfinished);
     }
+
+    /// <summary>The newest value that <see cref="Check"/> has found; empty for none.</summary>
+    public ReadOnlyMemory<byte> FactOf(string name) => _facts.GetValueOrDefault(name);
 
     /// <summary>How much of each file is still needed.</summary>
     /// <param name="damaged">Receives the damaged places, whose records are missing in the figures.</param>

@@ -11,7 +11,7 @@ namespace AkkaKv.Node.Backups;
 
 /// <summary>Passes the requests of a backup on to the members, and coordinates its cut. See ADR 106.</summary>
 /// <remarks>A cut ignores the cancellation of its client. So neither the distance nor the death of a client prolongs a pause.</remarks>
-internal sealed class BackupRelay(MemberCalls members, GatewayOptions gateway, Func<RingSnapshot?> newestRing)
+internal sealed class BackupRelay(MemberCalls members, GatewayOptions gateway, Func<RingSnapshot?> newestRing, TimeProvider clock)
 {
     private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(5);
 
@@ -25,8 +25,11 @@ internal sealed class BackupRelay(MemberCalls members, GatewayOptions gateway, F
         if (order.Action is BackupAction.Pause or BackupAction.Resume)
             return RequestErrors.ChangeRefused("Only the nodes pause each other. Use the action \"cut\".");
         KvResult<BackupReceipt> result = await (order.Action == BackupAction.Cut ? CutAsync(order) : AskAllAsync(order));
-        int w = gateway.QuorumOf(bucket: "", RequestOptions.Default, ring.ReplicaCount).W;
-        return result.ValueOrDefault is { } receipt ? receipt with { LeftOutMax = CutTally.LeftOutMax(ring.ReplicaCount, w) } : result;
+        int leftOutMax = gateway.With(ring.Buckets).QuorumsOf(bucket: null, ring)
+            .Min(quorum => CutTally.LeftOutMax(ring.ReplicaCount, quorum.CopiesIn(ring)));
+        return result.ValueOrDefault is { } receipt
+            ? receipt with { LeftOutMax = leftOutMax, NowMillis = clock.GetUtcNow().ToUnixTimeMilliseconds() }
+            : result;
     }
 
     private static KvResult<BackupReceipt> Combine(KvResult<BackupReceipt>[] all) =>

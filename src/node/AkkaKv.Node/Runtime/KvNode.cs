@@ -79,7 +79,7 @@ internal sealed class KvNode : NodeService, IObservedNode, ILocalNode, IBackupRe
         Member = new MemberService(this, plan.Node, _store, Gateways, clock.GetUtcNow()) { Ring = () => Ring };
         var calls = new MemberCalls(peers, Member);
         peers.ServeOverview = calls.ServeAsync;
-        _backups = new BackupRelay(calls, plan.Node.Actors.Gateway, () => Ring);
+        _backups = new BackupRelay(calls, plan.Node.Actors.Gateway, () => Ring, clock);
         _observer = new(() => new ClusterObserver(
             this, calls, new OverviewBuilder(this, Gateways, calls, plan.Node, plan.Runtime.Cluster, clock), () => Ring, clock)
         {

@@ -1,8 +1,10 @@
 using AkkaKv.Api;
 using AkkaKv.Backup.Clusters;
 using AkkaKv.Backup.Entries;
+using AkkaKv.Core.Node;
 using AkkaKv.Storage.Disk;
 using AkkaKv.Storage.Encryption;
+using AkkaKv.Storage.Inspection;
 
 namespace AkkaKv.Backup.Folders;
 
@@ -10,7 +12,11 @@ namespace AkkaKv.Backup.Folders;
 /// <param name="keys">Without them, the values of an encrypted backup are neither authenticated nor decoded.</param>
 internal sealed class BackupCheck(BackupFolder backup, KeyRing? keys, ProgressLine progress)
 {
+    private readonly List<string> _unfilled = [];
     private bool _isEncrypted;
+
+    /// <summary>The nodes whose copies may lack writes that they have acknowledged. <see cref="AreFilesWhole"/> finds them.</summary>
+    public IReadOnlyList<string> Unfilled => _unfilled;
 
     /// <summary>Verifies every checksum, and names each damaged place.</summary>
     public bool AreFilesWhole(CancellationToken cancellation)
@@ -20,7 +26,7 @@ internal sealed class BackupCheck(BackupFolder backup, KeyRing? keys, ProgressLi
         {
             cancellation.ThrowIfCancellationRequested();
             progress.Announce($"verifying the copy of {node.Node}");
-            damage.AddRange(backup.DamageOf(node, keys, NoteKeys));
+            damage.AddRange(backup.DamageOf(node, keys, copy => Inspect(node.Node, copy)));
         }
 
         damage.ForEach(place => progress.Announce($"akkakv: {place}"));
@@ -49,9 +55,13 @@ internal sealed class BackupCheck(BackupFolder backup, KeyRing? keys, ProgressLi
         progress.Announce($"decoded the values of {Shown.Count(check.Keys)} keys");
     }
 
-    private void NoteKeys(string ids)
+    private void Inspect(string node, StoppedStore copy)
     {
+        if (StoredCompleteness.MayLackWrites(copy.FactOf))
+            _unfilled.Add(node);
+        if (copy.NeededKeys.Count == 0)
+            return;
         _isEncrypted = true;
-        progress.Announce($"it is encrypted: a restore needs key {ids}");
+        progress.Announce($"it is encrypted: a restore needs key {string.Join(" and ", copy.NeededKeys)}");
     }
 }

@@ -16,7 +16,7 @@ internal sealed record BackupManifest(
     int Format, DateTimeOffset StartedAt, string ClusterId, IReadOnlyList<CheckpointInfo> Nodes, IReadOnlyList<string> Without);
 
 /// <summary>One backup: its manifest, and a folder with the files of each node.</summary>
-/// <param name="Instant">It is a state in which the whole cluster was at one moment.</param>
+/// <param name="Instant">It is a state in which the whole cluster was at one moment, with all acknowledged writes.</param>
 internal sealed record BackupFolder(string Folder, BackupManifest Manifest, bool Instant)
 {
     public const int FirstFormat = 1;
@@ -90,15 +90,15 @@ internal sealed record BackupFolder(string Folder, BackupManifest Manifest, bool
 
     /// <summary>Verifies that the files of a node are there, and every checksum in them.</summary>
     /// <param name="keys">With them, encrypted values are authenticated too.</param>
-    /// <param name="needsKeys">Receives the ids of the keys of an encrypted copy.</param>
-    public IReadOnlyList<StoreDamage> DamageOf(CheckpointInfo node, KeyRing? keys, Action<string> needsKeys)
+    /// <param name="inspect">Receives the copy after its check.</param>
+    public IReadOnlyList<StoreDamage> DamageOf(CheckpointInfo node, KeyRing? keys, Action<StoppedStore> inspect)
     {
         if (MissingFilesOf(node) is { Count: > 0 } missing)
             return missing;
         using StoppedStore store = Open(FolderOf(node), keys);
-        if (store.NeededKeys is { Count: > 0 } needed)
-            needsKeys(string.Join(" and ", needed));
-        return store.Check().Damage;
+        StoreCheck check = store.Check();
+        inspect(store);
+        return check.Damage;
     }
 
     private static StoppedStore Open(string directory, KeyRing? keys)

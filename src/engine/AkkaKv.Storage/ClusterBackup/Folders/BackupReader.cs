@@ -9,6 +9,12 @@ using AkkaKv.Storage.Encryption;
 
 namespace AkkaKv.Backup.Folders;
 
+/// <summary>The highest numbers of a cluster. An export stores the names of these properties.</summary>
+/// <param name="Round">Of any register.</param>
+/// <param name="Counter">Of tickets and increments.</param>
+/// <param name="Millis">Of Snowflake ids, in milliseconds since 1970.</param>
+internal sealed record SavedNumbers(long Round, long Counter, long Millis);
+
 /// <summary>The keys of a backup as entries. Restores, verifications and exports all read them here. For one thread at a time.</summary>
 internal sealed class BackupReader : IDisposable
 {
@@ -54,6 +60,13 @@ internal sealed class BackupReader : IDisposable
         {
             return new KeyValues(key, []) { Damage = damage };
         }
+    }
+
+    /// <inheritdoc cref="ClusterCopy.HighestNumbers"/>
+    public SavedNumbers HighestNumbers()
+    {
+        (ulong round, long counter, long millis) = Copy.HighestNumbers();
+        return new SavedNumbers((long)round, counter, millis);
     }
 
     public void Dispose() => Copy.Dispose();

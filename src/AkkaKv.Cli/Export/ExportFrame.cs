@@ -1,0 +1,51 @@
+using System.Text.Json;
+using AkkaKv.Backup.Folders;
+using AkkaKv.Cli.Shell;
+
+namespace AkkaKv.Cli.Export;
+
+/// <summary>The first or the last line of an export. By these an import notices that the file was cut.</summary>
+internal sealed record ExportFrame(ExportHeader? Export = null, ExportEnd? End = null)
+{
+    /// <returns>Null for any other line.</returns>
+    /// <exception cref="JsonException">The line is damaged, or has another version.</exception>
+    public static ExportFrame? Read(ReadOnlySpan<byte> line)
+    {
+        var start = new Utf8JsonReader(line);
+        if (!start.Read() || !start.Read() || start.TokenType != JsonTokenType.PropertyName
+            || !(start.ValueSpan.SequenceEqual("export"u8) || start.ValueSpan.SequenceEqual("end"u8)))
+            return null;
+        return JsonSerializer.Deserialize<ExportFrame>(line, ExportedEntry.Json)
+            is ({ Export.Version: ExportHeader.Newest, End: null } or { Export: null, End: not null }) and var frame
+            ? frame
+            : throw new JsonException($"This release reads exports of version {ExportHeader.Newest} and earlier.");
+    }
+
+    /// <summary>Reads the first line that an RDB export has as a property.</summary>
+    /// <exception cref="UsageException">It is damaged, or has another version.</exception>
+    public static ExportFrame OfProperty(byte[] line)
+    {
+        try
+        {
+            return Read(line) ?? throw new JsonException();
+        }
+        catch (JsonException)
+        {
+            throw new UsageException("the RDB file is damaged, or a newer release of AkkaKv wrote it. Import it with that release");
+        }
+    }
+}
+
+/// <summary>What an export says about its origin.</summary>
+/// <param name="Cluster">The id. An import into another cluster makes the numbers jump.</param>
+/// <param name="Instant">The keys are of one instant.</param>
+/// <param name="Floors">The highest numbers of the cluster; null when the keys were read in turn.</param>
+internal sealed record ExportHeader(int Version, string Cluster, DateTimeOffset Time, bool Instant, SavedNumbers? Floors = null)
+{
+    /// <summary>Version 1 had only the lines of keys.</summary>
+    public const int Newest = 2;
+}
+
+/// <param name="Keys">Those in the file.</param>
+/// <param name="Failed">Those that the export has left out.</param>
+internal sealed record ExportEnd(long Keys, long Failed = 0);
