@@ -1,6 +1,4 @@
 using System.Collections.Concurrent;
-using System.Security.Cryptography;
-using System.Text;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Coordination;
@@ -15,9 +13,6 @@ public sealed class AkkaKvLease : Lease
 {
     /// <summary>The value for <c>lease-implementation</c> and <c>use-lease</c>.</summary>
     public const string ConfigPath = "akka.coordination.lease.akkakv";
-
-    // With its hash, a label stays below the length at which a lock cuts it.
-    private const int OwnerCharsMax = 68;
 
     private readonly Lock _lock = new();
     private readonly LeaseClients _clients;
@@ -74,36 +69,17 @@ public sealed class AkkaKvLease : Lease
 
     private async Task<bool> TryAcquireAsync()
     {
+        // A holder with this owner's name may be alive, so the name is only a label. A restarted process waits as any other does.
         var options = new LockOptions
         {
-            Lease = Settings.TimeoutSettings.HeartbeatTimeout, Wait = TimeSpan.Zero, Label = LabelOf(Settings.OwnerName),
+            Lease = Settings.TimeoutSettings.HeartbeatTimeout, Wait = TimeSpan.Zero, Label = Settings.OwnerName,
         };
         _onLost.Unregister();
         if (_held is { } earlier && await earlier.ReleaseAsync() is { } unreleased)
             throw new LeaseException(unreleased.Detail);
         KvResult<HeldLock> result = await _bucket.LockAsync(Settings.LeaseName, options);
-        if (result.Error?.Code == KvErrorCode.PreconditionFailed && await ReleaseOwnAsync(options.Label))
-            result = await _bucket.LockAsync(Settings.LeaseName, options);
         _held = result.ValueOrDefault;
         return result.Error is { Code: not KvErrorCode.PreconditionFailed } error ? throw new LeaseException(error.Detail) : CheckLease();
-    }
-
-    // In Akka the owner's name is its identity, so a holder of this name is an earlier run. The new acquisition gets a new token.
-    private async Task<bool> ReleaseOwnAsync(string label)
-    {
-        if (!Settings.LeaseConfig.GetBoolean("reclaim-own-lease", true))
-            return false;
-        var inspect = new StrongStep(StepKind.Inspect, Encoding.UTF8.GetBytes(Settings.LeaseName));
-        return (await _bucket.ExecuteAsync([inspect])).ValueOrDefault?.Steps[0].Holder is { } holder
-            && holder.LastIndexOf('/') == label.Length && holder.StartsWith(label, StringComparison.Ordinal)
-            && (await _bucket.ExecuteAsync([inspect with { Kind = StepKind.Release, Owner = holder }])).IsSuccess;
-    }
-
-    // A lock keeps only the start of a label, and only its ASCII. Different owners must still differ.
-    private static string LabelOf(string owner)
-    {
-        string shown = string.Concat(owner.Where(static one => one is >= ' ' and <= '~').Take(OwnerCharsMax));
-        return shown == owner ? owner : $"{shown}#{Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(owner)), 0, 10)}";
     }
 
     // Akka calls from actors, which do not wait for one call before the next.

@@ -60,18 +60,19 @@ public sealed class LockLifetimeTests(ClusterFixture cluster)
         }
     }
 
-    [Theory]
-    [InlineData(1)]
-    [InlineData(200)]
-    public async Task Only_a_restarted_owner_takes_over_its_lease(int length)
+    [Fact]
+    public async Task A_second_process_with_the_same_owner_name_gets_the_lease_only_after_its_release()
     {
-        string host = new('h', length);
-        using ActorSystem first = NewSystem(), second = NewSystem(), patient = NewSystem("reclaim-own-lease = off");
-        (await LeaseOf(first, host + ":1").Acquire()).ShouldBeTrue();
-        await first.Terminate();
+        using ActorSystem first = NewSystem(), second = NewSystem();
+        (Lease held, Lease wanted) = (LeaseOf(first, "host:1"), LeaseOf(second, "host:1"));
+        (await held.Acquire()).ShouldBeTrue();
 
-        (await LeaseOf(second, host).Acquire(), await LeaseOf(second, host + ":2").Acquire()).ShouldBe((false, false));
-        (await LeaseOf(patient, host + ":1").Acquire(), await LeaseOf(second, host + ":1").Acquire()).ShouldBe((false, true));
+        (await wanted.Acquire(), held.CheckLease(), wanted.CheckLease()).ShouldBe((false, true, false));
+        await wanted.Release();
+        (await wanted.Acquire()).ShouldBeFalse();
+
+        await held.Release();
+        (await wanted.Acquire()).ShouldBeTrue();
     }
 
     [MethodImpl(MethodImplOptions.NoInlining)]
