@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
+using System.Text;
 using AkkaKv.Cluster.Tests.Processes;
 using Xunit.Abstractions;
 
@@ -37,6 +38,8 @@ public sealed class TlsLauncherTests(ITestOutputHelper output) : IDisposable
             (await PlainReplyAsync(redis)).ShouldStartWith("-ERR This port requires TLS.");
             (await PlainReplyAsync(memcached)).ShouldBe("CLIENT_ERROR This port requires TLS.");
             (await MemcachedRepliesAsync(memcached, hasCertificate: true)).ShouldBe(["STORED", "VALUE k 0 2", "hi", "END"]);
+            (await MemcachedRepliesAsync(memcached, hasCertificate: true, "admin its password"))
+                .ShouldBe(["CLIENT_ERROR authentication failure", "VALUE k 0 2", "hi", "END"]);
             (await MemcachedRepliesAsync(memcached, hasCertificate: false))
                 .ShouldAllBe(line => line.StartsWith("CLIENT_ERROR", StringComparison.Ordinal));
             await JoinAsync(url);
@@ -77,7 +80,7 @@ public sealed class TlsLauncherTests(ITestOutputHelper output) : IDisposable
         return await reader.ReadLineAsync().WaitAsync(Wait.Long);
     }
 
-    private async Task<string[]> MemcachedRepliesAsync(int port, bool hasCertificate)
+    private async Task<string[]> MemcachedRepliesAsync(int port, bool hasCertificate, string value = "hi")
     {
         using var authority = X509CertificateLoader.LoadCertificateFromFile(_work.Of("certs/ca.crt"));
         using var admin = X509Certificate2.CreateFromPemFile(_work.Of("certs/client.admin.pem"));
@@ -93,7 +96,7 @@ public sealed class TlsLauncherTests(ITestOutputHelper output) : IDisposable
                 RevocationMode = X509RevocationMode.NoCheck,
             },
         });
-        await tls.WriteAsync("set k 0 0 2\r\nhi\r\nget k\r\nquit\r\n"u8.ToArray());
+        await tls.WriteAsync(Encoding.UTF8.GetBytes($"set k 0 0 {value.Length}\r\n{value}\r\nget k\r\nquit\r\n"));
         using var reader = new StreamReader(tls);
         return (await reader.ReadToEndAsync().WaitAsync(Wait.Long)).TrimEnd().Split("\r\n");
     }

@@ -12,7 +12,7 @@ public sealed class MemcachedTests(ITestOutputHelper output, SharedCluster share
     private static readonly string[] Forms = """
         get K, get K K K, gat T K K, touch K T Q, S K F T 3 Q;V, cas K F T 3 99999999 Q;V, delete K Q, delete K 0, incr n D Q, decr n D,
         set n 0 0 3;500, delete n, incr absent 1, set t 0 0 1;x;incr t 1, mg K G R, mg K s f v G, mg K q v, ms K 3 M R;V, ms K 3 q M;V,
-        md K E R, md K q, ma n A v, ma n A, mg B, get, unknown, verbosity 0
+        md K E R, md K q, ma n A v, ma n A, ma n A q v, mg B, get, unknown, verbosity 0
         """.Split(',', StringSplitOptions.TrimEntries);
 
     private static readonly Dictionary<string, string[]> Choices = new(StringComparer.Ordinal)

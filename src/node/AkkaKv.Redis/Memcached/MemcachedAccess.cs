@@ -1,4 +1,5 @@
 using System.Collections.Frozen;
+using System.Text;
 using AkkaKv.Api.Security;
 using AkkaKv.Commands.Protocol;
 using AkkaKv.Redis.Clients;
@@ -23,6 +24,10 @@ internal static class MemcachedAccess
         new AccessRule(AccessScope.Keys, Delete).For("delete md"),
         new AccessRule(AccessScope.Database, Delete).For("flush_all"),
     }.SelectMany(static group => group).ToDictionary(StringComparer.Ordinal).ToFrozenDictionary(StringComparer.Ordinal);
+
+    /// <summary>Whether a client with a certificate sends its password or a token too. These must not be stored.</summary>
+    public static bool IsLogin(RedisClient client, ReadOnlySpan<byte> value) => client.Login is { IsRequired: true, Principal: { } user }
+        && (value.StartsWith(Encoding.UTF8.GetBytes($"{user.Name} ")) || value[(value.IndexOf((byte)' ') + 1)..].StartsWith("akv_"u8));
 
     /// <param name="value">The value of a set before the login: a user, a space and its secret, or only a token.</param>
     /// <exception cref="RedisException">The login has failed.</exception>

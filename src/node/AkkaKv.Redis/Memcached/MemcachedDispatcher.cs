@@ -26,16 +26,18 @@ internal sealed class MemcachedDispatcher(RedisClient client)
 
     // A request is here once for each key whose reply is due.
     private readonly Queue<Pending> _running = [];
+    private bool _isNew = true;
 
     public async ValueTask RunAsync(IReadOnlyList<Request> requests)
     {
         client.UsedAt = client.Node.Clock.GetTimestamp();
         foreach (Request request in requests.TakeWhile(_ => !client.IsQuitting))
         {
-            bool hasNoReply = ItemRequest.HasNoReply(request);
+            (bool hasNoReply, bool isFirst) = (ItemRequest.HasNoReply(request), _isNew);
+            _isNew = false;
             try
             {
-                if (client.Login.IsMissing && request.Name == "set")
+                if (request.Name == "set" && (client.Login.IsMissing || (isFirst && MemcachedAccess.IsLogin(client, request.Parts[^1]))))
                 {
                     await FinishAsync("login", await MemcachedAccess.LoginAsync(client, request.Parts[^1]), hasNoReply);
                     continue;

@@ -121,6 +121,8 @@ internal static class ItemCommands
             : change(MemcachedText.Number<ulong>(old.Bytes.Span.Trim((byte)' '), "cannot increment or decrement non-numeric value"));
         long? expiresAt = call.ExpiryOf('T', old is null ? call.ExpiryOf('N') : old.ExpiresAt);
         call.Store(new CacheItem(MemcachedText.BytesOf($"{number}"), old?.Flags ?? 0, call.NextCas, expiresAt));
-        return call.Show();
+
+        // The flag q hides the number too, unless the command has created it.
+        return old is not null && call.Flags.Has('q') ? call.Status("HD") : call.Show();
     }
 }
