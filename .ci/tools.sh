@@ -41,8 +41,16 @@ install_redis_programs() {
   install_from_debian "$python/celery/__init__.py:python3-celery" "$python/rq/__init__.py:python3-rq" \
     "$python/django_redis/__init__.py:python3-django-redis" "$python/channels_redis/__init__.py:python3-channels-redis" \
     sidekiq:ruby-sidekiq &&
-    install_from_npm bullmq@6 bull@4 socket.io@4 socket.io-client@4 @socket.io/redis-adapter@8 rate-limiter-flexible@11 &&
-    install_redis_releases
+    install_from_npm bullmq@6 bull@4 socket.io@4 socket.io-client@4 @socket.io/redis-adapter@8 rate-limiter-flexible@11 \
+      ioredis5@npm:ioredis@5 &&
+    install_redis_releases &&
+    install_newest_redis_py
+}
+
+install_newest_redis_py() {
+  local prefix=$PWD/artifacts/clients/redis-py
+  export AKKAKV_SENTINEL_CLIENTS="$prefix/bin/python Redis/Scripts/sentinel.py"
+  [ -x "$prefix/bin/python" ] || micromamba create --quiet --yes --prefix "$prefix" --channel conda-forge python=3.12 redis-py=7
 }
 
 # Each writes other encodings than Debian's Redis. Valkey's package has the name redis-server too.

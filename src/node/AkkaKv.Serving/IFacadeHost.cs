@@ -30,6 +30,9 @@ internal interface IFacadeHost
     /// <summary>For each partition that one of these nodes owns: the first of them that would try to be its primary.</summary>
     IEnumerable<string> PreferredPrimariesAmong(IReadOnlyCollection<string> nodes);
 
+    /// <summary>What the commands of database 0 can do if only these nodes reach each other.</summary>
+    SplitSide SideOf(IReadOnlyCollection<string> nodes);
+
     /// <summary>Requests <see cref="IFacadeHandler.NoteExpiry"/> for the next five seconds.</summary>
     void WantExpiries();
 
@@ -48,6 +51,19 @@ internal interface IFacadeHost
     /// <summary>A command about the other node's scripts, subscribers or expired keys. It and its reply are RESP.</summary>
     /// <returns>Empty without a response.</returns>
     Task<ReadOnlyMemory<byte>> AskAsync(string node, ReadOnlyMemory<byte> call);
+}
+
+/// <summary>A group of nodes that reach each other.</summary>
+internal enum SplitSide
+{
+    /// <summary>It refuses the writes of most keys.</summary>
+    CutOff,
+
+    /// <summary>It takes writes only because the cluster accepts them without a majority, and another group may be larger.</summary>
+    Minority,
+
+    /// <summary>It takes the writes of at least half of the keys, and no other group is better.</summary>
+    Majority,
 }
 
 /// <summary>Serves the calls of other facades. It starts on an event loop, so it must not block. An exception stops the node.</summary>

@@ -101,6 +101,8 @@ public sealed class PublishPipelineTests : StoreTest
 
         public Task AnnounceStopAsync(string node) => throw new NotSupportedException();
 
+        public SplitSide SideOf(IReadOnlyCollection<string> nodes) => throw new NotSupportedException();
+
         public IEnumerable<string> PreferredPrimariesAmong(IReadOnlyCollection<string> nodes) => throw new NotSupportedException();
 
         public void WantExpiries() => throw new NotSupportedException();

@@ -22,6 +22,8 @@ internal sealed class IdlePeers : IFacadeHost
 
     public Task<bool> DeclineForwardsAsync(CancellationToken cancellationToken) => Task.FromResult(DeclinesForwards = true);
 
+    public SplitSide SideOf(IReadOnlyCollection<string> nodes) => throw new NotSupportedException();
+
     public IEnumerable<string> PreferredPrimariesAmong(IReadOnlyCollection<string> nodes) => throw new NotSupportedException();
 
     public void WantExpiries() => throw new NotSupportedException();

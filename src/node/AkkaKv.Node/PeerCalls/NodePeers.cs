@@ -65,7 +65,26 @@ internal sealed class NodePeers(
     public IEnumerable<string> PreferredPrimariesAmong(IReadOnlyCollection<string> nodes) => newestRing() is not { } ring
         ? []
         : Enumerable.Range(0, ring.Partitions).SelectMany(partition =>
-            PrimaryOrder.Of(ring.OwnersOf(partition)).Select(static owner => owner.Name).Where(nodes.Contains).Take(1));
+            PrimaryOrder.Of(ring, partition).Select(static owner => owner.Name).Where(nodes.Contains).Take(1));
+
+    public SplitSide SideOf(IReadOnlyCollection<string> nodes)
+    {
+        if (newestRing() is not { } ring)
+            return SplitSide.CutOff;
+        HashSet<NodeId> members = [.. nodes.Select(static name => new NodeId(name)).Where(ring.IsMember)];
+        if (members.Count == ring.MembersInOrder.Count)
+            return SplitSide.Majority;
+        int served = Enumerable.Range(0, ring.Partitions)
+            .Count(partition => 2 * ring.OwnersOf(partition).Count(members.Contains) > ring.OwnersPerPartition);
+        if (2 * served >= ring.Partitions)
+            return SplitSide.Majority;
+
+        (GatewayOptions settings, string bucket) = (options.Gateway.With(ring.Buckets), RedisDatabases.Buckets[0]);
+        if (OrderPolicy.Of(settings, ring, bucket, RequestOptions.Default).Writes != OrderNeed.UnlessMerging
+            || members.Count < settings.QuorumOf(bucket, RequestOptions.Default, ring.ReplicaCount).W)
+            return SplitSide.CutOff;
+        return 2 * members.Count >= ring.MembersInOrder.Count ? SplitSide.Majority : SplitSide.Minority;
+    }
 
     public async Task<bool> DeclineForwardsAsync(CancellationToken cancellationToken)
     {

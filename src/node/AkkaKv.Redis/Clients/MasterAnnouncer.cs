@@ -1,5 +1,6 @@
 using System.Text;
 using AkkaKv.Commands.Protocol;
+using AkkaKv.Serving;
 
 namespace AkkaKv.Redis.Clients;
 
@@ -37,7 +38,7 @@ internal sealed class MasterAnnouncer
             lock (_lock)
             {
                 if (_firstPoll is null)
-                    _ = WatchAsync(_firstPoll = _node.LiveNodes.FindAsync());
+                    _ = WatchAsync(_firstPoll = _node.LiveNodes.FindAsync(forClient: true));
                 first = _firstPoll;
             }
 
@@ -55,7 +56,7 @@ internal sealed class MasterAnnouncer
     /// <summary>Has all Sentinels name another node, and keeps this one serving while their clients move.</summary>
     public async Task MoveClientsAsync(CancellationToken cancellation)
     {
-        _node.LiveNodes.Withdraw();
+        _node.Role.Withdraw();
         if (_node.Sentinel is not { } own || await FindSuccessorAsync() is not { } next)
             return;
         long began = _node.Clock.GetTimestamp();
@@ -82,7 +83,7 @@ internal sealed class MasterAnnouncer
     {
         for (int search = 0; search < SuccessorSearchesMax; search++)
         {
-            if (await _node.LiveNodes.FindAsync() is [var first, ..])
+            if (await _node.LiveNodes.FindAsync(forClient: false) is [var first, ..])
                 return first;
         }
 
@@ -92,12 +93,14 @@ internal sealed class MasterAnnouncer
     private async Task WatchAsync(Task<LiveNode[]> firstPoll)
     {
         var missedPolls = new Dictionary<LiveNode, int>();
-        for (LiveNode[] live = await firstPoll; ; live = await _node.LiveNodes.FindAsync())
+        for (LiveNode[] live = await firstPoll; ; live = await _node.LiveNodes.FindAsync(forClient: true))
         {
             foreach (LiveNode known in missedPolls.Keys.Union(live).ToArray())
                 missedPolls[known] = live.Contains(known) ? 0 : Math.Min(missedPolls[known] + 1, MissedPollsMax);
             LiveNode[] lost = [.. missedPolls.Keys.Where(known => missedPolls[known] == MissedPollsMax)];
-            foreach (LiveNode old in lost is [] || await IsMinorityAsync(live) ? [] : lost)
+
+            // Clients listen to all Sentinels, and the small side of a split must not call them away from the large one.
+            foreach (LiveNode old in lost is [] || _node.LiveNodes.SideOf(live) != SplitSide.Majority ? [] : lost)
             {
                 Publish(AddressesOf(old.Host, old.RedisPort, live[0]));
                 missedPolls.Remove(old);
@@ -108,12 +111,6 @@ internal sealed class MasterAnnouncer
                 return;
         }
     }
-
-    // Clients listen to all Sentinels, and the small side of a split must not call them away from the large one.
-    private async Task<bool> IsMinorityAsync(LiveNode[] live) => live is []
-        || (await _node.Api.RingAsync(CancellationToken.None).AsTask().ConfigureAwait(ConfigureAwaitOptions.ForceYielding))
-            .ValueOrDefault is not { } ring
-        || 2 * live.Length < ring.Members.Count;
 
     private bool Continues()
     {

@@ -61,6 +61,8 @@ internal sealed class RedisClient(long id, RedisNode node, ConnectionContext con
     /// <summary>Null unless it keeps a cache.</summary>
     public ClientTracking? Tracking { get; set; }
 
+    public bool SpeaksRedis { get; } = protocol == "redis";
+
     /// <summary>It has connected to the port on which the node calls itself a Sentinel.</summary>
     public bool IsSentinel { get; } = connection.LocalEndPoint is IPEndPoint local && local.Port == node.Sentinel?.SentinelPort;
 

@@ -35,7 +35,7 @@ internal sealed class RedisNode
         Scripts = new NodeScripts(Peers, scripts ?? new(), clock);
         (Expiries, Counts) = (new ExpiryNotifier(this), new CommandCounts(clock));
         (LiveNodes, Tracker) = (new LiveNodes(this), new KeyTracker(this));
-        Announcer = new MasterAnnouncer(this);
+        (Role, Announcer) = (new MasterRole(this), new MasterAnnouncer(this));
         Keyspace = new KeyspaceCounts(api as IBucketCounter, clock);
         Access = api.Access is { RequiresLogin: true } access ? access : null;
     }
@@ -63,6 +63,8 @@ internal sealed class RedisNode
     public string Version { get; init; } = DefaultVersion;
 
     public LiveNodes LiveNodes { get; }
+
+    public MasterRole Role { get; }
 
     public MasterAnnouncer Announcer { get; }
 

@@ -165,6 +165,17 @@ internal sealed class Subscriptions
         }
     }
 
+    /// <summary>Makes StackExchange.Redis check all its servers and their roles. Patterns and permissions do not apply.</summary>
+    public void AnnounceRoles()
+    {
+        var topic = new Topic([.. "__Booksleeve_MasterChanged"u8], TopicKind.Channel);
+        lock (_lock)
+        {
+            foreach (RedisClient client in _clients.GetValueOrDefault(topic)?.Where(static one => one.HeldMessages is null).ToArray() ?? [])
+                client.Output.Push(client.Resp.Push("message", Reply.Bulk(topic.Name), "*"));
+        }
+    }
+
     /// <summary>The receivers of <see cref="AnnounceSwitch"/>.</summary>
     public RedisClient[] SwitchListeners()
     {

@@ -63,8 +63,8 @@ internal static class ConnectionCommands
             throw Authorization.WithoutLogin(client, request);
         (client.Resp, client.Name) = (new RespVersion(version == 3), name);
         return client.Resp.Map(
-            "server", "redis", "version", client.Node.Version, "proto", version, "id", client.Id, "mode", client.Mode, "role", "master",
-            "modules", Reply.Array());
+            "server", "redis", "version", client.Node.Version, "proto", version, "id", client.Id, "mode", client.Mode,
+            "role", client.Node.Role.IsMaster ? "master" : "replica", "modules", Reply.Array());
     }
 
     private static Reply Select(RedisClient client, Request request)

@@ -20,7 +20,7 @@ internal static class InfoCommand
         ("Memory", false, static client => MemoryOf(client.Node)),
         ("Persistence", true, static _ => ["loading:0", "rdb_bgsave_in_progress:0", "aof_enabled:1", "aof_rewrite_in_progress:0"]),
         ("Stats", false, static client => StatsOf(client.Node)),
-        ("Replication", true, static _ => ["role:master", "connected_slaves:0"]),
+        ("Replication", true, static client => [$"role:{(client.Node.Role.IsMaster ? "master" : "slave")}", "connected_slaves:0"]),
         ("CPU", false, static _ => [
             $"used_cpu_sys:{Environment.CpuUsage.PrivilegedTime.TotalSeconds:F6}",
             $"used_cpu_user:{Environment.CpuUsage.UserTime.TotalSeconds:F6}"]),
