@@ -56,7 +56,11 @@ public static class EmbeddedProgram
 
     private static void MapEndpoints(WebApplication app)
     {
-        app.MapAkkaKv("/akkakv");
+        // Without logins or a policy, the routes serve only this machine.
+        if (app.Configuration.GetValue<bool>("OpenRoutes"))
+            app.MapAkkaKv("/akkakv").AllowAnonymous();
+        else
+            app.MapAkkaKv("/akkakv");
         app.MapHealthChecks("/livez", new HealthCheckOptions { Predicate = check => check.Tags.Contains("liveness") });
         app.MapHealthChecks("/healthz", new HealthCheckOptions { Predicate = check => check.Tags.Contains("ready") });
         app.MapPost("/visits/{page}", async (string page, IRequiredActor<VisitsActor> visits) =>

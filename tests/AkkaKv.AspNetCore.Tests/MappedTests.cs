@@ -20,9 +20,8 @@ public class MappedTests
 {
     [Theory]
     [InlineData("/kv/b/a%2Fb", "b", "612F62")]
-    [InlineData("/kv/b/%2E%2E", "b", "2E2E")]
+    [InlineData("/kv/b?key=..", "b", "2E2E")]
     [InlineData("/kv/b/%2E%2E%2F%2E%2E%2Fetc", "b", "2E2E2F2E2E2F657463")]
-    [InlineData("/kv/b/..", "b", "2E2E")]
     [InlineData("/kv/b/%FF%01x?timeout=1s", "b", "FF0178")]
     [InlineData("/kv/b/?key=%2F", "b", "2F")]
     [InlineData("/kv/b?key=k", "b", "6B")]
@@ -48,6 +47,8 @@ public class MappedTests
     [InlineData("/akkakv/KV/b/k")]
     [InlineData("/akkakv/kv")]
     [InlineData("/akkakv/./kv/b/k")]
+    [InlineData("/akkakv/kv/b/..")]
+    [InlineData("/akkakv/kv/b/%2E")]
     public async Task A_target_that_routing_has_read_in_another_way_reaches_no_key(string target)
     {
         await using var program = await TestServer.StartProgramAsync(app => app.MapAkkaKv("/akkakv"));
@@ -55,6 +56,24 @@ public class MappedTests
         string answer = await program.RawAsync($"GET {target} HTTP/1.1\r\nHost: h\r\nConnection: close\r\n\r\n");
 
         answer.ShouldStartWith("HTTP/1.1 404");
+        program.Node.LastKey.ShouldBeNull();
+    }
+
+    [Fact]
+    public async Task A_path_that_middleware_has_rewritten_reaches_no_key()
+    {
+        await using var program = await TestServer.StartProgramAsync(app =>
+        {
+            app.Use((context, next) =>
+            {
+                context.Request.Path = "/kv/own/k";
+                return next(context);
+            });
+            app.UseRouting();
+            app.MapAkkaKv();
+        });
+
+        await (await program.GetAsync("/kv/other/k")).ProblemAsync(404, "unknown-route");
         program.Node.LastKey.ShouldBeNull();
     }
 

@@ -1,5 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using AkkaKv.Api;
+using Microsoft.AspNetCore.Http.Features;
 
 namespace AkkaKv.AspNetCore;
 
@@ -9,15 +10,15 @@ public static class AkkaKvEndpoints
     /// <summary>
     /// Maps the requests of docs/reference/http.md: keys below <c>/kv/</c>, unique ids, the ring, reports, probes, and changes of the
     /// cluster's members, and the dashboard at <c>/ui</c>. They run behind the program's middleware.
+    /// Without logins, an authorization policy or <c>AllowAnonymous()</c>, they serve only clients on loopback.
     /// </summary>
     /// <param name="endpoints">The program's endpoints, or a group of them.</param>
     /// <param name="prefix">The path before all of them, such as <c>/akkakv</c>; empty for none.</param>
     /// <returns>A builder that adds conventions to all of them, such as <c>RequireAuthorization()</c>.</returns>
     /// <exception cref="InvalidOperationException">The program has registered no <see cref="IAkkaKvNode"/>.</exception>
     /// <remarks>
-    /// AkkaKv reads the key from the request's raw target, and it may have any bytes. Do not authorize single keys by their
-    /// path, because the web server has decoded and normalized it. Middleware that rewrites paths does not change the raw target, so
-    /// the response to a rewritten request is 404.
+    /// A key may be in the path, the query or the body, so restrict single keys with the grants of AkkaKv's users. A request whose path
+    /// the web server has normalized, or middleware has rewritten, gets 404.
     /// <para>
     /// When the program stops, its shutdown waits up to 3 s until the clients of these endpoints have moved to other nodes.
     /// </para>
@@ -34,6 +35,7 @@ public static class AkkaKvEndpoints
         new OverviewRoutes(shared).Map(group);
         group.Map("/kv/{**entry}", context => shared.Entries.Value.AnswerAsync(context))
             .WithDisplayName("AkkaKv keys").WithMetadata(RoutePermissions.ByHandler);
+        HideKeysInSpans(group);
         DrainAtStop(group, shared);
         return group;
     }
@@ -59,6 +61,18 @@ public static class AkkaKvEndpoints
             return next(context);
         });
     }
+
+    // OpenTelemetry's instrumentation of the program's web server has recorded the URL by now, and that names a key.
+    private static void HideKeysInSpans(IEndpointConventionBuilder endpoints) => endpoints.Finally(endpoint =>
+    {
+        if (endpoint is not RouteEndpointBuilder { RequestDelegate: { } next, RoutePattern.RawText: var route })
+            return;
+        endpoint.RequestDelegate = context =>
+        {
+            context.Features.Get<IHttpActivityFeature>()?.Activity.SetTag("url.path", route).SetTag("url.query", value: null);
+            return next(context);
+        };
+    });
 
     // The program's web server stops after all callbacks of ApplicationStopping have returned, so this one blocks.
     private static void DrainAtStop(IEndpointConventionBuilder endpoints, RouteServices shared)

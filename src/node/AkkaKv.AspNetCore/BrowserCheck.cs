@@ -7,8 +7,8 @@ namespace AkkaKv.AspNetCore;
 /// <summary>Refuses the requests that another site makes a visitor's browser send. A page cannot forge the headers used here.</summary>
 internal static class BrowserCheck
 {
-    /// <summary>Without <paramref name="ownsHost"/> the server is a program's, which has its own list of hosts.</summary>
-    public static KvError? RefusalOf(HttpRequest request, AccessOptions? options, bool ownsHost)
+    /// <summary>Without <paramref name="checksHost"/> a program has opened the routes, and has its own list of hosts.</summary>
+    public static KvError? RefusalOf(HttpRequest request, AccessOptions? options, bool checksHost)
     {
         IReadOnlyList<string> origins = options?.AllowedOrigins ?? [];
         string? site = request.Headers["Sec-Fetch-Site"];
@@ -25,7 +25,7 @@ internal static class BrowserCheck
         }
 
         // After DNS rebinding a page has the node's origin under the attacker's name. It has no certificate and no credentials.
-        bool mayBeRebound = !request.IsHttps && options is not { RequiresLogin: true } && (ownsHost || origin is not null);
+        bool mayBeRebound = !request.IsHttps && options is not { RequiresLogin: true } && (checksHost || origin is not null);
         return mayBeRebound && !IsKnown(host, options?.AllowedHosts ?? [])
             ? new KvError(KvErrorCode.Forbidden, $"The node does not serve the name {host}. Add it to Security:AllowedHosts.")
             : null;

@@ -65,8 +65,8 @@ internal readonly record struct KvTarget(KvTargetKind Kind, string Bucket, byte[
     /// <param name="path">The path that routing has matched, decoded and without dot segments.</param>
     /// <param name="segments">The number of segments of <paramref name="path"/> before <c>/kv/</c>.</param>
     /// <remarks>
-    /// If the raw prefix differs from the decoded one, the target is unknown: with dot segments, as in
-    /// <c>/other/../prefix/kv/b/k</c>, routing and authorization would use another path than this method.
+    /// If the raw path is not the matched one, the target is unknown. After dot segments, as in <c>/kv/b/..</c>, or a rewrite,
+    /// the program's middleware has checked another path than the one that names the key.
     /// </remarks>
     public static KvTarget Parse(string rawTarget, PathString pathBase, PathString path, int segments)
     {
@@ -80,7 +80,8 @@ internal readonly record struct KvTarget(KvTargetKind Kind, string Bucket, byte[
             var end = EndOfPrefix(raw, pathBase.Value + prefix);
             if (end < 0 && pathBase.HasValue)
                 end = EndOfPrefix(raw, prefix);
-            if (end >= 0 && raw[end..].StartsWith(Prefix, StringComparison.Ordinal))
+            if (end >= 0 && raw[end..].StartsWith(Prefix, StringComparison.Ordinal)
+                && DecodesTo(raw[end..], matched.AsSpan(prefixEnd)))
                 return ParseBelow(raw[(end + Prefix.Length)..], queryStart);
         }
 
@@ -90,12 +91,11 @@ internal readonly record struct KvTarget(KvTargetKind Kind, string Bucket, byte[
     private static int EndOfPrefix(ReadOnlySpan<char> raw, string expected)
     {
         var end = EndOf(raw, expected.AsSpan().Count('/'));
-        if (end < 0)
-            return -1;
-        var prefix = raw[..end];
-        return prefix.SequenceEqual(expected)
-            || (prefix.Contains('%') && PathString.FromUriComponent(prefix.ToString()).Value == expected) ? end : -1;
+        return end >= 0 && DecodesTo(raw[..end], expected) ? end : -1;
     }
+
+    private static bool DecodesTo(ReadOnlySpan<char> raw, ReadOnlySpan<char> expected) =>
+        raw.SequenceEqual(expected) || (raw.Contains('%') && expected.SequenceEqual(PathString.FromUriComponent(raw.ToString()).Value));
 
     /// <summary>The end of the first segments, each with the slash before it; -1 when there are fewer.</summary>
     private static int EndOf(ReadOnlySpan<char> path, int segments)

@@ -39,7 +39,7 @@ internal sealed class RequestGuard(IAkkaKvNode node, bool ownsHost)
     {
         if (IsUnconfigured)
             return new(Problems.Of(new KvError(KvErrorCode.NotReady, "The node has not started yet. Retry in a moment.", Retryable: true)));
-        if (RefusalOfBrowser(context) is { } refusal)
+        if (RefusalOfSource(context) is { } refusal)
             return new(Problems.Of(anonymous.Refuse(context, user: null, refusal)));
         if (KnownCallerOf(context) is not { } caller)
             return new(AdmitNewAsync(context, context.Request.Headers.Authorization.ToString()));
@@ -49,7 +49,7 @@ internal sealed class RequestGuard(IAkkaKvNode node, bool ownsHost)
 
     /// <summary>The caller that <see cref="AdmitAsync"/> would admit at once; else null.</summary>
     /// <remarks>It sets no feature, which would make the request look up all its others again.</remarks>
-    public Caller? TryAdmit(HttpContext context) => IsUnconfigured || RefusalOfBrowser(context) is not null ? null : KnownCallerOf(context);
+    public Caller? TryAdmit(HttpContext context) => IsUnconfigured || RefusalOfSource(context) is not null ? null : KnownCallerOf(context);
 
     /// <summary>For a public route with details for operators. Missing credentials are no refusal here.</summary>
     public async ValueTask<bool> IsOperatorAsync(HttpContext context) =>
@@ -59,13 +59,21 @@ internal sealed class RequestGuard(IAkkaKvNode node, bool ownsHost)
     public async ValueTask<Principal?> PrincipalOfAsync(HttpContext context)
     {
         if (node.Access is not { RequiresLogin: true })
-            return Principal.Anonymous;
+            return IsClosed(context) && RefusalOfSource(context) is not null ? null : Principal.Anonymous;
         bool hasCredentials = context.Request.Headers.Authorization.Count > 0 || context.Connection.ClientCertificate is not null;
         return hasCredentials && await AdmitAsync(context) is null ? Caller.Of(context).Principal : null;
     }
 
-    private KvError? RefusalOfBrowser(HttpContext context) =>
-        BrowserCheck.RefusalOf(context.Request, (node.Access as AccessControl)?.Options, ownsHost);
+    private KvError? RefusalOfSource(HttpContext context)
+    {
+        bool isClosed = IsClosed(context);
+        return isClosed && !ProgramCheck.IsLocal(context)
+            ? ProgramCheck.Closed
+            : BrowserCheck.RefusalOf(context.Request, (node.Access as AccessControl)?.Options, checksHost: ownsHost || isClosed);
+    }
+
+    private bool IsClosed(HttpContext context) =>
+        !ownsHost && node.Access is not { RequiresLogin: true } && !ProgramCheck.HasPolicy(context);
 
     private Caller? KnownCallerOf(HttpContext context)
     {

@@ -10,6 +10,7 @@ namespace AkkaKv.Grpc;
 public static class AkkaKvGrpc
 {
     /// <summary>Maps the services of <c>akkakv.v1</c>. They share their limits and permissions with the HTTP API.</summary>
+    /// <remarks>Without logins, an authorization policy or <c>AllowAnonymous()</c>, they serve only clients on loopback.</remarks>
     /// <param name="endpoints">The program's endpoints, on a port with HTTP/2.</param>
     /// <param name="withHealthAndReflection">False for a program that maps these two services itself.</param>
     /// <returns>A builder that adds conventions to all of them, such as <c>RequireAuthorization()</c>.</returns>

@@ -1,5 +1,6 @@
 using System.Net;
 using AkkaKv.Tests.Shared;
+using Microsoft.AspNetCore.Builder;
 
 namespace AkkaKv.AspNetCore.Tests.Access;
 
@@ -37,7 +38,7 @@ public sealed class BrowserTests
     [Fact]
     public async Task The_routes_of_a_program_refuse_other_sites_too()
     {
-        await using TestServer server = await TestServer.StartProgramAsync(app => app.MapAkkaKv());
+        await using TestServer server = await TestServer.StartProgramAsync(app => app.MapAkkaKv().AllowAnonymous());
         await (await server.SendAsync("POST", "/cluster/abort", null, ("Origin", App))).ProblemAsync(403, "forbidden");
         (await server.SendAsync("POST", "/cluster/abort", null, ("Host", "shop.example"))).StatusCode.ShouldBe(HttpStatusCode.OK);
     }

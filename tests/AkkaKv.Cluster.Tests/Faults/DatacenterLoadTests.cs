@@ -40,6 +40,7 @@ public sealed class DatacenterLoadTests(ITestOutputHelper output)
         ProgramArguments = (node, all) =>
         [
             .. ChangingCluster.ProgramArguments(node, [.. all]),
+            "--OpenRoutes=true",
             .. all.Select((member, index) => $"--AkkaKv:Cluster:Members:{index}:Datacenter={DatacenterOf(member)}"),
             .. Small.Append("--Cluster:Datacenters=east=3,west=2").Append("--Security:Insecure=true").Select(one => $"--AkkaKv:{one[2..]}"),
         ],

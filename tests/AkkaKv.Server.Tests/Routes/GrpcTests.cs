@@ -233,6 +233,11 @@ public sealed class GrpcTests(ServedNode node)
         string[] services = await ListServicesAsync(channel, []);
         services.ShouldContain("akkakv.v1.KeyValue");
         services.ShouldContain("grpc.health.v1.Health");
+
+        // The program has neither logins nor a policy.
+        Metadata forwarded = new() { { "x-forwarded-for", "10.0.0.9" } };
+        await RefusedAsync(
+            new KeyValue.KeyValueClient(channel).PutAsync(new() { Key = KeyOf("program") }, forwarded), StatusCode.PermissionDenied, "forbidden");
     }
 
     internal static async Task<string[]> ListServicesAsync(GrpcChannel channel, Metadata headers)
