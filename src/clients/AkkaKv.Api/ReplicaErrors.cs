@@ -92,4 +92,14 @@ internal static class ReplicaErrors
         KvErrorCode.InvalidContext,
         "The context was changed, or it belongs to another key or another cluster. Read the key again and send the new context, "
             + "unchanged.");
+
+    /// <summary>It has the code of a failed condition, so that a client's loop of read and write starts again by itself.</summary>
+    public static KvError OutdatedContext() => new(
+        KvErrorCode.PreconditionFailed,
+        "The context is from before this cluster had its own secret, so nothing was written. Read the key again and send the new context.");
+
+    public static KvError SecretUnknown() => new(
+        KvErrorCode.NotReady,
+        "This node has not learned the secret of this context yet, so nothing was written. Retry, or read the key again at this node.",
+        Retryable: true);
 }

@@ -70,6 +70,35 @@ public sealed class RollingUpgradeTests(ITestOutputHelper output)
         });
 
     [UpgradeFact]
+    public Task Contexts_are_valid_at_both_releases_and_after_the_cluster_has_its_secret() =>
+        ProcessCluster.RunAsync(output, PreviousRelease.Shape(), async cluster =>
+        {
+            (NodeProcess first, NodeProcess last) = (cluster.Nodes[0], cluster.Nodes[2]);
+            (await last.Http.PutAsync("/kv/b/held?w=3", "old")).Status.ShouldBe(204);
+            string? held = (await last.Http.GetAsync("/kv/b/held")).Context;
+            foreach (NodeProcess node in cluster.Nodes)
+            {
+                await ReplaceAsync(first, last, $"before {node.Name}");
+                await ReplaceAsync(last, first, $"just before {node.Name}");
+                await node.KillAsync();
+                node.Server = Programs.Server;
+                await node.RestartAsync();
+                await cluster.WaitWholeAsync();
+            }
+
+            await Wait.UntilAsync("contexts have a new seal", async () => (await first.Http.GetAsync("/kv/b/held")).Context is { } now && now != held);
+            await ReplaceAsync(last, first, "after all");
+            (await first.Http.PutAsync("/kv/b/held", "new", held)).Status.ShouldBe(204);
+            (await last.Http.GetAsync("/kv/b/held")).Texts.ShouldBe(["new"]);
+
+            static async Task ReplaceAsync(NodeProcess reader, NodeProcess writer, string value)
+            {
+                (await writer.Http.PutAsync("/kv/b/k", value, (await reader.Http.GetAsync("/kv/b/k")).Context)).Status.ShouldBe(204);
+                (await reader.Http.GetAsync("/kv/b/k")).Texts.ShouldBe([value]);
+            }
+        });
+
+    [UpgradeFact]
     public Task An_empty_directory_joins_members_of_the_previous_release() =>
         ProcessCluster.RunAsync(output, PreviousRelease.Shape(), async cluster =>
         {

@@ -57,7 +57,7 @@ public sealed class BucketDecisionTests
         ReportAll();
         Next().ShouldNotBeNull().Buckets.ShouldBe(BucketCatalog.OfNewCluster);
 
-        ClusterConfiguration? Next() => DriverRules.NextOf(first, first.Members, statuses, new TopologyOptions().TermsAt(default), _world.Random);
+        ClusterConfiguration? Next() => DriverRules.NextOf(first, first.Members, statuses, new TopologyOptions().TermsAt(default), _world.Random, secret: null);
 
         void ReportAll()
         {

@@ -21,13 +21,15 @@ internal sealed class TopologyWorld : IVirtualWorld
     private readonly List<(NodeId, NodeId)> _cuts = [];
     private readonly Dictionary<ulong, Message> _answers = [];
     private readonly TopologyOptions _options;
+    private readonly bool _proposesSecrets;
     private NodeLifecycle? _copy;
 
     /// <param name="workers">The number of worker numbers; 0 for a cluster without ids.</param>
     /// <param name="formats">The level that the nodes allow.</param>
-    public TopologyWorld(ulong seed, int nodes = 3, double losses = 0, int workers = 0, FormatLevel formats = FormatLevels.Newest)
+    public TopologyWorld(
+        ulong seed, int nodes = 3, double losses = 0, int workers = 0, FormatLevel formats = FormatLevels.Newest, bool proposesSecrets = false)
     {
-        _runtime = new VirtualRuntime(this);
+        (_runtime, _proposesSecrets) = (new VirtualRuntime(this), proposesSecrets);
         _options = new TopologyOptions
         {
             FormatsMax = formats,
@@ -107,6 +109,7 @@ internal sealed class TopologyWorld : IVirtualWorld
         {
             Workers = Settled.GetValueOrDefault(node, _options.Workers),
             FormatsMax = formats ?? _options.FormatsMax,
+            Secret = _proposesSecrets ? new ClusterSecret(disk.StoreId, 1) : null,
         };
         life.Process.Start(ActorRole.Agreement, 0, new AcceptorActor(disk.StoreId, new ConfigurationDecisions(first)));
         life.Process.Start(ActorRole.Topology, 0, new TopologyActor(options, first, known is null, disk.StoreId));

@@ -26,3 +26,12 @@ internal sealed class ActivatesBeforeAllHaveStored : Mutation
         return message;
     }
 }
+
+/// <summary>Seals contexts with a secret of its own node, and not with the agreed one.</summary>
+internal sealed class KeepsOwnSecret : Mutation
+{
+    public override Message? Out(IActorContext context, Address to, Message message) =>
+        message is RingChanged { Ring.Topology: { Secret: { } agreed } ring }
+            ? new RingChanged(RingSnapshot.Of(ring with { Secret = agreed with { Low = context.Self.Node.Name[^1] } }))
+            : message;
+}

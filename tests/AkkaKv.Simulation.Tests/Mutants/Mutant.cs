@@ -144,6 +144,10 @@ public sealed record Mutant(string Name, string Promise, WorldSeams Seams)
         .. ResizeMutants.All,
         OfUpgrade("ignores older members", FormatChecker.Allowed, () => new IgnoresOlderMembers()),
         OfUpgrade("activates a level before all have stored it", FormatChecker.Stored, () => new ActivatesBeforeAllHaveStored()),
+        new(
+            "formats: keeps the secret that it has proposed itself",
+            SecretChecker.Promise,
+            Changing(ActorRole.RingManager, () => new KeepsOwnSecret()) with { Shape = shape => shape with { Formats = FormatScenario.Upgrade } }),
         new("touches the sequence before it looks for a rollback", IdChecker.Unique,
             IdMutations.Changing(layout => new TouchesTheSequenceFirst(layout))),
         new("writes the mark after the issue", IdChecker.Durable, IdMutations.Changing(_ => new MarksAfterTheIssue())),

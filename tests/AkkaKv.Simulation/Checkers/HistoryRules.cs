@@ -26,7 +26,7 @@ internal static class HistoryRules
             return "a format level never falls";
 
         // A member that only moves to another address changes no owner, and still takes the cluster through all phases.
-        bool movesRing = before.ClusterId == 0 || !IsSameRing(before, after)
+        bool movesRing = before.ClusterId == 0 || !IsSameRing(before, after) || before.Secret != after.Secret
             || (before.Phase != after.Phase && after.Phase != TopologyPhase.Settled);
         if (after.RingEpoch != (movesRing ? after.Epoch : before.RingEpoch))
             return "the ring's epoch changes exactly when the ring does";

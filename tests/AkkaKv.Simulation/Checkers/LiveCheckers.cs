@@ -28,6 +28,7 @@ internal sealed class LiveCheckers
         world.Observers.Add(configurations);
         world.Observers.Add(new FoundingChecker(world));
         world.Observers.Add(new FormatChecker(world));
+        world.Observers.Add(new SecretChecker(world));
         world.Observers.Add(new IdChecker(world, configurations.Leases));
     }
 

@@ -19,7 +19,7 @@ internal static class ConfigurationText
         string formats = configuration.Formats == ClusterFormats.Baseline ? "" : $" {configuration.Formats}";
         return $"{configuration.Epoch} of {configuration.ClusterId:x} {configuration.Phase}{back} ring {configuration.RingEpoch}{formats} "
             + $"Q {configuration.Partitions} N {configuration.ReplicaCount} [{Of(configuration.Members)}]{next}{gone}{staged}{workers}"
-            + Of(configuration.Buckets);
+            + Of(configuration.Buckets) + (configuration.Secret is { } secret ? $" secret {secret.High:x}-{secret.Low:x}" : "");
     }
 
     private static string Of(BucketCatalog buckets) =>

@@ -50,7 +50,11 @@ internal static class NodeTuning
         {
             Configuration = configuration,
             StoreId = node.StoreId,
-            TopologyOptions = Speaking(shape) with { FormatsMax = node.FormatsMax },
+            TopologyOptions = Speaking(shape) with
+            {
+                FormatsMax = node.FormatsMax,
+                Secret = shape.Formats == FormatScenario.Upgrade ? new ClusterSecret(node.StoreId, (ulong)node.Index + 1) : null,
+            },
             Ids = shape.Ids?.OptionsOf(world, node),
             Votes = shape.Strong,
             Directories = shape.ChecksDirectories ? new() { Interval = TimeSpan.FromMilliseconds(250) } : null,

@@ -40,6 +40,8 @@ internal static class ConfigurationReasons
 
     public static Reason ClusterIdChanged() => new($"The cluster's id must never change.");
 
+    public static Reason SecretStep() => new($"The cluster must get its secret once, at level 5, without any other change.");
+
     public static Reason WrongEnd() => new($"A change must end with the next members as members, without any other change.");
 
     public static Reason SameRingEpoch(string before, string after) =>

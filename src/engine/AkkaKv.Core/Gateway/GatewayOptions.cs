@@ -52,6 +52,9 @@ public sealed record GatewayOptions
     /// <summary>The secret that seals contexts; must be the same on every member.</summary>
     public required ReadOnlyMemory<byte> ContextSecret { get; init; }
 
+    /// <summary>No operator has chosen the <see cref="ContextSecret"/>, so the ring's own replaces it as soon as there is one.</summary>
+    public bool IsSecretProvisional { get; init; }
+
     public required IReadOnlyList<MemberPlace> Places { get; init; }
 
     /// <summary>

@@ -75,6 +75,9 @@ public sealed record RingTopology(long Epoch, int Partitions, int ReplicaCount, 
     /// <summary>The active format level. A higher one begins a new epoch.</summary>
     public FormatLevel Formats { get; init; } = FormatLevels.Newest;
 
+    /// <summary>Null until the members have agreed on one. That begins a new epoch.</summary>
+    public ClusterSecret? Secret { get; init; }
+
     /// <summary>All founders have met, so the owners vote.</summary>
     public bool IsFounded { get; init; } = true;
 

@@ -66,6 +66,9 @@ public sealed record ClusterConfiguration(long Epoch, ulong ClusterId, int Parti
     /// <inheritdoc cref="RingTopology.Revision"/>
     internal long RingRevision => ClusterId == 0 ? 0 : Math.Max(RingEpoch, Buckets.Epoch);
 
+    /// <inheritdoc cref="RingTopology.Secret"/>
+    public ClusterSecret? Secret { get; init; }
+
     /// <summary>The leases of worker numbers for ids; null until the members have agreed on an id layout.</summary>
     public WorkerLeases? Workers { get; init; }
 
@@ -146,6 +149,6 @@ public sealed record ClusterConfiguration(long Epoch, ulong ClusterId, int Parti
         new(RingEpoch, Partitions, replicaCount, members)
         {
             Formats = Formats.Active, OwnersEpoch = OwnersEpoch, Floors = Floors, Buckets = Buckets, Datacenters = Datacenters,
-            IsFounded = ClusterId != 0,
+            IsFounded = ClusterId != 0, Secret = Secret,
         };
 }

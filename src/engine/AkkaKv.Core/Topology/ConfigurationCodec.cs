@@ -22,6 +22,7 @@ namespace AkkaKv.Core.Topology;
 /// Version 6 appends the number of lease epochs (varint) and the buckets (<see cref="BucketCodec"/>), once these have changed.
 /// Version 7 appends the datacenters (<see cref="DatacenterCodec"/>). It is used only by a configuration that names one.
 /// Version 8 appends the <see cref="MajorityRule"/> (one byte), if there is one.
+/// Version 9 appends the <see cref="ClusterSecret"/> (16 bytes), if there is one.
 /// If the highest bit of the version byte is set, the three <see cref="NumberFloors"/> (varints) follow that byte.
 /// </remarks>
 public static class ConfigurationCodec
@@ -44,6 +45,7 @@ public static class ConfigurationCodec
     private const byte WithBuckets = 6;
     private const byte WithDatacenters = 7;
     private const byte WithMajorityRule = 8;
+    private const byte WithSecret = 9;
 
     public static ReadOnlyMemory<byte> Encode(ClusterConfiguration configuration)
     {
@@ -91,6 +93,12 @@ public static class ConfigurationCodec
             DatacenterCodec.Write(ref writer, configuration);
         if (version >= WithMajorityRule)
             writer.Byte((byte)configuration.Buckets.MajorityRule);
+        if (configuration.Secret is { } secret)
+        {
+            writer.UInt64(secret.High);
+            writer.UInt64(secret.Low);
+        }
+
         return writer.Written;
     }
 
@@ -102,7 +110,7 @@ public static class ConfigurationCodec
             return false;
         var reader = new ByteReader(bytes);
         (byte version, NumberFloors floors) = ReadHead(ref reader);
-        if (version is < WithoutLeases or > WithMajorityRule)
+        if (version is < WithoutLeases or > WithSecret)
             return false;
         ClusterConfiguration read = Read(ref reader) with { Floors = floors };
         if (version == WithLeases || (version >= WithMoves && reader.Byte() != 0))
@@ -119,6 +127,8 @@ public static class ConfigurationCodec
             read = DatacenterCodec.Read(ref reader, read);
         if (version >= WithMajorityRule)
             read = read with { Buckets = BucketCodec.ReadRule(ref reader, read.Buckets) };
+        if (version >= WithSecret)
+            read = read with { Secret = new ClusterSecret(reader.UInt64(), reader.UInt64()) };
         if (!reader.IsComplete || ConfigurationRules.Problems(read).Count > 0)
             return false;
 
@@ -175,6 +185,8 @@ public static class ConfigurationCodec
 
     private static byte VersionOf(ClusterConfiguration configuration)
     {
+        if (configuration.Secret is not null)
+            return WithSecret;
         if (configuration.Buckets.MajorityRule != MajorityRule.None)
             return WithMajorityRule;
         if (DatacenterRules.AreNamedIn(configuration))

@@ -44,6 +44,8 @@ public static class ConfigurationRules
         ClusterFormats formats = configuration.Formats;
         if (!FormatRules.IsValid(configuration))
             problems.Add(ConfigurationReasons.Formats((long)FormatLevels.Newest, (long)formats.Active, (long)formats.Required));
+        if (configuration.Secret is not null && !SecretRules.MayHave(configuration))
+            problems.Add(ConfigurationReasons.SecretStep());
         if (!configuration.Floors.IsValid)
             problems.Add(FloorReasons.OutOfRange());
         if (ReplicaCountRules.ProblemOf(configuration) is { } replicas)
@@ -71,6 +73,8 @@ public static class ConfigurationRules
             return IsFounding(before, after) ? null : ConfigurationReasons.NotFounded();
         if (after.ClusterId != before.ClusterId)
             return ConfigurationReasons.ClusterIdChanged();
+        if (after.Secret != before.Secret)
+            return SecretRules.WhyNot(before, after);
         if (!after.Buckets.Equals(before.Buckets))
             return BucketRules.WhyNot(before, after);
         if (after.Floors != before.Floors)
@@ -100,6 +104,8 @@ public static class ConfigurationRules
             return FloorReasons.WrongStep();
         if (current.ClusterId != 0 && !BucketRules.Continues(current.Buckets, news.Buckets))
             return BucketReasons.WrongStep();
+        if (current.Secret is not null && news.Secret != current.Secret)
+            return ConfigurationReasons.SecretStep();
         bool isLower = news.Formats.Required < current.Formats.Required || news.Formats.Active < current.Formats.Active;
         return isLower ? ConfigurationReasons.FormatStep() : null;
     }
@@ -167,7 +173,7 @@ public static class ConfigurationRules
             return false;
         ClusterConfiguration founded = before.Following() with { ClusterId = after.ClusterId, Members = after.Members };
         if (!IsSameRing(before, after))
-            return AreEqual(FormatRules.FoundedAt(founded, after.Formats.Required), after);
+            return AreEqual(SecretRules.Founded(FormatRules.FoundedAt(founded, after.Formats.Required), after.Secret), after);
 
         // A voter may have stored the founding of an earlier release, which only required its level. That value must be decided.
         founded = founded with { Buckets = after.Buckets.Equals(BucketCatalog.OfNewCluster) ? after.Buckets : founded.Buckets };

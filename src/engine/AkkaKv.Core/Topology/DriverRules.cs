@@ -12,12 +12,14 @@ internal static class DriverRules
         configuration.Members.FirstOrDefault(member => !configuration.Gone.Contains(member.Node) && isReachable(member.Node))?.Node;
 
     /// <summary>The configuration to propose now; null when the driver must wait.</summary>
+    /// <param name="secret">This node's proposal for a cluster that has none.</param>
     public static ClusterConfiguration? NextOf(
         ClusterConfiguration configuration,
         IReadOnlyList<RingMember> everyone,
         MemberStatuses statuses,
         LeaseTerms terms,
-        RandomSource random)
+        RandomSource random,
+        ClusterSecret? secret)
     {
         Func<NodeId, ulong> storeIdOf = node => statuses.StoreIdOf(node, configuration.Epoch);
         if (configuration.ClusterId == 0)
@@ -25,7 +27,7 @@ internal static class DriverRules
             if (!CanFound(configuration, statuses))
                 return null;
             ClusterConfiguration founded = ConfigurationSteps.Found(configuration, Math.Max(1, random.NextUInt64()), storeIdOf);
-            return FormatRules.FoundedAt(founded, FormatRules.AllowedByAll(configuration, statuses));
+            return SecretRules.Founded(FormatRules.FoundedAt(founded, FormatRules.AllowedByAll(configuration, statuses)), secret);
         }
 
         if (configuration.Members.Any(member => IsOther(configuration, member, statuses))
@@ -34,7 +36,11 @@ internal static class DriverRules
 
         // A change that waits for a member must not let the others' leases expire.
         if (configuration.Phase == TopologyPhase.Settled || !everyone.All(member => IsDone(configuration, statuses.Of(member.Node))))
-            return FormatRules.NextOf(configuration, statuses) ?? LeasePlanning.NextOf(configuration, everyone, statuses, terms);
+        {
+            return FormatRules.NextOf(configuration, statuses) ?? SecretRules.NextOf(configuration, secret)
+                ?? LeasePlanning.NextOf(configuration, everyone, statuses, terms);
+        }
+
         return ConfigurationSteps.Advance(configuration, storeIdOf);
     }
 

@@ -45,6 +45,7 @@ public static class Refounding
         {
             RingEpoch = epoch,
             Formats = old.Formats,
+            Secret = SecretRules.Withheld(old).Secret,
             Workers = old.Workers,
             Buckets = old.Buckets,
             Datacenters = ring.Datacenters,
@@ -97,7 +98,7 @@ public static class Refounding
             else if (WhyNeedless(view) is { } needless)
                 refusal = needless;
             else
-                store.Offer(context, next);
+                store.Offer(context, SecretRules.Restored(next, current));
         }
 
         context.Send(request.ReplyTo, new TopologyChangeResponse(refusal.IsNone, refusal, current.Epoch));

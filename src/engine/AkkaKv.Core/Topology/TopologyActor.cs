@@ -243,7 +243,7 @@ public sealed class TopologyActor : Actor
         }
 
         if (IsDriver(context) && !IsBusy
-            && DriverRules.NextOf(Current, Everyone, _statuses, _options.TermsAt(context.Now), context.Random) is { } next)
+            && DriverRules.NextOf(Current, Everyone, _statuses, _options.TermsAt(context.Now), context.Random, _options.Secret) is { } next)
             _proposing.Begin(context, Current, next, null);
     }
 

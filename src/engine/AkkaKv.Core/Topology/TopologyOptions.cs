@@ -81,6 +81,9 @@ public sealed record TopologyOptions
     /// </summary>
     public FormatLevel FormatsMax { get; init; } = FormatLevels.Newest;
 
+    /// <summary>The secret that this node proposes to a cluster without one; null to propose none.</summary>
+    public ClusterSecret? Secret { get; init; }
+
     /// <summary>Anti-entropy takes <see cref="DirectoryChecked"/>, and recovery sends <see cref="FounderCaughtUp"/>.</summary>
     internal bool Recovers { get; init; }
 

@@ -33,7 +33,7 @@ internal sealed class RefoundService(GatewayCalls calls, NodePlan node, TimeProv
             status.ClusterId,
             status.Epoch,
             [.. status.Everyone()],
-            status.Encoded,
+            ConfigurationCodec.Encode(SecretRules.Withheld(view.Configuration)),
             step.Configuration is { } next ? PlanOf(view.Configuration, next) with { MadeAt = now } : null,
             step.Problem.IsNone ? null : step.Problem.Text);
     }

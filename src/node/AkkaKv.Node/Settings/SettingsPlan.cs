@@ -134,7 +134,7 @@ internal static class SettingsPlan
         }
     }
 
-    /// <summary>The bytes of the secret that seals context tokens; where none is set it is made from the cluster's name.</summary>
+    /// <summary>The secret of the settings. Without one, the cluster's name serves until the members have agreed on theirs.</summary>
     public static byte[] SecretOf(ClusterOptions cluster) =>
         Encoding.UTF8.GetBytes(cluster.ContextSecret ?? "context of cluster " + cluster.Name);
 
@@ -178,6 +178,7 @@ internal static class SettingsPlan
                 StringComparer.Ordinal),
             Timeout = TimeSpan.FromMilliseconds(settings.Limits.RequestTimeoutMillis),
             ContextSecret = SecretOf(cluster),
+            IsSecretProvisional = cluster.ContextSecret is null,
             Places = [.. cluster.Members.Select(member => new MemberPlace(new NodeId(member.Name), member.Endpoint, member.Http))],
             RequestsMax = settings.Limits.RequestsPerLoopMax,
             Gateways = loops,
@@ -189,7 +190,11 @@ internal static class SettingsPlan
         return new NodeOptions(self, topology, gateway, ReplicaOf(settings.Limits, settings.Node, loops, upkeep.Hints.FarBytesPerSecondMax))
         {
             ExpiryInterval = TimeSpan.FromSeconds(5),
-            TopologyOptions = new TopologyOptions { FormatsMax = (FormatLevel?)cluster.FormatLevelMax ?? FormatLevels.Newest },
+            TopologyOptions = new TopologyOptions
+            {
+                FormatsMax = (FormatLevel?)cluster.FormatLevelMax ?? FormatLevels.Newest,
+                Secret = cluster.ContextSecret is null ? new ClusterSecret(RandomBits(), RandomBits()) : null,
+            },
             Ids = settings.Ids,
             Votes = true,
             Membership = upkeep.Membership,
@@ -198,6 +203,8 @@ internal static class SettingsPlan
             Reaping = upkeep.Reaping,
         };
     }
+
+    private static ulong RandomBits() => BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong)));
 
     // Two of the largest values can always be concurrent.
     private static ReplicaOptions ReplicaOf(LimitsOptions limits, LocalNodeOptions node, int loops, long farRate) => new(limits.SiblingsMax)
