@@ -68,11 +68,11 @@ three_pods_found_a_cluster_with_tls() {
 
 a_fourth_pod_joins_with_the_same_manifest() {
   start_pod production 3
-  eventually pod_reports 0 /cluster/changes '[.staged[].node] == ["akkakv-3"]'
+  eventually pod_reports 0 /cluster/changes '[.staged[].node] | sort == ["akkakv-0", "akkakv-1", "akkakv-2", "akkakv-3"]'
   eventually probe 3 liveness
   [[ $(probe 3 readiness 2>&1) == *'error: 503'* ]]
   eventually commit
-  eventually pod_reports 3 /cluster/changes '.phase == "settled" and (.members | length) == 4'
+  eventually pod_reports 3 /cluster/changes '.phase == "settled" and [.members[].zone] == ["zone-0", "zone-1", "zone-2", "zone-0"]'
   eventually probe 3 readiness
   pod_has_the_key 3
 }

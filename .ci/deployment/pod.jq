@@ -1,7 +1,8 @@
 # From a list of manifests: the pod $number of the StatefulSet, for start_container, with its DNS name and the URLs of its probes.
 .[] | select(.kind == "StatefulSet")
 | "\(.metadata.name)-\($number)" as $name
-| {"metadata.name": $name, "metadata.namespace": .metadata.namespace} as $fields
+| {"metadata.name": $name, "metadata.namespace": .metadata.namespace,
+  "metadata.labels['topology.kubernetes.io/zone']": "zone-\(($number | tonumber) % 3)"} as $fields
 | "\($name).\(.spec.serviceName).\(.metadata.namespace).svc" as $host
 | ([(.spec.volumeClaimTemplates[].metadata | {(.name): "\(.name)-\($name)"}),
     (.spec.template.spec.volumes[]? | {(.name): .secret.secretName})] | add) as $volumes

@@ -7,6 +7,7 @@ return InMemoryAssemblies.AreNeeded ? new InMemoryAssemblies().RunProgram(args) 
 static async Task<int> RunAsync(string[] arguments)
 {
     using var console = WindowsConsole.Prepare();
+    CoreDumps.Forbid();
     SocketThreads.Prefer();
     SocketThreads.AvoidBufferPools();
     using ITimer? trimming = NativeHeap.TrimRegularly(TimeProvider.System);

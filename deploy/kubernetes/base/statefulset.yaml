@@ -45,6 +45,10 @@ spec:
             - name: AKKAKV__NODE__NAME
               valueFrom:
                 fieldRef: {fieldPath: metadata.name}
+            # Kubernetes 1.35 and later copy this label from the machine to the pod.
+            - name: AKKAKV__NODE__ZONE
+              valueFrom:
+                fieldRef: {fieldPath: "metadata.labels['topology.kubernetes.io/zone']"}
           args:
             # Keep this list when you change the number of replicas. Further pods join these three.
             - --Cluster:Founders=akkakv-0,akkakv-1,akkakv-2

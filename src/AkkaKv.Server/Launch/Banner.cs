@@ -68,7 +68,8 @@ internal static class Banner
     }
 
     /// <summary>The command that restarts a node.</summary>
-    public static string HowToStart(string command) => $"To restart it, run in another terminal:\n\n  {command}\n";
+    public static string HowToStart(string command, string[] secrets) =>
+        $"To restart it, {(secrets is [] ? "" : $"set {string.Join(" and ", secrets)} and ")}run in another terminal:\n\n  {command}\n";
 
     // `akkakv cert init` has made the certificate of the user admin.
     private static (string Curl, string AkkaKv, string RedisCli) TlsFlags(TlsSettings? tls)

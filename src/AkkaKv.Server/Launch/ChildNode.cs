@@ -31,6 +31,9 @@ internal sealed class ChildNode(PlannedNode plan, SelfCommand self, LineWriter o
         };
         foreach (var argument in self.Prefix.Concat(plan.Arguments).Append("--exit-with-parent"))
             start.ArgumentList.Add(argument);
+        start.Environment.Clear();
+        foreach ((string name, string? value) in plan.Variables())
+            start.Environment[name] = value;
         process = new Process { StartInfo = start };
         process.OutputDataReceived += (_, line) => Pass(line.Data);
         process.ErrorDataReceived += (_, line) => Pass(line.Data);

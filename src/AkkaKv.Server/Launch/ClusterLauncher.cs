@@ -119,7 +119,7 @@ internal sealed class ClusterLauncher(
             TimeSpan? pause = restart ? policy.PauseAfter(clock.GetElapsedTime(startedAt)) : null;
             lines.Log(LauncherEventId.NodeEnded, LogLevel.Error, Banner.Ended(child, code, restart, pause));
             if (pause is null)
-                lines.Write(Banner.HowToStart(self.Line(child.Plan.Arguments)));
+                lines.Write(Banner.HowToStart(self.Line(child.Plan.Arguments), [.. child.Plan.Secrets.Keys]));
             firstDeath.TrySetResult(code == ExitCodes.Ok ? ExitCodes.Failed : code > 128 ? ExitCodes.Failed : code);
             if (pause is null || !await PauseAsync(pause.Value, ending))
                 return;

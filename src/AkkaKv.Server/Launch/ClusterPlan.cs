@@ -1,3 +1,4 @@
+using System.Collections;
 using System.Net;
 using System.Net.Sockets;
 using AkkaKv.Node.Settings;
@@ -28,6 +29,16 @@ internal sealed record PlannedNode(string Name, int HttpPort, int PeerPort, stri
 
     /// <summary>The cluster exists, and the node is no member yet.</summary>
     public bool Joins { get; init; }
+
+    /// <inheritdoc cref="CommandLine.SharedSecrets"/>
+    public IReadOnlyDictionary<string, string> Secrets { get; init; } = new Dictionary<string, string>(StringComparer.Ordinal);
+
+    /// <summary>This process's variables with the secrets. A node refuses a setting that two of them spell differently.</summary>
+    public Dictionary<string, string?> Variables() => Environment.GetEnvironmentVariables().Cast<DictionaryEntry>()
+        .Select(static one => (Name: (string)one.Key, Value: (string?)one.Value))
+        .Where(one => !Secrets.ContainsKey(one.Name.ToUpperInvariant()))
+        .Concat(Secrets.Select(static one => (Name: one.Key, Value: (string?)one.Value)))
+        .ToDictionary(static one => one.Name, static one => one.Value, StringComparer.Ordinal);
 
     public static string UrlOf(int port, TlsSettings? tls) => $"{(tls is null ? "http" : "https")}://127.0.0.1:{port}";
 }
@@ -73,6 +84,7 @@ internal static class ClusterPlan
                 ])
             {
                 Tls = tls,
+                Secrets = line.SharedSecrets,
                 Joins = joins,
                 RedisPort = redisPort,
                 MemcachedPort = memcachedPort,

@@ -22,6 +22,7 @@ internal sealed class CommandLine
     private readonly ParseResult _parse;
     private readonly List<SettingValue> _settings = [];
     private readonly List<string> _shared = [];
+    private readonly Dictionary<string, string> _secrets = new(StringComparer.Ordinal);
     private readonly List<string> _errors;
 
     private CommandLine(IReadOnlyList<string> arguments)
@@ -43,6 +44,9 @@ internal sealed class CommandLine
 
     /// <summary>The options that every node of a local cluster gets unchanged.</summary>
     public IReadOnlyList<string> Shared => _shared;
+
+    /// <summary>The options with secrets, as variables for those nodes. All users of a machine can read a process's arguments.</summary>
+    public IReadOnlyDictionary<string, string> SharedSecrets => _secrets;
 
     /// <summary>The errors of the arguments.</summary>
     public IReadOnlyList<string> Errors => _errors;
@@ -154,11 +158,27 @@ internal sealed class CommandLine
             return;
         }
 
-        Set(text[..equals], text[(equals + 1)..], "--" + text[..equals]);
+        (string name, string value) = (text[..equals], text[(equals + 1)..]);
+        Set(name, value, "--" + name);
 
         // Each node of a local cluster has a directory of its own below this one.
-        if (!text[..equals].Equals("Node:DataDirectory", StringComparison.OrdinalIgnoreCase))
-            _shared.Add("--" + text);
+        if (!name.Equals("Node:DataDirectory", StringComparison.OrdinalIgnoreCase))
+            Share(name, value);
+    }
+
+    private void Share(string name, string value)
+    {
+        string variable = SettingsSources.EnvironmentPrefix + name.Replace(":", "__", StringComparison.Ordinal).ToUpperInvariant();
+        bool isSecret = SettingsCatalog.Find(name)?.Definition.Secret == true ? !SecretFile.IsPath(value) : UrlSecrets.Hide(value) != value;
+        if (!isSecret)
+        {
+            _shared.Add($"--{name}={value}");
+            return;
+        }
+
+        // The last flag counts, but an earlier one would override the variable.
+        _shared.RemoveAll(flag => flag.StartsWith($"--{name}=", StringComparison.OrdinalIgnoreCase));
+        _secrets[variable] = value;
     }
 
     private void RequireOneMode()

@@ -64,7 +64,7 @@ internal sealed record ExistingCluster(int Founders, IReadOnlyList<string> Joine
     private static bool HasFiles(string directory) => Directory.Exists(directory) && Directory.EnumerateFiles(directory).Any();
 
     private static NodeSettings? SettingsOf(PlannedNode node) => Configuration.Read(
-        CommandLine.Parse([.. node.Arguments]), Environment.GetEnvironmentVariables(), Directory.GetCurrentDirectory()).Options;
+        CommandLine.Parse([.. node.Arguments]), node.Variables(), Directory.GetCurrentDirectory()).Options;
 
     private static int Read(string file) => int.TryParse(File.ReadAllText(file), CultureInfo.InvariantCulture, out int count) && count > 0
         ? count

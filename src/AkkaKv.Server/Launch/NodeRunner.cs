@@ -99,6 +99,7 @@ internal sealed class NodeRunner(NodeSettings options, NodeHostFactory factory, 
         var host = factory(options, service, security, log);
         service.StartsWith(() => host.Waiting);
         Task ending = EndWhenAskedAsync(signals, parentGone, app, service, log);
+        Task zoning = Task.CompletedTask;
         try
         {
             await host.StartAsync(stopping);
@@ -111,6 +112,8 @@ internal sealed class NodeRunner(NodeSettings options, NodeHostFactory factory, 
                 service.Close();
             else if (_systemd is not null)
                 await _systemd.NotifyReadyAsync();
+            var self = new ClusterMember(options.Node.Name!, Zone: options.Node.Zone);
+            zoning = OwnZone.StageAsync(new AuditedAdmin(service, "own zone"), self, TimeProvider.System, stopping);
             Task shutdown = app.WaitForShutdownAsync(CancellationToken.None);
             if (await Task.WhenAny(shutdown, host.Failed) == shutdown)
                 return ExitCodes.Ok;
@@ -127,7 +130,7 @@ internal sealed class NodeRunner(NodeSettings options, NodeHostFactory factory, 
         finally
         {
             await app.StopAsync(CancellationToken.None);
-            await ending;
+            await Task.WhenAll(ending, zoning);
             MustRunAgain = host is StandaloneNodeHost { NeedsReopening: true } && !signals.First.IsCompleted && !parentGone.IsCompleted;
             await host.DisposeAsync();
         }

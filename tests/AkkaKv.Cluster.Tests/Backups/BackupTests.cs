@@ -184,7 +184,7 @@ public sealed class BackupTests(ITestOutputHelper output) : IDisposable
         string keyFile = $"--Store:EncryptionKeyFile={_work.Of("keys")}";
         node.Arguments = [.. plain, keyFile, "--Security:Authentication=true"];
         await node.RestartAsync();
-        await Wait.UntilAsync("the first user exists", () => node.Text.Contains("akv_setup-", StringComparison.Ordinal));
+        await Wait.UntilAsync("the first user exists", () => node.Text.Contains("admin.token", StringComparison.Ordinal));
         await node.TerminateAsync();
         node.Arguments = [.. plain, keyFile];
         await node.RestartAsync();

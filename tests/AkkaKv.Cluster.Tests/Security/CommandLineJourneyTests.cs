@@ -16,11 +16,15 @@ public sealed class CommandLineJourneyTests(ITestOutputHelper output)
     public Task An_administrator_sets_up_a_user_from_the_one_time_token_on() =>
         ProcessCluster.RunAsync(output, new ClusterShape().Secured(hasPassword: false), async cluster =>
         {
-            string log = await cluster.Nodes[0].Life.WaitForTextAsync("akv_setup-");
-            string oneTime = Regex.Match(log, @"akv_setup-[\w-]+", RegexOptions.None, Wait.Long).Value;
+            string file = Path.Combine(cluster.Nodes[0].DataDirectory, "admin.token");
+            await cluster.Nodes[0].Life.WaitForTextAsync(file);
+            string oneTime = (await File.ReadAllTextAsync(file)).Trim();
+            cluster.Nodes.ShouldAllBe(node => !node.Text.Contains("akv_", StringComparison.Ordinal));
+            if (!OperatingSystem.IsWindows())
+                File.GetUnixFileMode(file).ShouldBe(UnixFileMode.UserRead | UnixFileMode.UserWrite);
             string login = $"akkakv login -e {cluster.Nodes[0].Url} --ca certs/ca.crt";
 
-            await RunAsync(cluster, $"echo {oneTime} | {login}; echo {SecureCluster.AdminPassword} | akkakv user set admin --password");
+            await RunAsync(cluster, $"{login} < {file}; echo {SecureCluster.AdminPassword} | akkakv user set admin --password");
             await RunAsync(cluster, $"echo {oneTime} | {login} --profile again", AccessDenied);
             await RunAsync(cluster, $"""
                 echo {SecureCluster.AdminPassword} | akkakv login --user admin

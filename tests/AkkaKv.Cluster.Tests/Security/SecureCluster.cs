@@ -14,7 +14,7 @@ internal static class SecureCluster
 
     public static ClusterShape Shape => new ClusterShape().Secured();
 
-    /// <param name="hasPassword">Without one, the nodes log one-time tokens.</param>
+    /// <param name="hasPassword">Without one, the nodes write one-time tokens.</param>
     public static ClusterShape Secured(this ClusterShape shape, bool hasPassword = true) => shape with
     {
         IsSecure = true,

@@ -19,7 +19,15 @@ public sealed class MemberPatternTests
 
         settings.Cluster.Members.Select(member => member.Endpoint).ShouldBe(["a.kv:7101", "b.kv:7101", "c.kv:7101"]);
         settings.Node.Join.ShouldBeEmpty();
-        settings.Node.OtherFounders.Select(url => url.Host).ShouldBe(["a.kv", "c.kv"]);
+        settings.Node.PossibleMembers.Select(url => url.Host).ShouldBe(["a.kv", "c.kv"]);
+    }
+
+    [Fact]
+    public void An_empty_founder_asks_the_next_pods_too()
+    {
+        NodeSettings settings = Read([.. Shared, "--Cluster:Founders=kv-0,kv-1,kv-2", "--node=kv-1"]).Options.ShouldNotBeNull();
+
+        settings.Node.PossibleMembers.Select(url => url.Host[3]).ShouldBe("0234567");
     }
 
     [Fact]

@@ -102,7 +102,7 @@ public sealed partial class OptionsTests : IDisposable
     [InlineData("--Limits:ValueBytesMax=134217729", "from 1 to 134217728")]
     [InlineData("--Limits:RequestBytesInFlightMax=5", "at least one value")]
     [InlineData("--Limits:SiblingsWarn=101", "at most Limits:SiblingsMax")]
-    [InlineData("--Cluster:ContextSecret=short", "at least 16 characters; found another text, which is not shown")]
+    [InlineData("--Cluster:ContextSecret=short", "at least 16 characters, and not the example of an earlier manual; found another text, which is not shown")]
     [InlineData("--node=node-1", "no members are configured")]
     [InlineData("--member=name=a", "must have a Name and an Endpoint")]
     [InlineData("--member=name", "--member must be name=")]

@@ -66,6 +66,25 @@ public sealed class SecuritySettingsTests : IDisposable
     }
 
     [Theory]
+    [InlineData("--Metrics:OtlpEndpoint=https://ann:sesame@collector:4318", true)]
+    [InlineData("--Metrics:OtlpEndpoint=https://collector/v1/metrics?key=sesame", true)]
+    [InlineData("--Metrics:OtlpEndpoint=https://ann:se/sesame@collector", false)]
+    [InlineData("--Metrics:OtlpEndpoint=ann:sesame@collector", false)]
+    [InlineData("--join=http://ann:sesame@127.0.0.1:7001", false)]
+    public void A_password_in_a_URL_is_not_shown(string flag, bool isValid)
+    {
+        OptionsResult read = Read(flag);
+        (read.Errors.Count == 0).ShouldBe(isValid);
+        string shown = isValid ? SettingsTable.Format(read, onlyChanged: true) : string.Join('\n', read.Errors);
+        shown.ShouldContain("(secret)");
+        shown.ShouldNotContain("sesame");
+    }
+
+    [Fact]
+    public void The_example_of_the_earlier_manual_is_no_secret() =>
+        Read("--Cluster:ContextSecret=at least sixteen characters, the same everywhere").Errors.ShouldHaveSingleItem().ShouldContain("example");
+
+    [Theory]
     [InlineData("Cluster:ContextSecret", "--Cluster:N=3")]
     [InlineData("Security:AdminPassword", "--Security:Authentication=true")]
     [InlineData("Akka:HintDatabase", "--Akka:Hints=postgresql")]

@@ -86,7 +86,7 @@ public sealed class TrafficTests
         var events = new RecentEvents(_clock);
         for (int number = 0; number <= RecentEvents.EventsMax; number++)
             events.Add(new NodeEvent(NodeEventId.Compacted, NodeEventLevel.Information, $"{number}"));
-        events.Add(new NodeEvent(NodeEventId.AdminToken, NodeEventLevel.Warning, "secret"));
+        events.Add(new NodeEvent(NodeEventId.Audited, NodeEventLevel.Warning, "secret"));
 
         events.Of("a").Select(one => one.Text).ShouldBe(Enumerable.Range(1, RecentEvents.EventsMax).Select(number => $"{number}"));
     }

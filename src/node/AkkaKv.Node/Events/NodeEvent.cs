@@ -147,7 +147,7 @@ public enum NodeEventId
     /// <summary>The node listens beyond loopback without TLS or logins.</summary>
     Insecure = 1501,
 
-    /// <summary>The one-time token of the user admin.</summary>
+    /// <summary>The file with the one-time token of the user admin.</summary>
     AdminToken = 1502,
 
     /// <summary>A user has changed members, users or settings.</summary>

@@ -15,8 +15,8 @@ internal sealed class RecentEvents(TimeProvider clock)
 
     public void Add(NodeEvent logged)
     {
-        // The permission to see events must reveal neither a token nor the users.
-        if (logged.Id is NodeEventId.AdminToken or NodeEventId.Audited or NodeEventId.AccessRefused)
+        // The permission to see events must not reveal the users.
+        if (logged.Id is NodeEventId.Audited or NodeEventId.AccessRefused)
             return;
         lock (_lock)
         {

@@ -42,8 +42,8 @@ internal sealed class StandaloneAdmission(
 
         if (Joins)
             return (await JoinAsync(Node.Join, cancellation), true);
-        if (!store.HoldsData && await IsFoundedAsync(cancellation))
-            return (await JoinAsync(Node.OtherFounders, cancellation), true);
+        if (!store.HoldsData && await FindMembersAsync(cancellation) is [_, ..] members)
+            return (await JoinAsync([.. members.Union(Node.PossibleMembers)], cancellation), true);
         ClusterOptions configured = options.Cluster;
         if (!Node.Bootstrap && configured.Members.Count < configured.N)
             throw new NodeRefusedException(
@@ -61,10 +61,11 @@ internal sealed class StandaloneAdmission(
     }
 
     // Founding needs every founder. So an empty founder of an existing cluster has lost its disk, and its list may be outdated.
-    private async Task<bool> IsFoundedAsync(CancellationToken cancellation)
+    // If all founders have lost theirs, only the later members know the cluster.
+    private async Task<Uri[]> FindMembersAsync(CancellationToken cancellation)
     {
-        string?[] ids = await Task.WhenAll(Node.OtherFounders.Select(founder => cluster.ClusterIdOfAsync(founder, cancellation)));
-        return ids.Any(static id => !string.IsNullOrEmpty(id));
+        string?[] ids = await Task.WhenAll(Node.PossibleMembers.Select(node => cluster.ClusterIdOfAsync(node, cancellation)));
+        return [.. Node.PossibleMembers.Where((_, at) => !string.IsNullOrEmpty(ids[at]))];
     }
 
     private async Task<(ClusterConfiguration?, bool)> GoOnAsync(ClusterConfiguration stored, CancellationToken cancellation)
@@ -125,7 +126,7 @@ internal sealed class StandaloneAdmission(
     private async Task<ClusterConfiguration> JoinAsync(IReadOnlyList<Uri> nodes, CancellationToken cancellation)
     {
         ClusterFacts facts = SettingsPlan.FactsOf(options);
-        ClusterMember member = MemberOf(options.Self!, store);
+        ClusterMember member = MemberOf(options.Self!);
         long? saidAt = null;
         string said = "";
         while (true)
@@ -157,9 +158,10 @@ internal sealed class StandaloneAdmission(
         }
     }
 
-    private static ClusterMember MemberOf(MemberOptions self, NodeStore store) =>
-        new(self.Name, self.Endpoint, self.Http ?? "", self.Weight, self.Zone, store.Identity.VoterId.ToString("x16"))
+    private ClusterMember MemberOf(MemberOptions self) =>
+        new(self.Name, self.Endpoint, self.Http ?? "", self.Weight, self.Zone is "" ? Node.Zone : self.Zone)
         {
+            StoreId = store.Identity.VoterId.ToString("x16"),
             Datacenter = self.Datacenter,
         };
 

@@ -2,6 +2,7 @@ using AkkaKv.Api;
 using AkkaKv.Api.Security;
 using AkkaKv.Node.Connections;
 using AkkaKv.Node.Events;
+using AkkaKv.Security;
 using AkkaKv.Security.Access;
 using AkkaKv.Security.Audit;
 using AkkaKv.Security.Certificates;
@@ -102,14 +103,23 @@ internal sealed class NodeSecurity : IAsyncDisposable
     {
         KvResult<AccessChanged> result = await Access.Admin.SetUpAsync(_plan.Options.AdminPassword, _plan.Options.ResetAdmin);
         if (result.ValueOrDefault?.Secret is { } token)
-        {
-            _log(new NodeEvent(
-                NodeEventId.AdminToken,
-                NodeEventLevel.Warning,
-                $"Run 'akkakv login' within 24 hours, and enter this one-time token of the user admin: {token}"));
-        }
-
+            _log(new NodeEvent(NodeEventId.AdminToken, NodeEventLevel.Warning, SaveToken(token)));
         return result.Error;
+    }
+
+    /// <returns>The sentence for the log, which more people read than may be administrators.</returns>
+    private string SaveToken(string token)
+    {
+        try
+        {
+            PrivateFile.Write(_plan.TokenFile, token + "\n");
+            return $"Run 'akkakv login' within 24 hours, and enter the one-time token of the user admin from {_plan.TokenFile}";
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            return $"The one-time token of the user admin cannot be written to {_plan.TokenFile}: {failure.Message} "
+                + "Correct that or set Security:AdminPassword, and restart the node.";
+        }
     }
 
     private Task MaintainAsync()

@@ -1,3 +1,5 @@
+using System.Globalization;
+
 namespace AkkaKv.Node.Settings;
 
 /// <summary>Derives members from their names, so that founders and later nodes have the same settings, as in a StatefulSet.</summary>
@@ -7,6 +9,9 @@ internal sealed record MemberPattern(IReadOnlyList<string> Founders, string Endp
     private const string EndpointName = "Cluster:EndpointPattern";
     private const string HttpName = "Cluster:HttpPattern";
     private const string Placeholder = "{name}";
+
+    // Some of them may be down.
+    private const int FollowersAsked = 5;
 
     public static IReadOnlyList<SettingDefinition> All { get; } =
     [
@@ -49,12 +54,22 @@ internal sealed record MemberPattern(IReadOnlyList<string> Founders, string Endp
     public IReadOnlyList<Uri> FounderUrlsExcept(string? name) =>
         [.. Founders.Where(founder => founder != name).Select(founder => new Uri(MemberOf(founder).Http!))];
 
+    /// <summary>The next pods of a StatefulSet, if the last founder's name ends in a number. Later ones exist only if these do.</summary>
+    public IEnumerable<Uri> FollowerUrls()
+    {
+        string stem = Founders[^1].TrimEnd([.. "0123456789"]);
+        return ushort.TryParse(Founders[^1].AsSpan(stem.Length), CultureInfo.InvariantCulture, out ushort last)
+            ? Enumerable.Range(last + 1, FollowersAsked).Select(number => $"{stem}{number}").Except(Founders)
+                .Select(name => SettingRule.AsUrl(MemberOf(name).Http!)).OfType<Uri>()
+            : [];
+    }
+
     private static IEnumerable<string> FaultsOf(MemberOptions member)
     {
         if (!SettingRule.HostPort.Holds(member.Endpoint))
             yield return $"{EndpointName} must give {SettingRule.HostPort.Required}; found {member.Endpoint}. Correct it.";
         if (!SettingRule.HttpUrl.Holds(member.Http!))
-            yield return $"{HttpName} must give {SettingRule.HttpUrl.Required}; found {member.Http}. Correct it.";
+            yield return $"{HttpName} must give {SettingRule.HttpUrl.Required}; found {UrlSecrets.Hide(member.Http!)}. Correct it.";
     }
 
     private static SettingRule RuleOf(string example) =>

@@ -119,8 +119,11 @@ internal sealed record LocalNodeOptions
     /// <summary>Nodes of the cluster to join; empty for none.</summary>
     public IReadOnlyList<Uri> Join { get; init; } = [];
 
-    /// <summary>For a node of <c>Cluster:Founders</c>: the others, through which it returns after it has lost its disk.</summary>
-    internal IReadOnlyList<Uri> OtherFounders { get; init; } = [];
+    /// <summary>For a node of <c>Cluster:Founders</c>: the nodes through which it returns after it has lost its disk.</summary>
+    internal IReadOnlyList<Uri> PossibleMembers { get; init; } = [];
+
+    /// <summary>The zone of a server whose member has none; empty if unknown.</summary>
+    internal string Zone { get; init; } = "";
 
     /// <summary>On SIGTERM the node leaves the cluster before it ends.</summary>
     public bool LeaveOnStop { get; init; }

@@ -126,7 +126,8 @@ internal sealed class OptionsBuilder(IReadOnlyDictionary<string, SettingValue> v
             Loops = Number("Node:Loops"),
             Bootstrap = bool.Parse(values["Node:Bootstrap"].Text),
             Join = Optional("Node:Join") is { } urls ? [.. SettingRule.AsUrls(urls).OfType<Uri>()] : IsFounder ? [] : founders,
-            OtherFounders = IsFounder ? founders : [],
+            PossibleMembers = IsFounder ? [.. founders, .. pattern?.FollowerUrls() ?? []] : [],
+            Zone = values["Node:Zone"].Text,
             LeaveOnStop = bool.Parse(values["Node:LeaveOnStop"].Text),
             HttpListen = self is null || isEmbedded
                 ? null

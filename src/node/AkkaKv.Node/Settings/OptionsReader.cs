@@ -102,8 +102,8 @@ internal static class OptionsReader
         return string.Join(':', parts);
     }
 
-    private static string Shown(SettingDefinition definition, SettingValue value) =>
-        definition.Secret ? "another text, which is not shown" : value.Text.Length == 0 ? "nothing" : $"\"{value.Text}\"";
+    private static string Shown(SettingDefinition definition, SettingValue value) => definition.Secret ? "another text, which is not shown"
+        : value.Text.Length == 0 ? "nothing" : $"\"{UrlSecrets.Hide(value.Text)}\"";
 
     private static string DefaultOf(SettingDefinition definition) =>
         definition.Default is { Length: > 0 } text ? $"the default {text}" : "no value";

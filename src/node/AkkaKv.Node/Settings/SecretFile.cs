@@ -8,11 +8,13 @@ internal static class SecretFile
     private const string Prefix = "file:";
     private const int BytesMax = 4096;
 
+    public static bool IsPath(string text) => text.StartsWith(Prefix, StringComparison.Ordinal);
+
     /// <summary>Replaces such a value by the file's text without its last line break, and leaves others unchanged.</summary>
     /// <returns>Null, or the error.</returns>
     public static string? Resolve(ref SettingValue value)
     {
-        if (!value.Text.StartsWith(Prefix, StringComparison.Ordinal))
+        if (!IsPath(value.Text))
             return null;
         try
         {

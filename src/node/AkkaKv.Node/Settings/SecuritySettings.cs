@@ -22,7 +22,8 @@ internal static class SecuritySettings
         new(Insecure, "false", SettingRule.OneOf("true", "false"),
             "Permits addresses other than loopback without TLS or logins. The node logs it every hour."),
         new(AdminPassword, null, new SettingRule(ChangeSyntax.PasswordForm, ChangeSyntax.IsPassword),
-            "The first password of the user admin. Without it the first start logs a one-time token.") { Secret = true },
+            "The first password of the user admin. Without it the first start writes a one-time token to admin.token.")
+        { Secret = true },
         new(ResetAdmin, "false", SettingRule.OneOf("true", "false"),
             "This start gives the user admin that password or a new one-time token. Remove it afterwards."),
         new(Origins, null, ListOf("origins", "https://app.example.com", IsOrigin), "Other sites whose pages may send requests (CORS)."),
@@ -64,6 +65,7 @@ internal static class SecuritySettings
         ValueBytesMax = settings.Limits.ValueBytesMax,
         Certificates = settings.Tls?.For(settings.Node.Name!),
         DataDirectory = settings.Store.Kind == StoreKind.Memory ? null : settings.Node.DataDirectory,
+        TokenFile = Path.Combine(settings.Node.DataDirectory, "admin.token"),
         Exposure = ExposureOf(settings) ?? programExposure,
     };
 

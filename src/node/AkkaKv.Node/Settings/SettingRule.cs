@@ -15,7 +15,9 @@ internal sealed partial record SettingRule(string Required, Func<string, bool> H
     public static SettingRule Zone { get; } =
         new("empty, or 1 to 64 of the characters a-z A-Z 0-9 . _ -", text => text.Length == 0 || NamePattern().IsMatch(text));
 
-    public static SettingRule Secret { get; } = new("at least 16 characters", text => text.Length >= 16);
+    public static SettingRule Secret { get; } = new(
+        "at least 16 characters, and not the example of an earlier manual",
+        text => text.Length >= 16 && text != "at least sixteen characters, the same everywhere");
 
     public static SettingRule HostPort { get; } = new("host:port, as in 127.0.0.1:7101", text => Split(text) is not null);
 
@@ -24,7 +26,8 @@ internal sealed partial record SettingRule(string Required, Func<string, bool> H
     /// <summary>A program may serve the HTTP API below a prefix.</summary>
     public static SettingRule ProgramUrl { get; } = new(
         "a URL, as in http://127.0.0.1:5000/akkakv",
-        text => Uri.TryCreate(text, UriKind.Absolute, out var url) && url is { Scheme: "http" or "https", Query: "", Fragment: "" });
+        text => Uri.TryCreate(text, UriKind.Absolute, out var url)
+            && url is { Scheme: "http" or "https", UserInfo: "", Query: "", Fragment: "" });
 
     public static SettingRule HttpUrls { get; } = new(
         "one or more URLs separated by commas, as in http://10.0.0.1:7001,http://10.0.0.2:7001",
@@ -103,11 +106,11 @@ internal sealed partial record SettingRule(string Required, Func<string, bool> H
         return port is > 0 and <= 65_535 && Uri.CheckHostName(host) != UriHostNameType.Unknown ? (host, port) : null;
     }
 
-    /// <summary>An http or https URL without a path, or null.</summary>
+    /// <summary>An http or https URL without a path, or null. It has no login, which logs and reports would show.</summary>
     public static Uri? AsUrl(string text) =>
         Uri.TryCreate(text, UriKind.Absolute, out var url)
             && url.Scheme is "http" or "https"
-            && url.PathAndQuery == "/"
+            && url is { PathAndQuery: "/", UserInfo: "" }
             && url.Host.Length > 0 ? url : null;
 
     /// <summary>Each URL of a list, null where it is none.</summary>

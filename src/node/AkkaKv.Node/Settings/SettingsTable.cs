@@ -38,6 +38,6 @@ internal static class SettingsTable
         bool isDerived = definition.Default == NodeBudget.Auto && setting.Text == NodeBudget.Auto;
         if (isDerived && setting.Name == "Limits:ValueBytesMax")
             return options is null ? setting.Text : $"{setting.Text} ({options.Limits.ValueBytesMax})";
-        return isDerived ? $"{setting.Text} ({NodeBudget.OfProcess.Of(setting.Name)})" : setting.Text;
+        return isDerived ? $"{setting.Text} ({NodeBudget.OfProcess.Of(setting.Name)})" : UrlSecrets.Hide(setting.Text);
     }
 }

@@ -9,7 +9,7 @@ internal static class DataPermissions
 {
     private static readonly string[] KnownNames =
         [.. StoreFiles.Names, HintLocation.FileName, LastBackup.FileName, "hints.db*", "shards.db*", "access.json", "audit.log*",
-            "lost+found"];
+            "admin.token", "lost+found"];
 
     /// <summary>Creates a data directory that only its owner can use, unless it exists.</summary>
     public static void CreateDirectory(string directory) => PrivateFiles.CreateDirectory(directory);

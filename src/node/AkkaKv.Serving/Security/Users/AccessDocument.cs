@@ -10,7 +10,7 @@ namespace AkkaKv.Security.Users;
 /// <param name="Cluster">The id of its cluster.</param>
 /// <param name="Id">Chosen when the document is created; a later one is larger.</param>
 /// <param name="Revision">Grows by one with each change.</param>
-/// <param name="IsSetUp">An administrator has credentials, so a node that starts logs no one-time token.</param>
+/// <param name="IsSetUp">An administrator has credentials, so a node that starts makes no one-time token.</param>
 /// <param name="Roles">The grants of the roles that are not built in.</param>
 /// <param name="Tokens">Oldest first.</param>
 /// <param name="Revoked">Serial numbers in the form of <see cref="SerialOf"/>.</param>

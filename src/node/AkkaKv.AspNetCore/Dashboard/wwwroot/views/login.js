@@ -19,4 +19,4 @@ export const loginView = () => h('div.stack.narrow',
   card('With a token', form(() => useToken(take('token').trim()),
     input('Token', typed, 'token', { required: true, type: 'password' }),
     submit('Use token'))),
-  note("On a new cluster, give the one-time token of the log to 'akkakv login'. Then run 'akkakv user set admin --password'."));
+  note("On a new cluster, give a node's file admin.token to 'akkakv login'. Then run 'akkakv user set admin --password'."));
