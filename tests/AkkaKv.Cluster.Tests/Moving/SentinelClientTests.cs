@@ -31,7 +31,8 @@ public sealed class SentinelClientTests(ITestOutputHelper output, SentinelClient
             using var client = new RawClient(master.ClientPort());
             client.Pipeline("sentinel get-master-addr-by-name mymaster", "sentinel masters").ShouldBe(["*-1", "*0"]);
             client.Ask("info replication").ShouldContain("role:slave");
-            return Task.Run(() => cut(false));
+            cut(false);
+            return Task.CompletedTask;
         });
 
     // As after a loss of power, its connections stay open and get no reply.
@@ -146,6 +147,7 @@ public sealed class SentinelClientTests(ITestOutputHelper output, SentinelClient
             {
                 WorkingDirectory = folder,
                 RedirectStandardOutput = true,
+                UseShellExecute = false,
             })!;
             string log = build.StandardOutput.ReadToEnd();
             build.WaitForExit();

@@ -93,7 +93,8 @@ public sealed class ContextSeal(ReadOnlySpan<byte> secret)
     }
 
     /// <summary>Whether a token that could be opened was sealed only for updates.</summary>
-    public static bool IsOnlyForUpdates(CausalContext? context) => context is { Token.Span: [FormatOfUpdates or AgreedFormatOfUpdates, ..] };
+    public static bool IsOnlyForUpdates(CausalContext? context) =>
+        context is { Token.Span: [FormatOfUpdates or AgreedFormatOfUpdates, ..] };
 
     /// <summary>Whether there is a context, and it comes from a read or from a plain write.</summary>
     public static bool IsOfRead(CausalContext? context) => context is not null && !IsOnlyForUpdates(context);
