@@ -21,8 +21,8 @@ public sealed class Warehouse(IAkkaKvClient client)
 
     public async Task<Stock> GetAsync(string item) => await _stock.GetAsync(item) ?? None;
 
-    public Task<Stock> DeliverAsync(string item, int units) => client.TransactAsync(async transaction =>
-        await transaction.UpdateAsync(_stock, item, stock => new Stock(checked((stock?.Available ?? 0) + units), stock?.Reserved ?? 0)));
+    public Task<Stock> DeliverAsync(string item, int units) => client.TransactAsync(transaction =>
+        transaction.UpdateAsync(_stock, item, stock => new Stock(checked((stock?.Available ?? 0) + units), stock?.Reserved ?? 0)));
 
     /// <returns>The order that has this id, which may be an earlier one; null if too few units are left.</returns>
     public Task<Order?> ReserveAsync(string id, Order order) => client.TransactAsync(async transaction =>

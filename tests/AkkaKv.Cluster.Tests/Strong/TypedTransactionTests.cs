@@ -58,7 +58,7 @@ public sealed class TypedTransactionTests(ITestOutputHelper output)
     private static IBucket<Transfer> ReceiptsOf(IAkkaKvClient client) => client.Bucket<Transfer>("strong:receipts");
 
     private static Task<int[]> BalancesAsync(IAkkaKvClient client) => client.TransactAsync(transaction => Task.WhenAll(
-        Enumerable.Range(0, Accounts).Select(account => transaction.GetAsync(BucketOf(client, account), $"{account}").AsTask())));
+        Enumerable.Range(0, Accounts).Select(account => transaction.GetAsync(BucketOf(client, account), $"{account}"))));
 
     private async Task WorkAsync(IAkkaKvClient client, Random random, CancellationToken over)
     {

@@ -22,7 +22,7 @@ public abstract partial class ClientContract
 
         int sum = await client.TransactAsync(async transaction =>
         {
-            await Task.WhenAll(Enumerable.Range(0, 5).Select(_ => transaction.UpdateAsync(Numbers, "kept", number => number + 1).AsTask()));
+            await Task.WhenAll(Enumerable.Range(0, 5).Select(_ => transaction.UpdateAsync(Numbers, "kept", number => number + 1)));
             transaction.Delete(Numbers, "gone");
             transaction.Put(Texts, "new", "text");
             (await transaction.ExistsAsync(Numbers, "gone"), await transaction.GetAsync(Texts, "new")).ShouldBe((false, "text"));

@@ -12,14 +12,14 @@ public sealed class KvTransaction
     internal KvTransaction(TransactionKeys keys) => _keys = keys;
 
     /// <summary>Reads a key. Without a value it returns the default of the type, and the commit requires that the key is absent.</summary>
-    public async ValueTask<T?> GetAsync<T>(IBucket<T> bucket, string key)
+    public async Task<T?> GetAsync<T>(IBucket<T> bucket, string key)
     {
         (TypedBucket<T> typed, EntryKey name) = _keys.Resolve(bucket, key);
         return await _keys.ReadAsync(name).ConfigureAwait(false) is { } found ? typed.Codec.Decode(name, found.Bytes) : default;
     }
 
     /// <summary>Whether a key has a value. It counts as a read.</summary>
-    public async ValueTask<bool> ExistsAsync<T>(IBucket<T> bucket, string key) =>
+    public async Task<bool> ExistsAsync<T>(IBucket<T> bucket, string key) =>
         await _keys.ReadAsync(_keys.Resolve(bucket, key).Name).ConfigureAwait(false) is not null;
 
     /// <summary>Writes a key. After a read of it, the value keeps its expiry and the JSON members that the type lacks.</summary>
@@ -41,7 +41,7 @@ public sealed class KvTransaction
     }
 
     /// <summary>Reads a key, and writes and returns the function's result. The function gets the default of the type for none.</summary>
-    public async ValueTask<T> UpdateAsync<T>(IBucket<T> bucket, string key, Func<T?, T> update)
+    public async Task<T> UpdateAsync<T>(IBucket<T> bucket, string key, Func<T?, T> update)
     {
         ArgumentNullException.ThrowIfNull(update);
         (TypedBucket<T> typed, EntryKey name) = _keys.Resolve(bucket, key);
