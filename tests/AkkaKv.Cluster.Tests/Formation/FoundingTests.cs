@@ -35,6 +35,7 @@ public sealed class FoundingTests(ITestOutputHelper output)
         (await ClaimAsync(node, "name")).Text.ShouldContain("Start node-3");
         IStrongBucket strong = client.StrongBucket("strong:b");
         (await strong.PutAsync("k", "v"u8.ToArray())).Error.ShouldNotBeNull().Nodes.ShouldBe(["node-3"]);
+        (await strong.ExecuteAsync([new(StepKind.Put, "a"u8.ToArray()), new(StepKind.Put, "b"u8.ToArray())])).Error.ShouldNotBeNull().Nodes.ShouldBe(["node-3"]);
         (await node.Http.GetAsync("/kv/strong:b/k")).Detail.ShouldContain("Start node-3");
         using var redis = new RawClient(node.ClientPort());
         string[] commands = ["set k 1", "set k 1 nx", "incr n", "get k", "mset a 1 b 1", "flushdb", RawClient.Resp("eval", "return redis.call('incr', KEYS[1])", "1", "n")];
