@@ -39,7 +39,7 @@ public sealed class AkkaKvAccessException(KvError error) : AkkaKvException(error
 /// <summary>The request is invalid or exceeds a limit. Nothing was written, and a retry fails again.</summary>
 public sealed class AkkaKvRequestException(KvError error) : AkkaKvException(error);
 
-/// <summary>A stored value does not have the bucket's type, or a stored key is not text. Nothing was written.</summary>
+/// <summary>A value does not fit the bucket's type or would not read back, or a stored key is not text. Nothing was written.</summary>
 public sealed class AkkaKvFormatException(KvError error, Exception? innerException = null) : AkkaKvException(error, innerException);
 
 /// <summary>Some writes of a batch have failed. All others have succeeded.</summary>

@@ -18,7 +18,8 @@ internal readonly struct ValueCodec<T>(IValueSerializer<T>? serializer)
     /// <param name="value">The new value.</param>
     /// <param name="read">The stored values from which it was made; none for an absent key.</param>
     /// <exception cref="AkkaKvFormatException">The value would not read back, or those parts have no clear place in it.</exception>
-    public ReadOnlyMemory<byte> Rewrite(EntryKey key, T value, IReadOnlyList<ReadOnlyMemory<byte>> read) => Encode(value);
+    public ReadOnlyMemory<byte> Rewrite(EntryKey key, T value, IReadOnlyList<ReadOnlyMemory<byte>> read) =>
+        value is not null && read.Count > 0 && Serializer is CheckedJson<T> json ? json.Rewrite(key, value, read) : Encode(value);
 
     /// <exception cref="AkkaKvFormatException">The bytes are no value of the type.</exception>
     public T Decode(EntryKey key, ReadOnlyMemory<byte> bytes)

@@ -17,12 +17,9 @@ public interface IValueSerializer<T>
     T Deserialize(ReadOnlyMemory<byte> bytes);
 }
 
-/// <summary>The built-in serializers.</summary>
+/// <summary>The built-in serializers. Those for JSON refuse a value that would not read back as it is.</summary>
 public static class ValueSerializer
 {
-    /// <summary>Receives a warning, once for each type, when JSON loses a part of a value. Default: standard error.</summary>
-    public static Action<string> OnWarning { get; set; } = static text => Console.Error.WriteLine($"warning: AkkaKv: {text}");
-
     /// <summary>Text as UTF-8. Invalid text and invalid bytes are refused.</summary>
     public static IValueSerializer<string> Text { get; } = new FunctionSerializer<string>(
         "text/plain; charset=utf-8",
@@ -40,10 +37,7 @@ public static class ValueSerializer
     public static IValueSerializer<T> Json<T>(JsonTypeInfo<T> type)
     {
         ArgumentNullException.ThrowIfNull(type);
-        return new FunctionSerializer<T>(
-            "application/json",
-            value => JsonSerializer.SerializeToUtf8Bytes(DerivedTypes.Checked(value, type), type),
-            bytes => JsonSerializer.Deserialize(bytes.Span, type) ?? throw new JsonException("The JSON value is null."));
+        return new CheckedJson<T>(type);
     }
 
     /// <summary>JSON, with a copy of these options. If they have no resolver, it uses reflection.</summary>
@@ -52,7 +46,6 @@ public static class ValueSerializer
     {
         var copy = new JsonSerializerOptions(options);
         copy.TypeInfoResolver ??= JsonSerializerOptions.Default.TypeInfoResolver;
-        copy.TypeInfoResolver = copy.TypeInfoResolver?.WithAddedModifier(DerivedTypes.AddCheck);
         copy.MakeReadOnly();
         return copy.TryGetTypeInfo(typeof(T), out JsonTypeInfo? type)
             ? Json((JsonTypeInfo<T>)type)
