@@ -59,6 +59,15 @@ public sealed class StructuredWriteTests
     }
 
     [Fact]
+    public void An_update_of_a_plain_value_is_refused()
+    {
+        _a.Write(new PutRequest("{}"u8.ToArray(), "application/json"), VersionVector.Empty);
+
+        _a.Try("[{'op':'set','path':'/a','value':1}]").Refusal.ShouldBe(UpdateErrors.BesidePlainValue());
+        _a.Try("[{'op':'unset','path':'/a'}]").Refusal.ShouldBe(UpdateErrors.BesidePlainValue());
+    }
+
+    [Fact]
     public void A_delete_keeps_only_what_it_has_not_seen_and_a_key_without_a_value_can_be_reaped()
     {
         (Owner a, Owner b, _) = Owner.Three("{'n':{'$counter':10},'s':{'$set':['old']}}");

@@ -135,13 +135,13 @@ public sealed class StructuredKeyTests : IAsyncLifetime
     [Fact]
     public async Task A_read_without_values_has_the_tag_and_the_size_of_a_whole_one()
     {
-        await _node.PutAsync(Key, new PutRequest("plain"u8.ToArray()));
         await _node.UpdateAsync(Key, new Update().Set("/a", "text"));
+        await _node.PutAsync(Key, new PutRequest("plain"u8.ToArray()));
 
         EntrySnapshot whole = (await _node.GetAsync(Key)).Value;
         EntrySnapshot summary = (await _node.GetAsync(Key, new RequestOptions { WithoutValues = true })).Value;
 
-        whole.Siblings.Select(sibling => sibling.ContentType).ShouldBe([null, ContentTypes.Structured]);
+        whole.Siblings.Select(sibling => sibling.ContentType).ShouldBe([null, ContentTypes.Structured], ignoreOrder: true);
         summary.Siblings.Select(one => (one.Tag, one.OmittedBytes)).ShouldBe(whole.Siblings.Select(one => (one.Tag, one.Value.Length)));
     }
 }

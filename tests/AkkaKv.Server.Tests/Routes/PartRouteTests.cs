@@ -78,8 +78,8 @@ public sealed class PartRouteTests(ServedNode served)
     public async Task A_plain_value_beside_a_large_one_is_returned_with_it()
     {
         await using LocalCluster cluster = await LocalCluster.StartAsync();
-        await cluster.RunAsync("put", "k", "plain", "-b", "b");
         string expected = await WriteDocumentAsync(cluster, "b");
+        (await cluster.Node.PutAsync(EntryKey.FromText("b", "k"), new PutRequest("plain"u8.ToArray()))).Error.ShouldBeNull();
         using var http = new HttpClient();
         using var client = AkkaKvClient.Connect(new Uri(cluster.Url));
 

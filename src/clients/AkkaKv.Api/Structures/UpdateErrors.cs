@@ -91,6 +91,10 @@ internal static class UpdateErrors
         $"The key has a plain value, which the update would discard. {Unchanged} Write it as a structured value first: with the "
             + "operation \"set\" at the path \"\", or by a PUT with ?merge=json.");
 
+    public static KvError BesidePlainValue() => Failed(
+        $"The key has a plain value, which an update cannot change. {Unchanged} Use UpdateAsync of its typed bucket, or replace it by a "
+            + "PUT with ?merge=json and the context of a read.");
+
     public static KvError Behind() => Failed(
         $"No reachable owner has received all writes that the context covers. {Unchanged} Try again, or read the key and use the new "
             + "context.") with { Retryable = true };

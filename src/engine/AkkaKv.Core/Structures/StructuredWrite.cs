@@ -164,15 +164,18 @@ public sealed record StructuredWrite(ValueContent Content, VersionVector Context
             : null;
         if (plain.Values is [var only] && isSeen(only) && guard?.TryAdopt(only.Content, operations) is true)
             plain = SiblingSet.Empty;
+
+        // Concurrent writes may have put a structured value beside a plain one. Its updates continue where readers see siblings.
+        bool hasSiblings = !HasOneValue && guard is null, keepsBoth = hasSiblings && (draft.Root.Exists || earlier is not null);
         draft.HasPlainValue = plain.Count > 0;
         ReadOnlyMemory<byte> results = earlier?.Content.Payload ?? Run(draft, operations, isSeen, guard);
         RequireSize(draft.Summary, before);
-        if ((HasOneValue || guard is not null) && plain.Values.ToArray() is var values && values.Any(isSeen))
+        if (!keepsBoth && plain.Values.ToArray() is var values && values.Any(isSeen))
         {
-            if (draft.HasReplacedRoot)
+            if (draft.HasReplacedRoot && !hasSiblings)
                 return EffectOf(held.Seen.With(Dot), Array.FindAll(values, value => !isSeen(value)), draft) with { Results = results };
             if (draft.Root.Exists || (draft.PlainExpiryMillis is null && operations.GetArrayLength() > 0))
-                throw new RefusedException(UpdateErrors.PlainValue());
+                throw new RefusedException(hasSiblings ? UpdateErrors.BesidePlainValue() : UpdateErrors.PlainValue());
         }
 
         VersionedValue[] kept = draft.PlainExpiryMillis is { } atMillis ? [WithExpiry(plain, atMillis)] : [.. plain.Values];
