@@ -14,6 +14,7 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.OutputCaching;
 using Microsoft.AspNetCore.RateLimiting;
 using Microsoft.Extensions.Caching.Distributed;
+using Microsoft.Extensions.Caching.Hybrid;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Logging;
@@ -31,9 +32,13 @@ public static class AkkaKvIntegrations
         StrongKeyNames.CheckBucket(bucket);
         return services.AddLogging()
             .AddSingleton(new UsedCache(bucket))
+            .AddSingleton(provider => new HybridTags(
+                ClientOf(provider), CacheStoreOf(provider, bucket), bucket, provider.GetService<HybridCache>, LogOf(provider)))
             .AddSingleton<IBufferDistributedCache>(provider =>
-                new DistributedCache(CacheStoreOf(provider, bucket), provider.GetRequiredService<ILogger<DistributedCache>>()))
+                new DistributedCache(CacheStoreOf(provider, bucket), provider.GetRequiredService<HybridTags>(), LogOf(provider)))
             .AddSingleton<IDistributedCache>(static provider => provider.GetRequiredService<IBufferDistributedCache>());
+
+        static ILogger<DistributedCache> LogOf(IServiceProvider provider) => provider.GetRequiredService<ILogger<DistributedCache>>();
     }
 
     /// <summary>Adds output caching, with its responses and tags in a strong bucket.</summary>

@@ -6,7 +6,7 @@ using Microsoft.Extensions.Logging;
 
 namespace AkkaKv.Extensions.Caching;
 
-internal sealed class DistributedCache(CacheStore store, ILogger<DistributedCache> log) : IBufferDistributedCache
+internal sealed class DistributedCache(CacheStore store, HybridTags tags, ILogger<DistributedCache> log) : IBufferDistributedCache
 {
     // The keys whose renewal is under way. Without this, all concurrent readers would write the value.
     private readonly ConcurrentDictionary<string, bool> _renewing = new();
@@ -34,7 +34,9 @@ internal sealed class DistributedCache(CacheStore store, ILogger<DistributedCach
     {
         ArgumentNullException.ThrowIfNull(options);
         token.ThrowIfCancellationRequested();
-        await store.WriteAsync(key, value.ToArray(), HeaderOf(options, store.NowMillis), token).ConfigureAwait(false);
+        byte[] bytes = value.ToArray();
+        if (!HybridTags.IsMarker(key) || tags.MayWrite(key, bytes))
+            await store.WriteAsync(key, bytes, HeaderOf(options, store.NowMillis), token).ConfigureAwait(false);
     }
 
     public async Task RefreshAsync(string key, CancellationToken token) =>
@@ -68,7 +70,9 @@ internal sealed class DistributedCache(CacheStore store, ILogger<DistributedCach
 
     private async ValueTask<CacheSnapshot> ReadAsync(string key, CancellationToken token)
     {
-        CacheSnapshot read = await store.ReadAsync(key, token).ConfigureAwait(false);
+        CacheSnapshot read = HybridTags.IsMarker(key)
+            ? await tags.ReadAsync(key, token).ConfigureAwait(false)
+            : await store.ReadAsync(key, token).ConfigureAwait(false);
         try
         {
             await RenewAsync(key, read, token).ConfigureAwait(false);
