@@ -14,10 +14,8 @@ internal static class TestPlans
     private static readonly TimeSpan Poll = TimeSpan.FromMilliseconds(10);
     private static readonly TimeSpan Gossip = TimeSpan.FromMilliseconds(100);
 
-    public static IEnumerable<KvNodePlan> Of(TestStoreOptions options)
+    public static IEnumerable<KvNodePlan> Of(NodeSettings first, TestStoreOptions options)
     {
-        NodeSettings first = SettingsOf(options);
-
         // The network reports each cut, so silence only means a busy machine or a debugger.
         MembershipOptions membership = UpkeepOptions.MembershipOf(Gossip, TimeSpan.FromHours(1), first.Upkeep.Membership.Phi.Threshold);
         foreach (string name in first.Cluster.Members.Select(static member => member.Name))
@@ -37,7 +35,8 @@ internal static class TestPlans
         }
     }
 
-    private static NodeSettings SettingsOf(TestStoreOptions options)
+    /// <summary>The settings of the first node.</summary>
+    public static NodeSettings SettingsOf(TestStoreOptions options)
     {
         var layout = DatacenterLayout.Of(options.Datacenters);
         int replicas = layout?.N ?? Math.Min(options.Nodes, 3);

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using AkkaKv.Api;
 using AkkaKv.Node.Services;
+using AkkaKv.Node.Settings;
 
 namespace AkkaKv.Testing;
 
@@ -17,7 +18,8 @@ public sealed class TestStore : IAsyncDisposable, IDisposable
 
     private TestStore(TestStoreOptions options)
     {
-        _nodes = [.. TestPlans.Of(options).Select(plan => new TestNode(plan, options.Deadline))];
+        Settings = TestPlans.SettingsOf(options);
+        _nodes = [.. TestPlans.Of(Settings, options).Select(plan => new TestNode(plan, options.Deadline))];
         _contact = _nodes[0];
         Client = new InProcessClient(() => Contact.Current, () => !Contact.IsRunning) { Deadline = options.Deadline };
     }
@@ -27,6 +29,9 @@ public sealed class TestStore : IAsyncDisposable, IDisposable
 
     /// <summary>The nodes, running or not.</summary>
     public IReadOnlyList<TestNode> Nodes => _nodes;
+
+    /// <summary>Those of the first node.</summary>
+    internal NodeSettings Settings { get; }
 
     private TestNode Contact => _contact;
 

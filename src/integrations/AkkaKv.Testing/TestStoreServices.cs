@@ -4,7 +4,7 @@ using AkkaKv.Testing;
 
 namespace Microsoft.Extensions.DependencyInjection;
 
-/// <summary>Replaces a program's client or single node in its tests. Call these after the program's own registrations.</summary>
+/// <summary>Replaces a program's client or node in its tests. Call these after the program's own registrations.</summary>
 public static class TestStoreServices
 {
     /// <summary>Registers a new <see cref="TestStore"/>, which ends with the program, and its client.</summary>
@@ -27,14 +27,18 @@ public static class TestStoreServices
 
     private static IServiceCollection Replace(IServiceCollection services, string? key)
     {
-        if (key is null && services.FirstOrDefault(static one => one.ImplementationType == typeof(SingleNodeLifetime)) is { } single)
+        if (key is null)
         {
-            services.Remove(single);
-            services.AddSingleton(static provider => provider.GetRequiredService<TestStore>().Nodes[0].Api);
+            if (services.FirstOrDefault(static one => one.ImplementationType == typeof(SingleNodeLifetime)) is { } single)
+                services.Remove(single);
+            services.AddSingleton(static provider => StandInOf(provider.GetRequiredService<TestStore>()));
+            services.AddSingleton(static provider => provider.GetRequiredService<StandInNode>().Open(new()));
         }
 
         foreach (Type service in typeof(IAkkaKvClient).GetInterfaces().Append(typeof(IAkkaKvClient)))
             services.AddKeyedSingleton(service, key, (provider, _) => provider.GetRequiredKeyedService<TestStore>(key).Client);
         return services;
+
+        static StandInNode StandInOf(TestStore store) => new(store.Nodes[0].Api, store.Settings);
     }
 }

@@ -89,7 +89,11 @@ internal sealed partial class KvEndpoint
     /// <summary>The endpoint of a batch.</summary>
     public Task AnswerBatchAsync(HttpContext context, KvTargetKind kind) => GuardAsync(context, new KvTarget(kind, "", [], 0), "");
 
-    private static string RawTargetOf(HttpContext context) => context.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget;
+    // The server of WebApplicationFactory keeps no raw target.
+    private static string RawTargetOf(HttpContext context) =>
+        context.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget is { Length: > 0 } raw
+            ? raw
+            : context.Request.PathBase.Add(context.Request.Path).Add(context.Request.QueryString);
 
     private Task AnswerAsync(HttpContext context, in KvTarget target, string rawTarget) => target.Kind switch
     {

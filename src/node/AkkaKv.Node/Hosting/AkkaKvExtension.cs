@@ -92,6 +92,14 @@ public sealed class AkkaKvExtension : IExtension
     /// <summary>Reports "not ready" from now on, so that clients turn to other nodes. Requests are still served.</summary>
     internal void AnnounceStop() => _api.AnnounceStop();
 
+    /// <summary>Serves another node, which its owner starts and stops, through the API and the gateway.</summary>
+    internal void Use(StandInNode node)
+    {
+        Invariant.Require(Interlocked.Exchange(ref _isStarted, 1) == 0, "an actor system hosts one AkkaKv node");
+        Region = Gateway = NodeActors.StartGateway(_system, node.Open(_api), node.Settings);
+        _started.TrySetResult();
+    }
+
     /// <summary>Starts the gateway now and the node in the background; <see cref="Started"/> tells how it ends.</summary>
     internal void Begin(AkkaKvOptions options)
     {

@@ -181,9 +181,21 @@ public static class AkkaKvHosting
         return builder
             .AddHocon(AkkaKvConfig.Base, HoconAddMode.Append)
             .AddHocon(ShutdownHocon, HoconAddMode.Append)
-            .WithActors((system, registry, services) => StartAsync(system, registry, services, options(system)))
+            .WithActors((system, registry, services) => services.GetService<StandInNode>() is { } standIn
+                ? UseAsync(system, registry, standIn)
+                : StartAsync(system, registry, services, options(system)))
             .WithHealthCheck(
                 HealthCheckName, (system, _, cancellation) => CheckAsync(system, cancellation), tags: ["akka", "ready", HealthCheckName]);
+    }
+
+    // The gateway takes all requests that a region does.
+    private static Task UseAsync(ActorSystem system, IActorRegistry registry, StandInNode node)
+    {
+        AkkaKvExtension extension = AkkaKvExtension.Of(system);
+        extension.Use(node);
+        registry.Register<AkkaKvGateway>(extension.Gateway);
+        registry.Register<AkkaKvRegion>(extension.Region);
+        return Task.CompletedTask;
     }
 
     private static Task StartAsync(ActorSystem system, IActorRegistry registry, IDependencyResolver services, AkkaKvOptions options)
