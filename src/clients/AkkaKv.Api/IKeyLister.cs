@@ -16,7 +16,7 @@ public interface IKeyLister
     async ValueTask<KvResult<KeyCount>> CountNextKeysAsync(KeyQuery query, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(query);
-        KvResult<KeyList> page = await ListKeysAsync(query with { Sorted = false }, cancellationToken).ConfigureAwait(false);
+        KvResult<KeyList> page = await ListKeysAsync(query.Unsorted(), cancellationToken).ConfigureAwait(false);
         return page.Error is { } error ? error : KeyCount.Of(page.Value.Keys.Count, query.Cursor, page.Value.NextCursor);
     }
 }
@@ -38,7 +38,10 @@ public sealed record KeyQuery(string Bucket)
     public ReadOnlyMemory<byte> Before { get; init; }
 
     /// <summary>Lists the keys in the order of their bytes. Such pages have no cursor: continue with <see cref="After"/>.</summary>
-    public bool Sorted { get; init; }
+    public bool Sorted { get => field || Descending; init; }
+
+    /// <summary>Lists the keys <see cref="Sorted"/>, and the last one first.</summary>
+    public bool Descending { get; init; }
 
     /// <summary>The most keys of a page, 1 to <see cref="LimitMax"/>. Only keys with the same 64-bit hash can exceed it.</summary>
     public int Limit { get; init; } = LimitMax;
@@ -54,8 +57,11 @@ public sealed record KeyQuery(string Bucket)
     {
         ArgumentNullException.ThrowIfNull(page);
         return page.NextCursor is { } cursor ? this with { Cursor = cursor }
-            : page.NextFrom.IsEmpty ? null : this with { From = page.NextFrom };
+            : page.NextFrom.IsEmpty ? null
+            : Descending ? this with { Before = page.NextFrom } : this with { From = page.NextFrom };
     }
+
+    internal KeyQuery Unsorted() => this with { Sorted = false, Descending = false };
 
     /// <summary>Whether a key has the prefix and is in the range.</summary>
     public bool Includes(ReadOnlySpan<byte> name) => name.StartsWith(Prefix.Span) && name.SequenceCompareTo(From.Span) >= 0
@@ -68,5 +74,6 @@ public sealed record KeyQuery(string Bucket)
 public sealed record KeyList(IReadOnlyList<EntryKey> Keys, ulong? NextCursor)
 {
     /// <summary>For a sorted query: the <see cref="KeyQuery.From"/> of the next page; empty after the last page.</summary>
+    /// <remarks>For a descending one it is the next <see cref="KeyQuery.Before"/>.</remarks>
     public ReadOnlyMemory<byte> NextFrom { get; init; }
 }

@@ -82,7 +82,11 @@ internal static class RequestErrors
 
     /// <summary>A sorted listing has the cursor of an unsorted one.</summary>
     internal static KvError SortedCursor() => new(
-        KvErrorCode.InvalidMetadata, "A sorted listing has no Cursor. Continue it with KeyQuery.After, which sets From.");
+        KvErrorCode.InvalidMetadata, "A sorted listing has no Cursor. Continue it with KeyQuery.After, which narrows the range.");
+
+    /// <summary>A member of the previous release would answer with its first keys.</summary>
+    internal static KvError DescendingTooEarly() => new(
+        KvErrorCode.NotReady, "A descending listing needs the format level 5. Upgrade all members, and check \"akkakv status\".");
 
     /// <summary>N is out of its range.</summary>
     public static KvError ReplicaCount(int found, int max) => Quorum($"N must be from 1 to {max}; found {found}.");

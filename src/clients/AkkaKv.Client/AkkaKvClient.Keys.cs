@@ -14,7 +14,7 @@ public sealed partial class AkkaKvClient
         ArgumentNullException.ThrowIfNull(query?.Bucket, nameof(query));
         if ((query is { Sorted: true, Cursor: not 0 } ? RequestErrors.SortedCursor() : PathErrorOf(query.Bucket)) is { } error)
             return error;
-        string order = query.Sorted ? "sorted=true" : $"cursor={CursorText.Format(query.Cursor)}";
+        string order = query.Descending ? "descending=true" : query.Sorted ? "sorted=true" : $"cursor={CursorText.Format(query.Cursor)}";
         return AnswerReader.ReadJson(
             await _sender.SendAsync(KeysCallOf(query, $"?{order}&limit={query.Limit}"), cancellationToken).ConfigureAwait(false),
             root => KvReader.Keys(root, query.Bucket));

@@ -16,7 +16,7 @@ internal static class KvQueryParser
     private static readonly string[] DeleteNames = ["n", "r", "w", "quorum", "timeout", "key"];
     private static readonly string[] PlacementNames = ["n", "key"];
     private static readonly string[] BatchNames = ["n", "r", "w", "quorum", "timeout"];
-    private static readonly string[] ListNames = ["prefix", "from", "before", "sorted", "cursor", "limit"];
+    private static readonly string[] ListNames = ["prefix", "from", "before", "sorted", "descending", "cursor", "limit"];
     private static readonly string[] CountNames = ["prefix", "from", "before", "cursor"];
     private static readonly string[] WatchNames = ["key", "prefix", "cursor", "wait"];
 
@@ -66,7 +66,7 @@ internal static class KvQueryParser
         "ttl" => ReadTimeToLive(value, ref query),
         "merge" => (query.MergesJson = value is "json") ? null : "\"json\"",
         "prefix" or "from" or "before" => ReadBound(name, value, ref query),
-        "sorted" => (query.Keys = query.Keys! with { Sorted = value is "true" }).Sorted || value is "false" ? null : Flag,
+        "sorted" or "descending" => ReadOrder(name, value, ref query),
         "cursor" when query.Watch is { } watch => (query.Watch = watch with { Cursor = value.ToString() }).Cursor is "" ? "a cursor" : null,
         "wait" => ReadWait(value, ref query),
         "cursor" => ReadCursor(value, ref query),
@@ -85,6 +85,12 @@ internal static class KvQueryParser
             _ => query.Options with { W = number },
         };
         return null;
+    }
+
+    private static string? ReadOrder(ReadOnlySpan<char> name, ReadOnlySpan<char> value, ref KvQuery query)
+    {
+        query.Keys = name is "sorted" ? query.Keys! with { Sorted = value is "true" } : query.Keys! with { Descending = value is "true" };
+        return value is "true" or "false" ? null : Flag;
     }
 
     private static string? ReadMode(ReadOnlySpan<char> value, ref KvQuery query)

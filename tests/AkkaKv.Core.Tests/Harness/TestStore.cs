@@ -157,7 +157,7 @@ internal sealed class TestStore(TestWorld world, NodeId node, ulong actorId) : I
         return query.View switch
         {
             IndexView.ByHash => new(keys, HasMore: false),
-            IndexView.ByName => new([.. keys.Take(query.Limit)], keys.Count > query.Limit),
+            IndexView.ByName => new([.. (query.Descending ? Enumerable.Reverse(keys) : keys).Take(query.Limit)], keys.Count > query.Limit),
             _ => new(keys.FindAll(one => one.Presence == Presence.Unsure), HasMore: false)
             {
                 Buckets = [.. found.GroupBy(one => one.Key.StoredBucket, (name, same) => new BucketSum(

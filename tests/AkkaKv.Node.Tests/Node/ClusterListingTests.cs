@@ -56,6 +56,35 @@ public sealed class ClusterListingTests
         usage.ShouldAllBe(one => one.Bytes > 0);
     }
 
+    [Theory]
+    [InlineData("b", false)]
+    [InlineData("strong:b", false)]
+    [InlineData("strong:b", true)]
+    public async Task A_sorted_page_takes_fewer_messages_than_the_bucket_has_tags(string bucket, bool isDescending)
+    {
+        const int Tags = 3000;
+        await using TestStore store = await TestStore.StartAsync();
+        string[] names = ["scattered{a}", .. Enumerable.Range(0, Tags).SelectMany(number => new[] { $"{number}", $"{{{number}}}a" })];
+        foreach (BatchPut[] puts in names.Select(name => new BatchPut(KeyOf(bucket, name), new PutRequest(Value.Value))).Chunk(Batch.KeysMax))
+            (await store.Client.PutManyAsync(puts)).ShouldAllBe(result => result.IsSuccess);
+        long before = store.Nodes.Sum(node => node.Sent.Messages);
+
+        KeyList page = (await store.Client.ListKeysAsync(new KeyQuery(bucket) { Sorted = true, Descending = isDescending, Limit = 10 })).Value;
+
+        (store.Nodes.Sum(node => node.Sent.Messages) - before).ShouldBeLessThan(Tags / 3);
+        page.Keys[0].NameText.ShouldBe(isDescending ? "{9}a" : "0");
+    }
+
+    [Fact]
+    public async Task A_descending_listing_is_refused_while_the_previous_release_may_be_a_member()
+    {
+        await using TestStore store = await TestStore.StartAsync(new() { Settings = { ["Cluster:FormatLevelMax"] = "4" } });
+        await PutAsync(store.Client, "strong:b", ["a{t}", "b", "{t}c"]);
+
+        (await store.Client.ListKeysAsync(new KeyQuery("b") { Descending = true })).Error.ShouldNotBeNull().Detail.ShouldContain("level 5");
+        (await store.Client.ListKeysAsync(new KeyQuery("strong:b") { Sorted = true })).Value.Keys.Select(key => key.NameText).ShouldBe(["a{t}", "b", "{t}c"]);
+    }
+
     [Fact]
     public async Task An_owner_that_has_missed_writes_and_deletes_changes_no_listing_or_count()
     {
@@ -81,6 +110,7 @@ public sealed class ClusterListingTests
     private static async Task ShouldHaveAsync(IAkkaKvClient client, KeyQuery query, string[] sorted)
     {
         (await NamesAsync(query with { Sorted = true })).ShouldBe(sorted);
+        (await NamesAsync(query with { Descending = true })).ShouldBe(Enumerable.Reverse(sorted));
         (await NamesAsync(query)).ShouldBe(sorted, ignoreOrder: true);
         (await client.CountKeysAsync(query)).Value.Counted.ShouldBe(sorted.Length);
 

@@ -77,7 +77,7 @@ internal sealed class ListingChecker(SimWorld world) : IWorldObserver
 
         bool IsCovered(StoreKey key) => evidence.Query.View == IndexView.ByHash
             ? key.Hash >= evidence.Request.FirstHash && (listing.NextHash is not { } next || key.Hash < next)
-            : listing.LastName is not { } last || key.Name.Span.SequenceCompareTo(last) <= 0;
+            : listing.LastName is not { } last || key.Name.Span.SequenceCompareTo(last) * (evidence.Query.Descending ? -1 : 1) <= 0;
     }
 
     private sealed record Evidence(ReplicaScanRequest Request, long Began)

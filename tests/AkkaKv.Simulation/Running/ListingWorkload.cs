@@ -26,6 +26,7 @@ internal sealed class ListingWorkload(SimWorld world, long durationTicks) : IWor
         StoreKey near = keys[_random.Next(keys.Count)];
         ulong first = _random.Chance(0.2) ? near.Hash : Token.FirstOf(world.Ring.PartitionOf(near), world.Ring.Partitions).Value;
         var query = new IndexQuery((IndexView)_random.Next(3), _random.Between(1, 3)) { From = Bound(), Before = Bound() };
+        query = query with { Descending = query.View == IndexView.ByName && _random.Chance(0.5) };
         world.Calls.Ask(
             node,
             near,

@@ -75,6 +75,7 @@ public class IndexQueryTests
         Presence presence = random.Next(200) == 0 ? Presence.Unsure : (Presence)(1 + random.Next(4));
         long expiry = presence is Presence.Plain or Presence.Structured && random.Next(50) == 0 ? random.Next(100) : 0;
         var state = new IndexState(presence, random.NextUInt64(), expiry) { PageBytes = random.Next(20) == 0 ? 5000u : 0 };
+        state = presence == Presence.Hidden && random.Next(2) == 0 ? state with { Presence = Presence.Unsure, IsGrouped = true } : state;
         _twin[key] = (state, 1 + random.Next(100));
         _index.Put(key.Bytes.Span, key.Hash, default, _twin[key].Bytes, isExamined ? state : default);
     }
@@ -90,6 +91,9 @@ public class IndexQueryTests
         IndexPart byName = Ask(bucket, first, query with { View = IndexView.ByName });
         byName.Keys.Select(one => (one.Key, one.Version)).ShouldBe(expected.Take(query.Limit).Select(key => (key, StateOf(key).Version)));
         (byName.HasMore || expected.Length <= query.Limit).ShouldBeTrue();
+
+        IndexPart last = Ask(bucket, first, query with { View = IndexView.ByName, Descending = true, WithoutGrouped = true });
+        last.Keys.Select(one => one.Key).ShouldBe(Enumerable.Reverse(expected).Where(key => !StateOf(key).IsGrouped).Take(query.Limit));
 
         IndexPart sums = Ask(bucket, first, query with { View = IndexView.Sums });
         sums.Buckets.ShouldBe(expected.GroupBy(key => key.Bucket, (name, keys) => new BucketSum(name, keys.Aggregate(default(KeySum), Add)), StringComparer.Ordinal));

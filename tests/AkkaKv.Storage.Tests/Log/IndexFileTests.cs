@@ -64,6 +64,20 @@ public class IndexFileTests
     }
 
     [Fact]
+    public void A_grouped_register_is_stored_as_an_expiry_that_earlier_releases_never_reach()
+    {
+        var state = new IndexState(Presence.Unsure, Version: 7) { IsGrouped = true };
+        byte[] entry = new byte[IndexEntryFormat.SizeOf(RecordType.Put, 1, 0, state.Presence)];
+
+        IndexEntryFormat.Write(entry, RecordType.Put, "k"u8, [], state);
+
+        Convert.ToHexString(entry.AsSpan(7)).ShouldBe("056B0700000000000000FFFFFFFFFFFF0000");
+        ReadOnlySpan<byte> entries = entry;
+        IndexEntryFormat.TryTake(ref entries, out RecordView record).ShouldBeTrue();
+        record.State.ShouldBe(state);
+    }
+
+    [Fact]
     public void An_index_is_not_used_when_the_segment_holds_other_records_of_the_same_length()
     {
         // Two futures of one directory, as after restoring a backup: the same headers, lengths and positions.

@@ -25,6 +25,9 @@ internal static class BucketErrors
             + "serializer, or replace it with PutAsync."),
         reason);
 
+    public static InvalidOperationException NoVersions(string bucket) =>
+        new($"Only the keys of a strong bucket have versions, and its name begins with \"{StrongNames.Prefix}\"; found {bucket}.");
+
     public static AkkaKvConflictException Contended(EntryKey key, int attempts, KvError last) => new(last with
     {
         Detail = $"Nothing was written to {key} in {attempts} attempts. Use fewer writers for this key, or raise "

@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using System.Globalization;
 
 namespace AkkaKv.Api.Buckets;
 
@@ -32,6 +33,11 @@ public sealed class Entry<T>(EntryKey key, EntrySnapshot snapshot, IValueSeriali
 
     /// <summary>True when the key has a value.</summary>
     public bool Found => snapshot.Found;
+
+    /// <summary>In a strong bucket: a number that each write raises; 0 for an absent key.</summary>
+    /// <exception cref="InvalidOperationException">The bucket is not strong.</exception>
+    public long Version => !StrongNames.IsStrong(key.Bucket) ? throw BucketErrors.NoVersions(key.Bucket)
+        : snapshot.Siblings is [var only] ? long.Parse(only.Tag, CultureInfo.InvariantCulture) : 0;
 
     /// <summary>The key's values: none, one, or several concurrent ones. All readers get them in the same order.</summary>
     /// <exception cref="AkkaKvFormatException">The serializer cannot read one of them.</exception>

@@ -3,6 +3,7 @@ namespace AkkaKv.Api.Buckets;
 /// <summary>The values of one bucket as objects, under keys of text. See docs/using/client.md.</summary>
 /// <remarks>
 /// It is safe for concurrent use. A failed call throws an <see cref="AkkaKvException"/>. A cancelled write may still take effect.
+/// An update and the put of an entry keep the JSON members that the type lacks; the put of a key replaces everything.
 /// </remarks>
 /// <typeparam name="T">The type of the values. Null is not a value.</typeparam>
 public interface IBucket<T>
@@ -25,6 +26,15 @@ public interface IBucket<T>
     /// <summary>Replaces the values of an entry that was read. Later writes are kept as siblings.</summary>
     /// <exception cref="AkkaKvConflictException">The bucket is strong, and the key has changed since the read.</exception>
     ValueTask PutAsync(Entry<T> entry, T value, CancellationToken cancellationToken = default);
+
+    /// <summary>Puts a key of a strong bucket, and returns its new <see cref="Entry{T}.Version"/>.</summary>
+    /// <exception cref="InvalidOperationException">The bucket is not strong.</exception>
+    ValueTask<long> PutVersionedAsync(string key, T value, CancellationToken cancellationToken = default);
+
+    /// <summary>Puts an entry of a strong bucket, and returns its new <see cref="Entry{T}.Version"/>.</summary>
+    /// <exception cref="InvalidOperationException">The bucket is not strong.</exception>
+    /// <exception cref="AkkaKvConflictException">The key has changed since the read.</exception>
+    ValueTask<long> PutVersionedAsync(Entry<T> entry, T value, CancellationToken cancellationToken = default);
 
     /// <summary>Reads a key, resolves its siblings, and replaces them by the function's result. After a conflict it starts again.</summary>
     /// <remarks>
@@ -62,6 +72,10 @@ public interface IBucket<T>
 
     /// <summary>Like <see cref="KeysAsync"/>, with the values.</summary>
     IAsyncEnumerable<Entry<T>> ScanAsync(string prefix = "", CancellationToken cancellationToken = default);
+
+    /// <summary>Reads the next entries of a range in the order of their keys. They are not a snapshot.</summary>
+    /// <exception cref="ArgumentException">The limit or the continuation is invalid.</exception>
+    ValueTask<RangePage<T>> GetRangeAsync(KeyRange range, CancellationToken cancellationToken = default);
 
     /// <summary>A reset, and then the entry of each key after its writes, without an end. Several writes may make one change.</summary>
     /// <remarks>An expiry is not reported, and a write through an unreachable node is reported late. See docs/using/watching.md.</remarks>

@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Runtime.CompilerServices;
 using AkkaKv.Api.Spelling;
 using AkkaKv.Api.Structures;
@@ -43,12 +44,14 @@ internal sealed class TypedBucket<T>(IAkkaKvClient client, string name, BucketOp
         return ReplaceAsync(KeyOf(key), Codec.Encode(value), timeToLive, cancellationToken);
     }
 
-    public async ValueTask PutAsync(Entry<T> entry, T value, CancellationToken cancellationToken = default)
-    {
-        EntryKey key = KeyOf(entry);
-        PutRequest put = PutOf(Codec.Rewrite(key, value, entry.Sources), entry.Snapshot.Context, options.TimeToLive);
-        _ = (await client.PutAsync(key, put, _concurrent, cancellationToken).ConfigureAwait(false)).Value;
-    }
+    public async ValueTask PutAsync(Entry<T> entry, T value, CancellationToken cancellationToken = default) =>
+        _ = (await client.PutAsync(KeyOf(entry), PutOf(entry, value), _concurrent, cancellationToken).ConfigureAwait(false)).Value;
+
+    public ValueTask<long> PutVersionedAsync(string key, T value, CancellationToken cancellationToken = default) =>
+        PutVersionedAsync(KeyOf(key), PutOf(Codec.Encode(value), context: null, options.TimeToLive), _replacing, cancellationToken);
+
+    public ValueTask<long> PutVersionedAsync(Entry<T> entry, T value, CancellationToken cancellationToken = default) =>
+        PutVersionedAsync(KeyOf(entry), PutOf(entry, value), _concurrent, cancellationToken);
 
     public async ValueTask<T> UpdateAsync(string key, Func<T?, T> update, CancellationToken cancellationToken = default)
     {
@@ -57,7 +60,7 @@ internal sealed class TypedBucket<T>(IAkkaKvClient client, string name, BucketOp
         {
             Entry<T> entry = await GetEntryAsync(key, cancellationToken).ConfigureAwait(false);
             T value = update(entry.Value);
-            PutRequest put = PutOf(Codec.Rewrite(entry.StoredKey, value, entry.Sources), entry.Snapshot.Context, options.TimeToLive);
+            PutRequest put = PutOf(entry, value);
             if (put.ExpiresAt is null && entry.ExpiresAt is { } expiry)
                 put = put with { ExpiresAt = expiry, HasStoredExpiry = true };
             if (await TryPutAsync(entry.StoredKey, put, _updating, attempt, cancellationToken).ConfigureAwait(false))
@@ -130,6 +133,29 @@ internal sealed class TypedBucket<T>(IAkkaKvClient client, string name, BucketOp
         }
     }
 
+    public async ValueTask<RangePage<T>> GetRangeAsync(KeyRange range, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(range);
+        List<Entry<T>> entries = [];
+        KeyQuery? rest = range.QueryOf(name);
+
+        // A node ends a page when its time is up, and a listed key may be deleted before it is read.
+        while (rest is not null && entries.Count < range.Limit)
+        {
+            KeyQuery query = rest with { Limit = range.Limit - entries.Count };
+            KeyList page = (await client.ListKeysAsync(query, cancellationToken).ConfigureAwait(false)).Value;
+            await foreach (Entry<T> entry in ReadAsync(page.Keys, cancellationToken).ConfigureAwait(false))
+            {
+                if (entry.Found)
+                    entries.Add(entry);
+            }
+
+            rest = query.After(page);
+        }
+
+        return new RangePage<T>(entries, rest is null ? null : range.ContinuationOf(rest));
+    }
+
     public async IAsyncEnumerable<BucketChange<T>> WatchAsync(
         string prefix = "", [EnumeratorCancellation] CancellationToken cancellationToken = default)
     {
@@ -168,6 +194,14 @@ internal sealed class TypedBucket<T>(IAkkaKvClient client, string name, BucketOp
             if (await TryPutAsync(key, PutOf(bytes, context, timeToLive), _replacing, attempt, cancellation).ConfigureAwait(false))
                 return;
         }
+    }
+
+    private async ValueTask<long> PutVersionedAsync(EntryKey key, PutRequest put, RequestOptions write, CancellationToken cancellation)
+    {
+        if (!StrongNames.IsStrong(name))
+            throw BucketErrors.NoVersions(name);
+        WriteReceipt receipt = (await client.PutAsync(key, put, write, cancellation).ConfigureAwait(false)).Value;
+        return long.Parse(receipt.Tag!, CultureInfo.InvariantCulture);
     }
 
     /// <returns>False after a conflict and a pause: the caller must read again.</returns>
@@ -230,6 +264,9 @@ internal sealed class TypedBucket<T>(IAkkaKvClient client, string name, BucketOp
 
     private PutRequest PutOf(ReadOnlyMemory<byte> bytes, CausalContext? context, TimeSpan? timeToLive) =>
         new(bytes, Codec.ContentType, context, timeToLive is null ? null : client.Clock.GetUtcNow() + timeToLive);
+
+    private PutRequest PutOf(Entry<T> read, T value) =>
+        PutOf(Codec.Rewrite(read.StoredKey, value, read.Sources), read.Snapshot.Context, options.TimeToLive);
 
     private Entry<T> EntryOf(EntryKey key, KvResult<EntrySnapshot> read) => new(key, read.Value, Codec.Serializer, options.Resolver);
 

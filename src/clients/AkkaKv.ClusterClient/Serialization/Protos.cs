@@ -30,8 +30,14 @@ internal static partial class Protos
     [MapProperty("Request.Timeout", "TimeoutMillis")]
     public static partial V1.ExecuteRequest Of(KvExecute execute);
 
-    [MapNestedProperties(nameof(KvListKeys.Query))]
-    public static partial V1.ListRequest Of(KvListKeys list);
+    [UserMapping(Default = true)]
+    public static V1.ListRequest Of(KvListKeys list)
+    {
+        V1.ListRequest request = AscendingOf(list);
+        if (list.Query.Descending)
+            (request.DescendingLimit, request.Limit) = (request.Limit, 0);
+        return request;
+    }
 
     [MapNestedProperties(nameof(KvPollEvents.Query))]
     [MapProperty("Query.Wait", "WaitMillis")]
@@ -119,6 +125,10 @@ internal static partial class Protos
 
     [MapperIgnoreTarget("Error")]
     private static partial V1.ListResponse Of(KeyList page);
+
+    [MapNestedProperties(nameof(KvListKeys.Query))]
+    [MapperIgnoreTarget(nameof(V1.ListRequest.DescendingLimit))]
+    private static partial V1.ListRequest AscendingOf(KvListKeys list);
 
     [MapperIgnoreTarget("Error")]
     private static partial V1.PollResponse Of(KeyEventPage page);

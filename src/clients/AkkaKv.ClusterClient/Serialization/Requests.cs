@@ -61,6 +61,7 @@ internal static class Requests
     {
         var query = new KeyQuery(list.Bucket) { Prefix = list.Prefix.Memory, Limit = list.Limit, Cursor = list.Cursor };
         query = query with { From = list.From.Memory, Before = list.Before.Memory, Sorted = list.Sorted };
+        query = list.HasDescendingLimit ? query with { Descending = true, Limit = list.DescendingLimit } : query;
         return new(query) { ResultBytesMax = list.HasResultBytesMax ? list.ResultBytesMax : null };
     }
 

@@ -23,13 +23,13 @@ public sealed record Listing(IReadOnlyList<IndexedKey> Keys)
     public bool IsUnavailable { get; init; }
 
     /// <summary>Joins the listings by name of all partitions. It ends where the shortest one does, so it has no gap.</summary>
-    public static Listing Join(IReadOnlyList<Listing> partitions)
+    public static Listing Join(IReadOnlyList<Listing> partitions, IndexQuery query)
     {
         byte[]? last = partitions.Select(static one => one.LastName)
-            .Min(Comparer<byte[]?>.Create(static (left, right) => left.AsSpan().SequenceCompareTo(right)));
+            .Min(Comparer<byte[]?>.Create((left, right) => query.Compare(left, right)));
         List<IndexedKey> keys = [.. partitions.SelectMany(static one => one.Keys)];
-        keys.RemoveAll(one => last is not null && one.Key.Name.Span.SequenceCompareTo(last) > 0);
-        keys.Sort(static (left, right) => left.Key.Name.Span.SequenceCompareTo(right.Key.Name.Span));
+        keys.RemoveAll(one => last is not null && query.Compare(one.Key.Name.Span, last) > 0);
+        keys.Sort((left, right) => query.Compare(left.Key.Name.Span, right.Key.Name.Span));
         return new Listing(keys) { LastName = last, IsUnavailable = partitions.Any(static one => one.IsUnavailable) };
     }
 }
@@ -58,13 +58,15 @@ internal sealed class ListingTally(IndexPart?[] parts, Func<string, int> ownersO
         };
     }
 
-    public Listing ByName()
+    public Listing ByName(IndexQuery query)
     {
         StoreKey? last = Cut.Select(static part => part.Keys[^1].Key).Min(Comparer<StoreKey>.Create(CompareByName));
         return new Listing(Compare(key => last is null || CompareByName(key, last) <= 0, CompareByName))
         {
             LastName = last?.Name.ToArray(),
         };
+
+        int CompareByName(StoreKey left, StoreKey right) => query.Compare(left.Bytes.Span, right.Bytes.Span);
     }
 
     public Listing Sums()
@@ -90,8 +92,6 @@ internal sealed class ListingTally(IndexPart?[] parts, Func<string, int> ownersO
 
         return new Listing(unsure) { Buckets = agreed, Disputed = disputed };
     }
-
-    private static int CompareByName(StoreKey left, StoreKey right) => left.Bytes.Span.SequenceCompareTo(right.Bytes.Span);
 
     // All that have answered. The value of a register counts only when a majority has it.
     private int NeededFor(string bucket)

@@ -65,6 +65,16 @@ public sealed class ScanCoordinator : Actor
     public override void Start(IActorContext context)
     {
         _query = _plan.Query is { } query ? query with { NowMillis = context.ClusterNow.ToUnixTimeMilliseconds() } : null;
+        if (_plan.Ring.Formats < FormatLevel.OneProtocol && _query is not null)
+        {
+            _query = _query with { WithoutGrouped = false };
+            if (_query.Descending)
+            {
+                Reply(context, new ListingResponse(RequestErrors.DescendingTooEarly()));
+                return;
+            }
+        }
+
         for (int rank = 0; rank < _owners.Length; rank++)
         {
             if (!_plan.Reachable.Contains(_owners[rank]))
@@ -155,8 +165,13 @@ public sealed class ScanCoordinator : Actor
     private void End(IActorContext context)
     {
         bool isComplete = _plan.Quorums.All(IsMet);
-        context.Send(_plan.ReplyTo, _query is null ? new ScanResponse(PageOf(isComplete))
-            : new ListingResponse(isComplete ? ListingOf(_query.View) : NodeErrors.KeysMissing(Missing)));
+        Reply(context, _query is null ? new ScanResponse(PageOf(isComplete))
+            : new ListingResponse(isComplete ? ListingOf(_query) : NodeErrors.KeysMissing(Missing)));
+    }
+
+    private void Reply(IActorContext context, Message response)
+    {
+        context.Send(_plan.ReplyTo, response);
         context.Send(_plan.Gateway, new RequestEnded(RequestKind.Read, Latency: null, _plan.Ring.Epoch));
         context.Stop();
     }
@@ -167,12 +182,13 @@ public sealed class ScanCoordinator : Actor
         return new([.. all.Keys.Select(static one => new EntryKey(one.Key.Bucket, one.Key.Name))], all.NextHash, isComplete, Missing);
     }
 
-    private Listing ListingOf(IndexView view)
+    private Listing ListingOf(IndexQuery query)
     {
         var tally = new ListingTally(_parts, OwnersOf);
-        if (view == IndexView.ByHash)
+        if (query.View == IndexView.ByHash)
             return tally.ByHash(_plan.Cursor, _lastHash);
-        Listing whole = _hasPlainScan ? new([]) { IsUnavailable = true } : view == IndexView.ByName ? tally.ByName() : tally.Sums();
+        Listing whole = _hasPlainScan ? new([]) { IsUnavailable = true }
+            : query.View == IndexView.ByName ? tally.ByName(query) : tally.Sums();
         return whole with { NextHash = _lastHash == ulong.MaxValue ? null : _lastHash + 1 };
     }
 

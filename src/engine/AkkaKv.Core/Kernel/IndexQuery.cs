@@ -38,6 +38,16 @@ public sealed record IndexQuery(IndexView View, int Limit)
     /// <summary>Every record with an entry in memory counts, also a deleted or an unexamined one.</summary>
     public bool WithDeleted { get; init; }
 
+    /// <summary>By name: the last keys, and the last one first. It needs the format level 5.</summary>
+    public bool Descending { get; init; }
+
+    /// <summary>By name: the answer may leave out the registers that are <see cref="IndexState.IsGrouped"/>.</summary>
+    public bool WithoutGrouped { get; init; }
+
+    /// <summary>Compares two names, or two keys of one bucket, in the order of the answer.</summary>
+    public int Compare(ReadOnlySpan<byte> left, ReadOnlySpan<byte> right) =>
+        Descending ? right.SequenceCompareTo(left) : left.SequenceCompareTo(right);
+
     public bool Includes(ReadOnlySpan<byte> name) =>
         name.SequenceCompareTo(From.Span) >= 0 && (Before.IsEmpty || name.SequenceCompareTo(Before.Span) < 0);
 }

@@ -39,6 +39,9 @@ public readonly record struct IndexState(Presence Presence, ulong Version, long 
     /// <summary>The bytes of the value outside its record.</summary>
     public uint PageBytes { get; init; }
 
+    /// <summary>A register whose keys all begin with its tag, so they sort where it does. False is always right.</summary>
+    public bool IsGrouped { get; init; }
+
     /// <summary>The same object at a time in Unix milliseconds.</summary>
     public IndexState At(long nowMillis) => ExpiresAtMillis == 0 || nowMillis < ExpiresAtMillis
         ? this

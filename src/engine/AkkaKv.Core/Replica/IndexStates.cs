@@ -96,8 +96,21 @@ public static class IndexStates
         { Keys: [] } when !set.HasPaths => With(Presence.Deleted),
         { Keys: [], Locks: [] } when StrongNames.TagOf(key.Name.Span).IsEmpty => OfKeyInTree(key, set),
         { Keys: [var only] } when StrongNames.TagOf(key.Name.Span).IsEmpty => With(Presence.Plain, only.Value.ExpiresAtMillis),
+        { } content when !set.HasPaths => With(Presence.Unsure) with { IsGrouped = IsGrouped(key, content) },
         _ => With(Presence.Unsure),
     };
+
+    private static bool IsGrouped(StoreKey register, RegisterContent content)
+    {
+        ReadOnlySpan<byte> tag = StrongNames.TagOf(register.Name.Span);
+        foreach (KeyEntry key in content.Keys)
+        {
+            if (!key.Name.Span.StartsWith(tag))
+                return false;
+        }
+
+        return !tag.IsEmpty;
+    }
 
     private static IndexState OfKeyInTree(StoreKey key, SiblingSet set)
     {

@@ -39,6 +39,7 @@ internal enum EntryTraits : byte
     /// <summary>This process has written the record.</summary>
     Written = 16,
 
+    Grouped = 32,
     Replaceable = 128,
 }
 
@@ -105,6 +106,7 @@ internal sealed class IndexEntries
         return new IndexState(entry.Presence, entry.Version, entry.Has(EntryTraits.Expires) ? TimesOf(number).ExpiresAtMillis : 0)
         {
             PageBytes = entry.Has(EntryTraits.Paged) ? _pageBytes[number] : 0,
+            IsGrouped = entry.Has(EntryTraits.Grouped),
         };
     }
 
@@ -120,6 +122,7 @@ internal sealed class IndexEntries
             _pageBytes.Remove(number);
         entry.Set(EntryTraits.Expires, state.ExpiresAtMillis != 0);
         entry.Set(EntryTraits.Paged, state.PageBytes != 0);
+        entry.Set(EntryTraits.Grouped, state.IsGrouped);
     }
 
     public KeySum SumOf(int number, in IndexState state) => KeySum.Of(this[number].HashTop, state, this[number].RecordBytes);

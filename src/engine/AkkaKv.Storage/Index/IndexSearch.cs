@@ -137,8 +137,10 @@ internal sealed class IndexSearch(KeyIndex index, IndexEntries entries, KeyOrder
     private IEnumerable<LeafRun> Runs(byte[] from, byte[] before)
     {
         ((int first, int start), (int last, int end)) = (order.Seek(_leaves, from), order.Seek(_leaves, before));
-        for (int leaf = first; leaf <= last && leaf < _leaves.Count; leaf++)
+        int final = Math.Min(last, _leaves.Count - 1);
+        for (int step = 0; step <= final - first; step++)
         {
+            int leaf = query.Descending ? final - step : first + step;
             var run = new LeafRun(_leaves[leaf], leaf == first ? start : 0, leaf == last ? end : _leaves[leaf].Count);
             if (run.Start < run.End)
                 yield return run;
@@ -149,10 +151,11 @@ internal sealed class IndexSearch(KeyIndex index, IndexEntries entries, KeyOrder
     {
         foreach ((OrderLeaf leaf, int start, int end) in Runs(from, before))
         {
-            for (int at = start; at < end && ListedIn(leaf) > 0; at++)
+            for (int step = 0; step < end - start && ListedIn(leaf) > 0; step++)
             {
-                if (IsListed(leaf.Numbers[at]))
-                    yield return leaf.Numbers[at];
+                int number = leaf.Numbers[query.Descending ? end - 1 - step : start + step];
+                if (IsListed(number))
+                    yield return number;
             }
         }
     }
@@ -166,9 +169,10 @@ internal sealed class IndexSearch(KeyIndex index, IndexEntries entries, KeyOrder
         _unexaminedBytes += entries[number].RecordBytes;
     }
 
-    private int ListedIn(OrderLeaf leaf) => query.WithDeleted ? leaf.Count : leaf.Sum.Listed;
+    private int ListedIn(OrderLeaf leaf) => query.WithDeleted ? leaf.Count : leaf.Sum.Listed - (query.WithoutGrouped ? leaf.Grouped : 0);
 
-    private bool IsListed(int number) => query.WithDeleted || StateOf(number).Presence != Presence.Deleted;
+    private bool IsListed(int number) => query.WithDeleted
+        || (StateOf(number) is { Presence: not Presence.Deleted } state && !(query.WithoutGrouped && state.IsGrouped));
 
     private IndexState StateOf(int number) => entries.StateOf(number).At(query.NowMillis);
 

@@ -22,6 +22,9 @@ internal sealed class OrderLeaf(int id)
     /// <summary>As if no entry had expired.</summary>
     public KeySum Sum { get; private set; }
 
+    /// <summary>The entries that are <see cref="IndexState.IsGrouped"/>.</summary>
+    public int Grouped { get; private set; }
+
     /// <summary>No entry expires before these Unix milliseconds.</summary>
     public long ExpiryMin { get; private set; } = long.MaxValue;
 
@@ -58,6 +61,7 @@ internal sealed class OrderLeaf(int id)
     {
         IndexState state = entries.StateOf(number);
         Sum = Sum.Plus(entries.SumOf(number, state), times);
+        Grouped += state.IsGrouped ? times : 0;
         if (state.ExpiresAtMillis != 0)
             ExpiryMin = Math.Min(ExpiryMin, state.ExpiresAtMillis);
     }
@@ -69,7 +73,7 @@ internal sealed class OrderLeaf(int id)
             return true;
 
         // The entry with that expiry may have been overwritten since.
-        (Sum, ExpiryMin) = (default, long.MaxValue);
+        (Sum, Grouped, ExpiryMin) = (default, 0, long.MaxValue);
         foreach (int number in Numbers)
             Tally(entries, number, 1);
         return nowMillis < ExpiryMin;

@@ -13,6 +13,9 @@ internal static class IndexEntryFormat
     private const int HeaderBytes = 8;
     private const int StateBytes = 16;
 
+    // In the place of the expiry, which a register with a tag does not use. An earlier release reads it as a time after the year 9999.
+    private const long Grouped = (1L << 48) - 1;
+
     public static int SizeOf(RecordType type, int keyBytes, int objectBytes, Presence presence = default) =>
         HeaderBytes + keyBytes + (HasObject(type) ? objectBytes : presence == Presence.Unexamined ? 0 : StateBytes);
 
@@ -30,7 +33,8 @@ internal static class IndexEntryFormat
         if (state.Presence == Presence.Unexamined)
             return;
         BinaryPrimitives.WriteUInt64LittleEndian(target[(HeaderBytes + key.Length)..], state.Version);
-        BinaryPrimitives.WriteInt64LittleEndian(target[(HeaderBytes + key.Length + sizeof(ulong))..], state.ExpiresAtMillis);
+        BinaryPrimitives.WriteInt64LittleEndian(
+            target[(HeaderBytes + key.Length + sizeof(ulong))..], state.IsGrouped ? Grouped : state.ExpiresAtMillis);
     }
 
     /// <summary>Takes the next entry from the start of the entries. The object of a put is empty.</summary>
@@ -52,11 +56,19 @@ internal static class IndexEntryFormat
         ReadOnlySpan<byte> key = entries.Slice(HeaderBytes, keyBytes), rest = entries[(HeaderBytes + keyBytes)..size];
         record = new RecordView(type, default, key, HasObject(type) ? rest : [], RecordFormat.SizeOf(keyBytes, (int)objectBytes))
         {
-            State = presence == Presence.Unexamined ? default : new IndexState(
-                presence, BinaryPrimitives.ReadUInt64LittleEndian(rest), BinaryPrimitives.ReadInt64LittleEndian(rest[sizeof(ulong)..])),
+            State = presence == Presence.Unexamined ? default : StateOf(presence, rest),
         };
         entries = entries[size..];
         return true;
+    }
+
+    private static IndexState StateOf(Presence presence, ReadOnlySpan<byte> bytes)
+    {
+        var state = new IndexState(
+            presence, BinaryPrimitives.ReadUInt64LittleEndian(bytes), BinaryPrimitives.ReadInt64LittleEndian(bytes[sizeof(ulong)..]));
+        return state is { Presence: Presence.Unsure, ExpiresAtMillis: Grouped }
+            ? state with { ExpiresAtMillis = 0, IsGrouped = true }
+            : state;
     }
 
     private static bool HasObject(RecordType type) => !RecordTypes.IsPut(type);

@@ -17,6 +17,8 @@ internal static class ScanMessages
         int longest = Math.Max(query.From.Length, query.Before.Length);
         Fields.Require(longest <= IndexQuery.BoundBytesMax, "a bound is at most one byte longer than a name", longest);
         Fields.Require(query.Limit is >= 1 and <= KeyQuery.LimitMax, "a query asks for 1 to 1000 keys", query.Limit);
+        bool isByName = query.View == IndexView.ByName;
+        Fields.Require(isByName || !(query.Descending || query.WithoutGrouped), "only a query by name has an order", (int)query.View);
     }
 
     [Checks]

@@ -88,6 +88,7 @@ internal static class Parameters
         "from" => Of(Text(), "Only this key and those after it, in the order of their bytes."),
         "before" => Of(Text(), "Only the keys before this one."),
         "sorted" => Of(Flag(), "Lists the keys in the order of their bytes."),
+        "descending" => Of(Flag(), "Lists the keys sorted, and the last one first."),
         "prefix" => Of(Text(), "Only the keys that begin with these bytes. `+` is a plus sign, not a space."),
         "cursor" => Of(Text(), "The cursor of the last response, from any node."),
         "limit" => Of(Number(1, KeyQuery.LimitMax), "The most keys of the page."),

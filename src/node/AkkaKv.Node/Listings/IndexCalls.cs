@@ -40,6 +40,22 @@ internal sealed class IndexCalls(ListingSource source, KeyQuery query, Cancellat
     /// <summary>The indexes know strong keys with a tag only by that tag, so their order and their ranges do not apply.</summary>
     public bool HasTags { get; private set; }
 
+    /// <summary>The names of the query's range in its order. If it begins among the keys of a register, it includes that.</summary>
+    public IndexQuery OrderedRange
+    {
+        get
+        {
+            IndexQuery range = RangeOf(query) with { Descending = query.Descending };
+            ReadOnlySpan<byte> tag = StrongNames.IsStrong(query.Bucket) ? StrongNames.TagOf(range.From.Span) : default;
+            return !tag.IsEmpty && range.From.Span.StartsWith(tag) ? range with { From = tag.ToArray() } : range;
+        }
+    }
+
+    /// <summary>The registers that may have keys of the range. A prefix with a whole tag names one.</summary>
+    public IndexQuery TagRange => RangeOf(new KeyQuery(query.Bucket) { Prefix = PrefixTag is [] ? TagStart : PrefixTag });
+
+    private byte[] PrefixTag => StrongNames.TagOf(query.Prefix.Span).ToArray();
+
     public bool IsLate => IsLateSince(_began);
 
     public bool IsLateSince(long timestamp) => source.Clock.GetElapsedTime(timestamp) >= PageTime;
@@ -54,7 +70,8 @@ internal sealed class IndexCalls(ListingSource source, KeyQuery query, Cancellat
         try
         {
             Width = places + 1;
-            await FindTagsAsync();
+            if (!query.Sorted && _range is not { From.IsEmpty: true, Before.IsEmpty: true })
+                await FindTagsAsync();
             _began = source.Clock.GetTimestamp();
             return KvResult<T>.Success(await work());
         }
@@ -86,16 +103,25 @@ internal sealed class IndexCalls(ListingSource source, KeyQuery query, Cancellat
     }
 
     /// <summary>The first keys of all partitions by name.</summary>
-    public async Task<Listing> FirstByNameAsync(int limitOfEach)
+    public async Task<Listing> FirstByNameAsync(IndexQuery range, int limitOfEach)
     {
+        range = range with { View = IndexView.ByName, Limit = limitOfEach };
         List<Listing> answers = [];
         for (ulong? next = 0; next is { } from; next = answers[^1].NextHash)
         {
-            var some = await AskManyAsync(from, Width, hash => AskAsync(query.Bucket, hash, IndexView.ByName, limitOfEach));
+            var some = await AskManyAsync(from, Width, hash => source.Ask(query.Bucket, hash, range, cancellation));
             answers.AddRange(some.Select(static answer => answer.Value));
         }
 
-        return Listing.Join(answers);
+        return Listing.Join(answers, range);
+    }
+
+    /// <summary>Widens the range of <see cref="AskAsync"/> to all registers with a tag, if the bucket has any.</summary>
+    public async Task FindTagsAsync()
+    {
+        HasTags = StrongNames.IsStrong(query.Bucket) && (PrefixTag is not []
+            || await FirstByNameAsync(TagRange, limitOfEach: 1) is not { Keys.Count: 0, LastName: null, IsUnavailable: false });
+        _range = RangeOf(HasTags ? new KeyQuery(query.Bucket) { Prefix = PrefixTag } : query);
     }
 
     // No name is as long as a bound that is cut, so cutting changes no comparison.
@@ -110,17 +136,6 @@ internal sealed class IndexCalls(ListingSource source, KeyQuery query, Cancellat
         };
 
         static byte[] Cut(ReadOnlyMemory<byte> bound) => bound[..Math.Min(bound.Length, IndexQuery.BoundBytesMax)].ToArray();
-    }
-
-    // A prefix with a whole tag names one register. Otherwise each register with a tag may have keys of the range.
-    private async Task FindTagsAsync()
-    {
-        if (!StrongNames.IsStrong(query.Bucket) || (!query.Sorted && _range is { From.IsEmpty: true, Before.IsEmpty: true }))
-            return;
-        (var all, byte[] tag) = (new KeyQuery(query.Bucket), StrongNames.TagOf(query.Prefix.Span).ToArray());
-        _range = RangeOf(all with { Prefix = TagStart });
-        HasTags = tag.Length > 0 || await FirstByNameAsync(limitOfEach: 1) is not { Keys.Count: 0, LastName: null, IsUnavailable: false };
-        _range = RangeOf(HasTags ? all with { Prefix = tag } : query);
     }
 
     private int PartitionOf(ulong hash) => new Token(hash).PartitionIn(source.Partitions);

@@ -15,7 +15,7 @@ internal sealed class KeyCounting(ListingSource source, KeyQuery? query, Cancell
     // Sums also differ while a write is under way, and asking again costs far less than listing a partition.
     private const int Attempts = 8;
 
-    private readonly IndexCalls _calls = new(source, query is null ? new KeyQuery("") : query with { Sorted = false }, cancellation);
+    private readonly IndexCalls _calls = new(source, query is null ? new KeyQuery("") : query.Unsorted(), cancellation);
     private readonly SortedDictionary<string, BucketUsage> _usage = new(StringComparer.Ordinal);
     private ulong? _cursor = query?.Cursor ?? 0;
 

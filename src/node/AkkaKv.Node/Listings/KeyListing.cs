@@ -1,14 +1,10 @@
 using AkkaKv.Api;
-using AkkaKv.Core.Kernel;
 
 namespace AkkaKv.Node.Listings;
 
 /// <summary>Makes one page of <see cref="IKeyLister.ListKeysAsync"/>.</summary>
 internal sealed class KeyListing(ListingSource source, KeyQuery query, CancellationToken cancellation)
 {
-    private static readonly Comparer<EntryKey> ByName =
-        Comparer<EntryKey>.Create(static (left, right) => left.Name.Span.SequenceCompareTo(right.Name.Span));
-
     private readonly IndexCalls _calls = new(source, query, cancellation);
     private readonly List<EntryKey> _keys = [];
 
@@ -16,14 +12,8 @@ internal sealed class KeyListing(ListingSource source, KeyQuery query, Cancellat
     {
         { Limit: < 1 or > KeyQuery.LimitMax } => new(RequestErrors.ListLimit(query.Limit)),
         { Sorted: true, Cursor: not 0 } => new(RequestErrors.SortedCursor()),
-        _ => _calls.RunAsync<KeyList>(query.Sorted ? ByNameAsync : ByHashAsync),
+        _ => _calls.RunAsync<KeyList>(query.Sorted ? new SortedPage(_calls).RunAsync : ByHashAsync),
     };
-
-    private static KeyList PageUpTo(IReadOnlyList<EntryKey> keys, ReadOnlyMemory<byte> lastName) =>
-        new(keys, NextCursor: null) { NextFrom = (byte[])(lastName.IsEmpty ? [] : [.. lastName.Span, 0]) };
-
-    private static string Skipping(StoreKey key) =>
-        $" To leave this key out, continue with the cursor {ListCursor.Of(PageUpTo([], key.Name))}.";
 
     private async Task<KeyList> ByHashAsync()
     {
@@ -38,42 +28,5 @@ internal sealed class KeyListing(ListingSource source, KeyQuery query, Cancellat
         }
 
         return new KeyList(_keys, walk.Cursor);
-    }
-
-    private async Task<KeyList> ByNameAsync()
-    {
-        // The keys of a page are spread evenly over the partitions. With four standard deviations more, few pages are short.
-        double share = (double)query.Limit / source.Partitions;
-        int limitOfEach = Math.Min(query.Limit, (int)(share + (4 * Math.Sqrt(share)) + 3));
-        if (_calls.HasTags || await _calls.FirstByNameAsync(limitOfEach) is not { IsUnavailable: false } first)
-            return await SortAllAsync();
-        int done = 0;
-        try
-        {
-            await foreach ((int at, LiveKey[] live, bool isLate) in new KeyResolver(_calls, Skipping).ResolveAsync(first.Keys))
-            {
-                // A register with a tag may have appeared since the search for them. Its keys belong elsewhere.
-                _keys.AddRange(live.Select(static one => one.Key).Where(key => key.Name.Span.SequenceEqual(first.Keys[at].Key.Name.Span)));
-                done = at + 1;
-                if (_keys.Count == query.Limit || isLate)
-                    break;
-            }
-        }
-        catch (AkkaKvException) when (done > 0)
-        {
-            // As above.
-        }
-
-        return PageUpTo(_keys, done < first.Keys.Count ? first.Keys[done - 1].Key.Name : first.LastName);
-    }
-
-    // Without the order of the indexes, each page visits the whole range and keeps its first keys.
-    private async Task<KeyList> SortAllAsync()
-    {
-        (var first, bool hasMore) = (new SortedSet<EntryKey>(ByName), false);
-        await new HashWalk(_calls, query.Bucket, 0, Keep).RunAsync();
-        return PageUpTo([.. first], hasMore ? first.Max!.Name : default);
-
-        void Keep(LiveKey live) => hasMore |= first.Add(live.Key) && first.Count > query.Limit && first.Remove(first.Max!);
     }
 }

@@ -31,7 +31,7 @@ internal sealed class KeyResolver(IndexCalls calls, Func<StoreKey, string> skipp
 
             if (reads.Count == 0)
             {
-                var next = keys.Skip(at).Where(static key => !key.HasValue).Take(calls.Width);
+                var next = keys.Skip(at).Where(static key => !key.HasValue).Take(Math.Min(calls.Width, calls.Query.Limit));
                 reads = new(await Task.WhenAll(next.Select(key => ReadAsync(key, isLarge: false))));
                 await Task.Yield();
             }
