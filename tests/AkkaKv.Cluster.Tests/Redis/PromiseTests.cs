@@ -23,8 +23,8 @@ public sealed class PromiseTests(ITestOutputHelper output)
         string[] winners = await Task.WhenAll(Keys.Select(key => OnThreadAsync(() =>
             sides.Where(side => Ask(side, $"set {key} {side.Name}") == "+OK").ToArray().ShouldHaveSingleItem().Name)));
         string shared = KvHttp.PathOf("db0", Keys[Array.IndexOf(winners, sides[0].Name)]);
-        foreach (NodeProcess side in sides)
-            (await side.Http.PutAsync(shared, sides[0].Name)).Status.ShouldBe(204);
+        (await sides[0].Http.PutAsync(shared, sides[0].Name)).Status.ShouldBe(204);
+        (await sides[1].Http.PutAsync(shared, sides[1].Name)).Status.ShouldBe(503);
         mesh.Heal();
         await cluster.WaitWholeAsync();
 

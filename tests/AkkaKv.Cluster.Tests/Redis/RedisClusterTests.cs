@@ -1,3 +1,5 @@
+using AkkaKv.Api;
+using AkkaKv.Client;
 using AkkaKv.Cluster.Tests.Faults;
 using AkkaKv.Cluster.Tests.Http;
 using AkkaKv.Cluster.Tests.Processes;
@@ -96,7 +98,7 @@ public sealed class RedisClusterTests(ITestOutputHelper output, SharedCluster sh
         Should.Throw<IOException>(second.Read);
     });
 
-    // With four nodes some primaries forward the write. A value with a smaller N is on the first owners only.
+    // With four nodes some primaries forward the write. A copy with a smaller N is on the first owners only.
     [Fact]
     [Trait(Tier.Name, Tier.Full)]
     public Task A_SET_also_replaces_a_value_that_its_coordinator_has_missed() =>
@@ -104,10 +106,12 @@ public sealed class RedisClusterTests(ITestOutputHelper output, SharedCluster sh
         {
             string[] keys = [.. Enumerable.Range(0, 80).Select(number => $"key-{number}")];
             using var client = new RawClient(cluster.Nodes[0].ClientPort());
+            using var api = AkkaKvClient.Connect(cluster.Nodes[1].Url);
+            var copy = new PutRequest("missed"u8.ToArray()) { WrittenAt = DateTimeOffset.UtcNow };
             foreach ((int number, string key) in keys.Index())
             {
                 (string quorum, int n) = number % 2 == 0 ? ("3 2", 1) : ("1 3", 2);
-                (await cluster.Nodes[1].Http.PutAsync(KvHttp.PathOf("db0", key, $"?n={n}&r=1&w={n}"), "missed")).Status.ShouldBe(204);
+                (await api.PutAsync(EntryKey.FromText("db0", key), copy, new(n, R: 1, W: n))).Error.ShouldBeNull();
                 client.Pipeline($"kv.quorum {quorum} strict", $"set {key} new ex 1000").ShouldBe(["+OK", "+OK"]);
             }
 

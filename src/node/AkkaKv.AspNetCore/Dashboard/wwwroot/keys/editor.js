@@ -25,7 +25,7 @@ export function editorCard(entry) {
   const deletion = button('Delete', () => remove(entry), { style: 'danger', refusal: refusal('delete', entry) });
   if (entry.isStream) return card('Edit', note('Only the commands of Redis change a stream.'), row(deletion));
   if (draft.base.isPaged && !draft.base.data) return card('Edit', note('This value is too large to edit as text.'), row(deletion));
-  const canConflict = values.length > 0 && !entry.isStrong && types[draft.type].contentType !== structuredType;
+  const canConflict = values.length > 0 && !entry.isOrdered && types[draft.type].contentType !== structuredType;
   return card('Edit', form(() => save(entry, draft.context),
     draft.context !== entry.context && banner('warning', 'The key has changed since you began to edit.',
       'A save does not replace the newer value.', row(
@@ -52,7 +52,7 @@ async function save(entry, context) {
   const headers = {
     'Content-Type': contentTypeOf(entry.draft),
     ...!ttl && expiresAt && { 'X-AkkaKv-Expires': expiresAt },
-    ...entry.isStrong && !context && { 'If-None-Match': '*' },
+    ...entry.isOrdered && !context && { 'If-None-Match': '*' },
   };
   await entry.write('PUT', { context, ttl, headers, body: types[type].encode(text) });
   return 'Saved.';

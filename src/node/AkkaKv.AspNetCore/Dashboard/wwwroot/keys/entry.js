@@ -33,6 +33,9 @@ export class Entry {
 
   constructor({ bucket, key }) {
     Object.assign(this, { bucket, key, isStrong: bucket.startsWith('strong:'), query: `?key=${toPercent(key)}` });
+
+    // In these buckets a write without a context replaces the value, instead of making a sibling.
+    this.isOrdered = this.isStrong || /^(db(\d|1[0-5])|memcached)$/.test(bucket);
   }
 
   get isWatched() {
