@@ -43,7 +43,7 @@ internal sealed class MixedClients(SimWorld world)
 
     public void UseTested(Action next) => Tested.Read(read =>
     {
-        if (read is { Siblings: [var only] } && (string?)JsonNode.Parse(only.Value.Span)!["log"] is { } log)
+        if (read is { Siblings: [var only] } && (string?)(JsonNode.Parse(only.Value.Span)!["log"] as JsonValue) is { } log)
             Tested.Put("swap", number => new Update().Test("/log", log).Replace("/log", $"{log}{number},").ToPut(), default, next);
         else
             Tested.Run("hsetnx log 0,", next);
