@@ -145,7 +145,7 @@ public abstract partial class ClientContract
     }
 
     [Fact]
-    public async Task A_write_after_a_read_keeps_the_expiry_and_a_blind_one_replaces_everything()
+    public async Task A_write_after_a_read_keeps_the_expiry_and_the_unknown_members_and_a_blind_one_replaces_both()
     {
         IBucket<Ticket> tickets = client.Bucket<Ticket>(StrongNames.Prefix + _name);
         StrongStep newer = PutStep("read", """{"Holder":"ada","Meal":"fish"}""") with
@@ -164,7 +164,7 @@ public abstract partial class ClientContract
         });
 
         (StepResult read, StepResult blind) = ((await Strong.GetAsync("read")).Value, (await Strong.GetAsync("blind")).Value);
-        JsonSerializer.Deserialize<Ticket>(read.Value.Span).ShouldBe(new Ticket("eve"));
+        JsonSerializer.Deserialize<Dictionary<string, string>>(read.Value.Span)!.Values.ShouldBe(["eve", "fish"], ignoreOrder: true);
         (read.ExpiresAt, blind.ExpiresAt, Encoding.UTF8.GetString(blind.Value.Span)).ShouldBe((expiry.ShouldNotBeNull(), null, """{"Holder":"bob"}"""));
     }
 
