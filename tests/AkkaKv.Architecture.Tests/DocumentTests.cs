@@ -60,6 +60,14 @@ public sealed partial class DocumentTests
     }
 
     [Fact]
+    public void The_index_of_decisions_lists_each_once()
+    {
+        string index = TextOf("docs/adr/README.md");
+        foreach (string? page in SourceTree.Files("docs/adr", "0*.md").Select(Path.GetFileName))
+            (index.Split($"]({page})").Length - 1).ShouldBe(1, $"docs/adr/README.md must link to {page} once");
+    }
+
+    [Fact]
     public void The_pages_that_the_product_names_exist()
     {
         string[] files = [.. SourceTree.CSharpFiles("src"), .. SourceTree.Files("deploy", "*"), .. SourceTree.Files("hocon", "*")];

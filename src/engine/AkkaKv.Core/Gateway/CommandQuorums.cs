@@ -5,7 +5,7 @@ using AkkaKv.Core.Ring;
 
 namespace AkkaKv.Core.Gateway;
 
-/// <summary>Fits the quorums of a bucket with its own N to the ring's owners, which alone vote. See ADR 120.</summary>
+/// <summary>Fits the quorums of a bucket with its own N to the ring's owners, which alone vote. See ADR 102.</summary>
 /// <remarks>That depends on the bucket alone, so all its commands take the same path.</remarks>
 internal static class CommandQuorums
 {

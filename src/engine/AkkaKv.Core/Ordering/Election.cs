@@ -277,7 +277,7 @@ internal sealed class Election(PartitionView view, Action<IActorContext> confirm
     }
 
     // Confirming an idle term would double the time of a write. While all links stay, a rival's pre-vote arrives here, and
-    // the owners delay its bid for as long as a pause of this process could go unnoticed. See ADR 132.
+    // the owners delay its bid for as long as a pause of this process could go unnoticed. See ADR 84.
     private bool IsUncontested(IActorContext context) =>
         !IsBusy && view.Unreachable == 0 && _confirmedAt > _viewChangedAt && view.Acceptor.Promised == Term
         && view.Candidates[0] == context.Self.Node && context.Clock.WasAwake(_confirmedAt, context.Now);

@@ -6,7 +6,7 @@ using AkkaKv.Core.Versions;
 
 namespace AkkaKv.Core.Ordering;
 
-/// <summary>Brings a committed write to an owner that only a bucket's larger N has. It never votes. See ADR 120.</summary>
+/// <summary>Brings a committed write to an owner that only a bucket's larger N has. It never votes. See ADR 102.</summary>
 /// <remarks>Anti-entropy does not cover that owner, so it gets a hint unless it confirms its copy.</remarks>
 internal sealed class FurtherCopy(PartitionView view, Address order, StoreKey key, ReadOnlyMemory<byte> bytes, NodeId owner) : Actor
 {

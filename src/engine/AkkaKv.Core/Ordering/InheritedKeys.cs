@@ -6,7 +6,7 @@ using AkkaKv.Core.Versions;
 
 namespace AkkaKv.Core.Ordering;
 
-/// <summary>What the other owners have of earlier terms, as far as that saves the primary a read. See ADR 102 and ADR 132.</summary>
+/// <summary>What the other owners have of earlier terms, as far as that saves the primary a read. See ADR 102 and ADR 84.</summary>
 /// <remarks>
 /// A SET needs no read if its key has no intent. The race that this prevents:
 /// 1. a transaction reads A, and stores its intent for A on a majority, while that for B is delayed;

@@ -3,7 +3,7 @@ using AkkaKv.Core.Kernel;
 
 namespace AkkaKv.Core.Replica;
 
-/// <summary>Sums up the ordinary keys of a replica with their versions, and its dead keys. See ADR 132.</summary>
+/// <summary>Sums up the ordinary keys of a replica with their versions, and its dead keys. See ADR 84.</summary>
 /// <remarks>If two replicas have the same digest, a key without a record on one of them has no value and no intent on the other.</remarks>
 internal static class KeyDigest
 {

@@ -1,6 +1,6 @@
 namespace AkkaKv.Core.Ring;
 
-/// <summary>What the members have agreed about commands without a majority. The numbers are stored. See ADR 120.</summary>
+/// <summary>What the members have agreed about commands without a majority. The numbers are stored. See ADR 102.</summary>
 public enum MajorityRule : byte
 {
     /// <summary>The cluster was founded below format level 4. It acts as <see cref="Default"/>.</summary>

@@ -22,7 +22,7 @@ internal enum StoreState
 /// <param name="Name">That of the node, or the address of a silent process.</param>
 internal sealed record StoreAnswer(string Name, StoreState State, bool IsSeed = false);
 
-/// <summary>Decides whether a process with an empty directory may found the store. See ADR 129.</summary>
+/// <summary>Decides whether a process with an empty directory may found the store. See ADR 78.</summary>
 internal static class FoundingRules
 {
     /// <param name="others">The other seeds and members of the Akka cluster.</param>

@@ -11,7 +11,7 @@ using AkkaKv.Wire.Handshake;
 
 namespace AkkaKv.Node.Hosting;
 
-/// <summary>Finds the store of an Akka cluster for a node with an empty directory, or decides that there is none. See ADR 129.</summary>
+/// <summary>Finds the store of an Akka cluster for a node with an empty directory, or decides that there is none. See ADR 78.</summary>
 /// <param name="waits">Receives the reason for a wait; empty when there is none.</param>
 internal sealed class ProgramAdmission(ActorSystem system, NodeSettings settings, Action<NodeEvent> log, Action<string> waits)
 {

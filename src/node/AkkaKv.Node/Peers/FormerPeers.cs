@@ -6,7 +6,7 @@ using AkkaKv.Wire.Handshake;
 
 namespace AkkaKv.Node.Peers;
 
-/// <summary>Listens at the peer port of an empty node, before it founds a cluster alone. See ADR 129.</summary>
+/// <summary>Listens at the peer port of an empty node, before it founds a cluster alone. See ADR 78.</summary>
 /// <remarks>The node knows no other member. But if it has lost its disk, the members of its former cluster keep dialling it.</remarks>
 internal sealed class FormerPeers(string cluster, string self, IPEndPoint listen, NodeTls? tls)
 {
