@@ -108,7 +108,10 @@ public sealed partial class AkkaKvClient : IAkkaKvClient, IKeyScanner, IDisposab
             IsLongPoll = wait > TimeSpan.Zero,
             MayHedge = (request.IsRead && wait == TimeSpan.Zero) || request.Steps is [{ Kind: StepKind.Renew or StepKind.Release }],
         };
-        var deadline = new Deadline(_options.Deadline + wait, _time);
+
+        // A later repetition could find its id forgotten, and run again.
+        TimeSpan longest = request.Id is null ? _options.Deadline : StrongRequest.IdLifetime / 2;
+        var deadline = new Deadline((longest < _options.Deadline ? longest : _options.Deadline) + wait, _time);
         Attempt attempt = await _sender.SendAsync(shape, deadline, cancellationToken).ConfigureAwait(false);
         return AnswerReader.Read(attempt, received => StrongResultBody.Read(received.Body.Span, request.Steps.Count), request.IsRead);
     }

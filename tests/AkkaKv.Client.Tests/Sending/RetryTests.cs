@@ -265,6 +265,18 @@ public sealed class RetryTests : IDisposable
     }
 
     [Fact]
+    public async Task A_strong_write_is_repeated_only_while_its_key_remembers_the_id()
+    {
+        _store.Before = _ => FakeAnswer.Problem(503, "quorum-not-reached", "indeterminate", retryable: true);
+        using var client = Client(options => options with { AttemptsMax = 1000, Deadline = TimeSpan.FromMinutes(3) });
+
+        var result = await client.ExecuteAsync(new StrongRequest("strong:b", [new StrongStep(StepKind.Delete, Key.Name)]) { Id = "id" });
+
+        result.Error!.Outcome.ShouldBe(KvOutcome.Indeterminate);
+        TimeSpan.FromTicks(_time.Pauses.Sum(each => each.Ticks)).ShouldBeInRange(TimeSpan.FromSeconds(20), StrongRequest.IdLifetime / 2);
+    }
+
+    [Fact]
     public async Task Pauses_grow_with_jitter_and_stay_bounded()
     {
         _store.Before = _ => FakeAnswer.Problem(503, "busy", "not-attempted", retryable: true);

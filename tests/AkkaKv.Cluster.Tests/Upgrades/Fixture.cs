@@ -24,7 +24,7 @@ internal sealed record Fixture(string Name, int ManifestFormat, string Features)
         new("level-1-dead", 1, "structures dead"),
         new("level-3-staged", 1, "structures staged"),
         new("two-founders", 1, "structures unfounded"),
-        new("format-level-5", 4, "structures renewed payments"),
+        new("format-level-5", 4, "structures renewed prolonged payments"),
     ];
 
     /// <summary>A cluster on its directories. A dead member does not start.</summary>

@@ -31,6 +31,13 @@ internal static class ReleasedDirectories
 
         await cluster.Nodes[0].Http.PutAsync("/kv/plain/siblings", "both", File.ReadAllText(cluster.Work.Of("context")));
         (await ReleasedData.ReadAsync(cluster, "plain/siblings")).Texts.ShouldBe(["both"], "a context of the release is valid");
+        if (fixture.Has("prolonged"))
+        {
+            (await ReleasedData.ReadAsync(cluster, "plain/prolonged")).Texts.ShouldBe(["kept"]);
+            await cluster.Nodes[0].Http.PutAsync("/kv/plain/prolonged", "new", File.ReadAllText(cluster.Work.Of("context-before-prolongation")));
+            (await ReleasedData.ReadAsync(cluster, "plain/prolonged")).Texts.ShouldBe(["new"], "the value still names its first write");
+        }
+
         if (!fixture.Has("unfounded"))
             await CheckIdsAsync(cluster);
         if (fixture.Has("structures") && !fixture.Has("unfounded"))
