@@ -41,6 +41,7 @@ public sealed class GatewayActor : Actor
     {
         NodeId self = context.Self.Node;
         context.Shared.Add(Adoption);
+        context.Shared.Add(_planner.Seals);
         context.Send(new Address(self, ActorRole.RingManager, 0), new RingSubscribe(context.Self));
         context.Send(new Address(self, ActorRole.Membership, 0), new SubscribeReachability(context.Self));
         context.Send(new Address(self, ActorRole.Membership, 0), new SubscribePeerClocks(context.Self));

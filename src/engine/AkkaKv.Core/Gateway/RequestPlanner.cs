@@ -13,12 +13,12 @@ namespace AkkaKv.Core.Gateway;
 /// <summary>A gateway's knowledge of the cluster, by which it refuses a request or plans its key, quorum and owners.</summary>
 internal sealed class RequestPlanner(GatewayOptions options)
 {
-    private readonly GatewaySeal _seal = new(options);
+    public GatewaySeal Seals { get; } = new(options);
 
     /// <summary>They include the agreed settings of the buckets.</summary>
     public GatewayOptions Options { get; private set; } = options;
 
-    public ContextSeal Seal => _seal.Current;
+    public ContextSeal Seal => Seals.Current;
 
     public RingAdoption Adoption { get; } = new(options.RequestsMax);
 
@@ -40,7 +40,7 @@ internal sealed class RequestPlanner(GatewayOptions options)
     {
         Adoption.Adopt(context, ring);
         Options = Options.With(Ring.Buckets);
-        _seal.Adopt(Ring.Topology, context.Now);
+        Seals.Adopt(Ring.Topology, context.Now);
     }
 
     public KvError? NotReady() => Adoption.Ring is not null && Reachability is not null ? null : NodeErrors.NoRing();
@@ -95,7 +95,7 @@ internal sealed class RequestPlanner(GatewayOptions options)
     public KvError? Admit(IActorContext context, IKeyRequest request, out StoreKey key, out Quorum quorum)
     {
         (key, quorum) = (null!, default);
-        _seal.EndGraceIfDue(context.Now);
+        Seals.EndGraceIfDue(context.Now);
         return Shed(context) ?? Resolve(request, out key, out quorum);
     }
 

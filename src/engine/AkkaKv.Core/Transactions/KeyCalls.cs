@@ -34,7 +34,8 @@ internal delegate void KeyAnswer(IActorContext context, KeyCallEnded call);
 internal delegate void RecordAnswer(IActorContext context, DecisionRecord? record, KvError? error);
 
 /// <summary>Sends the operations of transactions to their primaries. Each call ends exactly once, in a later handler.</summary>
-internal sealed class KeyCalls(GatewayOptions gateway, LoopPartitions partitions, RouteTable routes, RingAdoption adoption)
+internal sealed class KeyCalls(
+    GatewayOptions gateway, LoopPartitions partitions, RouteTable routes, RingAdoption adoption, GatewaySeal seal)
 {
     /// <summary>The calls of a batch that are open together. A large transaction must not fill the queues of the primaries.</summary>
     public const int WindowMax = 256;
@@ -76,7 +77,7 @@ internal sealed class KeyCalls(GatewayOptions gateway, LoopPartitions partitions
     /// <summary>Those of this event loop's commands.</summary>
     public RouteTable Routes => routes;
 
-    public StepSender Sender { get; } = new(gateway, partitions, routes, adoption);
+    public StepSender Sender { get; } = new(gateway, partitions, routes, adoption, seal);
 
     public bool NeedsTicks => _byAge.Count > 0;
 

@@ -7,7 +7,6 @@ using AkkaKv.Core.Operations;
 using AkkaKv.Core.Ordering;
 using AkkaKv.Core.Ring;
 using AkkaKv.Core.Runs;
-using AkkaKv.Core.Versions;
 
 namespace AkkaKv.Core.Transactions;
 
@@ -28,11 +27,11 @@ internal enum StepWay : byte
 internal readonly record struct SentStep(StepWay Way, PrimaryRoute? Route, TimeSpan At, TimeSpan Deadline, bool IsWide = false);
 
 /// <summary>Brings steps to their primaries. Those of one handler for one event loop share a message. See ADR 103.</summary>
-internal sealed class StepSender(GatewayOptions gateway, LoopPartitions partitions, RouteTable routes, RingAdoption adoption)
+internal sealed class StepSender(
+    GatewayOptions gateway, LoopPartitions partitions, RouteTable routes, RingAdoption adoption, GatewaySeal seal)
 {
     private const int SharingBytesMax = 16 << 10;
 
-    private readonly ContextSeal _seal = new(gateway.ContextSecret.Span);
     private readonly Outbox<OrderRequest> _steps = new(static (context, to, all) => context.Send(to, new StepsRequest(all, context.Self)));
     private (RingSnapshot? Ring, string? Bucket, RequestOptions? Options, Quorum? Quorum) _last, _lastOfRecord;
 
@@ -67,7 +66,7 @@ internal sealed class StepSender(GatewayOptions gateway, LoopPartitions partitio
         !call.Key.IsStrong && QuorumOf(context, call) is { Named.W: Quorums.Each } quorum
             ? OrderedCall.DatacenterRefusalOf(new RequestPlan(call.Key, quorum, routes.Ring, routes.Reachable)
             {
-                Seal = _seal,
+                Seal = seal.Current,
                 ReplyTo = context.Self,
                 Gateway = context.Self with { Role = ActorRole.Gateway },
             })
@@ -96,7 +95,7 @@ internal sealed class StepSender(GatewayOptions gateway, LoopPartitions partitio
     public long BytesMaxOf(StoreKey key) => partitions.SequencerOf(key)!.Holds.BytesMax;
 
     public WriteReceipt ReceiptOf(StoreKey key, OperationResult result) =>
-        OrderedCall.ReceiptOf(result, routes.Ring.Buckets.Current(key), _seal, report: null);
+        OrderedCall.ReceiptOf(result, routes.Ring.Buckets.Current(key), seal.Current, report: null);
 
     private Sequencer? PrimaryOf(StoreKey key) =>
         routes.IsKnown && partitions.SequencerOf(key) is { } own && own.Leads(own.Term) ? own : null;

@@ -23,7 +23,8 @@ internal sealed class TransactionActor(GatewayOptions gateway, LoopPartitions lo
     {
         Invariant.Require(context.Shared.Find<RouteTable>() is not null, "the run actor of a loop starts first");
         Invariant.Require(context.Shared.Find<RingAdoption>() is not null, "the gateway of a loop starts first");
-        _calls = new KeyCalls(gateway, loop, context.Shared.Find<RouteTable>()!, context.Shared.Find<RingAdoption>()!);
+        _calls = new KeyCalls(
+            gateway, loop, context.Shared.Find<RouteTable>()!, context.Shared.Find<RingAdoption>()!, context.Shared.Find<GatewaySeal>()!);
         (_groups, _settlements) = (new GroupQueues(_calls, new DecisionRecords(_calls)), new Settlements(_calls));
         _origin = new ProgramOrigin(_calls, _settlements, _groups.OnRequest);
     }
