@@ -33,7 +33,9 @@ internal sealed class DeleteCommand(Terminal terminal, ConnectionFlags connectio
                 await terminal.Error.WriteLineAsync($"akkakv: {key} was not found, so there is nothing to delete");
                 return ExitCode.NotFound;
             }
-            context = head.Context;
+
+            // In a bucket of commands a context is a condition, which a busy key would fail.
+            context = RedisDatabases.TakesCommands(key.Bucket) ? null : head.Context;
         }
         WriteReceipt receipt = (await client.DeleteAsync(key, context, options, cancellation)).Value;
         await _context.WriteAfterChangeAsync(parse, receipt.Context, terminal, cancellation);

@@ -24,7 +24,7 @@ public interface IBucket<T>
     ValueTask PutAsync(string key, T value, TimeSpan timeToLive, CancellationToken cancellationToken = default);
 
     /// <summary>Replaces the values of an entry that was read. Later writes are kept as siblings.</summary>
-    /// <exception cref="AkkaKvConflictException">The bucket is strong, and the key has changed since the read.</exception>
+    /// <exception cref="AkkaKvConflictException">The key has changed since, in a bucket that is strong or has commands.</exception>
     ValueTask PutAsync(Entry<T> entry, T value, CancellationToken cancellationToken = default);
 
     /// <summary>Puts a key of a strong bucket, and returns its new <see cref="Entry{T}.Version"/>.</summary>
@@ -38,8 +38,8 @@ public interface IBucket<T>
 
     /// <summary>Reads a key, resolves its siblings, and replaces them by the function's result. After a conflict it starts again.</summary>
     /// <remarks>
-    /// This is atomic in a strong bucket, and in any other while its writes are ordered: see <see cref="WriteOrder"/>. Otherwise, and with
-    /// a merging resolver, concurrent updates become siblings.
+    /// This is atomic, and is refused without a majority of the key's owners. With a merging resolver it needs no majority, and concurrent
+    /// updates become siblings, except in a strong bucket and in those of Redis and memcached.
     /// Without a <see cref="BucketOptions{T}.TimeToLive"/> the value keeps its expiry.
     /// </remarks>
     /// <param name="key">The key.</param>

@@ -10,9 +10,9 @@ internal sealed class TypedBucket<T>(IAkkaKvClient client, string name, BucketOp
 {
     private const int PauseMillisMax = 500;
 
-    private readonly RequestOptions _concurrent = WritesOf(options, WriteOrder.Concurrent);
-    private readonly RequestOptions _replacing = WritesOf(options, WriteOrder.Replace);
-    private readonly RequestOptions _updating = WritesOf(options, WriteOrder.IfUnchanged);
+    private readonly RequestOptions _concurrent = WritesOf(name, options, WriteOrder.Concurrent);
+    private readonly RequestOptions _replacing = WritesOf(name, options, WriteOrder.Replace);
+    private readonly RequestOptions _updating = WritesOf(name, options, WriteOrder.IfUnchanged);
 
     public string Name => name;
 
@@ -23,8 +23,7 @@ internal sealed class TypedBucket<T>(IAkkaKvClient client, string name, BucketOp
     public ValueCodec<T> Codec { get; } = new(options.Serializer);
 
     // An ordered or strong write replaces all values without one.
-    private bool NeedsContext =>
-        _replacing.Order == WriteOrder.Concurrent && !StrongNames.IsStrong(name) && !RedisDatabases.TakesCommands(name);
+    private bool NeedsContext => _replacing.Order == WriteOrder.Concurrent && !StrongNames.IsStrong(name);
 
     public async ValueTask<T?> GetAsync(string key, CancellationToken cancellationToken = default) =>
         (await GetEntryAsync(key, cancellationToken).ConfigureAwait(false)).Value;
@@ -171,10 +170,15 @@ internal sealed class TypedBucket<T>(IAkkaKvClient client, string name, BucketOp
         }
     }
 
-    private static RequestOptions WritesOf(BucketOptions<T> bucket, WriteOrder order) => (bucket.Requests ?? RequestOptions.Default) with
+    // A bucket of commands keeps no siblings. The read of an absent key has no context, so its put would replace any later value there.
+    private static RequestOptions WritesOf(string name, BucketOptions<T> bucket, WriteOrder order)
     {
-        Order = ConflictResolver.Merges(bucket.Resolver) ? WriteOrder.Concurrent : order,
-    };
+        if (RedisDatabases.TakesCommands(name))
+            order = order == WriteOrder.Replace ? order : WriteOrder.IfUnchanged;
+        else if (ConflictResolver.Merges(bucket.Resolver))
+            order = WriteOrder.Concurrent;
+        return (bucket.Requests ?? RequestOptions.Default) with { Order = order };
+    }
 
     private async IAsyncEnumerable<Entry<T>> ReadAsync(IEnumerable<EntryKey> keys, [EnumeratorCancellation] CancellationToken cancellation)
     {
@@ -245,7 +249,7 @@ internal sealed class TypedBucket<T>(IAkkaKvClient client, string name, BucketOp
     {
         if ((await client.DeleteAsync(key, context, write, cancellation).ConfigureAwait(false)).Error is not { } error)
             return true;
-        if (!UpdateErrors.NeedsNewRead(error))
+        if (!UpdateErrors.NeedsNewRead(error) && (error.Code != KvErrorCode.PreconditionFailed || StrongNames.IsStrong(name)))
             throw AkkaKvException.From(error);
         return attempt < options.AttemptsMax ? false : throw BucketErrors.Contended(key, attempt, error);
     }
