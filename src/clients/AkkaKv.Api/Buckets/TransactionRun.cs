@@ -33,12 +33,13 @@ internal sealed class TransactionRun(IAkkaKvClient client, CancellationToken can
             {
                 TResult result = await body(new KvTransaction(_keys)).ConfigureAwait(false);
                 hasReturned = true;
-                if (await SendAsync(_keys.End(writes: true)).ConfigureAwait(false))
+                if (await SendAsync(_keys.End(writes: true), trustsSingleRead: true).ConfigureAwait(false))
                     return result;
             }
             catch (Exception failure) when (MayComeFromReads(failure, isOfCommit: hasReturned))
             {
-                if (await SendAsync(_keys.End(writes: false)).ConfigureAwait(false))
+                // The refusal of a commit may hide a conflict, so even a single read is checked then.
+                if (await SendAsync(_keys.End(writes: false), trustsSingleRead: !hasReturned).ConfigureAwait(false))
                     throw;
             }
 
@@ -65,10 +66,10 @@ internal sealed class TransactionRun(IAkkaKvClient client, CancellationToken can
     }
 
     /// <returns>False after a conflict.</returns>
-    private async Task<bool> SendAsync(StrongStep[] steps)
+    private async Task<bool> SendAsync(StrongStep[] steps, bool trustsSingleRead)
     {
         // A single read was true at its instant.
-        if (steps is [] or [{ Kind: StepKind.Check }])
+        if (steps is [] || (trustsSingleRead && steps is [{ Kind: StepKind.Check }]))
             return true;
         StrongRequest request = new StrongRequest(steps[0].Bucket!, steps) { Timeout = _keys.Timeout }.InFirstBucket();
         StrongResult result = (request.IsRead || !UsesId
