@@ -147,6 +147,20 @@ public sealed class RemovalTests
     }
 
     [Fact]
+    public void A_value_that_was_prolonged_with_an_id_stays_writable_at_an_owner_that_is_behind()
+    {
+        NodeId[] owners = _world.OwnersOf(Plain);
+        CausalContext? read = _world.Put(owners[0], Plain, "a").Value.Context;
+        ResultsOf(Send(owners[0], """{"id":"1","operations":[{"op":"expire","path":"","ttl":"30m"}]}""", read));
+        _world.Split(owners[2], _world.Nodes.Except(owners).First());
+        CausalContext? newest = _world.Put(owners[0], Plain, "b", read).Value.Context;
+
+        _world.Put(owners[2], Plain, "c", newest).Error.ShouldBeNull();
+
+        _world.Heal(Plain).ShouldBe(["c"]);
+    }
+
+    [Fact]
     public void A_put_keeps_a_prolonged_value_that_it_has_not_read()
     {
         NodeId node = _world.OwnersOf(Plain)[0];

@@ -86,7 +86,7 @@ public sealed record StructuredWrite(ValueContent Content, VersionVector Context
             draft.Read = ReplacesAll ? null : Context;
 
             // Joining the context would also remove the bookkeeping that it covers and this replica has not received.
-            if (!held.Seen.Covers(Context) && Concerns(held, Content))
+            if (!held.Seen.Covers(Context) && Concerns(held, Content) && !IsPlainBesideIds(held))
                 throw new RefusedException(UpdateErrors.Behind());
             return Changes is not null ? RunChanges(held, draft, Changes)
                 : update is not null ? RunUpdate(held, draft, operations)
@@ -107,6 +107,10 @@ public sealed record StructuredWrite(ValueContent Content, VersionVector Context
     internal static bool IsFull(in RangeSummary after, in RangeSummary before) =>
         after.LiveBytes > Math.Max(StructureLimits.BytesMax, before.LiveBytes)
         || after.Live > Math.Max(StructureLimits.EntriesMax, before.Live);
+
+    // A plain value that was prolonged with an id must stay writable at any owner, as it is at one that lacks the id.
+    private bool IsPlainBesideIds(SiblingSet held) => !ContentTypes.IsStructured(Content.ContentType) && RootPath.IsEmpty
+        && new DotView(held.Entries)[Part.UpdateIds].Count == held.Entries.Count;
 
     private WriteEffect Replace(SiblingSet held, Draft draft)
     {
