@@ -32,7 +32,9 @@ internal static class OrderErrors
 
     public static KvError MoreThanVoters(int w, int voters) => new(
         KvErrorCode.InvalidQuorum,
-        $"This write must be ordered, and only {voters} owners vote. So W must be at most {voters}; found {w}. Nothing was changed.");
+        $"This write must be ordered, and only {voters} owners vote. So W must be at most {voters}; found {w}. Nothing was changed.",
+        Needed: w,
+        Got: voters);
 
     /// <param name="missing">The founders that this node does not reach.</param>
     public static KvError NotFounded(IReadOnlyList<string> missing) => new(

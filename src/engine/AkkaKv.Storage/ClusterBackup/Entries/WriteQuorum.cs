@@ -7,6 +7,7 @@ namespace AkkaKv.Backup.Entries;
 internal sealed class WriteQuorum(OwnerReads reads, ProgressLine progress, EntryKey key)
 {
     private int _ownersMax = int.MaxValue;
+    private int? _voters;
 
     public RequestOptions Options { get; private set; } = RequestOptions.Default;
 
@@ -15,12 +16,20 @@ internal sealed class WriteQuorum(OwnerReads reads, ProgressLine progress, Entry
     {
         KvResult<RequestOptions> chosen = await reads.WriteQuorumAsync(key, _ownersMax, cancellation);
         Options = chosen.ValueOrDefault ?? Options;
+        Options = Options.W > _voters ? Options with { W = _voters } : Options;
         return chosen.Error;
     }
 
     /// <returns>True when the next attempt needs fewer owners.</returns>
     public async Task<bool> TryLowerAsync(KvError error, CancellationToken cancellation)
     {
+        // An ordered write in a bucket with a larger N waits only for the cluster's owners. Reads of that bucket include one of them.
+        if (error is { Code: KvErrorCode.InvalidQuorum, Got: { } voters } && Options.W > voters)
+        {
+            _voters = voters;
+            return true;
+        }
+
         reads.OnWriteFailed(error);
         if (Options.W is not { } missed
             || error.Code is not (KvErrorCode.NotEnoughReplicas or KvErrorCode.QuorumNotReached or KvErrorCode.InsufficientStorage))
