@@ -23,7 +23,9 @@ internal static class ProgramCheck
             && context.RequestServices.GetService<IOptions<AuthorizationOptions>>()?.Value.FallbackPolicy is not null);
 
     /// <summary>A Unix socket has no address. A proxy on this machine has a loopback address, and says that it forwards.</summary>
+    /// <remarks>The middleware for forwarded headers takes the address from a header that any client can send, and renames that.</remarks>
     public static bool IsLocal(HttpContext context) =>
         (context.Connection.RemoteIpAddress is not { } source || IPAddress.IsLoopback(source))
-        && !context.Request.Headers.ContainsKey("X-Forwarded-For") && !context.Request.Headers.ContainsKey("Forwarded");
+        && !context.Request.Headers.ContainsKey("X-Forwarded-For") && !context.Request.Headers.ContainsKey("Forwarded")
+        && !context.Request.Headers.ContainsKey("X-Original-For");
 }

@@ -19,6 +19,7 @@ public sealed class ProgramRouteTests
     [InlineData("Host", "evil.example")]
     [InlineData(Source, "10.0.0.9")]
     [InlineData("X-Forwarded-For", "10.0.0.9")]
+    [InlineData("X-Original-For", "10.0.0.9:4711")]
     [InlineData("Forwarded", "for=10.0.0.9")]
     public async Task The_routes_are_closed_to_other_machines_and_names(string header, string value)
     {
