@@ -40,9 +40,13 @@ internal sealed class LiveNodes
     public async Task<LiveNode[]> FindServingAsync()
     {
         LiveNode[] live = await FindAsync(forClient: true, Patience);
-        if (SideOf(live) == SplitSide.CutOff)
-            live = await FindAsync(forClient: true, PatienceWithoutMajority);
-        return SideOf(live) == SplitSide.CutOff ? [] : live;
+        if (SideOf(live) != SplitSide.CutOff)
+            return live;
+        live = await FindAsync(forClient: true, PatienceWithoutMajority);
+
+        // A member without a port for Redis never responds here, and counts for the majority.
+        IEnumerable<string> others = _node.Members.ReachablePeers.Where(name => !_seen.ContainsKey(name));
+        return _node.Members.SideOf([.. live.Select(static one => one.Name), .. others]) == SplitSide.CutOff ? [] : live;
     }
 
     /// <returns>Those that respond now and offer themselves. The first is the master.</returns>

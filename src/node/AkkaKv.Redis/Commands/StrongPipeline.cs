@@ -47,7 +47,9 @@ internal static class StrongPipeline
         }
         catch (RedisException error)
         {
-            return error.IsIndeterminate ? Array.ConvertAll(operations, _ => error.Reply) : null;
+            // In an outage, each command alone would wait for its own timeout.
+            bool isOutage = error.Refusal is KvErrorCode.NotEnoughReplicas or KvErrorCode.QuorumNotReached or KvErrorCode.NotReady;
+            return error.IsIndeterminate || isOutage ? Array.ConvertAll(operations, _ => error.Reply) : null;
         }
     }
 }
