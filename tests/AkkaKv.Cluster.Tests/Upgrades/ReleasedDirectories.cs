@@ -29,7 +29,15 @@ internal static class ReleasedDirectories
             CheckUnsettledDraft(cluster);
         await ReleasedData.CheckAndChangeAsync(cluster, fixture);
 
-        await cluster.Nodes[0].Http.PutAsync("/kv/plain/siblings", "both", File.ReadAllText(cluster.Work.Of("context")));
+        string? context = File.ReadAllText(cluster.Work.Of("context"));
+        if (fixture.Has("unfounded"))
+        {
+            // A cluster gets its secret with its founding, and from then on refuses the contexts that any client could make.
+            (await cluster.Nodes[0].Http.PutAsync("/kv/plain/siblings", "both", context)).Status.ShouldBe(412);
+            context = (await ReleasedData.ReadAsync(cluster, "plain/siblings")).Context;
+        }
+
+        await cluster.Nodes[0].Http.PutAsync("/kv/plain/siblings", "both", context);
         (await ReleasedData.ReadAsync(cluster, "plain/siblings")).Texts.ShouldBe(["both"], "a context of the release is valid");
         if (fixture.Has("prolonged"))
         {
