@@ -48,6 +48,26 @@ public sealed class SentinelClientTests(ITestOutputHelper output, SentinelClient
     [ToolFact(Probe)]
     public Task Clients_leave_a_master_that_stops() => RunAsync((_, master) => master.TerminateAsync(), (_, master) => master.RestartAsync());
 
+    [Fact]
+    public Task The_only_node_with_a_port_for_Redis_names_itself()
+    {
+        ClusterShape all = RedisCluster.Listening(SentinelListen, RedisCluster.RedisListen);
+        NodeProcess? only = null;
+        void Prepare(NodeProcess node)
+        {
+            if (only is null)
+                all.Prepare(only = node);
+        }
+
+        return ProcessCluster.RunAsync(output, all with { Prepare = Prepare }, _ =>
+        {
+            using var client = new RawClient(only!.ClientPort());
+            client.Ask("sentinel get-master-addr-by-name mymaster").ShouldBe($"*2 $127.0.0.1 ${only!.ClientPort()}");
+            client.Pipeline("set k v", "info replication")[1].ShouldContain("role:master");
+            return Task.CompletedTask;
+        });
+    }
+
     private static int WritesOf(ChildProcess client) => client.Text.AsSpan().Count("akkakv_node:");
 
     private static Task WaitForWritesAsync(string name, ChildProcess client, int count)

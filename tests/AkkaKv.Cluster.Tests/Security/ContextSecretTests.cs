@@ -1,5 +1,8 @@
+using AkkaKv.Api;
+using AkkaKv.Client;
 using AkkaKv.Cluster.Tests.Http;
 using AkkaKv.Cluster.Tests.Processes;
+using AkkaKv.Cluster.Tests.Redis;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Topology;
 using AkkaKv.Core.Versions;
@@ -30,5 +33,21 @@ public sealed class ContextSecretTests(ITestOutputHelper output)
         byte[] carried = (await first.Http.GetAsync("/cluster/refound")).Json.GetProperty("configuration").GetBytesFromBase64();
         ConfigurationCodec.TryDecode(carried, out ClusterConfiguration? shown).ShouldBeTrue();
         shown!.Secret.ShouldBe(ClusterSecret.Withheld);
+    });
+
+    [Fact]
+    public Task The_event_of_a_transaction_has_a_context_that_the_cluster_accepts() => ProcessCluster.RunAsync(output, RedisCluster.Shape, async cluster =>
+    {
+        using var client = AkkaKvClient.Connect(cluster.Nodes[0].Url);
+        using var redis = new RawClient(cluster.Nodes[0].ClientPort());
+        await using IAsyncEnumerator<KeyEvent> events = client.WatchAsync(new WatchQuery("db0")).GetAsyncEnumerator();
+        (await events.MoveNextAsync()).ShouldBeTrue();
+
+        redis.Ask("mset a 1 b 2").ShouldBe("+OK");
+        await Wait.UntilAsync("the event arrives", async () => await events.MoveNextAsync() && events.Current.Key?.NameText == "a");
+
+        events.Current.Context.ShouldNotBeNull();
+        (await client.PutAsync(events.Current.Key!, new PutRequest("3"u8.ToArray(), Context: events.Current.Context))).Error.ShouldBeNull();
+        redis.Ask("get a").ShouldBe("$3");
     });
 }
