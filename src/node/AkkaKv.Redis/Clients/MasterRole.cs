@@ -6,6 +6,10 @@ namespace AkkaKv.Redis.Clients;
 /// <remarks>Until a client of the cluster has asked a Sentinel, the node calls itself a master and closes no connection.</remarks>
 internal sealed class MasterRole(RedisNode node)
 {
+    // The nodes notice a split at different times, and StackExchange.Redis ignores an announcement while it checks its servers.
+    private const int ChecksPerAnnouncement = 4;
+    private const int Announcements = 5;
+
     private static readonly TimeSpan CheckPeriod = TimeSpan.FromMilliseconds(250);
 
     private int _isWatching;
@@ -37,6 +41,7 @@ internal sealed class MasterRole(RedisNode node)
     {
         using var ticks = new PeriodicTimer(CheckPeriod, node.Clock);
         IReadOnlyList<string> peers = [];
+        int checksLeft = 0;
         while (await ticks.WaitForNextTickAsync() && !node.Stopping.IsCancellationRequested)
         {
             (IReadOnlyList<string> formerPeers, bool wasCutOff) = (peers, _isCutOff);
@@ -46,7 +51,9 @@ internal sealed class MasterRole(RedisNode node)
                 Disconnect();
 
             // A master that has lost its power closes no connection, and it may have been the only Sentinel that a client listens to.
-            if (!_isCutOff && (wasCutOff || formerPeers.Except(peers).Any()))
+            if (_isCutOff != wasCutOff || formerPeers.Except(peers).Any())
+                checksLeft = Announcements * ChecksPerAnnouncement;
+            if (checksLeft > 0 && checksLeft-- % ChecksPerAnnouncement == 0)
                 node.Subscriptions.AnnounceRoles();
         }
     }
