@@ -20,6 +20,7 @@ public sealed class MembershipActor : Actor
     private readonly SortedDictionary<NodeId, int> _indexes = [];
     private readonly List<int> _doubtful = [];
     private NodeId[] _members = [];
+    private IReadOnlyList<NodeId> _joiners = [];
     private MemberOpinion?[] _opinions = [];
     private GossipTable? _table;
     private GossipTargets? _targets;
@@ -63,7 +64,7 @@ public sealed class MembershipActor : Actor
             case PeerDisconnected disconnected: OnDisconnected(context, disconnected.Peer); break;
             case SubscribeReachability subscribe: _reachability.Subscribe(context, subscribe.Subscriber, _opinions); break;
             case SubscribePeerClocks subscribe: _clocks.Subscribe(context, subscribe.Subscriber, _opinions); break;
-            case MembersChanged changed: OnMembers(context, changed.Members); break;
+            case MembersChanged changed: OnMembers(context, changed); break;
             case Tick: OnTick(context); break;
             case GossipDigest digest: OnDigest(context, digest); break;
             case GossipDelta delta: OnDelta(context, delta); break;
@@ -97,12 +98,17 @@ public sealed class MembershipActor : Actor
             Settle(context, opinion, opinion.Disconnected());
     }
 
-    private void OnMembers(IActorContext context, IReadOnlyList<NodeId> named)
+    private void OnMembers(IActorContext context, MembersChanged changed)
     {
         NodeId self = context.Self.Node;
-        NodeId[] members = [.. new SortedSet<NodeId>(named) { self }];
+        NodeId[] members = [.. new SortedSet<NodeId>(changed.Members) { self }];
+        _joiners = [.. changed.Joiners.Except([self])];
         if (members.AsSpan().SequenceEqual(_members))
+        {
+            SetClock(context);
             return;
+        }
+
         var known = new SortedDictionary<NodeId, MemberOpinion>();
         foreach (MemberOpinion? opinion in _opinions)
         {
@@ -305,13 +311,15 @@ public sealed class MembershipActor : Actor
     {
         if (!_options.SetsClusterClock)
             return;
-        SetClock(context, new ClusterClock(Readings(reachable: true), Readings(reachable: false), _members.Length, context.Now)
+        int voters = _members.Length - _joiners.Count;
+        SetClock(context, new ClusterClock(Readings(reachable: true), Readings(reachable: false), voters, context.Now)
         {
             LacksMembers = _opinions.Any(static opinion => opinion is { WasPushedReachable: false } or { IsClockCurrent: false }),
         });
 
         IEnumerable<long> Readings(bool reachable) => _opinions
             .Where(opinion => opinion?.ClockReading is not null && opinion.WasPushedReachable == reachable)
+            .Where(opinion => !_joiners.Contains(opinion!.Node))
             .Select(static opinion => opinion!.ClockReading!.Value);
     }
 

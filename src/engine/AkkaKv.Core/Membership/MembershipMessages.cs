@@ -13,7 +13,11 @@ public sealed record PeerDisconnected(NodeId Peer) : Message;
 /// The members from now on; this node is always included. New members start as unknown, unless the host already has
 /// connections to them; members that are not listed are removed.
 /// </summary>
-public sealed record MembersChanged(IReadOnlyList<NodeId> Members) : Message;
+public sealed record MembersChanged(IReadOnlyList<NodeId> Members) : Message
+{
+    /// <summary>Those among them whose join is only staged. Their clocks do not count for the cluster's time.</summary>
+    internal IReadOnlyList<NodeId> Joiners { get; init; } = [];
+}
 
 /// <summary>Pushed to every subscriber whenever the set of reachable members changes.</summary>
 public sealed record ReachabilityChanged(ReachabilitySnapshot Snapshot) : Message;

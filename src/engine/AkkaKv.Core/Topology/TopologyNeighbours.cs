@@ -17,6 +17,7 @@ internal sealed class TopologyNeighbours(ClusterConfiguration first, TimeSpan fa
     private readonly List<Address> _subscribers = [];
     private PeersWanted? _pushed;
     private NodeId[] _pushedMembers = [];
+    private int _pushedJoiners;
     private long _leftAt;
     private long _farewell;
 
@@ -110,11 +111,12 @@ internal sealed class TopologyNeighbours(ClusterConfiguration first, TimeSpan fa
         }
 
         // A node that returns before its farewell time is over was connected all the time, but not a member.
-        NodeId[] members = [.. Everyone.Concat(Joiners(configuration)).Select(member => member.Node)];
-        if (_pushedMembers.AsSpan().SequenceEqual(members))
+        NodeId[] joiners = [.. Joiners(configuration).Select(member => member.Node)];
+        NodeId[] members = [.. Everyone.Select(member => member.Node), .. joiners];
+        if (_pushedMembers.AsSpan().SequenceEqual(members) && _pushedJoiners == joiners.Length)
             return;
-        _pushedMembers = members;
-        context.Send(new Address(self, ActorRole.Membership, 0), new MembersChanged(members));
+        (_pushedMembers, _pushedJoiners) = (members, joiners.Length);
+        context.Send(new Address(self, ActorRole.Membership, 0), new MembersChanged(members) { Joiners = joiners });
     }
 
     // Joining nodes must be connected before the commit, because from then on writes go to them.
