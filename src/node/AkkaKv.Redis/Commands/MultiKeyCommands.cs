@@ -27,8 +27,6 @@ internal static class MultiKeyCommands
         EntryKey[] keys = [.. command.KeysOf(request).Select(client.KeyOf)];
         if (keys.Length == 1)
             return client.Node.Router.RunAsync(client.OperationOf(command.Attempts?.Invoke(request).Single() ?? request));
-        if (keys.Length > TransactionErrors.KeysMax && command.Run is not null)
-            return KeyByKeyCommands.RunAsync(client, command, request);
         return new Attempts(client, keys)
         {
             OnlyReads = !command.Writes,
@@ -102,9 +100,7 @@ internal static class MultiKeyCommands
     private static ValueTask<Reply> SetIfAllAbsentAsync(RedisClient client, Request request)
     {
         byte[][][] pairs = [.. request.Parts.Skip(1).Chunk(2).Reverse().DistinctBy(static pair => pair[0], BytesComparer.Instance)];
-        return pairs.Length > TransactionErrors.KeysMax && client.Running is null
-            ? KeyByKeyCommands.SetIfAllAbsentAsync(client, pairs)
-            : new Attempts(client, pairs.Select(pair => client.KeyOf(pair[0]))).RunAsync(SetAsync);
+        return new Attempts(client, pairs.Select(pair => client.KeyOf(pair[0]))).RunAsync(SetAsync);
 
         async ValueTask<Reply> SetAsync(KeyTransaction transaction)
         {

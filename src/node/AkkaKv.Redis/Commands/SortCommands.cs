@@ -8,7 +8,6 @@ using AkkaKv.Redis.Execution;
 namespace AkkaKv.Redis.Commands;
 
 /// <summary>SORT, as one transaction over its collection and the keys that its patterns name.</summary>
-/// <remarks>Outside of MULTI and scripts, keys that are too many for a transaction are read one by one, as in MGET.</remarks>
 internal static class SortCommands
 {
     private const int LookupsMax = 1_000_000;
@@ -24,7 +23,7 @@ internal static class SortCommands
 
     private static ValueTask<Reply> RunAsync(RedisClient client, Request request)
     {
-        var options = new SortOptions(request) { IsAlone = client.Running is null };
+        var options = new SortOptions(request);
         if (options.Gets.Append(options.By).Any(NamesKeys) && !client.Login.Allows(Permissions.Read, client.Bucket))
         {
             string reason = client.RefuseWithout(new Grant(Permissions.Read, client.Bucket), "SORT");
@@ -41,7 +40,7 @@ internal static class SortCommands
         (byte[][] elements, bool isSet) = await ElementsAsync(client, options.Keys[0]);
         if (options.By is null || NamesKeys(options.By))
         {
-            byte[]?[] weights = options.By is null ? elements : await LookUpAsync(client, options, elements, [options.By]);
+            byte[]?[] weights = options.By is null ? elements : await LookUpAsync(client, elements, [options.By]);
             elements = Sorted(elements, weights, options.IsAlpha);
         }
         else if (isSet)
@@ -52,7 +51,7 @@ internal static class SortCommands
         if (options.IsDescending)
             Array.Reverse(elements);
         elements = [.. elements.Skip(options.Offset).Take(options.Count < 0 ? int.MaxValue : options.Count)];
-        byte[]?[] values = options.Gets is [] ? elements : await LookUpAsync(client, options, elements, options.Gets);
+        byte[]?[] values = options.Gets is [] ? elements : await LookUpAsync(client, elements, options.Gets);
         if (options.Keys is not [_, var name])
             return Reply.Array([.. values.Select(client.Resp.BulkOrNull)]);
         CollectionFill fill = client.Running!.Large.FillOf(client.KeyOf(name), CollectionType.List);
@@ -82,7 +81,7 @@ internal static class SortCommands
     }
 
     // For each element, the value of each pattern. A key that is absent or has another type gives null.
-    private static async ValueTask<byte[]?[]> LookUpAsync(RedisClient client, SortOptions options, byte[][] elements, List<byte[]> patterns)
+    private static async ValueTask<byte[]?[]> LookUpAsync(RedisClient client, byte[][] elements, List<byte[]> patterns)
     {
         long bytes = (elements.Sum(static one => one.LongLength) * patterns.Count)
             + (patterns.Sum(one => one.LongLength) * elements.Length);
@@ -91,28 +90,10 @@ internal static class SortCommands
         (byte[] Element, byte[] Pattern)[] pairs = [.. elements.SelectMany(_ => patterns, static (element, pattern) => (element, pattern))];
         Request?[] reads = [.. pairs.Select(static pair => ReadOf(pair.Element, pair.Pattern))];
         KeyStep[] steps = [.. reads.OfType<Request>().Select(read => new KeyStep(client.KeyOf(read[1]), read))];
-        HashSet<EntryKey> held = [.. client.Running!.Used, .. options.Keys.Select(client.KeyOf)];
-        bool isKeyByKey = options.IsAlone && held.Union(steps.Select(static step => step.Key)).Count() > TransactionErrors.KeysMax;
-        var replies = new Queue<Reply>(await (isKeyByKey ? ReadKeyByKeyAsync(client, steps, held) : client.Running.RunAsync(steps)));
+        var replies = new Queue<Reply>(await client.Running!.RunAsync(steps));
         await Task.Yield();
         return [.. pairs.Zip(reads, (pair, read) =>
             read is not null ? ValueOf(replies.Dequeue()) : pair.Pattern is [(byte)'#'] ? pair.Element : null)];
-    }
-
-    // Outside of the transaction, the read of a key that it holds could wait for its end.
-    private static async ValueTask<Reply[]> ReadKeyByKeyAsync(RedisClient client, KeyStep[] steps, HashSet<EntryKey> held)
-    {
-        var inside = new Queue<Reply>(await client.Running!.RunAsync([.. steps.Where(step => held.Contains(step.Key))]));
-        using var outside = new ReplyList(client.Node.Gate);
-        var reads = steps.Where(step => !held.Contains(step.Key)).Select(step => client.OperationOf(step.Request));
-        await client.Node.Router.RunAllAsync(reads, reply =>
-        {
-            outside.Add(reply.IsWrongType ? client.Resp.Null : reply.UnlessError());
-            return default;
-        });
-        await Task.Yield();
-        int next = 0;
-        return Array.ConvertAll(steps, step => held.Contains(step.Key) ? inside.Dequeue() : outside.Items[next++]);
     }
 
     private static byte[]? ValueOf(Reply bulk) => bulk.IsError || bulk.IsNull ? null : bulk.Content.ToArray();
@@ -154,9 +135,6 @@ internal static class SortCommands
 
         /// <summary>The source, and the destination if there is one.</summary>
         public byte[][] Keys { get; }
-
-        /// <summary>It is no part of a MULTI or a script.</summary>
-        public bool IsAlone { get; init; }
 
         public byte[]? By { get; }
 

@@ -65,10 +65,6 @@ internal sealed class RedisException(string message) : Exception(message)
 
     public static RedisException Protocol(string fault) => new($"ERR Protocol error: {fault}");
 
-    /// <summary>The error of one of several writes must not suggest that none had an effect.</summary>
-    public static RedisException OfStep(RedisException cause) =>
-        new($"INDETERMINATE The command may have changed some of its keys. One step failed: {cause.Message}") { IsIndeterminate = true };
-
     public static RedisException Of(KvError error) => new($"{KindOf(error)} {error.Detail}")
     {
         Refusal = error.Outcome == KvOutcome.Indeterminate ? null : error.Code,
