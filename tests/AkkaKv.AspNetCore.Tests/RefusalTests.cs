@@ -176,8 +176,8 @@ public class RefusalTests
     public async Task What_the_web_server_refuses_has_the_right_status()
     {
         await using var server = await TestServer.StartAsync();
-        (await server.RawAsync("GET /kv/b/k HTTP/1.1\r\nHost: h\r\nX-Big: " + new string('x', 50_000) + "\r\n\r\n")).ShouldStartWith("HTTP/1.1 431");
-        (await server.RawAsync("GET /kv/b/" + new string('k', 9_000) + " HTTP/1.1\r\nHost: h\r\n\r\n")).ShouldStartWith("HTTP/1.1 414");
+        (await server.RawAsync("GET /kv/b/k HTTP/1.1\r\nHost: h\r\nX-Big: " + new string('x', 100_000) + "\r\n\r\n")).ShouldStartWith("HTTP/1.1 431");
+        (await server.RawAsync("GET /kv/b/" + new string('k', 90_000) + " HTTP/1.1\r\nHost: h\r\n\r\n")).ShouldStartWith("HTTP/1.1 414");
         (await server.RawAsync("nonsense\r\n\r\n")).ShouldStartWith("HTTP/1.1 400");
         (await server.RawAsync("GET /kv/b/%00 HTTP/1.1\r\nHost: h\r\n\r\n")).ShouldStartWith("HTTP/1.1 400");
     }

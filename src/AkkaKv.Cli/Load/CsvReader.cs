@@ -56,7 +56,7 @@ internal sealed class CsvReader : IRecordReader
         if (row.Fields.Count < _fieldsMin || row.Fields.Count > _names.Length)
             return LoadItem.Malformed(row.Line, source, $"it has {row.Fields.Count} fields, but the header has {_names.Length}");
         if (row.Fields[_keyAt].Length == 0)
-            return LoadItem.Malformed(row.Line, source, $"its field '{_names[_keyAt]}' is empty, but a key has at least one byte");
+            return LoadItem.Malformed(row.Line, source, $"its field '{_names[_keyAt]}' is empty, so it names no key");
         if (!Utf8.IsValid(source.Span))
             return LoadItem.Malformed(row.Line, source, EncodingOption.NotUtf8);
         string[] texts = [.. row.Fields.Select(Encoding.UTF8.GetString)];

@@ -83,7 +83,7 @@ internal sealed class JsonLinesReader(ByteSource source, string keyField, int re
             case JsonTokenType.String when reader.GetString() is { Length: > 0 } text:
                 return text;
             case JsonTokenType.String:
-                problem = $"its field '{keyField}' is empty, but a key has at least one byte";
+                problem = $"its field '{keyField}' is empty, so it names no key";
                 return null;
             case JsonTokenType.Number:
                 return Encoding.ASCII.GetString(reader.HasValueSequence ? reader.ValueSequence.ToArray() : reader.ValueSpan);

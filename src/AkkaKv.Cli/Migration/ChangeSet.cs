@@ -1,4 +1,5 @@
 using System.Collections.Frozen;
+using AkkaKv.Api;
 using AkkaKv.Commands.Protocol;
 using AkkaKv.Commands.Values;
 
@@ -11,7 +12,7 @@ internal sealed class ChangeSet(int? onlyDatabase)
 {
     private const long BytesMax = 128 << 20;
     private const int KeyOverheadBytes = 64;
-    private const int GuessedKeyBytesMax = 1024;
+    private const int GuessedKeyBytesMax = EntryKey.StoredNameBytesMax;
 
     // In the form that Redis sends to its replicas, each depends only on its key, and changes no expiry.
     private static readonly FrozenSet<string> Repeatable = """

@@ -22,14 +22,14 @@ internal sealed class SmallKeyCopy(MigrationSides sides, LargeKeyCopy large)
         return changed;
     }
 
-    private static bool HasValidName(RedisKey key) => key.Name.Length is > 0 and <= EntryKey.StoredNameBytesMax;
+    private static bool HasValidName(RedisKey key) => key.Name.Length <= EntryKey.StoredNameBytesMax;
 
     // The cluster is not asked, because a long name does not even fit a URL.
     private async Task RefuseNameAsync(Shard shard, RedisKey key) => sides.Note(
         key,
         (await shard.Server.RequireAsync(key.Database, "exists", key.Name)).Number == 0
             ? null
-            : $"A key must have 1 to {EntryKey.StoredNameBytesMax} bytes; found {key.Name.Length}.");
+            : $"A key must have at most {EntryKey.StoredNameBytesMax} bytes; found {key.Name.Length}.");
 
     private async Task<int> CopyAsync(Shard shard, int database, RedisKey[] keys, CopyMode mode)
     {

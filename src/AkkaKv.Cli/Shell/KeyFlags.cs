@@ -6,7 +6,7 @@ namespace AkkaKv.Cli.Shell;
 /// <summary>The bucket and the key.</summary>
 internal sealed class KeyFlags
 {
-    private readonly Argument<string> _key = new("KEY") { Description = "The key: 1 to 1024 bytes of UTF-8." };
+    private readonly Argument<string> _key = new("KEY") { Description = "The key: up to 16 KiB of UTF-8." };
 
     private readonly Option<string> _bucket = BucketOption();
 
@@ -23,8 +23,10 @@ internal sealed class KeyFlags
     {
         string name = parse.GetRequiredValue(_key);
         string bucket = parse.GetRequiredValue(_bucket);
+
+        // An unset variable of a script must not name a key.
         if (name.Length == 0)
-            throw new UsageException("a key has 1 to 1024 bytes, this one is empty");
+            throw new UsageException("the key is empty. The empty key is for Redis clients, and for \"?key=\" of HTTP");
         if (bucket.Length == 0)
             throw new UsageException("a bucket's name has 1 to 64 characters, this one is empty");
         return EntryKey.FromText(bucket, name);

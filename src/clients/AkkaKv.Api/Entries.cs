@@ -34,6 +34,10 @@ public sealed record Sibling(
 /// <param name="Quorum">The quorum of the read; null when the node did not report it.</param>
 public sealed record EntrySnapshot(IReadOnlyList<Sibling> Siblings, CausalContext? Context, QuorumReport? Quorum)
 {
+    /// <summary>The result of reading a name that cannot be stored.</summary>
+    internal static EntrySnapshot Miss(RequestOptions? options) =>
+        new([], null, null) { Part = options?.Part is null ? null : ValuePart.Absent };
+
     /// <summary>True when there is a live value.</summary>
     public bool Found => Siblings.Count > 0;
 

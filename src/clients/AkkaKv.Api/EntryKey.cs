@@ -8,7 +8,7 @@ namespace AkkaKv.Api;
 /// <remarks>
 /// Shape: <see cref="Bucket"/> is 1 to 64 characters of <c>a-z A-Z 0-9 . _ -</c> and does not start with a dot. That of a strong
 /// bucket has <c>strong:</c> before these;
-/// <see cref="Name"/> is 1 to <see cref="KvLimits.KeyBytesMax"/> bytes of any content.
+/// <see cref="Name"/> is up to <see cref="KvLimits.KeyBytesMax"/> bytes of any content, and not empty in a strong bucket.
 /// The limits are checked by the gateway, not here, so that an invalid key gives an error and not an exception.
 /// </remarks>
 public sealed record EntryKey(string Bucket, ReadOnlyMemory<byte> Name)
@@ -17,7 +17,10 @@ public sealed record EntryKey(string Bucket, ReadOnlyMemory<byte> Name)
     public const int BucketCharsMax = 64;
 
     /// <summary>The largest value of Limits:KeyBytesMax.</summary>
-    internal const int StoredNameBytesMax = 1024;
+    internal const int StoredNameBytesMax = 16 << 10;
+
+    /// <summary>The longest name that the format level 4 has. That level has no empty name either.</summary>
+    internal const int ShortNameBytesMax = 1024;
 
     /// <summary>Makes a key from text; the name is its UTF-8 bytes.</summary>
     /// <exception cref="ArgumentException">The name has half of a surrogate pair, which has no UTF-8 bytes.</exception>
@@ -29,6 +32,12 @@ public sealed record EntryKey(string Bucket, ReadOnlyMemory<byte> Name)
 
     /// <summary>The key's name as text, with <c>\xHH</c> for each byte that is not UTF-8; for messages to people.</summary>
     public string NameText => VisibleText.Of(Name.Span);
+
+    /// <summary>False for a name that no write can store. A read of it is a miss.</summary>
+    internal bool CanExist => Name.Length <= StoredNameBytesMax && !(Name.IsEmpty && StrongNames.IsStrong(Bucket));
+
+    /// <summary>The number of keys for which a name counts in a page, so that a limit on keys also bounds their bytes.</summary>
+    internal static int WeightOf(int nameBytes) => 1 + ((nameBytes - 1) / ShortNameBytesMax);
 
     /// <summary>True when both name the same bucket and the same bytes.</summary>
     public bool Equals(EntryKey? other) => other is not null && Bucket == other.Bucket && Name.Span.SequenceEqual(other.Name.Span);

@@ -78,7 +78,7 @@ public sealed record PutRequest(
 /// <param name="KeyBytesMax">The largest key.</param>
 /// <param name="ValueBytesMax">The largest value.</param>
 /// <param name="SiblingsMax">Writes of a key with more concurrent values are refused.</param>
-public sealed record KvLimits(int KeyBytesMax = 1024, int ValueBytesMax = 1 << 20, int SiblingsMax = 100)
+public sealed record KvLimits(int KeyBytesMax = 16 << 10, int ValueBytesMax = 1 << 20, int SiblingsMax = 100)
 {
     /// <summary>Requests for keys that a node handles at the same time; further ones are refused as busy.</summary>
     public int RequestsInFlightMax { get; init; } = 1024;

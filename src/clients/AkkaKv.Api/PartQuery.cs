@@ -15,7 +15,7 @@ public sealed record PartQuery(string Path = "")
     public const int PageBytes = 48 << 10;
 
     /// <summary>The most characters of each text of a query.</summary>
-    public const int TextCharsMax = 16 << 10;
+    public const int TextCharsMax = 24 << 10;
 
     internal const int DefaultLimit = 100;
 

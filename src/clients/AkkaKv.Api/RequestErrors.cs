@@ -16,9 +16,19 @@ internal static class RequestErrors
     /// <summary>The bucket's name starts with a dot.</summary>
     public static KvError BucketStart() => Bucket("found a dot at its start");
 
-    /// <summary>The key is empty or too long.</summary>
-    public static KvError KeyLength(int found, int max) => new(
-        KvErrorCode.InvalidKey, $"A key must have 1 to {max} bytes; found {found}.");
+    /// <summary>The key is too long, or it is an empty one of a strong bucket.</summary>
+    public static KvError KeyLength(int found, int max) => new(KvErrorCode.InvalidKey, found == 0
+        ? $"A key of a strong bucket must have 1 to {max} bytes; found 0."
+        : $"A key must have at most {max} bytes (Limits:KeyBytesMax); found {found}.");
+
+    /// <summary>A URL ends before its key.</summary>
+    internal static KvError KeyMissing() => new(KvErrorCode.InvalidKey, "The path has no key. For the empty key, add \"?key=\".");
+
+    /// <summary>A member of the previous release could not read the key.</summary>
+    internal static KvError KeyBeforeUpgrade(int found) => new(
+        KvErrorCode.InvalidKey,
+        $"Below the format level 5 a key must have 1 to {EntryKey.ShortNameBytesMax} bytes; found {found}. "
+        + "Finish the upgrade; 'akkakv status' shows the level.");
 
     /// <summary>The value is too large.</summary>
     /// <param name="found">Its bytes; null when reading stopped at the limit.</param>

@@ -17,6 +17,8 @@ public sealed partial class AkkaKvClient
         EntryKey key, RequestOptions? options = null, CancellationToken cancellationToken = default)
     {
         Require(key);
+        if (!key.CanExist)
+            return EntrySnapshot.Miss(options); // The name may not fit a URL.
         if (options?.Part is { } part)
             return PartErrors.RefusalOf(part) ?? await GetPageAsync(key, part, options, cancellationToken).ConfigureAwait(false);
         KvResult<EntrySnapshot> read = await _gets.SendAsync(key, key, options, cancellationToken).ConfigureAwait(false);

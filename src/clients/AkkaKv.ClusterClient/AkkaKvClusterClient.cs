@@ -129,9 +129,12 @@ public sealed partial class AkkaKvClusterClient : IAkkaKvClient, IIdService, IDi
     private async ValueTask<KvGetResponse> ReadAsync(KvGet get, bool queues, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(get);
-        KvGet sent = get with { ValueBytesMax = Math.Min(get.ValueBytesMax ?? int.MaxValue, Limits.ValueBytesMax) };
+        int roomBytes = Limits.ValueBytesMax - RequestCheck.ExcessOf(get.Key);
+        KvGet sent = get with { ValueBytesMax = Math.Min(get.ValueBytesMax ?? int.MaxValue, roomBytes) };
         CallShape shape = CallShape.Repeatable(get.Options.Timeout) with { Queues = queues };
         KvError? invalidPart = get.Options.Part is { } part ? PartErrors.RefusalOf(part) : null;
+        if (!get.Key.CanExist && invalidPart is null)
+            return new([], null, null) { Part = EntrySnapshot.Miss(get.Options).Part, Key = get.Key, CorrelationId = get.CorrelationId };
         KvGetResponse read = (RequestCheck.Of(get.Key, null, Limits) ?? invalidPart) is { } error
             ? KvGetResponse.Failed(error)
             : await _exchange.SendAsync(sent, shape, response => response.Error, KvGetResponse.Failed, cancellationToken);
@@ -147,6 +150,7 @@ public sealed partial class AkkaKvClusterClient : IAkkaKvClient, IIdService, IDi
             _ => throw new ArgumentNullException(nameof(write)),
         };
         CallShape shape = CallShape.Write(options.Timeout) with { Queues = queues };
+        bytes += RequestCheck.ExcessOf(write.Key);
         KvWriteResponse written = (RequestCheck.Of(write.Key, context, Limits) ?? RequestCheck.OfBytes(bytes, Limits)) is { } error
             ? KvWriteResponse.Failed(error)
             : await _exchange.SendAsync(write, shape, response => response.Error, KvWriteResponse.Failed, cancellationToken);

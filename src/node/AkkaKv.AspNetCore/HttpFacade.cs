@@ -13,9 +13,12 @@ namespace AkkaKv.AspNetCore;
 /// <summary>HTTP access to a node, on Kestrel. docs/reference/http.md describes the requests.</summary>
 internal static partial class HttpFacade
 {
-    // The longest context is 24,602 characters.
-    private const int HeaderBytesMax = 40 << 10;
-    private const int RequestLineBytesMax = 8 << 10;
+    // The longest key takes 48 KiB if all its bytes are escaped, and a sorted listing adds a cursor of 32 KiB.
+    private const int RequestLineBytesMax = 84 << 10;
+
+    // HTTP/2 counts the target among the headers. The longest context, of 24,602 characters, fits beside the longest key.
+    private const int HeaderBytesMax = 88 << 10;
+
     private const double BodyBytesPerSecondMin = 1024;
     private const double ResponseBytesPerSecondMin = 16 << 10;
 

@@ -166,6 +166,10 @@ internal sealed partial class KvEndpoint
                 context, Problems.InvalidQuery("key", "a key in the path as well", "the only place that names the key", null)));
         }
 
+        // A path that ends early is more often a mistake than the empty key.
+        if (query.Key is null && target.Key.Length == 0)
+            return new(ProblemWriter.WriteAsync(context, Problems.Of(RequestErrors.KeyMissing())));
+
         var key = new EntryKey(target.Bucket, query.Key ?? target.Key);
         if (Authorize(context, caller ?? Caller.Of(context), scope, key) is { } refusal)
             return new(ProblemWriter.WriteAsync(context, refusal));

@@ -98,7 +98,7 @@ public sealed class FormationTests(ITestOutputHelper output)
         var http = cluster.Nodes[0].Http;
         string path = KvHttp.PathOf("bad", "key");
         await Refused(http.PutAsync("/kv/bad/", "x"), 400, "invalid-key");
-        await Refused(http.PutAsync(KvHttp.PathOf("bad", new string('k', 1025)), "x"), 400, "invalid-key");
+        await Refused(http.PutAsync(KvHttp.PathOf("bad", new string('k', 16_385)), "x"), 400, "invalid-key");
         await Refused(http.PutAsync(KvHttp.PathOf(".bad", "key"), "x"), 400, "invalid-bucket");
         await Refused(http.PutAsync(path, new byte[(2 << 20) + 1], "text/plain", null), 413, "value-too-large");
         await Refused(http.PutAsync(path + "?n=4", "x"), 400, "invalid-quorum");

@@ -11,7 +11,7 @@ namespace AkkaKv.Cluster.Tests.Loading;
 /// </summary>
 internal static class ReferenceDocumentation
 {
-    public static string NameTooLong { get; } = new('n', 1025);
+    public static string NameTooLong { get; } = new('n', 16_385);
 
     /// <summary>Writes records with distinct names as JSON Lines, up to the given number.</summary>
     /// <returns>Each record's line by its name.</returns>

@@ -29,7 +29,7 @@ public sealed class MigrateTests(ITestOutputHelper output, SharedCluster shared)
     {
         await using var redis = new RealRedis();
         await redis.StartAsync();
-        redis.Run("mset a 1 b 2", "setrange large 100000 x", $"set {new string('k', 2000)} refused", "select 2", "mset c 3 d 4");
+        redis.Run("mset a 1 b 2", "setrange large 100000 x", $"set {new string('k', 20_000)} refused", "select 2", "mset c 3 d 4");
 
         string first = await cluster.ExpectAsync(7, "migrate", redis.Url, "--scan");
         first.ShouldContain("database 0: copied 3 keys");
@@ -92,9 +92,9 @@ public sealed class MigrateTests(ITestOutputHelper output, SharedCluster shared)
         ours.Pipeline("set later 1", "lset biglist 5 changed", "persist hash");
         (await cluster.ExpectAsync(2, "migrate", redis.Url)).ShouldContain("database 0 of the cluster has keys");
         (await cluster.ExpectAsync(2, "migrate", redis.Url, "--replace", "--redis-endpoint", redis.Url)).ShouldContain("is not the Redis port");
-        redis.Run($"set {new string('k', 2000)} 1");
+        redis.Run($"set {new string('k', 20_000)} 1");
         (await cluster.ExpectAsync(7, "migrate", redis.Url, "--replace", "--scan")).ShouldMatch("(?s)kkk.* cannot be copied.*brought 3 up to date");
-        redis.Run($"del {new string('k', 2000)}");
+        redis.Run($"del {new string('k', 20_000)}");
         redis.ShouldEqual(cluster.Nodes[0].ClientPort());
     });
 

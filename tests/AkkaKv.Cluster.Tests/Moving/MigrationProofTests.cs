@@ -37,7 +37,7 @@ public sealed class MigrationProofTests(ITestOutputHelper output, SharedCluster 
     [ToolFact(RealRedis.IsInstalled)]
     public Task A_full_source_is_copied_and_a_long_name_and_a_required_replica_are_reported() => RunAsync("redis-server", async (cluster, redis) =>
     {
-        redis.Run("setrange large 200000 x", $"set {new string('k', 8200)} 1", "config set maxmemory 1", "config set min-replicas-to-write 1");
+        redis.Run("setrange large 200000 x", $"set {new string('k', 20_000)} 1", "config set maxmemory 1", "config set min-replicas-to-write 1");
 
         string text = await cluster.ExpectAsync(7, "migrate", redis.Url, "--until-idle=100ms");
 

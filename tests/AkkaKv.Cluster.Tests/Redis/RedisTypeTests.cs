@@ -84,9 +84,6 @@ public sealed class RedisTypeTests(ITestOutputHelper output, SharedCluster share
             writer.Ask("publish news 1").ShouldBe(":1");
             subscriber.Read().ShouldBe("*4 $pmessage $n* $news $1");
             subscriber.Ask("punsubscribe n*").ShouldBe("*3 $punsubscribe $n* :2");
-            writer.Ask($"psubscribe {new string('p', 2049)}").ShouldContain("at most 2048 bytes");
-            writer.Pipeline([.. Enumerable.Range(10, 17).Select(one => $"psubscribe {new string('p', 2000)}{one}")])[15..]
-                .Select(reply => reply.Contains("may have 32768 bytes", StringComparison.Ordinal)).ShouldBe([false, true]);
 
             await cluster.Nodes[2].KillAsync();
             await cluster.Nodes[2].RestartAsync();

@@ -158,8 +158,11 @@ public sealed class AkkaKvClusterClientTests() : TestKit(Settings), IAsyncLifeti
         client.Limits.ValueBytesMax.ShouldBe(128_000 - (24 * 1024));
         var put = new PutRequest(new byte[client.Limits.ValueBytesMax + 1]);
         (await client.PutAsync(Key, put)).Error.ShouldNotBeNull().Code.ShouldBe(KvErrorCode.ValueTooLarge);
-        var longKey = new EntryKey("b", new byte[2_000]);
-        (await client.GetAsync(longKey)).Error.ShouldNotBeNull().Code.ShouldBe(KvErrorCode.InvalidKey);
+        var longKey = new EntryKey("b", new byte[16_385]);
+        (await client.GetAsync(longKey)).Value.Found.ShouldBeFalse();
+        (await client.PutAsync(longKey, put)).Error.ShouldNotBeNull().Code.ShouldBe(KvErrorCode.InvalidKey);
+        (await client.PutAsync(longKey with { Name = new byte[8000] }, new PutRequest(put.Value[1..])))
+            .Error.ShouldNotBeNull().Code.ShouldBe(KvErrorCode.ValueTooLarge);
         _received.ShouldBeEmpty();
         await client.GetAsync(Key);
         _received.OfType<KvGet>().ShouldHaveSingleItem().ValueBytesMax.ShouldBe(client.Limits.ValueBytesMax);

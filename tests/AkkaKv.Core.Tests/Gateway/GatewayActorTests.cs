@@ -17,7 +17,6 @@ public sealed class GatewayActorTests
     [InlineData("", "k", KvErrorCode.InvalidBucket, "found 0")]
     [InlineData(".hidden", "k", KvErrorCode.InvalidBucket, "a dot at its start")]
     [InlineData("a b", "k", KvErrorCode.InvalidBucket, "U+0020")]
-    [InlineData("b", "", KvErrorCode.InvalidKey, "found 0")]
     public void An_invalid_name_is_refused_with_a_reason(string bucket, string name, KvErrorCode code, string found)
     {
         KvError error = _world.Put(_world.Nodes[0], EntryKey.FromText(bucket, name), "v").Error!;
@@ -27,10 +26,10 @@ public sealed class GatewayActorTests
     }
 
     [Fact]
-    public void A_key_of_1024_bytes_fits_and_one_of_1025_does_not()
+    public void A_key_above_16_KiB_is_refused()
     {
         _world.Put(_world.Nodes[0], new EntryKey(new string('b', 64), new byte[1024]), "v").Error.ShouldBeNull();
-        _world.Put(_world.Nodes[0], new EntryKey("b", new byte[1025]), "v").Error!.Detail.ShouldContain("found 1025");
+        _world.Put(_world.Nodes[0], new EntryKey("b", new byte[16_385]), "v").Error!.Detail.ShouldContain("at most 16384 bytes");
         _world.Put(_world.Nodes[0], EntryKey.FromText(new string('b', 65), "k"), "v").Error!.Detail.ShouldContain("found 65");
     }
 

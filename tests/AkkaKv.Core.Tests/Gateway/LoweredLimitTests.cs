@@ -19,6 +19,6 @@ public sealed class LoweredLimitTests
         world.Execute(0, RegisterWorld.Step(StepKind.Delete, "long")).Error.ShouldBeNull();
         world.Put(world.Nodes[0], key, "v").Error!.Code.ShouldBe(KvErrorCode.InvalidKey);
         world.Execute(0, RegisterWorld.Put("v", "long")).Error!.Code.ShouldBe(KvErrorCode.InvalidKey);
-        world.Get(world.Nodes[0], new EntryKey("b", new byte[1025])).Error!.Code.ShouldBe(KvErrorCode.InvalidKey);
+        world.Get(world.Nodes[0], new EntryKey("b", new byte[16_385])).Error!.Code.ShouldBe(KvErrorCode.InvalidKey);
     }
 }

@@ -27,7 +27,7 @@ public class StoreKeyTests
     [Fact]
     public void A_key_read_back_from_its_bytes_is_the_same_key()
     {
-        StoreKey key = StoreKey.Of(new string('b', 64), new byte[1024]);
+        StoreKey key = StoreKey.Of(new string('b', 64), new byte[16_384]);
         key.In(1L << 48).Bytes.Length.ShouldBe(StoreKey.BytesMax);
         StoreKey.TryRead(key.Bytes, out StoreKey? read).ShouldBeTrue();
         read.ShouldBe(key);
@@ -38,10 +38,9 @@ public class StoreKeyTests
     [Theory]
     [InlineData(new byte[] { })]
     [InlineData(new byte[] { 1 })]
-    [InlineData(new byte[] { 1, 65 })]
     [InlineData(new byte[] { 0, 65, 66 })]
     [InlineData(new byte[] { 65, 66, 67 })]
-    [InlineData(new byte[] { 2, 66, 67 })]
+    [InlineData(new byte[] { 3, 66, 67 })]
     public void Bytes_that_are_not_a_key_are_refused(byte[] bytes)
     {
         StoreKey.TryRead(bytes, out StoreKey? key).ShouldBeFalse();
@@ -51,11 +50,12 @@ public class StoreKeyTests
     [Fact]
     public void A_name_that_is_too_long_is_refused_when_made_and_when_read()
     {
-        var bytes = new byte[1 + 1 + 1025];
+        var bytes = new byte[1 + 1 + 16_385];
         bytes[0] = 1;
         StoreKey.TryRead(bytes, out _).ShouldBeFalse();
-        Should.Throw<InvariantException>(() => StoreKey.Of("b", new byte[1025]));
-        Should.Throw<InvariantException>(() => StoreKey.Of("b", []));
+        Should.Throw<InvariantException>(() => StoreKey.Of("b", new byte[16_385]));
+        StoreKey.TryRead(StoreKey.Of("b", []).Bytes, out _).ShouldBeTrue();
+        StoreKey.TryRead(StoreKey.Of("strong:b", []).Bytes, out _).ShouldBeFalse();
         Should.Throw<InvariantException>(() => StoreKey.Of("", "k"u8));
         Should.Throw<InvariantException>(() => StoreKey.Of(new string('b', 65), "k"u8));
     }

@@ -80,7 +80,7 @@ public abstract class BucketContract(IAkkaKvClient client)
 
     [Fact]
     public async Task A_put_with_an_invalid_key_says_so() =>
-        (await Assert.ThrowsAsync<AkkaKvRequestException>(async () => await Flags().PutAsync(new string('k', 1025), 1)))
+        (await Assert.ThrowsAsync<AkkaKvRequestException>(async () => await Flags().PutAsync(new string('k', 16_385), 1)))
         .Error.Code.ShouldBe(KvErrorCode.InvalidKey);
 
     [Fact]

@@ -20,7 +20,7 @@ public sealed class ComposedCallTests : IAsyncLifetime
     [Fact]
     public async Task An_invalid_key_fails_alone()
     {
-        var puts = await Store.PutManyAsync([new(EntryKey.FromText("b", ""), Value), new(Key, Value)]);
+        var puts = await Store.PutManyAsync([new(new EntryKey("b", new byte[16_385]), Value), new(Key, Value)]);
         var gets = await Store.GetManyAsync([Key, EntryKey.FromText("b", "missing"), Key]);
 
         puts.Select(put => put.Error?.Code).ShouldBe([KvErrorCode.InvalidKey, null]);

@@ -52,13 +52,13 @@ public class KeyIndexTests
     public void Keys_of_every_length_fit_the_arena()
     {
         var index = new KeyIndex(new FileUse());
-        for (int length = 1; length <= StoreKey.BytesMax; length++)
+        for (int length = 1; length <= StoreKey.BytesMax; length += 1 + (length / 1024))
         {
             byte[] key = Enumerable.Repeat((byte)length, length).ToArray();
             index.Put(key, StableHash.Of(key), new LogPosition(1, (uint)length), length);
         }
 
-        for (int length = 1; length <= StoreKey.BytesMax; length++)
+        for (int length = 1; length <= StoreKey.BytesMax; length += 1 + (length / 1024))
         {
             byte[] key = Enumerable.Repeat((byte)length, length).ToArray();
             index.TryFind(key, StableHash.Of(key), out _, out int bytes).ShouldBeTrue();

@@ -7,8 +7,8 @@ namespace AkkaKv.Api.Hashing;
 /// <summary>The way from a key to its partition, for nodes and clients. See docs/concepts/ring.md.</summary>
 internal static class KeyHash
 {
-    /// <summary>The longest canonical form: the length byte, a 64-byte bucket, a 1,024-byte key.</summary>
-    public const int BytesMax = 1 + 64 + 1024;
+    /// <summary>The longest canonical form: the length byte, a 64-byte bucket, the longest name.</summary>
+    public const int BytesMax = 1 + EntryKey.BucketCharsMax + EntryKey.StoredNameBytesMax;
 
     public static int LengthOf(string bucket, ReadOnlySpan<byte> name) => 1 + bucket.Length + name.Length;
 

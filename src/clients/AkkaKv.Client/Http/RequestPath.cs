@@ -18,8 +18,8 @@ internal static class RequestPath
 
     /// <summary>
     /// Path and query of an entry: <c>/kv/{bucket}/{key}</c>, or <c>/kv/{bucket}?key={key}</c> for keys that do not work in
-    /// a path: keys with a zero byte, which the server refuses there, and <c>.</c> and <c>..</c>, which clients and proxies
-    /// normalize, encoded or not.
+    /// a path: the empty one, keys with a zero byte, which the server refuses there, and <c>.</c> and <c>..</c>, which clients
+    /// and proxies normalize, encoded or not.
     /// </summary>
     /// <param name="key">The entry.</param>
     /// <param name="suffix">The path after the key, such as <c>/placement</c>.</param>
@@ -30,7 +30,7 @@ internal static class RequestPath
         ArgumentNullException.ThrowIfNull(key);
         ArgumentNullException.ThrowIfNull(options);
         ReadOnlySpan<byte> name = key.Name.Span;
-        bool inQuery = name.Contains((byte)0) || name.SequenceEqual("."u8) || name.SequenceEqual(".."u8);
+        bool inQuery = name.IsEmpty || name.Contains((byte)0) || name.SequenceEqual("."u8) || name.SequenceEqual(".."u8);
         string bucket = key.Bucket.AsSpan().ContainsAnyExcept(UnreservedChars) ? Encode(Encoding.UTF8.GetBytes(key.Bucket)) : key.Bucket;
         string path = inQuery ? $"/kv/{bucket}{(suffix.Length > 0 ? "/" : "")}{suffix}" : $"/kv/{bucket}/{Encode(name)}{suffix}";
         return path + (inQuery ? QueryOf(options, ["key=" + Encode(name), .. more]) : QueryOf(options, more));

@@ -20,7 +20,7 @@ internal static class RequestCheck
         }
 
         if (key.Name.Length > limits.KeyBytesMax)
-            return new KvError(KvErrorCode.InvalidKey, $"A key must have 1 to {limits.KeyBytesMax} bytes; found {key.Name.Length}.");
+            return RequestErrors.KeyLength(key.Name.Length, limits.KeyBytesMax);
         return context is null || context.Token.Length <= CausalContext.TokenBytesMax ? null : new KvError(
             KvErrorCode.InvalidContext,
             $"A context must have at most {CausalContext.TokenBytesMax} bytes; found {context.Token.Length}. "
@@ -35,6 +35,13 @@ internal static class RequestCheck
     private static long BytesOf(StrongStep step) =>
         (long)step.Key.Length + step.Value.Length + (step.ContentType?.Length ?? 0) + (step.Owner?.Length ?? 0)
         + (step.Bucket?.Length ?? 0);
+
+    /// <summary>The bytes that a long name takes from the value, because a frame has room only for a short one beside it.</summary>
+    public static int ExcessOf(EntryKey key)
+    {
+        ArgumentNullException.ThrowIfNull(key);
+        return Math.Max(0, key.Name.Length - EntryKey.ShortNameBytesMax);
+    }
 
     public static KvError? OfBytes(long bytes, KvLimits limits) => bytes <= limits.ValueBytesMax ? null : new KvError(
         KvErrorCode.ValueTooLarge,

@@ -67,7 +67,7 @@ public sealed class ScanCoordinator : Actor
         _query = _plan.Query is { } query ? query with { NowMillis = context.ClusterNow.ToUnixTimeMilliseconds() } : null;
         if (_plan.Ring.Formats < FormatLevel.OneProtocol && _query is not null)
         {
-            _query = _query with { WithoutGrouped = false };
+            _query = _query.WithBoundsOf(EntryKey.ShortNameBytesMax) with { WithoutGrouped = false };
             if (_query.Descending)
             {
                 Reply(context, new ListingResponse(RequestErrors.DescendingTooEarly()));

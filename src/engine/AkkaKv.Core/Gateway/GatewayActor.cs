@@ -217,7 +217,7 @@ public sealed class GatewayActor : Actor
             _runs = _planner.Resolve(run, out _, out Quorum own) is null
                 ? new(run.Bucket, run.Options, Ring, own, _planner.PolicyOf(run), _planner.Seal)
                 : null;
-        if (!_planner.HasRoom || _runs is null || !_planner.HasPrimaryFor(_runs.Quorum))
+        if (!_planner.HasRoom || _runs is null || !_planner.HasPrimaryFor(_runs.Quorum) || !run.IsReadableAt(Ring.Formats))
         {
             context.Send(run.ReplyTo, new GatewayRunResponse([default]));
             return;

@@ -1,6 +1,7 @@
 using AkkaKv.Api;
 using AkkaKv.Api.Backups;
 using AkkaKv.Api.Structures;
+using AkkaKv.Core.Ring;
 
 namespace AkkaKv.Core.Gateway;
 
@@ -9,11 +10,20 @@ public static class RequestChecks
 {
     /// <summary>The error in a key's bucket or name, or null.</summary>
     public static KvError? CheckKey(EntryKey key, KvLimits limits) =>
-        CheckBucket(key.Bucket) ?? CheckName(key.Name.Length, limits.KeyBytesMax);
+        CheckBucket(key.Bucket) ?? (key.CanExist && key.Name.Length <= limits.KeyBytesMax
+            ? null
+            : RequestErrors.KeyLength(key.Name.Length, limits.KeyBytesMax));
 
     /// <summary>A key that was stored before its limit was lowered can still be read and deleted.</summary>
     internal static KvError? CheckKey(EntryKey key, KvLimits limits, bool stores) =>
-        !stores && key.Name.Length is > 0 and <= EntryKey.StoredNameBytesMax ? CheckBucket(key.Bucket) : CheckKey(key, limits);
+        !stores && key.CanExist ? CheckBucket(key.Bucket) : CheckKey(key, limits);
+
+    /// <summary>Refuses a name that a member of the previous release could not read.</summary>
+    /// <remarks>A read is refused too: another node may already know the next level, and have stored the key.</remarks>
+    internal static KvError? CheckLevel(int nameBytes, FormatLevel active) =>
+        active < FormatLevel.OneProtocol && nameBytes is 0 or > EntryKey.ShortNameBytesMax
+            ? RequestErrors.KeyBeforeUpgrade(nameBytes)
+            : null;
 
     /// <summary>The error in a write's value and metadata, or null.</summary>
     public static KvError? CheckPut(PutRequest put, KvLimits limits, DateTimeOffset now)
@@ -41,9 +51,6 @@ public static class RequestChecks
 
         return name.IsEmpty ? StrongErrors.NotStrong(bucket) : name[0] == '.' ? RequestErrors.BucketStart() : null;
     }
-
-    private static KvError? CheckName(int length, int max) =>
-        length >= 1 && length <= max ? null : RequestErrors.KeyLength(length, max);
 
     private static bool IsVisibleAscii(string text) =>
         text.Length is > 0 and <= PutRequest.ContentTypeCharsMax && !text.AsSpan().ContainsAnyExceptInRange(' ', '~');

@@ -34,11 +34,11 @@ public static class StrongChecks
     }
 
     /// <summary>Refuses what a member of the previous release could neither run, nor replay from an intent.</summary>
-    public static KvError? CheckLevel(StrongRequest request, FormatLevel active) => active < FormatLevel.OneProtocol
-        && (request.Steps.Count > StrongRequest.StepsMaxOfLevel4
-            || request.Steps.Any(static step => step is { Kind: > StepKind.Inspect } or { Bucket: not null }))
+    public static KvError? CheckLevel(StrongRequest request, FormatLevel active) => active >= FormatLevel.OneProtocol ? null
+        : request.Steps.Count > StrongRequest.StepsMaxOfLevel4
+            || request.Steps.Any(static step => step is { Kind: > StepKind.Inspect } or { Bucket: not null })
         ? StrongErrors.BeforeUpgrade()
-        : null;
+        : RequestChecks.CheckLevel(request.Steps.Max(static step => step.Key.Length), active);
 
     private static KvError? CheckStrong(string bucket) =>
         StrongNames.IsStrong(bucket) ? null : RequestChecks.CheckBucket(bucket) ?? StrongErrors.NotStrong(bucket);

@@ -17,7 +17,9 @@ public enum IndexView : byte
 }
 
 /// <summary>A question to the index of one partition. Deleted keys are left out.</summary>
-/// <param name="Limit">The most keys of the answer. Only keys whose hashes begin with the same 32 bits exceed it.</param>
+/// <param name="Limit">
+/// The most keys of the answer; a long name counts as several. Only keys whose hashes begin with the same 32 bits exceed it.
+/// </param>
 public sealed record IndexQuery(IndexView View, int Limit)
 {
     /// <summary>The buckets of one answer.</summary>
@@ -47,6 +49,10 @@ public sealed record IndexQuery(IndexView View, int Limit)
     /// <summary>Compares two names, or two keys of one bucket, in the order of the answer.</summary>
     public int Compare(ReadOnlySpan<byte> left, ReadOnlySpan<byte> right) =>
         Descending ? right.SequenceCompareTo(left) : left.SequenceCompareTo(right);
+
+    /// <summary>The same range for names of at most this length. No such name is as long as a bound that is cut.</summary>
+    public IndexQuery WithBoundsOf(int nameBytesMax) =>
+        this with { From = From[..Math.Min(From.Length, nameBytesMax + 1)], Before = Before[..Math.Min(Before.Length, nameBytesMax + 1)] };
 
     public bool Includes(ReadOnlySpan<byte> name) =>
         name.SequenceCompareTo(From.Span) >= 0 && (Before.IsEmpty || name.SequenceCompareTo(Before.Span) < 0);

@@ -19,7 +19,7 @@ namespace AkkaKv.Core.Kernel;
 /// </remarks>
 public sealed class StoreKey : IEquatable<StoreKey>
 {
-    /// <summary>The maximum length in bytes: the length byte, a 64-byte bucket, its generation, a 1,024-byte key.</summary>
+    /// <summary>The maximum length in bytes: the length byte, a 64-byte bucket, its generation, the longest name.</summary>
     public const int BytesMax = KeyHash.BytesMax + 1 + GenerationDigitsMax;
 
     /// <summary>Has the outcomes of transactions. No client can name it.</summary>
@@ -90,17 +90,17 @@ public sealed class StoreKey : IEquatable<StoreKey>
     public static StoreKey Holding(string bucket, ReadOnlySpan<byte> name) =>
         Of(bucket, StrongNames.IsStrong(bucket) ? StrongNames.RegisterOf(name) : name);
 
-    /// <summary>True for what <see cref="Of"/> takes: a bucket of 1 to 64 ASCII characters and a name of 1 to 1,024 bytes.</summary>
+    /// <summary>True for what <see cref="Of"/> takes: a bucket of 1 to 64 ASCII characters and a name that can exist in it.</summary>
     public static bool CanBe(string? bucket, ReadOnlySpan<byte> name) =>
-        bucket is { Length: >= 1 and <= 64 } && name.Length is >= 1 and <= 1024 && Ascii.IsValid(bucket)
-        && !bucket.Contains(GenerationMark);
+        bucket is { Length: >= 1 and <= 64 } && name.Length <= EntryKey.StoredNameBytesMax && Ascii.IsValid(bucket)
+        && !bucket.Contains(GenerationMark) && !(name.IsEmpty && StrongNames.IsStrong(bucket));
 
-    /// <summary>Makes a key from a bucket of 1 to 64 ASCII characters and a name of 1 to 1,024 bytes.</summary>
+    /// <summary>Makes a key from a bucket of 1 to 64 ASCII characters and a name of up to 16 KiB.</summary>
     public static StoreKey Of(string bucket, ReadOnlySpan<byte> name)
     {
         Invariant.Require(bucket.Length is >= 1 and <= 64, "a bucket has 1 to 64 characters", bucket.Length);
         Invariant.Require(Ascii.IsValid(bucket), "a bucket has ASCII characters", bucket);
-        Invariant.Require(name.Length is >= 1 and <= 1024, "a key has 1 to 1024 bytes", name.Length);
+        Invariant.Require(name.Length <= EntryKey.StoredNameBytesMax, "a key has at most 16 KiB", name.Length);
         var bytes = new byte[KeyHash.LengthOf(bucket, name)];
         return new StoreKey(bytes, KeyHash.Write(bucket, name, bytes));
     }
@@ -133,9 +133,11 @@ public sealed class StoreKey : IEquatable<StoreKey>
     /// <summary>True for the bytes that <see cref="TryRead"/> takes.</summary>
     internal static bool IsCanonical(ReadOnlySpan<byte> bytes)
     {
-        if (bytes is not [>= 1 and var bucketLength, ..] || bytes.Length > BytesMax || bytes.Length - 1 - bucketLength is < 1 or > 1024)
+        if (bytes is not [>= 1 and var bucketLength, ..] || bytes.Length - 1 - bucketLength is < 0 or > EntryKey.StoredNameBytesMax)
             return false;
         ReadOnlySpan<byte> stored = StoredBucketOf(bytes);
+        if (bytes.Length == 1 + bucketLength && stored.StartsWith("strong:"u8))
+            return false;
         int nameLength = BucketOf(stored).Length;
         return nameLength is >= 1 and <= 64 && (nameLength == bucketLength || GenerationOf(stored) != 0);
     }

@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using System.Runtime.InteropServices;
+using System.Security.Cryptography;
 using AkkaKv.Api;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Structures;
@@ -39,7 +40,7 @@ internal sealed class KeyTree(EntryTree entries)
     {
         if (_chunked is { } known && known.Name.Span.SequenceEqual(name.Span))
             return known;
-        if (IsEmpty || Keys[name.Span] is not { Count: > 0 } slot || slot[Part.KeyHead].Own is not [var head])
+        if (IsEmpty || SlotOf(name) is not { Count: > 0 } slot || slot[Part.KeyHead].Own is not [var head])
             return null;
         var input = new ByteReader(head.Content.Payload);
         (_, long version, long token, long writtenAt) = (input.VarInt(), (long)input.VarInt(), (long)input.VarInt(), (long)input.VarInt());
@@ -54,47 +55,47 @@ internal sealed class KeyTree(EntryTree entries)
     /// <summary>In the order of their paths.</summary>
     /// <param name="after">Empty for all.</param>
     public IEnumerable<ReadOnlyMemory<byte>> Names(ReadOnlyMemory<byte> after = default) => IsEmpty ? []
-        : Keys.ChildrenFrom(Keys.IndexOf(EntryPath.Join(Keys.Path.Span, after.Span).Span, orPrefixed: true))
-            .Where(static key => key.View[Part.KeyHead].Count > 0).Select(static key => key.Name);
+        : Keys.ChildrenFrom(Keys.IndexOf(EntryPath.Join(Keys.Path.Span, PathNameOf(after)).Span, orPrefixed: true))
+            .Where(static key => key.View[Part.KeyHead].Count > 0).Select(static key => NameOf(key.View));
 
     /// <summary>The keys that have expired, or have a part that has.</summary>
-    public IEnumerable<ReadOnlyMemory<byte>> NamesDueAt(long nowMillis) => Keys.ChildrenWith((in all) => all.HasExpiryBy(nowMillis))
-        .Select(static slot => slot.Path[EntryPath.NameAt(slot.Path.Span, EntryPath.PartBytes).Start..]);
+    public IEnumerable<ReadOnlyMemory<byte>> NamesDueAt(long nowMillis) =>
+        Keys.ChildrenWith((in all) => all.HasExpiryBy(nowMillis)).Select(NameOf);
 
     /// <summary>All entries of a key.</summary>
-    public DotView SlotOf(ReadOnlyMemory<byte> name) => Keys[name.Span];
+    public DotView SlotOf(ReadOnlyMemory<byte> name) => Keys[PathNameOf(name)];
 
     /// <summary>The slot of a key's structured value.</summary>
-    public DotView RootOf(ReadOnlyMemory<byte> name) => RootIn(Keys[name.Span]);
+    public DotView RootOf(ReadOnlyMemory<byte> name) => RootIn(SlotOf(name));
 
     /// <summary>The slot that an upload fills. No reader sees it.</summary>
-    public DotView SpareOf(ReadOnlyMemory<byte> name) => RootIn(Keys[name.Span], isSpare: true);
+    public DotView SpareOf(ReadOnlyMemory<byte> name) => RootIn(SlotOf(name), isSpare: true);
 
-    public KeyUpload? UploadOf(ReadOnlyMemory<byte> name) => UploadIn(Keys[name.Span]) is var slot && slot[Part.KeyHead].Own is [var head]
+    public KeyUpload? UploadOf(ReadOnlyMemory<byte> name) => UploadIn(SlotOf(name)) is var slot && slot[Part.KeyHead].Own is [var head]
         ? KeyUpload.Decode(head.Content.Payload, Slots.ExpiryOf(slot))
         : null;
 
     /// <summary>The first number for the positions of a write, above those of all earlier writes with its dot.</summary>
-    public ulong FirstPositionOf(ReadOnlyMemory<byte> name, Dot dot) => WritesOf(Keys[name.Span], dot) * PositionsPerWrite;
+    public ulong FirstPositionOf(ReadOnlyMemory<byte> name, Dot dot) => WritesOf(SlotOf(name), dot) * PositionsPerWrite;
 
     /// <param name="key">Null removes the key. A structure must lie in a version of this tree that differs in nothing else.</param>
     public KeyTree With(ReadOnlyMemory<byte> name, KeyEntry? key, Dot dot)
     {
         Draft draft = DraftOf(key?.Structure?.Tree ?? entries, dot);
-        DotView slot = draft.Root[Part.List][name.Span];
+        DotView slot = draft.Root[Part.List][PathNameOf(name)];
         long? uploadEnd = EndOf(UploadIn(slot));
         if (key is not null)
             Write(draft, slot, key);
         else if (uploadEnd is not null)
             Array.ForEach([slot[Part.KeyHead], slot[Part.KeyBytes], slot[Part.Expiry], RootIn(slot)], draft.DropAll);
-        return Finish(draft, slot, key?.Value.ExpiresAtMillis, uploadEnd);
+        return Finish(draft, name, slot, key?.Value.ExpiresAtMillis, uploadEnd);
     }
 
     /// <param name="upload">Null removes the upload, with all that it has added.</param>
     public KeyTree WithUpload(ReadOnlyMemory<byte> name, KeyUpload? upload, Dot dot)
     {
         Draft draft = DraftOf(entries, dot);
-        DotView slot = draft.Root[Part.List][name.Span];
+        DotView slot = draft.Root[Part.List][PathNameOf(name)];
         if (upload is not null)
         {
             Replace(draft, UploadIn(slot)[Part.KeyHead], upload.Encode());
@@ -106,14 +107,14 @@ internal sealed class KeyTree(EntryTree entries)
             draft.DropAll(RootIn(slot, isSpare: true));
         }
 
-        return Finish(draft, slot, EndOf(slot), upload?.EndMillis);
+        return Finish(draft, name, slot, EndOf(slot), upload?.EndMillis);
     }
 
     /// <summary>Drops the structured value of a key unread, and puts the spare slot in its place.</summary>
     public KeyTree Swapped(ReadOnlyMemory<byte> name, Dot dot)
     {
         Draft draft = DraftOf(entries, dot);
-        DotView slot = draft.Root[Part.List][name.Span], mark = slot[Part.KeySwapped];
+        DotView slot = draft.Root[Part.List][PathNameOf(name)], mark = slot[Part.KeySwapped];
         Invariant.Require(EndOf(UploadIn(slot)) is not null, "only an upload swaps the slots of a key", dot);
         draft.DropAll(RootIn(slot));
         if (mark.Count > 0)
@@ -124,8 +125,18 @@ internal sealed class KeyTree(EntryTree entries)
         return new KeyTree(draft.Root.Tree);
     }
 
+    // Each entry of a key repeats its path. So a long name is cut, and ends with its hash; its length tells it from all short names.
+    private static ReadOnlySpan<byte> PathNameOf(ReadOnlyMemory<byte> name) => name.Length <= EntryKey.ShortNameBytesMax
+        ? name.Span
+        : (byte[])[.. name.Span[..(EntryKey.ShortNameBytesMax + 1 - SHA256.HashSizeInBytes)], .. SHA256.HashData(name.Span)];
+
+    private static ReadOnlyMemory<byte> NameOf(DotView slot) =>
+        slot.Path[EntryPath.NameAt(slot.Path.Span, EntryPath.PartBytes).Start..] is { Length: <= EntryKey.ShortNameBytesMax } name
+            ? name
+            : slot[Part.KeyName].Own is [var whole] ? whole.Content.Payload : default;
+
     // An upload counts as an expiring key, so a register with nothing else is reaped.
-    private static KeyTree Finish(Draft draft, DotView slot, long? keyEnd, long? uploadEnd)
+    private static KeyTree Finish(Draft draft, ReadOnlyMemory<byte> name, DotView slot, long? keyEnd, long? uploadEnd)
     {
         DotView keys = draft.Root[Part.List];
         Totals before = Totals.Of(keys);
@@ -134,6 +145,8 @@ internal sealed class KeyTree(EntryTree entries)
             return Empty;
         if (keyEnd is null && uploadEnd is null)
             draft.DropAll(slot);
+        else if (name.Length > EntryKey.ShortNameBytesMax)
+            Replace(draft, slot[Part.KeyName], name);
         if (after != before)
         {
             Replace(draft, keys, after.Encode());

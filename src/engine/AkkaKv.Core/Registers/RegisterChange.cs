@@ -270,8 +270,15 @@ internal sealed class RegisterChange(RegisterContent content, RegisterRequest ca
         string cursor = step.Part?.Cursor ?? "";
         if (!Base64.IsValid(cursor))
             return PartErrors.Cursor();
-        List<ReadOnlyMemory<byte>> names = [.. Content.Tree.Names(Convert.FromBase64String(cursor)).Take(RegisterContent.EntriesMax + 1)];
-        bool hasMore = names.Count > RegisterContent.EntriesMax;
+        (List<ReadOnlyMemory<byte>> names, int weight) = ([], 0);
+        foreach (ReadOnlyMemory<byte> name in Content.Tree.Names(Convert.FromBase64String(cursor)))
+        {
+            names.Add(name);
+            if ((weight += EntryKey.WeightOf(name.Length)) > RegisterContent.EntriesMax)
+                break;
+        }
+
+        bool hasMore = weight > RegisterContent.EntriesMax;
         if (hasMore && step.Part is null)
             return StrongErrors.TooManyKeys(RegisterContent.EntriesMax);
         Content = _keys.Expire(Content, names);

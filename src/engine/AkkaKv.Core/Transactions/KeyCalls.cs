@@ -96,6 +96,10 @@ internal sealed class KeyCalls(
         SendNext(context, Open(context, new Batch(items.Count, ended) { CallOf = at => callOf(items[at]), Done = done }));
     }
 
+    /// <inheritdoc cref="RequestChecks.CheckKey(EntryKey, KvLimits, bool)"/>
+    public KvError? CheckKey(EntryKey key, bool stores) => RequestChecks.CheckKey(key, gateway.Limits, stores)
+        ?? RequestChecks.CheckLevel(key.Name.Length, adoption.Ring?.Formats ?? FormatLevel.None);
+
     public int PartitionOf(StoreKey key) => partitions.PartitionOf(key);
 
     public void Send(IActorContext context, in KeyCall call, KeyAnswer ended) =>

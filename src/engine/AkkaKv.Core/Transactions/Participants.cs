@@ -34,7 +34,7 @@ internal sealed class Participants(TransactionId id, TransactionAttempt attempt,
         {
             TransactionStep step = steps[index];
             bool stores = step.Command is { Command.Writes: true, Deletes: false };
-            if (RequestChecks.CheckKey(step.Key, calls.Gateway.Limits, stores) is { } invalid)
+            if (calls.CheckKey(step.Key, stores) is { } invalid)
                 return invalid;
             var key = StoreKey.Holding(step.Key.Bucket, step.Key.Name.Span);
             if (!_byKey.TryGetValue(key, out Participant? participant))
@@ -64,7 +64,7 @@ internal sealed class Participants(TransactionId id, TransactionAttempt attempt,
     /// <param name="mayTake">False takes no further key.</param>
     public Participant? HeldAtOnce(IActorContext context, EntryKey name, bool mayTake)
     {
-        if (RequestChecks.CheckKey(name, calls.Gateway.Limits, stores: true) is not null)
+        if (calls.CheckKey(name, stores: true) is not null)
             return null;
         var key = StoreKey.Holding(name.Bucket, name.Name.Span);
         if (_byKey.TryGetValue(key, out Participant? held) || !mayTake || attempt.IsRepeated || _byKey.Count >= TransactionErrors.KeysMax

@@ -86,7 +86,7 @@ internal sealed class ProgramOrigin(KeyCalls calls, Settlements settlements, Act
 
     // Null for a key that has no route: its coordinator reports an invalid one.
     private StoreKey? KeyOf(EntryKey name) =>
-        calls.Routes.IsKnown && RequestChecks.CheckKey(name, calls.Gateway.Limits) is null
+        calls.Routes.IsKnown && calls.CheckKey(name, stores: true) is null
             ? StoreKey.Holding(name.Bucket, name.Name.Span)
             : null;
 

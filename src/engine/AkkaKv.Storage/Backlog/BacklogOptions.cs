@@ -6,7 +6,7 @@ public sealed record BacklogOptions
     /// <summary>A key moves after this time at the latest. Most hints are delivered sooner, and many keys are written again.</summary>
     public TimeSpan Delay { get; init; } = TimeSpan.FromMinutes(1);
 
-    /// <summary>What a lookup reads. A key that does not fit stays in memory; every key fits the default.</summary>
+    /// <summary>What a lookup reads. A key that does not fit stays in memory until it is reaped or delivered.</summary>
     public int BlockBytes { get; init; } = 4096;
 
     /// <summary>What is written at once; 1 to 16. Each chunk takes 48 bytes of memory.</summary>

@@ -1,4 +1,5 @@
 using System.Text;
+using AkkaKv.Api;
 using AkkaKv.Core.Kernel;
 
 namespace AkkaKv.Storage.Index;
@@ -42,11 +43,13 @@ internal sealed class IndexSearch(KeyIndex index, IndexEntries entries, KeyOrder
 
     private IndexPart ByName(byte[] from, byte[] before)
     {
+        int weight = 0;
         foreach (int number in Listed(from, before))
         {
-            if (_found.Count == query.Limit)
+            if (weight >= query.Limit)
                 return new IndexPart([], HasMore: true);
             Take(number);
+            weight += WeightOf(number);
         }
 
         return new IndexPart([], HasMore: false);
@@ -59,8 +62,11 @@ internal sealed class IndexSearch(KeyIndex index, IndexEntries entries, KeyOrder
         List<int> numbers = isSparse ? [.. Listed(from, before).Where(number => entries[number].HashTop >= first)] : [];
         uint last = isSparse ? end : Filter(first, end, from, before, numbers);
         numbers.Sort((left, right) => entries[left].HashTop.CompareTo(entries[right].HashTop));
-        if (numbers.Count > query.Limit)
-            last = entries[numbers[query.Limit - 1]].HashTop;
+        int fitting = 0;
+        for (int weight = 0; fitting < numbers.Count && weight < query.Limit; fitting++)
+            weight += WeightOf(numbers[fitting]);
+        if (fitting < numbers.Count)
+            last = entries[numbers[fitting - 1]].HashTop;
         foreach (int number in numbers.TakeWhile(number => entries[number].HashTop <= last))
             Take(number);
         return new IndexPart([], HasMore: last < end) { LastHash = ((ulong)last << 32) | uint.MaxValue };
@@ -168,6 +174,8 @@ internal sealed class IndexSearch(KeyIndex index, IndexEntries entries, KeyOrder
         _unexamined.Add(number);
         _unexaminedBytes += entries[number].RecordBytes;
     }
+
+    private int WeightOf(int number) => EntryKey.WeightOf(entries[number].KeyBytes - 1 - entries.KeyOf(number)[0]);
 
     private int ListedIn(OrderLeaf leaf) => query.WithDeleted ? leaf.Count : leaf.Sum.Listed - (query.WithoutGrouped ? leaf.Grouped : 0);
 

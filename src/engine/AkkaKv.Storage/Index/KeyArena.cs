@@ -4,8 +4,8 @@ using AkkaKv.Core.Kernel;
 namespace AkkaKv.Storage.Index;
 
 /// <summary>
-/// The keys of each length, numbered and without gaps, in chunks of at most 4 KiB. The last key fills the slot of a removed one, so keys
-/// of any length can use the memory that removals free.
+/// The keys of each length, numbered and without gaps, in chunks of at most 4 KiB or of one longer key. The last key fills the slot of a
+/// removed one, so keys of any length can use the memory that removals free.
 /// </summary>
 internal sealed class KeyArena
 {
@@ -18,9 +18,9 @@ internal sealed class KeyArena
     /// <returns>The key's slot among those of its length.</returns>
     public uint Add(ReadOnlySpan<byte> key)
     {
-        Invariant.Require(key.Length is > 0 and <= 1 << ChunkBits, "a key is not empty and fits a chunk", key.Length);
+        Invariant.Require(key.Length is > 0 and <= ushort.MaxValue, "a key is not empty and fits its length field", key.Length);
         if (key.Length >= _byLength.Length)
-            Array.Resize(ref _byLength, key.Length + 1);
+            Array.Resize(ref _byLength, key.Length + 1 + (key.Length / 8));
         ref Slots slots = ref _byLength[key.Length];
         slots.Chunks ??= [];
         if (slots.Count >> SlotBitsOf(key.Length) == slots.Chunks.Count)
@@ -48,7 +48,7 @@ internal sealed class KeyArena
         slots.Chunks.RemoveAt(slots.Chunks.Count - 1);
     }
 
-    private static int SlotBitsOf(int length) => ChunkBits - BitOperations.Log2(BitOperations.RoundUpToPowerOf2((uint)length));
+    private static int SlotBitsOf(int length) => Math.Max(0, ChunkBits - BitOperations.Log2(BitOperations.RoundUpToPowerOf2((uint)length)));
 
     private Span<byte> Room(uint slot, int length)
     {

@@ -64,7 +64,7 @@ internal static class Fields
     public static StoreKey KeyOf(ReadOnlyMemory<byte> bytes)
     {
         bool isKey = StoreKey.TryRead(bytes, out StoreKey? key);
-        Require(isKey && key is not null, "a key has a bucket of 1 to 64 and a name of 1 to 1024 bytes; total bytes", bytes.Length);
+        Require(isKey && key is not null, "a key has a bucket of 1 to 64 and a name of up to 16384 bytes; total bytes", bytes.Length);
         return key;
     }
 

@@ -89,7 +89,9 @@ internal sealed class JournalBucket(IStrongStore store, string bucket, TimeProvi
     {
         ArgumentNullException.ThrowIfNull(name);
         string key = StreamNames.Of(prefix, name);
-        int length = key.Length - prefix.Length, max = Limits.KeyBytesMax - KeyOverheadBytes;
+
+        // Each entry of a log or an index repeats the name, and their pages are sized for short ones.
+        int length = key.Length - prefix.Length, max = Math.Min(Limits.KeyBytesMax, EntryKey.ShortNameBytesMax) - KeyOverheadBytes;
         return StrictUtf8.GetByteCount(name) > 0 && length <= max
             ? key
             : throw new ArgumentException($"A persistence id or tag must have 1 to {max} characters when percent-encoded; found {length}.");

@@ -20,7 +20,7 @@ internal sealed class HashWalk(IndexCalls calls, string? bucket, ulong first, Ac
     /// <summary>Null at the end of the hashes.</summary>
     public ulong? Cursor { get; private set; } = first;
 
-    /// <summary>It stops after so many keys.</summary>
+    /// <summary>It stops after so many keys. A long name counts as several.</summary>
     public long KeysMax { get; init; } = long.MaxValue;
 
     /// <summary>It stops at the end of its first partition.</summary>
@@ -67,7 +67,7 @@ internal sealed class HashWalk(IndexCalls calls, string? bucket, ulong first, Ac
             if (next == listing.Keys[at].Key.Hash)
                 continue;
             sameHash.ForEach(visit);
-            (Cursor, _visited) = (next, _visited + sameHash.Count);
+            (Cursor, _visited) = (next, _visited + sameHash.Sum(static one => EntryKey.WeightOf(one.Key.Name.Length)));
             sameHash.Clear();
             if (_visited >= KeysMax || (IsTimed && isLate))
                 return false;

@@ -124,18 +124,15 @@ internal sealed class IndexCalls(ListingSource source, KeyQuery query, Cancellat
         _range = RangeOf(HasTags ? new KeyQuery(query.Bucket) { Prefix = PrefixTag } : query);
     }
 
-    // No name is as long as a bound that is cut, so cutting changes no comparison.
     private static IndexQuery RangeOf(KeyQuery query)
     {
         byte[] end = query.Prefix.Span.TrimEnd(byte.MaxValue) is [.. var start, var last] ? [.. start, (byte)(last + 1)] : [];
         bool endsFirst = query.Before.IsEmpty || (end.Length > 0 && query.Before.Span.SequenceCompareTo(end) > 0);
         return new IndexQuery(IndexView.ByHash, query.Limit)
         {
-            From = Cut(query.From.Span.SequenceCompareTo(query.Prefix.Span) > 0 ? query.From : query.Prefix),
-            Before = Cut(endsFirst ? end : query.Before),
-        };
-
-        static byte[] Cut(ReadOnlyMemory<byte> bound) => bound[..Math.Min(bound.Length, IndexQuery.BoundBytesMax)].ToArray();
+            From = (query.From.Span.SequenceCompareTo(query.Prefix.Span) > 0 ? query.From : query.Prefix).ToArray(),
+            Before = endsFirst ? end : query.Before.ToArray(),
+        }.WithBoundsOf(EntryKey.StoredNameBytesMax);
     }
 
     private int PartitionOf(ulong hash) => new Token(hash).PartitionIn(source.Partitions);

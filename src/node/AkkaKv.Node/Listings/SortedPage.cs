@@ -55,7 +55,7 @@ internal sealed class SortedPage
             {
                 EntryKey[] keys = [.. live.Select(static one => one.Key).Where(key => key.Name.Span.StartsWith(names[at].Key.Name.Span))];
                 Array.ForEach(keys, Keep);
-                (done, found) = (at + 1, found + keys.Length);
+                (done, found) = (at + 1, found + keys.Sum(static key => EntryKey.WeightOf(key.Name.Length)));
                 if (found >= _query.Limit || isLate)
                     break;
             }

@@ -128,6 +128,8 @@ internal abstract class NodeService : IAkkaKvNode, IBucketCounter, IFloorAdmin
         options ??= RequestOptions.Default;
         if (options.Part is { } part && PartErrors.RefusalOf(part) is { } refusal)
             return new(refusal);
+        if (!key.CanExist && RequestChecks.CheckBucket(key.Bucket) is null)
+            return new(EntrySnapshot.Miss(options));
         if (StrongNames.IsStrong(key.Bucket))
             return StrongKeys.GetAsync(this, key, options, cancellationToken);
         return Keys.GetAsync(key, options, cancellationToken);

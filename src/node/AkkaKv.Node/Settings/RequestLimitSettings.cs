@@ -5,7 +5,7 @@ internal static class RequestLimitSettings
 {
     public static IReadOnlyList<SettingDefinition> All { get; } =
     [
-        new("Limits:KeyBytesMax", "1024", SettingRule.Whole(1, 1024), "The largest key that can be written."),
+        new("Limits:KeyBytesMax", "16384", SettingRule.Whole(1, 16_384), "The largest key that can be written."),
         new("Limits:ValueBytesMax", NodeBudget.Auto, SettingRule.WholeOrAuto(1, 128 << 20),
             "The largest value. auto: 16 MiB; less with under 1 GiB of memory, small segments or few bytes in flight."),
         new("Limits:SiblingsWarn", "25", SettingRule.Whole(1, 10_000), "A key with this many concurrent values is logged."),

@@ -56,8 +56,6 @@ internal sealed class RedisClient(long id, RedisNode node, ConnectionContext con
     /// <summary>The messages that must follow the reply of an EXEC that has subscribed; null at other times.</summary>
     public ArrayBufferWriter<byte>? HeldMessages { get; set; }
 
-    public RequestMemory ChannelMemory { get; } = new(node.Gate, node.LastingBytes);
-
     /// <summary>Null unless it keeps a cache.</summary>
     public ClientTracking? Tracking { get; set; }
 

@@ -42,41 +42,39 @@ internal sealed class Subscriptions
 
     public const int ChannelBytesMax = 2 << 10;
 
-    private const int TopicOverheadBytes = 256;
+    // Its entries in the tables of the node, of the client and of the patterns.
+    private const int TopicOverheadBytes = 400;
     private const int HeldBytesMax = 256 << 10;
-
-    // Each message is compared with all patterns under the lock, in a time of up to the product of this and its channel's length.
-    private const int PatternBytesMax = 32 << 10;
 
     private readonly Lock _lock = new();
     private readonly Dictionary<Topic, HashSet<RedisClient>> _clients = [];
-    private readonly HashSet<Topic> _patterns = [];
+    private readonly PatternIndex _patterns = new();
+    private long _bytes;
     private int _keyspaceTopics;
 
     public bool HasKeyspace => Volatile.Read(ref _keyspaceTopics) > 0;
 
     /// <summary>Subscribes, and confirms it under the lock: no message precedes the confirmation, and none after it is missed.</summary>
-    /// <exception cref="RedisException">The client or the node has no room for another topic.</exception>
+    /// <exception cref="RedisException">The node has no room for another topic.</exception>
     /// <returns>The confirmation if it belongs into the reply of EXEC; else no reply.</returns>
     public Reply Add(RedisClient client, Topic topic)
     {
-        long bytes = client.ChannelMemory.Bytes + (client.Channels.Contains(topic) ? 0 : topic.Name.Length + TopicOverheadBytes);
-        if (bytes > client.Node.RequestBytesMax)
-            throw new RedisException("ERR this connection has too many channels. Unsubscribe from some, or use another connection.");
+        long bytes = client.Channels.Contains(topic) ? 0 : topic.Name.Length + TopicOverheadBytes;
+        long bytesMax = client.Node.Gate.Limits.ResponseBytesInFlightMax / 2;
         if (topic.IsPattern)
             Glob.RequireLength(topic.Name);
         else if (!topic.IsKeyspace)
             RequireChannel(topic.Name);
         lock (_lock)
         {
-            if (topic.IsPattern && !_patterns.Contains(topic) && _patterns.Append(topic).Sum(one => one.Name.Length) > PatternBytesMax)
-                throw new RedisException($"ERR the patterns of a node's clients may have {PatternBytesMax} bytes. Use another node.");
-            client.ChannelMemory.Resize(bytes);
+            _bytes = _bytes + bytes <= bytesMax ? _bytes + bytes : throw new RedisException(
+                $"ERR the subscriptions of a node may have {bytesMax} bytes, with {TopicOverheadBytes} for each beside its name "
+                + "(half of Limits:ResponseBytesInFlightMax). Unsubscribe from some, or use another node.");
             client.TopicCounts[(int)topic.Kind] += client.Channels.Add(topic) ? 1 : 0;
             _keyspaceTopics += _clients.TryAdd(topic, []) && topic.IsKeyspace ? 1 : 0;
             _clients[topic].Add(client);
             if (topic.IsPattern)
-                _patterns.Add(topic);
+                _patterns.Add(topic.Name);
             string kind = topic.Kind switch { TopicKind.Pattern => "psubscribe", TopicKind.Shard => "ssubscribe", _ => "subscribe" };
             Reply confirmation = client.Resp.Push(kind, Reply.Bulk(topic.Name), client.CountOf(topic.Kind));
             if (client.Transaction.IsOpen)
@@ -105,14 +103,15 @@ internal sealed class Subscriptions
         if (!client.Channels.Remove(topic))
             return;
         client.TopicCounts[(int)topic.Kind]--;
-        client.ChannelMemory.Resize(client.ChannelMemory.Bytes - topic.Name.Length - TopicOverheadBytes);
         lock (_lock)
         {
+            _bytes -= topic.Name.Length + TopicOverheadBytes;
             _clients[topic].Remove(client);
             if (_clients[topic].Count > 0)
                 return;
             _clients.Remove(topic);
-            _patterns.Remove(topic);
+            if (topic.IsPattern)
+                _patterns.Remove(topic.Name);
             _keyspaceTopics -= topic.IsKeyspace ? 1 : 0;
         }
     }
@@ -129,8 +128,7 @@ internal sealed class Subscriptions
         (Reply name, Reply body) = (Reply.Bulk(channel), Reply.Bulk(message));
         lock (_lock)
         {
-            return Push(new Topic(channel, TopicKind.Channel), subject, "message", name, body) + _patterns
-                .Where(pattern => (pattern.IsKeyspace || !isKeyspace) && Glob.Matches(pattern.Name, channel))
+            return Push(new Topic(channel, TopicKind.Channel), subject, "message", name, body) + PatternsOf(channel, isKeyspace)
                 .Sum(pattern => Push(pattern, subject, "pmessage", Reply.Bulk(pattern.Name), name, body));
         }
     }
@@ -161,7 +159,8 @@ internal sealed class Subscriptions
         lock (_lock)
         {
             return Push(Topic.SwitchMaster, subject: null, "message", name, body)
-                + SwitchPatterns().Sum(pattern => Push(pattern, subject: null, "pmessage", Reply.Bulk(pattern.Name), name, body));
+                + PatternsOf(Topic.SwitchMaster.Name)
+                    .Sum(pattern => Push(pattern, subject: null, "pmessage", Reply.Bulk(pattern.Name), name, body));
         }
     }
 
@@ -181,7 +180,7 @@ internal sealed class Subscriptions
     {
         lock (_lock)
         {
-            return [.. SwitchPatterns().Append(Topic.SwitchMaster)
+            return [.. PatternsOf(Topic.SwitchMaster.Name).Append(Topic.SwitchMaster)
                 .SelectMany(topic => _clients.GetValueOrDefault(topic)?.Where(topic.IsOfSentinel) ?? [])];
         }
     }
@@ -202,10 +201,7 @@ internal sealed class Subscriptions
     public int CountReceivers(Topic channel)
     {
         lock (_lock)
-        {
-            return _patterns.Where(one => channel.Kind != TopicKind.Shard && Glob.Matches(one.Name, channel.Name))
-                .Append(channel).Sum(CountOf);
-        }
+            return (channel.Kind == TopicKind.Shard ? [] : PatternsOf(channel.Name)).Append(channel).Sum(CountOf);
     }
 
     public void DisconnectKeyspace()
@@ -216,7 +212,22 @@ internal sealed class Subscriptions
         Array.ForEach(clients, static client => client.Output.Abort());
     }
 
-    private Topic[] SwitchPatterns() => [.. _patterns.Where(static pattern => Glob.Matches(pattern.Name, Topic.SwitchMaster.Name))];
+    // A pattern that takes too many steps would keep the lock from all publishers. Its subscribers miss the message, so they must leave.
+    private List<Topic> PatternsOf(byte[] channel, bool onlyKeyspace = false)
+    {
+        (List<Topic> matching, List<RedisClient> slow, long stepsLeft) = ([], [], Glob.ExtraSteps);
+        foreach (Topic pattern in _patterns.CandidatesFor(channel).Select(static name => new Topic(name, TopicKind.Pattern)))
+        {
+            bool? matches = onlyKeyspace && !pattern.IsKeyspace ? false : Glob.TryMatch(pattern.Name, channel, ref stepsLeft);
+            if (matches is null)
+                slow.AddRange(_clients[pattern]);
+            else if (matches.Value)
+                matching.Add(pattern);
+        }
+
+        slow.ForEach(static client => client.Output.Abort());
+        return matching;
+    }
 
     /// <param name="subject">Only users that may read it now get the message. Null for the message of a Sentinel.</param>
     private int Push(Topic topic, EntryKey? subject, params Reply[] parts)

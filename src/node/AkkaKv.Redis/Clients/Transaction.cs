@@ -45,16 +45,12 @@ internal sealed class Transaction(RedisNode node) : IDisposable
 
     public bool Has(EntryKey key) => _keys.ContainsKey(key);
 
-    /// <summary>Adds a key, unless the transaction has it.</summary>
-    /// <exception cref="RedisException">The key is too long, one too many, or in another slot of a Redis Cluster.</exception>
+    /// <summary>Adds a key, unless the transaction has it or it cannot exist.</summary>
+    /// <exception cref="RedisException">The key is one too many, or in another slot of a Redis Cluster.</exception>
     public void Use(EntryKey key, string? watched = null)
     {
-        if (Has(key))
+        if (Has(key) || !key.CanExist)
             return;
-
-        // A key that was stored before its limit was lowered can still be read and deleted. The store refuses its writes.
-        if (key.Name.Length > EntryKey.StoredNameBytesMax)
-            throw RedisException.Of(RequestErrors.KeyLength(key.Name.Length, node.Gate.Limits.KeyBytesMax));
         if (node.IsCluster && Keys is [var first, ..] && HashSlot.Of(key.Name.Span) != HashSlot.Of(first.Key.Name.Span))
             throw new RedisException("CROSSSLOT Keys in request don't hash to the same slot. "
                 + "Give them the same tag, as in {user}:a and {user}:b, or use a pipeline without MULTI.");

@@ -14,7 +14,7 @@ internal sealed class Attempts(RedisClient client, IEnumerable<EntryKey> keys)
 {
     private readonly HashSet<EntryKey> _used = [];
     private readonly int _database = client.Database;
-    private EntryKey[] _keys = [.. new HashSet<EntryKey>(keys)];
+    private EntryKey[] _keys = [.. new HashSet<EntryKey>(keys.Where(static key => key.CanExist))];
     private Func<KeyTransaction, ValueTask<Reply>> _body = null!;
     private AttemptOptions _options = client.Forwarded ?? OptionsOf(client);
     private AttemptPlan _plan;

@@ -49,7 +49,7 @@ internal static class SnapshotReads
     {
         (RequestGate gate, string bucket) = (client.Node.Gate, client.Bucket);
         var reads = Array.ConvertAll(requests, static one => new PipelinedCommand(one[1], one.Parts) { Parsed = one });
-        bool areValid = reads.Length > 0 && Array.TrueForAll(reads, one => one.Key.Length > 0 && one.Key.Length <= gate.Limits.KeyBytesMax);
+        bool areValid = reads.Length > 0 && Array.TrueForAll(reads, one => one.Key.Length <= gate.Limits.KeyBytesMax);
         int places = 1 + (reads.Length / KeysPerPlace);
         if (!areValid || StrongNames.IsStrong(bucket) || !gate.TryEnter(places))
             return null;

@@ -106,9 +106,7 @@ internal static class SortCommands
         byte[] rest = pattern[(star + 1)..];
         int end = rest.IndexOf("->"u8) is >= 0 and var arrow && arrow + 2 < rest.Length ? arrow : rest.Length;
         byte[] key = [.. pattern[..star], .. element, .. rest[..end]];
-        return key.Length is 0 or > EntryKey.StoredNameBytesMax ? null
-            : end == rest.Length ? Request.Of("get", key)
-            : Request.Of("hget", key, rest[(end + 2)..]);
+        return end == rest.Length ? Request.Of("get", key) : Request.Of("hget", key, rest[(end + 2)..]);
     }
 
     private sealed class SortOptions

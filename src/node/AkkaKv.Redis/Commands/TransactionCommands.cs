@@ -66,7 +66,7 @@ internal static class TransactionCommands
         Transaction watching = client.Transaction;
         if (watching.IsOpen)
             return Reply.Error("ERR WATCH inside MULTI is not allowed");
-        EntryKey[] keys = [.. request.Parts.Skip(1).Select(client.KeyOf).Distinct().Where(key => !watching.Has(key))];
+        EntryKey[] keys = [.. request.Parts.Skip(1).Select(client.KeyOf).Distinct().Where(key => key.CanExist && !watching.Has(key))];
         try
         {
             if (keys.Length > TransactionErrors.KeysMax)

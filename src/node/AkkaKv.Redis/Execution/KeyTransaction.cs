@@ -107,18 +107,21 @@ internal sealed class KeyTransaction(ICommandTransaction core, AttemptOptions op
     /// <summary>Runs commands as they are. A primary may then refuse those that need pieces.</summary>
     public ValueTask<Reply[]> SendAsync(IReadOnlyList<KeyStep> steps)
     {
+        if (AbsentKeys.AreAmong(steps))
+            return AbsentKeys.RunAsync(this, steps);
         _hasBegun |= steps.Count > 0;
         return steps.Count == 0 ? new([]) : _large?.RunAsync(steps) ?? RepliesOfAsync(core.RunAsync(Admit(steps)));
     }
 
     /// <summary>Takes writes whose replies are not needed, to send them later. If one then fails, so does the attempt.</summary>
     /// <returns>False when the caller must run them.</returns>
-    public bool TryDefer(IReadOnlyList<KeyStep> steps) => core.TryDefer(Admit(steps));
+    public bool TryDefer(IReadOnlyList<KeyStep> steps) => !AbsentKeys.AreAmong(steps) && core.TryDefer(Admit(steps));
 
     /// <summary>Runs its last commands, which it may commit at once.</summary>
     public async ValueTask<Reply[]> RunLastAsync(IReadOnlyList<KeyStep> steps)
     {
-        if (_hasBegun || steps.Count == 0 || MayNeedPieces(steps) || steps.Any(step => !StrongNames.ShareObject(step.Key, steps[0].Key)))
+        if (_hasBegun || steps.Count == 0 || MayNeedPieces(steps) || AbsentKeys.AreAmong(steps)
+            || steps.Any(step => !StrongNames.ShareObject(step.Key, steps[0].Key)))
             return await RunAsync(steps);
         return await RepliesOfAsync(core.ExecuteAsync(Admit(steps)));
     }

@@ -129,6 +129,8 @@ internal sealed class OperationRunner(KeyStore store, ICommandStore commands, Re
             return RedisException.Of(gate.TooManyRequests()).Reply;
         try
         {
+            if (!operation.Key.CanExist)
+                return AbsentKeys.Run(new(operation.Key, operation.Request, operation.Resp), store.StateOf(value: null, store.Now));
             return Hold(await (operation.Writes ? WriteAsync(operation) : ReadAsync(operation, lease)), lease, operation.Writes);
         }
         catch (RedisException error)

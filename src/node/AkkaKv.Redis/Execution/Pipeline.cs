@@ -86,8 +86,7 @@ internal sealed class Pipeline(
             (Request request, KeyCommand command) = _added[first + count];
             byte[] key = request[command.Keys.First];
             bool isLong = KeyOperation.TakesLong(request) || request.Bytes > WriteWindow.LargeBytes;
-            bool isValid = key.Length > 0 && key.Length <= limits.KeyBytesMax;
-            if (!isValid || (command.Writes && (isLong || (hasReads && Reads(first, count, key)))))
+            if (key.Length > limits.KeyBytesMax || (command.Writes && (isLong || (hasReads && Reads(first, count, key)))))
                 break;
 
             // A long read runs on this node. A short one before it waits for the writes that it must see.

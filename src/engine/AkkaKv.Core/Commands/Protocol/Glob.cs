@@ -3,18 +3,20 @@ namespace AkkaKv.Commands.Protocol;
 /// <summary>The patterns of KEYS and SCAN: <c>*</c>, <c>?</c>, <c>[a-z]</c>, <c>[^a]</c>, and a backslash as the escape.</summary>
 internal static class Glob
 {
-    private const int PatternBytesMax = 2048;
+    // The longest key, with every byte escaped.
+    private const int PatternBytesMax = 33 << 10;
 
     // Ordinary patterns take a step for each byte of a name, and one for each byte of a class that they try there.
     private const int StepsPerByte = 32;
-    private const int ExtraSteps = 1 << 22;
 
-    /// <summary>Takes at most the product of the lengths in steps, because it returns only to the last star.</summary>
-    /// <exception cref="RedisException">The pattern is too long.</exception>
+    /// <summary>The steps that some matches share, beside those that each gets for the bytes of its text.</summary>
+    public const long ExtraSteps = 1 << 22;
+
+    /// <exception cref="RedisException">The pattern is too long, or takes too many steps.</exception>
     public static bool Matches(ReadOnlySpan<byte> pattern, ReadOnlySpan<byte> text)
     {
-        long stepsLeft = long.MaxValue;
-        return Matches(pattern, text, ref stepsLeft);
+        long stepsLeft = ExtraSteps;
+        return TryMatch(pattern, text, ref stepsLeft) ?? throw TooManySteps();
     }
 
     /// <summary>The names that match, in a time that is linear in their size.</summary>
@@ -25,8 +27,7 @@ internal static class Glob
         long stepsLeft = ExtraSteps;
         foreach (byte[] name in names)
         {
-            stepsLeft += StepsPerByte * (name.Length + 1L);
-            if (pattern is null || Matches(pattern, name, ref stepsLeft))
+            if (pattern is null || (TryMatch(pattern, name, ref stepsLeft) ?? throw TooManySteps()))
                 yield return name;
         }
     }
@@ -48,9 +49,13 @@ internal static class Glob
             throw RedisException.Refused($"a pattern must have at most {PatternBytesMax} bytes; found {pattern.Length}");
     }
 
-    private static bool Matches(ReadOnlySpan<byte> pattern, ReadOnlySpan<byte> text, ref long stepsLeft)
+    /// <summary>Takes at most the product of the lengths in steps, because it returns only to the last star.</summary>
+    /// <returns>Null when the steps are used up.</returns>
+    /// <exception cref="RedisException">The pattern is too long.</exception>
+    public static bool? TryMatch(ReadOnlySpan<byte> pattern, ReadOnlySpan<byte> text, ref long stepsLeft)
     {
         RequireLength(pattern);
+        stepsLeft = Math.Max(0, stepsLeft) + (StepsPerByte * (text.Length + 1L)) + pattern.Length;
         (int at, int read, int afterStar, int readAtStar) = (0, 0, -1, 0);
         while (read < text.Length)
         {
@@ -58,7 +63,7 @@ internal static class Glob
             bool isStar = at < pattern.Length && pattern[at] == '*';
             bool isMatch = !isStar && at < pattern.Length && MatchesOne(pattern, ref at, text[read]);
             if ((stepsLeft -= Math.Max(1, at - before)) < 0)
-                throw RedisException.TooMuchWork("the pattern takes too many steps, so nothing was changed. Use a simpler one.");
+                return null;
             if (isStar)
                 (afterStar, readAtStar) = (++at, read);
             else if (isMatch)
@@ -71,6 +76,9 @@ internal static class Glob
 
         return !pattern[at..].ContainsAnyExcept((byte)'*');
     }
+
+    private static RedisException TooManySteps() =>
+        RedisException.TooMuchWork($"the pattern takes more than {ExtraSteps} steps, so nothing was changed. Use a simpler one.");
 
     private static bool MatchesOne(ReadOnlySpan<byte> pattern, ref int at, byte value) => pattern[at++] switch
     {
