@@ -94,4 +94,8 @@ public sealed record KvLimits(int KeyBytesMax = 16 << 10, int ValueBytesMax = 1 
 
     /// <summary>Bounds the pieces in which large values are read or split. It does not rise with the node's memory.</summary>
     internal int PageBytesMax { get => field == 0 ? ValueBytesMax : field; init; }
+
+    /// <summary>The largest string that commands of Redis build, such as a bitmap. Its edits cost only what they touch.</summary>
+    /// <remarks>A lower limit of values shows a small node or a wish of its operator, so it holds for such strings too.</remarks>
+    internal static int StringBytesMaxOf(int valueBytesMax) => valueBytesMax < 16 << 20 ? valueBytesMax : Math.Max(valueBytesMax, 64 << 20);
 }

@@ -36,7 +36,7 @@ internal static class RequestErrors
     public static KvError ValueTooLarge(long? found, int max) => new(
         KvErrorCode.ValueTooLarge,
         $"A value must have at most {max} bytes; found {(found is { } bytes ? $"{bytes}" : "more")}. "
-        + "Split the value, or raise Limits:ValueBytesMax on every node (at most 16 MiB).");
+        + "Split the value, or raise Limits:ValueBytesMax on every node (at most 128 MiB).");
 
     /// <summary>The content type is too long or has other than visible ASCII characters.</summary>
     public static KvError ContentType(int found, int max) => new(

@@ -44,10 +44,10 @@ internal static class StrongErrors
         KvErrorCode.ValueTooLarge,
         $"The keys and locks with one tag may be {keysMax}, with {bytesMax} bytes together. Nothing was changed. Use more tags.");
 
-    public static KvError Full() => new(
+    public static KvError Full(Structures.StructureSize max) => new(
         KvErrorCode.ValueTooLarge,
-        $"The keys with one tag may have {Structures.StructureLimits.EntriesMax} entries of {Structures.StructureLimits.BytesMax} bytes "
-            + "together; a key is two entries, and an element one. Nothing was changed. Use more tags.");
+        $"The keys with one tag may have {max} together; a key is two entries, and an element one. "
+            + "Nothing was changed. Use more tags.");
 
     public static KvError TooManyKeys(int max) =>
         new(KvErrorCode.CollectionTooLarge, $"The tag has more than {max} keys, so a request that lists them must have no other step.");
@@ -55,8 +55,10 @@ internal static class StrongErrors
     public static KvError ResultTooLarge(int max) =>
         new(KvErrorCode.ValueTooLarge, $"The results would exceed {max} bytes. Nothing was changed. Read less in one request.");
 
-    public static KvError TooManyIds() => new(
-        KvErrorCode.Busy, "The key has reached its limit of ids of the last minute. Nothing was changed. Retry later.", Retryable: true);
+    public static KvError TooManyIds(int bytesMax) => new(
+        KvErrorCode.Busy,
+        $"The ids and results of the key's requests in the last minute exceed {bytesMax} bytes. Nothing was changed. Retry later.",
+        Retryable: true);
 
     public static KvError Recovering(string node) => NodeErrors.NotServing(
         node, $"{node} has a new data directory, and does not vote on a strong key until it has caught up with all other owners.")

@@ -65,7 +65,7 @@ internal sealed class BodyReader(RequestGate gate, TimeSpan timeout, TimeProvide
     {
         if (!context.Request.Headers.ContainsKey(KvHeaders.OriginalTime))
             return ValueBytesMax;
-        int max = CopyLimits.PieceBytesOf(ValueBytesMax);
+        int max = Math.Max(CopyLimits.PieceBytesOf(ValueBytesMax), KvLimits.StringBytesMaxOf(ValueBytesMax));
         if (context.Features.Get<IHttpMaxRequestBodySizeFeature>() is { IsReadOnly: false } server && server.MaxRequestBodySize < max)
             server.MaxRequestBodySize = max;
         return max;

@@ -117,7 +117,7 @@ public sealed class LargeStringTests(ITestOutputHelper output)
         await cluster.WaitWholeAsync();
     }
 
-    private static long AllocatedBytesOf(int port)
+    internal static long AllocatedBytesOf(int port)
     {
         using var client = new RawClient(port);
         return long.Parse(client.Ask("info memory").Split("akkakv_allocated_bytes:")[1].Split('\r')[0], CultureInfo.InvariantCulture);

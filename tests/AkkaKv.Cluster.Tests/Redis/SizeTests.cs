@@ -94,7 +94,7 @@ public sealed class SizeTests(ITestOutputHelper output, DefaultSizeCluster nodes
     {
         string value = new('v', 16 << 20);
         client.Ask(Resp("set", "k", value)).ShouldBe("+OK");
-        client.Ask("append k v").ShouldContain("Limits:ValueBytesMax");
+        client.Ask($"setrange k {(database == 0 ? 64 : 16) << 20} v").ShouldContain("Limits:ValueBytesMax");
         string[] replies = client.Pipeline("multi", "del k", Resp("set", "k", value + value, "nx"), "exec");
         (replies[2].Contains("Limits:ValueBytesMax", StringComparison.Ordinal), replies[3][..10]).ShouldBe((true, "-EXECABORT"));
         RequireEqual(client.Ask("get k"), $"${value}");
@@ -106,8 +106,7 @@ public sealed class SizeTests(ITestOutputHelper output, DefaultSizeCluster nodes
     [InlineData(16, "strong:db16")]
     public Task A_write_of_very_many_elements_is_refused_by_every_protocol(int database, string bucket) => RunAsync(database, client =>
     {
-        string[] members = [.. Enumerable.Range(0, 70_000).Select(number => $"{number:D40}")];
-        client.Ask(Resp(["rpush", "l", .. members])).ShouldContain("more than 65536 elements");
+        string[] members = [.. Enumerable.Range(0, 270_000).Select(number => $"{number:D10}")];
         client.Ask(Resp(["rpush", "l", .. Enumerable.Repeat("1", 400_000)])).ShouldContain("arguments");
         using var http = new HttpClient();
         foreach (IEnumerable<string> values in new[] { members.Select(one => $"\"{one}\""), Enumerable.Repeat("1", 4_000_000) })
@@ -116,10 +115,19 @@ public sealed class SizeTests(ITestOutputHelper output, DefaultSizeCluster nodes
             push.Content = new StringContent($$"""[{"op":"push","path":"","values":[{{string.Join(',', values)}}]}]""", null, "application/json");
             using HttpResponseMessage response = http.Send(push);
             using var problem = new StreamReader(response.Content.ReadAsStream());
-            problem.ReadToEnd().ShouldContain("more than 65536 elements");
+            problem.ReadToEnd().ShouldContain("more than 262144 elements");
         }
 
         client.Ask("exists l").ShouldBe(":0");
+    });
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(16)]
+    public Task One_SADD_takes_70000_members(int database) => RunAsync(database, client =>
+    {
+        string[] members = [.. Enumerable.Range(0, 70_000).Select(number => $"{number * 2654435761L:D36}")];
+        client.Pipeline(Resp(["sadd", "s", .. members]), "scard s", $"sismember s {members[777]}").ShouldBe([":70000", ":70000", ":1"]);
     });
 
     [Fact]

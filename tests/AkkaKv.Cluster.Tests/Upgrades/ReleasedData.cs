@@ -1,3 +1,4 @@
+using System.Net.Http.Headers;
 using System.Text.Json.Nodes;
 using AkkaKv.Api;
 using AkkaKv.Client;
@@ -23,11 +24,30 @@ internal static class ReleasedData
             await CheckAndChangeOrderedValuesAsync(cluster);
         if (fixture.Has("large"))
             await CheckAndChangeLargeValuesAsync(cluster);
+        if (fixture.Has("sizes"))
+            await CheckNamesAndIdsAsync(cluster);
         if (fixture.Has("renewed"))
         {
             using var redis = new RawClient(cluster.Nodes[0].ClientPort());
             redis.Pipeline("GET renewed", "EXPIRETIME renewed").ShouldBe(["$kept", $":{Expiry}"]);
         }
+    }
+
+    public static async Task CheckNamesAndIdsAsync(ProcessCluster cluster)
+    {
+        string name = new('k', 16 << 10);
+        using var redis = new RawClient(cluster.Nodes[0].ClientPort());
+        redis.Pipeline($"GET {name}", "GET \"\"", "SELECT 16", $"SCARD {name}", "KEYS kk*").ShouldBe(["$long", "$empty", "+OK", ":2", $"*1 ${name}"]);
+
+        // Both requests are repetitions, so they change nothing.
+        using var http = new HttpClient { BaseAddress = cluster.Nodes[0].Url };
+        using var update = new StringContent("""{"id":"first","operations":[{"op":"increment","path":""}]}""", null, "application/json");
+        (await http.PostAsync("/kv/documents/visits", update)).EnsureSuccessStatusCode();
+        using var value = new StringContent("1", new MediaTypeHeaderValue("text/plain"));
+        http.DefaultRequestHeaders.Add("Idempotency-Key", "1");
+        (await http.PutAsync("/kv/strong:names/busy", value)).EnsureSuccessStatusCode();
+        (await ReadAsync(cluster, "documents/visits")).Text.ShouldBe("""{"$counter":1}""");
+        (await cluster.Nodes[0].Http.GetAsync("/kv/strong:names/busy")).Text.ShouldBe("250");
     }
 
     public static async Task CheckPlainValuesAsync(ProcessCluster cluster)

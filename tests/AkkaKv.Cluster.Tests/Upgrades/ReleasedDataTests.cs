@@ -24,6 +24,7 @@ public sealed class ReleasedDataTests(ITestOutputHelper output)
     [InlineData("format-level-4")]
     [InlineData("level-4-encrypted")]
     [InlineData("format-level-5")]
+    [InlineData("level-5-sizes")]
     public Task A_cluster_continues_on_the_directories_of_a_release(string name)
     {
         var fixture = Fixture.Of(name);

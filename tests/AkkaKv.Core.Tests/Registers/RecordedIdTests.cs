@@ -3,6 +3,7 @@ using AkkaKv.Core.Registers;
 using AkkaKv.Core.Tests.Harness;
 using AkkaKv.Core.Tests.Ordering;
 using AkkaKv.Core.Tests.Transactions;
+using AkkaKv.Core.Versions;
 using static AkkaKv.Core.Tests.Registers.RegisterWorld;
 
 namespace AkkaKv.Core.Tests.Registers;
@@ -16,16 +17,21 @@ public sealed class RecordedIdTests
     {
         _world.ClockOf = _ => _world.WallNow + _world.Now;
         _world.Advance(TimeSpan.FromSeconds(2));
-        for (int id = 0; id < 200; id++)
+        for (int id = 0; id < 130; id++)
             _world.Execute(0, Put("a"), $"{id}");
     }
 
     [Theory]
-    [InlineData("request")]
-    [InlineData("command")]
-    [InlineData("transaction")]
-    public void A_write_forgets_ids_by_the_time_that_passes_and_not_by_a_leap(string kind)
+    [InlineData("request", 0)]
+    [InlineData("command", 0)]
+    [InlineData("transaction", 0)]
+    [InlineData("request", 300)]
+    [InlineData("command", 300)]
+    public void A_write_forgets_ids_by_the_time_that_passes_and_not_by_a_leap(string kind, int furtherIds)
     {
+        // These move the first id to the tree.
+        for (int id = 0; id < furtherIds; id++)
+            _world.Execute(0, Put("a"), $"further {id}");
         _world.WallNow += TimeSpan.FromHours(1);
         _world.Advance(TimeSpan.FromSeconds(10));
         Write(kind);
@@ -46,6 +52,41 @@ public sealed class RecordedIdTests
         _world.Wait<RegisterResponse>(_world.Ask(sent.To, caller => call with { ReplyTo = caller })).Result.IsSuccess.ShouldBeTrue();
 
         KnowsFirstId().ShouldBeTrue();
+    }
+
+    [Fact]
+    public void A_key_remembers_more_ids_than_its_head_lists_also_after_it_was_deleted_or_has_expired()
+    {
+        for (int id = 130; id < 6000; id++)
+            _world.Execute(id % 3, Put("a"), $"{id:D30}").Value.Succeeded.ShouldBeTrue();
+        KnowsFirstId().ShouldBeTrue();
+
+        _world.Execute(0, Put("b") with { ExpiresAt = _world.WallNow + _world.Now + TimeSpan.FromSeconds(1) });
+        _world.Advance(TimeSpan.FromSeconds(2));
+        KnowsFirstId().ShouldBeTrue();
+
+        foreach (string command in new[] { "sadd key a", "del key" })
+            _world.Await(_world.Start(0, Step(StepKind.Put), OrderWorld.CommandOf(command))).Value.Succeeded.ShouldBeTrue();
+        KnowsFirstId().ShouldBeTrue();
+        _world.Execute(2, Put("a"), "0").Value.Succeeded.ShouldBeTrue();
+        _world.Read(1).ShouldBe("");
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Ids_move_to_the_tree_only_from_level_5_on(bool usesNewFormats)
+    {
+        var call = (RegisterRequest)_world.Trace.Last(static one => one.Message is RegisterRequest).Message with { UsesNewFormats = usesNewFormats };
+        RegisterContent content = RegisterContent.Empty with
+        {
+            Ids = [.. Enumerable.Range(0, 300).Select(id => new RecordedId($"{id}", (ulong)id, call.NowMillis, new byte[id % 3]))],
+        };
+
+        RegisterContent after = RecordedIds.Move(content, call, recent: default, new(OrderBallot.Writer, 1));
+
+        (after.Tree.IsEmpty, after.Tree.HasKeys).ShouldBe((!usesNewFormats, false));
+        content.Ids.ShouldAllBe(id => after.IdOf(id.Id)!.StepsHash == id.StepsHash && after.IdOf(id.Id)!.Result.Length == id.Result.Length);
     }
 
     private bool KnowsFirstId() =>

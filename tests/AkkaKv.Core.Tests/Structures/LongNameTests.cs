@@ -110,7 +110,8 @@ public sealed class LongNameTests
         world.Adopt(world.Topology with { Epoch = 2 });
         world.Advance(TimeSpan.FromSeconds(1));
 
-        (Add(70_000, bytes: 60), Add(7, bytes: 600_000)).ShouldBe(("NotAttempted", "7"));
+        Add(270_000, bytes: 6).ShouldContain("262144 arguments");
+        Add(7, bytes: 600_000).ShouldBe("7");
 
         string Add(int count, int bytes) =>
             world.Run(world.Nodes[0], $"sadd k {string.Join(' ', Enumerable.Range(0, count).Select(number => $"{number}".PadLeft(bytes, 'm')))}");

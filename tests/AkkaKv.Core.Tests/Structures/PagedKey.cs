@@ -1,5 +1,6 @@
 using System.Text;
 using AkkaKv.Api;
+using AkkaKv.Api.Structures;
 using AkkaKv.Commands.Collections;
 using AkkaKv.Commands.Values;
 using AkkaKv.Core.Coordination;
@@ -24,6 +25,8 @@ internal sealed class PagedKey(PageShape shape, ulong writer = OrderBallot.Write
     public long Now { get; set; } = Owner.Start;
 
     public WorkLimits Work { get; init; } = WorkLimits.OfValues;
+
+    public StructureSize SizeMax { get; init; } = StructureLimits.SizeMax;
 
     public string? Value => StructuredValue.Read(Set, Now) is { } value ? Owner.Text(value.Payload) : null;
 
@@ -59,6 +62,8 @@ internal sealed class PagedKey(PageShape shape, ulong writer = OrderBallot.Write
         WriteEffect effect = new StructuredWrite(content, read ?? Set.Seen, false, new Dot(writer, ++_counter), Now)
         {
             Changes = changes,
+            UsesNewFormats = true,
+            SizeMax = SizeMax,
         }.ApplyTo(Set);
         Set = effect.Set.IsPaged || effect.Set.Entries.Bytes <= shape.InlineBytesMax ? effect.Set : effect.Set.With(effect.Set.Entries.CopyTo(Pages));
         _ = Set.Entries.Index; // As a replica does before it stores the pages.

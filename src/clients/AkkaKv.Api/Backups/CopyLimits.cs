@@ -13,7 +13,7 @@ internal sealed record CopyLimits(int KeyBytesMax, int ValueBytesMax, int Siblin
 
     /// <summary>The limit of a write. A copy names the time of its first write.</summary>
     public static int BytesMaxOf(KvLimits limits, string? contentType, DateTimeOffset? writtenAt) =>
-        writtenAt is not null && ContentTypes.IsStructured(contentType) && limits.ValueBytesMax < int.MaxValue / 4
-            ? PieceBytesOf(limits.ValueBytesMax)
-            : limits.ValueBytesMax;
+        writtenAt is null || limits.ValueBytesMax >= int.MaxValue / 4 ? limits.ValueBytesMax
+        : ContentTypes.IsStructured(contentType) ? PieceBytesOf(limits.ValueBytesMax)
+        : KvLimits.StringBytesMaxOf(limits.ValueBytesMax);
 }

@@ -146,9 +146,9 @@ internal static class UpdateErrors
     public static KvError OtherType(EntryKey key, string wanted) =>
         Failed($"{key} has a value that is no {wanted}. Read it with GetAsync, and replace it with the context of that read.");
 
-    public static KvError Full(long bytes, int entries) => Large(
-        $"The structured value would have {entries} entries of {bytes} bytes with their metadata; the limits are "
-            + $"{StructureLimits.EntriesMax} and {StructureLimits.BytesMax}. {Unchanged} Remove elements, or use several keys.");
+    public static KvError Full(long bytes, int entries, StructureSize max) => Large(
+        $"The structured value would have {entries} entries of {bytes} bytes with their metadata; the limit is "
+            + $"{max}. {Unchanged} Remove elements, or use several keys.");
 
     public static KvError WalksTooMuch(long bytes) => Large(
         $"The request would go through {bytes} bytes of the value at once; the limit is {StructureLimits.WalkedBytesMax}. {Unchanged} "

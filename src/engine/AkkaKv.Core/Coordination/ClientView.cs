@@ -68,7 +68,7 @@ internal static class ClientView
     private static Sibling AsJson(SiblingSet set, DotView root, bool withoutValues, bool isOutline)
     {
         ValueContent value = StructuredValue.ContentOf(root, isOutline && set.IsPaged ? default : ValueReader.Read(root));
-        int bytes = value.Payload.IsEmpty ? (int)root.Summary.LiveBytes : value.Payload.Length;
+        int bytes = value.Payload.IsEmpty ? int.CreateSaturating(root.Summary.LiveBytes) : value.Payload.Length;
         ValueContent shown = withoutValues ? value with { Payload = default, OmittedBytes = bytes } : value;
         return Show(set.IsPaged ? $"s-{root.Tree.Digest:x16}" : StructuredValue.TagOf(value), Layers.Ranked(set, shown));
     }
@@ -84,7 +84,7 @@ internal static class ClientView
         DateTimeOffset.FromUnixTimeMilliseconds(content.WrittenAtMillis),
         content.ExpiryTime())
     {
-        OmittedBytes = (int?)entries?.Summary.LiveBytes ?? content.OmittedBytes,
+        OmittedBytes = int.CreateSaturating(entries?.Summary.LiveBytes ?? content.OmittedBytes),
         Entries = entries is { } root ? new CommandView(root) : null,
     };
 }

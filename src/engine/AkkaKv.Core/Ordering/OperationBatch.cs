@@ -7,6 +7,7 @@ using AkkaKv.Core.Holds;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Operations;
 using AkkaKv.Core.Replica;
+using AkkaKv.Core.Ring;
 using AkkaKv.Core.Structures;
 using AkkaKv.Core.Versions;
 
@@ -178,7 +179,11 @@ internal sealed class OperationBatch
             return WriteLone(context, plain, requests.TrueForAll(static one => one.WithoutContext));
         StoreKey key = requests[0].Key;
         (PutRequest? put, IReadOnlyList<Change>? changes) = run.ToWrite(wasWritten: !Set.Seen.IsEmpty);
-        if (put is not null && ReplayedBytesMax is null && RequestChecks.CheckPut(put, _view.Limits, now: default) is { } invalid)
+
+        // The commands have checked the size of a string. The previous release would not replay the edits of a longer one than a value.
+        bool isChecked = run.Value is { IsStructured: false } && _view.Ring.Formats >= FormatLevel.OneProtocol;
+        if (put is not null && ReplayedBytesMax is null
+            && RequestChecks.CheckPut(isChecked ? put with { Value = default } : put, _view.Limits, now: default) is { } invalid)
             return invalid;
         long expiresAt = put?.ExpiresAt?.ToUnixTimeMilliseconds() ?? 0;
         var content = new ValueContent(put?.Value ?? default, put?.ContentType, _nowMillis, expiresAt, put is null);
@@ -193,7 +198,7 @@ internal sealed class OperationBatch
             && Layers.Overwritten(Set, ballot, content) is { } lone
             ? new WriteEffect(lone, 1)
             : EffectOf(context, new(key, replaces, content, LastWriteWins: false, Ticket: 0, context.Self) { Changes = changes }, ballot);
-        WorkBytes += content.Payload.Length + (Set.Count * 32L);
+        WorkBytes += EditedString.WorkBytesOf(content.Payload) + (Set.Count * 32L);
         if (effect.Refusal is { } error)
             return error;
         (Set, IsChanged) = (effect.Set, true);

@@ -41,9 +41,13 @@ internal sealed class OpenValue(StoreKey key)
 }
 
 /// <summary>The open values of one event loop. Past their share of the memory, the least recently used ones are closed.</summary>
-internal sealed class OpenValues(long bytesMax)
+/// <param name="stringBytesMax">Further memory that only edited strings may use.</param>
+internal sealed class OpenValues(long bytesMax, long stringBytesMax = 0)
 {
     private const int ValueBytes = 2048;
+
+    // A shorter string is read again in about the time of a round trip.
+    private const int ReadStringBytesMin = 1 << 20;
 
     private readonly Dictionary<StoreKey, LinkedListNode<OpenValue>> _byKey = [];
     private readonly LinkedList<OpenValue> _byUse = new();
@@ -53,6 +57,8 @@ internal sealed class OpenValues(long bytesMax)
 
     /// <summary>Change lists should be folded now, because one that is closed must be repeated when it is opened again.</summary>
     public bool IsNearlyFull => Bytes - _editedBytes > bytesMax / 2;
+
+    private bool IsOverfull => Bytes > bytesMax + Math.Min(_editedBytes, stringBytesMax);
 
     public OpenValue? Find(StoreKey key) => _byKey.TryGetValue(key, out LinkedListNode<OpenValue>? node) ? node.Value : null;
 
@@ -68,15 +74,24 @@ internal sealed class OpenValues(long bytesMax)
 
     /// <summary>Follows each durable write of a key, and sets its <see cref="OpenValue.Edited"/>.</summary>
     /// <param name="patched">The written set if it is stored as a patch; else null.</param>
-    public void NoteWritten(StoreKey key, SiblingSet? patched)
+    public void NoteWritten(StoreKey key, SiblingSet? patched) =>
+        Keep(key, patched, patched is { StoredPlain: [var only] } ? EditedString.Of(only.Content.Payload)?.MemoryBytes : null);
+
+    /// <summary>Keeps the durable set with a long string that a command has needed, because a bitmap is also read bit by bit.</summary>
+    public void NoteRead(StoreKey key, SiblingSet durable)
     {
-        long bytes = patched is { StoredPlain: [var only] } && EditedString.Of(only.Content.Payload) is { } edited
-            && edited.MemoryBytes + patched.Intent.Length is var needed && needed <= bytesMax ? needed : 0;
+        if (durable is { HasPaths: false, StoredPlain: [{ Content.Payload: { Length: >= ReadStringBytesMin } payload }] })
+            Keep(key, durable, EditedString.Of(payload)?.MemoryBytes ?? payload.Length);
+    }
+
+    private void Keep(StoreKey key, SiblingSet? set, long? stringBytes)
+    {
+        long bytes = stringBytes + set?.Intent.Length is { } needed && needed <= bytesMax + stringBytesMax ? needed : 0;
         if (bytes == 0 && (_editedBytes == 0 || Find(key)?.Edited is null))
             return;
         OpenValue value = Use(key);
         _editedBytes += bytes - value.EditedBytes;
-        (value.Edited, value.EditedBytes) = (bytes == 0 ? null : patched, bytes);
+        (value.Edited, value.EditedBytes) = (bytes == 0 ? null : set, bytes);
         Measure(value);
     }
 
@@ -85,7 +100,7 @@ internal sealed class OpenValues(long bytesMax)
     {
         Bytes -= value.CountedBytes;
         Bytes += value.CountedBytes = ValueBytes + value.EditedBytes + (value.ChangeList?.MemoryBytes ?? 0);
-        for (LinkedListNode<OpenValue>? node = _byUse.First; node is not null && Bytes > bytesMax;)
+        for (LinkedListNode<OpenValue>? node = _byUse.First; node is not null && IsOverfull;)
         {
             (OpenValue oldest, node) = (node.Value, node.Next);
             if (oldest != value && oldest is { IsInUse: false, ChangeList: null or { Folding: null } })

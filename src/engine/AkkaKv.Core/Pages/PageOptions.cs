@@ -19,6 +19,9 @@ public sealed record PageOptions
     /// <summary>A change list is folded at this size, or at that of its value.</summary>
     public int ChangeListBytesMax { get; init; } = 1 << 20;
 
+    /// <summary>Further memory of an event loop for long strings that are edited, which count twice their length.</summary>
+    public long StringBytes { get; init; }
+
     /// <summary>The pages that background work reads or writes at a time, so that requests run in between.</summary>
     public int StepPages { get; init; } = 64;
 

@@ -19,7 +19,7 @@ public sealed class PageStore(IRecordReader store, PageOptions options)
 
     internal PageOptions Options => options;
 
-    internal OpenValues Values { get; } = new(options.CacheBytes / 2);
+    internal OpenValues Values { get; } = new(options.CacheBytes / 2, options.StringBytes);
 
     internal ColdPages Cold { get; } = new(store);
 

@@ -25,7 +25,8 @@ internal readonly record struct Retention(TimeSpan Ids, TimeSpan Lease, long Wri
         if (RegisterCodec.Decode(RegisterState.Of(set).Value) is not { } content)
             return new(TimeSpan.Zero, TimeSpan.MaxValue, writtenAt); // A newer release has written it.
         TimeSpan lease = content.Leases.Select(LockRules.LifetimeOf).DefaultIfEmpty().Max();
-        return new(content.Ids.IsEmpty ? TimeSpan.Zero : Limited(StrongRequest.IdLifetime), lease, writtenAt);
+        bool hasIds = !content.Ids.IsEmpty || set.Entries.Summary.Has(EntryKinds.UpdateId);
+        return new(hasIds ? Limited(StrongRequest.IdLifetime) : TimeSpan.Zero, lease, writtenAt);
 
         TimeSpan Limited(TimeSpan lifetime) => lifetime < options.IdLifetimeMax ? lifetime : options.IdLifetimeMax;
     }

@@ -31,6 +31,9 @@ internal sealed class KeyTree(EntryTree entries)
 
     public bool IsEmpty => entries.Count == 0;
 
+    /// <summary>False also for a tree with only <see cref="RecordedIds"/>, which are bookkeeping.</summary>
+    public bool HasKeys => entries.Summary.Live > 0;
+
     /// <summary>By then all keys have expired; 0 for never.</summary>
     public long EndMillis => Slots.ExpiryOf(new DotView(entries));
 
@@ -40,7 +43,7 @@ internal sealed class KeyTree(EntryTree entries)
     {
         if (_chunked is { } known && known.Name.Span.SequenceEqual(name.Span))
             return known;
-        if (IsEmpty || SlotOf(name) is not { Count: > 0 } slot || slot[Part.KeyHead].Own is not [var head])
+        if (!HasKeys || SlotOf(name) is not { Count: > 0 } slot || slot[Part.KeyHead].Own is not [var head])
             return null;
         var input = new ByteReader(head.Content.Payload);
         (_, long version, long token, long writtenAt) = (input.VarInt(), (long)input.VarInt(), (long)input.VarInt(), (long)input.VarInt());
@@ -54,7 +57,7 @@ internal sealed class KeyTree(EntryTree entries)
 
     /// <summary>In the order of their paths.</summary>
     /// <param name="after">Empty for all.</param>
-    public IEnumerable<ReadOnlyMemory<byte>> Names(ReadOnlyMemory<byte> after = default) => IsEmpty ? []
+    public IEnumerable<ReadOnlyMemory<byte>> Names(ReadOnlyMemory<byte> after = default) => !HasKeys ? []
         : Keys.ChildrenFrom(Keys.IndexOf(EntryPath.Join(Keys.Path.Span, PathNameOf(after)).Span, orPrefixed: true))
             .Where(static key => key.View[Part.KeyHead].Count > 0).Select(static key => NameOf(key.View));
 
@@ -110,6 +113,11 @@ internal sealed class KeyTree(EntryTree entries)
         return Finish(draft, name, slot, EndOf(slot), upload?.EndMillis);
     }
 
+    /// <summary>The ids of requests outlive the keys. Their entries come first.</summary>
+    public KeyTree WithoutKeys() => new DotView(entries)[Part.UpdateIds].Count is > 0 and var ids
+        ? new KeyTree(entries.Splice(ids < entries.Count ? [new RankRange(ids, entries.Count)] : [], []))
+        : Empty;
+
     /// <summary>Drops the structured value of a key unread, and puts the spare slot in its place.</summary>
     public KeyTree Swapped(ReadOnlyMemory<byte> name, Dot dot)
     {
@@ -142,7 +150,7 @@ internal sealed class KeyTree(EntryTree entries)
         Totals before = Totals.Of(keys);
         Totals after = before.With(EndOf(UploadIn(slot)), null).With(EndOf(slot), keyEnd).With(null, uploadEnd);
         if (after.Lasting + after.Expiring == 0)
-            return Empty;
+            return new KeyTree(draft.Root.Tree).WithoutKeys();
         if (keyEnd is null && uploadEnd is null)
             draft.DropAll(slot);
         else if (name.Length > EntryKey.ShortNameBytesMax)

@@ -1,4 +1,5 @@
 using AkkaKv.Api;
+using AkkaKv.Api.Structures;
 using AkkaKv.Commands.Collections;
 using AkkaKv.Core.Structures;
 using AkkaKv.Core.Versions;
@@ -24,6 +25,8 @@ internal sealed class KeyWrites(RegisterRequest call, long version, int valueByt
 
     public Dot Dot => new(OrderBallot.Writer, (ulong)Math.Max(1, call.TransactionBallot ?? version));
 
+    public StructureSize SizeMax => call.SizeMax;
+
     private bool MayBeWatched => RedisDatabases.Contains(call.Request.Bucket);
 
     private long TrustedMillis => call.IsClockAhead ? 0 : call.NowMillis;
@@ -38,7 +41,7 @@ internal sealed class KeyWrites(RegisterRequest call, long version, int valueByt
         if (!content.Tree.Entries.Summary.HasExpiryBy(TrustedMillis))
             return content;
         if (content.Tree.EndMillis is > 0 and var end && end <= TrustedMillis)
-            return (MayBeWatched ? RemovalMarks.WithAll(content, (ulong)end) : content) with { Tree = KeyTree.Empty };
+            return (MayBeWatched ? RemovalMarks.WithAll(content, (ulong)end) : content) with { Tree = content.Tree.WithoutKeys() };
         IEnumerable<ReadOnlyMemory<byte>> used = call.Request.Steps.Select(static step => step.Key);
         ReadOnlyMemory<byte>[] due = [.. content.Tree.NamesDueAt(TrustedMillis).Take(ExpiredKeysMax)];
         return Expire(due.Aggregate(content, ExpireUpload), used.Concat(due));
@@ -70,7 +73,7 @@ internal sealed class KeyWrites(RegisterRequest call, long version, int valueByt
     }
 
     /// <summary>Moves the listed keys to a tree that has keys, so that no later write carries them.</summary>
-    public RegisterContent Gather(RegisterContent content) => content.Tree.IsEmpty ? content : content.Keys.Aggregate(content, MoveToTree);
+    public RegisterContent Gather(RegisterContent content) => content.Tree.HasKeys ? content.Keys.Aggregate(content, MoveToTree) : content;
 
     /// <summary>Writes a structured value, or runs an update.</summary>
     /// <param name="changes">Those of commands, in the place of an update's JSON.</param>
@@ -121,7 +124,7 @@ internal sealed class KeyWrites(RegisterRequest call, long version, int valueByt
 
     // A value whose expiry has changed moves too, so that the next such change does not write it again. A transaction's key has no name.
     private static bool StaysListed(RegisterContent others, KeyEntry? old, KeyEntry key) => key.Name.IsEmpty
-        || (key.Structure is null && others.Tree.IsEmpty && (others.Bytes + key.Value.Payload.Length <= ListedBytesMax
+        || (key.Structure is null && !others.Tree.HasKeys && (others.Bytes + key.Value.Payload.Length <= ListedBytesMax
             || (others.Keys.All(static other => other.Name.IsEmpty) && !key.Value.Payload.Equals(old?.Value.Payload ?? default))));
 
     // Only commands edit. A value that keeps its bytes keeps its form.
@@ -187,5 +190,6 @@ internal sealed class KeyWrites(RegisterRequest call, long version, int valueByt
             UpdatedBytesMax = valueBytesMax,
             WrittenBytesMax = WrittenBytesMaxOf(valueBytesMax),
             DenseBytesMax = call.Work.DenseBytesMax,
+            SizeMax = SizeMax,
         };
 }

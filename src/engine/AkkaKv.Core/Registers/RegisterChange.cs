@@ -54,6 +54,10 @@ internal sealed class RegisterChange(RegisterContent content, RegisterRequest ca
             return RunOnce(id, Steps.Aggregate(0UL, static (seed, step) => HashOf(step, seed)));
         if (!call.Request.IsRead && call.TransactionBallot is null)
             Content = RecordedIds.WithoutOld(Content, call, Recent);
+
+        // A request without steps precedes the access of a transaction, whose own steps only add to the listed ids.
+        if ((!call.Request.IsRead || Steps.Count == 0) && call.TransactionBallot is null)
+            Content = RecordedIds.Move(Content, call, Recent, _keys.Dot);
         return UploadStepOf(call) is { } step ? Upload(step) : RunWithinLimits();
     }
 
@@ -75,10 +79,12 @@ internal sealed class RegisterChange(RegisterContent content, RegisterRequest ca
     // A failure is recorded too. Otherwise a delayed copy of the request could succeed after its client has seen it fail.
     private KvResult<StrongResult> RunOnce(string id, ulong hash)
     {
-        if (Content.Ids.FirstOrDefault(known => known.Id == id) is { } first)
+        if (Content.IdOf(id) is { } first)
             return first.StepsHash == hash || WasWithoutDefaultExpiry(first) ? Repeat(first) : StrongErrors.IdReused();
         if (RequestId.RefusalOfUnknown(id, call.NowMillis, StrongRequest.IdLifetime) is { } undecidable)
             return undecidable;
+        if (call.TransactionBallot is null)
+            Content = RecordedIds.Move(Content, call, Recent, _keys.Dot);
         RegisterContent before = Content;
         KvResult<StrongResult> result = RunWithinLimits();
         StrongResult? kept = result.ValueOrDefault is { Succeeded: false } failed ? failed with { Steps = [] } : result.ValueOrDefault;
@@ -88,7 +94,7 @@ internal sealed class RegisterChange(RegisterContent content, RegisterRequest ca
         bool forgets = call.TransactionBallot is null || RecordedIds.AreTooMany(Content.Ids.Add(recorded));
         ImmutableArray<RecordedId> ids = (forgets ? RecordedIds.WithoutOld(Content, call, Recent) : Content).Ids.Add(recorded);
         KvError? error = recorded.Result.Length > SpareBytes ? StrongErrors.ResultTooLarge(SpareBytes)
-            : RecordedIds.AreTooMany(ids) ? StrongErrors.TooManyIds()
+            : RecordedIds.AreTooMany(ids) ? StrongErrors.TooManyIds(RecordedIds.BytesMaxOf(call))
             : null;
         Content = error is null ? Content with { Ids = ids } : before;
         return error ?? result;
@@ -140,7 +146,9 @@ internal sealed class RegisterChange(RegisterContent content, RegisterRequest ca
     private KvError? ExcessOf(RegisterContent after, RegisterContent before) =>
         after.Bytes > Math.Max(BytesMax, before.Bytes) || after.Keys.Length + after.Locks.Length > RegisterContent.EntriesMax
             ? StrongErrors.TooLarge(BytesMax, RegisterContent.EntriesMax)
-            : StructuredWrite.IsFull(after.Tree.Entries.Summary, before.Tree.Entries.Summary) ? StrongErrors.Full() : null;
+            : StructuredWrite.IsFull(after.Tree.Entries.Summary, before.Tree.Entries.Summary, call.SizeMax)
+            ? StrongErrors.Full(call.SizeMax)
+            : null;
 
     private StrongResult Acquire(StrongStep step)
     {
@@ -258,7 +266,7 @@ internal sealed class RegisterChange(RegisterContent content, RegisterRequest ca
         {
             Part = part with
             {
-                WholeBytes = (int)root.Summary.LiveBytes,
+                WholeBytes = int.CreateSaturating(root.Summary.LiveBytes),
                 Entries = query.BeginsSnapshot && !part.IsComplete && Steps.Count == 1 ? root.Tree : null,
             },
         };

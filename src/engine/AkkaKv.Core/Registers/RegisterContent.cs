@@ -7,7 +7,7 @@ namespace AkkaKv.Core.Registers;
 
 /// <summary>The value on which the owners of a register agree: one key, or all keys and locks with one tag.</summary>
 /// <param name="Keys">Those that are not in the tree.</param>
-/// <param name="Ids">The oldest comes first.</param>
+/// <param name="Ids">The newest ones; the oldest comes first. The tree may have earlier ones.</param>
 /// <param name="Marks">The latest attempt of each node that has led to this value. The newest comes last.</param>
 public sealed record RegisterContent(
     ImmutableArray<KeyEntry> Keys, ImmutableArray<LockEntry> Locks, ImmutableArray<RecordedId> Ids, ImmutableArray<AttemptMark> Marks)
@@ -41,6 +41,8 @@ public sealed record RegisterContent(
     public KeyEntry? KeyOf(ReadOnlyMemory<byte> name) =>
         Keys.FirstOrDefault(key => key.Name.Span.SequenceEqual(name.Span)) ?? Tree.KeyOf(name);
 
+    public RecordedId? IdOf(string id) => Ids.FirstOrDefault(known => known.Id == id) ?? RecordedIds.Find(Tree, id);
+
     public LockEntry? LockOf(ReadOnlyMemory<byte> name) => Locks.FirstOrDefault(entry => entry.Name.Span.SequenceEqual(name.Span));
 
     public RegisterContent With(AttemptMark mark) =>
@@ -50,7 +52,7 @@ public sealed record RegisterContent(
     public ValueContent ToValue(long nowMillis)
     {
         long[] ends = [.. Keys.Select(static key => key.Value.ExpiresAtMillis), .. Leases.Select(lease => nowMillis + lease.Millis)];
-        ends = Tree.IsEmpty ? ends : [.. ends, Tree.EndMillis];
+        ends = Tree.HasKeys ? [.. ends, Tree.EndMillis] : ends;
         long end = ends.Length == 0 || ends.Contains(0) ? 0 : ends.Max();
         return new ValueContent(RegisterCodec.Encode(this), null, nowMillis, end, IsTombstone: ends.Length == 0);
     }

@@ -56,7 +56,7 @@ internal sealed record RegisterValue(RegisterContent Content, RegisterRequest Or
         if (content.Intent.IsEmpty)
         {
             RegisterRequest empty = call with { Request = call.Request with { Steps = [] } };
-            var expiry = new RegisterChange(content, empty, version, locks, valueBytesMax);
+            var expiry = new RegisterChange(content, empty, version, locks, valueBytesMax) { Recent = RecentTimes.Of(context) };
             _ = expiry.Run();
             content = expiry.Content;
         }
@@ -187,7 +187,7 @@ internal sealed record RegisterValue(RegisterContent Content, RegisterRequest Or
         if (!change.Run().TryGetValue(out StrongResult? result, out KvError? error))
             return error;
         bool changes = mode == StepsMode.Run && !ReferenceEquals(change.Content, content);
-        var outcome = new StepsOutcome(result, IsRepeated: content.Ids.Any(known => known.Id == request.Id));
+        var outcome = new StepsOutcome(result, IsRepeated: request.Id is { } id && content.IdOf(id) is not null);
         results.Add(new CommandResult(RegisterSteps.Encode(outcome), changes ? KeyEventKind.Put : null));
         (content, requests) = changes ? (change.Content, requests + 1) : (content, requests);
         return null;

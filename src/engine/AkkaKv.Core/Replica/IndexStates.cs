@@ -93,10 +93,10 @@ public static class IndexStates
     // A merge keeps the value with the later ballot, so a register without keys adds none.
     private static IndexState OfRegister(StoreKey key, SiblingSet set) => RegisterCodec.Decode(RegisterState.Of(set).Value) switch
     {
-        { Keys: [] } when !set.HasPaths => With(Presence.Deleted),
+        { Keys: [] } when set.Entries.Summary.Live == 0 => With(Presence.Deleted),
         { Keys: [], Locks: [] } when StrongNames.TagOf(key.Name.Span).IsEmpty => OfKeyInTree(key, set),
         { Keys: [var only] } when StrongNames.TagOf(key.Name.Span).IsEmpty => With(Presence.Plain, only.Value.ExpiresAtMillis),
-        { } content when !set.HasPaths => With(Presence.Unsure) with { IsGrouped = IsGrouped(key, content) },
+        { } content when set.Entries.Summary.Live == 0 => With(Presence.Unsure) with { IsGrouped = IsGrouped(key, content) },
         _ => With(Presence.Unsure),
     };
 

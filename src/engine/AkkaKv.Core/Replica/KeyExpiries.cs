@@ -32,7 +32,7 @@ internal static class KeyExpiries
             return StructuredValue.HasAnyValue(set, horizonMillis) ? [] : [new(new EntryKey(key.Bucket, key.Name), EndOf(set))];
         if (RegisterState.Of(set).Decode() is not { } content)
             return [];
-        IEnumerable<ReadOnlyMemory<byte>> due = content.Tree.IsEmpty ? [] : content.Tree.NamesDueAt(horizonMillis).Take(KeysMax);
+        IEnumerable<ReadOnlyMemory<byte>> due = content.Tree.HasKeys ? content.Tree.NamesDueAt(horizonMillis).Take(KeysMax) : [];
         return content.Keys.Concat(due.Select(content.Tree.KeyOf).OfType<KeyEntry>())
             .Select(entry => new KeyExpired(new EntryKey(key.Bucket, entry.Name), entry.Value.ExpiresAtMillis));
     }

@@ -163,6 +163,8 @@ internal sealed class OrderAcceptor(
         }
         else if (request.Kind == VoteKind.Read)
         {
+            if (staged == work.Durable)
+                _pageStore.Values.NoteRead(work.Key, staged);
             vote.Version = VersionHash.Of(staged);
             vote.Reported = vote.Version == request.KnownVersion ? default : SiblingSetCodec.Encode(staged);
             records.FinishWhenDurable(context, work, vote);

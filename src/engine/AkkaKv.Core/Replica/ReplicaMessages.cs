@@ -121,15 +121,15 @@ public sealed record ReplicaPutRequest(
     /// <summary>For an update of a value that has no expiry, in Unix milliseconds; 0 for none.</summary>
     internal long DefaultExpiryMillis { get; private init; }
 
-    /// <summary>A value whose expiry it changes may name its first write, because all members read that.</summary>
-    internal bool KeepsOrigin { get; private init; }
+    /// <summary>It is an update, and all members read the formats of the level 5.</summary>
+    internal bool UsesNewFormats { get; private init; }
 
     /// <summary>The same write with the default lifetime of its bucket, and the formats of its cluster.</summary>
     internal ReplicaPutRequest In(BucketCatalog buckets, FormatLevel formats)
     {
         long end = buckets.DefaultExpiryOf(Key, Content.WrittenAtMillis);
-        bool keepsOrigin = formats >= FormatLevel.OneProtocol && Content.ContentType == ContentTypes.Update;
-        return end > 0 || keepsOrigin ? this with { DefaultExpiryMillis = end, KeepsOrigin = keepsOrigin } : this;
+        bool usesNewFormats = formats >= FormatLevel.OneProtocol && Content.ContentType == ContentTypes.Update;
+        return end > 0 || usesNewFormats ? this with { DefaultExpiryMillis = end, UsesNewFormats = usesNewFormats } : this;
     }
 }
 

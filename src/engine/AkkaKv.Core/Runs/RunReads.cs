@@ -1,4 +1,5 @@
 using AkkaKv.Api;
+using AkkaKv.Commands.Values;
 using AkkaKv.Core.Coordination;
 using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Kernel;
@@ -272,7 +273,9 @@ internal sealed class RunReads(RouteTable routes, LoopPartitions partitions, Gat
             if (LacksObject(step))
             {
                 // The object is large or cold. A quorum read finds it as well, unless it needs the primary's order.
-                step.State = at == run.Steps.Length - 1 && !run.IsLinearizable ? StepState.Declined : StepState.Waiting;
+                // But that read fetches the whole value, while the primary has a long string in memory.
+                bool needsPrimary = run.IsLinearizable || StringCommands.ReadsFewBytes(((CommandOperation)step.Operation).Request);
+                step.State = at == run.Steps.Length - 1 && !needsPrimary ? StepState.Declined : StepState.Waiting;
                 return;
             }
 

@@ -34,7 +34,7 @@ internal static class Counters
         draft.Drop(total.Own);
         draft.Add(total, Payload((long)sum));
         if (!draft.UpdateId.IsEmpty)
-            AddCopy(draft, counter[Part.UpdateIds][draft.UpdateId.Span], FirstOf(run.Span), amount);
+            AddCopy(draft, PlaceOfCopy(draft, counter), FirstOf(run.Span), amount);
         return true;
     }
 
@@ -43,7 +43,7 @@ internal static class Counters
     {
         draft.Add(counter[Part.Totals][RunName(draft.Dot)], Payload(amount));
         if (!draft.UpdateId.IsEmpty)
-            draft.AddBookkeeping(counter[Part.UpdateIds][draft.UpdateId.Span], Payload(amount, draft.Dot.Counter));
+            draft.AddBookkeeping(PlaceOfCopy(draft, counter), Payload(amount, draft.Dot.Counter));
     }
 
     public static void Reset(Draft draft, DotView counter, Func<VersionedValue, bool> isMeant)
@@ -62,15 +62,14 @@ internal static class Counters
     }
 
     /// <summary>Removes the runs that a repeated update began at a place of its own, such as the element that it pushed.</summary>
-    public static void UndoCreation(Draft draft, DotView counter, HashSet<Dot> repeated)
+    /// <param name="repeated">The dots of the copies that do not count, with their ids.</param>
+    public static void UndoCreation(Draft draft, DotView counter, Dictionary<Dot, ReadOnlyMemory<byte>> repeated)
     {
-        foreach ((_, DotView copies) in counter[Part.UpdateIds].Children())
+        foreach ((ReadOnlyMemory<byte> run, DotView total) in counter[Part.Totals].Children())
         {
-            if (copies.Own is not [var only] || !repeated.Contains(only.Dot))
-                continue;
-            DotView total = counter[Part.Totals][RunName(only.Dot)];
-            if (total.Own is [var entry] && entry.Dot == only.Dot)
-                Remove(draft, counter, RunName(only.Dot), total);
+            if (total.Own is [var entry] && run.Span.SequenceEqual(RunName(entry.Dot)) && repeated.TryGetValue(entry.Dot, out var id)
+                && CopiesOf(counter, id) is [var only] && only.Dot == entry.Dot)
+                Remove(draft, counter, run.Span, total);
         }
     }
 
@@ -117,8 +116,15 @@ internal static class Counters
                 idleResets.AddRange(resets.All);
         }
 
-        UpdateIds.Prune(draft, counter[Part.UpdateIds], copies => copies.Count == 1 || !copies.Own.Any(copy => IsCounted(counter, copy)));
+        foreach (DotView ids in (DotView[])[counter[Part.UpdateIds], counter[Part.Increments]])
+            UpdateIds.Prune(draft, ids, place => IsIdle(counter, CopiesOf(counter, IdOf(ids, place.Path))));
     }
+
+    private static bool IsIdle(DotView counter, VersionedValue[] copies) =>
+        copies.Length == 1 || !Array.Exists(copies, copy => IsCounted(counter, copy));
+
+    private static DotView PlaceOfCopy(Draft draft, DotView counter) =>
+        counter[draft.IndexesIncrements ? Part.Increments : Part.UpdateIds][draft.UpdateId.Span];
 
     private static bool IsOld(Draft draft, long resetAtMillis) => draft.NowMillis - resetAtMillis > ResetLifetimeMillis
         && !draft.Recent.IsPartial && !draft.Recent.Include(resetAtMillis, TimeSpan.FromMilliseconds(ResetLifetimeMillis));

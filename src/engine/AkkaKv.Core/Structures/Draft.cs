@@ -24,7 +24,7 @@ internal sealed class RefusedException(KvError error) : Exception(error.Detail)
 internal sealed class Draft(DotView root, Dot dot, long nowMillis, long addedBytesMax)
 {
     /// <summary>Each entry takes time on an event loop, however small it is. Past this number the lower limit applies.</summary>
-    public const int DenseEntries = 1 << 16;
+    public const int DenseEntries = 1 << 18;
 
     // The other half is for the paths of bookkeeping.
     private const int ShortPathBytesMax = SiblingSetCodec.ShortPathBytesMax / 2;
@@ -59,6 +59,14 @@ internal sealed class Draft(DotView root, Dot dot, long nowMillis, long addedByt
 
     /// <summary>Old ids are dropped only where that saves much, because a clock that has jumped makes new ones look old.</summary>
     public bool ForgetsIds { get; set; }
+
+    /// <summary>The old ids that the write may still drop. After a pause all ids are old, and many writes share that work.</summary>
+    public int IdsToForget { get; set; } = 512;
+
+    public TimeSpan IdLifetime { get; init; } = Update.IdLifetime;
+
+    /// <summary>An increment with an id is noted in <see cref="Part.Increments"/>.</summary>
+    public bool IndexesIncrements { get; set; }
 
     /// <summary>The write is refused unless it forgets an id.</summary>
     public bool NeedsIdSpace { get; set; }
@@ -105,6 +113,10 @@ internal sealed class Draft(DotView root, Dot dot, long nowMillis, long addedByt
 
     public void AddBookkeeping(DotView place, ReadOnlyMemory<byte> payload, long expiresAtMillis = 0) =>
         Add(place, new ValueContent(payload, null, nowMillis, expiresAtMillis, IsTombstone: true));
+
+    /// <summary>Adds the id of an earlier request, with the time of that request.</summary>
+    public void AddId(DotView place, ReadOnlyMemory<byte> payload, long atMillis) =>
+        Add(place, new ValueContent(payload, null, Math.Clamp(atMillis, 0, ValueContent.LastMillis), IsTombstone: true));
 
     /// <summary>Lets a container exist when it becomes empty.</summary>
     public void Create(DotView container)

@@ -61,10 +61,13 @@ public sealed record StructuredWrite(ValueContent Content, VersionVector Context
     /// <summary>For a value that an update leaves without an expiry, in Unix milliseconds; 0 for none.</summary>
     internal long DefaultExpiryMillis { get; init; }
 
-    /// <summary>All members read a <see cref="RenewedContent"/>.</summary>
-    internal bool KeepsOrigin { get; init; }
+    /// <summary>All members read a <see cref="RenewedContent"/>, and <see cref="Part.Increments"/>.</summary>
+    internal bool UsesNewFormats { get; init; }
 
-    private int IdBytesMax => UpdatedBytesMax / 2;
+    internal StructureSize SizeMax { get; init; } = StructureLimits.SizeMax;
+
+    // Without the new formats, each read of a counter goes through all its ids.
+    private int IdBytesMax => UsesNewFormats ? StructureLimits.IdBytesMax : UpdatedBytesMax / 2;
 
     /// <summary>True when a write needs this class instead of <see cref="SiblingSet.Put"/>.</summary>
     public static bool Concerns(SiblingSet held, ValueContent content) => held.HasPaths || ContentTypes.IsStructured(content.ContentType);
@@ -78,7 +81,7 @@ public sealed record StructuredWrite(ValueContent Content, VersionVector Context
             var draft = new Draft(root, Dot, NowMillis, WrittenBytesMax) { IsClockAhead = IsClockAhead, NextPosition = FirstPosition };
             draft.ForgetsIds = ForgetsIds(draft.Summary);
             (draft.Recent, draft.DenseBytesMax) = (Recent, DenseBytesMax);
-            draft.PositionDot = PositionDot;
+            (draft.PositionDot, draft.IndexesIncrements) = (PositionDot, UsesNewFormats);
             using JsonDocument? update = Changes is null && Content.ContentType == ContentTypes.Update ? Parse() : null;
             JsonElement operations = update is null ? default : BeginUpdate(draft, update.RootElement);
             Sweep.Run(draft);
@@ -103,10 +106,9 @@ public sealed record StructuredWrite(ValueContent Content, VersionVector Context
         }
     }
 
-    /// <summary>True when a change has enlarged entries past the <see cref="StructureLimits"/>.</summary>
-    internal static bool IsFull(in RangeSummary after, in RangeSummary before) =>
-        after.LiveBytes > Math.Max(StructureLimits.BytesMax, before.LiveBytes)
-        || after.Live > Math.Max(StructureLimits.EntriesMax, before.Live);
+    /// <summary>True when a change has enlarged entries past a limit.</summary>
+    internal static bool IsFull(in RangeSummary after, in RangeSummary before, StructureSize max) =>
+        after.LiveBytes > Math.Max(max.Bytes, before.LiveBytes) || after.Live > Math.Max(max.Entries, before.Live);
 
     // A plain value that was prolonged with an id must stay writable at any owner, as it is at one that lacks the id.
     private bool IsPlainBesideIds(SiblingSet held) => !ContentTypes.IsStructured(Content.ContentType) && RootPath.IsEmpty
@@ -159,7 +161,9 @@ public sealed record StructuredWrite(ValueContent Content, VersionVector Context
     {
         RangeSummary before = draft.Summary;
         VersionedValue? earlier = draft.IsRepetition ? UpdateIds.LatestOf(draft.Root[Part.UpdateIds][draft.UpdateId.Span]) : null;
-        if (draft.NeedsIdSpace && earlier is null && HasTooManyIds(draft))
+
+        // A refusal would discard the sweep, so one that has more old ids to forget must succeed.
+        if (draft is { NeedsIdSpace: true, IdsToForget: > 0 } && earlier is null && HasTooManyIds(draft))
             throw new RefusedException(UpdateErrors.TooManyIds(IdBytesMax));
         SiblingSet plain = VisiblePlainOf(held);
         Func<VersionedValue, bool> isSeen = SeenIn(held);
@@ -196,10 +200,10 @@ public sealed record StructuredWrite(ValueContent Content, VersionVector Context
     }
 
     // A merge may have made a value too large, and an update that does not enlarge it must still work.
-    private static void RequireSize(in RangeSummary after, in RangeSummary before)
+    private void RequireSize(in RangeSummary after, in RangeSummary before)
     {
-        if (IsFull(after, before))
-            throw new RefusedException(UpdateErrors.Full(after.LiveBytes, after.Live));
+        if (IsFull(after, before, SizeMax))
+            throw new RefusedException(UpdateErrors.Full(after.LiveBytes, after.Live, SizeMax));
     }
 
     private Func<VersionedValue, bool> SeenIn(SiblingSet held) =>
@@ -213,7 +217,8 @@ public sealed record StructuredWrite(ValueContent Content, VersionVector Context
         if (ReplacesAll)
             throw new RefusedException(UpdateErrors.ExpiryWithoutRead());
         ValueContent renewed = value.Content with { ExpiresAtMillis = atMillis, IsRenewed = true };
-        return new VersionedValue(Dot, KeepsOrigin && renewed is not RenewedContent ? new RenewedContent(renewed, value.Dot) : renewed);
+        bool keepsOrigin = UsesNewFormats && renewed is not RenewedContent;
+        return new VersionedValue(Dot, keepsOrigin ? new RenewedContent(renewed, value.Dot) : renewed);
     }
 
     // A write that has only removed leaves a tombstone. So no merge is empty, and a key without a value can be reaped.

@@ -21,7 +21,9 @@ internal sealed class Sweep
             // Until its id is forgotten, each sweep searches all that was written since the update.
             draft.ForgetsIds |= !draft.IsRead && !draft.Recent.IsPartial && draft.Root.Count > Slots.WalkedEntriesMax;
             long since = repeated.Min(static copy => copy.Content.WrittenAtMillis);
-            Undo(draft, draft.Root, [.. repeated.Select(static copy => copy.Dot)], (in summary) => summary.ChangedAtMillis >= since);
+            Dictionary<Dot, ReadOnlyMemory<byte>> ids = repeated.DistinctBy(static copy => copy.Dot)
+                .ToDictionary(static copy => copy.Dot, copy => CounterRuns.IdOf(draft.Root[Part.UpdateIds], copy.Path));
+            Undo(draft, draft.Root, ids, (in summary) => summary.ChangedAtMillis >= since);
             draft.Commit();
         }
 
@@ -29,9 +31,9 @@ internal sealed class Sweep
             new Sweep(draft).RemoveOld();
     }
 
-    private static void Undo(Draft draft, DotView slot, HashSet<Dot> repeated, SummaryPredicate isRecent)
+    private static void Undo(Draft draft, DotView slot, Dictionary<Dot, ReadOnlyMemory<byte>> repeated, SummaryPredicate isRecent)
     {
-        Func<VersionedValue, bool> isRepeated = entry => repeated.Contains(entry.Dot);
+        Func<VersionedValue, bool> isRepeated = entry => repeated.ContainsKey(entry.Dot);
         foreach ((Part part, DotView view) in slot.Parts())
         {
             draft.Drop(part == Part.Set ? view.Own : Slots.OwnEntriesOf(part, view), isRepeated);
@@ -49,6 +51,10 @@ internal sealed class Sweep
     {
         if (IsDue(_draft.Summary) || _draft.Summary.Live == 0)
             RemoveOld(_draft.Root, expiredBefore: null);
+
+        // The counters forget an id first. Otherwise a new update with that id would run, and its increment would count as a copy.
+        if (UpdateIds.HasOld(_draft, _draft.Summary))
+            UpdateIds.Prune(_draft, _draft.Root[Part.UpdateIds], static _ => true);
         if (!_draft.IsRead && _draft.Summary.Has(EntryKinds.Position | EntryKinds.InnerExpiry))
         {
             foreach (DotView slot in EntryIndex.PlacesIn(IndexKind.Vacant, _draft.Root))
@@ -76,9 +82,7 @@ internal sealed class Sweep
         {
             if (part == Part.Expiry && (hasExpired || !slot.Exists))
                 _draft.Drop(view.All);
-            else if (part == Part.UpdateIds)
-                UpdateIds.Prune(_draft, view, static _ => true);
-            else if (before is { } end)
+            else if (part != Part.UpdateIds && before is { } end)
                 RemoveExpired(part, view, end);
             if (part == Part.Counter)
                 Counters.Prune(_draft, view, _idleResets);

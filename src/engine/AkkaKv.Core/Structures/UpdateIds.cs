@@ -1,4 +1,3 @@
-using AkkaKv.Api.Structures;
 using AkkaKv.Core.Versions;
 
 namespace AkkaKv.Core.Structures;
@@ -11,8 +10,9 @@ namespace AkkaKv.Core.Structures;
 internal static class UpdateIds
 {
     /// <remarks>After a leap of the time all ids look old. Searching them in each write is worth it only when space is needed.</remarks>
-    public static bool HasOld(Draft draft, in RangeSummary summary) => summary.OldestIdMillis != 0 && IsOld(draft, summary.OldestIdMillis)
-        && (draft.NeedsIdSpace || !draft.Recent.Include(summary.OldestIdMillis, Update.IdLifetime));
+    public static bool HasOld(Draft draft, in RangeSummary summary) =>
+        summary.OldestIdMillis != 0 && draft.IdsToForget > 0 && IsOld(draft, summary.OldestIdMillis)
+        && (draft.NeedsIdSpace || !draft.Recent.Include(summary.OldestIdMillis, draft.IdLifetime));
 
     /// <param name="isIdle">Whether the copies of an id have no effect on the value.</param>
     public static void Prune(Draft draft, DotView ids, Func<DotView, bool> isIdle)
@@ -20,8 +20,10 @@ internal static class UpdateIds
         foreach (DotView copies in ids.ChildrenWith((in summary) => HasOld(draft, summary)))
         {
             long writtenAt = copies.Summary.ChangedAtMillis;
-            if (IsOld(draft, writtenAt) && !draft.Recent.Include(writtenAt, Update.IdLifetime) && isIdle(copies))
-                draft.Drop(copies.All);
+            if (!IsOld(draft, writtenAt) || draft.Recent.Include(writtenAt, draft.IdLifetime) || !isIdle(copies))
+                continue;
+            draft.Drop(copies.All);
+            draft.IdsToForget--;
         }
     }
 
@@ -33,5 +35,5 @@ internal static class UpdateIds
         .SelectMany(static copies => copies.Own.Where(copy => copy.Dot != LatestOf(copies)!.Dot))];
 
     private static bool IsOld(Draft draft, long writtenAtMillis) =>
-        draft.ForgetsIds && !draft.IsRepetition && draft.NowMillis - writtenAtMillis > (long)Update.IdLifetime.TotalMilliseconds;
+        draft.ForgetsIds && !draft.IsRepetition && draft.NowMillis - writtenAtMillis > (long)draft.IdLifetime.TotalMilliseconds;
 }

@@ -7,8 +7,8 @@ namespace AkkaKv.Core.Versions;
 /// <remarks>
 /// A run is the increments of one writer since it last had no total. It is named by the dot of its first increment. Only its writer changes
 /// its entry in <see cref="Part.Totals"/>. Another writer that removes the total leaves a copy in <see cref="Part.Resets"/>, because a
-/// concurrent increment brings the whole total back. An increment with an id also leaves its amount in <see cref="Part.UpdateIds"/>: when
-/// two writers have run the same update, it counts once.
+/// concurrent increment brings the whole total back. An increment with an id also leaves its amount in <see cref="Part.Increments"/>: when
+/// two writers have run the same update, it counts once. Writes below the format level 5 leave it in <see cref="Part.UpdateIds"/>.
 /// </remarks>
 internal static class CounterRuns
 {
@@ -24,16 +24,24 @@ internal static class CounterRuns
                 sum += (Int128)Read(entry).Amount - (IsOfTerm(entry, seen) ? amount : 0);
         }
 
-        foreach ((_, DotView copies) in kinds.HasFlag(EntryKinds.UpdateId) ? counter[Part.UpdateIds].Children() : [])
+        foreach (VersionedValue[] copies in kinds.HasFlag(EntryKinds.UpdateId) ? RepeatedIn(counter) : [])
         {
             // If one copy was reset, the update was.
-            VersionedValue[] counted = copies.Own.Count > 1 ? CountedOf(counter, copies) : [];
-            foreach (VersionedValue copy in counted.Skip(counted.Length == copies.Own.Count ? 1 : 0))
+            VersionedValue[] counted = Array.FindAll(copies, copy => IsCounted(counter, copy));
+            foreach (VersionedValue copy in counted.Skip(counted.Length == copies.Length ? 1 : 0))
                 sum -= Read(copy).Amount;
         }
 
         return sum;
     }
+
+    /// <summary>The increments of all copies of an update.</summary>
+    public static VersionedValue[] CopiesOf(DotView counter, ReadOnlyMemory<byte> id) =>
+        [.. counter[Part.UpdateIds][id.Span].Own, .. counter[Part.Increments][id.Span].Own];
+
+    /// <summary>The name that follows the path of a container of ids.</summary>
+    public static ReadOnlyMemory<byte> IdOf(DotView ids, ReadOnlyMemory<byte> path) =>
+        path[EntryPath.NameAt(path.Span, ids.Path.Length).Start..];
 
     // A reset of another term may have seen increments that were undone, so a concurrent ordered increment outranks it. A primary that
     // knows of the reset begins a new run.
@@ -76,5 +84,20 @@ internal static class CounterRuns
         return ((long)payload.UInt64(), payload.VarInt());
     }
 
-    private static VersionedValue[] CountedOf(DotView counter, DotView copies) => [.. copies.Own.Where(copy => IsCounted(counter, copy))];
+    // The ids without an index are few, because their level has a low limit. A copy of one of them may be among the others.
+    private static IEnumerable<VersionedValue[]> RepeatedIn(DotView counter)
+    {
+        (DotView unindexed, DotView indexed) = (counter[Part.UpdateIds], counter[Part.Increments]);
+        foreach ((ReadOnlyMemory<byte> id, DotView copies) in unindexed.Children())
+        {
+            if (copies.Own.Count > 1 || (indexed.Count > 0 && indexed[id.Span].Count > 0))
+                yield return CopiesOf(counter, id);
+        }
+
+        foreach (DotView copies in indexed.Count > 1 ? EntryIndex.PlacesIn(IndexKind.RepeatedIncrement, indexed) : [])
+        {
+            if (unindexed[IdOf(indexed, copies.Path).Span].Count == 0)
+                yield return [.. copies.Own];
+        }
+    }
 }

@@ -19,6 +19,9 @@ internal enum IndexKind : byte
 
     /// <summary>The paths of the ids of updates that have run more than once.</summary>
     Repeated = (byte)'r',
+
+    /// <summary>The same in the <see cref="Part.Increments"/> of counters, where they outlive the id of their update.</summary>
+    RepeatedIncrement = (byte)'c',
 }
 
 /// <summary>A second tree with the orders that paths do not have. See ADR 94.</summary>
@@ -168,7 +171,7 @@ internal static class EntryIndex
                 places.Add(changed[..path.SlotBytes]);
         }
 
-        if (path.Part == Part.UpdateIds)
+        if (path.Part == Part.UpdateIds || path.IsIncrement)
             places.Add(changed);
     }
 
@@ -179,10 +182,10 @@ internal static class EntryIndex
             return;
         var path = EntryPath.EndOf(place.Path.Span);
         ReadOnlySpan<byte> container = place.Path.Span[..path.ContainerBytes];
-        if (path.Part == Part.UpdateIds)
+        if (path.Part == Part.UpdateIds || path.IsIncrement)
         {
             if (place.Own.Count > 1)
-                Add([(byte)IndexKind.Repeated, .. place.Path.Span]);
+                Add([(byte)(path.IsIncrement ? IndexKind.RepeatedIncrement : IndexKind.Repeated), .. place.Path.Span]);
         }
         else if (!place.Exists)
         {

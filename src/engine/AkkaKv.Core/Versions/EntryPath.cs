@@ -33,6 +33,9 @@ internal ref struct EntryPath(ReadOnlySpan<byte> path)
     /// <summary>The part below <see cref="Part"/>, for a counter.</summary>
     public readonly Part InnerPart => PartAt(SlotBytes + PartBytes);
 
+    /// <summary>The path leads to the id of an increment that the index covers.</summary>
+    public readonly bool IsIncrement => Part == Part.Counter && InnerPart == Part.Increments;
+
     /// <summary>The bounds of the name whose length is at an offset. The end lies past a malformed path.</summary>
     public static (int Start, int End) NameAt(ReadOnlySpan<byte> path, int at)
     {

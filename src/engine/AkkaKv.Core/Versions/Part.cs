@@ -33,8 +33,11 @@ internal enum Part : byte
     /// <summary>Bookkeeping: at its expiry, the slot's entries that were written earlier are gone.</summary>
     Expiry = (byte)'x',
 
-    /// <summary>Bookkeeping: has a name for each id of a recent update. Below the root and below a counter.</summary>
+    /// <summary>Bookkeeping: has a name for each id of a recent update. Below the root, and before level 5 below a counter.</summary>
     UpdateIds = (byte)'i',
+
+    /// <summary>Bookkeeping below a counter, from level 5: as <see cref="UpdateIds"/>, but the index has the repeated ones.</summary>
+    Increments = (byte)'j',
 
     /// <summary>Below a flag.</summary>
     Enabled = (byte)'e',

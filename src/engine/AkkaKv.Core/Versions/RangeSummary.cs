@@ -184,7 +184,7 @@ internal struct RangeSummary
                 Kinds |= path.SlotBytes > 0 ? EntryKinds.InnerExpiry : EntryKinds.None;
                 FirstExpiryMillis = Least(FirstExpiryMillis, entry.Content.ExpiresAtMillis);
                 break;
-            case Part.UpdateIds:
+            case Part.UpdateIds or Part.Increments:
                 Kinds |= EntryKinds.UpdateId;
                 OldestIdMillis = Least(OldestIdMillis, Math.Max(1, entry.Content.WrittenAtMillis));
                 break;

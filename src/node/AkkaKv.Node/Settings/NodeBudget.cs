@@ -55,6 +55,9 @@ internal sealed record NodeBudget(long MemoryBytes, long Files)
     /// <summary>Bytes of decoded pages of large collections, and of their changes that are not in pages yet.</summary>
     internal long PageBytes => Math.Min(512L << 20, MemoryBytes / 8);
 
+    /// <summary>Further bytes of one event loop for edited strings: two of the largest bitmaps, which need a node of 1 GiB.</summary>
+    internal long StringBytesOf(int loops) => MemoryBytes < 1L << 30 ? 0 : Math.Min(256L << 20, MemoryBytes / 4 / loops);
+
     /// <summary>Bytes of hints that a database keeps. The node has them all in memory as well.</summary>
     public long DatabaseHintBytes => Math.Min(1L << 30, MemoryBytes / 16);
 

@@ -215,6 +215,7 @@ internal static class SettingsPlan
         Pages = new PageOptions
         {
             CacheBytes = NodeBudget.OfProcess.PageBytes / loops,
+            StringBytes = NodeBudget.OfProcess.StringBytesOf(loops),
 
             // 0 means no limit, so a small rate is not rounded down to it.
             FarBytesPerSecondMax = farRate == 0 ? 0 : Math.Max(1, farRate / loops),

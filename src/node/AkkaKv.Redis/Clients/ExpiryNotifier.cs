@@ -68,16 +68,18 @@ internal sealed class ExpiryNotifier
     private async Task PollAsync()
     {
         (HashSet<(EntryKey Key, long At)> older, HashSet<(EntryKey Key, long At)> newer) = ([], []);
+        int weight = 0;
         for (List<(EntryKey Key, long At)> early = []; Continues();)
         {
             try
             {
                 bool hadChanges = _node.Tracker.IsWatching && await TakeUnwatchedAsync();
                 List<(EntryKey Key, long At)> expiries = await TakeAsync(PollCall);
-                early.AddRange(expiries.Where(one => newer.Add(one) && !older.Contains(one)));
+                (EntryKey Key, long At)[] added = [.. expiries.Where(newer.Add)];
+                early.AddRange(added.Where(one => !older.Contains(one)));
                 early = await PublishAsync(early);
-                if (newer.Count > RememberedMax / 2)
-                    (older, newer) = (newer, []);
+                if ((weight += added.Sum(static one => EntryKey.WeightOf(one.Key.Name.Length))) > RememberedMax / 2)
+                    (older, newer, weight) = (newer, [], 0);
                 if (hadChanges || expiries.Count > 0)
                     continue;
             }

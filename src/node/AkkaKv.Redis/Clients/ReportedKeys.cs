@@ -44,8 +44,8 @@ internal sealed class ReportedKeys(Action want, TimeProvider clock)
             {
                 if (clock.GetElapsedTime(poller.PolledAt) > Patience)
                     _byNode.Remove(node);
-                else if (row is not null && poller.Waiting.Count < WaitingMax)
-                    poller.Waiting.Enqueue(row);
+                else if (row is not null && poller.Weight < WaitingMax)
+                    poller.Add(row);
                 else
                     poller.HasGap = true;
             }
@@ -66,7 +66,7 @@ internal sealed class ReportedKeys(Action want, TimeProvider clock)
             bool hasPaused = !_byNode.TryGetValue(node, out Poller? poller) || clock.GetElapsedTime(poller.PolledAt) > PauseMax;
             poller = _byNode[node] = poller ?? new Poller();
             List<byte[]> parts = [];
-            for (long bytes = 0; bytes < ReplyBytesMax && poller.Waiting.TryDequeue(out Request? row); bytes += row.Bytes)
+            for (long bytes = 0; bytes < ReplyBytesMax && poller.Take() is { } row; bytes += row.Bytes)
                 parts.AddRange(row.Parts);
             if (poller.HasGap || (hasPaused && BeginsWithGap))
                 parts.Add([]);
@@ -77,10 +77,25 @@ internal sealed class ReportedKeys(Action want, TimeProvider clock)
 
     private sealed class Poller
     {
-        public Queue<Request> Waiting { get; } = new();
+        private readonly Queue<Request> _waiting = new();
+
+        /// <summary>The waiting keys. A long name counts as several.</summary>
+        public int Weight { get; private set; }
 
         public long PolledAt { get; set; }
 
         public bool HasGap { get; set; }
+
+        public void Add(Request row)
+        {
+            _waiting.Enqueue(row);
+            Weight += EntryKey.WeightOf(row[1].Length);
+        }
+
+        public Request? Take()
+        {
+            Weight -= _waiting.TryDequeue(out Request? row) ? EntryKey.WeightOf(row[1].Length) : 0;
+            return row;
+        }
     }
 }

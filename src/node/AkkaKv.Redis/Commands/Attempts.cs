@@ -143,7 +143,8 @@ internal sealed class Attempts(RedisClient client, IEnumerable<EntryKey> keys)
 
     private long Enlarge(ResponseLease lease, long bytes)
     {
-        long bytesMax = Node.Gate.Limits.ResponseBytesInFlightMax / 4, next = Math.Min(4 * bytes, bytesMax);
+        // The largest bitmap has a quarter, and its copy has a header.
+        long bytesMax = (Node.Gate.Limits.ResponseBytesInFlightMax / 4) + ResponseBudget.SmallBytes, next = Math.Min(4 * bytes, bytesMax);
         if (bytes >= bytesMax)
             throw new RedisException($"ERR the reply would exceed {bytesMax} bytes. Request fewer keys at once.");
         return lease.TryHold(next) ? next : throw RedisException.Of(Node.Gate.Responses.Busy());

@@ -57,7 +57,7 @@ internal sealed class KeyTransaction(ICommandTransaction core, AttemptOptions op
     public LargeCollections Large => new(this);
 
     /// <summary>Bounds a value that a command needs as a whole.</summary>
-    private long WholeBytesMax => valueBytesMax + (7L << 20);
+    private long WholeBytesMax => Math.Max(valueBytesMax + (7L << 20), KvLimits.StringBytesMaxOf(valueBytesMax));
 
     /// <summary>Waits for its turn, and for the declared keys of a script.</summary>
     /// <returns>The client's reply if another node has run the transaction, and else none.</returns>

@@ -97,7 +97,7 @@ internal sealed class RequestGate(IAkkaKvNode node)
             return false;
         long max = Limits.RequestBytesInFlightMax;
         if (bodyBytes > SmallBodyBytes)
-            max = Math.Max(max - (max / 4), Math.Min(max, Limits.ValueBytesMax));
+            max = Math.Max(max - (max / 4), Math.Min(max, Math.Max(Limits.ValueBytesMax, bodyBytes)));
         if (Interlocked.Add(ref bytes, count) <= max)
             return true;
         Interlocked.Add(ref bytes, -count);

@@ -10,24 +10,38 @@ internal static class BitFieldCommands
     private static Reply Run(KeyState key, Request request)
     {
         Step[] steps = [.. StepsOf(request)];
-        if (steps.Where(static step => step.Action != "get").Max(static step => (long?)step.Field.End) is not { } end)
-        {
-            ReadOnlyMemory<byte> text = key.String;
-            return Reply.Array([.. steps.Select(step => step.Field.Read(text.Span))]);
-        }
-
-        if (request.Name != "bitfield")
+        long? end = steps.Where(static step => step.Action != "get").Max(static step => (long?)step.Field.End);
+        if (end is not null && request.Name != "bitfield")
             throw new RedisException("ERR BITFIELD_RO only supports the GET subcommand");
-        byte[] bytes = key.CopyString((end + 7) / 8);
-        Reply reply = Reply.Array([.. steps.Select(step => Apply(step, bytes) ?? key.Resp.Null)]);
-        if (!key.String.Span.SequenceEqual(bytes))
-            key.SetString(bytes);
+
+        // The steps run on a copy of only the bytes that they touch. Those of one field are adjacent there too.
+        int[] offsets = [.. steps.SelectMany(static step => step.Field.Bytes).Distinct().Order()];
+        byte[] before = EditedString.ReadAt(key.String, offsets), after = [.. before];
+        Reply reply = Reply.Array([.. steps.Select(step => Apply(step, step.Field.Within(offsets), after) ?? key.Resp.Null)]);
+        byte[] runs = RunsBetween(before, after, offsets);
+        if ((end + 7) / 8 is { } length && (runs.Length > 0 || length > key.String.Length))
+            key.Edit(runs, length);
         return reply;
     }
 
-    private static long? Apply(Step step, byte[] bytes)
+    private static byte[] RunsBetween(byte[] before, byte[] after, int[] offsets)
     {
-        (Field field, long before) = (step.Field, step.Field.Read(bytes));
+        List<byte> runs = [];
+        for (int start = 0, end = 1; start < offsets.Length; start = end++)
+        {
+            if (before[start] == after[start])
+                continue;
+            while (end < offsets.Length && offsets[end] == offsets[end - 1] + 1 && before[end] != after[end])
+                end++;
+            runs.AddRange(EditedString.RunOf(offsets[start], after.AsSpan(start..end)));
+        }
+
+        return [.. runs];
+    }
+
+    private static long? Apply(Step step, Field field, byte[] bytes)
+    {
+        long before = field.Read(bytes);
         if (step.Action == "get")
             return before;
         Int128 wanted = step.Action == "incrby" ? (Int128)before + step.Operand
@@ -76,13 +90,19 @@ internal static class BitFieldCommands
     {
         public long End => Offset + Bits;
 
+        /// <summary>The offsets of the bytes that it touches.</summary>
+        public IEnumerable<int> Bytes => Enumerable.Range((int)(Offset / 8), (int)(((End - 1) / 8) - (Offset / 8)) + 1);
+
         public long Max => long.MaxValue >> ((IsSigned ? 64 : 63) - Bits);
+
+        /// <summary>The same field in a string that has only the bytes at these offsets.</summary>
+        public Field Within(int[] offsets) => this with { Offset = (8L * Array.BinarySearch(offsets, (int)(Offset / 8))) + (Offset % 8) };
 
         public long Read(ReadOnlySpan<byte> bytes)
         {
             long value = 0;
             for (long bit = Offset; bit < End; bit++)
-                value = (value << 1) + (bit / 8 < bytes.Length && (bytes[(int)(bit / 8)] & MaskOf(bit)) != 0 ? 1 : 0);
+                value = (value << 1) + ((bytes[(int)(bit / 8)] & MaskOf(bit)) != 0 ? 1 : 0);
             return IsSigned ? (value << (64 - Bits)) >> (64 - Bits) : value;
         }
 

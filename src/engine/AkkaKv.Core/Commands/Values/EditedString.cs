@@ -90,6 +90,26 @@ internal sealed class EditedString : MemoryManager<byte>
     public static byte[] Read(ReadOnlyMemory<byte> text, int start, int count) =>
         Of(text) is { _whole: null } edited ? edited.Build(start, count) : PartOf(text.Span, start, count);
 
+    /// <summary>As <see cref="Read"/>, for single bytes at ascending offsets. It goes through the runs once.</summary>
+    public static byte[] ReadAt(ReadOnlyMemory<byte> text, int[] offsets)
+    {
+        EditedString? edited = Of(text) is { _whole: null } unbuilt ? unbuilt : null;
+        ReadOnlySpan<byte> origin = (edited?._origin ?? text).Span;
+        var found = new byte[offsets.Length];
+        for (int at = 0; at < found.Length && offsets[at] < origin.Length; at++)
+            found[at] = origin[offsets[at]];
+        for (ReadOnlySpan<byte> rest = edited?._runs; !rest.IsEmpty;)
+        {
+            (int offset, int count) = HeaderOf(rest);
+            int first = Array.BinarySearch(offsets, offset);
+            for (int at = first < 0 ? ~first : first; at < found.Length && offsets[at] < offset + count; at++)
+                found[at] = rest[RunHeaderBytes + offsets[at] - offset];
+            rest = rest[(RunHeaderBytes + count)..];
+        }
+
+        return found;
+    }
+
     /// <summary>Writes the runs into the origin itself, if that lies in a buffer of the caller and has the same length.</summary>
     /// <returns>The same string. Other views of the origin must not be used afterwards.</returns>
     public static ReadOnlyMemory<byte> BuildWithin(ReadOnlyMemory<byte> text, Span<byte> buffer)

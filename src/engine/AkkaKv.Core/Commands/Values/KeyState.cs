@@ -1,3 +1,4 @@
+using AkkaKv.Api;
 using AkkaKv.Commands.Collections;
 using AkkaKv.Commands.Protocol;
 
@@ -83,7 +84,7 @@ internal sealed class KeyState(StoredValue? read, long now, int valueBytesMax)
     {
         // A merge may have made a value too large, and removals must still work.
         if (value?.Size > (Value?.Size ?? 0) && !(HasLargeStructures && value.IsStructured))
-            RequireSize(value.Size);
+            RequireSize(value.Size, value.IsStructured);
         IsChanged |= value is not null || Value is not null || HasRemains;
         Value = value?.ExpiresAt <= Now ? null : value;
     }
@@ -93,12 +94,16 @@ internal sealed class KeyState(StoredValue? read, long now, int valueBytesMax)
 
     /// <summary>Writes bytes into the string, and extends it by zeros up to them.</summary>
     /// <returns>Its new length.</returns>
-    public int Overwrite(int offset, ReadOnlySpan<byte> part)
+    public int Overwrite(int offset, ReadOnlySpan<byte> part) => Edit(EditedString.RunOf(offset, part), (long)offset + part.Length);
+
+    /// <summary>Writes the runs of an <see cref="EditedString"/>, and extends the string by zeros to at least this length.</summary>
+    /// <returns>Its new length.</returns>
+    public int Edit(ReadOnlySpan<byte> runs, long lengthMin)
     {
         ReadOnlyMemory<byte> text = String;
-        RequireSize((long)offset + part.Length);
-        int length = Math.Max(text.Length, offset + part.Length);
-        SetString(EditedString.With(text, EditedString.RunOf(offset, part), length));
+        RequireSize(lengthMin);
+        int length = Math.Max(text.Length, (int)lengthMin);
+        SetString(EditedString.With(text, runs, length));
         return length;
     }
 
@@ -226,9 +231,11 @@ internal sealed class KeyState(StoredValue? read, long now, int valueBytesMax)
         ? pairs.Select(static pair => Reply.Array(pair.First, pair.Second))
         : pairs.SelectMany(static pair => new[] { pair.First, pair.Second }));
 
-    private void RequireSize(long bytes)
+    // The write may have a lower limit for a string, as on a strong key.
+    private void RequireSize(long bytes, bool isStructured = false)
     {
-        if (bytes > valueBytesMax)
-            throw RedisException.Refused($"a value must have at most {valueBytesMax} bytes (Limits:ValueBytesMax); found {bytes}");
+        int bytesMax = isStructured ? valueBytesMax : KvLimits.StringBytesMaxOf(valueBytesMax);
+        if (bytes > bytesMax)
+            throw RedisException.Refused($"a value must have at most {bytesMax} bytes (Limits:ValueBytesMax); found {bytes}");
     }
 }

@@ -5,6 +5,8 @@ namespace AkkaKv.Commands.Values;
 
 internal static class StringCommands
 {
+    private const int FewBytesMax = 32 << 10;
+
     public static KeyCommand[] All =>
     [
         KeyCommand.Read("get", 2, static (key, _) => key.StringOrNull),
@@ -73,11 +75,16 @@ internal static class StringCommands
             : Replace(key, key.Value with { ExpiresAt = options.TimeOf(key, request) }, reply);
     }
 
+    /// <summary>True for a read that needs only a few bytes of a string, however long that is.</summary>
+    public static bool ReadsFewBytes(Request request) => request.Name is "getbit" or "bitfield_ro" or "strlen"
+        || (request.Name is "getrange" or "substr" && Request.TryParseInteger(request[2], out long first)
+            && Request.TryParseInteger(request[3], out long last) && first < 0 == last < 0 && last - first < FewBytesMax);
+
     private static Reply GetRange(KeyState key, Request request)
     {
         (long first, long last) = (request.Integer(2), request.Integer(3));
         (int start, int count) = RangeOf(first, last, key.String.Length);
-        return Reply.Bulk(first < 0 && first > last ? default : key.String.Slice(start, count));
+        return Reply.Bulk(first < 0 && first > last ? default : EditedString.Read(key.String, start, count).AsMemory());
     }
 
     private static Reply SetRange(KeyState key, Request request)
