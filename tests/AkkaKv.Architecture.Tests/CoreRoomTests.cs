@@ -36,13 +36,14 @@ public sealed class CoreRoomTests
         ["Directories"] = ["Recovery", "AntiEntropy", "Replica", "Topology", "Ids", "Membership", "Ring"],
         ["Buckets"] = ["Gateway", "Coordination", "Replica", "Topology", "Membership", "Ring"],
         ["Expiry"] = ["Gateway", "Coordination", "Reaping", "Replica", "Registers", "Ring"],
+        ["Eviction"] = ["Gateway", "Coordination", "Replica", "Membership", "Ring"],
         ["Coordination"] = ["Operations", "Pages", "Replica", "Ring", "Structures", "Trees", "Versions", "Hints"],
         ["Operations"] = ["Versions"],
         ["Runs"] = ["Ordering", "Gateway", "Operations", "Registers", "Coordination", "Replica", "Trees", "Versions", "Membership", "Ring"],
         ["Ordering"] =
             ["Holds", "Pages", "Gateway", "Operations", "Coordination", "Hints", "Replica", "Registers", "Trees", "Structures", "Versions", "Membership", "Ring"],
         ["Gateway"] = ["Replica", "Holds", "Operations", "Registers", "Coordination", "Ring", "Membership", "Versions", "Hints", "AntiEntropy", "Reaping", "Topology"],
-        ["Node"] = ["Directories", "Transactions", "Pages", "Buckets", "Expiry", "Registers", "Watching", "Runs", "Ordering", "Recovery", "Versions", "Agreement", "Ring", "Membership", "Topology", "Transfer", "Trees", "Replica", "Hints", "AntiEntropy", "Reaping", "Ids", "Coordination", "Gateway"],
+        ["Node"] = ["Directories", "Transactions", "Pages", "Buckets", "Eviction", "Expiry", "Registers", "Watching", "Runs", "Ordering", "Recovery", "Versions", "Agreement", "Ring", "Membership", "Topology", "Transfer", "Trees", "Replica", "Hints", "AntiEntropy", "Reaping", "Ids", "Coordination", "Gateway"],
     };
 
     private static readonly string[] BannedTypes =

@@ -8,12 +8,16 @@ public sealed class MemorySpaceTests : IDisposable
 {
     private const int Limit = 1 << 20;
 
+    private static readonly string Bucket = RealStore.Key("k").Bucket;
+
     private readonly Queue<StoreCompletion> _completions = new();
     private readonly List<string> _events = [];
     private MemoryStore _store = null!;
     private IStorePort _port = null!;
 
     private MemorySpaceStatus Memory => _store.Status.Memory!;
+
+    private IEvictionIndex Eviction => _port.Reader.Eviction!;
 
     public void Dispose() => _store.Dispose();
 
@@ -67,41 +71,100 @@ public sealed class MemorySpaceTests : IDisposable
     }
 
     [Fact]
-    public void Eviction_takes_the_least_recently_used_keys_and_no_strong_ones()
+    public void A_cache_stays_at_the_limit_without_a_warning_and_gives_way_to_other_keys()
     {
-        Open(evicts: true);
-        StoreKey term = RegisterState.TermKeyOf(0, 8);
-        Accepts(Put("term", 20) with { Key = term }).ShouldBeTrue();
+        Open();
+        Eviction.Track([Bucket], tracksAll: false);
         for (int number = 0; number < 3000; number++)
         {
-            Accepts(Put($"k{number}", 1000)).ShouldBeTrue();
-            Holds(RealStore.Key("k0"), isUse: true).ShouldBeTrue();
-            Holds(RealStore.Key("k1"));
+            AcceptsAndEvicts(Put($"k{number}", 1000)).ShouldBeTrue();
+            _port.Reader.NoteUse(RealStore.Key("k0"));
         }
 
-        int[] kept = [.. Enumerable.Range(1, 2999).Where(number => Holds(RealStore.Key($"k{number}")))];
-        kept.Length.ShouldBeInRange(900, 1000);
-        kept[0].ShouldBe(3000 - kept.Length);
+        int[] kept = [.. Enumerable.Range(0, 3000).Where(number => Read(RealStore.Key($"k{number}")).Length == 1000)];
+        kept.Length.ShouldBeInRange(600, 1000);
+        kept[..2].ShouldBe([0, 3001 - kept.Length]);
         _events.ShouldBeEmpty();
-        Fill(number => Put("strong", 1000) with { Key = StoreKey.Of("strong:s", BitConverter.GetBytes(number)) }).ShouldBeInRange(1000, 1300);
-        Holds(term).ShouldBeTrue();
+
+        int others = Enumerable.Range(0, 2000).TakeWhile(number => AcceptsAndEvicts(Put($"{number}", 1000, bucket: "other"))).Count();
+        others.ShouldBeInRange(700, 1000);
+        _store.Status.EvictableBytes.ShouldBeLessThan(Limit / 8);
     }
 
-    private static StoreWriteRequest Put(string key, int bytes) => new(RealStore.Key(key), new byte[bytes], 0, default);
+    [Fact]
+    public void The_dead_keys_and_hints_of_a_cache_leave_the_memory_and_stay_readable()
+    {
+        Open();
+        Eviction.Track([Bucket], tracksAll: false);
+        foreach (StoreSpace space in (StoreSpace[])[StoreSpace.Objects, StoreSpace.Hints])
+        {
+            for (int number = 0; number < 20_000; number++)
+                Accepts(Delete($"k{number}") with { Object = BitConverter.GetBytes(number), Space = space }).ShouldBeTrue();
+            for (int number = 0; number < 20_000; number += 2)
+                Accepts(new StoreRemoveRequest(RealStore.Key($"k{number}"), 0, default, space)).ShouldBeTrue();
 
-    private static StoreWriteRequest Delete(string key) => Put(key, 30) with { FreesSpace = true, Life = new RecordLife(0, IsDead: true) };
+            for (int number = 0; number < 20_000; number++)
+                Read(RealStore.Key($"k{number}"), space).ShouldBe(number % 2 == 0 ? [] : BitConverter.GetBytes(number));
+        }
 
-    private void Open(bool evicts = false)
+        _store.Status.Backlog.ShouldNotBeNull().Keys.ShouldBeGreaterThan(15_000);
+        _store.Status.Backlog.Bytes.ShouldBePositive();
+    }
+
+    [Fact]
+    public void Dead_keys_of_any_length_leave_the_memory()
+    {
+        Open(limit: 100 * Limit);
+        Eviction.Track([Bucket], tracksAll: false);
+        string[] names = [.. Enumerable.Range(0, 3000).Select(static number => $"{number}".PadRight(number % 3 == 0 ? number * 5 : 8, 'k'))];
+        foreach (string name in names)
+            Ask(Delete(name) with { Object = BitConverter.GetBytes(name.Length) });
+
+        _store.Status.IndexBytes.ShouldBeLessThan(names.Sum(static name => name.Length) / 3);
+        names.ShouldAllBe(name => BitConverter.ToInt32(Read(RealStore.Key(name), StoreSpace.Objects), 0) == name.Length);
+    }
+
+    [Fact]
+    public void Other_buckets_write_nothing_to_the_disk()
+    {
+        Open();
+        Eviction.Track(["cache"], tracksAll: false);
+        Fill(number => Delete($"k{number}")).ShouldBeInRange(1000, 20_000);
+        _store.Status.Backlog.ShouldBeNull();
+    }
+
+    [Fact]
+    public void A_hint_shares_a_large_object_until_that_is_replaced()
+    {
+        Open();
+        byte[] value = [.. Enumerable.Range(0, 100_000).Select(static at => (byte)at)], hint = [1, 2, 3, .. value];
+        Accepts(Put("k", 0) with { Object = value }).ShouldBeTrue();
+        Accepts(Put("k", 0) with { Object = hint, Space = StoreSpace.Hints }).ShouldBeTrue();
+        long shared = Memory.UsedBytes;
+        Read(RealStore.Key("k"), StoreSpace.Hints).ShouldBe(hint);
+
+        Accepts(Put("k", 100_000)).ShouldBeTrue();
+
+        Memory.UsedBytes.ShouldBe(shared + value.Length);
+        Read(RealStore.Key("k"), StoreSpace.Hints).ShouldBe(hint);
+    }
+
+    private static StoreWriteRequest Put(string key, int bytes, string? bucket = null) =>
+        new(StoreKey.Of(bucket ?? Bucket, RealStore.Key(key).Name.Span), new byte[bytes], 0, default);
+
+    private static StoreWriteRequest Delete(string key) =>
+        Put(key, 30) with { FreesSpace = true, Life = new RecordLife(0, IsDead: true) { State = new(Presence.Deleted, Version: 2) } };
+
+    private void Open(long limit = Limit)
     {
         StoreOptions options = RealStore.Options() with
         {
-            MemoryBytesMax = Limit,
-            Evicts = evicts,
+            MemoryBytesMax = limit,
             MemoryBecameLow = _ => _events.Add("low"),
             BecameFull = _ => _events.Add("full"),
             HasSpaceAgain = _ => _events.Add("space"),
         };
-        _store = new MemoryStore(options, 1, _ => 0) { ReplicaOfHash = _ => default };
+        _store = new MemoryStore(options, 1, _ => 0);
         _port = _store.OpenPort(0, _completions.Enqueue);
     }
 
@@ -109,8 +172,16 @@ public sealed class MemorySpaceTests : IDisposable
 
     private bool Accepts(Message write) => Ask(write) is StoreWriteResponse { Outcome: StoreOutcome.Done };
 
-    private bool Holds(StoreKey key, bool isUse = false) =>
-        Ask(new StoreReadRequest(key, 0, default) { IsUse = isUse }) is StoreReadResponse { Object.IsEmpty: false };
+    private bool AcceptsAndEvicts(StoreWriteRequest write)
+    {
+        bool isAccepted = Accepts(write);
+        for (List<StoreKey> taken = []; Eviction.ExcessShare > 0 && Eviction.TakeColdest(null, [0], new(1, 1), taken) > 0;)
+            Accepts(Delete("k") with { Key = taken[^1] }).ShouldBeTrue();
+        return isAccepted;
+    }
+
+    private byte[] Read(StoreKey key, StoreSpace space = StoreSpace.Objects) =>
+        ((StoreReadResponse)Ask(new StoreReadRequest(key, 0, default, space))).Object.ToArray();
 
     private Message Ask(Message request)
     {
@@ -119,8 +190,6 @@ public sealed class MemorySpaceTests : IDisposable
         _port.EndTurn();
         while (_completions.TryDequeue(out StoreCompletion? done))
             _port.Complete(done, (_, message) => sent.Add(message));
-        foreach (StoreEvictionDue due in sent.OfType<StoreEvictionDue>())
-            Ask(new StoreRemoveRequest(due.Key, 0, default));
         return sent[^1];
     }
 }

@@ -27,7 +27,8 @@ public class MemoryStoreTests
         host.CompleteNext();
         host.Dots[1].First.ShouldBe(1025UL);
         host.Keys(0).ShouldBe([RealStore.Key("a"), RealStore.Key("b")], ignoreOrder: true);
-        (store.Status.Keys, store.Status.LiveBytes, store.Status.PendingBytes, store.Status.Writable).ShouldBe((2, 2, 0, true));
+        long recordBytes = RealStore.Key("a").Bytes.Length + 1;
+        (store.Status.Keys, store.Status.LiveBytes, store.Status.PendingBytes, store.Status.Writable).ShouldBe((2, 2 * recordBytes, 0, true));
     }
 
     [Fact]
@@ -54,7 +55,8 @@ public class MemoryStoreTests
         host.Keys(0).ShouldBeEmpty();
         host.Keys(0, StoreSpace.Hints).ShouldBe([RealStore.Key("a")]);
         StoreStatus status = store.Status;
-        (status.Keys, status.LiveBytes, status.HintKeys, status.HintLiveBytes, status.PendingBytes).ShouldBe((0, 0, 1, 2, 0));
+        (status.Keys, status.LiveBytes, status.HintKeys, status.HintLiveBytes, status.PendingBytes)
+            .ShouldBe((0, 0, 1, RealStore.Key("a").Bytes.Length + 2, 0));
         host.Submit(0, "c", [4]);
         host.EndTurn(0);
         host.CompleteNext();

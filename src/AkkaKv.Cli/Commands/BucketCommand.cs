@@ -16,6 +16,8 @@ internal sealed class BucketCommand(Terminal terminal, ConnectionFlags connectio
     private readonly Option<int?> _w = QuorumFlags.NewW();
     private readonly Option<bool?> _lww = new("--lww") { Description = "Whether the last write wins.", HelpName = "true|false" };
     private readonly Option<TimeSpan?> _ttl = DurationOption.Of("--ttl", "The lifetime of a key whose write names none.");
+    private readonly Option<long?> _evictAbove =
+        SizeOption.Of("--evict-above", "Evict the least recently used keys above this size, such as 2GB. 'none' ends that.");
     private readonly Option<bool> _replace = new("--replace") { Description = "Remove the agreed settings that are not named." };
     private readonly Option<bool> _yes = new("--yes") { Description = "Delete the keys. Without it, the command only counts them." };
     private readonly QuorumFlags _quorum = new();
@@ -26,7 +28,7 @@ internal sealed class BucketCommand(Terminal terminal, ConnectionFlags connectio
         new Verb("show", "Shows the keys, the size and the settings of a bucket.", Connected(ShowAsync)) { _name },
         new Verb("set", "Creates or changes the settings of a bucket on all members.", Connected(SetAsync))
         {
-            _name, _r, _w, _lww, _ttl, _replace,
+            _name, _r, _w, _lww, _ttl, _evictAbove, _replace,
         },
         new Verb("reset", "Removes the agreed settings of a bucket. Its keys stay.", Connected(ResetAsync)) { _name },
         new Verb("empty", "Deletes all keys of a bucket. If its clients name lower quorums, name them too.", Connected(EmptyAsync))
@@ -41,6 +43,7 @@ internal sealed class BucketCommand(Terminal terminal, ConnectionFlags connectio
         $"{bucket.N}", Quorums.TextOf(bucket.R), Quorums.TextOf(bucket.W),
         StrongNames.IsStrong(bucket.Name) ? "none" : bucket.LastWriteWins ? "last write wins" : "kept",
         bucket.Settings?.DefaultTtl is { } ttl ? DurationText.Shortest(ttl) : "none",
+        bucket.Settings?.EvictAboveBytes is { } size ? OverviewPrinter.Size(size) : "none",
     ];
 
     private Func<ParseResult, CancellationToken, Task<int>> Connected(Func<ParseResult, IBucketAdmin, CancellationToken, Task> run) =>
@@ -73,6 +76,7 @@ internal sealed class BucketCommand(Terminal terminal, ConnectionFlags connectio
             W = parse.GetValue(_w) ?? old?.W,
             LastWriteWins = parse.GetValue(_lww) ?? old?.LastWriteWins,
             DefaultTtl = parse.GetValue(_ttl) ?? old?.DefaultTtl,
+            EvictAboveBytes = (parse.GetValue(_evictAbove) ?? old?.EvictAboveBytes) is > 0 and var size ? size : null,
         };
         Report(parse, (await buckets.ConfigureAsync(name, settings, cancellation)).Value, $"configured {name}");
     }
@@ -98,10 +102,11 @@ internal sealed class BucketCommand(Terminal terminal, ConnectionFlags connectio
 
     private void Print<T>(ParseResult parse, T json, IReadOnlyList<BucketInfo> rows)
     {
+        string[] columns = ["bucket", "keys", "size", "N", "R", "W", "conflicts", "default ttl", "evict above"];
         if (connection.IsJson(parse))
             JsonText.Print(terminal, json);
         else
-            TablePrinter.ForOut(terminal).Print(["bucket", "keys", "size", "N", "R", "W", "conflicts", "default ttl"], rows.Select(RowOf));
+            TablePrinter.ForOut(terminal).Print(columns, rows.Select(RowOf));
     }
 
     private void Report(ParseResult parse, BucketReceipt receipt, string done)

@@ -28,6 +28,12 @@ internal sealed class DiskSpace(IStoreDisk disk, LogEngine engine, StoreOptions 
     /// </summary>
     private const double SegmentsToResume = 2;
 
+    /// <summary>The segments that no cache may count on: the marks above, a compaction's copy, and a small log's garbage.</summary>
+    private const int SegmentsBesideCaches = 5;
+
+    /// <summary>The log has up to twice the bytes of a cache, and more while the compaction is behind.</summary>
+    private const double BytesPerCacheByte = 3;
+
     /// <summary>An elastic file system may report 8 EiB, with which the sums of this class would overflow.</summary>
     private const long FreeBytesMax = long.MaxValue / 2;
 
@@ -36,6 +42,7 @@ internal sealed class DiskSpace(IStoreDisk disk, LogEngine engine, StoreOptions 
     private long _triedAt;
     private long _freeWhenTried;
     private long _diskFreeBytes = FreeBytesMax;
+    private long _logBytesMax = FreeBytesMax;
 
     public DiskSpaceStatus Status => _status;
 
@@ -86,6 +93,14 @@ internal sealed class DiskSpace(IStoreDisk disk, LogEngine engine, StoreOptions 
     /// <summary>Whether a write is accepted. Safe to call from any thread.</summary>
     public bool Accepts(bool freesSpace) => _status.Shortage is null || (freesSpace && _acceptsRemovals);
 
+    /// <summary>See <see cref="Core.Kernel.IEvictionIndex.ExcessShare"/>. Safe to call from any thread.</summary>
+    /// <remarks>It compares live bytes, because an eviction frees no space before a compaction.</remarks>
+    public double ExcessShareOf(long liveBytes, long evictableBytes)
+    {
+        long room = Volatile.Read(ref _logBytesMax) - (SegmentsBesideCaches * options.SegmentBytes) - (liveBytes - evictableBytes);
+        return 1 - (room / BytesPerCacheByte / Math.Max(1, evictableBytes));
+    }
+
     /// <summary>Looks at the disk, and enters or leaves the state in which writes are refused.</summary>
     public void Measure()
     {
@@ -93,6 +108,7 @@ internal sealed class DiskSpace(IStoreDisk disk, LogEngine engine, StoreOptions 
         if (IdleDelay == TimeSpan.Zero)
             RetryPreparing(FreeBytes(temporary), isCompacting: temporary > 0);
         long free = FreeBytes(temporary);
+        Volatile.Write(ref _logBytesMax, free + temporary + engine.FileBytes);
         long segment = options.SegmentBytes;
         long forRecords = engine.ReservedBytes + (Math.Max(0, BesideCompaction(free, temporary)) / segment * segment);
         bool isShort = _status.Shortage is not null;

@@ -127,7 +127,10 @@ public sealed record StoreStatus(
     /// <summary>The rest of <see cref="Keys"/>. The three counts are read one after the other, so under load it is approximate.</summary>
     public long UserKeys => Math.Max(0, Keys - DeadKeys - SystemKeys);
 
-    /// <summary>Null for a store without a disk.</summary>
+    /// <summary>The part of <see cref="LiveBytes"/> that is in buckets that evict.</summary>
+    public long EvictableBytes { get; init; }
+
+    /// <summary>Null for a memory store that needs none.</summary>
     public BacklogStatus? Backlog { get; init; }
 
     /// <summary>The number of pages of large values.</summary>

@@ -27,10 +27,9 @@ internal interface IStoreBackend
     /// <param name="number">The key's entry in the index.</param>
     bool Enlarges(StoreWriteRequest write, int number) => false;
 
-    /// <summary>Starts the evictions that a write needs.</summary>
-    void MakeSpace(StoreWriteRequest write, Action<Address, Message> send)
-    {
-    }
+    /// <summary>Whether dead keys and hints may move to the backlog now.</summary>
+    /// <remarks>On a nearly full disk they stay in memory. The backlog needs the remaining space for its removals.</remarks>
+    bool MaySpill => HasSpace(freesSpace: false) && !IsReadOnly;
 
     /// <summary>The bytes that an operation counts against the limit of pending bytes.</summary>
     long SizeOf(StoreKey key, ReadOnlyMemory<byte> stored);
@@ -58,25 +57,27 @@ internal interface IStoreBackend
 
 /// <summary>The read of a key that is in the index.</summary>
 /// <param name="Number">The key's entry in memory; −1 for one in the backlog.</param>
-/// <param name="IsUse">As <see cref="StoreReadRequest.IsUse"/>.</param>
-internal readonly record struct EntryRead(StoreKey Key, StoreSpace Space, int Number, bool IsUse, bool MayWait)
+internal readonly record struct EntryRead(StoreKey Key, StoreSpace Space, int Number, bool MayWait)
 {
     public required (LogPosition At, int Bytes) Record { get; init; }
 
     /// <summary>A record of the key that was fetched for this read. A write or a compaction may have replaced it since.</summary>
     public FetchedRecord? Fetched { get; init; }
 
+    /// <inheritdoc cref="Backlog.WaitingRecord.Object"/>
+    public ReadOnlyMemory<byte> Spilled { get; init; }
+
     /// <summary>Only objects with an entry in memory are cached and patched.</summary>
     public bool IsObjectInMemory => Space == StoreSpace.Objects && Number >= 0;
 
     /// <returns>Null for a key that is not in the index.</returns>
-    public static EntryRead? Of(LoopIndex index, StoreKey key, StoreSpace space, bool isUse, bool mayWait)
+    public static EntryRead? Of(LoopIndex index, StoreKey key, StoreSpace space, bool mayWait)
     {
         KeyIndex keys = index.Of(space);
         int number = keys.NumberOf(key.Span, key.Hash);
-        return number >= 0 ? new(key, space, number, isUse, mayWait) { Record = keys.RecordOf(number) }
-            : keys.Backlog?.Find(key.Span, key.Hash) is { } one ? new(key, space, number, isUse, mayWait) { Record = (one.At, one.Bytes) }
-            : null;
+        return number >= 0 ? new(key, space, number, mayWait) { Record = keys.RecordOf(number) }
+            : keys.Backlog?.Find(key.Span, key.Hash) is not { } one ? null
+            : new(key, space, number, mayWait) { Record = (one.At, one.Bytes), Spilled = one.Object };
     }
 }
 

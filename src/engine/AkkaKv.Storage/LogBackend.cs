@@ -25,6 +25,11 @@ internal sealed class LogBackend(
 
     public bool HasSpace(bool freesSpace) => space.Accepts(freesSpace);
 
+    /// <summary>As <see cref="IEvictionIndex.ExcessShare"/>, for the disk alone.</summary>
+    public double ExcessShare => space.ExcessShareOf(
+        liveBytes: log.Indexes.Sum(static loop => loop.LiveBytes + loop.Of(StoreSpace.Hints).LiveBytes),
+        evictableBytes: log.Indexes.Sum(static loop => loop.Eviction.Lists.Bytes));
+
     public long SizeOf(StoreKey key, ReadOnlyMemory<byte> stored) =>
         RecordFormat.SizeOf(key.Bytes.Length, stored.Length + (_decryptor is null || stored.IsEmpty ? 0 : EnvelopeFormat.HeaderBytes));
 
@@ -104,7 +109,7 @@ internal sealed class LogBackend(
 
     private EntryRead? PatchOf(in EntryRead read) =>
         read.IsObjectInMemory && index.Patches.Has(read.Number) && ObjectPatches.KeyOf(read.Key) is var key
-            ? EntryRead.Of(index, key, StoreSpace.Pages, isUse: false, read.MayWait)
+            ? EntryRead.Of(index, key, StoreSpace.Pages, read.MayWait)
             : null;
 
     // A record that cannot be read and one that does not match have the same outcome. A compaction may close the file during a fetch.

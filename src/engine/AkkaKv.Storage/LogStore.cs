@@ -40,7 +40,7 @@ public sealed class LogStore : INodeStore
         _backlogs = [.. log.Indexes.SelectMany(static index => index.Backlogs)];
         _growth = new BacklogGrowth(options.Time, _backlogs.Sum(static one => one.DiskBytes));
         _space = new DiskSpace(log.Disk, log.Engine, options, _queue) { BacklogBytes = () => _backlogs.Sum(static one => one.File.Length) };
-        _memory = new MemorySpace(options with { Evicts = false }, new StoreContents(log.Indexes, areValuesInMemory: false));
+        _memory = new MemorySpace(options, new StoreContents(log.Indexes, areValuesInMemory: false));
         _committer = new Committer(log.Engine, options, log.DotsInUse, _space, log.Encryption?.NewEncryptor());
         _ports = new StorePort?[log.Indexes.Length];
         _compactor = new Compactor(log, options, loopOfHash, _queue, _committer, _space);
@@ -84,6 +84,7 @@ public sealed class LogStore : INodeStore
         Disk = _space.Status,
         DeadKeys = _log.Indexes.Sum(static index => index.Counts.Dead),
         SystemKeys = _log.Indexes.Sum(static index => index.Counts.System),
+        EvictableBytes = _log.Indexes.Sum(static index => index.Eviction.Lists.Bytes),
         Backlog = DescribeBacklog(),
         PageKeys = _log.Indexes.Sum(index => index.Of(StoreSpace.Pages).Count),
         Memory = _memory.Status,
@@ -143,6 +144,7 @@ public sealed class LogStore : INodeStore
         {
             ScheduleRead = _options.ScheduleRead ?? _readers.Run,
         };
+        index.Eviction.MeasureExcess = () => Math.Max(_memory.ExcessShare, backend.ExcessShare);
         _ports[loop] = new StorePort(loop, completed, index, _queue, _loopOfHash, backend, _log.Facts, _memory);
         _ports[loop]!.ReportMemory();
         _compactor.AddLoop(loop, completed);

@@ -1,30 +1,24 @@
 using System.Runtime.InteropServices;
 using AkkaKv.Core.Kernel;
-using AkkaKv.Core.Pages;
 using AkkaKv.Storage.Index;
 
 namespace AkkaKv.Storage;
 
 /// <summary>The objects of one loop, in memory.</summary>
-internal sealed class MemoryBackend(
-    LoopIndex index, CommitQueue pending, Func<ulong> takeDots, ulong writerId, int dotsPerBlock, MemorySpace memory) : IStoreBackend
+internal sealed class MemoryBackend(LoopIndex index, CommitQueue pending, Func<ulong> takeDots, ulong writerId, int dotsPerBlock)
+    : IStoreBackend
 {
-    // About what a key takes beside its name and its object.
-    private const int KeyOverheadBytes = 104;
+    // A larger hint stays in memory until the eviction of its value replaces it.
+    private const int SpilledBytesMax = 2048;
 
     private readonly MemoryObjects _objects = new();
     private readonly MemoryObjects _hints = new();
     private readonly MemoryObjects _pages = new();
+
+    // Such a hint mostly ends with the object that this node has itself. It then keeps only its head, and finds that object here by
+    // its number. Otherwise a cache would take twice its size while a member is away.
+    private readonly Dictionary<int, byte[]> _hintedObjects = [];
     private long _batches;
-
-    // What the writes and evictions of this turn will add to the memory.
-    private long _turnBytes;
-
-    // The size of a paged value is not known here, so a turn evicts only one.
-    private bool _hasEvictedPages;
-
-    /// <summary>The replica that evicts the key with a hash; null when nothing is evicted.</summary>
-    public Func<ulong, Address>? EvictorOfHash { get; init; }
 
     public (long Bytes, long IdleBytes) ObjectMemory =>
         (_objects.Bytes + _hints.Bytes + _pages.Bytes, _objects.IdleBytes + _hints.IdleBytes + _pages.IdleBytes);
@@ -33,43 +27,33 @@ internal sealed class MemoryBackend(
 
     public bool HasSpace(bool freesSpace) => true;
 
+    public bool MaySpill => index.Eviction.IsTracking;
+
     /// <summary>Safe to read from any thread.</summary>
     public long Batches => Volatile.Read(ref _batches);
 
     public long SizeOf(StoreKey key, ReadOnlyMemory<byte> stored) => key.Bytes.Length + (long)stored.Length;
 
-    public long ObjectBytesOf(in EntryRead read) => read.Record.Bytes;
+    public long ObjectBytesOf(in EntryRead read) => read.Record.Bytes - read.Key.Bytes.Length;
 
     public StoreOutcome? Read(in EntryRead read, out ReadOnlyMemory<byte> stored)
     {
-        if (read.IsUse && MayEvict(read.Space, read.Key))
-            _objects.Link(read.Number);
-        stored = ObjectsOf(read.Space)[read.Number];
+        stored = read.Number < 0 ? read.Spilled
+            : read.Space == StoreSpace.Hints ? WholeHintOf(read.Number)
+            : ObjectsOf(read.Space)[read.Number];
         return StoreOutcome.Done;
     }
 
     public bool Enlarges(StoreWriteRequest write, int number) => write.Object.Length > ObjectsOf(write.Space)[number]!.Length;
 
-    // A write evicts at most twice its size, because the evictions of other writes may still be under way. The replica may keep a key,
-    // so the key stays in the order.
-    public void MakeSpace(StoreWriteRequest write, Action<Address, Message> send)
+    /// <summary>Moves a dead key or a hint to the backlog, with its object. Only the buckets that evict may use the disk.</summary>
+    public void Spill(StoreSpace space, int number)
     {
-        if (EvictorOfHash is null)
-            return;
-        byte[]? before = ObjectsOf(write.Space)[NumberOf(write.Space, write.Key)];
-        long growth = write.Object.Length + (before is null ? write.Key.Bytes.Length + KeyOverheadBytes : -before.Length);
-        _turnBytes = memory.IsFull ? 0 : _turnBytes + growth;
-        long wanted = Math.Min(2 * growth, memory.ExcessBytes + _turnBytes);
-        for (int first = MemoryObjects.None; wanted > 0 && !_hasEvictedPages && _objects.Oldest != first;)
-        {
-            int number = _objects.Oldest;
-            StoreKey key = index.Of(StoreSpace.Objects).KeyOf(number);
-            long bytes = SizeOf(key, _objects[number]) + KeyOverheadBytes;
-            (first, wanted, _turnBytes) = (first == MemoryObjects.None ? number : first, wanted - bytes, _turnBytes - bytes);
-            _objects.Link(number);
-            _hasEvictedPages = PageStore.NamesPages(_objects[number]);
-            send(EvictorOfHash(key.Hash), new StoreEvictionDue(key));
-        }
+        KeyIndex keys = index.Of(space);
+        ReadOnlySpan<byte> key = keys.KeyBytesOf(number);
+        if (keys.RecordOf(number).Bytes - key.Length <= SpilledBytesMax && ObjectsOf(space)[number] is { Length: > 0 } stored
+            && index.Eviction.Tracks(key) && keys.TrySpill(number, stored))
+            ObjectsOf(space).Set(number, null, isDead: true);
     }
 
     // A commit completes immediately, but the completion still passes through the host: responses within the same turn
@@ -83,7 +67,6 @@ internal sealed class MemoryBackend(
         }
 
         batch.Outcome = StoreOutcome.Done;
-        (_turnBytes, _hasEvictedPages) = (0, false);
         pending.Release(batch.Bytes);
         Volatile.Write(ref _batches, _batches + 1);
         batch.Completed(batch);
@@ -93,6 +76,7 @@ internal sealed class MemoryBackend(
     {
         KeyIndex keys = index.Of(operation.Space);
         StoreKey key = operation.Key!;
+        EndSharing(operation.Space, key);
         if (operation.Kind == StagedKind.Remove)
         {
             if (NumberOf(operation.Space, key) is >= 0 and var removed)
@@ -101,11 +85,10 @@ internal sealed class MemoryBackend(
             return;
         }
 
-        int number = keys.Put(key.Span, key.Hash, default, operation.Object.Length, operation.Life.State);
+        int number = keys.Put(key.Span, key.Hash, default, key.Bytes.Length + operation.Object.Length, operation.Life.State);
         keys.SetLife(number, operation.Life);
-        ObjectsOf(operation.Space).Set(number, ArrayOf(operation.Object), operation.Life.IsDead);
-        if (MayEvict(operation.Space, key))
-            _objects.Link(number, asOldest: operation.Life.IsDead);
+        ReadOnlyMemory<byte> kept = operation.Space == StoreSpace.Hints ? Share(number, key, operation.Object) : operation.Object;
+        ObjectsOf(operation.Space).Set(number, ArrayOf(kept), operation.Life.IsDead);
     }
 
     public StoreReserveDotsResponse Dots(StoreOutcome outcome, ulong first) => new(outcome, writerId, first, dotsPerBlock);
@@ -114,7 +97,28 @@ internal sealed class MemoryBackend(
     private static byte[] ArrayOf(ReadOnlyMemory<byte> stored) =>
         MemoryMarshal.TryGetArray(stored, out ArraySegment<byte> view) && view.Array?.Length == view.Count ? view.Array : stored.ToArray();
 
-    private bool MayEvict(StoreSpace space, StoreKey key) => EvictorOfHash is not null && space == StoreSpace.Objects && !key.IsStrong;
+    /// <returns>The part of the hint that it must keep itself.</returns>
+    private ReadOnlyMemory<byte> Share(int number, StoreKey key, ReadOnlyMemory<byte> hint)
+    {
+        if (hint.Length <= SpilledBytesMax || NumberOf(StoreSpace.Objects, key) is not (>= 0 and var held)
+            || _objects[held] is not { } own || !hint.Span.EndsWith(own))
+            return hint;
+        _hintedObjects.Add(number, own);
+        return hint[..^own.Length];
+    }
+
+    // A hint that outlives the shared object must count that memory.
+    private void EndSharing(StoreSpace changed, StoreKey key)
+    {
+        if (_hintedObjects.Count == 0 || NumberOf(StoreSpace.Hints, key) is not (>= 0 and var number))
+            return;
+        if (changed == StoreSpace.Objects)
+            _hints.Set(number, WholeHintOf(number), isDead: false);
+        _hintedObjects.Remove(number);
+    }
+
+    private byte[] WholeHintOf(int number) =>
+        _hintedObjects.TryGetValue(number, out byte[]? shared) ? [.. _hints[number]!, .. shared] : _hints[number]!;
 
     private int NumberOf(StoreSpace space, StoreKey key) => index.Of(space).NumberOf(key.Span, key.Hash);
 

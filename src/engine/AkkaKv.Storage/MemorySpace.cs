@@ -7,6 +7,7 @@ namespace AkkaKv.Storage;
 /// <remarks>
 /// A deleted key keeps its memory until it is reaped. Such <em>idle</em> bytes do not count while they fit in a reserve above the limit,
 /// so deletes make space at once. Writes under way are not counted: <see cref="StoreOptions.PendingBytesMax"/> bounds them.
+/// Keys that may be evicted share that reserve. So a cache stays at the limit, and is full only when its evictions free too little.
 /// </remarks>
 internal sealed class MemorySpace(StoreOptions options, StoreContents contents)
 {
@@ -14,6 +15,7 @@ internal sealed class MemorySpace(StoreOptions options, StoreContents contents)
     private readonly long _limit = options.MemoryBytesMax == 0 ? long.MaxValue / 2 : options.MemoryBytesMax;
     private long _bytes;
     private long _idleBytes;
+    private long _evictableBytes;
     private volatile Level _level;
 
     private enum Level
@@ -30,19 +32,23 @@ internal sealed class MemorySpace(StoreOptions options, StoreContents contents)
     /// <summary>Dead keys should be reaped soon.</summary>
     public bool IsShort => Bytes >= LowMark;
 
-    /// <summary>The bytes that an eviction should free; negative below the limit.</summary>
-    public long ExcessBytes => Bytes - _limit;
+    /// <summary>As <see cref="IEvictionIndex.ExcessShare"/>. Half of the reserve is left for the writes meanwhile.</summary>
+    public double ExcessShare => (double)(Bytes - Math.Min(IdleBytes, Reserve / 2) - _limit) / Math.Max(1, EvictableBytes);
 
     private long Bytes => Volatile.Read(ref _bytes);
 
+    private long IdleBytes => Volatile.Read(ref _idleBytes);
+
+    private long EvictableBytes => Volatile.Read(ref _evictableBytes);
+
     private long Reserve => _limit / 4;
 
-    private long UsedBytes => Bytes - (options.Evicts ? 0 : Math.Min(Volatile.Read(ref _idleBytes), Reserve));
+    private long UsedBytes => Bytes - Math.Min(IdleBytes, Reserve);
 
-    // A store that evicts stays at its limit, and is full only when evictions free too little.
-    private long FullMark => options.Evicts ? _limit + Reserve : _limit;
+    // The store is full when these reach the limit.
+    private long BindingBytes => Bytes - Math.Min(IdleBytes + EvictableBytes, Reserve);
 
-    private long LowMark => options.Evicts ? FullMark : _limit / 5 * 4;
+    private long LowMark => _limit / 5 * 4;
 
     /// <summary>Whether a full store accepts a write that needs more memory.</summary>
     /// <remarks>
@@ -55,10 +61,10 @@ internal sealed class MemorySpace(StoreOptions options, StoreContents contents)
 
         // Deletes of absent keys must leave a part of the reserve to those that make space.
         if (write.FreesSpace)
-            return Bytes < FullMark + (Reserve / 2);
+            return Bytes < _limit + (Reserve / 2);
 
         // A strong key cannot be read until a majority has the value that its proposer has stored.
-        return write.IsCopy && UsedBytes < FullMark + (_limit / (write.Key.IsStrong ? 8 : 16));
+        return write.IsCopy && BindingBytes < _limit + (_limit / (write.Key.IsStrong ? 8 : 16));
     }
 
     /// <inheritdoc cref="IStoreReader.Shortage"/>
@@ -67,12 +73,13 @@ internal sealed class MemorySpace(StoreOptions options, StoreContents contents)
         : $"its memory ({Share}) holds {contents.InMemory()}";
 
     /// <summary>Takes the changes of one loop's figures.</summary>
-    public void Add(long bytes, long idleBytes)
+    public void Add(long bytes, long idleBytes, long evictableBytes)
     {
-        if (bytes == 0 && idleBytes == 0)
+        if (bytes == 0 && idleBytes == 0 && evictableBytes == 0)
             return;
         Interlocked.Add(ref _bytes, bytes);
         Interlocked.Add(ref _idleBytes, idleBytes);
+        Interlocked.Add(ref _evictableBytes, evictableBytes);
         if (NextLevel() == _level)
             return;
         lock (_changing)
@@ -86,9 +93,9 @@ internal sealed class MemorySpace(StoreOptions options, StoreContents contents)
     // A level ends a little below its mark, so that it does not flap.
     private Level NextLevel()
     {
-        (long used, long margin, Level level) = (UsedBytes, _limit / 64, _level);
-        return used >= FullMark - (level == Level.Full ? margin : 0) ? Level.Full
-            : used >= LowMark - (level == Level.Ample ? 0 : margin) ? Level.Low
+        (long margin, Level level) = (_limit / 64, _level);
+        return BindingBytes >= _limit - (level == Level.Full ? margin : 0) ? Level.Full
+            : UsedBytes - EvictableBytes >= LowMark - (level == Level.Ample ? 0 : margin) ? Level.Low
             : Level.Ample;
     }
 
@@ -114,8 +121,8 @@ internal sealed class MemorySpace(StoreOptions options, StoreContents contents)
     };
 
     private string Advice => $"It holds {contents.InMemory()}. Delete keys, add nodes, or give the node more memory (Store:MemoryBytesMax)."
-        + (options.Evicts ? " It evicts no strong keys, and nothing while N is above 1 or the members change."
-            : Volatile.Read(ref _idleBytes) > Reserve ? " Deleted keys free the rest of their memory when they are reaped, which takes "
-                + "minutes and needs all members: see 'akkakv tombstones'."
+        + (IdleBytes > Reserve
+            ? " Deleted keys free the rest of their memory when they are reaped, which takes minutes and needs all members: see "
+                + "'akkakv tombstones'."
             : "");
 }

@@ -1,4 +1,6 @@
 using AkkaKv.Core.Kernel;
+using AkkaKv.Storage.Backlog;
+using AkkaKv.Storage.Disk;
 using AkkaKv.Storage.Index;
 
 namespace AkkaKv.Storage;
@@ -27,6 +29,9 @@ public sealed class MemoryStore : INodeStore
         _indexes = Enumerable.Range(0, loops).Select(_ => new LoopIndex(options.Partitions, isOrdered: true)).ToArray();
         _memory = new MemorySpace(options, new StoreContents(_indexes, areValuesInMemory: true));
         _backends = new MemoryBackend?[loops];
+        long share = options.MemoryBytesMax == 0 ? long.MaxValue : options.MemoryBytesMax / loops;
+        foreach ((int loop, LoopIndex index) in _indexes.Index())
+            index.UseBacklogs(new TemporaryDisk(), loop, options.Backlog, share, (space, number) => _backends[loop]!.Spill(space, number));
         ulong actor = options.DrawId();
         actor = actor == 0 ? 1 : actor;
         Identity = new StoreIdentity(actor, 0, "memory", options.Node, options.Cluster, options.Time.GetUtcNow(), null) { VoterId = actor };
@@ -59,21 +64,18 @@ public sealed class MemoryStore : INodeStore
         DeadKeys = _indexes.Sum(static index => index.Counts.Dead),
         SystemKeys = _indexes.Sum(static index => index.Counts.System),
         PageKeys = _indexes.Sum(index => index.Of(StoreSpace.Pages).Count),
+        EvictableBytes = _indexes.Sum(static index => index.Eviction.Lists.Bytes),
+        Backlog = DescribeBacklog(),
         Memory = _memory.Status,
     };
-
-    /// <summary>The replica that removes the key with a hash. <see cref="StoreOptions.Evicts"/> needs it.</summary>
-    public Func<ulong, Address>? ReplicaOfHash { get; init; }
 
     /// <inheritdoc/>
     public IStorePort OpenPort(int loop, Action<StoreCompletion> completed)
     {
         Invariant.Require(loop >= 0 && loop < _backends.Length, "the loop is one of the store's", loop);
         Invariant.Require(_backends[loop] is null, "each loop opens its port once", loop);
-        var backend = new MemoryBackend(_indexes[loop], _pending, TakeDots, Identity.WriterId, _options.DotsPerBlock, _memory)
-        {
-            EvictorOfHash = _options.Evicts ? ReplicaOfHash : null,
-        };
+        var backend = new MemoryBackend(_indexes[loop], _pending, TakeDots, Identity.WriterId, _options.DotsPerBlock);
+        _indexes[loop].Eviction.MeasureExcess = () => _memory.ExcessShare;
         _backends[loop] = backend;
         _indexes[loop].Clock.Open(_options.Time);
         return new StorePort(loop, completed, _indexes[loop], _pending, _loopOfHash, backend, _facts, _memory);
@@ -90,8 +92,15 @@ public sealed class MemoryStore : INodeStore
     /// <inheritdoc/>
     public bool TryBeginCheckpoint(Action<Backup.StoreCheckpoint> made) => false;
 
-    public void Dispose()
+    public void Dispose() => Array.ForEach(_indexes, static index => index.CloseBacklogs());
+
+    private BacklogStatus? DescribeBacklog()
     {
+        BacklogTable[] backlogs = [.. _indexes.SelectMany(static index => index.Backlogs)];
+        string? fault = Array.Find(backlogs, static one => one.Fault is not null)?.Fault;
+        return _indexes.Sum(static index => index.BacklogKeys) is > 0 and var keys
+            ? new BacklogStatus(keys, backlogs.Sum(static one => one.File.Length), fault)
+            : null;
     }
 
     private ulong TakeDots() => (ulong)(Interlocked.Add(ref _lastDot, _options.DotsPerBlock) - _options.DotsPerBlock + 1);

@@ -32,9 +32,9 @@ internal sealed class RunPlanner(OpenedLog log, StoreOptions options, DiskSpace 
     public IReadOnlyList<LogFile> Choose(
         IReadOnlyDictionary<uint, long>[] use, IReadOnlyDictionary<uint, long>[] inBacklog, uint last, bool isIdle, bool isRotating)
     {
-        // A full disk needs all of its garbage back.
+        // A full disk needs all of its garbage back. A cache fills every file with tombstones, so none would be compacted before reaping.
         bool isFull = space.Status.Shortage is not null;
-        _dying.Observe(isFull || IsCramped ? [] : inBacklog);
+        _dying.Observe(isFull || IsCramped || Array.Exists(log.Indexes, static loop => loop.Eviction.IsTracking) ? [] : inBacklog);
         FileNeed[] files = Array.ConvertAll(NeedsOf(use, last), need => need with { LiveBytes = _dying.WeightOf(need) });
         long headroom = UrgentLogBytes(files.Sum(static file => file.LiveBytes)) - log.Engine.LogBytes;
         _urgentAfterBytes = isFull ? 0 : log.Engine.BytesWritten + headroom;

@@ -86,9 +86,6 @@ public sealed record StoreOptions
 
     public BacklogOptions Backlog { get; init; } = new();
 
-    /// <summary>At that limit a memory store has its least recently used keys removed.</summary>
-    public bool Evicts { get; init; }
-
     /// <summary>The memory for the keys that an opening or a compaction holds beside the index.</summary>
     internal long WorkBytesMax => MemoryBytesMax == 0 ? long.MaxValue : MemoryBytesMax / 8;
 

@@ -24,7 +24,7 @@ internal sealed class StorePort(
 
     private readonly Stack<StoreCompletion> _free = new();
     private StoreCompletion? _turn;
-    private (long Bytes, long IdleBytes) _reported;
+    private (long Bytes, long IdleBytes, long EvictableBytes) _reported;
 
     // Operations staged and not yet completed.
     private int _underWay;
@@ -57,7 +57,6 @@ internal sealed class StorePort(
                 };
                 if (write.Whole is not null)
                     put = put with { Space = StoreSpace.Pages, Key = ObjectPatches.KeyOf(write.Key) };
-                backend.MakeSpace(write, send);
                 Stage(put, backend.HasSpace(write.FreesSpace) && HasMemoryFor(write), send);
                 break;
             case StoreRemoveRequest remove:
@@ -147,6 +146,7 @@ internal sealed class StorePort(
         while (completion.Bytes > 0 && !backend.IsReadOnly && index.Patches.TakeUnused() is { } unused)
             Add(new StagedOperation(StagedKind.Remove, StoreSpace.Pages, unused, default, 0, default), 0);
         Spill(SpillStepsMin + (2 * completion.Count));
+        index.Eviction.OnBatch(completion.Bytes, send);
         completion.Clear();
         _free.Push(completion);
     }
@@ -155,9 +155,10 @@ internal sealed class StorePort(
     public void ReportMemory()
     {
         (long bytes, long idleBytes) = backend.ObjectMemory;
+        long evictableBytes = index.EvictableBytes(valueBytes: bytes - idleBytes);
         (bytes, idleBytes) = (bytes + index.ChargedBytes, idleBytes + index.IdleBytes);
-        memory.Add(bytes - _reported.Bytes, idleBytes - _reported.IdleBytes);
-        _reported = (bytes, idleBytes);
+        memory.Add(bytes - _reported.Bytes, idleBytes - _reported.IdleBytes, evictableBytes - _reported.EvictableBytes);
+        _reported = (bytes, idleBytes, evictableBytes);
     }
 
     private static bool IsPatch(in StagedOperation operation) =>
@@ -195,10 +196,9 @@ internal sealed class StorePort(
         return !needsMore || memory.Admits(write, isNewKey: number < 0);
     }
 
-    // On a nearly full disk the keys stay in memory. The backlog needs the remaining space for its removals.
     private void Spill(int steps)
     {
-        index.Spill(backend.HasSpace(freesSpace: false) && !backend.IsReadOnly ? steps : 0);
+        index.Spill(backend.MaySpill ? steps : 0);
         ReportMemory();
     }
 

@@ -29,22 +29,26 @@ internal sealed class StoreReader(
 
     public bool HasPages => index.Of(StoreSpace.Pages).Count > 0;
 
+    public IEvictionIndex Eviction => index.Eviction;
+
+    public void NoteUse(StoreKey key) => index.Eviction.OnUsed(key);
+
     public StoreOutcome Read(StoreKey key, StoreSpace space, out ReadOnlyMemory<byte> stored)
     {
         stored = default;
-        return Find(key, space, isUse: false, mayWait: true) is { } read ? backend.Read(read, out stored)!.Value : StoreOutcome.Done;
+        return Find(key, space, mayWait: true) is { } read ? backend.Read(read, out stored)!.Value : StoreOutcome.Done;
     }
 
     public StoreOutcome? ReadCachedPage(StoreKey page, out ReadOnlyMemory<byte> stored)
     {
         stored = default;
-        return Find(page, StoreSpace.Pages, isUse: false, mayWait: false) is { } read ? backend.Read(read, out stored) : StoreOutcome.Done;
+        return Find(page, StoreSpace.Pages, mayWait: false) is { } read ? backend.Read(read, out stored) : StoreOutcome.Done;
     }
 
-    public bool TryRead(StoreKey key, bool isUse, out ReadOnlyMemory<byte> stored)
+    public bool TryRead(StoreKey key, out ReadOnlyMemory<byte> stored)
     {
         stored = default;
-        return Find(key, StoreSpace.Objects, isUse, mayWait: false) is not { } read
+        return Find(key, StoreSpace.Objects, mayWait: false) is not { } read
             || (backend.ObjectBytesOf(read) <= SmallBytesMax && backend.Read(read, out stored) == StoreOutcome.Done);
     }
 
@@ -95,7 +99,7 @@ internal sealed class StoreReader(
     private StoreReadResponse? ResponseOf(StoreReadRequest request, FetchedRecord? fetched)
     {
         // A record that has replaced the fetched one was just written, so the page cache has it.
-        if (Find(request.Key, request.Space, request.IsUse, mayWait: fetched is not null) is not { } read)
+        if (Find(request.Key, request.Space, mayWait: fetched is not null) is not { } read)
             return new StoreReadResponse(request.Ticket, StoreOutcome.Done, default);
         long objectBytes = backend.ObjectBytesOf(read);
         if (request.Refuses(objectBytes))
@@ -120,10 +124,10 @@ internal sealed class StoreReader(
     private DeadRecord DeadOf(StoreKey key, in WaitingRecord record) =>
         new(key, record.Version, index.Clock.AgeOf(record.Since)) { PrecedesStart = record.Since == IndexClock.Opening };
 
-    private EntryRead? Find(StoreKey key, StoreSpace space, bool isUse, bool mayWait)
+    private EntryRead? Find(StoreKey key, StoreSpace space, bool mayWait)
     {
         requireOwned(key);
-        return EntryRead.Of(index, key, space, isUse, mayWait);
+        return EntryRead.Of(index, key, space, mayWait);
     }
 
     private int NumberOf(StoreKey key, StoreSpace space)

@@ -32,6 +32,7 @@ internal sealed class BucketsService : V1.Buckets.BucketsBase
             W = given.HasW ? given.W : null,
             LastWriteWins = given.HasLastWriteWins ? given.LastWriteWins : null,
             DefaultTtl = Requests.DurationOf("default_ttl", given.DefaultTtl),
+            EvictAboveBytes = given.HasEvictAboveBytes ? given.EvictAboveBytes : null,
         };
         return MessageOf((await BucketAccess.ConfigureAsync(call.Http, call.Node, request.Bucket, settings)).OrThrow());
     }
@@ -66,6 +67,8 @@ internal sealed class BucketsService : V1.Buckets.BucketsBase
             message.Settings.W = w;
         if (settings.LastWriteWins is { } wins)
             message.Settings.LastWriteWins = wins;
+        if (settings.EvictAboveBytes is { } size)
+            message.Settings.EvictAboveBytes = size;
         return message;
     }
 }

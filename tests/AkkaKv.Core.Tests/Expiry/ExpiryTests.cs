@@ -206,15 +206,6 @@ public sealed class ExpiryTests
     }
 
     [Fact]
-    public void A_key_with_other_owners_is_never_evicted()
-    {
-        _world.Run(Nodes[0], "set k v").ShouldBe("OK");
-        _world.Post(new Address(Nodes[0], ActorRole.Replica, (ulong)_world.Ring.PartitionOf(Stored)), new StoreEvictionDue(Stored));
-        _world.Run();
-        Held(Nodes[0]).Count.ShouldBe(1);
-    }
-
-    [Fact]
     public void Wanted_expiries_are_reported_at_their_time_and_their_values_are_still_freed()
     {
         foreach (string line in new[] { $"set k {Large} px 2300", "set gone 1 px 2300", "set kept 1 px 2300", "sadd s 1", "pexpire s 2300" })

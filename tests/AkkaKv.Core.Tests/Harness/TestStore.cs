@@ -134,7 +134,7 @@ internal sealed class TestStore(TestWorld world, NodeId node, ulong actorId) : I
         return IsDamaged(key, space) ? StoreOutcome.Corrupt : StoreOutcome.Done;
     }
 
-    public bool TryRead(StoreKey key, bool isUse, out ReadOnlyMemory<byte> stored) => Read(key, StoreSpace.Objects, out stored) == StoreOutcome.Done;
+    public bool TryRead(StoreKey key, out ReadOnlyMemory<byte> stored) => Read(key, StoreSpace.Objects, out stored) == StoreOutcome.Done;
 
     public ulong? VersionOf(StoreKey key) => !IsDamaged(key) && SiblingSetCodec.TryDecode(Object(key), out SiblingSet set) ? VersionHash.Of(set) : null;
 

@@ -171,6 +171,32 @@ public sealed class BucketDecisionTests
         StoreKey.TryRead("\u0003b~zk"u8.ToArray(), out _).ShouldBeFalse();
     }
 
+    [Fact]
+    public void The_stored_form_of_a_bucket_that_evicts_stays_readable()
+    {
+        byte[] stored = Convert.FromHexString(
+            "0A" + "1F" + "0700000000000000" + "1001030000" + "01" + "0161" + "000000000000F03F" + "00000000" + "0900000000000000"
+            + "000000" + "000000" + "05050301" + "00" + "01" + "1F" + "0500000000000000" + "01" + "0162" + "0000" + "01" + "00000000"
+            + "000000" + "00" + "01" + "0100000000000000" + "0200000000000000" + "80A8D6B907");
+
+        ConfigurationCodec.TryDecode(stored, out ClusterConfiguration? read).ShouldBeTrue();
+
+        read!.Buckets.Entries.ShouldHaveSingleItem().ShouldBe(new BucketEntry("b", Settings: new() { EvictAboveBytes = 2_000_000_000 }));
+        read.Secret.ShouldBe(new ClusterSecret(1, 2));
+    }
+
+    [Fact]
+    public void Only_an_ordinary_bucket_evicts_and_only_at_the_newest_level()
+    {
+        var cache = new BucketEdit(["b"], Empties: false, new BucketSettings { EvictAboveBytes = 1 });
+        ClusterConfiguration previous = Current with { Formats = Current.Formats with { Active = FormatLevels.Previous } };
+
+        ConfigurationCodec.TryDecode(ConfigurationCodec.Encode(After(Current, cache)), out ClusterConfiguration? read).ShouldBeTrue();
+        read!.Buckets.Find("b")!.Settings.ShouldBe(cache.Settings);
+        BucketRules.Change(previous, cache, 1, 0).Problem.Text.ShouldContain("only at format level 5");
+        BucketRules.Change(Current, cache with { Buckets = ["strong:b"] }, 1, 0).Configuration.ShouldBeNull();
+    }
+
     private static ClusterConfiguration After(ClusterConfiguration before, BucketEdit edit) =>
         BucketRules.Change(before, edit, changeId: 1, enteredByAll: 0).Configuration.ShouldNotBeNull();
 

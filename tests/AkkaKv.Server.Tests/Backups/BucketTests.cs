@@ -20,7 +20,7 @@ public sealed class BucketTests
         (await old.TryAsync("bucket", "empty", "db0")).Error.ShouldContain("all keys of db0 (2)");
         (await old.RunAsync("bucket", "empty", "db0", "--yes")).Trim().ShouldBe("emptied db0");
         await old.RedisAsync("set kept 2");
-        await old.RunAsync("bucket", "set", "db0", "--ttl", "90m");
+        await old.RunAsync("bucket", "set", "db0", "--ttl", "90m", "--evict-above", "1.5GiB");
         await old.RunAsync("bucket", "set", "db0", "--lww", "true");
         await old.RunAsync("bucket", "set", "unused");
 
@@ -31,7 +31,10 @@ public sealed class BucketTests
         foreach (LocalCluster cluster in new[] { old, fresh })
         {
             (await cluster.RedisAsync("get gone", "get kept", "ttl kept", "keys *")).ShouldBe("$-1 $1 2 :-1 *1 $4 kept +OK ");
-            (await cluster.RunAsync("bucket", "list")).ShouldMatch(@"db0 +1 +\S+ B +1 +1 +1 +last write wins +90m\s+unused +0");
+            (await cluster.RunAsync("bucket", "list")).ShouldMatch(@"db0 +1 +\S+ B +1 +1 +1 +last write wins +90m +1.5 GiB\s+unused +0");
+            (await cluster.RedisAsync("config get maxmemory-policy", "select 1", "info memory")).ShouldMatch("allkeys-lru.*noeviction");
+            await cluster.RunAsync("bucket", "set", "db0", "--evict-above", "none");
+            (await cluster.RedisAsync("config get maxmemory-policy")).ShouldContain("noeviction");
             await cluster.RunAsync("bucket", "reset", "db0");
             JsonNode.Parse(await cluster.RunAsync("bucket", "show", "db0", "-o", "json"))!["settings"].ShouldBeNull();
         }
@@ -97,6 +100,10 @@ public sealed class BucketTests
     [InlineData("b~1", "must consist of")]
     [InlineData("..", "bucket")]
     [InlineData("b --ttl 0.1ms", "1 ms")]
+    [InlineData("strong:b --evict-above 1GB", "cannot evict")]
+    [InlineData("b --evict-above 100", "a size with its unit")]
+    [InlineData("b --evict-above 0.1B", "a size with its unit")]
+    [InlineData("b --evict-above 99999999TB", "a size with its unit")]
     [InlineData("strong:_akkakv", "_akkakv")]
     public async Task Invalid_settings_are_refused_with_their_cause(string arguments, string cause)
     {

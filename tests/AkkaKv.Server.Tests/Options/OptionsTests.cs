@@ -126,11 +126,6 @@ public sealed partial class OptionsTests : IDisposable
         Read(flag).Errors.ShouldContain(one => one.Contains(error));
 
     [Fact]
-    public void A_node_with_replicas_may_not_evict() =>
-        Read("--node=a", "--member=name=a,endpoint=h:1", "--Store:Kind=memory", "--Store:Eviction=lru")
-            .Errors.ShouldContain(one => one.Contains("needs N = 1"));
-
-    [Fact]
     public void With_certificates_the_URLs_of_members_must_be_https()
     {
         Read("--certs=c", "--member=name=a,endpoint=h:1,http=http://h").Errors.ShouldHaveSingleItem().ShouldEndWith("Use https://.");

@@ -17,6 +17,7 @@ public sealed class GrpcBucketTests(ServedNode node)
         Metadata ann = [new("authorization", $"Bearer {await test.TokenAsync("ann")}")];
         var buckets = new Buckets.BucketsClient(server.Channel);
         var configure = new ConfigureBucketRequest { Bucket = "managed", Settings = new() { W = 1, DefaultTtl = new() { Seconds = 60 } } };
+        configure.Settings.EvictAboveBytes = 1L << 40;
         await server.Kv.PutAsync(new() { Key = KeyOf("managed") }, ann);
         await server.Kv.PutAsync(new() { Key = KeyOf("hidden") }, ann);
 

@@ -94,6 +94,9 @@ public enum ActorRole : byte
 
     /// <summary>Remembers the marks of the members' data directories. Its number is always 0.</summary>
     Directories = 43,
+
+    /// <summary>Deletes the least recently used keys of the buckets that evict. Its number is the event loop.</summary>
+    Eviction = 50,
 }
 
 /// <summary>The destination of a message: a node and a path within it. Written <c>node-2/replica/17</c>.</summary>

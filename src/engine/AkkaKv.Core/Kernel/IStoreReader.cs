@@ -15,11 +15,18 @@ public interface IStoreReader : IRecordReader
     /// <summary>The records that this process has appended to the log, for all event loops; 0 without a log.</summary>
     long RecordsWritten => 0;
 
+    /// <summary>Null for a store that keeps no order of use.</summary>
+    IEvictionIndex? Eviction => null;
+
+    /// <summary>A client has used the key, so a bucket that evicts keeps it longer.</summary>
+    void NoteUse(StoreKey key)
+    {
+    }
+
     /// <summary>Reads a small object of a replica if that needs no wait.</summary>
-    /// <param name="isUse">As <see cref="StoreReadRequest.IsUse"/>.</param>
     /// <param name="stored">Empty when there is none.</param>
     /// <returns>False when it takes a <see cref="StoreReadRequest"/>: the record is large, damaged, or only on the disk.</returns>
-    bool TryRead(StoreKey key, bool isUse, out ReadOnlyMemory<byte> stored);
+    bool TryRead(StoreKey key, out ReadOnlyMemory<byte> stored);
 
     /// <summary>Reads the patch of an object. The object must have been read since the opening, which drops an outdated one.</summary>
     /// <returns>Null without a patch; empty when it cannot be read.</returns>

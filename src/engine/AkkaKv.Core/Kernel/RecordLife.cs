@@ -46,6 +46,3 @@ public sealed record StoreDueResponse(IReadOnlyList<StoreKey> Keys, long RecordB
 
 /// <summary>Describes the durable object of a key to the store. A write under way replaces the description.</summary>
 public sealed record StoreRecordExamined(StoreKey Key, RecordLife Life) : Message;
-
-/// <summary>The store needs memory, and asks a replica to remove its least recently used key.</summary>
-public sealed record StoreEvictionDue(StoreKey Key) : Message;

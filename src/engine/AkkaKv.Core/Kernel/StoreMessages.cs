@@ -46,9 +46,6 @@ public sealed record StoreReadRequest(StoreKey Key, ulong Ticket, Address ReplyT
     /// <summary>The largest object that the sender takes; 0 for any.</summary>
     public long ObjectBytesMax { get; init; }
 
-    /// <summary>A client wants the value, so a store that evicts keeps the key longer.</summary>
-    public bool IsUse { get; init; }
-
     /// <summary>True when the sender does not take an object of this size.</summary>
     public bool Refuses(long objectBytes) => ObjectBytesMax > 0 && objectBytes > ObjectBytesMax;
 }

@@ -4,6 +4,7 @@ using AkkaKv.Core.AntiEntropy;
 using AkkaKv.Core.Buckets;
 using AkkaKv.Core.Coordination;
 using AkkaKv.Core.Directories;
+using AkkaKv.Core.Eviction;
 using AkkaKv.Core.Expiry;
 using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Hints;
@@ -37,6 +38,9 @@ public sealed record NodeOptions(NodeId Self, RingTopology Topology, GatewayOpti
 
     /// <summary>The time between two looks for expired values in a partition; null keeps them until they are reaped.</summary>
     public TimeSpan? ExpiryInterval { get; init; }
+
+    /// <summary>Null leaves out the actors that evict.</summary>
+    public EvictionScope? Eviction { get; init; }
 
     /// <summary>Settings of anti-entropy.</summary>
     public AntiEntropyOptions AntiEntropy { get; init; } = new();
@@ -142,6 +146,8 @@ public static class NodeBuilder
             plans.Add(new ActorPlan(ActorRole.Expiry, (ulong)partition, () => new ExpiryActor(interval, options.Gateway)));
         plans.AddRange(BoundToDirectory(options, first));
         plans.AddRange(options.Votes ? OrderingOf(options, byLoop) : []);
+        for (int loop = 0; loop < loops && options.Eviction is { } scope; loop++)
+            plans.Add(new ActorPlan(ActorRole.Eviction, (ulong)loop, () => new EvictionActor(scope, options.Gateway)));
         return plans;
     }
 

@@ -105,6 +105,7 @@ internal sealed class Sequencer(PartitionView view, Election election)
             || view.Acceptor.Peek(context, request.Key, election.Term, view.Ring.Epoch) is not { IsPaged: false } own
             || election.IsBehind(OrderBallot.LatestOf(own.Seen)) || !own.Seen.HasRoomFor(OrderBallot.Writer, VersionVector.WritersMax))
             return null;
+        context.Store.NoteUse(request.Key);
         long now = context.ClusterNow.ToUnixTimeMilliseconds();
         return new OrderedValue(view, election, request, own) { Key = request.Key, NowMillis = now };
     }
@@ -315,13 +316,19 @@ internal sealed class Sequencer(PartitionView view, Election election)
         }
     }
 
+    // The next tick looks again. A write keeps half of its time, so it is slowed and never refused.
+    private bool AwaitsEvictions(IActorContext context, KeyQueue queue) =>
+        context.Store.Eviction?.Slows(queue.Key) is true && !election.IsHandingOver
+        && queue.Waiting[0].Operation is CommandOperation { IsRead: false, Deletes: false } or WriteOperation { Content.IsTombstone: false }
+        && queue.Waiting[0].Deadline - context.Now > view.Gateway.Timeout / 2;
+
     private void Continue(IActorContext context, KeyQueue queue)
     {
         // A write may end within its first step. Recursion would then be as deep as the queue is long.
         if (queue.IsStarting)
             return;
         queue.IsStarting = true;
-        while (queue is { Write: null, Waiting.Count: > 0, AwaitsPage: false } && view.OwnRank >= 0
+        while (queue is { Write: null, Waiting.Count: > 0, AwaitsPage: false } && view.OwnRank >= 0 && !AwaitsEvictions(context, queue)
             && (!election.IsHandingOver || (election.HandsOverByChoice && queue.HoldsUpPipeline)) && election.TryUse(context))
         {
             queue.Write = view.Loop.Writes.Take();

@@ -34,10 +34,6 @@ public sealed class PageStore(IRecordReader store, PageOptions options)
     public static PageStore Of(IActorContext context, PageOptions? options = null) =>
         context.Shared.Find<PageStore>() ?? context.Shared.Add(new PageStore(context.Shared.Store!, options ?? new PageOptions()));
 
-    /// <summary>True for a stored head whose entries have been folded into pages, so that it is much smaller than its value.</summary>
-    public static bool NamesPages(ReadOnlyMemory<byte> stored) =>
-        ObjectHead.NeedsPages(stored) && ObjectHead.TryDecode(stored, out ObjectHead head) && head.Rest.Span is [not 0, ..];
-
     /// <summary>Has the replica find out whether the page is still in use, and heal its value if so.</summary>
     public static void Report(IActorContext context, PageUnavailableException failure) =>
         context.Send(new Address(context.Self.Node, ActorRole.Gateway, 0), new StoreRecordDamaged(failure.Page, StoreSpace.Pages));

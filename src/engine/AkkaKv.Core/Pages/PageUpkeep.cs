@@ -71,7 +71,7 @@ internal sealed class PageUpkeep(PageOptions options, Func<IActorContext, StoreK
         StartTimer(context);
     }
 
-    /// <summary>Sweeps at once and without grace, because the store evicts other keys until the pages are gone.</summary>
+    /// <summary>Sweeps at once and without grace, because the node evicts other keys until the pages are gone.</summary>
     public void Free(IActorContext context, StoreKey key)
     {
         if (!maySweep(context, key))

@@ -203,7 +203,7 @@ internal sealed class OrderAcceptor(
     }
 
     private SiblingSet? ReadAtOnce(IActorContext context, StoreKey key) =>
-        !context.Store.TryRead(key, isUse: false, out ReadOnlyMemory<byte> stored) ? pages.EditedOf(context, key)
+        !context.Store.TryRead(key, out ReadOnlyMemory<byte> stored) ? pages.EditedOf(context, key)
         : (!ObjectHead.NeedsPages(stored) || pages.IsOpen(key)) && !pages.IsDamaged(key)
             ? PageStore.Examine<SiblingSet?>(context, key, stored, static own => own, null)
             : null;
@@ -270,7 +270,7 @@ internal sealed class OrderAcceptor(
             return false;
         if (pages.TryEdit(context, vote.Request.Key, vote))
             return true;
-        if (!context.Store.TryRead(vote.Request.Key, isUse: false, out ReadOnlyMemory<byte> stored))
+        if (!context.Store.TryRead(vote.Request.Key, out ReadOnlyMemory<byte> stored))
             return false;
         vote.HasRoom = context.Store.HasRoomFor(stored.Length + vote.Request.Object.Length);
         records.Change(context, vote.Request.Key, vote, stored);

@@ -17,6 +17,9 @@ internal sealed class PagedRecords(ReplicaPages pages, PageUpkeep upkeep)
     // Refused writes stay in a change list until the next write undoes them. Past this size the change list is opened again instead.
     private const int RefusedBytesMax = 16 << 10;
 
+    // A node that evicts for space hovers around its limit.
+    private const double NearlyFullShare = 0.05;
+
     private readonly Dictionary<StoreKey, int> _openingMisses = [];
 
     private PageStore Store => pages.Store;
@@ -99,7 +102,8 @@ internal sealed class PagedRecords(ReplicaPages pages, PageUpkeep upkeep)
         value.IsAhead = write.Work.Staged != write.Record;
         if (isReplaced || before is null)
             Store.NoteDamage(key, page: null);
-        if (before is { IsPaged: true } && write.Changes is [ReplicaChange.Evict])
+        if (before is { IsPaged: true } && !write.Record.IsPaged
+            && context.Store.Eviction is { ExcessShare: > -NearlyFullShare } eviction && eviction.Tracks(key.Span))
             upkeep.Free(context, key);
         else if (before is null ? context.Store.HasPages : before.IsPaged && !write.Record.IsPaged)
             upkeep.Sweep(context, key);

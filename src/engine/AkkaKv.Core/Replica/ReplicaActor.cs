@@ -18,6 +18,10 @@ namespace AkkaKv.Core.Replica;
 /// </remarks>
 public sealed class ReplicaActor : Actor
 {
+    // A put waits for lagging evictions in these steps, for far less than the usual deadline.
+    private const int SlowedStepsMax = 25;
+    private static readonly TimeSpan SlowedStep = TimeSpan.FromMilliseconds(20);
+
     private readonly RequestBound _bound;
     private readonly PartitionTree _tree;
     private readonly RingFence _fence = new();
@@ -66,7 +70,8 @@ public sealed class ReplicaActor : Actor
         {
             case StoreWriteResponse done when StagedAccepts.Asked(done): _acceptor.OnWritten(context, done); break;
             case ReplicaReadRequest read: OnRead(context, read); break;
-            case ReplicaPutRequest put: OnPut(context, put); break;
+            case ReplicaPutRequest put: OnPut(context, put, slowedSteps: 0); break;
+            case SlowedPut slowed: OnPut(context, slowed.Put, slowed.Steps); break;
             case ReplicaMergeRequest merge: OnMerge(context, merge); break;
             case ReplicaScanRequest scan: OnScan(context, scan); break;
             case RingChanged changed: OnRing(context, changed.Ring); break;
@@ -74,7 +79,7 @@ public sealed class ReplicaActor : Actor
             case ReplicaAgesRequest ages: _writes.Ages.Answer(context, ages, _proposer); break;
             case ReplicaForgetRequest forget: OnForget(context, forget); break;
             case ReplicaExpireRequest expire: _writes.Space.Expire(context, expire); break;
-            case StoreEvictionDue due: _writes.Space.Evict(context, due.Key); break;
+            case KeyEvicted evicted: _writes.Space.Unwatched.OnChanged(context, evicted.Key); break;
             case UnwatchedChangesWanted: _writes.Space.WantUnwatched(context); break;
             case UnwatchedChanges.ReportDue due: _writes.Space.Unwatched.OnDue(context, due); break;
             case ReplicaClearBeginRequest begin: OnClearBegin(context, begin); break;
@@ -114,13 +119,15 @@ public sealed class ReplicaActor : Actor
         _clearing.Adopt(ring);
         _writes.Adopt(ring);
         _writes.Pages.Adopt(context, ring);
-        _writes.Space.Adopt(ring);
         _proposer.Adopt(ring);
         _fence.Adopt(context, ring);
     }
 
     private void OnRead(IActorContext context, ReplicaReadRequest read)
     {
+        // Repairs and listings are no use of a key.
+        if (read is { WithoutValues: false, ReplyTo.Role: ActorRole.Request })
+            context.Store.NoteUse(read.Key);
         if (_fence.Refuses(context, read) || (read.TakesVersion && TryAnswerFromIndex(context, read)))
             return;
         if (!_bound.TryEnter())
@@ -133,9 +140,7 @@ public sealed class ReplicaActor : Actor
         _reads.Add(ticket, read);
         _acceptor.OnLookup(read.Key);
         long bytesMax = _writes.Pages.IsOpen(read.Key) ? 0 : read.ObjectBytesMax;
-        bool isUse = !read.WithoutValues;
-        var request = new StoreReadRequest(read.Key, ticket, context.Self) { ObjectBytesMax = bytesMax, IsUse = isUse };
-        context.SendToStore(request);
+        context.SendToStore(new StoreReadRequest(read.Key, ticket, context.Self) { ObjectBytesMax = bytesMax });
     }
 
     private bool TryAnswerFromIndex(IActorContext context, ReplicaReadRequest read)
@@ -160,12 +165,14 @@ public sealed class ReplicaActor : Actor
             context.Send(view.ReplyTo, new ReplicaViewResponse(view.Ticket, ReplicaOutcome.OlderRing, default));
     }
 
-    private void OnPut(IActorContext context, ReplicaPutRequest put)
+    private void OnPut(IActorContext context, ReplicaPutRequest put, int slowedSteps)
     {
         if (_fence.Refuses(context, put))
             return;
         if (put.Key.IsStrong) // A sibling would destroy the register.
             context.Send(put.ReplyTo, ReplicaPutResponse.Refused(put.Ticket, ReplicaOutcome.Corrupt));
+        else if (slowedSteps < SlowedStepsMax && !put.Content.IsTombstone && context.Store.Eviction?.Slows(put.Key) is true)
+            context.StartTimer(SlowedStep, new SlowedPut(put, slowedSteps + 1));
         else if (!_bound.TryEnter())
             context.Send(put.ReplyTo, ReplicaPutResponse.Refused(put.Ticket, ReplicaOutcome.Busy));
         else if (!_writes.Uploads.TryTake(context, put))
@@ -251,4 +258,6 @@ public sealed class ReplicaActor : Actor
         if (done.Outcome == StoreOutcome.Corrupt)
             _writes.Heal(context, read.Key, isInTree: false);
     }
+
+    private sealed record SlowedPut(ReplicaPutRequest Put, int Steps) : Message;
 }

@@ -67,9 +67,6 @@ internal abstract record ReplicaChange
         public long QuorumDueMillis { get; set; }
     }
 
-    /// <summary>The removal of a key whose memory the store needs. It has no reply.</summary>
-    public sealed record Evict(StoreKey Key) : ReplicaChange;
-
     /// <summary>Changes nothing: makes sure that the record can be read, or is healed. It has no reply.</summary>
     public sealed record Heal : ReplicaChange
     {

@@ -124,8 +124,7 @@ internal sealed class ReplicaClearing(int keysMax)
     /// <summary>The store has answered a write or a removal, whether or not it reached the disk.</summary>
     public void Note(StagedWrite<SiblingSet, ReplicaChange> write)
     {
-        if (_clearedFor == 0
-            || write.Changes is [ReplicaChange.Forget, ..] or [ReplicaChange.Expire or ReplicaChange.Evict or ReplicaChange.NewBase])
+        if (_clearedFor == 0 || write.Changes is [ReplicaChange.Forget, ..] or [ReplicaChange.Expire or ReplicaChange.NewBase])
             return;
         bool isMeant = write.Changes.Exists(IsMeant);
 

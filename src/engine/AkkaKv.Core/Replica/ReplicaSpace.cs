@@ -2,7 +2,6 @@ using AkkaKv.Api;
 using AkkaKv.Core.Holds;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Registers;
-using AkkaKv.Core.Ring;
 using AkkaKv.Core.Structures;
 using AkkaKv.Core.Versions;
 
@@ -32,17 +31,12 @@ public sealed record ReplicaExpireResponse(StoreKey Key, bool IsFreed, long Quor
     public bool OnlyLists { get; init; }
 }
 
-/// <summary>The changes by which a replica frees space without a client: expiry and eviction. See ADR 87.</summary>
+/// <summary>Frees the expired values of a replica. See ADR 87.</summary>
 internal sealed class ReplicaSpace(StagedRecords<SiblingSet, ReplicaChange> records)
 {
     private const long RetryMillis = 10_000;
 
-    private bool _isOnlyCopy;
-
     public UnwatchedChanges Unwatched { get; } = new();
-
-    // Another owner would bring an evicted key back, and a majority could forget an ordered write.
-    public void Adopt(RingSnapshot ring) => _isOnlyCopy = ring is { ReplicaCount: 1, Second: null };
 
     public void Expire(IActorContext context, ReplicaExpireRequest request) =>
         records.Change(context, request.Key, new ReplicaChange.Expire(request));
@@ -51,14 +45,6 @@ internal sealed class ReplicaSpace(StagedRecords<SiblingSet, ReplicaChange> reco
     {
         foreach (StoreKey key in Unwatched.Renew(context))
             Expire(context, new ReplicaExpireRequest(key, 0, context.Self with { Role = ActorRole.Expiry }) { OnlyLists = true });
-    }
-
-    public void Evict(IActorContext context, StoreKey key) => records.Change(context, key, new ReplicaChange.Evict(key));
-
-    public void Apply(IActorContext context, StagedWork<SiblingSet, ReplicaChange> work, ReplicaChange.Evict change)
-    {
-        if (_isOnlyCopy && !work.Key.IsStrong && work.WritesUnderWay == 0 && work.Staged is { Seen.IsEmpty: false, Intent.IsEmpty: true })
-            records.Write(context, work, SiblingSet.Empty, default, change);
     }
 
     public void Apply(IActorContext context, StagedWork<SiblingSet, ReplicaChange> work, ReplicaChange.Expire change)
@@ -108,14 +94,6 @@ internal sealed class ReplicaSpace(StagedRecords<SiblingSet, ReplicaChange> reco
             Finish(context, change, isFreed: false);
         else
             records.Write(context, work, marked, SiblingSetCodec.Encode(marked), change);
-    }
-
-    public void Finish(IActorContext context, ReplicaChange.Evict change, ReplicaOutcome outcome)
-    {
-        if (outcome != ReplicaOutcome.Done)
-            return;
-        context.Count(Counter.KeysEvicted);
-        Unwatched.OnChanged(context, change.Key);
     }
 
     public static void Finish(IActorContext context, ReplicaChange.Expire change, bool isFreed) =>

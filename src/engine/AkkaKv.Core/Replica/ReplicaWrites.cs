@@ -163,7 +163,6 @@ internal sealed class ReplicaWrites : IRecordRules<SiblingSet, ReplicaChange>
             case ReplicaChange.Vote vote: Apply(context, work, vote); break;
             case ReplicaChange.OrderVote vote: Order.Apply(context, work, vote); break;
             case ReplicaChange.Expire expire: Space.Apply(context, work, expire); break;
-            case ReplicaChange.Evict evict: Space.Apply(context, work, evict); break;
             case ReplicaChange.Fetched fetched: Pages.Incoming.Apply(context, work, fetched); break;
             case ReplicaChange.NewBase fold: Pages.Apply(context, work, fold); break;
             case ReplicaChange.Heal: Pages.OnSuspected(context, work, isDamaged: _damaged.Contains(work.Key)); break;
@@ -207,7 +206,6 @@ internal sealed class ReplicaWrites : IRecordRules<SiblingSet, ReplicaChange>
             case ReplicaChange.Vote vote: _votes.Finish(context, vote, outcome); break;
             case ReplicaChange.OrderVote vote: Order.Finish(context, vote, outcome); break;
             case ReplicaChange.Expire expire: ReplicaSpace.Finish(context, expire, outcome == ReplicaOutcome.Done); break;
-            case ReplicaChange.Evict evict: Space.Finish(context, evict, outcome); break;
             case ReplicaChange.Fetched fetched: Pages.CatchUps.End(context, fetched.Key, outcome); break;
             case ReplicaChange.Heal or ReplicaChange.NewBase: break;
             default: throw new InvariantException($"A replica finishes puts, merges and removals; found {change.GetType().Name}");

@@ -5,6 +5,9 @@ using AkkaKv.Core.Versions;
 
 namespace AkkaKv.Core.Replica;
 
+/// <summary>This node has sent a delete of the key to make space.</summary>
+internal sealed record KeyEvicted(StoreKey Key) : Message;
+
 /// <summary>Reports expiries of fields, evictions and late copies of a partition, while Redis clients have caches. See ADR 117.</summary>
 /// <remarks>A report too many costs a client one read, so a later write does not withdraw a scheduled one.</remarks>
 internal sealed class UnwatchedChanges

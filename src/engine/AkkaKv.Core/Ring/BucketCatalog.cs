@@ -25,6 +25,7 @@ public sealed class BucketCatalog : IEquatable<BucketCatalog>
         {
             _byName[entry.Name] = entry;
             LastGeneration = Math.Max(LastGeneration, entry.Generation);
+            HasCaches |= entry.Settings?.EvictAboveBytes is not null;
         }
     }
 
@@ -47,12 +48,15 @@ public sealed class BucketCatalog : IEquatable<BucketCatalog>
     /// <summary>The highest generation of any bucket.</summary>
     public long LastGeneration { get; }
 
+    /// <summary>Whether any bucket has <see cref="BucketSettings.EvictAboveBytes"/>.</summary>
+    public bool HasCaches { get; }
+
     /// <summary>The agreed settings as plain values, for the storage, which does not know the API.</summary>
-    public IEnumerable<(string Bucket, int? R, int? W, bool? LastWriteWins, TimeSpan? DefaultTtl)> Settings =>
+    public IEnumerable<(string Bucket, int? R, int? W, bool? LastWriteWins, TimeSpan? DefaultTtl, long? EvictAboveBytes)> Settings =>
         from entry in Entries
         let set = entry.Settings
         where set is not null
-        select (entry.Name, set.R, set.W, set.LastWriteWins, set.DefaultTtl);
+        select (entry.Name, set.R, set.W, set.LastWriteWins, set.DefaultTtl, set.EvictAboveBytes);
 
     public BucketEntry? Find(string bucket) => _byName.GetValueOrDefault(bucket);
 

@@ -13,9 +13,10 @@ internal static class OwnCopies
         (StoreKey key, IStoreReader store) = (query.Key, context.Store);
         if (partitions.Of(key) is not ({ } sequencer, { } acceptor) || acceptor.TermOfCopy(key, epoch) is not ( > 0 and var term))
             return default;
+        store.NoteUse(key);
         ulong? version = store.VersionOf(key);
         ReadOnlyMemory<byte> stored = default;
-        if ((query.WithObject || version is null) && store.TryRead(key, query.WithObject, out stored) && version is null)
+        if ((query.WithObject || version is null) && store.TryRead(key, out stored) && version is null)
             version = ObjectHead.TryDecode(stored, out ObjectHead head) ? VersionHash.Of(head) : null;
         bool leads = sequencer.Confirms(key, term) && !partitions.IsReserved(key);
         return version is { } known ? new KeyCopy((uint)term, leads, known, query.WithObject ? stored : default) : default;

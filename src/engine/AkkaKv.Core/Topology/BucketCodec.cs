@@ -41,6 +41,25 @@ internal static class BucketCodec
     public static BucketCatalog ReadRule(ref ByteReader reader, BucketCatalog read) =>
         new(read.Epoch, read.ChangeId, read.Entries) { MajorityRule = (MajorityRule)reader.Byte() };
 
+    /// <summary>Writes <see cref="BucketSettings.EvictAboveBytes"/> (varint) for each entry, or 0 when it is not set.</summary>
+    public static void WriteSizes(ref ByteWriter writer, BucketCatalog catalog)
+    {
+        foreach (BucketEntry entry in catalog.Entries)
+            writer.VarInt((ulong)(entry.Settings?.EvictAboveBytes ?? 0));
+    }
+
+    public static BucketCatalog ReadSizes(ref ByteReader reader, BucketCatalog read)
+    {
+        BucketEntry[] entries = [.. read.Entries];
+        foreach (ref BucketEntry entry in entries.AsSpan())
+        {
+            if ((long)reader.VarInt() is not 0 and var bytes && entry.Settings is { } settings)
+                entry = entry with { Settings = settings with { EvictAboveBytes = bytes } };
+        }
+
+        return new BucketCatalog(read.Epoch, read.ChangeId, [.. entries]) { MajorityRule = read.MajorityRule };
+    }
+
     private static BucketEntry ReadEntry(ref ByteReader reader)
     {
         (string name, long generation, int former) = (reader.Text(EntryKey.BucketCharsMax), (long)reader.VarInt(), reader.Byte());

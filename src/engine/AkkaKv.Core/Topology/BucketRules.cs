@@ -73,6 +73,8 @@ internal static class BucketRules
             return BucketReasons.TooManyEmptied(BucketsMax);
         if (catalog.Entries.Count(static entry => entry.Settings is not null || entry.Generation == 0) > BucketsMax)
             return BucketReasons.TooMany(BucketsMax);
+        if (catalog.HasCaches && configuration.Formats.Active < FormatLevel.OneProtocol)
+            return BucketReasons.EvictionBeforeUpgrade();
 
         bool isOrdered = catalog.Entries.Zip(catalog.Entries.Skip(1), static (one, next) => string.CompareOrdinal(one.Name, next.Name))
             .All(static order => order < 0);
@@ -85,6 +87,7 @@ internal static class BucketRules
         && (entry.Generation == 0 || (entry.Generation > 0 && !StrongNames.IsStrong(entry.Name)))
         && entry.Settings?.R is null or Quorums.Local or (>= 1 and <= RingTopology.ReplicaCountMax)
         && entry.Settings?.W is null or Quorums.Local or Quorums.Each or (>= 1 and <= RingTopology.ReplicaCountMax)
+        && (entry.Settings?.EvictAboveBytes is not { } bytes || (bytes > 0 && !StrongNames.IsStrong(entry.Name)))
         && (entry.Settings?.DefaultTtl is not { } ttl || (ttl.TotalMilliseconds >= 1 && ttl <= BucketSettings.TtlMax));
 
     private static ClusterConfiguration With(ClusterConfiguration before, BucketCatalog buckets) =>

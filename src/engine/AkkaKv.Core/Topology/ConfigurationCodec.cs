@@ -23,6 +23,7 @@ namespace AkkaKv.Core.Topology;
 /// Version 7 appends the datacenters (<see cref="DatacenterCodec"/>). It is used only by a configuration that names one.
 /// Version 8 appends the <see cref="MajorityRule"/> (one byte), if there is one.
 /// Version 9 appends the <see cref="ClusterSecret"/> (16 bytes), if there is one.
+/// Version 10 precedes the secret by 1, or has 0 in its place, and appends the sizes of the buckets that evict, if there are any.
 /// If the highest bit of the version byte is set, the three <see cref="NumberFloors"/> (varints) follow that byte.
 /// </remarks>
 public static class ConfigurationCodec
@@ -46,6 +47,7 @@ public static class ConfigurationCodec
     private const byte WithDatacenters = 7;
     private const byte WithMajorityRule = 8;
     private const byte WithSecret = 9;
+    private const byte WithCaches = 10;
 
     public static ReadOnlyMemory<byte> Encode(ClusterConfiguration configuration)
     {
@@ -93,12 +95,16 @@ public static class ConfigurationCodec
             DatacenterCodec.Write(ref writer, configuration);
         if (version >= WithMajorityRule)
             writer.Byte((byte)configuration.Buckets.MajorityRule);
+        if (version >= WithCaches)
+            writer.Byte(configuration.Secret is null ? (byte)0 : (byte)1);
         if (configuration.Secret is { } secret)
         {
             writer.UInt64(secret.High);
             writer.UInt64(secret.Low);
         }
 
+        if (version >= WithCaches)
+            BucketCodec.WriteSizes(ref writer, configuration.Buckets);
         return writer.Written;
     }
 
@@ -110,7 +116,7 @@ public static class ConfigurationCodec
             return false;
         var reader = new ByteReader(bytes);
         (byte version, NumberFloors floors) = ReadHead(ref reader);
-        if (version is < WithoutLeases or > WithSecret)
+        if (version is < WithoutLeases or > WithCaches)
             return false;
         ClusterConfiguration read = Read(ref reader) with { Floors = floors };
         if (version == WithLeases || (version >= WithMoves && reader.Byte() != 0))
@@ -127,8 +133,10 @@ public static class ConfigurationCodec
             read = DatacenterCodec.Read(ref reader, read);
         if (version >= WithMajorityRule)
             read = read with { Buckets = BucketCodec.ReadRule(ref reader, read.Buckets) };
-        if (version >= WithSecret)
+        if (version == WithSecret || (version >= WithCaches && reader.Byte() != 0))
             read = read with { Secret = new ClusterSecret(reader.UInt64(), reader.UInt64()) };
+        if (version >= WithCaches)
+            read = read with { Buckets = BucketCodec.ReadSizes(ref reader, read.Buckets) };
         if (!reader.IsComplete || ConfigurationRules.Problems(read).Count > 0)
             return false;
 
@@ -185,6 +193,8 @@ public static class ConfigurationCodec
 
     private static byte VersionOf(ClusterConfiguration configuration)
     {
+        if (configuration.Buckets.HasCaches)
+            return WithCaches;
         if (configuration.Secret is not null)
             return WithSecret;
         if (configuration.Buckets.MajorityRule != MajorityRule.None)

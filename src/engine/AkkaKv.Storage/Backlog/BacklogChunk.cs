@@ -15,6 +15,9 @@ internal readonly record struct BacklogChunk(ulong FirstHash, ulong LastHash, in
     /// <remarks>The hashes are not evenly spread, because an event loop has only some of the partitions.</remarks>
     public UInt128 Starts { get; init; }
 
+    /// <summary>It is a single block of the size of a slot, because it begins with an entry that fits no usual block.</summary>
+    public bool IsWide { get; init; }
+
     public int FilterBytes => sizeof(ulong) * (Filter?.Length ?? 0);
 
     public static ulong[] FilterOf(List<ulong> hashes)

@@ -60,18 +60,20 @@ internal sealed class BacklogFile(IStoreDisk disk, string name, BacklogOptions o
     /// <exception cref="IOException">The disk is full or has failed.</exception>
     public void Write(IEnumerable<BacklogEntry> entries, bool isLowest, List<BacklogChunk> chunks)
     {
-        (byte[] buffer, int block, int length) = (Rent(), 0, BlockHeaderBytes);
+        (byte[] buffer, int block, int length, bool isWide) = (Rent(), 0, BlockHeaderBytes, false);
         _hashes.Clear();
         foreach (BacklogEntry entry in entries)
         {
-            if (length + entry.Bytes > options.BlockBytes)
-                (block, length) = (block + 1, BlockHeaderBytes);
-            if (block == options.ChunkBlocks)
+            bool isLong = BlockHeaderBytes + entry.Bytes > options.BlockBytes;
+            if (_hashes.Count > 0 && length + entry.Bytes > options.BlockBytesOf(isWide))
             {
-                chunks.Add(WriteChunk(buffer, block, isLowest));
-                block = 0;
+                (block, length) = (block + 1, BlockHeaderBytes);
+                if (isWide || isLong || block == options.ChunkBlocks)
+                    chunks.Add(WriteChunk(buffer, block, isLowest, isWide));
             }
 
+            if (_hashes.Count == 0)
+                (block, isWide) = (0, isLong);
             Span<byte> target = buffer.AsSpan(block * options.BlockBytes);
             entry.CopyTo(target[length..]);
             BinaryPrimitives.WriteInt32LittleEndian(target[sizeof(uint)..], length += entry.Bytes);
@@ -79,7 +81,7 @@ internal sealed class BacklogFile(IStoreDisk disk, string name, BacklogOptions o
         }
 
         if (_hashes.Count > 0)
-            chunks.Add(WriteChunk(buffer, block + 1, isLowest));
+            chunks.Add(WriteChunk(buffer, block + 1, isLowest, isWide));
         _buffers.Push(buffer);
     }
 
@@ -91,9 +93,9 @@ internal sealed class BacklogFile(IStoreDisk disk, string name, BacklogOptions o
         {
             foreach (BacklogChunk chunk in chunks)
             {
-                int bytes = chunk.Blocks * options.BlockBytes;
+                int blockBytes = options.BlockBytesOf(chunk.IsWide), bytes = chunk.Blocks * blockBytes;
                 ReadBlocks(chunk, first: 0, buffer.AsSpan(0, bytes));
-                for (int block = 0; block < bytes; block += options.BlockBytes)
+                for (int block = 0; block < bytes; block += blockBytes)
                 {
                     for (int at = block + BlockHeaderBytes, end = block + LengthOf(buffer.AsSpan(block)); at < end;)
                     {
@@ -116,12 +118,13 @@ internal sealed class BacklogFile(IStoreDisk disk, string name, BacklogOptions o
     /// <exception cref="InvalidDataException">They cannot be read. The node must stop, because it would miss deletes.</exception>
     public void ReadBlocks(in BacklogChunk chunk, int first, Span<byte> blocks)
     {
-        long offset = OffsetOf(chunk.Slot) + ((long)first * options.BlockBytes);
+        int blockBytes = options.BlockBytesOf(chunk.IsWide);
+        long offset = OffsetOf(chunk.Slot) + ((long)first * blockBytes);
         try
         {
             bool isWhole = _file!.ReadAt(offset, blocks) == blocks.Length;
-            for (int at = 0; isWhole && at < blocks.Length; at += options.BlockBytes)
-                isWhole = IsWhole(blocks.Slice(at, options.BlockBytes), offset + at);
+            for (int at = 0; isWhole && at < blocks.Length; at += blockBytes)
+                isWhole = IsWhole(blocks.Slice(at, blockBytes), offset + at);
             if (!isWhole)
                 throw Unreadable(offset, cause: null);
         }
@@ -171,15 +174,18 @@ internal sealed class BacklogFile(IStoreDisk disk, string name, BacklogOptions o
         block.Length >= FirstBlockBytes && LengthOf(block) >= FirstBlockBytes && LengthOf(block) <= block.Length
         && BinaryPrimitives.ReadUInt32LittleEndian(block) == ChecksumOf(block, offset);
 
-    private BacklogChunk WriteChunk(byte[] buffer, int blocks, bool isLowest)
+    private BacklogChunk WriteChunk(byte[] buffer, int blocks, bool isLowest, bool isWide)
     {
         int slot = _isUsed.IndexOf(false, _firstFree) is >= 0 and var free ? free : _isUsed.Count;
-        WriteBlocks(OffsetOf(slot), buffer.AsSpan(0, blocks * options.BlockBytes));
+        WriteBlocks(OffsetOf(slot), buffer.AsSpan(0, blocks * options.BlockBytesOf(isWide)), isWide);
         WriteTime();
         if (slot == _isUsed.Count)
             _isUsed.Add(false);
         bool hasFilter = _filterBytes < (isLowest ? filterBytesMax / 2 : filterBytesMax);
-        var chunk = new BacklogChunk(_hashes[0], _hashes[^1], slot, blocks, hasFilter ? BacklogChunk.FilterOf(_hashes) : null);
+        var chunk = new BacklogChunk(_hashes[0], _hashes[^1], slot, blocks, hasFilter ? BacklogChunk.FilterOf(_hashes) : null)
+        {
+            IsWide = isWide,
+        };
         for (int block = 0; block < blocks; block++)
         {
             UInt128 start = chunk.ShareOf(new BacklogEntry(buffer, (block * options.BlockBytes) + BlockHeaderBytes).Hash);
@@ -199,13 +205,13 @@ internal sealed class BacklogFile(IStoreDisk disk, string name, BacklogOptions o
         Span<byte> block = stackalloc byte[FirstBlockBytes];
         BinaryPrimitives.WriteInt32LittleEndian(block[sizeof(uint)..], FirstBlockBytes);
         BinaryPrimitives.WriteInt64LittleEndian(block[BlockHeaderBytes..], ExpiredMillis);
-        WriteBlocks(offset: 0, block);
+        WriteBlocks(offset: 0, block, isWide: false);
         _storedMillis = ExpiredMillis;
     }
 
-    private void WriteBlocks(long offset, Span<byte> blocks)
+    private void WriteBlocks(long offset, Span<byte> blocks, bool isWide)
     {
-        for (int at = 0; at < blocks.Length; at += options.BlockBytes)
+        for (int at = 0; at < blocks.Length; at += options.BlockBytesOf(isWide))
             BinaryPrimitives.WriteUInt32LittleEndian(blocks[at..], ChecksumOf(blocks[at..], offset + at));
         _file ??= disk.Exists(name) ? disk.Open(name) : disk.Create(name);
         _file.WriteAt(offset, blocks);

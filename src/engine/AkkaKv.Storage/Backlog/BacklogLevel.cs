@@ -6,7 +6,7 @@ internal sealed class BacklogLevel(BacklogFile file, BacklogOptions options)
     private readonly List<BacklogChunk> _chunks = [];
 
     // Sweeps and repairs look keys up in the order of their hashes, so they mostly need the block of the last lookup.
-    private readonly byte[] _block = new byte[options.BlockBytes];
+    private byte[] _block = new byte[options.BlockBytes];
     private (int Slot, int Block)? _cached;
 
     public int Count => _chunks.Count;
@@ -88,7 +88,9 @@ internal sealed class BacklogLevel(BacklogFile file, BacklogOptions options)
         if (_cached != (chunk.Slot, block))
         {
             _cached = null;
-            file.ReadBlocks(chunk, block, _block);
+            int bytes = options.BlockBytesOf(chunk.IsWide);
+            _block = _block.Length < bytes ? new byte[bytes] : _block;
+            file.ReadBlocks(chunk, block, _block.AsSpan(0, bytes));
             _cached = (chunk.Slot, block);
         }
 

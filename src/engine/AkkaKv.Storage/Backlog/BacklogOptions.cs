@@ -6,7 +6,7 @@ public sealed record BacklogOptions
     /// <summary>A key moves after this time at the latest. Most hints are delivered sooner, and many keys are written again.</summary>
     public TimeSpan Delay { get; init; } = TimeSpan.FromMinutes(1);
 
-    /// <summary>What a lookup reads. A key that does not fit stays in memory until it is reaped or delivered.</summary>
+    /// <summary>What a lookup reads; for a key that does not fit, a whole chunk. Every key fits a chunk of the default size.</summary>
     public int BlockBytes { get; init; } = 4096;
 
     /// <summary>What is written at once; 1 to 16. Each chunk takes 48 bytes of memory.</summary>
@@ -19,6 +19,8 @@ public sealed record BacklogOptions
     public int Fanout { get; init; } = 8;
 
     internal int ChunkBytes => BlockBytes * ChunkBlocks;
+
+    internal int BlockBytesOf(bool isWide) => isWide ? ChunkBytes : BlockBytes;
 }
 
 /// <summary>The dead keys and hints whose index entries are on the disk.</summary>

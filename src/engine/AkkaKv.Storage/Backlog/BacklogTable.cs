@@ -14,6 +14,9 @@ internal sealed class BacklogTable(BacklogFile file, BacklogOptions options)
     // A write or a removal looks its key up several times: before it is staged, and when it is durable.
     private const int RecentKeys = 1024;
 
+    // Longer entries fill the buffer sooner, and are not among the recent ones.
+    private const int UsualEntryBytesMax = 512;
+
     private readonly BacklogBuffer _buffer = new();
     private readonly List<BacklogLevel> _levels = [];
 
@@ -33,7 +36,9 @@ internal sealed class BacklogTable(BacklogFile file, BacklogOptions options)
     public long Count => Volatile.Read(ref _count);
 
     /// <summary>The size of the file and of the records that it refers to.</summary>
-    public long DiskBytes => file.Length + Volatile.Read(ref _recordBytes);
+    public long DiskBytes => file.Length + RecordBytes;
+
+    public long RecordBytes => Volatile.Read(ref _recordBytes);
 
     public long MemoryBytes => _buffer.Bytes + file.MemoryBytes;
 
@@ -43,7 +48,9 @@ internal sealed class BacklogTable(BacklogFile file, BacklogOptions options)
     // The chunks that one merge rewrites.
     private int MergedChunksMax => 2 * options.Fanout;
 
-    public bool Fits(int keyBytes) => BacklogFile.BlockHeaderBytes + BacklogEntry.HeaderBytes + keyBytes <= options.BlockBytes;
+    private bool IsBufferFull => _buffer.Count >= options.BufferKeys || _buffer.Bytes >= (long)options.BufferKeys * UsualEntryBytesMax;
+
+    public bool Fits(int keyBytes) => BacklogFile.BlockHeaderBytes + BacklogEntry.HeaderBytes + keyBytes <= options.ChunkBytes;
 
     /// <inheritdoc cref="BacklogFile.NotePassed"/>
     public void NotePassed(long millis)
@@ -76,7 +83,7 @@ internal sealed class BacklogTable(BacklogFile file, BacklogOptions options)
         _lastExpiryMillis = _expiredValues == 0 ? 0 : _lastExpiryMillis;
         if (_count == 0)
             Clear();
-        else if (_buffer.Count >= options.BufferKeys && Fault is null)
+        else if (IsBufferFull && Fault is null)
             Guard(Flush);
     }
 
@@ -95,7 +102,7 @@ internal sealed class BacklogTable(BacklogFile file, BacklogOptions options)
     public void Retry()
     {
         Fault = null;
-        if (_buffer.Count >= options.BufferKeys)
+        if (IsBufferFull)
             Guard(Flush);
     }
 
@@ -108,13 +115,12 @@ internal sealed class BacklogTable(BacklogFile file, BacklogOptions options)
         ref BacklogEntry? recent = ref _recent[hash % RecentKeys];
         if (recent is { } known && known.Hash == hash && key.SequenceEqual(known.Key))
             return known;
-        foreach (BacklogLevel level in _levels)
-        {
-            if (level.Find(key, hash) is { } found)
-                return recent = BacklogEntry.Of(key, hash, found.Record);
-        }
-
-        return recent = BacklogEntry.Of(key, hash, record: default);
+        BacklogEntry? found = null;
+        for (int level = 0; level < _levels.Count && found is null; level++)
+            found = _levels[level].Find(key, hash);
+        var copy = BacklogEntry.Of(key, hash, found?.Record ?? default);
+        recent = copy.Bytes <= UsualEntryBytesMax ? copy : recent;
+        return copy;
     }
 
     private void Guard(Action write)

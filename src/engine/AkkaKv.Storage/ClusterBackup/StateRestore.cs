@@ -48,8 +48,14 @@ internal sealed class StateRestore(IBackupCluster cluster, ClusterCopy copy, Pro
         {
             if (IsPreview($"restore the settings of bucket {saved.Bucket}"))
                 continue;
-            var settings =
-                new BucketSettings { R = saved.R, W = saved.W, LastWriteWins = saved.LastWriteWins, DefaultTtl = saved.DefaultTtl };
+            var settings = new BucketSettings
+            {
+                R = saved.R,
+                W = saved.W,
+                LastWriteWins = saved.LastWriteWins,
+                DefaultTtl = saved.DefaultTtl,
+                EvictAboveBytes = saved.EvictAboveBytes,
+            };
             if ((await cluster.Store.Buckets.ConfigureAsync(saved.Bucket, settings, cancellation)).Error is { } error
                 && (await cluster.Store.Buckets.GetAsync(saved.Bucket, cancellation)).ValueOrDefault?.Settings != settings)
                 LeaveOut("settings", $"the settings of bucket {saved.Bucket} are not restored", error.Detail);

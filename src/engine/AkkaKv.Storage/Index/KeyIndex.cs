@@ -45,6 +45,9 @@ internal sealed class KeyIndex
     /// <summary>Set for objects, of which the dead ones wait.</summary>
     public KeyCounts? Counts { get; init; }
 
+    /// <summary>Set for objects, by <see cref="TrackUses"/>.</summary>
+    public EvictionIndex? Eviction { get; private set; }
+
     /// <summary>Set for hints: with a backlog, each entry waits from its first write.</summary>
     public bool AllWait { get; init; }
 
@@ -56,7 +59,7 @@ internal sealed class KeyIndex
     public long LiveBytes => Volatile.Read(ref _liveBytes);
 
     /// <summary>The memory of the index: entries, buckets and keys.</summary>
-    public long Bytes => _entries.Bytes + _table.Bytes + (_order?.Bytes ?? 0) + BacklogBytes;
+    public long Bytes => _entries.Bytes + _table.Bytes + (_order?.Bytes ?? 0) + (Eviction?.Lists.MemoryBytes ?? 0) + BacklogBytes;
 
     /// <summary>The part of <see cref="Bytes"/> that dead keys and free entries take.</summary>
     public long IdleBytes => (Counts is null ? 0 : WaitingBytes) + BacklogBytes + ((_entries.Count - _count) * IndexEntries.EntryBytes);
@@ -101,6 +104,8 @@ internal sealed class KeyIndex
     /// <summary>Lets an index that was made without partitions answer queries. One sort is faster than a search for each key.</summary>
     public void Order(int partitions) => _order = partitions == 0 ? null : KeyOrder.Of(_entries, partitions, BucketOf);
 
+    public EvictionIndex TrackUses(int partitions) => Eviction = new EvictionIndex(this, _entries, partitions);
+
     /// <inheritdoc cref="IStoreReader.Query"/>
     public IndexPart Query(string bucket, ulong firstHash, IndexQuery query) =>
         new IndexSearch(this, _entries, _order!, firstHash, query).Run(bucket);
@@ -144,6 +149,7 @@ internal sealed class KeyIndex
             _order?.Add(number, hash);
         else
             _order?.Tally(number, 1);
+        Eviction?.OnWritten(number);
         return number;
     }
 
@@ -155,6 +161,7 @@ internal sealed class KeyIndex
         _order?.Tally(number, -1);
         _entries.SetState(number, state);
         _order?.Tally(number, 1);
+        Eviction?.OnDescribed(number);
     }
 
     public void SetLife(int number, RecordLife life)
@@ -204,15 +211,18 @@ internal sealed class KeyIndex
     }
 
     /// <summary>Moves an entry that waits to the backlog.</summary>
-    public void TrySpill(int number)
+    /// <param name="stored">Its object, in a store without a log.</param>
+    /// <returns>False when it stays in memory.</returns>
+    public bool TrySpill(int number, ReadOnlyMemory<byte> stored = default)
     {
         ReadOnlySpan<byte> key = _entries.KeyOf(number);
-        if (!Backlog!.Fits(key.Length) || (Counts is not null && !StateOf(number).IsKnown))
-            return;
+        if (!Backlog!.Fits(key.Length + stored.Length) || (Counts is not null && !StateOf(number).IsKnown))
+            return false;
         ulong hash = StoreKey.HashOf(key) & _hashMask;
         Backlog.NoteExpiry(StateOf(number));
-        ChangeBacklog(key, hash, before: null, WaitingOf(number));
+        ChangeBacklog(key, hash, before: null, WaitingOf(number) with { Object = stored });
         Release(number, hash);
+        return true;
     }
 
     /// <summary>Lets a page move to the backlog with the next pass.</summary>
@@ -282,6 +292,7 @@ internal sealed class KeyIndex
         if (entry.Has(EntryTraits.Dead) == isDead)
             return;
         entry.Set(EntryTraits.Dead, isDead);
+        Eviction?.OnWritten(number);
         Counts?.Add(_entries.KeyOf(entry), entry.HashTop, !isDead, -1);
         Counts?.Add(_entries.KeyOf(entry), entry.HashTop, isDead, 1);
         SetWaiting(number, !isDead ? 0 : entry.Has(EntryTraits.Written) ? Clock.Now : IndexClock.Opening);
@@ -304,6 +315,7 @@ internal sealed class KeyIndex
         if (Waiting[number] != 0)
             SetWaiting(number, 0);
         _order?.Remove(number, hash);
+        Eviction?.Lists.Remove(number);
         ReadOnlySpan<byte> lastKey = _entries.LastKey(_entries[number].KeyBytes);
         int last = NumberOf(lastKey, StoreKey.HashOf(lastKey) & _hashMask);
         _table.Remove(number, TopOf(hash));

@@ -13,6 +13,10 @@ internal sealed class LoopIndex
     // A filter takes a byte for each key. This covers the keys that a busy loop deletes within the grace.
     private const int FilterBytesMax = 4 << 20;
 
+    // A cache makes a dead key for each new one. With this bound they take a small share of its size, however large the memory is.
+    private const int CacheBytesPerWaitingByte = 128;
+    private const int WaitingBytesMin = 128 << 10;
+
     private readonly KeyIndex _objects;
     private readonly KeyIndex _hints;
     private readonly KeyIndex _pages;
@@ -28,6 +32,7 @@ internal sealed class LoopIndex
         _hints = new KeyIndex(Files) { Clock = Clock, AllWait = true };
         _pages = new KeyIndex(Files) { Clock = Clock };
         Patches = new ObjectPatches(_objects, _pages);
+        Eviction = _objects.TrackUses(Math.Max(1, partitions));
     }
 
     /// <summary>How much of each file of the log the indexes refer to.</summary>
@@ -36,6 +41,8 @@ internal sealed class LoopIndex
     public ObjectCache Cache { get; }
 
     public ObjectPatches Patches { get; }
+
+    public EvictionIndex Eviction { get; }
 
     public IndexClock Clock { get; } = new();
 
@@ -57,24 +64,35 @@ internal sealed class LoopIndex
     /// <summary>What the keys count against the limit of the memory.</summary>
     public long ChargedBytes => Bytes + _hints.Bytes - _hints.IdleBytes + (_hints.CountInMemory * HintOverheadBytes);
 
+    private long SpilledBytes => (_objects.Backlog?.RecordBytes ?? 0) + (_pages.Backlog?.RecordBytes ?? 0);
+
     /// <inheritdoc cref="KeyIndex.IdleBytes"/>
     public long IdleBytes => _objects.IdleBytes + _hints.IdleBytes + _pages.IdleBytes;
 
     /// <summary>Lets dead keys, their pages and hints leave the memory. The index must still be empty.</summary>
     /// <param name="memoryBytesMax">This loop's share of the store's memory.</param>
-    public void UseBacklogs(IStoreDisk disk, int loop, BacklogOptions options, long memoryBytesMax)
+    /// <param name="spill">Moves an entry of a store without a log.</param>
+    public void UseBacklogs(IStoreDisk disk, int loop, BacklogOptions options, long memoryBytesMax, Action<StoreSpace, int>? spill = null)
     {
+        spill ??= SpillEntry;
         _spillers =
         [
-            Of(_objects, "keys", memoryBytesMax / 8, Release),
-            Of(_hints, "hints", memoryBytesMax / 64, static _ => true),
-            Of(_pages, "pages", memoryBytesMax / 64, static _ => true),
+            SpillerOf(StoreSpace.Objects, "keys", memoryBytesMax / 8),
+            SpillerOf(StoreSpace.Hints, "hints", memoryBytesMax / 64),
+            SpillerOf(StoreSpace.Pages, "pages", memoryBytesMax / 64),
         ];
 
-        Spiller Of(KeyIndex index, string name, long bytesMax, Func<int, bool> release)
+        Spiller SpillerOf(StoreSpace space, string name, long bytesMax)
         {
             var file = new BacklogFile(disk, $"{BacklogFile.NamePrefix}{name}-{loop}", options, Math.Min(bytesMax / 8, FilterBytesMax));
-            return new Spiller(index, index.Backlog = new BacklogTable(file, options), options.Delay, bytesMax, release);
+            KeyIndex index = Of(space);
+            return new Spiller(index, index.Backlog = new BacklogTable(file, options), options.Delay, bytesMax, one => spill(space, one));
+        }
+
+        void SpillEntry(StoreSpace space, int number)
+        {
+            if (space != StoreSpace.Objects || Release(number))
+                Of(space).TrySpill(number);
         }
 
         bool Release(int number)
@@ -101,9 +119,17 @@ internal sealed class LoopIndex
     /// <inheritdoc cref="Spiller.Run"/>
     public void Spill(int steps)
     {
+        long bytesWanted = Eviction.IsTracking ? WaitingBytesMin + (Eviction.Lists.Bytes / CacheBytesPerWaitingByte) : long.MaxValue;
         foreach (Spiller spiller in _spillers)
-            spiller.Run(steps);
+            spiller.Run(steps, bytesWanted);
     }
+
+    /// <summary>About the memory that the eviction of all tracked keys would free.</summary>
+    /// <param name="valueBytes">The memory of all live objects and pages.</param>
+    public long EvictableBytes(long valueBytes) => Eviction.Lists is { Keys: > 0 } tracked
+        ? (long)(((double)(_objects.Bytes - _objects.IdleBytes) * tracked.Keys / Math.Max(tracked.Keys, _objects.Count - Counts.Dead))
+            + ((double)(valueBytes + _pages.Bytes - _pages.IdleBytes) * tracked.Bytes / Math.Max(tracked.Bytes, LiveBytes - SpilledBytes)))
+        : 0;
 
     public void CloseBacklogs() => Array.ForEach(_spillers, static spiller => spiller.Backlog.File.Dispose());
 

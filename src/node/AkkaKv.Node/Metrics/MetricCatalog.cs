@@ -37,7 +37,7 @@ internal static class MetricCatalog
         Counter("exchange_bytes_moved", "Bytes of those objects."),
         Counter("tombstones_reaped", "Deleted and expired keys whose tombstones were removed."),
         Counter("keys_expired", "Keys whose expired values this node has freed."),
-        Counter("keys_evicted", "Keys removed because the memory store needed their space."),
+        Counter("keys_evicted", "Keys that this node has deleted to keep a cache within its size or its space."),
         Counter("page_fetches", "Times that a replica has caught up on a large collection."),
         Counter("page_bytes_sent", "Bytes of large collections sent to replicas that catch up."),
         Counter("transfer_keys", "Objects fetched because this node becomes their owner."),

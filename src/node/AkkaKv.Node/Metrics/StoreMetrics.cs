@@ -11,6 +11,7 @@ internal static class StoreMetrics
         new("deadKeys", "store_dead_keys", "Deleted and expired keys that are not reaped yet."),
         new("internalKeys", "store_internal_keys", "Records of the cluster itself, such as terms, leases and decisions."),
         new("liveBytes", "store_live_bytes", "Bytes of the current records of all keys."),
+        new("evictableBytes", "store_evictable_bytes", "The part of these bytes that is in buckets that evict."),
         new("hintKeys", "store_hint_keys", "Hints in the store."),
         new("hintLiveBytes", "store_hint_live_bytes", "Bytes of the current records of all hints."),
         new("backlogKeys", "store_backlog_keys", "Dead keys and hints that wait on the disk, without an entry in memory."),

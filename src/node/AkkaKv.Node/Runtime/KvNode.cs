@@ -2,6 +2,7 @@ using System.Net;
 using AkkaKv.Api;
 using AkkaKv.Api.Backups;
 using AkkaKv.Core.Directories;
+using AkkaKv.Core.Eviction;
 using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Membership;
@@ -40,7 +41,7 @@ internal sealed class KvNode : NodeService, IObservedNode, ILocalNode, IBackupRe
     private static readonly TimeSpan FirstReportWait = TimeSpan.FromSeconds(2);
 
     private readonly INodeStore _store;
-    private readonly bool _evicts;
+    private readonly bool _evictsFromAll;
     private readonly bool _votes;
     private readonly INodeStoreLayer? _layer;
     private readonly NodeRuntime _runtime;
@@ -54,7 +55,7 @@ internal sealed class KvNode : NodeService, IObservedNode, ILocalNode, IBackupRe
         Partitions = plan.Node.Actors.Topology.Partitions;
         Tls = plan.Node.Security?.Tls;
         _store = store.Store;
-        _evicts = plan.Node.Store.Evicts;
+        _evictsFromAll = plan.Node.Actors.Eviction == EvictionScope.AllBuckets;
         _layer = plan.Layer;
         _runtime = runtime;
         foreach (ActorPlan actor in actors)
@@ -123,7 +124,7 @@ internal sealed class KvNode : NodeService, IObservedNode, ILocalNode, IBackupRe
 
     TimeSpan ILocalNode.ClockCorrection => Loops[0].ClockCorrection;
 
-    long? ILocalNode.KeysEvicted => _evicts ? _runtime.CountedByActors[(int)Counter.KeysEvicted] : null;
+    long ILocalNode.KeysEvicted => _runtime.CountedByActors[(int)Counter.KeysEvicted];
 
     (long Used, long Max)? ILocalNode.StoreMemory => _store.Status.Memory is { } memory ? (memory.UsedBytes, memory.BytesMax) : null;
 
@@ -205,6 +206,9 @@ internal sealed class KvNode : NodeService, IObservedNode, ILocalNode, IBackupRe
             _store.Dispose();
         }
     }
+
+    long? ILocalNode.EvictionSizeOf(string bucket) => Ring?.Buckets.Find(bucket)?.Settings?.EvictAboveBytes
+        ?? (_evictsFromAll && !StrongNames.IsStrong(bucket) ? _store.Status.Memory?.BytesMax : null);
 
     Task<KvResult<BackupReceipt>> IBackupRelay.SendAsync(BackupOrder order, CancellationToken cancellationToken) =>
         _backups.SendAsync(order).WaitAsync(cancellationToken);

@@ -96,6 +96,10 @@ internal sealed class BucketService(NodeService node, GatewayCalls calls, NodeId
     {
         { R: not null } or { W: not null } or { LastWriteWins: not null } when StrongNames.IsStrong(bucket) =>
             new(KvErrorCode.InvalidQuorum, "A strong bucket always uses majorities, and has no conflicts. Set only its default lifetime."),
+        { EvictAboveBytes: not null } when StrongNames.IsStrong(bucket) =>
+            new(KvErrorCode.InvalidMetadata, "A strong bucket cannot evict. Use an ordinary bucket, or give the keys a lifetime."),
+        { EvictAboveBytes: < 1 and var bytes } =>
+            new(KvErrorCode.InvalidMetadata, $"The size above which a bucket evicts must be at least 1 byte; found {bytes}."),
         { R: Quorums.Each } => RequestErrors.EachForReads(),
         { R: { } r and not Quorums.Local } when r < 1 || r > n => RequestErrors.QuorumSize("R", r, n),
         { W: { } w and not (Quorums.Local or Quorums.Each) } when w < 1 || w > n => RequestErrors.QuorumSize("W", w, n),

@@ -37,11 +37,13 @@ internal sealed class StartingNodeService
 
     public TimeSpan ClockCorrection => (inner as ILocalNode)?.ClockCorrection ?? TimeSpan.Zero;
 
-    public long? KeysEvicted => (inner as ILocalNode)?.KeysEvicted;
+    public long KeysEvicted => (inner as ILocalNode)?.KeysEvicted ?? 0;
 
     (long Used, long Max)? ILocalNode.StoreMemory => (inner as ILocalNode)?.StoreMemory;
 
     public long KeysExpired => (inner as ILocalNode)?.KeysExpired ?? 0;
+
+    public long? EvictionSizeOf(string bucket) => (inner as ILocalNode)?.EvictionSizeOf(bucket);
 
     public bool IsOpen => inner is not null;
 

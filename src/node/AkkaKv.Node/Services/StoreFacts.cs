@@ -24,6 +24,7 @@ internal static class StoreFacts
             ["deadKeys"] = Number(status.DeadKeys),
             ["internalKeys"] = Number(status.SystemKeys),
             ["liveBytes"] = Number(status.LiveBytes),
+            ["evictableBytes"] = Number(status.EvictableBytes),
             ["hintKeys"] = Number(status.HintKeys),
             ["hintLiveBytes"] = Number(status.HintLiveBytes),
             ["indexBytes"] = Number(status.IndexBytes),
@@ -41,8 +42,8 @@ internal static class StoreFacts
             facts[NodeHealth.InsufficientStorage] = disk.Shortage;
         }
 
-        if (status is { Backlog: { } backlog, Disk.FreeBytes: var freeBytes })
-            AddBacklog(facts, backlog, freeBytes);
+        if (status.Backlog is { } backlog)
+            AddBacklog(facts, backlog, status.Disk?.FreeBytes ?? 0);
         if (status.Memory is { } memory)
             AddMemory(facts, memory);
         if (status.Compaction is { } compaction)

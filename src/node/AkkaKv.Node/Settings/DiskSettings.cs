@@ -17,7 +17,7 @@ internal static class DiskSettings
         new("Store:MemoryBytesMax", NodeBudget.Auto, SettingRule.WholeOrAuto(1 << 20, 1L << 50),
             "The memory for keys, and with Store:Kind memory for values. Deleted keys may take a quarter more."),
         new("Store:Eviction", "none", SettingRule.OneOf("none", "lru"),
-            "At that limit, none refuses writes and lru removes the least recently used keys. lru needs Store:Kind memory and N = 1."),
+            "With lru, all ordinary buckets evict at that limit, and not only those with a size. It needs Store:Kind memory."),
         new("Store:Compaction", "true", SettingRule.OneOf("true", "false"),
             "false lets the log grow until the disk is nearly full. Use it to measure what the compaction costs."),
         new("Store:ScrubIntervalHours", "168", SettingRule.Whole(1, 8760),

@@ -191,7 +191,7 @@ internal sealed record StoreSettings
     /// <summary>The memory for keys, and in a memory store for values.</summary>
     public long MemoryBytesMax { get; init; } = NodeBudget.OfProcess.DataBytes;
 
-    /// <summary>At that limit a memory store removes the least recently used keys instead of refusing writes.</summary>
+    /// <summary>At that limit a node with a memory store evicts from all ordinary buckets instead of refusing writes.</summary>
     public bool Evicts { get; init; }
 
     /// <summary>False lets the log grow until the disk is nearly full.</summary>

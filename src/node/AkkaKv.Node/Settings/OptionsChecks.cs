@@ -105,13 +105,6 @@ internal static class OptionsChecks
     {
         if (options.Store is { Evicts: true, Kind: not StoreKind.Memory })
             yield return "Store:Eviction lru needs Store:Kind memory; found log. Change one of them.";
-
-        // The launcher has no name, and lowers N for its nodes.
-        int usual = options.Node.Name is null ? 1 : options.Cluster.N;
-        int n = options.Buckets.Values.Select(static bucket => bucket.N ?? 1).Append(usual).Max();
-        if (options.Store.Evicts && n > 1)
-            yield return "Store:Eviction lru needs N = 1 in the cluster and in every bucket, because other owners would bring evicted keys "
-                + $"back; found N = {n}. Lower N, or give the values an expiry instead.";
     }
 
     private static IEnumerable<string> ShardStates(AkkaSettings akka)

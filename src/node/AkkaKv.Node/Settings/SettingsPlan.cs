@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using System.Text;
 using AkkaKv.Api;
 using AkkaKv.Core.Coordination;
+using AkkaKv.Core.Eviction;
 using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Node;
@@ -49,7 +50,6 @@ internal static class SettingsPlan
             BytesMax = settings.Store.BytesMax,
             MemoryBytesMax = settings.Store.MemoryBytesMax,
             CacheBytesMax = Math.Min(64 << 20, settings.Store.MemoryBytesMax / 16),
-            Evicts = settings.Store.Evicts,
             MemoryBecameLow = text => log(new NodeEvent(NodeEventId.MemoryLow, NodeEventLevel.Warning, text)),
             Compacts = settings.Store.Compaction,
             ScrubInterval = TimeSpan.FromHours(settings.Store.ScrubIntervalHours),
@@ -190,6 +190,7 @@ internal static class SettingsPlan
         return new NodeOptions(self, topology, gateway, ReplicaOf(settings.Limits, settings.Node, loops, upkeep.Hints.FarBytesPerSecondMax))
         {
             ExpiryInterval = TimeSpan.FromSeconds(5),
+            Eviction = settings.Store.Evicts ? EvictionScope.AllBuckets : EvictionScope.Caches,
             TopologyOptions = new TopologyOptions
             {
                 FormatsMax = (FormatLevel?)cluster.FormatLevelMax ?? FormatLevels.Newest,

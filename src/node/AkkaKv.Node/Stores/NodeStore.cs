@@ -1,4 +1,3 @@
-using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Ring;
 using AkkaKv.Core.Topology;
 using AkkaKv.Storage;
@@ -78,10 +77,9 @@ internal sealed class NodeStore : IDisposable
     private static INodeStore Open(NodePlan plan, int partitions)
     {
         int LoopOfHash(ulong hash) => new Token(hash).PartitionIn(partitions) % plan.Loops;
-        Address ReplicaOfHash(ulong hash) => new(plan.Actors.Self, ActorRole.Replica, (ulong)new Token(hash).PartitionIn(partitions));
         StoreOptions options = plan.Store with { Partitions = partitions };
         return plan.DataDirectory is null
-            ? new MemoryStore(options, plan.Loops, LoopOfHash) { ReplicaOfHash = ReplicaOfHash }
+            ? new MemoryStore(options, plan.Loops, LoopOfHash)
             : LogStore.Open(plan.DataDirectory, options, plan.Loops, LoopOfHash);
     }
 

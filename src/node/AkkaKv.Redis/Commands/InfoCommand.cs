@@ -17,7 +17,7 @@ internal static class InfoCommand
         ("Server", true, ServerOf),
         ("Clients", false, static client => [
             $"connected_clients:{client.Node.Clients.Count}", $"blocked_clients:{client.Node.Clients.Count(one => one.Value.IsWaiting)}"]),
-        ("Memory", false, static client => MemoryOf(client.Node)),
+        ("Memory", false, static client => MemoryOf(client)),
         ("Persistence", true, static _ => ["loading:0", "rdb_bgsave_in_progress:0", "aof_enabled:1", "aof_rewrite_in_progress:0"]),
         ("Stats", false, static client => StatsOf(client.Node)),
         ("Replication", true, static client => [$"role:{(client.Node.Role.IsMaster ? "master" : "slave")}", "connected_slaves:0"]),
@@ -39,7 +39,10 @@ internal static class InfoCommand
             select $"db{database}:keys={usage.Keys},expires={usage.ExpiringKeys},avg_ttl=0"),
     ];
 
-    public static string PolicyOf(RedisNode node) => node.Gate.KeysEvicted is null ? "noeviction" : "allkeys-lru";
+    /// <summary>Each database has its own, so it is that of the selected one.</summary>
+    public static string PolicyOf(RedisClient client) => EvictionSizeOf(client) is null ? "noeviction" : "allkeys-lru";
+
+    public static long? EvictionSizeOf(RedisClient client) => client.Node.Gate.EvictionSizeOf(client.Bucket);
 
     public static async ValueTask<Reply> RunAsync(RedisClient client, Request request)
     {
@@ -72,8 +75,9 @@ internal static class InfoCommand
         ];
     }
 
-    private static string[] MemoryOf(RedisNode node)
+    private static string[] MemoryOf(RedisClient client)
     {
+        RedisNode node = client.Node;
         using var process = System.Diagnostics.Process.GetCurrentProcess();
         long heapBytes = GC.GetTotalMemory(forceFullCollection: false);
 
@@ -83,7 +87,8 @@ internal static class InfoCommand
         [
             .. SizeOf("used_memory", used), .. SizeOf("used_memory_rss", process.WorkingSet64), $"akkakv_heap_bytes:{heapBytes}",
             .. SizeOf("used_memory_peak", process.PeakWorkingSet64), .. SizeOf("used_memory_scripts", node.Scripts.Cache.Bytes),
-            $"number_of_cached_scripts:{node.Scripts.Cache.Count}", .. SizeOf("maxmemory", max), $"maxmemory_policy:{PolicyOf(node)}",
+            $"number_of_cached_scripts:{node.Scripts.Cache.Count}", .. SizeOf("maxmemory", max), $"maxmemory_policy:{PolicyOf(client)}",
+            $"akkakv_evict_above_bytes:{EvictionSizeOf(client) ?? 0}",
             $"akkakv_allocated_bytes:{GC.GetTotalAllocatedBytes()}", $"akkakv_gc_collections:{GC.CollectionCount(0)}",
             $"akkakv_gc_pause_usec:{(long)GC.GetTotalPauseDuration().TotalMicroseconds}",
         ];
@@ -96,7 +101,7 @@ internal static class InfoCommand
         $"total_connections_received:{node.Counts.Connections}", $"total_commands_processed:{node.Counts.Commands}",
         $"instantaneous_ops_per_sec:{node.Counts.SamplePerSecond()}", $"total_error_replies:{node.Counts.Errors}",
         $"keyspace_hits:{node.Counts.Hits}", $"keyspace_misses:{node.Counts.Misses}",
-        $"expired_keys:{node.Gate.KeysExpired}", $"evicted_keys:{node.Gate.KeysEvicted ?? 0}",
+        $"expired_keys:{node.Gate.KeysExpired}", $"evicted_keys:{node.Gate.KeysEvicted}",
         $"pubsub_channels:{node.Subscriptions.NamesOf(TopicKind.Channel).Length}",
         $"pubsub_patterns:{node.Subscriptions.NamesOf(TopicKind.Pattern).Length}",
         $"pubsubshard_channels:{node.Subscriptions.NamesOf(TopicKind.Shard).Length}",

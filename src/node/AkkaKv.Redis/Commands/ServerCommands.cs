@@ -35,14 +35,15 @@ internal static class ServerCommands
         {
             case ("get", > 2 and < 1024):
                 byte[][] patterns = [.. Enumerable.Range(2, request.Count - 2).Select(at => Encoding.Latin1.GetBytes(request.Keyword(at)))];
-                return client.Resp.Map([.. SettingsOf(client.Node)
+                return client.Resp.Map([.. SettingsOf(client.Node, InfoCommand.PolicyOf(client))
                     .Where(setting => patterns.Any(pattern => Glob.Matches(pattern, Encoding.ASCII.GetBytes(setting.Name))))
                     .SelectMany(static setting => new Reply[] { setting.Name, $"{setting.Value}" })]);
             case ("set", 4) when request.Keyword(2) == SlowThreshold:
                 client.Node.SlowLog.ThresholdMicros = request.Integer(3);
                 return Changed(client, SlowThreshold);
             case ("set", 4) when request.Keyword(2) == KeyspaceEvents:
-                return !request[3].All(flag => "KEAg$lshztx"u8.Contains(flag) || (flag == 'e' && client.Node.Gate.KeysEvicted is null))
+                bool evicts = InfoCommand.EvictionSizeOf(client) is not null;
+                return !request[3].All(flag => "KEAg$lshztx"u8.Contains(flag) || (flag == 'e' && !evicts))
                     ? Reply.Error("ERR AkkaKv reports writes, deletes and expiries, but no evictions, misses or new keys. Use KEA.")
                     : Changed(client, KeyspaceEvents);
             case ("set", _):
@@ -58,11 +59,11 @@ internal static class ServerCommands
         return Reply.Ok;
     }
 
-    private static (string Name, object Value)[] SettingsOf(RedisNode node) =>
+    private static (string Name, object Value)[] SettingsOf(RedisNode node, string policy) =>
     [
         ("databases", RedisClient.Buckets.Count), ("timeout", 0), ("save", ""), ("appendonly", "yes"),
         ("maxmemory", node.Gate.StoreMemory?.Max ?? 0),
-        ("maxmemory-policy", InfoCommand.PolicyOf(node)), ("proto-max-bulk-len", node.Api.Limits.ValueBytesMax),
+        ("maxmemory-policy", policy), ("proto-max-bulk-len", node.Api.Limits.ValueBytesMax),
         (SlowThreshold, node.SlowLog.ThresholdMicros), ("slowlog-max-len", SlowLog.EntriesMax), (KeyspaceEvents, "KEg$lshztx"),
         ("lua-time-limit", node.Scripts.Runner.Options.Timeout.TotalMilliseconds),
     ];

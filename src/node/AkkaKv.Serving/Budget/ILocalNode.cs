@@ -6,11 +6,13 @@ internal interface ILocalNode
     /// <summary>The cluster's time minus this machine's. A lifetime starts at the cluster's time.</summary>
     TimeSpan ClockCorrection { get; }
 
-    /// <summary>Null for a node that never evicts.</summary>
-    long? KeysEvicted { get; }
+    long KeysEvicted { get; }
 
     long KeysExpired { get; }
 
     /// <summary>The bytes that count against Store:MemoryBytesMax, and that limit. Null without one.</summary>
     (long Used, long Max)? StoreMemory { get; }
+
+    /// <summary>The bytes above which a bucket evicts; null for one that never does.</summary>
+    long? EvictionSizeOf(string bucket);
 }

@@ -25,13 +25,15 @@ internal sealed class RequestGate(IAkkaKvNode node)
     /// <inheritdoc cref="ILocalNode.ClockCorrection"/>
     public TimeSpan ClockCorrection => (node as ILocalNode)?.ClockCorrection ?? TimeSpan.Zero;
 
-    /// <inheritdoc cref="ILocalNode.KeysEvicted"/>
-    public long? KeysEvicted => (node as ILocalNode)?.KeysEvicted;
+    public long KeysEvicted => (node as ILocalNode)?.KeysEvicted ?? 0;
 
     /// <inheritdoc cref="ILocalNode.StoreMemory"/>
     public (long Used, long Max)? StoreMemory => (node as ILocalNode)?.StoreMemory;
 
     public long KeysExpired => (node as ILocalNode)?.KeysExpired ?? 0;
+
+    /// <inheritdoc cref="ILocalNode.EvictionSizeOf"/>
+    public long? EvictionSizeOf(string bucket) => (node as ILocalNode)?.EvictionSizeOf(bucket);
 
     /// <summary>The bytes of responses.</summary>
     public ResponseBudget Responses { get; } = new(node);

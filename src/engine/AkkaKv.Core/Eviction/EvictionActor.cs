@@ -1,0 +1,196 @@
+using AkkaKv.Api;
+using AkkaKv.Core.Gateway;
+using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Membership;
+using AkkaKv.Core.Ring;
+
+namespace AkkaKv.Core.Eviction;
+
+/// <summary>The buckets that a node evicts from.</summary>
+public enum EvictionScope
+{
+    /// <summary>Those with an agreed size.</summary>
+    Caches,
+
+    /// <summary>When it lacks space, all other ordinary buckets too.</summary>
+    AllBuckets,
+}
+
+/// <summary>Keeps the caches of one event loop within their sizes and the node's space. See ADR 157.</summary>
+/// <remarks>
+/// It only chooses keys. Each leaves by a client's delete, so a wrong choice costs a miss and never shows an older value.
+/// The first owner of a partition sees nearly all uses, so it acts first. Each further owner acts at a higher mark, because those
+/// before it may lack keys after an absence, or have more space.
+/// </remarks>
+internal sealed class EvictionActor(EvictionScope scope, GatewayOptions gateway) : Actor
+{
+    // What each rank adds to the mark. The reserve above a node's limit leaves less room than a bucket's size does.
+    private const double SizeStep = 0.06;
+    private const double SpaceStep = 0.02;
+
+    // The store only estimates what an eviction frees, so a large shortage is met in steps.
+    private const double ExcessShareMax = 0.125;
+
+    private const int BatchKeysMax = 256;
+    private const long ReviewBytesMax = 64 << 10;
+
+    private static readonly TimeSpan ReviewInterval = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan SearchPause = TimeSpan.FromMilliseconds(1);
+
+    private readonly EvictionWindow[] _windows = [.. Enumerable.Range(0, RankedPartitions.Ranks).Select(static _ => new EvictionWindow())];
+    private readonly UnmetBytes _aboveSizes = new();
+
+    // Their names are those of the present generations.
+    private (string Bucket, long Bytes)[] _caches = [];
+
+    // Null until the ring and the reachability are known, and while no bucket evicts.
+    private (RankedPartitions AsPrimary, RankedPartitions[] OfCaches)? _ranks;
+    private RingSnapshot? _ring;
+    private ReachabilitySnapshot? _reachability;
+    private TimerId? _timer;
+
+    private bool HasWork => _caches.Length > 0 || scope == EvictionScope.AllBuckets;
+
+    public override void Start(IActorContext context)
+    {
+        context.Send(new Address(context.Self.Node, ActorRole.RingManager, 0), new RingSubscribe(context.Self));
+        context.Send(new Address(context.Self.Node, ActorRole.Membership, 0), new SubscribeReachability(context.Self));
+    }
+
+    public override void Receive(IActorContext context, Message message)
+    {
+        switch (message)
+        {
+            case RingChanged changed: OnRing(context, changed.Ring); break;
+            case ReachabilityChanged changed: OnReachability(context, changed.Snapshot); break;
+            case StoreEvictionDue: Review(context); break;
+            case ReviewDue: OnReviewDue(context); break;
+            case EvictionEnded ended: OnEnded(context, ended); break;
+            default: throw new InvariantException($"the eviction does not handle {message.GetType().Name}");
+        }
+    }
+
+    private static IEvictionIndex IndexOf(IActorContext context) => context.Store.Eviction!;
+
+    private void OnRing(IActorContext context, RingSnapshot ring)
+    {
+        (string Bucket, long Bytes)[] caches =
+        [
+            .. from entry in ring.Buckets.Entries
+               where entry.Settings?.EvictAboveBytes is not null
+               select (ring.Buckets.StoredNameOf(entry.Name), entry.Settings!.EvictAboveBytes!.Value),
+        ];
+        (bool isChanged, _ring, _caches) = (_ring is null || !caches.SequenceEqual(_caches), ring, caches);
+        Rank(context);
+        if (!isChanged)
+            return;
+        IndexOf(context).Track([.. caches.Select(static cache => cache.Bucket)], tracksAll: scope == EvictionScope.AllBuckets);
+        if (_timer is { } earlier)
+            context.CancelTimer(earlier);
+        OnReviewDue(context);
+    }
+
+    private void OnReachability(IActorContext context, ReachabilitySnapshot reachability)
+    {
+        _reachability = reachability;
+        Rank(context);
+        Review(context);
+    }
+
+    // Commands go to the primary. Plain requests prefer the first owners, and a bucket's own N may leave out the others.
+    private void Rank(IActorContext context)
+    {
+        _ranks = null;
+        _aboveSizes.Forget();
+        if (_ring is not { } ring || _reachability is not { } reachability || !HasWork)
+            return;
+        RankedPartitions asPrimary = By(partition => PrimaryOrder.Of(ring, partition));
+        _ranks = (asPrimary, Array.ConvertAll(_caches, cache => Of(StoreKey.BucketOf(cache.Bucket))));
+
+        RankedPartitions Of(string bucket) => RedisDatabases.TakesCommands(bucket)
+            ? asPrimary
+            : By(partition => [.. ring.OwnersOf(partition).Take(gateway.DefaultsOf(bucket).N ?? int.MaxValue)]);
+
+        RankedPartitions By(Func<int, NodeId[]> owners) => RankedPartitions.Of(context.Self, gateway.Gateways, ring, reachability, owners);
+    }
+
+    // The keys that the search has not found yet are the coldest, but those that it has found may already be too many.
+    private void OnReviewDue(IActorContext context)
+    {
+        bool isSearching = IndexOf(context).Search();
+        if (isSearching)
+            _aboveSizes.Forget();
+        _timer = isSearching || HasWork ? context.StartTimer(isSearching ? SearchPause : ReviewInterval, new ReviewDue()) : null;
+        Review(context);
+    }
+
+    private void OnEnded(IActorContext context, EvictionEnded ended)
+    {
+        _windows[ended.Rank].OnEnded(ended, context.Now);
+        Review(context);
+    }
+
+    private void Review(IActorContext context)
+    {
+        IEvictionIndex index = IndexOf(context);
+        index.Lag = EvictionLag.None;
+
+        // A store that has failed would never show the effect of a delete.
+        if (_ranks is not var (asPrimary, ofCaches) || context.Store.IsReadOnly)
+            return;
+        (long reviewBytes, long aboveSizes, long aboveSpace) = (ReviewBytesMax, 0, 0);
+        for (int at = 0; at < _caches.Length; at++)
+        {
+            aboveSizes += Shrink(context, _caches[at].Bucket, ofCaches[at], (double)_caches[at].Bytes / _ring!.Partitions);
+            reviewBytes = Math.Min(reviewBytes, _caches[at].Bytes / _ring.Partitions);
+        }
+
+        // The store's figures still include the keys whose deletes are under way.
+        if (index.ExcessShare is > 0 and var excess && asPrimary.All.Count > 0)
+        {
+            long held = index.SizeOf(bucket: null, asPrimary.All).Bytes + _windows.Sum(static window => window.UnderWay.Bytes);
+            aboveSpace = Shrink(context, bucket: null, asPrimary, held * (1 - Math.Min(excess, ExcessShareMax)) / asPrimary.All.Count);
+        }
+
+        // The reserve above the node's limit is too small to wait for a rise.
+        bool lagsForSize = _aboveSizes.HaveRisenTo(aboveSizes);
+        index.Lag = aboveSpace > 0 ? EvictionLag.Space : lagsForSize ? EvictionLag.Size : EvictionLag.None;
+        index.NotifyAfter(reviewBytes, context.Self);
+    }
+
+    /// <param name="bucket">Null makes space in all buckets. One bucket keeps its last key, which may exceed a whole share.</param>
+    /// <returns>The bytes that a full window has left over.</returns>
+    private long Shrink(IActorContext context, string? bucket, RankedPartitions ranked, double bytesPerPartition)
+    {
+        (double step, int keptKeys) = bucket is null ? (SpaceStep, 0) : (SizeStep, 1);
+        long unmet = 0;
+        for (int rank = 0; rank < RankedPartitions.Ranks; rank++)
+        {
+            TrackedSize size = IndexOf(context).SizeOf(bucket, ranked[rank]);
+            long bytes = size.Bytes - long.CreateSaturating(bytesPerPartition * ranked[rank].Count * (1 + (rank * step)));
+            for (long keys = Math.Min(size.Keys - keptKeys, _windows[rank].RoomAt(context.Now)); bytes > 0 && keys > 0;)
+            {
+                List<StoreKey> taken = [];
+                long freed = IndexOf(context).TakeColdest(bucket, ranked[rank], new(Math.Min(keys, BatchKeysMax), bytes), taken);
+                (keys, bytes) = (keys - taken.Count, bytes - freed);
+                Delete(context, taken, new EvictionEnded(rank, new TrackedSize(taken.Count, freed)));
+            }
+
+            unmet += _windows[rank].IsFull ? Math.Max(0, bytes) : 0;
+        }
+
+        return unmet;
+    }
+
+    private void Delete(IActorContext context, List<StoreKey> keys, EvictionEnded ended)
+    {
+        Invariant.Require(keys.Count > 0, "the index has the keys that it counts", ended.Rank);
+        _windows[ended.Rank].OnBegun(ended.Size);
+
+        // A delete names no generation, so that of a retired key would remove its successor. The purge takes retired keys.
+        keys.RemoveAll(_ring!.Buckets.IsRetired);
+        context.Spawn(ActorRole.Request, new EvictionCoordinator(keys, _ring, ended, context.Self));
+    }
+
+    private sealed record ReviewDue : Message;
+}

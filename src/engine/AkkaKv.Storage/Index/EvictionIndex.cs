@@ -1,0 +1,166 @@
+using System.Text;
+using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Ring;
+
+namespace AkkaKv.Storage.Index;
+
+/// <summary>Keeps the live keys of the tracked buckets in a list for each bucket and partition. See ADR 157.</summary>
+/// <remarks>Invariant: once the search has ended, each live key of a tracked bucket is in its list or taken, and no other key is.</remarks>
+internal sealed class EvictionIndex(KeyIndex index, IndexEntries entries, int partitions) : IEvictionIndex
+{
+    // Represents the ordinary buckets that are not tracked by their names.
+    private const string Others = "";
+
+    // A step takes about a millisecond.
+    private const int SearchedMax = 8192;
+
+    private readonly Dictionary<string, UseList?[]> _buckets = new(StringComparer.Ordinal);
+
+    // The lists of buckets that are no longer tracked. The search empties them.
+    private readonly List<UseList> _dropped = [];
+    private int _unsearched;
+    private long _bytesUntilDue;
+    private Address? _evictor;
+    private volatile bool _isTracking;
+
+    public UseLists Lists { get; } = new();
+
+    /// <summary>Safe to read from any thread.</summary>
+    public bool IsTracking => _isTracking;
+
+    public Func<double> MeasureExcess { get; set; } = static () => -1;
+
+    public EvictionLag Lag { get; set; }
+
+    public double ExcessShare => _isTracking ? MeasureExcess() : -1;
+
+    public void Track(IReadOnlyList<string> buckets, bool tracksAll)
+    {
+        string[] wanted = tracksAll ? [.. buckets, Others] : [.. buckets];
+        foreach (string bucket in _buckets.Keys.Except(wanted).ToArray())
+        {
+            _dropped.AddRange(_buckets[bucket].OfType<UseList>());
+            _buckets.Remove(bucket);
+        }
+
+        foreach (string bucket in wanted.Where(bucket => !_buckets.ContainsKey(bucket)))
+            _buckets.Add(bucket, new UseList?[partitions]);
+        _isTracking = wanted.Length > 0;
+        _unsearched = _isTracking || _dropped.Count > 0 ? entries.Count : 0;
+    }
+
+    // Later entries were mostly written later, and each key that is found becomes the oldest.
+    public bool Search()
+    {
+        for (int left = SearchedMax; left > 0 && _unsearched > 0; left--)
+        {
+            int number = --_unsearched;
+            if (ListFor(number) is not { } list)
+                Lists.Remove(number);
+            else if (Lists.ListOf(number) != list)
+                Lists.Add(number, list, BytesOf(number), asOldest: true);
+        }
+
+        if (_unsearched > 0)
+            return true;
+        _dropped.ForEach(Lists.Close);
+        _dropped.Clear();
+        return false;
+    }
+
+    public void NotifyAfter(long bytes, Address evictor) => (_bytesUntilDue, _evictor) = (bytes, evictor);
+
+    /// <summary>Counts the bytes of a completed batch.</summary>
+    public void OnBatch(long bytes, Action<Address, Message> send)
+    {
+        if (_evictor is not { } evictor || (_bytesUntilDue -= bytes) > 0)
+            return;
+        _evictor = null;
+        send(evictor, new StoreEvictionDue());
+    }
+
+    public TrackedSize SizeOf(string? bucket, IReadOnlyList<int> partitions)
+    {
+        (long keys, long bytes) = (0, 0);
+        foreach (UseList list in ListsOf(bucket, partitions))
+            (keys, bytes) = (keys + list.Size.Keys, bytes + list.Size.Bytes);
+        return new TrackedSize(keys, bytes);
+    }
+
+    public long TakeColdest(string? bucket, IReadOnlyList<int> partitions, TrackedSize wanted, ICollection<StoreKey> taken)
+    {
+        var byAge = new PriorityQueue<UseList, long>(ListsOf(bucket, partitions).Select(list => (list, Lists.StampOf(list.Oldest))));
+        long bytes = 0;
+        for (long keys = 0; keys < wanted.Keys && bytes < wanted.Bytes && byAge.TryDequeue(out UseList? list, out _); keys++)
+        {
+            (int number, long size) = Lists.Take(list);
+            taken.Add(index.KeyOf(number));
+            bytes += size;
+            if (list.Size.Keys > 0)
+                byAge.Enqueue(list, Lists.StampOf(list.Oldest));
+        }
+
+        return bytes;
+    }
+
+    public void PutBack(StoreKey key)
+    {
+        if (index.NumberOf(key.Span, key.Hash) is >= 0 and var number && Lists.IsTaken(number))
+            OnWritten(number);
+    }
+
+    public void OnUsed(StoreKey key)
+    {
+        if (_isTracking && index.NumberOf(key.Span, key.Hash) is >= 0 and var number && Lists.ListOf(number) is not null)
+            OnWritten(number);
+    }
+
+    public void OnWritten(int number)
+    {
+        if (ListFor(number) is { } list)
+            Lists.Add(number, list, BytesOf(number));
+        else
+            Lists.Remove(number);
+    }
+
+    /// <summary>The pages of a value that an opening has found are known now.</summary>
+    public void OnDescribed(int number) => Lists.Resize(number, BytesOf(number));
+
+    public bool Tracks(ReadOnlySpan<byte> key) => _isTracking && ListsFor(key) is not null;
+
+    private long BytesOf(int number) => entries[number].RecordBytes + (long)entries.StateOf(number).PageBytes;
+
+    private IEnumerable<UseList> ListsOf(string? bucket, IReadOnlyList<int> wanted)
+    {
+        foreach (UseList?[] lists in bucket is null ? _buckets.Values : (IEnumerable<UseList?[]>)[_buckets[bucket]])
+        {
+            for (int at = 0; at < wanted.Count; at++)
+            {
+                if (lists[wanted[at]] is { Size.Keys: > 0 } list)
+                    yield return list;
+            }
+        }
+    }
+
+    /// <returns>Null for a free entry, a dead key, and a key of a bucket that is not tracked.</returns>
+    private UseList? ListFor(int number)
+    {
+        ref IndexEntry entry = ref entries[number];
+        return !_isTracking || entry.KeyBytes == 0 || entry.Presence == Presence.Deleted || entry.Has(EntryTraits.Dead)
+            || ListsFor(entries.KeyOf(entry)) is not { } lists
+            ? null
+            : lists[new Token((ulong)entry.HashTop << 32).PartitionIn(partitions)] ??= Lists.Open();
+    }
+
+    private UseList?[]? ListsFor(ReadOnlySpan<byte> key)
+    {
+        ReadOnlySpan<byte> bucket = key.Slice(1, key[0]);
+        if (bucket.StartsWith("strong:"u8) || StoreKey.IsOfSystem(key))
+            return null;
+        Span<char> name = stackalloc char[bucket.Length];
+        Encoding.ASCII.GetChars(bucket, name);
+        return _buckets.GetAlternateLookup<ReadOnlySpan<char>>().TryGetValue(name, out UseList?[]? lists)
+            ? lists
+            : _buckets.GetValueOrDefault(Others);
+    }
+}
