@@ -183,6 +183,7 @@ public sealed record Mutant(string Name, string Promise, WorldSeams Seams)
         OfStructure("removes a structured member before it has arrived", StructureChecker.Removals, ChangesUpdates.IgnoresContexts),
         OfStructure("pushes a structured element before the earlier one has arrived", StructureChecker.Order, ChangesUpdates.IgnoresContexts),
         .. BucketMutants.All,
+        .. CacheMutants.All,
         .. WatchMutants.All,
         .. OrderMutants.All,
         .. TransactionMutants.All,

@@ -272,7 +272,8 @@ internal sealed class HealedCluster(
     {
         foreach (StoreKey held in node.Life!.Store.KeysOf(StoreSpace.Objects))
         {
-            if (world.Ring.Buckets.IsRetired(held) || (BucketWorkload.Uses(held) && world.Ring.Owns(node.Id, world.Ring.PartitionOf(held))))
+            bool isOfBuckets = BucketWorkload.Uses(held) || CacheWorkload.Uses(held);
+            if (world.Ring.Buckets.IsRetired(held) || (isOfBuckets && world.Ring.Owns(node.Id, world.Ring.PartitionOf(held))))
                 continue;
             WorkloadKey? key = plan.Keys.FirstOrDefault(candidate => candidate.Store.Equals(held));
             if ((held.Bucket is StructureSession.Bucket or OrderedCalls.Bucket or MixedClients.Database || held.IsStrong

@@ -31,6 +31,8 @@ internal sealed record RunFlag(
             "Leaves out the watchers that --ordered adds."),
         new("--buckets", 0.15, run => run.Buckets, (run, on) => run with { Buckets = on },
             "Buckets are emptied while members are away."),
+        new("--caches", 0.15, run => run.Caches, (run, on) => run with { Caches = on },
+            "Further clients overfill buckets that evict."),
         new("--resize", 0.1, run => run.Resize, (run, on) => run with { Resize = on },
             "Operators change N as well as the members."),
         new("--datacenters", 0.2, run => run.Datacenters, (run, on) => run with { Datacenters = on },

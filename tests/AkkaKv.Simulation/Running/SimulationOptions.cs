@@ -43,6 +43,9 @@ public sealed record SimulationOptions(ulong Seed, int Nodes = 5, int Operations
     /// <summary>Whether further clients use buckets that are emptied.</summary>
     public bool Buckets { get; init; }
 
+    /// <summary>Whether further clients use buckets that evict.</summary>
+    public bool Caches { get; init; }
+
     /// <summary>Whether operators change N as well as the members.</summary>
     public bool Resize { get; init; }
 

@@ -73,6 +73,7 @@ public sealed class SimulationRun
         return
         [
             options.Buckets ? new BucketWorkload(_world, _network, ticks) : null,
+            options.Caches ? new CacheWorkload(_world, ticks) : null,
             _world.Shape.Lists ? new ListingWorkload(_world, ticks) : null,
             _world.Shape.Watches ? new WatchWorkload(_world) : null,
             options.Structures ? new StructureWorkload(_world, ticks, isVaried: options.Seed % 2 == 1) : null,
@@ -91,7 +92,7 @@ public sealed class SimulationRun
         bool changes = random.Chance(0.5);
         if (options.Resize || options.Changes == Occurrence.Always || (options.Changes == Occurrence.Sometimes && changes))
             shape = WithChanges(shape, random, streams);
-        options = options.Buckets && !options.Ordered ? options with { Ordered = true, NoWatches = true } : options;
+        options = (options.Buckets || options.Caches) && !options.Ordered ? options with { Ordered = true, NoWatches = true } : options;
         return shape with
         {
             Watches = options is { Ordered: true, NoWatches: false },
@@ -103,6 +104,7 @@ public sealed class SimulationRun
             Lists = options.Listings,
             Batches = options.Batches,
             FreesExpired = true,
+            Evicts = options.Caches,
             RefusesByDefault = options is { Refuse: true, Founded: true, Formats: FormatScenario.Newest } && streams.Of("rule").Chance(0.5),
             HasOwnN = options is { OwnN: true, Formats: FormatScenario.Newest, Resize: false, Datacenters: false },
             WritesAlone = options is { Refuse: false, Datacenters: false } && streams.Of("alone").Chance(0.3),

@@ -1,6 +1,7 @@
 using AkkaKv.Api;
 using AkkaKv.Core.AntiEntropy;
 using AkkaKv.Core.Coordination;
+using AkkaKv.Core.Eviction;
 using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Hints;
 using AkkaKv.Core.Kernel;
@@ -60,6 +61,7 @@ internal static class NodeTuning
             Directories = shape.ChecksDirectories ? new() { Interval = TimeSpan.FromMilliseconds(250) } : null,
             Watches = shape.Watches ? WatchesOf(world.Streams.Of("watches")) : null,
             ExpiryInterval = shape.FreesExpired ? TimeSpan.FromMilliseconds(500) : null,
+            Eviction = shape.Evicts ? EvictionScope.Caches : null,
             Transfer = Moving,
             AntiEntropy = Comparisons(shape),
             Hints = shape.Churns ? Churning(HintsOf(shape), world.Streams.Of("hints")) : HintsOf(shape),

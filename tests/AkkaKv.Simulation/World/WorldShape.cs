@@ -115,6 +115,9 @@ internal sealed record WorldShape
     /// <summary>Values expire by the cluster's time, and markers replace them.</summary>
     public bool FreesExpired { get; init; }
 
+    /// <summary>The nodes have the actors that evict.</summary>
+    public bool Evicts { get; init; }
+
     /// <summary>No node has a setting for commands without a majority. Only the founding has recorded that they are refused.</summary>
     public bool RefusesByDefault { get; init; }
 

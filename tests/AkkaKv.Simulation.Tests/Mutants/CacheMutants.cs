@@ -1,0 +1,56 @@
+using AkkaKv.Api;
+using AkkaKv.Core.Coordination;
+using AkkaKv.Core.Gateway;
+using AkkaKv.Core.Kernel;
+using AkkaKv.Simulation.Checkers;
+using AkkaKv.Simulation.Faults;
+using AkkaKv.Simulation.Running;
+using AkkaKv.Simulation.World;
+
+namespace AkkaKv.Simulation.Tests.Mutants;
+
+internal static class CacheMutants
+{
+    public static Mutant[] All =>
+    [
+        Of("drops its own copy", EvictionChecker.NoOlderValue, Evicting(static () => new DropsOwnCopy())),
+        Of("deletes only the siblings that one owner has", EvictionChecker.NoOlderValue, Evicting(static () => new ReadsOneOwner())),
+        Of("never evicts", CacheWorkload.Bounded, Mutant.Changing(ActorRole.Eviction, () => new ChangesInput(static (_, _) => null))),
+    ];
+
+    // Faults that lose copies would end the checks.
+    private static Mutant Of(string name, string promise, WorldSeams seams) => new($"caches: {name}", promise, seams)
+    {
+        Scenario = options => options with
+        {
+            Caches = true, Refuse = true, Founded = true, NoRestore = true, Operations = 100,
+            Faults = [FaultKind.Partition, FaultKind.OneWay, FaultKind.Loss],
+            Changes = Occurrence.Never, Ids = Occurrence.Never, Formats = FormatScenario.Newest,
+        },
+    };
+
+    private static WorldSeams Evicting(Func<Mutation> make) => Mutant.Changing(ActorRole.Eviction, () => new Unchanged(), _ => make());
+}
+
+/// <summary>Removes the record from this node's store, in place of a command's delete.</summary>
+internal sealed class DropsOwnCopy : Mutation
+{
+    public override Message? Out(IActorContext context, Address to, Message message)
+    {
+        if (message is not GatewayDeleteRequest { Hashed: { } key })
+            return message;
+        context.Send(new Address(context.Self.Node, ActorRole.Store, 0), new StoreRemoveRequest(key, Ticket: 0, context.Self));
+        return null;
+    }
+
+    public override Message? In(IActorContext context, Message message) =>
+        message is StoreWriteResponse ? new PutResponse(new WriteReceipt(Tag: null, Context: null, Siblings: 0, Quorum: null)) : message;
+}
+
+internal sealed class ReadsOneOwner : Mutation
+{
+    public override bool IsInherited => true;
+
+    public override Message? Out(IActorContext context, Address to, Message message) =>
+        message is GatewayGetRequest get ? get with { Options = get.Options with { R = 1 } } : message;
+}
