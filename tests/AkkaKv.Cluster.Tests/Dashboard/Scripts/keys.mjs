@@ -25,7 +25,7 @@ await run({
     await node.send('PUT', '/kv/shop/likes', '{"$counter":3}', structured);
     await node.send('PUT', '/kv/shop/long', `${'many words '.repeat(10_000)}the end`);
     await node.send('PUT', '/kv/strong:names/ada', 'taken');
-    await node.json('PUT', '/buckets/sessions/settings', { lastWriteWins: true, defaultTtl: '30m' });
+    await node.json('PUT', '/buckets/sessions/settings', { lastWriteWins: true, defaultTtl: '30m', evictAboveBytes: 512 << 20 });
     await until('the writes are recorded', async () => (await node.json('GET', '/cluster/history')).samples.some(one => one.requests > 0));
 
     await open(node);
@@ -36,7 +36,7 @@ await run({
 
   async 'Buckets show their keys, sizes and settings'() {
     await jump('Keys');
-    await see(/sessions 0 0 B 1 \/ 1 \/ 1 last wins 30 min shop 75 \d+ KiB .* kept none strong:names 1 /, card('Buckets'));
+    await see(/sessions 0 0 B, evicts above 512 MiB 1 \/ 1 \/ 1 last wins 30 min shop 75 \d+ KiB .* kept none strong:names 1 /, card('Buckets'));
     await audit('Buckets');
     await record('Buckets');
   },

@@ -7,7 +7,7 @@ import { Pager } from '../parts/pager.js';
 
 /**
  * @typedef {{ name: string, keys?: number, bytes?: number, n: number, r: number, w: number, lastWriteWins: boolean,
- *   settings?: { defaultTtl?: string } }} Bucket
+ *   settings?: { defaultTtl?: string, evictAboveBytes?: number } }} Bucket
  */
 
 const rowsMax = 100;
@@ -18,7 +18,7 @@ export const bucketLink = name => h('a.prose', { href: `#/keys/${name}` }, name)
 /** @type {Record<string, (bucket: Bucket) => string>} */
 export const bucketFigures = {
   Keys: bucket => number(bucket.keys),
-  Size: bucket => bytes(bucket.bytes),
+  Size: ({ bytes: size, settings }) => bytes(size) + (settings?.evictAboveBytes ? `, evicts above ${bytes(settings.evictAboveBytes)}` : ''),
   'N / R / W': ({ n, r, w }) => `${n} / ${r} / ${w}`,
   Conflicts: ({ name, lastWriteWins }) => name.startsWith('strong:') ? 'none' : lastWriteWins ? 'last wins' : 'kept',
   'Default expiry': ({ settings }) => settings?.defaultTtl ? duration(settings.defaultTtl) : 'none',
