@@ -44,7 +44,7 @@ internal static class StrongErrors
         KvErrorCode.ValueTooLarge,
         $"The keys and locks with one tag may be {keysMax}, with {bytesMax} bytes together. Nothing was changed. Use more tags.");
 
-    public static KvError Full(Structures.StructureSize max) => new(
+    public static KvError Full(string max) => new(
         KvErrorCode.ValueTooLarge,
         $"The keys with one tag may have {max} together; a key is two entries, and an element one. "
             + "Nothing was changed. Use more tags.");

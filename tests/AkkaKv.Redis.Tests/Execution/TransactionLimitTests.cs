@@ -11,7 +11,7 @@ public sealed class TransactionLimitTests : StoreTest
     [Theory]
     [InlineData("srandmember k -2147483648", "-ERR the reply would exceed")]
     [InlineData("srandmember k -100000", "-ERR the reply would exceed")]
-    [InlineData("sscan k 0 match *[CLASS]", "-ERR the pattern takes too many steps")]
+    [InlineData("sscan k 0 match *[CLASS]", "-ERR the pattern takes more than 4194304 steps")]
     public async Task A_command_that_uses_up_a_limit_of_work_ends_its_transaction(string command, string error)
     {
         string replies = await AskAsync($"sadd k x {new string('a', 4000)};{command.Replace("CLASS", new string('b', 2000), StringComparison.Ordinal)}");

@@ -147,7 +147,7 @@ internal sealed class RegisterChange(RegisterContent content, RegisterRequest ca
         after.Bytes > Math.Max(BytesMax, before.Bytes) || after.Keys.Length + after.Locks.Length > RegisterContent.EntriesMax
             ? StrongErrors.TooLarge(BytesMax, RegisterContent.EntriesMax)
             : StructuredWrite.IsFull(after.Tree.Entries.Summary, before.Tree.Entries.Summary, call.SizeMax)
-            ? StrongErrors.Full(call.SizeMax)
+            ? StrongErrors.Full(call.SizeMax.ToString())
             : null;
 
     private StrongResult Acquire(StrongStep step)
