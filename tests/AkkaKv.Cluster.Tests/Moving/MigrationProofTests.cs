@@ -41,7 +41,7 @@ public sealed class MigrationProofTests(ITestOutputHelper output, SharedCluster 
 
         string text = await cluster.ExpectAsync(7, "migrate", redis.Url, "--until-idle=100ms");
 
-        text.ShouldMatch("(?s)warning: .*min-replicas-to-write.*kkk.* cannot be copied: .*found 8200.*1 of 2 keys failed");
+        text.ShouldMatch("(?s)warning: .*min-replicas-to-write.*kkk.* cannot be copied: .*found 20000.*1 of 2 keys failed");
         using var ours = new RawClient(cluster.Nodes[0].ClientPort());
         ours.Ask("strlen large").ShouldBe(":200001");
     });

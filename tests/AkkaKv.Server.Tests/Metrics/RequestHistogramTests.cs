@@ -43,7 +43,7 @@ public sealed class RequestHistogramTests
         await cluster.SendAsync("memcached", "set k 0 0 1 noreply", "v", "get k none", "invented");
         await new InProcessClient(cluster.Nodes[0]).DeleteAsync(Key, null, null, default);
         gateway.TryAnswer(new KvGet(Key), ActorRefs.Nobody, ActorRefs.Nobody);
-        gateway.TryAnswer(new KvPut(EntryKey.FromText("carts", ""), Put), ActorRefs.Nobody, ActorRefs.Nobody);
+        gateway.TryAnswer(new KvPut(new EntryKey("carts", new byte[16_385]), Put), ActorRefs.Nobody, ActorRefs.Nobody);
 
         string[] expected =
         [
