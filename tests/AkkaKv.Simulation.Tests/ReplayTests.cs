@@ -17,9 +17,9 @@ public sealed class ReplayTests
     // These hashes must be equal on every machine. A change of the protocol, the wire format, the store's pace or the simulator may
     // change them: replay the seeds and record the new hashes here. Any other change must not.
     [Theory]
-    [InlineData(1, "3f52b99667056cf4")]
-    [InlineData(2, "1c5c9bd65e3c948c")]
-    [InlineData(3, "f1c59ff15496dee9")]
+    [InlineData(1, "e56a5b56cb375ed7")]
+    [InlineData(2, "82c0b95a51fd3bb9")]
+    [InlineData(3, "b325797e12a81a8d")]
     public void A_seed_has_the_recorded_trace(ulong seed, string hash) =>
         SimulationRun.Of(new SimulationOptions(seed)).TraceHash.ToString("x16").ShouldBe(hash);
 

@@ -94,6 +94,7 @@ public sealed class EventFeedTests
     [InlineData("restart")]
     [InlineData("join")]
     [InlineData("leave")]
+    [InlineData("join that is given up")]
     [InlineData("overflow")]
     [InlineData("full inbox")]
     public void A_change_of_the_logs_is_reported_as_a_loss_and_the_watch_continues(string change)
@@ -104,6 +105,7 @@ public sealed class EventFeedTests
             case "restart": _world.Restart(_world.Nodes[1]); break;
             case "join": SetPeers([.. _world.Nodes, new("node-4")]); break;
             case "leave": SetPeers(_world.Nodes[..2]); break;
+            case "join that is given up": Array.ForEach([[.. _world.Nodes, new("node-4")], _world.Nodes], SetPeers); break;
             case "overflow": Write(1, [.. Enumerable.Repeat("x", 8000)]); break;
             default: _world.Post(LogOf(1), new EventsDropped()); break;
         }
@@ -146,7 +148,11 @@ public sealed class EventFeedTests
     private void SetPeers(NodeId[] nodes)
     {
         foreach (NodeId node in _world.Nodes)
-            _world.Post(new Address(node, ActorRole.EventFeed, 0), new PeersWanted(1, [.. nodes.Except([node]).Select(peer => new RingMember(peer))]));
+        {
+            var peers = new PeersWanted(1, [.. nodes.Except([node]).Select(peer => new RingMember(peer))]);
+            _world.Post(new Address(node, ActorRole.EventLog, 0), peers);
+            _world.Post(new Address(node, ActorRole.EventFeed, 0), peers);
+        }
     }
 
     private void Write(int node, params string[] names)

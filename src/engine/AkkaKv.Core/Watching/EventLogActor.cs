@@ -15,7 +15,7 @@ public sealed class EventLogActor(WatchOptions options) : Actor
     private EventBuffer? _buffer;
     private TimerId _waitTimer;
     private TimeSpan _pulledAt;
-    private int _members = 1;
+    private NodeId[] _peers = [];
 
     public override void Start(IActorContext context) =>
         context.Send(context.Self with { Role = ActorRole.Topology }, new PeersSubscribe(context.Self));
@@ -29,7 +29,7 @@ public sealed class EventLogActor(WatchOptions options) : Actor
             case KeyExpired or UnwatchedChange: PassToHost(context, message); break;
             case PullWaitEnded: RespondToAll(context); break;
             case EventsDropped: End(context); break;
-            case PeersWanted peers: _members = peers.Others.Count + 1; break;
+            case PeersWanted peers: OnPeers(context, [.. peers.Others.Select(static peer => peer.Node)]); break;
             default: throw new InvariantException($"an event log does not handle {message.GetType().Name}");
         }
     }
@@ -56,8 +56,17 @@ public sealed class EventLogActor(WatchOptions options) : Actor
             return;
         }
 
-        _buffer?.Add(written, options.ShareOf(_members));
+        _buffer?.Add(written, options.ShareOf(_peers.Length + 1));
         RespondToAll(context);
+    }
+
+    // A node whose join is staged takes writes through the members that are connected to it. If the join is given up, the members and
+    // their epoch are as before, and an older cursor would skip those writes. The end of this log makes such a cursor report its loss.
+    private void OnPeers(IActorContext context, NodeId[] peers)
+    {
+        if (_buffer is not null && _peers.Except(peers).Any())
+            End(context);
+        _peers = peers;
     }
 
     // These are no writes of clients, so the log leaves them out. The host listens only on this actor's event loop.
