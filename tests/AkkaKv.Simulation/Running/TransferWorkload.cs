@@ -208,9 +208,7 @@ internal sealed class TransferWorkload(SimWorld world, SimNetwork network, long 
     {
         // A clock that was ahead during the faults has made its records due later. The sweep goes by the time that a majority's clocks
         // have passed. Just after a restart, the members' own views of that time lack some of the clocks.
-        // The nodes that are staged to join count too.
-        SimNode[] voters =
-            [.. world.Members.Union(world.Nodes.Where(node => world.Line.Newest.Staged.Any(change => change.Member?.Node == node.Id)))];
+        SimNode[] voters = [.. world.Members];
         long now = voters.Select(static node => node.Clock.GetUtcNow().ToUnixTimeMilliseconds())
             .OrderDescending().ElementAt(voters.Length / 2);
         if (world.Persists(() => CanCommit && world.Members.SelectMany(LeftOn).Any(), 290 * Second, 10 * Second))
