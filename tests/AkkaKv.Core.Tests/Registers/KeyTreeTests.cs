@@ -44,7 +44,8 @@ public sealed partial class KeyTreeTests
         static RegisterContent Listed(RegisterContent content) => content with
         {
             Keys = [.. content.Keys, .. content.Tree.Names().Select(name => content.KeyOf(name)!).Select(AsJson)],
-            Tree = KeyTree.Empty,
+            Tree = Names.Select(Owner.Bytes).Aggregate(KeyTree.Empty, (tree, name) =>
+                content.Tree.UploadOf(name) is { } fence ? tree.WithUpload(name, fence, new Dot(OrderBallot.Writer, 1)) : tree),
         };
 
         static KeyEntry AsJson(KeyEntry key) => new(key.Name, key.Version, key.FencingToken, key.Render());

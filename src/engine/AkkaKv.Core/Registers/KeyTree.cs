@@ -74,9 +74,10 @@ internal sealed class KeyTree(EntryTree entries)
     /// <summary>The slot that an upload fills. No reader sees it.</summary>
     public DotView SpareOf(ReadOnlyMemory<byte> name) => RootIn(SlotOf(name), isSpare: true);
 
-    public KeyUpload? UploadOf(ReadOnlyMemory<byte> name) => UploadIn(SlotOf(name)) is var slot && slot[Part.KeyHead].Own is [var head]
-        ? KeyUpload.Decode(head.Content.Payload, Slots.ExpiryOf(slot))
-        : null;
+    public KeyUpload? UploadOf(ReadOnlyMemory<byte> name) =>
+        HasKeys && UploadIn(SlotOf(name)) is var slot && slot[Part.KeyHead].Own is [var head]
+            ? KeyUpload.Decode(head.Content.Payload, Slots.ExpiryOf(slot))
+            : null;
 
     /// <summary>The first number for the positions of a write, above those of all earlier writes with its dot.</summary>
     public ulong FirstPositionOf(ReadOnlyMemory<byte> name, Dot dot) => WritesOf(SlotOf(name), dot) * PositionsPerWrite;

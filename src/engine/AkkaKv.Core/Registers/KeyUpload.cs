@@ -8,10 +8,15 @@ namespace AkkaKv.Core.Registers;
 /// <param name="EndMillis">It is removed at this time, unless another step comes.</param>
 internal sealed record KeyUpload(ulong Id, int Steps, long WrittenAtMillis, long EndMillis)
 {
+    /// <summary>The fencing token that outlives a deleted or expired key; 0 for none. Without an upload, the other fields are 0.</summary>
+    /// <remarks>It is stored here because every release hides an upload from readers, keeps its register, and lets it expire.</remarks>
+    public long FencingToken { get; init; }
+
     public static KeyUpload Decode(ReadOnlyMemory<byte> bytes, long endMillis)
     {
         var input = new ByteReader(bytes);
-        return new KeyUpload(input.UInt64(), input.Count(int.MaxValue), (long)input.VarInt(), endMillis);
+        var upload = new KeyUpload(input.UInt64(), input.Count(int.MaxValue), (long)input.VarInt(), endMillis);
+        return input.Left > 0 ? upload with { FencingToken = (long)input.VarInt() } : upload;
     }
 
     public ReadOnlyMemory<byte> Encode()
@@ -20,6 +25,13 @@ internal sealed record KeyUpload(ulong Id, int Steps, long WrittenAtMillis, long
         output.UInt64(Id);
         output.VarInt((ulong)Steps);
         output.VarInt((ulong)WrittenAtMillis);
+        if (FencingToken > 0)
+            output.VarInt((ulong)FencingToken);
         return output.Written;
     }
+
+    /// <summary>Takes over the token of the record that it replaces, for as long as that would have kept it.</summary>
+    public KeyUpload InPlaceOf(KeyUpload? earlier) => earlier is { FencingToken: > 0 }
+        ? this with { FencingToken = earlier.FencingToken, EndMillis = Math.Max(EndMillis, earlier.EndMillis) }
+        : this;
 }

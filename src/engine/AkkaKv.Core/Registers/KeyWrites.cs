@@ -19,6 +19,9 @@ internal sealed class KeyWrites(RegisterRequest call, long version, int valueByt
     // The other expired keys wait for later requests.
     public const int ExpiredKeysMax = 256;
 
+    // Far longer than a lease, and than any pause of its holder. Without an end, each deleted key would keep its record for ever.
+    private const long FenceMillis = TimeSpan.MillisecondsPerDay;
+
     // A write that has seen this vector has seen all of a scratch set.
     private static readonly Dot Scratch = new(1, 1);
     private static readonly VersionVector ScratchSeen = VersionVector.Of(Scratch);
@@ -54,22 +57,19 @@ internal sealed class KeyWrites(RegisterRequest call, long version, int valueByt
     public RegisterContent Store(RegisterContent content, StrongStep step, ValueContent? value, DotView? structure = null)
     {
         KeyEntry? old = content.KeyOf(step.Key);
-        KeyEntry? key = value is null
-            ? null
-            : new KeyEntry(step.Key, version, step.FencingToken ?? old?.FencingToken ?? 0, value) { Structure = structure };
+        long token = step.FencingToken ?? old?.FencingToken ?? content.FencingTokenOf(step.Key);
+        KeyEntry? key = value is null ? null : new KeyEntry(step.Key, version, token, value) { Structure = structure };
         if (key is not null && old is not null && IsEdit(old, key.Value.Payload))
             key = key with { IsChunked = true };
-        if (old is null && key is null)
+        if (old is not null || key is not null)
+            content = Replace(content, step.Key, old, key);
+        else if (step.FencingToken is null)
             return content;
-        if (key is null && MayBeWatched)
-            content = RemovalMarks.With(content, step.Key, old!.Version);
-        bool wasListed = content.Keys.Contains(old!, ReferenceEqualityComparer.Instance);
-        content = content with { Keys = content.Keys.Remove(old!, ReferenceEqualityComparer.Instance) };
-        if (key is null && wasListed)
-            return content;
-        if (key is { IsChunked: false } && StaysListed(content, old, key))
-            return content with { Keys = content.Keys.Add(key) };
-        return content with { Tree = content.Tree.With(step.Key, key, Dot) };
+
+        // A register may be freed at its last expiry without running a request, so a key that will expire leaves its token at once.
+        return token == 0 || value is { ExpiresAtMillis: 0 }
+            ? content
+            : WithFence(content, step.Key, token, Math.Max(call.NowMillis, value?.ExpiresAtMillis ?? 0));
     }
 
     /// <summary>Moves the listed keys to a tree that has keys, so that no later write carries them.</summary>
@@ -121,6 +121,26 @@ internal sealed class KeyWrites(RegisterRequest call, long version, int valueByt
     public DotView StructureOf(RegisterContent content, KeyEntry? key) => key?.Structure
         ?? new DotView(key?.Value.ContentType == ContentTypes.Structured ? Parse(content, key).Set.Entries : EntryTree.Empty)
             .Under(content.Tree.RootOf(key?.Name ?? default).Path);
+
+    private RegisterContent Replace(RegisterContent content, ReadOnlyMemory<byte> name, KeyEntry? old, KeyEntry? key)
+    {
+        if (key is null && MayBeWatched)
+            content = RemovalMarks.With(content, name, old!.Version);
+        bool wasListed = content.Keys.Contains(old!, ReferenceEqualityComparer.Instance);
+        content = content with { Keys = content.Keys.Remove(old!, ReferenceEqualityComparer.Instance) };
+        if (key is null && wasListed)
+            return content;
+        if (key is { IsChunked: false } && StaysListed(content, old, key))
+            return content with { Keys = content.Keys.Add(key) };
+        return content with { Tree = content.Tree.With(name, key, Dot) };
+    }
+
+    private RegisterContent WithFence(RegisterContent content, ReadOnlyMemory<byte> name, long token, long goneAtMillis)
+    {
+        long end = Math.Min(goneAtMillis + FenceMillis, ValueContent.LastMillis);
+        KeyUpload record = content.Tree.UploadOf(name) ?? new KeyUpload(Id: 0, Steps: 0, WrittenAtMillis: 0, end);
+        return content with { Tree = content.Tree.WithUpload(name, record with { FencingToken = token, EndMillis = end }, Dot) };
+    }
 
     // A value whose expiry has changed moves too, so that the next such change does not write it again. A transaction's key has no name.
     private static bool StaysListed(RegisterContent others, KeyEntry? old, KeyEntry key) => key.Name.IsEmpty

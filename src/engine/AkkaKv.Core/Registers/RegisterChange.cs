@@ -197,7 +197,7 @@ internal sealed class RegisterChange(RegisterContent content, RegisterRequest ca
             return Content.LockOf(step.Key)?.Holder == step.Owner;
         KeyEntry? key = Content.KeyOf(step.Key);
         return (step.IfVersion is null || (step.IfVersion == (key?.Version ?? 0) && step.IfVersion < FirstUnseenVersion))
-            && (step.FencingToken is null || step.FencingToken >= (key?.FencingToken ?? 0))
+            && (step.FencingToken is null || step.FencingToken >= Content.FencingTokenOf(step.Key))
             && (step.Kind != StepKind.Decrement || !(WholeNumbers.Of(key) < step.Amount));
     }
 

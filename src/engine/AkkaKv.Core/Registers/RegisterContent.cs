@@ -43,6 +43,9 @@ public sealed record RegisterContent(
 
     public RecordedId? IdOf(string id) => Ids.FirstOrDefault(known => known.Id == id) ?? RecordedIds.Find(Tree, id);
 
+    /// <summary>The largest fencing token with which a key was written, also for a while after it is gone; 0 for none.</summary>
+    public long FencingTokenOf(ReadOnlyMemory<byte> name) => KeyOf(name)?.FencingToken ?? Tree.UploadOf(name)?.FencingToken ?? 0;
+
     public LockEntry? LockOf(ReadOnlyMemory<byte> name) => Locks.FirstOrDefault(entry => entry.Name.Span.SequenceEqual(name.Span));
 
     public RegisterContent With(AttemptMark mark) =>

@@ -28,7 +28,7 @@ internal sealed class RegisterUpload(RegisterContent content, KeyWrites keys, Re
         if (step.Number <= known?.Steps)
             return content;
         long writtenAt = known?.Steps > 0 ? known.WrittenAtMillis : Math.Clamp(step.Content.WrittenAtMillis, 0, nowMillis);
-        var next = new KeyUpload(step.Id, step.Number, writtenAt, nowMillis + IdleMillisMax);
+        var next = new KeyUpload(step.Id, step.Number, writtenAt, nowMillis + IdleMillisMax).InPlaceOf(Tree.UploadOf(name));
         bool isNext = step.Number == known?.Steps + 1;
         return step.Verb switch
         {
@@ -65,7 +65,7 @@ internal sealed class RegisterUpload(RegisterContent content, KeyWrites keys, Re
 
     private RegisterContent Commit(KeyUpload upload, long fencingToken)
     {
-        var put = new StrongStep(StepKind.Put, name) { FencingToken = Math.Max(fencingToken, content.KeyOf(name)?.FencingToken ?? 0) };
+        var put = new StrongStep(StepKind.Put, name) { FencingToken = Math.Max(fencingToken, content.FencingTokenOf(name)) };
         RegisterContent swapped = content with { Tree = Tree.Swapped(name, keys.Dot).WithUpload(name, upload, keys.Dot) };
         return keys.StoreVisible(swapped, put, swapped.Tree.RootOf(name), upload.WrittenAtMillis);
     }
