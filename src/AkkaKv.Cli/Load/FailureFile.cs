@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using AkkaKv.Api.Spelling;
 using AkkaKv.Cli.Output;
 
@@ -10,6 +11,7 @@ namespace AkkaKv.Cli.Load;
 internal sealed class FailureFile(string path) : IDisposable
 {
     private readonly LineFile _file = new("--failed", path);
+    private readonly ConcurrentDictionary<string, bool> _keys = new(StringComparer.Ordinal);
     private volatile bool _wasWritten;
 
     public string Path { get; } = path;
@@ -24,6 +26,15 @@ internal sealed class FailureFile(string path) : IDisposable
             recordBase64 = Convert.ToBase64String(item.Source.Span);
         _file.Write(JsonText.LineOf(new FailedRecord(item.Line, item.Key, outcome, reason, item.Header, record, recordBase64)));
         _wasWritten = true;
+        if (item.Key is not null)
+            _keys[item.Key] = true;
+    }
+
+    /// <summary>Adds a loaded record if its key is in the file already, so that a load of the file ends with the later value.</summary>
+    public void Follow(LoadItem loaded)
+    {
+        if (_wasWritten && _keys.ContainsKey(loaded.Key!))
+            Write(loaded, "loaded", "it replaces an earlier record of its key in this file");
     }
 
     /// <summary>Removes the records of an earlier load, when this one has no failed records.</summary>
@@ -39,7 +50,7 @@ internal sealed class FailureFile(string path) : IDisposable
 /// <summary>A line of the file.</summary>
 /// <param name="Line">The line on which the record begins in the file that was loaded.</param>
 /// <param name="Key">The record's key; null when it is malformed.</param>
-/// <param name="Outcome">malformed, not-attempted or indeterminate.</param>
+/// <param name="Outcome">malformed, not-attempted, indeterminate or loaded.</param>
 /// <param name="Reason">The reason.</param>
 /// <param name="Header">The header line of a CSV file; null for JSON Lines.</param>
 /// <param name="Record">The original record; null when it is not text or was too long.</param>

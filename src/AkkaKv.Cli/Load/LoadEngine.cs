@@ -191,6 +191,7 @@ internal sealed class LoadEngine(
         Interlocked.Exchange(ref _unavailableInARow, 0);
         counts.CountAcknowledged();
         acks?.Write(item.Key!);
+        failures.Follow(item);
     }
 
     private void Failed(LoadItem item, KvError error)

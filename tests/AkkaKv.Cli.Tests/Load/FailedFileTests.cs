@@ -19,6 +19,20 @@ public sealed class FailedFileTests : IDisposable
         _scratch.Dispose();
     }
 
+    [Fact]
+    public async Task A_load_of_the_failed_file_does_not_undo_a_later_record_of_the_same_key()
+    {
+        string file = _scratch.Write("in.csv", "id,note\n1,first\n1,last\n");
+        int puts = 0;
+        _store.Before = request => request.Method == "PUT" && Interlocked.Increment(ref puts) == 1 ? Refusal : null;
+        (await CliRun.AgainstAsync(_store, "load", file, "--key", "id", "--bucket", "b")).Code.ShouldBe(ExitCode.LoadIncomplete);
+
+        var again = await CliRun.AgainstAsync(_store, "load", file + ".failed.jsonl", "--key", "id", "--bucket", "b");
+
+        again.Code.ShouldBe(ExitCode.Ok, again.Error);
+        (await CliRun.AgainstAsync(_store, "get", "1", "--bucket", "b")).Out.ShouldContain("last");
+    }
+
     [Theory]
     [InlineData("in.csv", "id,note\n1,\"two\nlines, a \"\"quote\"\"\"\n2,ok\n3,\n4,a,b\n", "4,ab")]
     [InlineData("in.csv", "id,note\r1,\"two\rlines\"\r2,ok\r3,\r4,a,b\r", "4,ab")]
