@@ -53,7 +53,9 @@ public interface IKeyValueStore
 /// <param name="Value">The bytes, at most <see cref="KvLimits.ValueBytesMax"/>; may be empty.</param>
 /// <param name="ContentType">The type of the bytes, at most 255 visible ASCII characters; null names none.</param>
 /// <param name="Context">The context of the writer's last read. Null makes the value concurrent with all others.</param>
-/// <param name="ExpiresAt">When the value stops being visible; null is never.</param>
+/// <param name="ExpiresAt">
+/// When the value stops being visible. Null takes the bucket's default lifetime, if any; <see cref="DateTimeOffset.MaxValue"/> is never.
+/// </param>
 /// <param name="LastWriteWins">
 /// True replaces all values that the coordinating replica holds, and counts the discarded ones. Null takes the bucket's setting.
 /// </param>

@@ -12,6 +12,8 @@ namespace AkkaKv.AspNetCore;
 internal sealed class KvWrites(
     IAkkaKvNode store, BodyReader bodies, RequestGate gate, WriteWindow window, RefusalPace refusals, TimeProvider clock)
 {
+    private const string Never = "never";
+
     private readonly LargeReads reads = new(store, gate.Responses);
 
     public WriteWindow Window => window;
@@ -206,6 +208,12 @@ internal sealed class KvWrites(
         {
             return Problems.InvalidQuery(
                 "ttl", $"the header {KvHeaders.Expires} as well", "the only place for the expiry", null);
+        }
+
+        if (values == Never)
+        {
+            expiry = DateTimeOffset.MaxValue;
+            return null;
         }
 
         return life is { } duration ? AddLife(duration, out expiry) : ReadInstant(headers, KvHeaders.Expires, out expiry);

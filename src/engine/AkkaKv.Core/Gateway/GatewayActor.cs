@@ -109,7 +109,7 @@ public sealed class GatewayActor : Actor
     private void OnStrong(IActorContext context, GatewayStrongRequest strong)
     {
         StrongRequest request = _offers.IsDraining ? strong.Request.WaitingAtMost(TimeSpan.Zero) : strong.Request;
-        request = DefaultExpiry.AddTo(request, Options.Agreed, context.ClusterNow);
+        request = strong.IsPassedOn ? request : DefaultExpiry.AddTo(request, Options.Agreed, context.ClusterNow);
         KvError? error = StrongChecks.Check(request, Options.Limits) ?? _planner.NotServing() ?? _planner.Shed(context)
             ?? _planner.NotFounded() ?? StrongChecks.CheckLevel(request, Ring.Formats)
             ?? _planner.CheckClock(context, request.Steps.Max(static step => step.ExpiresAt));

@@ -19,7 +19,7 @@ internal static class Parameters
         KvHeaders.Cluster => Of(Text(), "The id of the cluster."),
         KvHeaders.Context => Of(Text(), "Names the values that the client has seen. A write with it replaces them."),
         KvHeaders.Coordinator => Of(Text(), "The node that coordinated the request."),
-        KvHeaders.Expires => Of(Text("date-time"), "When the value stops being visible."),
+        KvHeaders.Expires => Of(Text(), "The time when the value stops being visible. In a PUT, `never` overrides a default."),
         KvHeaders.Id => Of(Text(), "A write that is repeated with this id takes effect once. For updates and strong keys."),
         KvHeaders.Node => Of(Text(), "The name of the node that responds."),
         KvHeaders.OriginalTime => Of(Text("date-time"), "When a copied value was first written."),
