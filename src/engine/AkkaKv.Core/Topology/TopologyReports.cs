@@ -42,5 +42,5 @@ internal sealed class TopologyReports(
         news.RefusalIn(Current.Epoch),
         proposing.LastFailure,
         ChangeBlockers.UnknownDirectory(context.Self.Node, entry.IsHeldBack),
-        ChangeBlockers.Of(Current, Everyone, statuses, context.Now));
+        StagedChanges.Has(Everyone, context.Self.Node) ? ChangeBlockers.Of(Current, Everyone, statuses, context.Now) : Reason.None);
 }

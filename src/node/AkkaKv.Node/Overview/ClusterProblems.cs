@@ -18,6 +18,10 @@ internal static class ClusterProblems
     public static ClusterProblem[] Of(
         ClusterOverview overview, MemberDetails own, IReadOnlyList<NodeAnswer> answers, KvError? noPlan, NodeOptions options)
     {
+        // The members close their connections to a node that has left, which says nothing about them.
+        if (!overview.Members.Any(static one => one.Member.Self || one.Member.Reachable))
+            return [new(Warning, overview.Node, $"{overview.Node} is not a member, and reaches none.", overview.Changes.Waiting)];
+
         var listed = ProblemList.Of(overview.Changes, answers, overview.Node, overview.At, showsRestarts: true)
             .ToLookup(static problem => problem.Node, StringComparer.Ordinal);
         List<ClusterProblem> problems =
