@@ -66,6 +66,7 @@ internal static class AkkaKvRoutes
         shared.Listings.Guard(listings);
         RouteGroupBuilder routing = routes.MapGroup("");
         new RoutingRoute(node, clock, shared.RedisPort).Map(routing);
+        new StreamRoutes(node).Map(routing);
         new RouteGate(() => node.Value.Limits.RequestsInFlightMax, ClientLimit, shared.CountShed, isForClients: true).Guard(routing);
         RouteGroupBuilder watches = routes.MapGroup("");
         new WatchRoutes(node, shared.Stopping).Map(watches);

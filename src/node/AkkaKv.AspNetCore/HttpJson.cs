@@ -55,6 +55,8 @@ internal sealed record WelcomeBody(string Product, string Version, IReadOnlyList
 [JsonSerializable(typeof(IdsBody))]
 [JsonSerializable(typeof(LeaseOrder))]
 [JsonSerializable(typeof(ReleaseOrder))]
+[JsonSerializable(typeof(StreamEntryOrder))]
+[JsonSerializable(typeof(StreamEntryBody))]
 [JsonSerializable(typeof(ClientLease))]
 [JsonSerializable(typeof(ClientRelease))]
 [JsonSerializable(typeof(SnowflakeBody))]

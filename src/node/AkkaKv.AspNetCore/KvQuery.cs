@@ -10,6 +10,7 @@ internal enum KvQueryScope
     Update,
     Delete,
     Placement,
+    Key,
     Batch,
     List,
     Count,

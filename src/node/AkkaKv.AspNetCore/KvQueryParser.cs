@@ -15,6 +15,7 @@ internal static class KvQueryParser
     private static readonly string[] UpdateNames = ["n", "r", "w", "quorum", "timeout", "key", "ttl"];
     private static readonly string[] DeleteNames = ["n", "r", "w", "quorum", "timeout", "key"];
     private static readonly string[] PlacementNames = ["n", "key"];
+    private static readonly string[] KeyNames = ["key"];
     private static readonly string[] BatchNames = ["n", "r", "w", "quorum", "timeout"];
     private static readonly string[] ListNames = ["prefix", "from", "before", "sorted", "descending", "cursor", "limit"];
     private static readonly string[] CountNames = ["prefix", "from", "before", "cursor"];
@@ -186,6 +187,7 @@ internal static class KvQueryParser
         KvQueryScope.List => ListNames,
         KvQueryScope.Count => CountNames,
         KvQueryScope.Watch => WatchNames,
+        KvQueryScope.Key => KeyNames,
         _ => PlacementNames,
     };
 

@@ -122,6 +122,8 @@ internal sealed class KvNode : NodeService, IObservedNode, ILocalNode, IBackupRe
 
     KvResult<IClusterObserver> IObservedNode.Observer => _observer.Value;
 
+    KvResult<ICommandStore> IObservedNode.Commands => KvResult<ICommandStore>.Success(Peers.Commands);
+
     TimeSpan ILocalNode.ClockCorrection => Loops[0].ClockCorrection;
 
     long ILocalNode.KeysEvicted => _runtime.CountedByActors[(int)Counter.KeysEvicted];

@@ -1,5 +1,6 @@
 using AkkaKv.Api;
 using AkkaKv.Api.Backups;
+using AkkaKv.Serving;
 using AkkaKv.Serving.Budget;
 using AkkaKv.Serving.Overview;
 
@@ -34,6 +35,8 @@ internal sealed class StartingNodeService
     public IAccessControl? Access { get; set; }
 
     public KvResult<IClusterObserver> Observer => (inner as IObservedNode)?.Observer ?? NotReady();
+
+    public KvResult<ICommandStore> Commands => (inner as IObservedNode)?.Commands ?? NotReady();
 
     public TimeSpan ClockCorrection => (inner as ILocalNode)?.ClockCorrection ?? TimeSpan.Zero;
 

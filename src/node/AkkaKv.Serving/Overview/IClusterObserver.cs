@@ -8,6 +8,9 @@ internal interface IObservedNode
 {
     /// <summary>Fails while the node starts or stops.</summary>
     KvResult<IClusterObserver> Observer { get; }
+
+    /// <inheritdoc cref="Observer"/>
+    KvResult<ICommandStore> Commands { get; }
 }
 
 /// <summary>The requests of the dashboard that one node passes on to the others. The caller checks the permissions.</summary>
