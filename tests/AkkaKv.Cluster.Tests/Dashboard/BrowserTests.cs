@@ -20,6 +20,12 @@ public sealed class BrowserTests(ITestOutputHelper output)
     [ToolFact(Tools)]
     public Task Buckets_keys_and_large_values_are_browsed_page_by_page() => RunAsync("keys.mjs");
 
+    [ToolFact(Tools)]
+    public Task Edits_lose_nothing_without_a_question_and_report_what_happened() => RunAsync("edits.mjs");
+
+    [ToolFact(Tools)]
+    public Task The_rows_of_collections_are_found_added_edited_and_removed() => RunAsync("rows.mjs");
+
     private async Task RunAsync(string script)
     {
         using var work = new TempDirectory();

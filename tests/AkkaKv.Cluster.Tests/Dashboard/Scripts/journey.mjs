@@ -23,7 +23,7 @@ await run({
     await see(/All is well.*no keys yet.*3 of 3/);
     await record('1. Open the dashboard');
     await tour('Empty', {
-      Overview: /Copies of keys 0 Dead keys 0 Internal records \d/,
+      Overview: /Keys 0 0 with their copies Dead keys 0 Internal records \d/,
       Keys: /Open any key/,
       Members: /(\d ready .* 0 keys.*){3}/,
       Ring: /Moving 0 Under-replicated 0/,
@@ -67,7 +67,7 @@ await run({
     await second.waitFor('/ids/snowflake?count=7');
     const { id } = await second.json('POST', '/cluster/checkpoints');
     await withReads(() => tour('Data', {
-      Overview: /Requests a second [1-9].*Copies of keys 303/,
+      Overview: /Requests a second [1-9].*Keys 101 303 with their copies/,
       Keys: /(node-\d current.*){3}/,
       Members: /101 keys.*\d dead, \d+ internal.*Suspicion.*node-2 \d.*Gossip.*node-3 \d/,
       Ring: /(node-\d 2\d 4\d 100 % ){3}/,
@@ -187,7 +187,7 @@ await run({
     await press('Abort');
     await press('spare will never respond: do not wait for it', 'checkbox');
     await confirm('akkakv');
-    await see(/No change is staged/);
+    await see(/has ended, and all is as before.*No change is staged/);
     assert.equal((await first.json('GET', '/cluster/changes')).members.length, 3);
   },
 
@@ -199,9 +199,12 @@ await run({
     await record('7. Plan a fourth node');
     await audit('Plan', 'dark');
     await fourth.waitFor('/alive');
+    await page.evaluate(() => new MutationObserver(() => { window.hasWarned ||= document.body.textContent.includes('The change waits'); })
+      .observe(document.body, { childList: true, subtree: true }));
     await press('Commit');
     await confirm('akkakv');
-    await see(/No change is staged/);
+    await see(/The change is complete. The members are node-1, node-2, node-3, node-4.*No change is staged/);
+    assert.equal(await page.evaluate(() => window.hasWarned), false);
     await go('Overview');
     await see(/All is well.*4 of 4/);
     await record('8. Four nodes');
@@ -212,12 +215,38 @@ await run({
     await see(new RegExp((await fourth.json('GET', '/cluster/ring')).owners[5].join(' ')), card('One partition'));
   },
 
+  async 'Twelve members have twelve colours'() {
+    for (let number = 5; number <= 12; number++) {
+      const endpoint = new Node(5).endpoint.replace('127.0.0.1', `127.0.0.${number}`);
+      const member = { name: `later-${number}`, endpoint, http: '', zone: '', weight: 1 };
+      await first.json('POST', '/cluster/changes', { kind: 'join', node: member.name, member });
+    }
+    await go('Changes');
+    await see(/later-12/, card('After'));
+    const colours = await card('After').locator('.name .swatch').evaluateAll(all => all.map(one => getComputedStyle(one).backgroundColor));
+    assert.equal(new Set(colours).size, 12);
+    await first.json('POST', '/cluster/abort', {});
+  },
+
+  async 'A node that has left says so, and nothing about the others'() {
+    await first.json('POST', '/cluster/changes', { kind: 'leave', node: fourth.name });
+    await first.json('POST', '/cluster/commit', { epoch: (await first.json('GET', '/cluster/plan')).epoch });
+    await see(/The members are node-1, node-2, node-3\./);
+    await open(fourth);
+    await see(/node-4 is not a member.*node-4 left the cluster.*Open the dashboard of node-1 node-2 node-3/);
+    assert.doesNotMatch(await page.locator('main').innerText(), /unreachable/);
+    await open(first);
+    await see(/All is well.*3 of 3/);
+    return /503.*buckets/;
+  },
+
   async 'The page reports the loss of its own node, and reconnects'() {
     await first.kill();
-    await see(/not live.*Its figures are from/);
+    await see(/not live.*node-1 does not respond.*Its figures are from/);
+    await see(/node-1 \S+ unreachable.*node-2 \S+ unknown/, card('Members'));
     assert.equal(await named('link', 'node-2').getAttribute('href'), `${second.url}/ui/`);
     first.start();
     await see(/\d live/);
-    return /Failed to load resource.*cluster\/overview/;
+    return /Failed to load resource.*(cluster\/overview|buckets)/;
   },
 });

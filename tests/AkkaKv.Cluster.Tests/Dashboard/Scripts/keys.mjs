@@ -1,13 +1,11 @@
 // The key browser on one node, and the charts of a page that opens late.
 import assert from 'node:assert/strict';
-import { connect } from 'node:net';
-import { text as readText } from 'node:stream/consumers';
 import { audit } from './audit.mjs';
 import { card, confirm, jump, named, open, page, press, record, run, see, type } from './browser.mjs';
-import { Node, options, until } from './nodes.mjs';
+import { Node, until } from './nodes.mjs';
+import { redis, redisPort } from './redis.mjs';
 
 const node = new Node(1);
-const redisPort = Number(options.port) + 1;
 const structured = 'application/vnd.akkakv.structured+json';
 const range = length => Array.from({ length }, (_, index) => `${index}`.padStart(4, '0'));
 const names = title => card(title).locator('tbody th').allInnerTexts();
@@ -68,35 +66,32 @@ await run({
 
   async 'A large collection is read page by page'() {
     await jump('Keys', '/shop/catalog');
-    await see(/map 3,002 items.*9007199254740993.*0022" Previous/, card('Items'));
+    await see(/map 3,002 items.*9007199254740993.*field 0022 Edit Remove Previous/, card('Items'));
     await audit('A collection');
     await record('A collection');
     await press('Next page');
-    await see(/Value f0023 /, card('Items'));
+    await see(/Actions 25 f0023 /, card('Items'));
     await press('Previous page');
     await press('Open a/b');
-    await see(/list 60 items Position Value 0 "0000"/, card('Items'));
+    await see(/list 60 items.*Position Value Actions 0 0000 /, card('Items'));
     await press('Up');
     await see(/3,002 items/, card('Items'));
     assert.equal(await named('button', 'Save').count(), 0);
   },
 
   async 'A stream shows its entries, its groups and their lag, and no editor'() {
-    const commands = [
-      ...range(30).map((_, at) => `xadd orders ${at + 1}-1 item tea`), 'xadd orders 31-2 item <b>thé</b> raw "\\xff\\r\\n"',
-      'xgroup create orders packers 0', 'xreadgroup group packers ann count 11 streams orders >', 'xack orders packers 1-1', 'quit', '',
-    ];
-    const redis = connect(redisPort, '127.0.0.1');
-    redis.write(commands.join('\r\n'));
-    assert.doesNotMatch(await readText(redis), /^-/m);
+    await redis(
+      ...range(30).map((_, at) => `xadd orders ${at + 1}-1 item tea`),
+      ['xadd', 'orders', '31-2', 'item', '<b>thé</b>', 'raw', Buffer.from([255, 13, 10])],
+      'xgroup create orders packers 0', 'xreadgroup group packers ann count 11 streams orders >', 'xack orders packers 1-1');
     await jump('Keys', '/db0/orders');
-    await see(/31 items.*31-2.* item: <b>thé<\/b> raw: %ff%0d%0a 30-1.* item: tea/, card('Entries'));
+    await see(/31 items.*31-2.* item: <b>thé<\/b> raw: %ff%0d%0a Remove 1 30-1.* item: tea/, card('Entries'));
     await see(/packers 1 10 20 11-1/, card('Consumer groups'));
     assert.equal(await page.locator('textarea').count(), 0);
     await audit('A stream');
     await record('A stream');
     await press('Next page');
-    await see(/Fields 6-1/, card('Entries'));
+    await see(/Actions 25 6-1/, card('Entries'));
   },
 
   async 'Siblings are paged, and a long value unfolds'() {

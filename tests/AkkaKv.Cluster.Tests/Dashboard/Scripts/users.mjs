@@ -93,6 +93,7 @@ await run({
     await jump('Keys', '/raw/lines');
     await choose('Type', 'text');
     await act('Save', /does not convert/);
+    await choose('Type', 'bytes');
     assert.equal((await stored('/raw/lines')).text, 'a\r\nb');
     await node.send('PUT', '/kv/raw?key=%20a%20b%20', 'cafe', 'text/csv; charset=iso-8859-1');
     await jump('Keys', '/raw/%20a%20b%20');
@@ -135,6 +136,7 @@ await run({
     await see(/9007199254740995/, card('Values'));
     await type('Value', 'many');
     await act('Save', /must be a whole number/);
+    await type('Value', '9007199254740995');
   },
 
   async 'A time to live survives an edit, and can be changed and removed'() {
@@ -191,8 +193,12 @@ await run({
     await logInWith('guest', ['read@typed/s']);
     const refusals = Object.fromEntries(views.map(view => [view, /guest lacks the permission operator/]));
     await tour('No rights', { ...refusals, Keys: /lacks the permission read/ }, { key: '/typed/list', audited: ['Overview'] });
-    await jump('Keys', '/typed/set');
+    await jump('Keys');
+    await see(/set set 2 items/, card('Your keys in typed that begin with s'));
+    assert.doesNotMatch(await page.locator('main').innerText(), /No bucket has keys/);
+    await press('set', 'link');
     await see(/milk tea/);
+    await act('Remove tea', /lacks the permission write/);
     await act('Save', /lacks the permission write/);
     await act('Delete', /lacks the permission delete/);
     await press('Log out');

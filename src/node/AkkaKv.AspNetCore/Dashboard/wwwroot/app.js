@@ -5,12 +5,12 @@ import { delay } from './core/http.js';
 import { hasToken, loadSession, logOut, refusal } from './core/session.js';
 import { refresh, state } from './core/state.js';
 import { button, checkbox, select } from './parts/controls.js';
-import { badge, banner, empty, link, row } from './parts/layout.js';
+import { badge, banner, empty, link, prose, row } from './parts/layout.js';
 import { akkaView } from './views/akka.js';
 import { changesView } from './views/changes.js';
 import { eventsView } from './views/events.js';
 import { idsView } from './views/ids.js';
-import { followKey, keysView } from './views/keys.js';
+import { followKey, hasUnsavedText, keysView } from './views/keys.js';
 import { loginView } from './views/login.js';
 import { maintenanceView } from './views/maintenance.js';
 import { membersView } from './views/members.js';
@@ -69,7 +69,18 @@ function content(view) {
   if (!state.session.user) return loginView();
   if (view === 'Keys') return keysView();
   if (refusal('operator')) return banner('warning', refusal('operator'), h('p', link('keys', 'Open the keys that you may read')));
-  return state.overview ? views[view](state.overview) : empty('Waiting for the first report…');
+  if (!state.overview) return empty('Waiting for the first report…');
+
+  // A node that has left knows nothing about the members.
+  const { members, problems: [outside] } = state.overview;
+  if (members.some(({ member }) => member.self || member.reachable)) return views[view](state.overview);
+  return banner('warning', outside.text, prose(outside.advice), otherDashboards('Open the dashboard of', state.overview));
+}
+
+function otherDashboards(text, overview) {
+  const others = overview?.members.map(({ member }) => member).filter(member => !member.self && /^https?:/.test(member.httpEndpoint)) ?? [];
+  return others.length > 0
+    && row(text, others.map(member => h('a', { href: `${member.httpEndpoint.replace(/\/$/, '')}/ui/` }, member.name)));
 }
 
 const sidebar = (view, problems) => h('header',
@@ -88,23 +99,23 @@ const connection = ({ cluster, node, at }) => row(
   state.failure ? badge('error', 'not live') : settings.isPaused ? badge('warning', 'paused') : badge('good', 'live'),
   checkbox('Pause', settings, 'isPaused'));
 
-function failureBanner({ failure, overview }) {
-  const others = overview?.members.map(({ member }) => member).filter(member => !member.self && /^https?:/.test(member.httpEndpoint)) ?? [];
-  return h('div', { role: 'alert' }, banner('error', failure,
-    `The page reconnects by itself.${overview ? ` Its figures are from ${time(overview.at)}.` : ''}`,
-    others.length > 0 && row('Or open the dashboard of',
-      others.map(member => h('a', { href: `${member.httpEndpoint.replace(/\/$/, '')}/ui/` }, member.name)))));
-}
+const failureBanner = ({ failure, overview }) => h('div', { role: 'alert' }, banner('error', failure,
+  `The page reconnects by itself.${overview ? ` Its figures are from ${time(overview.at)}.` : ''}`,
+  otherDashboards('Or open the dashboard of', overview)));
 
 const notice = ({ tone, text }) => banner(tone, text, tone !== 'good' && row(button('Dismiss', () => refresh({ notice: undefined }))));
 const checkSession = () => loadSession().catch(error => refresh({ failure: error.message }));
 
 document.addEventListener('statechange', draw);
 addEventListener('accessrefused', checkSession);
+addEventListener('beforeunload', event => hasUnsavedText() && event.preventDefault());
 addEventListener('hashchange', ({ oldURL }) => {
   state.notice = undefined;
   draw();
   if (viewOf(new URL(oldURL).hash) !== viewOf(location.hash)) focusHeading();
 });
+
+// Values expire without an event.
+setInterval(() => document.hidden || refresh(), 1000);
 
 for (await checkSession(); !state.session; await checkSession()) await delay(1000);

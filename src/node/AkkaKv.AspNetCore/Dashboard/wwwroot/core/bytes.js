@@ -24,4 +24,6 @@ const escaped = letter => `\\u{${letter.codePointAt(0).toString(16)}}`;
 export const visible = text => text.replace(/[\p{Cc}\p{Cf}]/gu, escaped);
 
 /** Also escapes the spaces that a page would drop, and those that only look like ordinary ones. */
-export const keyText = bytes => visible(toText(bytes) ?? toPercent(bytes)).replace(/(?<=^| ) | $|[^\S ]/g, escaped);
+export const exactText = text => visible(text).replace(/(?<=^| ) | $|[^\S ]/g, escaped) || '(empty)';
+
+export const keyText = bytes => exactText(toText(bytes) ?? toPercent(bytes));

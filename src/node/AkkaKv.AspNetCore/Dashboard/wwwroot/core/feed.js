@@ -1,6 +1,6 @@
 import { sum } from './format.js';
 import { call, subscribe } from './http.js';
-import { refresh, state } from './state.js';
+import { notify, refresh, state } from './state.js';
 
 const historyMillis = 600_000;
 const samplesMax = 300;
@@ -9,15 +9,34 @@ let stop;
 /** Starts or stops the stream of overviews. */
 export function followOverview(isWanted) {
   if (isWanted) {
-    stop ??= subscribe('cluster/overview', receive, error => refresh({ failure: error.message }));
+    stop ??= subscribe('cluster/overview', receive, fail);
   } else if (stop) {
     stop();
     stop = undefined;
   }
 }
 
+// The last overview is from the silent node itself, so it calls that node reachable.
+function fail({ message, isSilent }) {
+  const own = isSilent && state.overview?.members.find(({ member }) => member.self);
+  if (own) own.member.reachable = false;
+  refresh({ failure: isSilent && state.overview ? `${state.overview.node} does not respond to this page.` : message });
+}
+
+// A short change may begin and end between two overviews.
+function reportEnd(before, after) {
+  const layoutOf = ({ members, n, datacenters }) => JSON.stringify([n, datacenters,
+    members.map(({ name, endpoint, zone, datacenter, weight }) => [name, endpoint, zone, datacenter, weight])]);
+  const hasChanged = layoutOf(before) !== layoutOf(after);
+  if (after.phase !== 'settled' || (before.phase === 'settled' && !hasChanged)) return;
+  const names = after.members.map(({ name }) => name).join(', ');
+  state.endedChange = `The change ${hasChanged ? 'is complete' : 'has ended, and all is as before'}. The members are ${names}.`;
+  if (state.notice?.tone !== 'error') notify('good', state.endedChange);
+}
+
 function receive(overview, isFirst) {
-  const { members, operations } = overview;
+  const { members, operations, changes } = overview;
+  if (state.overview) reportEnd(state.overview.changes, changes);
   const sample = {
     at: Date.parse(overview.at),
     followsGap: isFirst,
@@ -28,6 +47,7 @@ function receive(overview, isFirst) {
     hints: new Map(members.flatMap(({ member, details }) =>
       details?.report.hints.map(({ target, keys }) => [`${member.name} ${target}`, keys]) ?? [])),
     operations: byName(operations),
+    changeProgress: `${changes.phase} ${changes.progress.map(({ partitionsDone, keysMoved }) => partitionsDone + keysMoved)}`,
   };
   const earlier = state.samples.filter(({ at }) => at < sample.at && at > sample.at - historyMillis);
   refresh({ overview, samples: [...earlier, sample].slice(-samplesMax), failure: undefined });

@@ -4,7 +4,7 @@ const silenceMillisMax = 10_000;
 
 export const delay = millis => new Promise(resolve => setTimeout(resolve, millis));
 
-/** Sends a request to the node of this page. A failure is an Error with a text for the user. */
+/** Sends a request to the node of this page. A failure is an Error with a text for the user, and a response's `status` and `outcome`. */
 export async function request(method, path, { json, body, headers, signal = AbortSignal.timeout(requestMillisMax) } = {}) {
   const token = sessionStorage.getItem('akkakv.token');
   const message = new Request(`../${path}`, {
@@ -20,12 +20,14 @@ export async function request(method, path, { json, body, headers, signal = Abor
     },
   });
   const response = await fetch(message).catch(() => {
-    throw new Error(`The node did not respond.${method === 'GET' ? '' : ' A change may still take effect: check before you repeat it.'}`);
+    const doubt = method === 'GET' || path === 'batch/get' ? '' : ' A change may still take effect: check before you repeat it.';
+    throw Object.assign(new Error(`The node at ${location.host} did not respond.${doubt}`), { isSilent: true });
   });
   if (response.status < 400) return response;
   if (response.status === 401 || response.status === 403) dispatchEvent(new Event('accessrefused'));
   const problem = await response.json().catch(() => ({}));
-  throw new Error(problem.detail ?? `The node responded with status ${response.status}. See its log.`);
+  const error = new Error(problem.detail ?? `The node responded with status ${response.status}. See its log.`);
+  throw Object.assign(error, { status: response.status, outcome: problem.outcome });
 }
 
 export const call = async (method, path, options) => (await request(method, path, options)).json();

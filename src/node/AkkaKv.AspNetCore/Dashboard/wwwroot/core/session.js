@@ -50,7 +50,16 @@ export function refusal(permission, entry) {
   return `${user} lacks the permission ${permission}${entry ? ' for this key' : ''}. Ask an administrator for a role that grants it.`;
 }
 
+/** The prefixes that the user may read in buckets that are otherwise closed. */
+export const readablePrefixes = () => (state.session.grants ?? []).map(partsOf)
+  .filter(({ permissions, bucket, prefix }) => prefix && permissions.includes('read') && refusal('read', { bucket, key: [] }));
+
+function partsOf(grant) {
+  const [, names = '', bucket, prefix = ''] = /^([a-z,]+)@([^/]+)(?:\/(.*))?$/.exec(grant) ?? [];
+  return { permissions: names.split(','), bucket, prefix };
+}
+
 function covers(grant, permission, { bucket, key }) {
-  const [, names, granted, prefix = ''] = /^([a-z,]+)@([^/]+)(?:\/(.*))?$/.exec(grant) ?? [];
-  return granted === bucket && names.split(',').includes(permission) && fromText(prefix).every((byte, index) => key[index] === byte);
+  const { permissions, bucket: granted, prefix } = partsOf(grant);
+  return granted === bucket && permissions.includes(permission) && fromText(prefix).every((byte, index) => key[index] === byte);
 }

@@ -3,10 +3,10 @@ import { h } from '../core/dom.js';
 
 // A bucket becomes a part of paths, so a link must not be able to name "..".
 export const bucketPattern = '(strong:)?[\\w\\-][\\w.\\-]{0,63}';
-const hashPattern = new RegExp(`^#/keys/(?<bucket>${bucketPattern})/(?<key>.+)$`);
+const hashPattern = new RegExp(`^#/keys/(?<bucket>${bucketPattern})(?:/(?=.)|\\?key=$)(?<key>.*)$`);
 const listingPattern = new RegExp(`^#/keys/(?<bucket>${bucketPattern})/?(\\?prefix=(?<prefix>.*))?$`);
 
-export const hashOf = ({ bucket, key }) => `#/keys/${bucket}/${toPercent(key)}`;
+export const hashOf = ({ bucket, key }) => `#/keys/${bucket}${key.length > 0 ? `/${toPercent(key)}` : '?key='}`;
 
 export function addressOf(hash) {
   const { bucket, key } = hashPattern.exec(hash)?.groups ?? {};

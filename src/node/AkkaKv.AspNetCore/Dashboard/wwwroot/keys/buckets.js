@@ -1,9 +1,11 @@
 import { h } from '../core/dom.js';
 import { bytes, count, duration, number } from '../core/format.js';
 import { call } from '../core/http.js';
+import { readablePrefixes, refusal } from '../core/session.js';
 import { button } from '../parts/controls.js';
 import { card, row, table } from '../parts/layout.js';
 import { Pager } from '../parts/pager.js';
+import { listingHashOf } from './address.js';
 
 /**
  * @typedef {{ name: string, keys?: number, bytes?: number, n: number, r: number, w: number, lastWriteWins: boolean,
@@ -12,8 +14,11 @@ import { Pager } from '../parts/pager.js';
 
 const rowsMax = 100;
 
-/** @param {string} name */
-export const bucketLink = name => h('a.prose', { href: `#/keys/${name}` }, name);
+/** @param {string} name A user who may read only a prefix of this bucket gets the keys of that prefix. */
+export function bucketLink(name) {
+  const granted = readablePrefixes().find((/** @type {{ bucket: string }} */ { bucket }) => bucket === name);
+  return h('a.prose', { href: listingHashOf(granted ?? { bucket: name, prefix: '' }) }, name);
+}
 
 /** @type {Record<string, (bucket: Bucket) => string>} */
 export const bucketFigures = {
@@ -34,7 +39,9 @@ export class BucketList {
   });
 
   view() {
-    const whenEmpty = 'No bucket has keys yet. Open any key to give it a first value: a bucket needs no setup.';
+    const whenEmpty = refusal('read') && refusal('operator')
+      ? 'You may not read a whole bucket that has keys.'
+      : 'No bucket has keys yet. Open any key to give it a first value: a bucket needs no setup.';
     const nameOf = (/** @type {Bucket} */ { name }) => name;
     return card('Buckets', this.#pager.view(({ rows, total }) => [
       table(rows, { Bucket: (/** @type {Bucket} */ { name }) => bucketLink(name), ...bucketFigures }, { whenEmpty, keyOf: nameOf }),

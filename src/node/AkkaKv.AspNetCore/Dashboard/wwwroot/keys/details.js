@@ -7,7 +7,9 @@ import { badge, banner, card, columns, empty, link, nodeName, note, row, table }
 import { pageButtons } from '../parts/pager.js';
 import { ringPicture } from '../parts/ring.js';
 import { bucketLink } from './buckets.js';
-import { editorCard, updateCard } from './editor.js';
+import { confirmDiscard, editorCard } from './editor.js';
+import { expiryBadge } from './expiry.js';
+import { updateCard } from './update.js';
 
 const previewLettersMax = 1000;
 const previewLinesMax = 30;
@@ -23,7 +25,7 @@ export function entryDetails(entry) {
     failure && h('div', { role: 'alert' }, banner('error', 'The key could not be read.', failure)),
     placement ? columns(
       values && h('div.stack', valuesCard(entry), entry.items?.view(), editorCard(entry),
-        values.length === 1 && !entry.isStream && updateCard(entry)),
+        values.length === 1 && updateCard(entry)),
       h('div.stack', placementCard(entry), watchCard(entry))) : !failure && empty('Reading…'),
   ];
 }
@@ -33,7 +35,8 @@ function valuesCard(entry) {
   const first = entry.firstValue < values.length ? entry.firstValue : 0;
   const end = Math.min(first + valuesMax, values.length);
   const turnTo = firstValue => () => Object.assign(entry, { firstValue });
-  function choose(value) {
+  async function choose(value) {
+    if (!await confirmDiscard(entry)) return;
     entry.edit(value);
     document.querySelector('textarea').focus();
   }
@@ -44,7 +47,7 @@ function valuesCard(entry) {
     values.slice(first, end).map((value, index) => h('div.value', { key: value.tag },
       h('div.row.spread',
         row(badge('info', value.data || value.type === 'stream' ? value.type : 'structured'), h('code', value.tag),
-          value.expiresAt && badge('warning', `expires ${date(value.expiresAt)}`)),
+          expiryBadge(value.expiresAt)),
         values.length > 1 && value.data && !entry.isStream && button(`Choose value ${first + index + 1}`, () => choose(value))),
       !value.isPaged && preview(value),
       h('small', value.data && `${bytes(value.data.length)}, `, value.contentType ?? 'no content type',
@@ -62,8 +65,10 @@ function preview(value) {
   ];
 }
 
+// A structured value keeps the version of its last ordered write as a tombstone, which deletes nothing of it.
 const heldBy = ({ versions = [], entries }) => versions.length === 0 && !entries ? unknown : [
-  versions.map(version => h('div', h('code', version.tag), version.deleted && ' (deleted)')),
+  versions.filter(version => !(entries && version.deleted))
+    .map(version => h('div', h('code', version.tag), version.deleted && ' (deleted)')),
   entries > 0 && `a structured value of ${count(entries, 'part')}`,
 ];
 

@@ -1,56 +1,78 @@
-import { visible } from '../core/bytes.js';
+import { exactText, visible } from '../core/bytes.js';
 import { h } from '../core/dom.js';
-import { count, date, number } from '../core/format.js';
+import { count, number } from '../core/format.js';
 import { request } from '../core/http.js';
+import { refusal } from '../core/session.js';
 import { button } from '../parts/controls.js';
 import { badge, card, row, table } from '../parts/layout.js';
-import { Pager } from '../parts/pager.js';
+import { expiryBadge } from './expiry.js';
+import { Finder, scan, scanLimit } from './finder.js';
 import { parsePage } from './json.js';
+import { nouns, Rows, stepOf } from './rows.js';
 
 /**
- * @typedef {{ rank: number, name?: string, value?: string, expiresAt?: string, omitted?: boolean }} Item
- * @typedef {{ kind: string, count?: number, value?: string, items?: Item[], next?: string }} Page
+ * @typedef {import('./rows.js').Item} Item
+ * @typedef {{ kind: string, count: number, value?: string, items?: Item[], nextCursor?: string, context?: string }} Read
+ * @typedef {Read & { next?: string, isByName?: boolean }} Page
  */
 
 const itemsMax = 25;
 const lettersMax = 200;
 
+/** @param {string} text */
+const shortened = text => text.length > lettersMax ? `${text.slice(0, lettersMax)}…` : text;
+
+/** @param {Item} item A string is shown as its text, and anything else as JSON. */
+const textOf = ({ value = '' }) => value.startsWith('"') ? JSON.parse(value) : value;
+
 /** A structured value, one collection and one page at a time. */
 export class Items {
   /** @type {string[]} */
   #steps = [];
-  #target;
-  #pager;
+  #entry;
+  #finder;
 
-  /** @param {string} target The path and query of the key. */
-  constructor(target) {
-    this.#target = target;
-    this.#pager = this.#pagerOf('');
+  /** @param {import('./entry.js').Entry} entry */
+  constructor(entry) {
+    this.#entry = entry;
+    this.#finder = this.#finderOf('');
   }
 
   read() {
-    return this.#pager.read();
+    return this.#finder.read();
   }
 
   view() {
     const steps = this.#steps;
     return card('Items',
       steps.length > 0 && row(button('Up', () => this.#open(steps.slice(0, -1))), h('code', visible(steps.join('')))),
-      this.#pager.view(page => page.value === undefined ? this.#table(page) : h('pre', visible(page.value))));
+      this.#finder.view(page => page.value === undefined ? this.#table(page) : h('pre', visible(page.value))));
   }
 
   /** @param {Page} page */
-  #table({ kind, count: total = 0, items = [] }) {
-    const isNamed = kind !== 'list' && kind !== 'conflict';
+  #table(page) {
+    const { kind, items = [], isByName } = page;
+    const path = this.#steps.join('');
+    const has = async (/** @type {string} */ member) => Boolean((await this.#read(path, { member })).items?.length);
+    const rows = nouns[kind] === undefined ? undefined : new Rows(this.#entry, kind, path, has);
+    const refused = refusal('write', this.#entry);
+
     /** @type {Record<string, (item: Item) => unknown>} */
-    const cells = {
-      [isNamed ? 'Name' : 'Position']: ({ name, rank, expiresAt }) =>
-        [h('span.prose', name === undefined ? number(rank) : visible(name)), expiresAt && h('small', `expires ${date(expiresAt)}`)],
-    };
+    const cells = {};
+    if (!isByName) cells.Position = ({ rank }) => number(rank);
+    if (kind !== 'list' && rows) cells.Name = ({ name = '' }) => h('span.prose', shortened(exactText(name)));
     if (kind !== 'set') cells[kind === 'sorted-set' ? 'Score' : 'Value'] = item => this.#valueOf(kind, item);
+    if (rows) {
+      cells.Actions = item => row(
+        !item.omitted && button('Edit', () => rows.edit(item), { label: `Edit ${rows.nameOf(item)}`, refusal: refused }),
+        button('Remove', () => rows.remove(item, page), { label: `Remove ${rows.nameOf(item)}`, refusal: refused }));
+    }
     return [
-      row(badge(kind === 'conflict' ? 'warning' : 'info', kind.replace('-', ' ')), count(total, 'item')),
-      h('div.items', table(items, cells, { keyOf: (/** @type {Item} */ { name, rank }) => name ?? rank })),
+      h('div.row.spread',
+        row(badge(rows ? 'info' : 'warning', kind.replace('-', ' ')), count(page.count, 'item')),
+        rows && button(`New ${nouns[kind]}`, () => rows.add(), { refusal: refused })),
+      rows && h('div.finder', this.#finder.controls(kind === 'list' ? 'any part' : 'start of a name')),
+      h('div.items', table(items, cells, { whenEmpty: this.#finder.whenEmpty, keyOf: ({ name, rank }) => name ?? rank })),
     ];
   }
 
@@ -58,29 +80,61 @@ export class Items {
    * @param {string} kind
    * @param {Item} item
    */
-  #valueOf(kind, { rank, name, value = '', omitted }) {
-    const step = `${kind === 'conflict' ? '/$conflict' : ''}/${name?.replaceAll('~', '~0').replaceAll('/', '~1') ?? rank}`;
-    return [
-      h('code', visible(value.slice(0, lettersMax)), value.length > lettersMax && '… '),
-      (omitted || value.length > lettersMax) && button('Open', () => this.#open([...this.#steps, step]), { label: `Open ${name ?? rank}` }),
-    ];
+  #valueOf(kind, item) {
+    const { rank, name, value = '', omitted, expiresAt } = item;
+    const step = `${kind === 'conflict' ? '/$conflict' : ''}${stepOf(name ?? `${rank}`)}`;
+    const opens = omitted || value.length > lettersMax || /^(\[|{(?!"\$(counter|flag)"))/.test(value);
+    return row(
+      !omitted && (value.startsWith('"') ? h('span.prose', shortened(exactText(textOf(item)))) : h('code', shortened(visible(value)))),
+      expiryBadge(expiresAt),
+      opens && kind !== 'sorted-set' && button('Open', () => this.#open([...this.#steps, step]), { label: `Open ${name ?? rank}` }));
   }
 
   /** @param {string[]} steps */
   #open(steps) {
     this.#steps = steps;
-    this.#pager = this.#pagerOf(steps.join(''));
+    this.#finder = this.#finderOf(steps.join(''));
   }
 
   /**
    * @param {string} path
-   * @returns {Pager<Page>}
+   * @returns {Finder<Page>}
    */
-  #pagerOf(path) {
-    return new Pager(async cursor => {
-      const place = `${path && `&path=${encodeURIComponent(path)}`}${cursor ? `&cursor=${encodeURIComponent(cursor)}` : ''}`;
-      const page = parsePage(await (await request('GET', `${this.#target}&limit=${itemsMax}${place}`)).text());
+  #finderOf(path) {
+    /** @type {Finder<Page>} */
+    const finder = new Finder(async ({ text, start }, cursor) => {
+      const page = text === ''
+        ? await this.#read(path, { limit: itemsMax, ...cursor ? { cursor } : start > 0 && { start } })
+        : await this.#search(path, finder.page?.kind, text, cursor);
       return { ...page, next: page.nextCursor };
     });
+    return finder;
+  }
+
+  /**
+   * Names are sorted, so their search reads only its matches. A sorted set keeps its names in a map of its own.
+   * @param {string} path
+   * @param {string | undefined} kind
+   * @param {string} text
+   * @param {string} [cursor]
+   * @returns {Promise<Page>}
+   */
+  async #search(path, kind, text, cursor) {
+    const isMatch = (/** @type {Item} */ item) => textOf(item).includes(text);
+    if (kind === 'list') return scan(from => this.#read(path, { limit: scanLimit, cursor: from }), isMatch, cursor);
+    const range = { limit: itemsMax, from: text, to: `${text}\u{10ffff}`, cursor };
+    return kind === 'sorted-set' ? { ...await this.#read(`${path}/$sorted`, range), kind, isByName: true } : this.#read(path, range);
+  }
+
+  /**
+   * @param {string} path
+   * @param {Record<string, string | number | undefined>} query
+   * @returns {Promise<Read>}
+   */
+  async #read(path, query) {
+    const parts = Object.entries({ path: path || undefined, ...query })
+      .map(([name, text]) => text === undefined ? '' : `&${name}=${encodeURIComponent(text)}`);
+    const response = await request('GET', this.#entry.target + parts.join(''));
+    return { ...parsePage(await response.text()), context: response.headers.get('X-AkkaKv-Context') ?? undefined };
   }
 }

@@ -1,4 +1,4 @@
-import { fromText, toPercent, visible } from '../core/bytes.js';
+import { exactText, fromText, toPercent } from '../core/bytes.js';
 import { h } from '../core/dom.js';
 import { bytes, count, date, millis, sum, unknown } from '../core/format.js';
 import { call } from '../core/http.js';
@@ -7,7 +7,7 @@ import { confirmByName } from '../parts/confirm.js';
 import { button } from '../parts/controls.js';
 import { badge, card, link, row, table, tiles } from '../parts/layout.js';
 import { Pager } from '../parts/pager.js';
-import { keyLink, nameOf } from './address.js';
+import { hashOf, keyLink, nameOf } from './address.js';
 import { bucketFigures } from './buckets.js';
 import { structuredType } from './types.js';
 
@@ -55,15 +55,24 @@ export class KeyListing {
   view() {
     const { bucket, prefix } = this;
     const info = this.#pager.page?.info;
-    const options = { whenEmpty: 'No keys found.', keyOf: (/** @type {Row} */ key) => toPercent(nameOf(key)) };
     return [
       h('div.row.spread', h('h2', link('keys', 'Buckets'), ` / ${bucket}`), row(
         button('Read again', () => this.read()),
         button('Empty the bucket', () => this.#empty(), { style: 'danger', refusal: refusal('delete', { bucket, key: [] }) }))),
       info && tiles(Object.fromEntries(Object.entries(bucketFigures).map(([name, of]) => [name, of(info)]))),
-      card(prefix ? `Keys that begin with ${visible(prefix)}` : 'All keys',
-        this.#pager.view(({ rows }) => table(rows, { Key: (/** @type {Row} */ key) => keyLink(bucket, key), ...cells }, options))),
+      this.keysCard(prefix ? `Keys that begin with ${exactText(prefix)}` : 'All keys'),
     ];
+  }
+
+  /** @param {string} title */
+  keysCard(title) {
+    const { bucket, prefix } = this;
+    const options = { whenEmpty: 'No keys found.', keyOf: (/** @type {Row} */ key) => toPercent(nameOf(key)) };
+    return card(title, this.#pager.view(({ rows, next }) => [
+      table(rows, { Key: (/** @type {Row} */ key) => keyLink(bucket, key), ...cells }, options),
+      prefix && rows.length === 0 && !next
+        && h('p', h('a.prose', { href: hashOf({ bucket, key: fromText(prefix) }) }, `Open the key ${exactText(prefix)} to create it`)),
+    ]));
   }
 
   /** @param {string | undefined} cursor */
@@ -85,8 +94,10 @@ export class KeyListing {
     const { bucket } = this;
     const content = () => `This deletes all keys of ${bucket}${this.prefix && ', not only the listed ones'}. It cannot be undone.`;
     if (!await confirmByName({ title: `Empty ${bucket}`, name: bucket, content })) return undefined;
-    await call('DELETE', `buckets/${bucket}/keys`);
+    const failure = await call('DELETE', `buckets/${bucket}/keys`).then(() => undefined, error => error);
     await this.#pager.read([undefined]);
+    if (failure?.outcome === 'not-attempted') throw new Error(`Nothing was deleted. ${failure.message}`);
+    if (failure) throw new Error(`The bucket may be emptied, wholly or in part. ${failure.message}`);
     return 'Emptied.';
   }
 }

@@ -3,8 +3,12 @@ import { fromBase64, fromText, keyText } from '../core/bytes.js';
 import { h } from '../core/dom.js';
 import { count, date, number } from '../core/format.js';
 import { request } from '../core/http.js';
-import { card, table } from '../parts/layout.js';
+import { refusal } from '../core/session.js';
+import { button } from '../parts/controls.js';
+import { card, row, table } from '../parts/layout.js';
 import { Pager } from '../parts/pager.js';
+import { addEntry, removeEntry } from './entries.js';
+import { Finder, scan, scanLimit } from './finder.js';
 
 /**
  * @typedef {{ rank: number, name: string, value: unknown }} Row
@@ -30,30 +34,42 @@ const idText = id => `${id >> 64n}-${BigInt.asUintN(64, id)}`;
 const shortText = bytes => bytes.length > bytesMax ? `${keyText(bytes).slice(0, bytesMax)}…` : keyText(bytes);
 
 /** @param {Row} row An array of RESP with the names and the values of the fields. */
-function entryOf({ name, value }) {
+function entryOf({ rank, name, value }) {
   const text = String(value);
   const bytes = text.startsWith('base64:') ? fromBase64(text.slice('base64:'.length)) : fromText(text);
   const parts = [];
   let at = bytes.indexOf(10) + 1;
-  while (at < bytes.length && parts.length < 2 * fieldsMax) {
+  while (at < bytes.length) {
     const start = bytes.indexOf(10, at) + 1;
     const end = start + Number(new TextDecoder().decode(bytes.subarray(at + 1, start)));
-    parts.push(shortText(bytes.subarray(start, end)));
+    parts.push(bytes.subarray(start, end));
     at = end + 2;
   }
-  return { id: BigInt(`0x${name.slice(2)}`), parts, isCut: at < bytes.length };
+  return { rank, id: BigInt(`0x${name.slice(2)}`), parts };
 }
+
+/** @type {(text: string) => (stored: Row) => boolean} */
+const matcherOf = text => stored => {
+  const { id, parts } = entryOf(stored);
+  return idText(id).startsWith(text) || parts.some(part => new TextDecoder().decode(part).includes(text));
+};
+
+/** @param {Uint8Array[]} parts */
+const fieldsOf = parts => [
+  parts.slice(0, 2 * fieldsMax).map((name, at) => at % 2 === 0 && h('div', h('code', `${shortText(name)}: ${shortText(parts[at + 1])}`))),
+  parts.length > 2 * fieldsMax && '…',
+];
 
 /** The entries of a stream, newest first, and its consumer groups. */
 export class Stream {
-  #target;
+  #entry;
   #entries;
   #groups;
 
-  /** @param {string} target The path and query of the key. */
-  constructor(target) {
-    this.#target = target;
-    this.#entries = new Pager(cursor => this.#readEntries(cursor));
+  /** @param {import('./entry.js').Entry} entry */
+  constructor(entry) {
+    this.#entry = entry;
+    this.#entries = new Finder((sought, cursor) => this.#readEntries(sought, cursor));
     this.#groups = new Pager(cursor => this.#readGroups(cursor));
   }
 
@@ -70,14 +86,19 @@ export class Stream {
   }
 
   view() {
+    const refused = refusal('write', this.#entry);
     return [
-      card('Entries', this.#entries.view(({ length, entries }) => [
-        h('p', `${count(length, 'item')}, newest first`),
+      card('Entries', this.#entries.view(({ length, newest, entries }) => [
+        h('div.row.spread',
+          h('p', `${count(length, 'item')}, newest first`), button('New entry', () => addEntry(this.#entry), { refusal: refused })),
+        h('div.finder', this.#entries.controls('id or any part')),
         h('div.items', table(entries, {
+          Position: ({ rank }) => number(Math.max(0, newest - rank)),
           Id: ({ id }) => [h('code', idText(id)), id >> 64n <= lastMillis && h('small', date(Number(id >> 64n)))],
-          Fields: ({ parts, isCut }) => [
-            parts.map((name, at) => at % 2 === 0 && h('div', h('code', `${name}: ${parts[at + 1]}`))), isCut && '…'],
-        })),
+          Fields: ({ parts }) => fieldsOf(parts),
+          Actions: ({ id }) =>
+            row(button('Remove', () => removeEntry(this.#entry, idText(id)), { label: `Remove ${idText(id)}`, refusal: refused })),
+        }, { whenEmpty: this.#entries.whenEmpty, keyOf: ({ id }) => idText(id) })),
       ])),
       card('Consumer groups', this.#groups.view(({ groups }) => table(groups, {
         Group: group => h('span.prose', group.name),
@@ -89,10 +110,17 @@ export class Stream {
     ];
   }
 
-  /** @param {string} [cursor] */
-  async #readEntries(cursor) {
-    const { items = [], nextCursor } = await this.#readRows({ from: 'e/', to: 'e/~', reverse: 'true', limit: `${entriesMax}`, cursor });
-    return { entries: items.map(entryOf), length: await this.#count('e/', 'e/~'), next: nextCursor };
+  /**
+   * @param {import('./finder.js').Sought} sought
+   * @param {string} [cursor]
+   */
+  async #readEntries({ text, start }, cursor) {
+    const all = { from: 'e/', to: 'e/~', reverse: 'true' };
+    const { items = [], nextCursor } = await (text === ''
+      ? this.#readRows({ ...all, limit: `${entriesMax}`, ...cursor ? { cursor } : { start: `${start}` } })
+      : scan(from => this.#readRows({ ...all, limit: `${scanLimit}`, cursor: from }), matcherOf(text), cursor));
+    const newest = (await this.#readRows({ ...all, limit: '1' })).items?.[0]?.rank ?? 0;
+    return { entries: items.map(entryOf), newest, length: await this.#count('e/', 'e/~'), next: nextCursor };
   }
 
   /** @param {string} [cursor] */
@@ -126,6 +154,6 @@ export class Stream {
 
   /** @param {Record<string, string | undefined>} query */
   #readRows(query) {
-    return readPage(this.#target, { path: '/$stream', ...query });
+    return readPage(this.#entry.target, { path: '/$stream', ...query });
   }
 }

@@ -18,6 +18,18 @@ export function checked(text, pattern, rule) {
 }
 
 export const wholeNumber = text => checked(text, /^-?\d+$/, 'a whole number');
+
+export function checkedLifetime(text) {
+  if (/^\d+(\.\d+)?(ms|[smhd])$/.test(text.trim()) && parseFloat(text) > 0) return text.trim();
+  throw new Error(`"${text}" is no lifetime. Write a number above 0 and its unit, as in 30s, 10m, 12h or 7d. Nothing was changed.`);
+}
+
+/** A textarea would change control characters such as CR. */
+export const isEditable = text => !/[^\P{Cc}\n\t]/u.test(text);
+
+// A character that reorders text would garble the editor.
+const jsonEscape = text => text.replace(/[^]/g, unit => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`);
+
 const lines = text => text.split('\n').filter(Boolean);
 const joined = items => items.every(item => typeof item === 'string' && /^\P{Cc}+$/u.test(item)) ? items.join('\n') : undefined;
 const structured = (hint, show, encode) => ({ contentType: structuredType, hint, show, encode: text => fromText(encode(text)) });
@@ -34,15 +46,15 @@ export const types = {
     json => json.startsWith('[') ? joined(JSON.parse(json)) : undefined, text => JSON.stringify(lines(text))),
   flag: structured('true or false',
     json => /^{"\$flag":(\w+)}$/.exec(json)?.[1], text => `{"$flag":${checked(text, /^(true|false)$/, 'true or false')}}`),
-  document: structured('{"visits": {"$counter": 1}}', json => json, checkedJson),
+  document: structured('{"visits": {"$counter": 1}}', json => json.replace(/\p{Cf}/gu, jsonEscape), checkedJson),
 };
 
-/** The type and text from which the editor can write the same value again. A textarea would change control characters such as CR. */
+/** The type and text from which the editor can write the same value again. */
 export function decode({ data, contentType = '' }) {
   const text = toText(data);
   if (contentType === structuredType) {
     return Object.entries(types).map(([type, { show }]) => ({ type, text: show?.(text) })).find(shown => shown.text !== undefined);
   }
-  if (text === undefined || /[^\P{Cc}\n\t]/u.test(text)) return { type: 'bytes', text: toBase64(data) };
+  if (text === undefined || !isEditable(text)) return { type: 'bytes', text: toBase64(data) };
   return { type: /[/+]json\b/.test(contentType) ? 'JSON' : 'text', text };
 }

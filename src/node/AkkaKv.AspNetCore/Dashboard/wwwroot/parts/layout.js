@@ -2,6 +2,8 @@ import { h } from '../core/dom.js';
 import { state } from '../core/state.js';
 
 const colours = 8;
+const furtherColours = new CSSStyleSheet();
+document.adoptedStyleSheets = [furtherColours];
 
 export const card = (title, ...content) => h('section.card', { 'aria-label': title }, h('h2', title), content);
 export const columns = (...cards) => h('div.columns', cards);
@@ -22,11 +24,16 @@ export const prose = text => h('span.prose', text.split(/'(akkakv [^']+)'/).map(
 export const progress = (done, total, text) =>
   [h('progress', { max: 1, value: total > 0 ? done / total : 0, 'aria-label': text }), h('small', text)];
 
-/** A member has the same colour in all views. */
+/** A member has a colour of its own, the same in all views. */
 export function nodeTone(name) {
-  const { members = [], plan } = state.overview ?? {};
-  const index = [...new Set([...members.map(({ member }) => member.name), ...plan?.after.map(load => load.node) ?? []])].indexOf(name);
-  return index < 0 ? 'absent' : seriesTone(index);
+  const { members = [], changes } = state.overview ?? {};
+  const others = changes ? [...changes.members, ...changes.next ?? [], ...changes.staged.flatMap(change => change.member ?? [])] : [];
+  const index = [...new Set([...members.map(({ member }) => member), ...others].map(member => member.name))].indexOf(name);
+
+  // Steps of the golden angle keep any number of hues apart.
+  for (let next = colours + furtherColours.cssRules.length; next <= index; next++)
+    furtherColours.insertRule(`.series-${next} { --tone: oklch(${next % 2 ? 0.56 : 0.7} 0.16 ${next * 137.5 % 360}); }`);
+  return index < 0 ? 'absent' : `series-${index}`;
 }
 
 /**

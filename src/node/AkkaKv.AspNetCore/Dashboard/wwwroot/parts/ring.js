@@ -14,7 +14,7 @@ export function ringPicture({ owners, moving = [], underReplicated = [] }, { poi
   const held = partitionsByOwner(owners);
   const pitch = (outerRadius - innerRadius) / Math.max(2, held.size);
   const isDown = name => state.overview.members.some(({ member }) => member.name === name && !member.reachable);
-  const toneOf = name => isDown(name) ? 'absent' : nodeTone(name);
+  const toneOf = name => `${nodeTone(name)}${isDown(name) ? '.down' : ''}`;
   const track = (tone, partitions, radius, width) => h(`path.${tone}`, { d: arcs(partitions, total, radius), 'stroke-width': width });
   const hasPointer = pointed !== undefined;
   const label = hasPointer ? `Partition ${pointed} belongs to ${owners[pointed].join(', ')}` : `A ring of ${count(total, 'partition')}`;

@@ -5,7 +5,7 @@ import { refusal } from '../core/session.js';
 import { state } from '../core/state.js';
 import { confirmByName } from '../parts/confirm.js';
 import { button, checkbox } from '../parts/controls.js';
-import { badge, banner, card, columns, empty, nodeName, progress, prose, row, table } from '../parts/layout.js';
+import { badge, banner, card, columns, empty, nodeName, note, progress, prose, row, table } from '../parts/layout.js';
 import { ringPicture } from '../parts/ring.js';
 import { describeChange, joinCard, stageCard } from './staging.js';
 
@@ -16,10 +16,13 @@ const phases = {
   settled: 'Done',
 };
 
+const stallMillis = 15_000;
+
 export function changesView(overview) {
   const { changes, ring, plan } = overview;
   const isRunning = changes.phase !== 'settled';
   return [
+    !isRunning && changes.staged.length === 0 && state.endedChange && banner('good', state.endedChange),
     isRunning ? runningCard(overview) : stagedCard(overview),
     ring.next && columns(
       card('Before', ringPicture({ owners: ring.owners }), plan && loadTable(plan.before)),
@@ -65,6 +68,13 @@ async function commit(name) {
     && (await call('POST', 'cluster/commit', { json: { epoch: plan.epoch } })).detail;
 }
 
+// The node also names the members that simply work.
+function isStalled({ members }) {
+  const { at, changeProgress } = state.samples.at(-1);
+  const since = state.samples[state.samples.findLastIndex(sample => sample.changeProgress !== changeProgress) + 1];
+  return members.some(({ member }) => !member.reachable) || at - since.at > stallMillis;
+}
+
 function runningCard(overview) {
   const { phase, takenBack, waiting, progress: reports, epoch } = overview.changes;
   const current = Object.keys(phases).indexOf(phase);
@@ -72,7 +82,7 @@ function runningCard(overview) {
   return card(takenBack ? 'Reverting the change' : 'Running change',
     h('ol.steps', Object.entries(phases).map(([name, text], index) =>
       h(index <= current ? 'li.info' : 'li', { 'aria-current': index === current && 'step' }, text, h('small', name)))),
-    waiting && banner('warning', 'The change waits.', prose(waiting)),
+    waiting && (isStalled(overview) ? banner('warning', 'The change waits.', prose(waiting)) : note(waiting)),
     table(reports, {
       Member: report => nodeName(report.node),
       Progress: ({ partitionsDone, partitions }) => progress(partitionsDone, partitions, `${partitionsDone} of ${partitions} partitions`),

@@ -1,5 +1,6 @@
 import { between, date, number, sum } from '../core/format.js';
-import { badge, card, nodeName, note, table, tiles } from '../parts/layout.js';
+import { badge, card, columns, nodeName, note, table, tiles } from '../parts/layout.js';
+import { decodeCard, schemesCard } from './schemes.js';
 
 export function idsView({ at, ids, changes: { workers }, members }) {
   const issued = entry => entry?.details && (entry.details.report.counters.ids_issued ?? 0);
@@ -9,6 +10,7 @@ export function idsView({ at, ids, changes: { workers }, members }) {
       'Worker numbers of nodes': `${number(workers.length)} of ${number(ids?.workers)}`,
       'Horizon of Snowflake ids': [between(at, ids?.horizon), note(`The time bits end ${date(ids?.horizon)}.`)],
     }),
+    columns(schemesCard(), decodeCard()),
     card('Leases', note('A node issues Snowflake ids until its lease ends. It renews the lease halfway, which needs a majority.'),
       table(workers, {
         Holder: lease => nodeName(lease.node),

@@ -4,7 +4,9 @@ import { refusal } from '../core/session.js';
 import { addressOf, bucketPattern, hashOf, listingHashOf, listingOf } from '../keys/address.js';
 import { BucketList } from '../keys/buckets.js';
 import { entryDetails } from '../keys/details.js';
+import { confirmDiscard } from '../keys/editor.js';
 import { Entry } from '../keys/entry.js';
+import { GrantedKeys } from '../keys/grants.js';
 import { KeyListing } from '../keys/listing.js';
 import { button, fields, form, input, submit } from '../parts/controls.js';
 import { banner, card } from '../parts/layout.js';
@@ -18,24 +20,46 @@ let shown = {};
 /** Kept while one of its keys is open, so that the way back leads to the same page. */
 let lastListing;
 
+let isAsking = false;
+
+export const hasUnsavedText = () => Boolean(shown.entry?.hasEdits || document.querySelector('dialog textarea'));
+
 /** Opens what the page's address names, and closes the key before. */
 export function followKey(hash) {
   if (hash === shown.hash) return;
+  if (hash === location.hash && shown.entry?.hasEdits) {
+    askBeforeLeaving();
+    return;
+  }
   if (shown.entry) shown.entry.isWatched = false;
   const [address, listed] = [addressOf(hash), listingOf(hash)];
-  shown = { hash, ...address ? openKey(address) : listed ? openListing(listed) : hash.startsWith('#/keys') && { list: new BucketList() } };
+  shown = { hash, ...address ? openKey(address) : listed ? openListing(listed) : hash.startsWith('#/keys') && openBuckets() };
 }
 
+// The browser has changed the address already, so the page returns to the key until the user has decided.
+async function askBeforeLeaving() {
+  history.pushState(null, '', shown.hash);
+  if (isAsking) return;
+  isAsking = true;
+  const leaves = await confirmDiscard(shown.entry);
+  isAsking = false;
+  if (leaves) history.back();
+}
+
+const openBuckets = () => ({ list: new BucketList(), granted: new GrantedKeys() });
+
 export function keysView() {
-  const { hash, entry, list, refused } = shown;
+  const { hash, entry, list, granted, refused } = shown;
   return [
     card('Find or create a key',
-      form(() => go(hashOf({ bucket: search.bucket, key: fromText(search.key) })), fields(
+      form(() => go(listingHashOf({ bucket: search.bucket, prefix: search.key })), fields(
         input('Bucket', search, 'bucket', { required: true, pattern: bucketPattern, title: bucketRule }),
-        input('Key or prefix', search, 'key', { required: true }),
-        submit('Open'),
-        button('List keys', () => go(listingHashOf({ bucket: search.bucket, prefix: search.key })))))),
-    refused ? banner('warning', refused) : h('div.stack', { key: hash }, entry ? entryDetails(entry) : list?.view()),
+        input('Key or prefix', search, 'key'),
+        submit('List keys'),
+        button('Open', () => go(hashOf({ bucket: search.bucket, key: fromText(search.key) })), {
+          refusal: search.key === '' ? 'Enter the name of the key.' : undefined,
+        })))),
+    refused ? banner('warning', refused) : h('div.stack', { key: hash }, entry ? entryDetails(entry) : [granted?.view(), list?.view()]),
   ];
 }
 

@@ -2,6 +2,7 @@ import { h } from '../core/dom.js';
 import { between, bytes, count, duration, millis, number, percent, unknown } from '../core/format.js';
 import { call } from '../core/http.js';
 import { refusal } from '../core/session.js';
+import { state } from '../core/state.js';
 import { chart } from '../parts/chart.js';
 import { confirmByName } from '../parts/confirm.js';
 import { button } from '../parts/controls.js';
@@ -71,6 +72,7 @@ export function memberTable({ members, at }, moreCells) {
 
 function healthBadge({ member, details, silence }) {
   if (!member.reachable) return badge('error', member.health?.state === 'suspected' ? 'suspected' : 'unreachable');
+  if (state.failure) return note('unknown');
   if (!details) return [badge('warning', 'no report'), note(silence)];
   if (details.draining) return badge('warning', 'draining');
   return details.health.ready ? badge('good', 'ready') : badge('warning', 'not ready');

@@ -1,12 +1,28 @@
 import { h } from '../core/dom.js';
-import { bytes, number, sum } from '../core/format.js';
-import { state } from '../core/state.js';
+import { bytes, number, sum, unknown } from '../core/format.js';
+import { call } from '../core/http.js';
+import { refresh, state } from '../core/state.js';
 import { chart } from '../parts/chart.js';
-import { banner, card, columns, link, prose, tiles } from '../parts/layout.js';
+import { banner, card, columns, link, note, prose, tiles } from '../parts/layout.js';
 import { ringPicture } from '../parts/ring.js';
 import { memberTable } from './members.js';
 
 const severities = { error: 'Error', warning: 'Warning', info: 'Note' };
+
+const recountMillis = 10_000;
+const counted = { keys: undefined, copies: undefined, at: 0, isRunning: false };
+
+// The members report only their copies. A count asks the owners of all partitions, so it is repeated only when it may be outdated.
+function keyCount(copies) {
+  if (!counted.isRunning && !state.failure && (copies !== counted.copies || Date.now() - counted.at > recountMillis)) {
+    counted.isRunning = true;
+    call('GET', 'buckets').then(({ buckets }) => buckets.reduce((total, { keys }) => total + keys, 0), () => undefined).then(keys => {
+      Object.assign(counted, { keys, copies, at: Date.now(), isRunning: false });
+      refresh();
+    });
+  }
+  return counted.keys;
+}
 
 export function overviewView(overview) {
   const { members, ring } = overview;
@@ -16,9 +32,9 @@ export function overviewView(overview) {
     problemList(overview),
     userKeys === 0 && banner('info', 'The cluster has no keys yet.', h('p', link('keys/demo/greeting', 'Put a first key'))),
     tiles({
-      'Members reachable': `${members.filter(({ member }) => member.reachable).length} of ${members.length}`,
+      'Members reachable': state.failure ? unknown : `${members.filter(({ member }) => member.reachable).length} of ${members.length}`,
       'Requests a second': number(state.samples.at(-1).requests),
-      'Copies of keys': number(userKeys),
+      Keys: [number(keyCount(userKeys)), note(`${number(userKeys)} with their copies`)],
       'Dead keys': number(total('deadKeys')),
       'Internal records': number(total('internalKeys')),
       'Live data': bytes(total('liveBytes')),
