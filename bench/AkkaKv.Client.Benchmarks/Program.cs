@@ -3,9 +3,9 @@ using AkkaKv.Client.Benchmarks;
 using AkkaKv.Client.Options;
 
 // Reads one command a line, and writes one line of JSON for each. A broken promise ends the process with an exception.
-if (args is not [("rate" or "soak") and var mode, var version, var urls])
+if (args is not [("rate" or "soak" or "operations") and var mode, var version, var urls])
 {
-    Console.Error.WriteLine("Run bench/compare/client.py or bench/soak/client.py, which start this program.");
+    Console.Error.WriteLine("Run client.py or interfaces.py of bench/compare, or bench/soak/client.py. They start this program.");
     return 2;
 }
 
@@ -15,7 +15,12 @@ var options = new AkkaKvClientOptions
     UseHttp2 = version == "2",
     CombineCalls = version != "1.1, not combined",
 };
-using IWorkload workload = mode == "rate" ? new RateWorkload(options) : new SoakWorkload(options);
+using IWorkload workload = mode switch
+{
+    "rate" => new RateWorkload(options),
+    "soak" => new SoakWorkload(options),
+    _ => version.StartsWith("akka", StringComparison.Ordinal) ? OperationWorkload.OverAkka(version) : OperationWorkload.OverHttp(options),
+};
 
 // The main thread waits for the input, so that no thread of the pool does.
 while (Console.ReadLine()?.Split(' ') is [var command, var number])

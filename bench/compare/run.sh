@@ -3,15 +3,19 @@
 # Everything listens on 127.0.0.1, on free ports, with its data in a temporary directory, and is stopped at the end.
 #   bench/compare/run.sh [--parts set get] [--base OTHER/AkkaKv.Server.dll]     the ratios of docs/reference/performance.md
 #   bench/compare/run.sh sweep --connections 1,50,256 --value-bytes 100,16384   every combination, also on Garnet and memcached
+#   bench/compare/run.sh commands GET HSET                                      any script of this folder by its name, with its options
 set -euo pipefail
 here=$(cd "$(dirname "$0")" && pwd)
 root=$(cd "$here/../.." && pwd)
 export DOTNET_NOLOGO=1 DOTNET_CLI_TELEMETRY_OPTOUT=1
 
-for project in src/AkkaKv.{Server,Cli} bench/AkkaKv.{Extensions,AkkaNet}.Benchmarks; do
+for project in src/AkkaKv.{Server,Cli} bench/AkkaKv.{Extensions,AkkaNet,Client}.Benchmarks; do
   dotnet build "$root/$project" -c Release -v q >&2
 done
 if [ "${1:-}" = sweep ]; then
   exec python3 "$here/compare.py" --root "$root" "${@:2}"
+fi
+if [ -f "$here/${1:-}.py" ]; then
+  exec python3 "$here/$1.py" "${@:2}"
 fi
 exec python3 "$here/ratios.py" "$@"
