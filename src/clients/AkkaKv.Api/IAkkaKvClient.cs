@@ -7,7 +7,7 @@ public interface IAkkaKvClient : IKeyValueStore, IStrongStore, IKeyLister, IKeyW
     /// <summary>Unique ids.</summary>
     IIdService Ids { get; }
 
-    /// <summary>Lists, configures and empties buckets. Akka's cluster client refuses these calls.</summary>
+    /// <summary>Lists, configures and empties buckets.</summary>
     IBucketAdmin Buckets { get; }
 
     /// <summary>Reads a key without its values: its context and the number of siblings.</summary>

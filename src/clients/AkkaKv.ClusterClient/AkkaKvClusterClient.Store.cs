@@ -7,18 +7,19 @@ namespace AkkaKv.ClusterClient;
 // The calls of IAkkaKvClient. Get, put and delete are explicit, because the methods with their names return the gateway's messages.
 public sealed partial class AkkaKvClusterClient
 {
-    // A poll at a contact that has died is noticed only when its wait is over. Akka also drops a response that takes 30 s.
+    // A poll at a contact that has died is noticed only when its wait is over.
     private static readonly TimeSpan PollWaitMax = TimeSpan.FromSeconds(5);
 
     private static readonly CallShape Query = CallShape.Repeatable(null) with { Queues = true };
 
-    private static readonly RefusingBucketAdmin NoBuckets =
-        new(RequestErrors.ChangeRefused("This client cannot manage buckets. Use AkkaKvClient, or the node in this process."));
+    // A page may wait for a scan and then for reads.
+    private static readonly CallShape Listing = Query with { Timeout = 2 * new KvLimits().RequestTimeout };
 
     /// <inheritdoc/>
     public IIdService Ids => this;
 
-    IBucketAdmin IAkkaKvClient.Buckets => NoBuckets;
+    /// <inheritdoc/>
+    public IBucketAdmin Buckets { get; }
 
     async ValueTask<KvResult<EntrySnapshot>> IKeyValueStore.GetAsync(
         EntryKey key, RequestOptions? options, CancellationToken cancellationToken)
@@ -49,9 +50,8 @@ public sealed partial class AkkaKvClusterClient
         bool mayRepeat = request.IsRead || request.Id is not null || request.IsOfLocks;
         TimeSpan wait = request.Steps is [{ WaitTime.Ticks: > 0 }] ? StrongStep.WaiterLeaseMax : TimeSpan.Zero;
         var shape = new CallShape(mayRepeat, request.Timeout) { IsRead = request.IsRead, Queues = true, Wait = wait };
-        var execute = new KvExecute(request) { ResultBytesMax = Limits.ValueBytesMax };
         var response = await _exchange.SendAsync<KvExecuteResponse>(
-            execute, shape, static one => one.Error, static error => new(null, error), cancellationToken);
+            new KvExecute(request), shape, static one => one.Error, static error => new(null, error), cancellationToken);
         return ResultOf(response.Result, response.Error);
     }
 
@@ -61,13 +61,20 @@ public sealed partial class AkkaKvClusterClient
         ArgumentNullException.ThrowIfNull(query?.Bucket, nameof(query));
         if (RequestCheck.Of(new EntryKey(query.Bucket, query.Prefix), null, Limits) is { } refusal)
             return refusal;
-
-        // A page may wait for a scan and then for reads.
-        CallShape shape = Query with { Timeout = 2 * Limits.RequestTimeout };
-        var list = new KvListKeys(query) { ResultBytesMax = Limits.ValueBytesMax };
         var response = await _exchange.SendAsync<KvKeysResponse>(
-            list, shape, static one => one.Error, static error => new(null, error), cancellationToken);
+            new KvListKeys(query), Listing, static one => one.Error, static error => new(null, error), cancellationToken);
         return ResultOf(response.Page, response.Error);
+    }
+
+    /// <inheritdoc/>
+    public async ValueTask<KvResult<KeyCount>> CountNextKeysAsync(KeyQuery query, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(query?.Bucket, nameof(query));
+        if (RequestCheck.Of(new EntryKey(query.Bucket, query.Prefix), null, Limits) is { } refusal)
+            return refusal;
+        var response = await _exchange.SendAsync<KvCountResponse>(
+            new KvCountKeys(query), Listing, static one => one.Error, static error => new(null, error), cancellationToken);
+        return ResultOf(response.Count, response.Error);
     }
 
     /// <inheritdoc/>
@@ -81,7 +88,7 @@ public sealed partial class AkkaKvClusterClient
         // An invalid wait is sent as it is, for the node's error.
         if (query.Wait > PollWaitMax && query.Wait <= WatchQuery.WaitMax)
             query = query with { Wait = PollWaitMax };
-        var poll = new KvPollEvents(query) { ResultBytesMax = Limits.ValueBytesMax };
+        var poll = new KvPollEvents(query);
         var response = await _exchange.SendAsync<KvEventsResponse>(
             poll, Query with { Wait = PollWaitMax }, static one => one.Error, static error => new(null, error), cancellationToken);
         return ResultOf(response.Page, response.Error);
@@ -89,23 +96,9 @@ public sealed partial class AkkaKvClusterClient
 
     async ValueTask<KvResult<IdBatch>> IIdService.NextAsync(IdScheme scheme, int count, CancellationToken cancellationToken)
     {
-        // The longest id is a UUID. The most ids of one call exceed Akka's default frame.
-        const int IdBytesMax = 40;
-        int partMax = count > IIdService.CountMax ? count : Math.Max(1, Limits.ValueBytesMax / IdBytesMax);
-        List<string> ids = [];
-        KvIdsResponse part;
-        do
-        {
-            var request = new KvNextIds(scheme, Math.Min(count - ids.Count, partMax));
-            part = await _exchange.SendAsync(request, Query, static one => one.Error, KvIdsResponse.Failed, cancellationToken);
-            ids.AddRange(part.Ids);
-        }
-        while (part.Ids.Count > 0 && ids.Count < count);
-
-        // The parts may be from different nodes.
-        if (count > partMax && scheme != IdScheme.UuidV4)
-            ids = [.. ids.OrderBy(static id => id.Length).ThenBy(static id => id, StringComparer.Ordinal)];
-        return ResultOf(new IdBatch(ids, part.Warning), part.Error);
+        var request = new KvNextIds(scheme, count);
+        KvIdsResponse made = await _exchange.SendAsync(request, Query, static one => one.Error, KvIdsResponse.Failed, cancellationToken);
+        return ResultOf(new IdBatch(made.Ids, made.Warning), made.Error);
     }
 
     async ValueTask<KvResult<SnowflakeInfo>> IIdService.DecodeAsync(long id, CancellationToken cancellationToken)

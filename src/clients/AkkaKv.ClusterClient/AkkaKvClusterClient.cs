@@ -38,9 +38,9 @@ public sealed partial class AkkaKvClusterClient : IAkkaKvClient, IIdService, IDi
         ArgumentNullException.ThrowIfNull(time);
         options.Check();
         SystemRequirements.Check(system);
-        Limits = new KvLimits(ValueBytesMax: SystemRequirements.ValueBytesMax(system));
         _link = new ReceptionistLink(system, options, time);
         _exchange = new GatewayExchange(_link, options, time);
+        Buckets = new BucketCalls(_exchange);
     }
 
     /// <summary>The fallback that the actor system's settings need: serializers of these messages and of Akka's client.</summary>
@@ -48,11 +48,8 @@ public sealed partial class AkkaKvClusterClient : IAkkaKvClient, IIdService, IDi
         .WithFallback(ClusterClientReceptionist.DefaultConfig())
         .WithFallback(DistributedPubSub.DefaultConfig());
 
-    /// <summary>
-    /// The limits on keys and values. The largest value follows from <c>akka.remote.dot-netty.tcp.maximum-frame-size</c> of
-    /// the actor system; the cluster may allow less.
-    /// </summary>
-    public KvLimits Limits { get; }
+    /// <summary>The limits that every cluster has by default. A larger value is sent too, and the node decides on it.</summary>
+    public KvLimits Limits { get; } = new();
 
     /// <summary>Starts a client with the system's clock and the defaults.</summary>
     /// <param name="system">Has a remote transport, and <see cref="Config"/> as a fallback of its settings.</param>
@@ -129,29 +126,27 @@ public sealed partial class AkkaKvClusterClient : IAkkaKvClient, IIdService, IDi
     private async ValueTask<KvGetResponse> ReadAsync(KvGet get, bool queues, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(get);
-        int roomBytes = Limits.ValueBytesMax - RequestCheck.ExcessOf(get.Key);
-        KvGet sent = get with { ValueBytesMax = Math.Min(get.ValueBytesMax ?? int.MaxValue, roomBytes) };
+        ArgumentNullException.ThrowIfNull(get.Key);
         CallShape shape = CallShape.Repeatable(get.Options.Timeout) with { Queues = queues };
         KvError? invalidPart = get.Options.Part is { } part ? PartErrors.RefusalOf(part) : null;
         if (!get.Key.CanExist && invalidPart is null)
             return new([], null, null) { Part = EntrySnapshot.Miss(get.Options).Part, Key = get.Key, CorrelationId = get.CorrelationId };
         KvGetResponse read = (RequestCheck.Of(get.Key, null, Limits) ?? invalidPart) is { } error
             ? KvGetResponse.Failed(error)
-            : await _exchange.SendAsync(sent, shape, response => response.Error, KvGetResponse.Failed, cancellationToken);
+            : await _exchange.SendAsync(get, shape, response => response.Error, KvGetResponse.Failed, cancellationToken);
         return read with { Key = get.Key, CorrelationId = get.CorrelationId };
     }
 
     private async ValueTask<KvWriteResponse> WriteAsync(IKvWriteRequest write, bool queues, CancellationToken cancellationToken)
     {
-        (RequestOptions options, CausalContext? context, int bytes) = write switch
+        (RequestOptions options, CausalContext? context) = write switch
         {
-            KvPut put => (put.Options, put.Put.Context, put.Put.Value.Length),
-            KvDelete delete => (delete.Options, delete.Context, 0),
+            KvPut put => (put.Options, put.Put.Context),
+            KvDelete delete => (delete.Options, delete.Context),
             _ => throw new ArgumentNullException(nameof(write)),
         };
         CallShape shape = CallShape.Write(options.Timeout) with { Queues = queues };
-        bytes += RequestCheck.ExcessOf(write.Key);
-        KvWriteResponse written = (RequestCheck.Of(write.Key, context, Limits) ?? RequestCheck.OfBytes(bytes, Limits)) is { } error
+        KvWriteResponse written = RequestCheck.Of(write.Key, context, Limits) is { } error
             ? KvWriteResponse.Failed(error)
             : await _exchange.SendAsync(write, shape, response => response.Error, KvWriteResponse.Failed, cancellationToken);
         return written with { Key = write.Key, CorrelationId = write.CorrelationId };

@@ -152,40 +152,14 @@ public sealed class AkkaKvClusterClientTests() : TestKit(Settings), IAsyncLifeti
     }
 
     [Fact]
-    public async Task Values_that_do_not_fit_into_a_frame_are_refused_before_they_are_sent()
+    public async Task A_write_that_finds_no_gateway_is_not_attempted()
     {
-        AkkaKvClusterClient client = await ConnectAsync(_ => new KvGetResponse([], null, Quorum));
-        client.Limits.ValueBytesMax.ShouldBe(128_000 - (24 * 1024));
-        var put = new PutRequest(new byte[client.Limits.ValueBytesMax + 1]);
-        (await client.PutAsync(Key, put)).Error.ShouldNotBeNull().Code.ShouldBe(KvErrorCode.ValueTooLarge);
-        var longKey = new EntryKey("b", new byte[16_385]);
-        (await client.GetAsync(longKey)).Value.Found.ShouldBeFalse();
-        (await client.PutAsync(longKey, put)).Error.ShouldNotBeNull().Code.ShouldBe(KvErrorCode.InvalidKey);
-        (await client.PutAsync(longKey with { Name = new byte[8000] }, new PutRequest(put.Value[1..])))
-            .Error.ShouldNotBeNull().Code.ShouldBe(KvErrorCode.ValueTooLarge);
-        _received.ShouldBeEmpty();
-        await client.GetAsync(Key);
-        _received.OfType<KvGet>().ShouldHaveSingleItem().ValueBytesMax.ShouldBe(client.Limits.ValueBytesMax);
-    }
+        AkkaKvClusterClient client = await ConnectAsync(_ => null, Short);
+        await _cluster!.KillAsync(_cluster.Contacts.Single());
 
-    [Fact]
-    public async Task The_largest_value_that_is_allowed_arrives_and_comes_back()
-    {
-        KvPut? stored = null;
-        AkkaKvClusterClient client = await ConnectAsync(message =>
-        {
-            stored = message as KvPut ?? stored;
-            if (message is KvPut)
-                return new KvWriteResponse("1.1", Context, 1, Quorum);
-            var value = new Sibling("1.1", stored!.Put.Value, null, DateTimeOffset.UnixEpoch, null);
-            var context = new CausalContext(new byte[CausalContext.TokenBytesMax]);
-            return new KvGetResponse([value], context, Quorum).LimitedTo(((KvGet)message).ValueBytesMax);
-        });
-        var key = new EntryKey("b", new byte[1024]);
-        var put = new PutRequest(
-            new byte[client.Limits.ValueBytesMax], new string('t', 255), new CausalContext(new byte[CausalContext.TokenBytesMax]));
-        (await client.PutAsync(key, put)).Error.ShouldBeNull();
-        (await client.GetAsync(key)).Siblings.ShouldHaveSingleItem().Value.Length.ShouldBe(client.Limits.ValueBytesMax);
+        KvError error = (await client.PutAsync(Key, new PutRequest(default))).Error.ShouldNotBeNull();
+
+        (error.Outcome, error.Retryable).ShouldBe((KvOutcome.NotAttempted, true));
     }
 
     [Fact]

@@ -114,6 +114,13 @@ internal static class AllMessages
         ["changed"] = new KvChanged(Change) { CorrelationId = "7" },
         ["unsubscribe"] = new KvUnsubscribe(Watch),
         ["unsubscribed"] = new KvUnsubscribed(Watch, new(KvErrorCode.Busy, "Busy.")),
+        ["link"] = new KvLinkRequest(),
+        ["linked"] = new KvLinkResponse("akka.tcp://s@h:1/user/g", 9),
+        ["frame"] = new KvFrame([new(1, "get1", 5, 2, Key.Name), new(2, "", 0, 3, default)], 9),
+        ["configure"] = new KvBucketRequest(BucketVerb.Configure, "b") { Settings = new() { W = 1, DefaultTtl = Options.Timeout }, Options = Options },
+        ["buckets"] = new KvBucketResponse([new("b", 3, 2, 1, true) { Keys = 4, Settings = new() { R = 2 } }], new(["n"]) { DeletedKeys = 5 }),
+        ["count"] = new KvCountKeys(new("b") { Prefix = Key.Name, Cursor = 6 }),
+        ["counted"] = new KvCountResponse(new(4, 5, 6)),
         ["failure"] = new KvFailure(new KvError(KvErrorCode.NotReady, "Unknown."), "scan2", 1),
     };
 

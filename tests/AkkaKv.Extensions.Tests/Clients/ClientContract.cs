@@ -160,6 +160,33 @@ public abstract partial class ClientContract(IAkkaKvClient client)
         (await client.Ids.DecodeAsync(ids[0])).Value.Time.ShouldBe(DateTimeOffset.UtcNow, TimeSpan.FromHours(1));
     }
 
+    [Theory]
+    [InlineData("")]
+    [InlineData(StrongNames.Prefix)]
+    public async Task A_value_of_a_megabyte_is_written_and_read(string prefix)
+    {
+        (EntryKey key, byte[] value) = (Key with { Bucket = prefix + _name }, new byte[1_000_000]);
+        new Random(1).NextBytes(value);
+
+        (await client.PutAsync(key, new PutRequest(value))).Error.ShouldBeNull();
+
+        (await client.GetAsync(key)).Value.Siblings.ShouldHaveSingleItem().Value.Span.SequenceEqual(value).ShouldBeTrue();
+    }
+
+    [Fact]
+    public async Task A_bucket_is_configured_counted_and_emptied()
+    {
+        var settings = new BucketSettings { LastWriteWins = true, DefaultTtl = TimeSpan.FromHours(1) };
+        (await client.Buckets.ConfigureAsync(_name, settings)).Error.ShouldBeNull();
+        (await client.PutManyAsync([new(Key, Milk), new(EntryKey.FromText(_name, "other"), Milk)], All)).ShouldAllBe(put => put.IsSuccess);
+
+        (await client.CountKeysAsync(new KeyQuery(_name))).Value.Counted.ShouldBe(2);
+        (await client.Buckets.ListAsync()).Value.Single(bucket => bucket.Name == _name).Settings.ShouldBe(settings);
+        (await client.Buckets.EmptyAsync(_name)).Error.ShouldBeNull();
+        (await client.Buckets.GetAsync(_name)).Value.Keys.ShouldBe(0);
+        (await client.Buckets.GetAsync("a b")).Error.ShouldNotBeNull().Code.ShouldBe(KvErrorCode.InvalidBucket);
+    }
+
     [Fact]
     public async Task Bad_requests_are_results_that_name_their_cause()
     {

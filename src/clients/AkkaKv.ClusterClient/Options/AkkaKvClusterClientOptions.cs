@@ -12,8 +12,8 @@ public sealed record AkkaKvClusterClientOptions
 
     private const string Receptionist = "/system/receptionist";
 
-    // Akka's own limit.
-    private const int BufferSizeMax = 10_000;
+    // Only the requests for a link wait for a contact, and only the newest of them matter.
+    private const int ProbesMax = 16;
 
     /// <summary>
     /// The actor systems to ask first, each <c>akka.tcp://system@host:port</c>. One that answers names the others.
@@ -35,8 +35,7 @@ public sealed record AkkaKvClusterClientOptions
 
     /// <summary>
     /// The most calls under way. A further one of <see cref="Api.IAkkaKvClient"/> waits up to <see cref="Deadline"/> for a place, and
-    /// any other is refused as busy. Default: 1,000. The calls that arrive while no contact
-    /// is known are kept in memory, so this bounds them too.
+    /// any other is refused as busy. Default: 1,000.
     /// </summary>
     public int RequestsMax { get; init; } = 1_000;
 
@@ -60,7 +59,7 @@ public sealed record AkkaKvClusterClientOptions
             refresh-contacts-interval = 10s
             reconnect-timeout = off
             use-legacy-serialization = off
-            buffer-size = {RequestsMax}
+            buffer-size = {ProbesMax}
             """))
         .WithFallback(ClusterClientReceptionist.DefaultConfig().GetConfig("akka.cluster.client")))
         .WithInitialContacts(ContactPaths());
@@ -76,8 +75,7 @@ public sealed record AkkaKvClusterClientOptions
         }
 
         Require(AttemptsMax >= 1, $"{nameof(AttemptsMax)} must be at least 1; found {AttemptsMax}.");
-        Require(
-            RequestsMax is >= 1 and <= BufferSizeMax, $"{nameof(RequestsMax)} must be from 1 to {BufferSizeMax}; found {RequestsMax}.");
+        Require(RequestsMax >= 1, $"{nameof(RequestsMax)} must be at least 1; found {RequestsMax}.");
         Require(AttemptTimeout > TimeSpan.Zero, $"{nameof(AttemptTimeout)} must be more than 0; found {AttemptTimeout}.");
         Require(Deadline >= AttemptTimeout, $"{nameof(Deadline)} must be at least {nameof(AttemptTimeout)}; found {Deadline}.");
         Require(HeartbeatInterval > TimeSpan.Zero, $"{nameof(HeartbeatInterval)} must be more than 0; found {HeartbeatInterval}.");

@@ -1,8 +1,8 @@
 using Akka.Actor;
 using AkkaKv.Api;
+using AkkaKv.ClusterClient.Links;
 using AkkaKv.ClusterClient.Messages;
 using AkkaKv.ClusterClient.Options;
-using AkkaClient = Akka.Cluster.Tools.Client.ClusterClient;
 
 namespace AkkaKv.ClusterClient.Sending;
 
@@ -78,23 +78,32 @@ internal sealed class GatewayExchange(ReceptionistLink link, AkkaKvClusterClient
         }
     }
 
-    // Null when no response arrives in time.
+    // Null when no response arrives in time. Without a link nothing is sent, so that is a refusal.
     private async Task<object?> AskAsync(IKvMessage request, TimeSpan limit, CancellationToken cancellationToken)
     {
         if (limit <= TimeSpan.Zero)
             return null;
-        long sentAt = time.GetTimestamp();
+        long start = time.GetTimestamp();
+        var answer = await link.FindAsync(limit < options.Deadline ? limit : options.Deadline, cancellationToken);
+        TimeSpan left = limit - time.GetElapsedTime(start);
+        if (answer is null || left <= TimeSpan.Zero)
+            return new KvFailure(GatewayErrors.Timeout(limit - left, isRead: true), Manifest: "", KvUnknown.NewestVersion);
+        if (answer.Link is not { } end)
+            return answer.Reply as KvFailure ?? new(GatewayErrors.OfForeign(answer.Reply, isRead: true), "", KvUnknown.NewestVersion);
+
+        var call = new LinkCall(request);
+        end.Tell(call);
         try
         {
-            var send = new AkkaClient.Send(AkkaKvClusterClientOptions.GatewayPath, request, localAffinity: true);
-            object reply = await link.Client.Ask<object>(send, limit, cancellationToken);
-            link.Answered();
-            return reply;
+            return await call.Task.WaitAsync(left, time, cancellationToken);
         }
-        catch (AskTimeoutException)
+        catch (TimeoutException)
         {
-            link.Unanswered(sentAt);
             return null;
+        }
+        finally
+        {
+            call.Forget(end);
         }
     }
 

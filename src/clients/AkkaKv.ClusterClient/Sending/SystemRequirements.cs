@@ -6,12 +6,9 @@ using AkkaKv.ClusterClient.Serialization;
 
 namespace AkkaKv.ClusterClient.Sending;
 
-/// <summary>The requirements of a client on its actor system, and the limits that follow from the system's settings.</summary>
+/// <summary>The requirements of a client on its actor system.</summary>
 internal static class SystemRequirements
 {
-    private const string FrameSetting = "akka.remote.dot-netty.tcp.maximum-frame-size";
-    private const int ValueBytesMost = 128 * 1024 * 1024;
-
     // A key, the longest context, the envelopes and the addresses.
     private const int FrameOverheadBytes = 24 * 1024;
 
@@ -33,12 +30,5 @@ internal static class SystemRequirements
                 $"The cluster client needs its serializers; {system.Name} was started without them. "
                 + $"Start it with {nameof(AkkaKvClusterClient)}.{nameof(AkkaKvClusterClient.Config)} as a fallback of its settings.");
         }
-    }
-
-    /// <summary>The largest value that fits into a frame.</summary>
-    public static int ValueBytesMax(ActorSystem system)
-    {
-        long frame = system.Settings.Config.GetByteSize(FrameSetting) ?? ValueBytesMost;
-        return (int)Math.Clamp(frame - FrameOverheadBytes, 0, ValueBytesMost);
     }
 }

@@ -25,10 +25,16 @@ internal sealed record KvMessageKind(
 /// <summary>All kinds of messages. The manifest of a response ends with <see cref="KvUnknown.ResponseSuffix"/>.</summary>
 internal static class KvMessageKinds
 {
-    // Enough for a bad key or context to arrive and be answered.
-    private const int SmallBytesMax = 128 * 1024;
+    /// <summary>A request without a value. It is enough for a bad key or context to arrive and be answered.</summary>
+    public const int SmallBytesMax = 128 * 1024;
+
+    /// <summary>Larger frames would keep the other calls of a link waiting.</summary>
+    public const int FrameBytesMax = 256 * 1024;
+
+    /// <summary>The largest message of any kind.</summary>
+    public const int LargeBytesMax = 256 * 1024 * 1024;
+
     private const int PutBytesMax = (128 * 1024 * 1024) + SmallBytesMax;
-    private const int GetResponseBytesMax = 256 * 1024 * 1024;
     private const int ConfigurationBytesMax = 4 * 1024 * 1024;
     private const int IdsBytesMax = 1024 * 1024;
 
@@ -52,9 +58,14 @@ internal static class KvMessageKinds
         Of<KvPollEvents, V1.Watch>("poll1", Body.PollRequest, Protos.Of, Requests.Read),
         Of<KvSubscribe, V1.Watch>("subscribe1", Body.Subscribe, one => Protos.Of(one.Query), watch => new(Requests.QueryOf(watch))),
         Of<KvUnsubscribe, V1.Watch>("unsubscribe1", Body.Unsubscribe, one => Protos.Of(one.Query), watch => new(Requests.QueryOf(watch))),
+        Of<KvLinkRequest, V1.LinkRequest>("link1", Body.LinkRequest, _ => new(), _ => new()),
+        Of<KvFrame, V1.Frame>("frame1", Body.Frame, Protos.Of, Requests.Read, FrameBytesMax, FieldsMax + KvFrame.PartsMax),
+        Of<KvBucketRequest, V1.BucketRequest>("bucket1", Body.BucketRequest, BucketBodies.Of, BucketBodies.Read),
+        Of<KvCountKeys, V1.ListRequest>(
+            "count1", Body.CountRequest, count => Protos.Of(new KvListKeys(count.Query)), list => new(Requests.Read(list).Query)),
         Of<KvGetResponse, V1.GetResponse>(
-            "get1r", Body.GetResponse, Protos.Of, Responses.Read, GetResponseBytesMax, FieldsMax + SiblingsMax),
-        Of<KvWriteResponse, V1.WriteResponse>("write1r", Body.WriteResponse, Protos.Of, Responses.Read),
+            "get1r", Body.GetResponse, Protos.Of, Responses.Read, LargeBytesMax, FieldsMax + SiblingsMax),
+        Of<KvWriteResponse, V1.WriteResponse>("write1r", Body.WriteResponse, Protos.Of, Responses.Read, LargeBytesMax),
         Of<KvIdsResponse, V1.IdsResponse>(
             "ids1r", Body.IdsResponse, Protos.Of, Responses.Read, IdsBytesMax, FieldsMax + IIdService.CountMax),
         Of<KvConfigurationResponse, V1.ConfigurationResponse>(
@@ -62,12 +73,15 @@ internal static class KvMessageKinds
         Of<KvMemberResponse, V1.MemberResponse>("member1r", Body.MemberResponse, Protos.Of, Responses.Read),
         Of<KvWorkerResponse, V1.WorkerResponse>("worker1r", Body.WorkerResponse, Protos.Of, Responses.Read),
         Of<KvExecuteResponse, V1.ExecuteResponse>(
-            "execute1r", Body.ExecuteResponse, Protos.Of, Responses.Read, GetResponseBytesMax, ItemsMax),
-        Of<KvKeysResponse, V1.ListResponse>("list1r", Body.ListResponse, Protos.Of, Responses.Read, GetResponseBytesMax, ItemsMax),
+            "execute1r", Body.ExecuteResponse, Protos.Of, Responses.Read, LargeBytesMax, ItemsMax),
+        Of<KvKeysResponse, V1.ListResponse>("list1r", Body.ListResponse, Protos.Of, Responses.Read, LargeBytesMax, ItemsMax),
         Of<KvDecodeResponse, V1.DecodeResponse>("decode1r", Body.DecodeResponse, Protos.Of, Responses.Read),
         Of<KvEventsResponse, V1.PollResponse>("poll1r", Body.PollResponse, Protos.Of, Responses.Read, PutBytesMax, ItemsMax),
         Of<KvChanged, V1.KeyEvent>("changed1r", Body.Changed, one => Protos.Of(one.Event), Responses.Read, SmallBytesMax, ItemsMax),
         Of<KvUnsubscribed, V1.Unsubscribed>("unsubscribe1r", Body.Unsubscribed, Protos.Of, Responses.Read),
+        Of<KvLinkResponse, V1.LinkResponse>("link1r", Body.LinkResponse, Protos.Of, link => new(link.Gateway, link.FrameBytesMax)),
+        Of<KvBucketResponse, V1.BucketResponse>("bucket1r", Body.BucketResponse, BucketBodies.Of, BucketBodies.Read, LargeBytesMax),
+        Of<KvCountResponse, V1.CountResponse>("count1r", Body.CountResponse, BucketBodies.Of, BucketBodies.Read),
         Of<KvFailure, V1.Failure>("failure1r", Body.Failure, Protos.Of, Responses.Read),
     ];
 

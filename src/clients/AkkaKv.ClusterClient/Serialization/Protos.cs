@@ -91,6 +91,10 @@ internal static partial class Protos
 
     public static partial V1.Failure Of(KvFailure failure);
 
+    public static partial V1.LinkResponse Of(KvLinkResponse response);
+
+    public static partial V1.Frame Of(KvFrame frame);
+
     [UserMapping(Default = true)]
     private static partial V1.Key Of(EntryKey key);
 
@@ -100,7 +104,7 @@ internal static partial class Protos
         key is null || key.Bucket.Length + key.Name.Length > RepeatedKeyBytesMax ? null : Of(key);
 
     [UserMapping(Default = true)]
-    private static V1.Options? UnlessDefault(RequestOptions options) => options == RequestOptions.Default ? null : Of(options);
+    public static V1.Options? UnlessDefault(RequestOptions options) => options == RequestOptions.Default ? null : Of(options);
 
     [MapProperty("Mode", "Strict")]
     [MapProperty("Timeout", "TimeoutMillis")]
@@ -139,7 +143,7 @@ internal static partial class Protos
     [MapProperty("Slug", "Code")]
     [MapProperty("Outcome", "Indeterminate")]
     [MapPropertyFromSource("ListsTags", Use = nameof(ListsTags))]
-    private static partial V1.Error Of(KvError error);
+    public static partial V1.Error Of(KvError error);
 
     private static bool ListsTags(KvError error) => error.Tags is not null;
 

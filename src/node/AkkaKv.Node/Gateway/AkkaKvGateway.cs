@@ -1,5 +1,6 @@
 using Akka.Actor;
 using AkkaKv.Api;
+using AkkaKv.ClusterClient.Links;
 using AkkaKv.ClusterClient.Messages;
 using AkkaKv.ClusterClient.Streams;
 
@@ -15,6 +16,7 @@ public sealed class AkkaKvGateway : UntypedActor
     public const string ActorName = "akkakv-gateway";
 
     private readonly KvRequestHandler _handler;
+    private readonly GatewayLinks _links;
     private readonly IActorRef _subscriptions;
 
     /// <param name="node">The node's API.</param>
@@ -23,6 +25,7 @@ public sealed class AkkaKvGateway : UntypedActor
     public AkkaKvGateway(IAkkaKvNode node, string cluster, ClusterMember self)
     {
         _handler = new KvRequestHandler(node, cluster, self);
+        _links = new GatewayLinks(Context, new LinkHost(node, _handler));
         _subscriptions = Context.ActorOf(Props.Create(() => new KvSubscriptionActor(node)), "subscriptions");
     }
 
@@ -46,7 +49,7 @@ public sealed class AkkaKvGateway : UntypedActor
     {
         if (message is KvSubscribe or KvUnsubscribe)
             _subscriptions.Forward(message);
-        else if (!_handler.TryAnswer(message, Sender, Self))
+        else if (!_links.TryTake(message) && !_handler.TryAnswer(message, Sender, Self))
             Unhandled(message);
     }
 }

@@ -23,6 +23,7 @@ internal sealed class KvRequestHandler(IAkkaKvNode node, string cluster, Cluster
     private readonly RequestGate _gate = RequestGate.Of(node);
     private readonly LargeReads _largeReads = new(node, RequestGate.Of(node).Responses);
     private readonly BoundedResults _bounded = new(node);
+    private readonly BucketAnswers _buckets = new(node);
     private readonly SenderQueues _queues = new(node, TimeProvider.System);
 
     /// <summary>The node has several requests in flight, by any protocol.</summary>
@@ -30,22 +31,28 @@ internal sealed class KvRequestHandler(IAkkaKvNode node, string cluster, Cluster
 
     /// <summary>Sends the response to the request's sender, now or when the node has it.</summary>
     /// <returns>False when the message is not a request.</returns>
-    public bool TryAnswer(object message, IActorRef sender, IActorRef replier)
+    public bool TryAnswer(object message, IActorRef sender, IActorRef replier) =>
+        TryAnswer(message, response => sender.Tell(response, replier), message is IKvKeyRequest { Key: var key } ? new(sender, key) : null);
+
+    /// <param name="turn">Null for a request that need not wait for earlier ones.</param>
+    /// <returns>False when the message is not a request.</returns>
+    public bool TryAnswer(object message, Action<IKvMessage> reply, SenderTurn? turn)
     {
-        SenderTurn? turn = message is IKvKeyRequest { Key: var key } ? new SenderTurn(sender, key) : null;
-        var to = new Caller(message, sender, replier, turn);
+        var to = new Caller(message, reply, turn);
         Task? answering = message switch
         {
-            KvGet get => AnswerAsync(Start("get"), GetAsync(get, turn!), to, KvGetResponse.Failed),
+            KvGet get => AnswerAsync(Start("get"), GetAsync(get, turn), to, KvGetResponse.Failed),
             KvPut put => AnswerAsync(
-                Start(put.Put?.ContentType == ContentTypes.Update ? "update" : "put"), PutAsync(put, turn!), to, KvWriteResponse.Failed),
-            KvDelete delete => AnswerAsync(Start("delete"), DeleteAsync(delete, turn!), to, KvWriteResponse.Failed),
+                Start(put.Put?.ContentType == ContentTypes.Update ? "update" : "put"), PutAsync(put, turn), to, KvWriteResponse.Failed),
+            KvDelete delete => AnswerAsync(Start("delete"), DeleteAsync(delete, turn), to, KvWriteResponse.Failed),
             KvExecute execute => AnswerAsync(
                 execute.Request?.WaitTime > TimeSpan.Zero ? default : Start("execute"),
-                ExecuteAsync(execute, turn!),
+                ExecuteAsync(execute, turn),
                 to,
                 static error => new(null, error)),
             KvListKeys list => AnswerAsync(Start("list"), ListAsync(list), to, static error => new(null, error)),
+            KvCountKeys count => AnswerAsync(Start("count"), _buckets.CountAsync(count), to, static error => new(null, error)),
+            KvBucketRequest bucket => AnswerAsync(timer: default, _buckets.AnswerAsync(bucket), to, KvBucketResponse.Failed),
             KvPollEvents poll => AnswerAsync(timer: default, _bounded.PollAsync(poll), to, static error => new(null, error)),
             KvNextIds ids => AnswerAsync(Start("ids"), NextIdsAsync(ids), to, KvIdsResponse.Failed),
             KvDecodeId decode => AnswerAsync(timer: default, DecodeAsync(decode), to, static error => new(null, error)),
@@ -83,7 +90,7 @@ internal sealed class KvRequestHandler(IAkkaKvNode node, string cluster, Cluster
         }
 
         KvError? error = (response as KvGetResponse)?.Error ?? (response as KvWriteResponse)?.Error ?? (response as KvIdsResponse)?.Error
-            ?? (response as KvExecuteResponse)?.Error ?? (response as KvKeysResponse)?.Error;
+            ?? (response as KvExecuteResponse)?.Error ?? (response as KvKeysResponse)?.Error ?? (response as KvCountResponse)?.Error;
         try
         {
             timer.Stop(RequestFailure.Of(error));
@@ -97,7 +104,7 @@ internal sealed class KvRequestHandler(IAkkaKvNode node, string cluster, Cluster
 
     // Akka does not report when a response has left, so its bytes count only while they are read.
     [AsyncMethodBuilder(typeof(ReusingTaskBuilder<>))]
-    private async ValueTask<KvGetResponse> GetAsync(KvGet get, SenderTurn turn)
+    private async ValueTask<KvGetResponse> GetAsync(KvGet get, SenderTurn? turn)
     {
         using Admission place = Admit(bytes: 0);
         long wanted = get.Options.ObjectBytesMax > 0 ? get.Options.ObjectBytesMax : long.MaxValue;
@@ -137,7 +144,7 @@ internal sealed class KvRequestHandler(IAkkaKvNode node, string cluster, Cluster
     }
 
     [AsyncMethodBuilder(typeof(ReusingTaskBuilder<>))]
-    private async ValueTask<KvWriteResponse> PutAsync(KvPut put, SenderTurn turn)
+    private async ValueTask<KvWriteResponse> PutAsync(KvPut put, SenderTurn? turn)
     {
         // The node refuses a larger value for its size, which tells the sender not to retry.
         int bytes = put.Put.Value.Length <= node.Limits.ValueBytesMax ? put.Put.Value.Length : 0;
@@ -148,7 +155,7 @@ internal sealed class KvRequestHandler(IAkkaKvNode node, string cluster, Cluster
     }
 
     [AsyncMethodBuilder(typeof(ReusingTaskBuilder<>))]
-    private async ValueTask<KvWriteResponse> DeleteAsync(KvDelete delete, SenderTurn turn)
+    private async ValueTask<KvWriteResponse> DeleteAsync(KvDelete delete, SenderTurn? turn)
     {
         using Admission place = Admit(bytes: 0);
         return (place.Refusal ?? await _queues.WaitAsync(turn, delete.Options?.Timeout)) is { } refusal
@@ -156,7 +163,7 @@ internal sealed class KvRequestHandler(IAkkaKvNode node, string cluster, Cluster
             : KvWriteResponse.Of(await node.DeleteAsync(delete.Key, delete.Context, delete.Options));
     }
 
-    private async ValueTask<KvExecuteResponse> ExecuteAsync(KvExecute execute, SenderTurn turn)
+    private async ValueTask<KvExecuteResponse> ExecuteAsync(KvExecute execute, SenderTurn? turn)
     {
         StrongRequest request = execute.Request;
         int bytes = (int)Math.Min(request.Steps.Sum(static step => (long)step.Value.Length), node.Limits.ValueBytesMax);
@@ -228,7 +235,7 @@ internal sealed class KvRequestHandler(IAkkaKvNode node, string cluster, Cluster
         }
     }
 
-    private readonly record struct Caller(object Request, IActorRef Sender, IActorRef Replier, SenderTurn? Turn)
+    private readonly record struct Caller(object Request, Action<IKvMessage> Reply, SenderTurn? Turn)
     {
         public void Tell(IKvMessage response)
         {
@@ -241,7 +248,7 @@ internal sealed class KvRequestHandler(IAkkaKvNode node, string cluster, Cluster
                 IKvCorrelated other => other.WithCorrelationId(id),
                 _ => response,
             };
-            Sender.Tell(matched, Replier);
+            Reply(matched);
         }
     }
 }

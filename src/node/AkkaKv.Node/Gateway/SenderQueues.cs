@@ -17,9 +17,9 @@ internal sealed class SenderQueues(IAkkaKvNode node, TimeProvider clock)
 
     /// <summary>Takes the next place before it returns. <see cref="End"/> must follow.</summary>
     /// <returns>Null when the request may run.</returns>
-    public async ValueTask<KvError?> WaitAsync(SenderTurn turn, TimeSpan? timeout)
+    public async ValueTask<KvError?> WaitAsync(SenderTurn? turn, TimeSpan? timeout)
     {
-        if (Enter(turn) is not { } earlier)
+        if (turn is null || Enter(turn) is not { } earlier)
             return null;
 
         // During an outage each request of a long queue would wait for its whole timeout, and keep its place until then.
