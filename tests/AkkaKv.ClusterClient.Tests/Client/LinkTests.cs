@@ -21,8 +21,8 @@ public sealed class LinkTests : TestKit
     public LinkTests()
         : base(ConfigurationFactory.ParseString("akka.loglevel = WARNING").WithFallback(AkkaKvClusterClient.Config))
     {
-        _client = Sys.ActorOf(Props.Create(() => new ClientEnd(TestActor, FrameBytes)).WithDispatcher(Akka.TestKit.CallingThreadDispatcher.Id));
-        _gateway = Sys.ActorOf(Props.Create(() => new GatewayEnd(_host, TestActor, FrameBytes)).WithDispatcher(Akka.TestKit.CallingThreadDispatcher.Id));
+        _client = ActorOfAsTestActorRef<ClientEnd>(Props.Create(() => new ClientEnd(TestActor, FrameBytes)));
+        _gateway = ActorOfAsTestActorRef<GatewayEnd>(Props.Create(() => new GatewayEnd(_host, TestActor, FrameBytes)));
     }
 
     [Fact]
@@ -84,7 +84,7 @@ public sealed class LinkTests : TestKit
         LinkCall call = Begin(new byte[3_000_000]);
         await CarryAsync();
 
-        (await call.Task).ShouldBeOfType<KvFailure>().Error.ShouldBe(_host.Refusal);
+        (await ReplyOfAsync(call)).ShouldBeOfType<KvFailure>().Error.ShouldBe(_host.Refusal);
         (_frames.Count, _host.Requests).ShouldBe((5, 0));
     }
 
@@ -101,7 +101,9 @@ public sealed class LinkTests : TestKit
         _frames.SelectMany(one => one.Parts).Select(part => part.Manifest).ShouldBe(["failure1r", "get1r"]);
     }
 
-    private static async Task<byte[]> EchoOfAsync(LinkCall call) => (await call.Task).ShouldBeOfType<KvGetResponse>().Siblings[0].Value.ToArray();
+    private static Task<IKvMessage> ReplyOfAsync(LinkCall call) => call.Task.WaitAsync(TimeSpan.Zero);
+
+    private static async Task<byte[]> EchoOfAsync(LinkCall call) => (await ReplyOfAsync(call)).ShouldBeOfType<KvGetResponse>().Siblings[0].Value.ToArray();
 
     private LinkCall Begin(byte[] value)
     {
@@ -116,7 +118,7 @@ public sealed class LinkTests : TestKit
         {
             _frames.Add(await ExpectMsgAsync<KvFrame>());
             if (loses?.Invoke(_frames.Count - 1) is not true)
-                (LastSender.Equals(_client) ? _gateway : _client).Tell(_frames[^1]);
+                (LastSender.Path.Equals(_client.Path) ? _gateway : _client).Tell(_frames[^1]);
         }
     }
 
