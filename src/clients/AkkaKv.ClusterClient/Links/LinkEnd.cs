@@ -11,7 +11,7 @@ namespace AkkaKv.ClusterClient.Links;
 /// Akka.Remote keeps the order of frames but may lose some. A piece that does not continue its message ends that message, and the call then
 /// has no response, as if its one message had been lost. See ADR 161.
 /// </remarks>
-internal abstract class LinkEnd(IActorRef peer, int peerBytesMax) : UntypedActor
+internal abstract class LinkEnd(IActorRef peer, int peerBytesMax) : UntypedActor, IWithTimers
 {
     // The numbers and the manifest of a part.
     private const int PartOverheadBytes = 64;
@@ -30,6 +30,9 @@ internal abstract class LinkEnd(IActorRef peer, int peerBytesMax) : UntypedActor
     private int _partBytes;
     private bool _isFlushDue;
     private bool _isRetired;
+
+    /// <inheritdoc/>
+    public ITimerScheduler Timers { get; set; } = null!;
 
     /// <summary>A call still waits for its response.</summary>
     protected abstract bool HasCalls { get; }
@@ -118,10 +121,12 @@ internal abstract class LinkEnd(IActorRef peer, int peerBytesMax) : UntypedActor
             transfer.Reservation?.Dispose();
     }
 
-    private static void End(Dictionary<long, Transfer> transfers, long call)
+    private void End(Dictionary<long, Transfer> transfers, long call)
     {
-        if (transfers.Remove(call, out Transfer? ended))
-            ended.Reservation?.Dispose();
+        if (!transfers.Remove(call, out Transfer? ended))
+            return;
+        ended.Reservation?.Dispose();
+        Timers.Cancel((transfers, call));
     }
 
     private void OnPart(FramePart part)
@@ -185,7 +190,7 @@ internal abstract class LinkEnd(IActorRef peer, int peerBytesMax) : UntypedActor
     {
         End(transfers, call);
         transfers.Add(call, transfer);
-        Context.System.Scheduler.ScheduleTellOnce(Patience, Self, new ProgressDue(transfers, call, Arrived: 0), Self);
+        Timers.StartSingleTimer((transfers, call), new ProgressDue(transfers, call, Arrived: 0), Patience);
         return transfer;
     }
 
@@ -193,7 +198,7 @@ internal abstract class LinkEnd(IActorRef peer, int peerBytesMax) : UntypedActor
     private void OnProgressDue(ProgressDue due)
     {
         if (due.Transfers.TryGetValue(due.Call, out Transfer? transfer) && transfer.Arrived > due.Arrived)
-            Context.System.Scheduler.ScheduleTellOnce(Patience, Self, due with { Arrived = transfer.Arrived }, Self);
+            Timers.StartSingleTimer((due.Transfers, due.Call), due with { Arrived = transfer.Arrived }, Patience);
         else
             End(due.Transfers, due.Call);
     }
