@@ -114,6 +114,7 @@ public sealed class MutantTests(ITestOutputHelper output)
         ["directories: ignores what its peers remember"] = 16,
         ["churn: merges a returning member without the backlog"] = 17,
         ["transfers: forgets its consent"] = 5,
+        ["transfers: leaves a key out of the parts of its record"] = 9,
     };
 
     [Fact]

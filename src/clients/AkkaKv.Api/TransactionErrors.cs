@@ -3,9 +3,6 @@ namespace AkkaKv.Api;
 /// <summary>The failures of transactions on several keys.</summary>
 internal static class TransactionErrors
 {
-    /// <summary>The keys of one transaction. Each has a hold at its primary, and two writes.</summary>
-    public const int KeysMax = 10_000;
-
     /// <summary>One instance, by which a primary recognizes the requests that have met an intent.</summary>
     public static KvError Unsettled { get; } =
         new(KvErrorCode.Busy, "A transaction is using the key, and did not end in time. Nothing was changed. Retry.", Retryable: true);
@@ -36,14 +33,19 @@ internal static class TransactionErrors
         KvOutcome.Indeterminate,
         Retryable: true);
 
-    public static KvError TooManyKeys() => new(KvErrorCode.InvalidCount, $"a transaction must have at most {KeysMax} keys");
+    public static KvError TooManyHolds(string node, int holdsMax) => new(
+        KvErrorCode.Busy,
+        $"Large transactions hold {holdsMax} keys on an event loop of {node}, which is all that its memory allows. Nothing was changed. "
+            + "Retry when the others have ended, or split this one.",
+        Retryable: true);
 
     public static KvError TooLarge(long bytesMax) => new(
         KvErrorCode.ValueTooLarge,
         $"The changes or the replies of a transaction must have at most {bytesMax} bytes for one key. Nothing was changed.");
 
-    public static KvError TooMuchWork() =>
-        new(KvErrorCode.ValueTooLarge, "the transaction has too many commands for a value of this size, so nothing was changed");
+    public static KvError TooMuchWork() => new(
+        KvErrorCode.ValueTooLarge,
+        "the commands of a transaction may go through 256 MiB of one key until the cluster has format level 5. Nothing was changed.");
 
     public static KvError Refused(string reason) =>
         new(KvErrorCode.ValueTooLarge, $"A key has refused a change of the transaction, so nothing was changed: {reason}");

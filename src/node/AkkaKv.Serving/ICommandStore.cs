@@ -27,6 +27,9 @@ internal interface ICommandStore
     /// <summary>True while this node records the events of its writes for a watcher.</summary>
     bool IsWatched { get; }
 
+    /// <summary>They follow the memory of this node, and the format level of the cluster.</summary>
+    TransactionLimits TransactionLimits { get; }
+
     /// <summary>False where a read of one key asks only one replica.</summary>
     bool OrdersReads(string bucket, RequestOptions options);
 

@@ -179,7 +179,7 @@ public sealed class AcrossNodesTests(ITestOutputHelper output, SharedCluster sha
 
     [Fact]
     [Trait(Tier.Name, Tier.Full)]
-    public Task SORT_looks_up_more_keys_than_a_transaction_takes() => RunAsync((first, _, _) =>
+    public Task SORT_looks_up_more_keys_than_one_round_takes() => RunAsync((first, _, _) =>
     {
         first.Ask(RawClient.Resp(["rpush", "w_l", "l", .. Enumerable.Range(0, 10_000).Select(number => $"{number}")]));
         first.Pipeline("set w_9000 -2", "set w_17 -1", "sadd w_5 other");

@@ -14,10 +14,10 @@ internal sealed class RawClient : IDisposable
 
     /// <param name="port">On the loopback address.</param>
     /// <param name="secure">Begins TLS on the connection; null for none.</param>
-    public RawClient(int port, Func<Stream, Stream>? secure = null)
+    public RawClient(int port, Func<Stream, Stream>? secure = null, TimeSpan? timeout = null)
     {
-        int timeout = (int)Wait.Long.TotalMilliseconds;
-        _socket = new TcpClient("127.0.0.1", port) { NoDelay = true, ReceiveTimeout = timeout, SendTimeout = timeout };
+        int millis = (int)(timeout ?? Wait.Long).TotalMilliseconds;
+        _socket = new TcpClient("127.0.0.1", port) { NoDelay = true, ReceiveTimeout = millis, SendTimeout = millis };
         _output = secure?.Invoke(_socket.GetStream()) ?? _socket.GetStream();
         _input = new BufferedStream(_output);
     }

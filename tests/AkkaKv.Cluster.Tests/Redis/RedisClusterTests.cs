@@ -192,8 +192,10 @@ public sealed class RedisClusterTests(ITestOutputHelper output, SharedCluster sh
             RawClient[] slow = [.. Enumerable.Range(0, readers + 20).Select(_ => new RawClient(cluster.Nodes[0].ClientPort()))];
             Array.ForEach(slow[..(readers / 2)], each => each.Send(Enumerable.Repeat("get large", 100)));
             Array.ForEach(slow[(readers / 2)..readers], each => each.Send(Enumerable.Repeat("mget large large large large large large large large", 20)));
-            string[] unfinished = ["multi", .. Enumerable.Repeat($"append key {new string('x', 60_000)}", 20)];
-            slow[readers..].SelectMany(each => each.Pipeline(unfinished)).Count(reply => reply == "+QUEUED").ShouldBeLessThan(110);
+            string[] unfinished = ["multi", .. Enumerable.Repeat($"append key {new string('x', 60_000)}", 50)];
+
+            // Each has 3 MB, and all open transactions together get about a tenth of the heap.
+            slow[readers..].Count(each => Array.TrueForAll(each.Pipeline(unfinished), reply => reply[0] == '+')).ShouldBeInRange(1, 12);
 
             await SmallNodeTests.ServesOperatorsAsync(cluster.Nodes[0]);
             await Wait.UntilAsync("small writes succeed", () => client.Ask("incr small") is [':', _, _, _]);

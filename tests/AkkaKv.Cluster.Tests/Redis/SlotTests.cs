@@ -19,7 +19,7 @@ public sealed class SlotTests(ITestOutputHelper output)
             first.Pipeline([.. accounts.Select(account => $"set {account} 0")]).ShouldAllBe(reply => reply == "+OK");
             await Task.WhenAll(Enumerable.Range(0, 4).Select(seed => Task.Run(() => Transfer(seed))));
             first.Ask("get {bank}count").ShouldBe("$400");
-            first.Ask($"watch {string.Join(' ', Enumerable.Range(0, 10_001))}").ShouldContain("10000 keys");
+            first.Ask(RawClient.Resp(["watch", .. Enumerable.Range(0, 262_145).Select(at => $"{at}")])).ShouldContain(" keys on this node");
             first.Pipeline("multi", "del {bank}0", "exec")[^1].ShouldBe("*-1");
 
             void Transfer(int seed)

@@ -19,9 +19,10 @@ internal static class OrderWorld
     /// <summary>The options of KV.SET, whose put passes no primary.</summary>
     public static RequestOptions Unordered { get; } = new() { KeepsSiblings = true };
 
-    public static TestWorld Of(int nodes, WithoutMajority? choice = null, FormatLevel formats = FormatLevels.Newest, int loops = 1)
+    public static TestWorld Of(
+        int nodes, WithoutMajority? choice = null, FormatLevel formats = FormatLevels.Newest, int loops = 1, GatewayOptions? gateway = null)
     {
-        var gateway = new GatewayOptions { ContextSecret = "test"u8.ToArray(), Places = [], WithoutMajority = choice, Gateways = loops };
+        gateway ??= new GatewayOptions { ContextSecret = "test"u8.ToArray(), Places = [], WithoutMajority = choice, Gateways = loops };
         var world = new TestWorld(nodes, gateway: gateway, votes: true);
         world.Adopt(world.Topology with { Epoch = 2, Formats = formats, IsFounded = formats != FormatLevel.Baseline });
         world.Advance(TimeSpan.FromSeconds(1));

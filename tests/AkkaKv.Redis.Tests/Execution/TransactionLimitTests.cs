@@ -20,5 +20,20 @@ public sealed class TransactionLimitTests : StoreTest
         replies.ShouldEndWith(" :0");
     }
 
+    [Theory]
+    [InlineData("bitcount k", ":1")]
+    [InlineData("setbit k 9 0", ":0")]
+    public async Task A_transaction_takes_many_commands_on_a_large_value(string command, string reply)
+    {
+        (await OpenWithoutLogins().AskAsync("setbit k 8000000 1")).ShouldBe(":0");
+
+        (await AskAsync(string.Join(';', Enumerable.Repeat(command, 300)))).ShouldEndWith($"*300 {string.Join(' ', Enumerable.Repeat(reply, 300))} :1");
+    }
+
+    [Fact]
+    public async Task A_transaction_of_several_rounds_keeps_the_order_of_its_commands() =>
+        (await AskAsync(string.Join(';', Enumerable.Repeat("incr k", 5000))))
+            .ShouldEndWith($"*5000 {string.Join(' ', Enumerable.Range(1, 5000).Select(static count => $":{count}"))} :1");
+
     private Task<string> AskAsync(string commands) => OpenWithoutLogins().AskAsync($"multi;{commands};exec;exists k");
 }

@@ -72,11 +72,11 @@ public sealed class PermissionTests : SecurityTest
     [Fact]
     public async Task EVAL_in_MULTI_holds_no_key_without_a_permission()
     {
-        // Each key that a transaction will hold counts against its limit of 10,000.
-        string scripts = string.Join(';', Enumerable.Range(0, 11_000).Select(number => $"b{number}").Chunk(1000)
+        // Each key that a transaction will hold counts against its limit, which is at most 262,144.
+        string scripts = string.Join(';', Enumerable.Range(0, 263_000).Select(number => $"b{number}").Chunk(1000)
             .Select(keys => $"eval \"return 7\" 1000 {string.Join(' ', keys)}"));
 
-        (await Node.AskAsync($"{AsShop};multi;{scripts};exec")).ShouldMatch(@"\*11( :7){11}$");
+        (await Node.AskAsync($"{AsShop};multi;{scripts};exec")).ShouldMatch(@"\*263( :7){263}$");
         (await Node.AskAsync($"{AsAdmin};multi;{scripts};exec")).ShouldContain("-EXECABORT");
     }
 

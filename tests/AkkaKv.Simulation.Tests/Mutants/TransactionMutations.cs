@@ -41,6 +41,7 @@ internal static class TransactionMutants
             step.Verb == TransactionVerb.AbortStaged ? step with { Verb = TransactionVerb.DecideCommit } : step, stallsAt: TransactionVerb.Prepare)),
         Of("aborts a staged transaction that has all its intents", TransactionChecker.Serial, Rewriting(static step =>
             step.Verb == TransactionVerb.DecideAbort ? step with { Verb = TransactionVerb.AbortStaged } : step, stallsAt: TransactionVerb.DecideCommit)),
+        Of("leaves a key out of the parts of its record", TransactionChecker.Serial, () => new SweepsRootsEarly(), ActorRole.Transactions),
         Of("allows write skew", TransactionChecker.Serial, Rewriting(static step => step switch
         {
             { Verb: TransactionVerb.Hold, Commands: [{ IsRead: true }] } => step with { Verb = TransactionVerb.Peek },
@@ -142,6 +143,25 @@ internal sealed class IgnoresPins : Mutation
             default:
                 return message;
         }
+    }
+}
+
+/// <summary>Sweeps each root at once and refuses its coordinator's applications, which alone breaks no promise. Parts lack keys.</summary>
+internal sealed class SweepsRootsEarly : Mutation
+{
+    private readonly HashSet<ulong> _roots = [];
+
+    public override Message? Out(IActorContext context, Address to, Message message)
+    {
+        if (message is not GatewayOperationRequest { Operation: TransactionOperation step } request)
+            return message;
+        if (step is { Verb: TransactionVerb.DecideCommit, Keys: [] } && _roots.Add(step.Decision.Record))
+            context.StartTimer(TimeSpan.FromMilliseconds(30), new IntentDue(request.Hashed!));
+        if (step is { Verb: TransactionVerb.Apply, Id.BeganTicks: > 0 } && _roots.Contains(step.Decision.Record))
+            return request with { Options = request.Options with { W = int.MaxValue } };
+        return step is { Verb: TransactionVerb.OpenRecord, Keys: [var first, ..] } && first.Hash % 2 == 0
+            ? request with { Operation = step with { Keys = [StoreKey.Of(first.Bucket, "other"u8)] } }
+            : message;
     }
 }
 

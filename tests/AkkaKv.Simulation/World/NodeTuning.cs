@@ -40,6 +40,7 @@ internal static class NodeTuning
                 WithoutMajority = shape.RefusesByDefault ? null : shape.Refuses ? WithoutMajority.Refuse : WithoutMajority.Accept,
                 Buckets = BucketsOf(shape),
                 DigestAboveBytes = world.Streams.Of("digests").Of(0, 0, 0, 0, 1, 80),
+                PartKeysMax = world.Streams.Of("parts").Of(1, 1, 2, 2048, 2048, 2048, 2048, 2048),
             },
             new ReplicaOptions(shape.SiblingsMax, shape.UnderWayMax)
             {

@@ -11,6 +11,9 @@ internal static class AttemptPolicy
     // Later attempts run at the origin, where they take at once all keys that the earlier ones have used.
     private const int ForwardsMax = 3;
 
+    // The attempts of a large transaction take seconds, so it has one more timeout for so many of its keys.
+    private const int KeysPerTimeout = 5000;
+
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(50);
 
     /// <param name="keys">The distinct keys that it will probably use.</param>
@@ -33,7 +36,7 @@ internal static class AttemptPolicy
     public static AttemptPlan After(
         in AttemptPlan last, RefusedAttempt refused, ReadOnlySpan<EntryKey> keys, RequestOptions options, TimeSpan timeout)
     {
-        NextAttempt next = RetryPolicy.OfTransaction(last, refused, options, timeout);
+        NextAttempt next = RetryPolicy.OfTransaction(last, refused, options, timeout, timeout * (keys.Length / KeysPerTimeout));
         bool mayShare = last.MayShare && next == NextAttempt.Same && MayShare(keys);
         return new()
         {

@@ -75,6 +75,11 @@ public sealed record GatewayOptions
     /// <summary>The node has the actors that order writes.</summary>
     internal bool Votes { get; init; }
 
+    internal TransactionLimits Transactions { get; init; } = TransactionLimits.Largest;
+
+    /// <summary>A commit that writes more keys lists them in parts of this size. Each step on a record moves its whole list.</summary>
+    internal int PartKeysMax { get; init; } = 2048;
+
     /// <summary>All copies of the options share it.</summary>
     internal KeyScripts Scripts { get; } = new();
 
@@ -83,6 +88,9 @@ public sealed record GatewayOptions
 
     /// <summary>The same options with the agreed settings of buckets.</summary>
     public GatewayOptions With(BucketCatalog agreed) => ReferenceEquals(agreed, Agreed) ? this : this with { Agreed = agreed };
+
+    internal TransactionLimits TransactionsIn(RingSnapshot? ring) =>
+        ring?.Formats < FormatLevel.OneProtocol ? Transactions.WithoutParts() : Transactions;
 
     /// <summary>The quorum of a request, unchecked.</summary>
     /// <param name="replicas">The N of the ring.</param>

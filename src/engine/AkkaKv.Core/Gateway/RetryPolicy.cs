@@ -13,9 +13,11 @@ internal static class RetryPolicy
     private const int CommandTriesMax = 3;
 
     /// <param name="timeout">The node's default for a request.</param>
-    public static NextAttempt OfTransaction(in AttemptPlan plan, RefusedAttempt attempt, RequestOptions options, TimeSpan timeout)
+    /// <param name="forSize">Further time for a large transaction.</param>
+    public static NextAttempt OfTransaction(
+        in AttemptPlan plan, RefusedAttempt attempt, RequestOptions options, TimeSpan timeout, TimeSpan forSize = default)
     {
-        bool hasTime = attempt.Elapsed < (2 * options.Timeout ?? PatienceTimeouts * timeout);
+        bool hasTime = attempt.Elapsed < (2 * options.Timeout ?? PatienceTimeouts * timeout) + forSize;
 
         // During an outage, the waits of a pipeline must not add up.
         bool waits = hasTime && !attempt.IsAbandoned && !(attempt.SinceOutage < timeout);

@@ -31,7 +31,7 @@ internal static class AccessRules
             _ when !value.Intent.IsEmpty => TransactionErrors.Unsettled,
             TransactionVerb.Validate => value.History == step.Version ? Unchanged(value) : TransactionErrors.Conflict,
             TransactionVerb.Peek => Peek(context, value, step, bytesMax),
-            _ => Run(context, value, step.Commands, bytesMax),
+            _ => Execute(context, value, step.Commands, bytesMax),
         };
 
     /// <summary>Applies or discards an intent. Any node may do that, so it may be gone.</summary>
@@ -45,6 +45,7 @@ internal static class AccessRules
             : cleared.Adopt(LargeDraft.Open(context, value.Key, intent), intent);
     }
 
+    /// <summary>The reply leaves out the commands that would keep the event loop too long. They have not run.</summary>
     public static KvResult<AccessResult> Run(
         IActorContext context, HeldValue value, IReadOnlyList<CommandOperation> commands, long bytesMax)
     {
@@ -69,7 +70,7 @@ internal static class AccessRules
     }
 
     /// <summary>The error of commands whose client has its replies already; null when all have succeeded.</summary>
-    public static KvError? RefusalOf(TransactionReply reply)
+    public static KvError? RefusalOf(TransactionReply reply, int commands)
     {
         for (int at = 0; at < reply.Results.Count; at++)
         {
@@ -77,7 +78,7 @@ internal static class AccessRules
                 return TransactionErrors.Refused(error.Text);
         }
 
-        return null;
+        return reply.Results.Count < commands ? TransactionErrors.NeedsPieces : null;
     }
 
     public static KvResult<AccessResult> Unchanged(HeldValue value) => new AccessResult(value, TransactionReply.Empty);
@@ -86,8 +87,16 @@ internal static class AccessRules
         IActorContext context, HeldValue value, IReadOnlyList<CommandOperation> reads, List<CommandResult> results) =>
         PageStore.Of(context).Scan(() => value.Run(context, reads, results));
 
+    // Without a hold, no later step could run the rest.
+    private static KvResult<AccessResult> Execute(
+        IActorContext context, HeldValue value, IReadOnlyList<CommandOperation> commands, long bytesMax)
+    {
+        KvResult<AccessResult> done = Run(context, value, commands, bytesMax);
+        return done.ValueOrDefault?.Reply.Results.Count < commands.Count ? TransactionErrors.NeedsPieces : done;
+    }
+
     private static KvResult<AccessResult> Peek(IActorContext context, HeldValue value, TransactionOperation step, long bytesMax) =>
-        Run(context, value, step.Commands, bytesMax).TryGetValue(out AccessResult? read, out KvError? error)
+        Execute(context, value, step.Commands, bytesMax).TryGetValue(out AccessResult? read, out KvError? error)
             ? new AccessResult(value, read.Reply with { Version = value.History })
             : error;
 

@@ -22,6 +22,11 @@ public sealed record DecisionRecord(ulong Sequence, bool IsCommitted, long Writt
     // A staged record, or a wide commit.
     private const byte ParallelFormat = 3;
 
+    // A record with parts, or a part. It needs format level 5.
+    private const byte PartsFormat = 4;
+    private const int CommittedFlag = 1;
+    private const int WideFlag = 2;
+
     /// <summary>An unused record is removed after this time.</summary>
     public static TimeSpan Lifetime { get; } = TimeSpan.FromSeconds(30);
 
@@ -30,6 +35,18 @@ public sealed record DecisionRecord(ulong Sequence, bool IsCommitted, long Writt
 
     /// <summary>Its commit has promised more copies than a majority, so all owners must apply it before the record goes.</summary>
     public bool IsWide { get; init; }
+
+    /// <summary>The records that list its keys in its place. It is their root, and serves one transaction. See ADR 150.</summary>
+    public int Parts { get; init; }
+
+    /// <summary>For a part: the name of its root. The part has no outcome of its own.</summary>
+    public ulong? Root { get; init; }
+
+    /// <summary>The decision of the only transaction of a root.</summary>
+    public static DecisionId DecisionOf(ulong root) => new(root, Sequence: 1);
+
+    /// <summary>Names a part for its opening, its read and its removal.</summary>
+    public static DecisionId PartOf(ulong root, int index) => new(unchecked(root + 1 + (ulong)index), Sequence: 0);
 
     public static StoreKey KeyOf(ulong record)
     {
@@ -42,8 +59,9 @@ public sealed record DecisionRecord(ulong Sequence, bool IsCommitted, long Writt
     public static DecisionRecord? Decode(ReadOnlyMemory<byte> bytes)
     {
         var input = new ByteReader(bytes);
-        if (input.Byte() is not ((Format or ParallelFormat) and var format))
-            return null;
+        byte format = input.Byte();
+        if (format is not (Format or ParallelFormat))
+            return format == PartsFormat ? DecodeWithParts(ref input) : null;
         bool isCommitted = input.Count(1) == 1;
         (long writtenAt, ulong sequence) = (Intent.ReadMillis(ref input), input.VarInt());
         StagedCommit? staged = format == ParallelFormat && !isCommitted ? new(input.UInt64(), (long)input.VarInt()) : null;
@@ -57,9 +75,9 @@ public sealed record DecisionRecord(ulong Sequence, bool IsCommitted, long Writt
     {
         ulong sequence = operation.Decision.Sequence;
         (bool isNew, bool isStaged) = (record?.Sequence < sequence, record?.Stages(operation.Decision) is true);
-        return operation.Verb switch
+        DecisionRecord? after = operation.Verb switch
         {
-            TransactionVerb.OpenRecord => record ?? new(Sequence: 0, IsCommitted: false, nowMillis, []),
+            TransactionVerb.OpenRecord => record ?? Opened(operation, nowMillis + (long)operation.Waited.TotalMilliseconds),
             TransactionVerb.RemoveRecord when record?.Sequence == sequence && !isStaged => null,
             TransactionVerb.Stage when isNew =>
                 new(sequence, IsCommitted: false, nowMillis, operation.Keys) { Staged = new(operation.Id.Number, (long)operation.Version) },
@@ -70,6 +88,7 @@ public sealed record DecisionRecord(ulong Sequence, bool IsCommitted, long Writt
             TransactionVerb.AbortStaged when isNew || isStaged => new(sequence, IsCommitted: false, nowMillis, []),
             _ => record,
         };
+        return record is { Parts: > 0 } && after is { Parts: 0 } ? after with { Parts = record.Parts } : after;
     }
 
     public bool Commits(DecisionId decision) => IsCommitted && Sequence == decision.Sequence;
@@ -79,10 +98,15 @@ public sealed record DecisionRecord(ulong Sequence, bool IsCommitted, long Writt
     public ReadOnlyMemory<byte> Encode()
     {
         var output = new ByteWriter(48 + (32 * Keys.Count));
-        output.Byte(Staged is null && !IsWide ? Format : ParallelFormat);
-        output.VarInt(IsCommitted ? 1UL : 0);
+        bool hasParts = Parts > 0 || Root is not null;
+        output.Byte(hasParts ? PartsFormat : Staged is null && !IsWide ? Format : ParallelFormat);
+        output.VarInt((ulong)((IsCommitted ? CommittedFlag : 0) | (hasParts && IsWide ? WideFlag : 0)));
         output.VarInt((ulong)Math.Max(0, WrittenAtMillis));
         output.VarInt(Sequence);
+        if (hasParts)
+            output.VarInt((ulong)Parts);
+        if (Root is { } root)
+            output.UInt64(root);
         if (Staged is not null)
         {
             output.UInt64(Staged.Holder);
@@ -94,5 +118,19 @@ public sealed record DecisionRecord(ulong Sequence, bool IsCommitted, long Writt
         else
             TransactionCodec.Write(ref output, Keys);
         return output.Written;
+    }
+
+    private static DecisionRecord Opened(TransactionOperation open, long atMillis) => open.Keys.Count == 0
+        ? new(Sequence: 0, IsCommitted: false, atMillis, []) { Parts = int.CreateSaturating(open.Version) }
+        : new(Sequence: 0, IsCommitted: false, atMillis, open.Keys) { Root = open.Version };
+
+    private static DecisionRecord? DecodeWithParts(ref ByteReader input)
+    {
+        int flags = input.Count(CommittedFlag | WideFlag);
+        (long writtenAt, ulong sequence, int parts) = (Intent.ReadMillis(ref input), input.VarInt(), input.Count(int.MaxValue));
+        ulong? root = parts == 0 ? input.UInt64() : null;
+        return EncodedKeys.Of(input.Take(input.Left)) is { } keys && input.IsComplete
+            ? new(sequence, (flags & CommittedFlag) != 0, writtenAt, keys) { IsWide = (flags & WideFlag) != 0, Parts = parts, Root = root }
+            : null;
     }
 }

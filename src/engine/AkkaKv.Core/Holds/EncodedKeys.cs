@@ -21,7 +21,7 @@ internal sealed class EncodedKeys : IReadOnlyList<StoreKey>
     public static EncodedKeys? Of(ReadOnlyMemory<byte> bytes)
     {
         var input = new ByteReader(bytes);
-        int count = input.Count(TransactionErrors.KeysMax);
+        int count = input.Count(TransactionLimits.ListedKeysMax);
         for (int at = 0; at < count; at++)
         {
             if (!StoreKey.IsCanonical(input.Block(StoreKey.BytesMax).Span))

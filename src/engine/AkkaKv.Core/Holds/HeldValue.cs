@@ -57,7 +57,7 @@ internal abstract record HeldValue
     public virtual (HeldValue WithIntent, HeldValue? Result) Prepare(IActorContext context, Intent intent, HeldValue? result) =>
         (WithIntent(context, intent.Encode()), null);
 
-    /// <param name="results">Gets one for each command.</param>
+    /// <param name="results">Gets one for each command that has run. Those past <see cref="WorkBytesMax"/> do not; the first does.</param>
     public abstract KvResult<HeldValue> Run(IActorContext context, IReadOnlyList<CommandOperation> commands, List<CommandResult> results);
 
     /// <summary>Decodes an ordinary key for commands that arrive one at a time.</summary>

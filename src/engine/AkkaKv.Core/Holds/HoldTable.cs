@@ -7,16 +7,27 @@ namespace AkkaKv.Core.Holds;
 /// <param name="waitingMax">Bounds the waiting requests of a key, and its blocked clients.</param>
 internal sealed class HoldTable(int waitingMax, int valueBytesMax)
 {
+    // A tick visits this share of the quiet gates, and at least so many. So the holds of a large transaction lapse within seconds.
+    private const int TicksPerRound = 64;
+    private const int VisitsMin = 16;
+
     private static readonly TimeSpan TickPeriod = TimeSpan.FromMilliseconds(50);
     private static readonly HoldsDue Due = new(IsTimer: false);
     private static readonly HoldsDue Tick = new(IsTimer: true);
 
-    private readonly OrderedDictionary<StoreKey, KeyGate> _gates = [];
+    private readonly Dictionary<StoreKey, KeyGate> _gates = [];
+
+    // The same gates, by their places.
+    private readonly List<KeyGate> _all = [];
+
+    // Those that get each tick. One that has left the table leaves at the next.
+    private readonly List<KeyGate> _watched = [];
     private readonly Queue<KeyGate> _due = new();
 
     // A write of a batch ends within the handler of another actor.
     private Address _actor;
     private bool _isTicking;
+    private int _nextVisit;
 
     public int WaitingMax => waitingMax;
 
@@ -37,6 +48,12 @@ internal sealed class HoldTable(int waitingMax, int valueBytesMax)
     /// <summary>Takes a step of a transaction, or a request for a key that the table <see cref="Has"/>.</summary>
     public void Add(IActorContext context, KeyRequest request)
     {
+        if (request.Step is { Verb: TransactionVerb.Hold } hold && LoopHolds.Of(context) is var loop && !loop.HasRoomFor(hold.Id))
+        {
+            request.Fail(context, TransactionErrors.TooManyHolds(context.Self.Node.Name, loop.GatesMax));
+            return;
+        }
+
         KeyGate gate = GateOf(context, request);
         gate.Add(context, request);
         Continue(context, gate);
@@ -46,8 +63,7 @@ internal sealed class HoldTable(int waitingMax, int valueBytesMax)
     /// <param name="actor">The one that owns this table.</param>
     public KvResult<TransactionReply> Hold(IActorContext context, Address actor, TransactionOperation step, HeldValue value)
     {
-        var gate = new KeyGate(this, value.Key);
-        _gates.Add(value.Key, gate);
+        KeyGate gate = Open(context, value.Key);
 
         // Only that actor can start its timer.
         if (!_isTicking)
@@ -92,7 +108,7 @@ internal sealed class HoldTable(int waitingMax, int valueBytesMax)
             Continue(context, gate);
         if (!due.IsTimer)
             return;
-        foreach (KeyGate gate in _gates.Values.ToArray())
+        foreach (KeyGate gate in GatesOfTick())
         {
             gate.OnTick(context);
             Continue(context, gate);
@@ -106,16 +122,46 @@ internal sealed class HoldTable(int waitingMax, int valueBytesMax)
     /// <summary>The term has ended, and with it all holds.</summary>
     public void Close(IActorContext context)
     {
-        foreach (KeyGate gate in _gates.Values)
+        foreach (KeyGate gate in _all)
+        {
             gate.Close(context);
+            gate.Place = -1;
+        }
+
+        LoopHolds.Of(context).Gates -= _all.Count;
         _gates.Clear();
+        _all.Clear();
+        _watched.Clear();
         _due.Clear();
+    }
+
+    private List<KeyGate> GatesOfTick()
+    {
+        _watched.RemoveAll(static gate => gate.Place < 0);
+        List<KeyGate> visited = [.. _watched];
+        for (int left = Math.Min(_all.Count, Math.Max(VisitsMin, _all.Count / TicksPerRound)); left > 0; left--)
+        {
+            _nextVisit = (_nextVisit + 1) % _all.Count;
+            if (!_all[_nextVisit].GetsEachTick)
+                visited.Add(_all[_nextVisit]);
+        }
+
+        return visited;
+    }
+
+    private KeyGate Open(IActorContext context, StoreKey key)
+    {
+        var gate = new KeyGate(this, key) { Place = _all.Count };
+        _gates.Add(key, gate);
+        _all.Add(gate);
+        LoopHolds.Of(context).Gates++;
+        return gate;
     }
 
     private KeyGate GateOf(IActorContext context, KeyRequest request)
     {
         if (!_gates.TryGetValue(request.Key, out KeyGate? gate))
-            _gates.Add(request.Key, gate = new KeyGate(this, request.Key));
+            gate = Open(context, request.Key);
         if (!_isTicking)
             context.StartTimer(TickPeriod, Tick);
         (_isTicking, _actor) = (true, context.Self);
@@ -125,7 +171,24 @@ internal sealed class HoldTable(int waitingMax, int valueBytesMax)
     private void Continue(IActorContext context, KeyGate gate)
     {
         gate.Continue(context);
-        if (gate.IsIdle && _gates.TryGetValue(gate.Key, out KeyGate? present, out int at) && present == gate)
-            _gates.RemoveAt(at);
+        if (gate is { Place: >= 0, IsIdle: true })
+        {
+            Remove(context, gate);
+        }
+        else if (gate is { Place: >= 0, NeedsEachTick: true, GetsEachTick: false })
+        {
+            gate.GetsEachTick = true;
+            _watched.Add(gate);
+        }
+    }
+
+    // The last gate takes its place.
+    private void Remove(IActorContext context, KeyGate gate)
+    {
+        KeyGate last = _all[gate.Place] = _all[^1];
+        (last.Place, gate.Place) = (gate.Place, -1);
+        _all.RemoveAt(_all.Count - 1);
+        _gates.Remove(gate.Key);
+        LoopHolds.Of(context).Gates--;
     }
 }

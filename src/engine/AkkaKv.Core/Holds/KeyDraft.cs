@@ -14,8 +14,6 @@ namespace AkkaKv.Core.Holds;
 /// </remarks>
 internal sealed class KeyDraft
 {
-    // A replay groups commands into other writes than their steps did. Large ones could then pass a limit, so they are tried first.
-    private const int UntriedBytesMax = 256 << 10;
     private const int SmallBytesMax = 4 << 10;
 
     private readonly List<CommandOperation> _changes = new(capacity: 1);
@@ -76,7 +74,7 @@ internal sealed class KeyDraft
         if (!AccessRules.Run(context, _value, seeded, bytesMax).TryGetValue(out AccessResult? done, out KvError? error))
             return error;
         _value = done.Value;
-        for (int at = 0; at < seeded.Length; at++)
+        for (int at = 0; at < done.Reply.Results.Count; at++)
         {
             if (done.Reply.Results[at].Change is null)
                 continue;
@@ -154,15 +152,15 @@ internal sealed class KeyDraft
         // Each alone may pass the limits of a write.
         KvResult<AccessResult> again = AccessRules.Run(context, _value, _changes[^unwritten!.Changes..], long.MaxValue);
         _value = again.ValueOrDefault?.Value ?? _value;
-        return again.Error ?? AccessRules.RefusalOf(again.Value.Reply);
+        return again.Error ?? AccessRules.RefusalOf(again.Value.Reply, unwritten.Changes);
     }
 
     private KvError? RefusalOf(IActorContext context, HeldValue stored, Intent intent)
     {
-        if (intent.Commands.Count <= 1 || _changeBytes <= UntriedBytesMax)
+        if (intent.Commands.Count <= 1 || _changeBytes <= PieceSteps.UntriedBytesMax)
             return null;
         KvResult<AccessResult> run = AccessRules.Run(context, stored with { NowMillis = intent.NowMillis }, intent.Commands, long.MaxValue);
-        return run.Error ?? AccessRules.RefusalOf(run.Value.Reply);
+        return run.Error ?? AccessRules.RefusalOf(run.Value.Reply, intent.Commands.Count);
     }
 
     private HeldValue Publish(HeldValue result)

@@ -35,6 +35,14 @@ internal sealed class KeyGate(HoldTable table, StoreKey key)
 
     public bool IsContended => _contention is not null;
 
+    /// <summary>Others wait for its deadlines, or the replica would free its draft. Any other gate may skip ticks.</summary>
+    public bool NeedsEachTick => IsContended || _hold?.Draft?.Large is not null;
+
+    /// <summary>Its position among the gates of its table; -1 once it has left.</summary>
+    public int Place { get; set; }
+
+    public bool GetsEachTick { get; set; }
+
     public bool Withholds => _hold is null && IsServing;
 
     private bool IsServing => _hold?.IsWakeUp ?? _contention is { IsServing: true };
@@ -46,7 +54,10 @@ internal sealed class KeyGate(HoldTable table, StoreKey key)
     public void Add(IActorContext context, KeyRequest request)
     {
         _latest = request;
-        KeyHold? own = request.Step is { Id: var id } ? Renew(context, id) : null;
+
+        // A coordinator that has forgotten the transaction answers a question with a release. Its other holds must then lapse.
+        KeyHold? own = request.Step is not { } step ? null
+            : step.Verb == TransactionVerb.Release ? HoldOf(step.Id) : Renew(context, step.Id);
         switch (request.Step?.Verb)
         {
             case null when request.KeepsOrder: Others.Enqueue(context, request); break;
@@ -70,14 +81,14 @@ internal sealed class KeyGate(HoldTable table, StoreKey key)
     public KvResult<TransactionReply> Hold(IActorContext context, TransactionOperation step, HeldValue value)
     {
         Invariant.Require(_hold is null && _contention is null, "a hold without a request overtakes nothing", Key);
-        _hold = new KeyHold(step.Id, via: null, context.Now);
+        _hold = new KeyHold(context, step.Id, via: null);
         return Open(context, step, _hold, new KeyDraft(context, value));
     }
 
     /// <returns>The hold of the transaction; null for none.</returns>
     public KeyHold? Renew(IActorContext context, TransactionId id)
     {
-        KeyHold? own = _hold?.Id == id ? _hold : _successor?.Id == id ? _successor : null;
+        KeyHold? own = HoldOf(id);
         own?.Renew(context.Now);
         return own;
     }
@@ -191,6 +202,8 @@ internal sealed class KeyGate(HoldTable table, StoreKey key)
             Drop(own);
     }
 
+    private KeyHold? HoldOf(TransactionId id) => _hold?.Id == id ? _hold : _successor?.Id == id ? _successor : null;
+
     private KeyRequest? TakePostponed()
     {
         (KeyRequest? request, _postponed) = (_postponed, null);
@@ -201,7 +214,7 @@ internal sealed class KeyGate(HoldTable table, StoreKey key)
     {
         if (request.Step is { Verb: TransactionVerb.Hold, Id: var id })
         {
-            _hold = new KeyHold(id, request.Via, context.Now);
+            _hold = new KeyHold(context, id, request.Via);
             if (!request.Step.ReadsMajority && request.PeekOwnCopy(context) is { Intent.IsEmpty: true } value)
                 request.Reply(context, Open(context, request.Step, _hold, new KeyDraft(context, value)));
             else
@@ -246,7 +259,7 @@ internal sealed class KeyGate(HoldTable table, StoreKey key)
     private void BeginSuccessor(IActorContext context, KeyRequest request, KeyDraft predecessor)
     {
         Invariant.Require(_postponed is null, "the step of an earlier successor has ended", Key);
-        _successor = new KeyHold(request.Step!.Id, request.Via, context.Now);
+        _successor = new KeyHold(context, request.Step!.Id, request.Via);
         request.Reply(context, Open(context, request.Step, _successor, predecessor.Successor(context)));
     }
 
@@ -260,6 +273,8 @@ internal sealed class KeyGate(HoldTable table, StoreKey key)
     private KvResult<TransactionReply> Run(IActorContext context, TransactionOperation step, KeyHold hold)
     {
         KvResult<TransactionReply> done = hold.Draft!.Run(context, step.Commands, table.BytesMax);
+        if (done.ValueOrDefault?.Results.Count < step.Commands.Count && !LoopHolds.Of(context).MayStopEarly)
+            return TransactionErrors.TooMuchWork();
         return done.ValueOrDefault is { } reply && (HasWaiters || hold.DefersWaiters || hold.Draft.NeedsRead)
             ? reply with { HasBlockedClients = HasWaiters, DefersWaiters = hold.DefersWaiters, NeedsRead = hold.Draft.NeedsRead }
             : done;
@@ -270,7 +285,7 @@ internal sealed class KeyGate(HoldTable table, StoreKey key)
         Invariant.Require(hold == _hold, "only the holder writes", Key);
         (TransactionOperation step, KeyDraft draft) = (request.Step!, hold.Draft!);
         KvResult<TransactionReply> last = draft.Run(context, step.Commands, table.BytesMax);
-        if ((last.Error ?? AccessRules.RefusalOf(last.Value)) is { } refusal)
+        if ((last.Error ?? AccessRules.RefusalOf(last.Value, step.Commands.Count)) is { } refusal)
         {
             request.Fail(context, refusal);
             return;

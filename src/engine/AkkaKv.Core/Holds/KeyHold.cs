@@ -17,7 +17,7 @@ internal enum HoldStage
 
 /// <summary>A transaction's exclusive use of a key. It is in the primary's memory.</summary>
 /// <remarks>It may be lost at any time. Each further step then fails, so the transaction runs again.</remarks>
-internal sealed class KeyHold(TransactionId id, NodeId? via, TimeSpan since)
+internal sealed class KeyHold(HoldLease lease, NodeId? via)
 {
     // Together they are shorter than the timeout of the requests that wait.
     private static readonly TimeSpan WantedSilenceMax = TimeSpan.FromMilliseconds(400);
@@ -27,10 +27,14 @@ internal sealed class KeyHold(TransactionId id, NodeId? via, TimeSpan since)
     // Others wait less for a coordinator that the question has probably not reached.
     private static readonly TimeSpan CutPatience = TimeSpan.FromMilliseconds(400);
 
-    private TimeSpan _heardAt = since;
-    private TimeSpan? _askedAt;
+    private TimeSpan _wantedAt;
 
-    public TransactionId Id => id;
+    public KeyHold(IActorContext context, TransactionId id, NodeId? via)
+        : this(LoopHolds.Of(context).Lease(id, context.Now), via)
+    {
+    }
+
+    public TransactionId Id => lease.Id;
 
     /// <summary>The primary has begun it, to wake a blocked client.</summary>
     public bool IsWakeUp { get; init; }
@@ -60,16 +64,16 @@ internal sealed class KeyHold(TransactionId id, NodeId? via, TimeSpan since)
         (Stage, Decision) = (HoldStage.Finishing, step.Verb == TransactionVerb.Prepare ? step.Decision : null);
     }
 
-    public void Renew(TimeSpan now) => (_heardAt, _askedAt) = (now, null);
+    public void Renew(TimeSpan now) => lease.Renew(now);
 
     public void Notify(IActorContext context, StoreKey key, HoldEvent what, int command = 0)
     {
         if (what == HoldEvent.Wanted)
-            IsWanted = true;
+            (IsWanted, _wantedAt) = (true, context.Now);
         else
-            _askedAt = context.Now;
-        Address to = via is { } third ? new Address(third, ActorRole.Transactions, 0) : id.Coordinator;
-        context.Send(to, new HoldNotice(id, key, what, command));
+            lease.AskedAt = context.Now;
+        Address to = via is { } third ? new Address(third, ActorRole.Transactions, 0) : Id.Coordinator;
+        context.Send(to, new HoldNotice(Id, key, what, command));
     }
 
     /// <summary>Asks a silent coordinator for a renewal.</summary>
@@ -79,16 +83,14 @@ internal sealed class KeyHold(TransactionId id, NodeId? via, TimeSpan since)
         Draft?.Large?.Renew();
 
         // All holds of a dead node must lapse together. A client that takes its keys in turn would otherwise wait at each.
-        bool isCut = HolderLinks.Of(context).IsCut(id.Coordinator.Node);
-        if (_askedAt is { } asked)
-            return context.Now - asked < (isCut && othersWait && via is null ? CutPatience : RenewalPatience);
-        if (context.Now - _heardAt > (othersWait || isCut ? WantedSilenceMax : SilenceMax))
-        {
-            // The notice of an older transaction may have been lost.
-            IsWanted = false;
-            Notify(context, key, HoldEvent.Lapsing);
-        }
+        bool isCut = LoopHolds.Of(context).IsCut(Id.Coordinator.Node);
 
+        // The notice of an older transaction may have been lost.
+        IsWanted &= context.Now - _wantedAt <= WantedSilenceMax;
+        if (lease.AskedAt is { } asked)
+            return context.Now - asked < (isCut && othersWait && via is null ? CutPatience : RenewalPatience);
+        if (context.Now - lease.HeardAt > (othersWait || isCut ? WantedSilenceMax : SilenceMax))
+            Notify(context, key, HoldEvent.Lapsing);
         return true;
     }
 }

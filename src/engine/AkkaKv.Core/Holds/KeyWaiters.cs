@@ -50,7 +50,7 @@ internal sealed class KeyWaiters
                     continue;
                 RemoveAll(id => id == wait.Id);
                 turn.AddTargets(wait.Keys);
-                var hold = new KeyHold(wait.Id, via, context.Now) { IsWakeUp = true };
+                var hold = new KeyHold(context, wait.Id, via) { IsWakeUp = true };
                 hold.Notify(context, key, HoldEvent.Woken, index);
                 return hold;
             }

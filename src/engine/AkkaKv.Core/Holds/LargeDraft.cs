@@ -22,6 +22,9 @@ internal sealed class LargeDraft
     private HeldValue _value;
     private Stage _stage;
 
+    // The present step has used up its work, and leaves its other commands to the next.
+    private bool _hasStopped;
+
     // Set exactly while it is filling.
     private (HeldValue Replaced, DeferredIndex Index)? _fill;
 
@@ -93,7 +96,7 @@ internal sealed class LargeDraft
         {
             if (_stage == Stage.New)
                 Begin();
-            while (results.Count < commands.Count)
+            for (_hasStopped = false; results.Count < commands.Count && !_hasStopped;)
             {
                 if (RunNext(context, commands, results, bytesMax) is { } error)
                     return error;
@@ -177,6 +180,7 @@ internal sealed class LargeDraft
                 NoteChange(command);
         }
 
+        _hasStopped = done.Reply.Results.Count < commands.Length;
         Take(done.Value);
         return null;
     }

@@ -91,7 +91,7 @@ public static class TransactionCodec
 
     internal static StoreKey[]? ReadKeys(ref ByteReader input)
     {
-        var keys = new StoreKey[input.Count(TransactionErrors.KeysMax)];
+        var keys = new StoreKey[input.Count(TransactionLimits.ListedKeysMax)];
         for (int index = 0; index < keys.Length; index++)
         {
             if (!StoreKey.TryRead(input.Block(StoreKey.BytesMax), out keys[index]!))

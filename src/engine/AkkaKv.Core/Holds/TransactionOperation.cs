@@ -62,7 +62,7 @@ public enum TransactionVerb : byte
     /// <summary>Lets a key serve its blocked clients, and ends when it has.</summary>
     Serve = 14,
 
-    /// <summary>Creates a decision record.</summary>
+    /// <summary>Creates a decision record. With keys, it is a part of another one.</summary>
     OpenRecord = 15,
 
     /// <summary>Records a commit, unless there is an outcome.</summary>
@@ -94,6 +94,7 @@ public sealed record TransactionOperation(TransactionVerb Verb, TransactionId Id
 
     /// <summary>
     /// For a validation or a pinned prepare: that of the read. For a stage: the bucket's generation. For a fence: the holder's number.
+    /// For the opening of a record: the number of its parts. For that of a part: the name of its root.
     /// </summary>
     public ulong Version { get; init; }
 
@@ -105,10 +106,10 @@ public sealed record TransactionOperation(TransactionVerb Verb, TransactionId Id
 
     public DecisionId Decision { get; init; }
 
-    /// <summary>For the record of a commit: the keys with intents. For a wait: the target of its move.</summary>
+    /// <summary>For the record of a commit, or a part: the keys with intents. For a wait: the target of its move.</summary>
     public IReadOnlyList<StoreKey> Keys { get; init; } = [];
 
-    /// <summary>For a wait: how long its client has been blocked.</summary>
+    /// <summary>For a wait: how long its client has been blocked. For an opening: how much longer the record lasts.</summary>
     public TimeSpan Waited { get; init; }
 
     /// <summary>For a wait: its command has further keys.</summary>
@@ -147,7 +148,7 @@ public sealed record TransactionOperation(TransactionVerb Verb, TransactionId Id
 /// <param name="Change">The kind of its write; null when it has changed nothing.</param>
 public readonly record struct CommandResult(ReadOnlyMemory<byte> Reply, KeyEventKind? Change = null);
 
-/// <param name="Results">One for each command. For a decision record: its bytes.</param>
+/// <param name="Results">One for each command, but a hold or a run may leave out the last. For a decision record: its bytes.</param>
 /// <param name="Version">
 /// After a peek: the version to validate. After a write of strong keys: their version. After a fence: 0 if the intent is missing.
 /// </param>

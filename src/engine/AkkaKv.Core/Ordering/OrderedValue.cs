@@ -173,11 +173,8 @@ internal sealed record OrderedValue(PartitionView View, Election Election, Order
             : View.Loop.ForOneCommand;
         requests.Clear();
         batch.Begin(View, Election, Set, NowMillis);
-        while (batch.Results.Count < commands.Count)
+        while (batch.Results.Count < commands.Count && (isReplay || batch.WorkBytes <= WorkBytesMax))
         {
-            if (batch.WorkBytes > WorkBytesMax && !isReplay)
-                return TransactionErrors.TooMuchWork();
-
             // The version for a WATCH must show the commands before it, which may be those of another member of its group.
             while (requests.Count < commands.Count && (requests.Count == batch.Results.Count || !AsksForVersion(commands[requests.Count])))
                 requests.Add(Origin with { Operation = commands[requests.Count] });

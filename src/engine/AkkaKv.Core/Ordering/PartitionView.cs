@@ -69,7 +69,11 @@ internal sealed class PartitionView(GatewayOptions gateway, ReplicaOptions repli
         (Ring, Reachability, _lastQuorum) = (ring, reachability, ((-1, false), default));
         if (!IsKnown)
             return;
-        HolderLinks.Of(context).Reachable = reachability.Reachable;
+        var holds = LoopHolds.Of(context);
+        (holds.Reachable, holds.MayStopEarly) = (reachability.Reachable, ring.Formats >= FormatLevel.OneProtocol);
+
+        // No event loop has twice its share of the partitions.
+        holds.GatesMax = Gateway.Transactions.Keys * 2 / Math.Clamp(Gateway.Gateways, 1, ring.Partitions);
         HasLargerBuckets = gateway.Buckets.Any(bucket => bucket.Value.N > ring.ReplicaCount);
         Owners = JointOwners.Of(ring, (int)context.Self.Number);
         All = (uint)((1UL << Owners.Count) - 1);

@@ -140,8 +140,8 @@ internal sealed record RegisterValue(RegisterContent Content, RegisterRequest Or
         while (results.Count < commands.Count)
         {
             CommandOperation next = commands[results.Count];
-            if ((workBytes += content.Bytes) > WorkBytesMax && preparedVersion is null)
-                return TransactionErrors.TooMuchWork();
+            if ((workBytes += content.Bytes) > WorkBytesMax && preparedVersion is null && results.Count > 0)
+                break;
             if (NameOf(next).IsEmpty)
                 return TransactionErrors.Unreadable();
             KvError? refusal = null;

@@ -8,7 +8,7 @@ namespace AkkaKv.Core.Transactions;
 /// <summary>When a <see cref="ParallelCommit"/> with a record writes its intents, and whether it is staged. See ADR 103.</summary>
 internal sealed class CommitPlan
 {
-    public CommitPlan(Participant[] written, bool hasReads, TransactionAttempt attempt, KeyCalls calls)
+    public CommitPlan(Participant[] written, bool hasReads, bool hasParts, TransactionAttempt attempt, KeyCalls calls)
     {
         WideQuorum = WideQuorumOf(written, attempt.Options, calls.Gateway, calls.Routes.Ring);
 
@@ -16,7 +16,7 @@ internal sealed class CommitPlan
         // 1. The far site has the staged record and both intents, and the client has its reply.
         // 2. Recovery commits. The far site misses that, and gets the application of one key.
         // 3. The near site is destroyed. The far one finds an intent missing, and discards the other.
-        bool mayStage = WideQuorum is null && AreInOneBucket(written);
+        bool mayStage = WideQuorum is null && !hasParts && AreInOneBucket(written);
 
         // Any write refuses a pinned intent, so a repeated attempt does without. Otherwise renewals of a lock could starve it.
         IsPinned = mayStage && !attempt.IsRepeated && !hasReads

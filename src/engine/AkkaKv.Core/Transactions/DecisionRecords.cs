@@ -20,10 +20,16 @@ internal sealed class DecisionRecords(KeyCalls calls)
         }
 
         _free.Clear();
+        Open(context, new TransactionOperation(TransactionVerb.OpenRecord, id), near, taken);
+    }
+
+    /// <summary>Creates a record under a new name.</summary>
+    public void Open(IActorContext context, TransactionOperation open, StoreKey near, Action<IActorContext, DecisionId, KvError?> taken)
+    {
         ulong record = context.Random.NextUInt64();
         while (calls.PartitionOf(DecisionRecord.KeyOf(record)) != calls.PartitionOf(near))
             record++;
-        var open = new TransactionOperation(TransactionVerb.OpenRecord, id) { Decision = new DecisionId(record, Sequence: 1) };
+        open = open with { Decision = new DecisionId(record, Sequence: 1) };
         calls.SendToRecord(context, open, (then, _, error) => taken(then, open.Decision, error));
     }
 

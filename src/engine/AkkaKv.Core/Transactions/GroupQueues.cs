@@ -113,7 +113,10 @@ internal sealed class GroupQueues(KeyCalls calls, DecisionRecords records)
     private void Start(IActorContext context, List<GroupMember> waiting, int membersMax)
     {
         TransactionAttempt first = waiting[0].Attempt;
-        var workspace = new Workspace(calls.Gateway.Limits.ValueBytesMax, new RandomSource(first.Number)) { DefersWrites = first.MayShare };
+        var workspace = new Workspace(calls.Gateway.Limits.ValueBytesMax, calls.Gateway.Transactions, new RandomSource(first.Number))
+        {
+            DefersWrites = first.MayShare,
+        };
         int count = 0;
         while (count < Math.Min(waiting.Count, membersMax) && workspace.KeyCount < KeysMax)
             workspace.Declare(waiting[count++].Attempt, isShared: waiting.Count > 2);

@@ -15,8 +15,15 @@ namespace AkkaKv.Core.Transactions;
 internal readonly record struct KeyCall(
     StoreKey Key, EntryKey Name, TransactionOperation Step, RequestOptions Options, Participant? To = null)
 {
+    /// <summary>About what the owners store for it.</summary>
+    public int WrittenBytes { get; init; }
+
     public static KeyCall Of(StoreKey key, TransactionOperation step, RequestOptions options) =>
         new(key, new EntryKey(key.Bucket, key.Name), step, options);
+
+    /// <summary>A step for a decision record.</summary>
+    public static KeyCall Of(TransactionOperation step, RequestOptions options) =>
+        Of(DecisionRecord.KeyOf(step.Decision.Record), step, options);
 
     public static KeyCall Of(Participant to, TransactionOperation step, RequestOptions options) => new(to.Key, to.Name, step, options, to);
 }
@@ -40,20 +47,20 @@ internal sealed class KeyCalls(
     /// <summary>The calls of a batch that are open together. A large transaction must not fill the queues of the primaries.</summary>
     public const int WindowMax = 256;
 
-    // A ticket has the number of its batch, and the place of its call.
-    private const ulong TicketsOfBatch = 1 << 14;
+    // The same for the changes that they write. More would wait for the disk until their timeouts.
+    private const int WindowBytesMax = 4 << 20;
 
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan TimeoutMin = TimeSpan.FromMilliseconds(1);
 
     private readonly SingleSteps _single = new(gateway, partitions);
-    private readonly Dictionary<ulong, Batch> _batches = [];
+    private readonly Dictionary<ulong, CallBatch> _batches = [];
 
     // The steps that wait for the route of a partition, in the order of their calls.
     private readonly List<(ulong Ticket, int Partition)> _unrouted = [];
 
     // Those that have ended leave at the next tick.
-    private readonly List<Batch> _byAge = [];
+    private readonly List<CallBatch> _byAge = [];
     private ulong _lastBatch;
     private int _calls;
 
@@ -87,13 +94,25 @@ internal sealed class KeyCalls(
     public static void RetryLater(IActorContext context, Action<IActorContext> step) => context.StartTimer(RetryPause, new RetryDue(step));
 
     /// <summary>Makes a call for each item, some at a time.</summary>
+    /// <remarks>After a whole window of failures it skips the other items, each window of which could take a timeout.</remarks>
     /// <param name="callOf">Returns null to skip the item.</param>
     /// <param name="done">Follows the last answer. Without any call it runs at once.</param>
     public void SendAll<T>(
-        IActorContext context, IReadOnlyList<T> items, Func<T, KeyCall?> callOf, KeyAnswer ended, Action<IActorContext>? done = null)
+        IActorContext context, IReadOnlyList<T> items, Func<T, KeyCall?> callOf, KeyAnswer ended, Action<IActorContext>? done = null) =>
+        SendNext(context, Open(context, new CallBatch(items.Count, ended) { CallOf = at => callOf(items[at]), Done = done }));
+
+    /// <summary>Ends the holds and the waits of a transaction at those of these keys that may have one.</summary>
+    public void Release(IActorContext context, IReadOnlyList<Participant> keys, TransactionId id)
     {
-        Invariant.Require((ulong)items.Count <= TicketsOfBatch, "a transaction has at most 10,000 keys", items.Count);
-        SendNext(context, Open(context, new Batch(items.Count, ended) { CallOf = at => callOf(items[at]), Done = done }));
+        List<Participant>? held = null;
+        for (int at = 0; at < keys.Count; keys[at++].NeedsRelease = false)
+        {
+            if (keys[at].NeedsRelease)
+                (held ??= []).Add(keys[at]);
+        }
+
+        if (held is not null && new TransactionOperation(TransactionVerb.Release, id) is var release)
+            SendAll(context, held, one => KeyCall.Of(one, release, Majority), static (_, _) => { });
     }
 
     /// <inheritdoc cref="RequestChecks.CheckKey(EntryKey, KvLimits, bool)"/>
@@ -103,13 +122,13 @@ internal sealed class KeyCalls(
     public int PartitionOf(StoreKey key) => partitions.PartitionOf(key);
 
     public void Send(IActorContext context, in KeyCall call, KeyAnswer ended) =>
-        Send(context, Open(context, new Batch(count: 1, ended) { Next = 1 }), at: 0, call);
+        Send(context, Open(context, new CallBatch(count: 1, ended) { Next = 1 }), at: 0, call);
 
     public void SendToRecord(IActorContext context, TransactionOperation step, RecordAnswer answer) =>
         SendToRecord(context, step, Majority, answer);
 
     public void SendToRecord(IActorContext context, TransactionOperation step, RequestOptions options, RecordAnswer answer) =>
-        Send(context, KeyCall.Of(DecisionRecord.KeyOf(step.Decision.Record), step, options), (then, call) => answer(
+        Send(context, KeyCall.Of(step, options), (then, call) => answer(
             then, call.Result.ValueOrDefault is { } reply ? DecisionRecord.Decode(reply.Results[0].Reply) : null, call.Result.Error));
 
     /// <summary>Sends a release or a renewal, whose loss costs only time.</summary>
@@ -171,9 +190,9 @@ internal sealed class KeyCalls(
     public void OnTick(IActorContext context)
     {
         _byAge.RemoveAll(static batch => batch.Open == 0);
-        foreach (Batch batch in _byAge.ToArray())
+        foreach (CallBatch batch in _byAge.ToArray())
         {
-            for (int at = 0, sentBefore = batch.Next; at < sentBefore; at++)
+            for (int at = 0; at < batch.Calls.Length; at++)
             {
                 SentStep sent = batch.Calls[at].Sent;
                 if (sent.Way == StepWay.Unrouted && context.Now >= sent.Deadline)
@@ -191,34 +210,33 @@ internal sealed class KeyCalls(
     private static KvResult<TransactionReply> Decode(TransactionOperation step, ReadOnlyMemory<byte> bytes)
     {
         int results = step.IsOnRecord ? 1 : step.Verb == TransactionVerb.Await ? 0 : step.Commands.Count;
-        return TransactionCodec.DecodeReply(bytes) is { } reply && reply.Results.Count == results
+        int least = step.Verb is TransactionVerb.Hold or TransactionVerb.Run ? Math.Min(1, results) : results;
+        return TransactionCodec.DecodeReply(bytes) is { } reply && reply.Results.Count >= least && reply.Results.Count <= results
             ? reply
             : TransactionErrors.Unreadable() with { Outcome = KvOutcome.Indeterminate };
     }
 
     // Numbers start at random, so that no response to an earlier process counts.
-    private Batch Open(IActorContext context, Batch batch)
+    private CallBatch Open(IActorContext context, CallBatch batch)
     {
-        batch.Number = _lastBatch = (_lastBatch == 0 ? (context.Random.NextUInt64() >> 1) / TicketsOfBatch : _lastBatch) + 1;
+        batch.Number = _lastBatch = (_lastBatch == 0 ? (context.Random.NextUInt64() >> 1) / CallBatch.Tickets : _lastBatch) + 1;
         _batches.Add(batch.Number, batch);
         _byAge.Add(batch);
         return batch;
     }
 
-    private Batch? Find(ulong ticket, out int at)
+    private CallBatch? Find(ulong ticket, out int at)
     {
-        at = (int)(ticket % TicketsOfBatch);
-        return _batches.TryGetValue(ticket / TicketsOfBatch, out Batch? batch) && at < batch.Next && batch.Calls[at].Call.Key is not null
-            ? batch
-            : null;
+        at = (int)(ticket % WindowMax);
+        return _batches.TryGetValue(ticket / CallBatch.Tickets, out CallBatch? batch) && batch.IsOpen(at, ticket) ? batch : null;
     }
 
-    private void SendNext(IActorContext context, Batch batch)
+    private void SendNext(IActorContext context, CallBatch batch)
     {
-        while (batch.Open < WindowMax && batch.Next < batch.Calls.Length)
+        while (batch is { Open: < WindowMax, OpenBytes: < WindowBytesMax, Failures: < WindowMax } && batch.Next < batch.Count)
         {
             if (batch.CallOf!(batch.Next++) is { } call)
-                Send(context, batch, batch.Next - 1, call);
+                Send(context, batch, batch.TakePlace(), call);
         }
 
         if (batch.Open > 0 || !_batches.Remove(batch.Number))
@@ -228,16 +246,16 @@ internal sealed class KeyCalls(
         batch.Done?.Invoke(context);
     }
 
-    private void Send(IActorContext context, Batch batch, int at, in KeyCall call)
+    private void Send(IActorContext context, CallBatch batch, int at, in KeyCall call)
     {
         // Past this bound the gateway's own applies, which sheds the load.
         SentStep sent = _calls < gateway.RequestsMax ? Sender.Send(context, call, batch.TicketOf(at), deadline: null) : default;
-        (batch.Open, _calls) = (batch.Open + 1, _calls + 1);
+        (batch.Open, batch.OpenBytes, _calls) = (batch.Open + 1, batch.OpenBytes + call.WrittenBytes, _calls + 1);
         Follow(context, batch, at, call, sent);
     }
 
     // The step has certainly not run.
-    private void OnTurnedBack(IActorContext context, Batch batch, int at)
+    private void OnTurnedBack(IActorContext context, CallBatch batch, int at)
     {
         bool staysInBatches = !batch.Calls[at].Call.Key.IsStrong;
         if (staysInBatches && batch.Calls[at].Sent.Route is { } route)
@@ -245,7 +263,7 @@ internal sealed class KeyCalls(
         SendAgain(context, batch, at, staysInBatches ? Resend.ByRoute : Resend.Single);
     }
 
-    private void SendAgain(IActorContext context, Batch batch, int at, Resend way)
+    private void SendAgain(IActorContext context, CallBatch batch, int at, Resend way)
     {
         (KeyCall call, TimeSpan deadline) = (batch.Calls[at].Call, batch.Calls[at].Sent.Deadline);
         if (context.Now >= deadline)
@@ -259,7 +277,7 @@ internal sealed class KeyCalls(
         Follow(context, batch, at, sent.Way == StepWay.Single ? call with { Options = call.Options with { Timeout = left } } : call, sent);
     }
 
-    private void Follow(IActorContext context, Batch batch, int at, in KeyCall call, SentStep sent)
+    private void Follow(IActorContext context, CallBatch batch, int at, in KeyCall call, SentStep sent)
     {
         batch.Calls[at] = new OpenCall(call, sent);
         if (sent.Way == StepWay.Single)
@@ -274,7 +292,7 @@ internal sealed class KeyCalls(
 
     // A polite stop waits for the gateway's requests, and so does the next ring. A majority follows the primary's ring, but a larger W
     // was chosen for the N of this one.
-    private void Count(Batch batch)
+    private void Count(CallBatch batch)
     {
         if (batch.CountedIn is not null)
             return;
@@ -282,48 +300,25 @@ internal sealed class KeyCalls(
         adoption.Begin();
     }
 
-    private void Fail(IActorContext context, Batch batch, int at, KvError error)
+    private void Fail(IActorContext context, CallBatch batch, int at, KvError error)
     {
         context.Count(Counter.QuorumFailures, error.Code == KvErrorCode.QuorumNotReached ? 1 : 0);
         KvError? cause = error.Code == KvErrorCode.NotEnoughReplicas ? Sender.DatacenterRefusalOf(context, batch.Calls[at].Call) : null;
         End(context, batch, at, cause ?? error, receipt: null);
     }
 
-    private void End(IActorContext context, Batch batch, int at, KvResult<TransactionReply> result, WriteReceipt? receipt)
+    private void End(IActorContext context, CallBatch batch, int at, KvResult<TransactionReply> result, WriteReceipt? receipt)
     {
         var ended = new KeyCallEnded(result, receipt, batch.Calls[at].Call.To, batch.Calls[at].Call.Step.Verb);
-        (batch.Calls[at], _calls) = (default, _calls - 1);
+        batch.OpenBytes -= batch.Calls[at].Call.WrittenBytes;
+        (batch.Calls[at], batch.Failures, _calls) = (default, batch.Failures + (result.IsSuccess ? 0 : 1), _calls - 1);
         batch.Ended(context, ended);
         batch.Open--;
+        batch.ReturnPlace(at);
         SendNext(context, batch);
     }
 
     // Even a response of this loop may be dropped: one that waits for woken clients passes the inbox of another.
     private bool IsLost(SentStep sent, TimeSpan now) =>
         sent.Route is { } route ? routes.Review(route, sent.At, sent.Deadline, now).IsLost : now > sent.Deadline + gateway.Timeout;
-
-    private readonly record struct OpenCall(KeyCall Call, SentStep Sent);
-
-    /// <summary>The calls of one step of a transaction. One that has not begun, or has ended, has no key.</summary>
-    private sealed class Batch(int count, KeyAnswer ended)
-    {
-        public OpenCall[] Calls { get; } = new OpenCall[count];
-
-        public KeyAnswer Ended => ended;
-
-        public Func<int, KeyCall?>? CallOf { get; init; }
-
-        public Action<IActorContext>? Done { get; init; }
-
-        public ulong Number { get; set; }
-
-        /// <summary>The epoch in which it counts as a request of the gateway; null when it does not.</summary>
-        public long? CountedIn { get; set; }
-
-        public int Next { get; set; }
-
-        public int Open { get; set; }
-
-        public ulong TicketOf(int at) => (Number * TicketsOfBatch) + (ulong)at;
-    }
 }

@@ -13,6 +13,9 @@ internal enum CommitStage
     /// <summary>It gets a decision record.</summary>
     Opening,
 
+    /// <summary>It has too many keys for that record, and writes them to its <see cref="RecordParts"/>.</summary>
+    Listing,
+
     /// <summary>Registers without a pin store their intents. Their holds are not exclusive, so the reads count only from then on.</summary>
     Locking,
 
@@ -48,6 +51,7 @@ internal sealed class ParallelCommit(TransactionId id, TransactionAttempt attemp
 
     // Null for a commit without a record.
     private CommitPlan? _plan;
+    private RecordParts? _parts;
     private DecisionId _decision;
     private TimeSpan _givesUpAt;
     private KvError? _error;
@@ -80,7 +84,8 @@ internal sealed class ParallelCommit(TransactionId id, TransactionAttempt attemp
 
     private CommitStage NextStage => _stage switch
     {
-        CommitStage.Opening when _error is null => _plan!.LocksFirst ? CommitStage.Locking : CommitStage.Confirming,
+        CommitStage.Opening when _error is null && _parts is not null => CommitStage.Listing,
+        CommitStage.Opening or CommitStage.Listing when _error is null => _plan!.LocksFirst ? CommitStage.Locking : CommitStage.Confirming,
         CommitStage.Locking => CommitStage.Confirming,
         CommitStage.Confirming when _plan is not null => CommitStage.Preparing,
         CommitStage.Confirming when _error is null && _written.Length == 1 => CommitStage.Writing,
@@ -124,13 +129,14 @@ internal sealed class ParallelCommit(TransactionId id, TransactionAttempt attemp
         (KvError? failure, _stage, _openParts) = (next == CommitStage.Ended ? Failure : null, next, 1);
         switch (next)
         {
-            case CommitStage.Opening: _openParts++; records.Take(context, id, _near, OnRecord); break;
+            case CommitStage.Opening: _openParts++; Open(context); break;
+            case CommitStage.Listing: _openParts++; _parts!.Write(context, _decision.Record, _plan!.WideQuorum, OnListed); break;
             case CommitStage.Locking: Ask(context, _written, TransactionVerb.Prepare); break;
             case CommitStage.Confirming: Confirm(context); break;
             case CommitStage.Writing: Ask(context, _written, TransactionVerb.Commit); break;
             case CommitStage.Preparing: Prepare(context); break;
             case CommitStage.Deciding: BeginDecision(context); break;
-            case CommitStage.Applying: Acknowledge(context); _openParts++; Apply(context); break;
+            case CommitStage.Applying: BeginApplying(context); break;
             case CommitStage.Discarding: Discard(context); break;
             default: Ended(context, failure); return;
         }
@@ -157,9 +163,24 @@ internal sealed class ParallelCommit(TransactionId id, TransactionAttempt attemp
             Enter(context, NextStage);
     }
 
+    private void Open(IActorContext context)
+    {
+        if ((_parts = RecordParts.Of(_written, id, calls)) is null)
+            records.Take(context, id, _near, OnRecord);
+        else
+            records.Open(context, _parts.Opening, _near, OnRecord);
+    }
+
     private void OnRecord(IActorContext context, DecisionId decision, KvError? error)
     {
-        (_decision, _error, _plan) = (decision, error, new CommitPlan(_written, hasReads: _read.Length > 0, attempt, calls));
+        (_decision, _error) = (decision, error);
+        _plan = new CommitPlan(_written, hasReads: _read.Length > 0, hasParts: _parts is not null, attempt, calls);
+        OnPartEnded(context);
+    }
+
+    private void OnListed(IActorContext context, KvError? error)
+    {
+        Note(error);
         OnPartEnded(context);
     }
 
@@ -204,8 +225,7 @@ internal sealed class ParallelCommit(TransactionId id, TransactionAttempt attemp
         _givesUpAt = context.Now + KeyCalls.PatienceOf(attempt.Options.Timeout ?? calls.Gateway.Timeout);
         _openParts++;
         Decide(context);
-        foreach (Participant one in _read)
-            one.Release(context, calls, id);
+        calls.Release(context, _read, id);
         if (_error is null && _plan!.IsStaged)
             Acknowledge(context);
     }
@@ -240,6 +260,15 @@ internal sealed class ParallelCommit(TransactionId id, TransactionAttempt attemp
         Committed(context);
     }
 
+    // The intents of a large commit take longer than a request waits for a key. So its clients get their replies only afterwards.
+    private void BeginApplying(IActorContext context)
+    {
+        if (_parts is null)
+            Acknowledge(context);
+        _openParts++;
+        Apply(context);
+    }
+
     private void Apply(IActorContext context)
     {
         Invariant.Require(_verdict == Verdict.Committed, "an intent is applied only after the recorded commit", _verdict);
@@ -249,8 +278,11 @@ internal sealed class ParallelCommit(TransactionId id, TransactionAttempt attemp
     // A key that has not applied its intent is released, and then its primary settles it by the record.
     private void OnApplied(IActorContext context)
     {
-        if (AreApplied)
+        Acknowledge(context);
+        if (AreApplied && _parts is null)
             records.Return(context, _decision);
+        else if (AreApplied && _plan!.WideQuorum is null)
+            _parts!.Remove(context, _decision.Record);
         if (!AreApplied && MayRetry(context))
             KeyCalls.RetryLater(context, Apply);
         else
@@ -261,7 +293,14 @@ internal sealed class ParallelCommit(TransactionId id, TransactionAttempt attemp
     private void Discard(IActorContext context)
     {
         _error ??= TransactionErrors.Conflict;
-        Ask(context, _written, TransactionVerb.Discard);
+        Participant[] prepared = _parts is null ? _written : Array.FindAll(_written, static one => one.MayHaveIntent);
+        _openParts++;
+        Send(context, prepared, TransactionVerb.Discard, then =>
+        {
+            if (!Array.Exists(prepared, static one => one.NeedsRelease))
+                _parts?.Remove(then, _decision.Record);
+            OnPartEnded(then);
+        });
     }
 
     private void Note(KvError? error)
@@ -276,7 +315,7 @@ internal sealed class ParallelCommit(TransactionId id, TransactionAttempt attemp
         var step = new TransactionOperation(verb, id)
         {
             Decision = _decision,
-            Keys = Array.ConvertAll(_written, static one => one.Key),
+            Keys = _parts is null ? Array.ConvertAll(_written, static one => one.Key) : [],
             Version = verb == TransactionVerb.Stage ? (ulong)_written[0].Generation : 0,
             IsWide = _plan!.WideQuorum is not null,
         };
@@ -313,7 +352,8 @@ internal sealed class ParallelCommit(TransactionId id, TransactionAttempt attemp
         TransactionOperation step = settles || (one.Steps.Count == 0 && one.Version == 0)
             ? shared
             : shared with { Commands = one.Commands, Version = one.Version, IsPinned = _plan is { IsPinned: true } };
-        return KeyCall.Of(one, step, attempt.Options);
+        one.MayHaveIntent |= step.Verb == TransactionVerb.Prepare;
+        return KeyCall.Of(one, step, attempt.Options) with { WrittenBytes = int.CreateSaturating(one.ChangeBytes) };
     }
 
     private void OnKey(IActorContext context, KeyCallEnded call)

@@ -47,6 +47,8 @@ internal sealed class Participant(StoreKey key, EntryKey name)
 
     public bool IsUsed { get; set; }
 
+    public bool MayHaveIntent { get; set; }
+
     /// <summary>It has a <see cref="LargeDraft"/>, which only an intent can commit.</summary>
     public bool IsSealed { get; private set; }
 
@@ -73,6 +75,9 @@ internal sealed class Participant(StoreKey key, EntryKey name)
     /// <summary>The place of its first change among the steps of the transaction; null without one.</summary>
     public (int Request, int Index)? FirstChange { get; private set; }
 
+    /// <summary>Of the commands that have changed it.</summary>
+    public long ChangeBytes { get; private set; }
+
     /// <summary>It has changes, or commands that have not run yet.</summary>
     public bool IsWritten => _changes.Count + Steps.Count > 0;
 
@@ -92,18 +97,11 @@ internal sealed class Participant(StoreKey key, EntryKey name)
             changes.Add(new KeyChange(changed, kind, Receipt, (long)Version) { Expiry = expiry });
     }
 
-    public void Release(IActorContext context, KeyCalls calls, TransactionId id)
-    {
-        if (NeedsRelease)
-            calls.Tell(context, this, TransactionVerb.Release, id);
-        NeedsRelease = false;
-    }
-
-    /// <summary>Ends its part of the present request.</summary>
+    /// <summary>Ends the steps of the present request that have a result.</summary>
     /// <param name="replies">Those of the request; null when the client needs none.</param>
     public void Take(TransactionReply reply, ReadOnlyMemory<byte>[]? replies)
     {
-        for (int at = 0; at < Steps.Count; at++)
+        for (int at = 0; at < reply.Results.Count; at++)
         {
             replies?[Steps[at].Index] = reply.Results[at].Reply;
             IsSealed |= Steps[at].Step.Command!.Request.Name == PieceSteps.SealName;
@@ -113,7 +111,7 @@ internal sealed class Participant(StoreKey key, EntryKey name)
             FirstChange ??= (Request, Steps[at].Index);
         }
 
-        Steps.Clear();
+        Steps.RemoveRange(0, reply.Results.Count);
         DefersWaiters |= reply.DefersWaiters;
         HasBlockedClients |= reply.HasBlockedClients;
         (IsRead, Version, NeedsRead, Generation, Reply) = (true, reply.Version, reply.NeedsRead, reply.Generation, null);
@@ -133,6 +131,7 @@ internal sealed class Participant(StoreKey key, EntryKey name)
         while (at >= 0 && _changes[at].Part == step.Part && key.IsStrong && _changes[at].Key != step.Key)
             at--;
         ExpiryChange expiry = step.Command!.ExpiryChange;
+        ChangeBytes += step.Command.Bytes;
         if (at >= 0 && _changes[at].Part == step.Part)
         {
             // A later change of the expiry must not hide that of the value.

@@ -12,11 +12,17 @@ internal sealed class Participants(TransactionId id, TransactionAttempt attempt,
     private readonly Dictionary<string, long> _generations = [];
     private int _requests;
     private int _steps;
+    private long _nameBytes;
+
+    // Those of the present request; null before the first.
+    private ReadOnlyMemory<byte>[]? _replies;
 
     public IReadOnlyList<Participant> All => _byKey.Values;
 
     /// <summary>Those of the present request.</summary>
     public List<Participant> Asked { get; } = [];
+
+    private TransactionLimits Limits => calls.Gateway.TransactionsIn(calls.Routes.Ring);
 
     public Participant Of(EntryKey key) => _byKey[StoreKey.Holding(key.Bucket, key.Name.Span)];
 
@@ -29,7 +35,8 @@ internal sealed class Participants(TransactionId id, TransactionAttempt attempt,
         Asked.Clear();
         if (_byKey.Count == 0)
             _byKey.EnsureCapacity(Asked.EnsureCapacity(attempt.Keys.Count));
-        (_requests, _steps) = (_requests + 1, steps.Count);
+        (_requests, _steps, _replies) = (_requests + 1, steps.Count, null);
+        TransactionLimits limits = Limits;
         for (int index = 0; index < steps.Count; index++)
         {
             TransactionStep step = steps[index];
@@ -38,9 +45,9 @@ internal sealed class Participants(TransactionId id, TransactionAttempt attempt,
                 return invalid;
             var key = StoreKey.Holding(step.Key.Bucket, step.Key.Name.Span);
             if (!_byKey.TryGetValue(key, out Participant? participant))
-                _byKey.Add(key, participant = new(key, step.Key) { IsAtPrimary = attempt.MayShare && !attempt.IsRepeated });
-            if (_byKey.Count > TransactionErrors.KeysMax)
-                return TransactionErrors.TooManyKeys();
+                Add(participant = new(key, step.Key) { IsAtPrimary = attempt.MayShare && !attempt.IsRepeated });
+            if (!IsWithin(limits))
+                return _byKey.Count > limits.Keys ? limits.TooManyKeys() : limits.TooManyBytes();
             if (participant.Request != _requests)
                 Asked.Add(participant);
             participant.Request = _requests;
@@ -51,10 +58,13 @@ internal sealed class Participants(TransactionId id, TransactionAttempt attempt,
         return null;
     }
 
+    /// <summary>Takes a reply that leaves out some steps of its key.</summary>
+    public void TakeFirst(Participant one, TransactionReply reply) => one.Take(reply, _replies ??= new ReadOnlyMemory<byte>[_steps]);
+
     /// <summary>Ends a request whose keys have all replied.</summary>
     public ReadOnlyMemory<byte>[] TakeReplies()
     {
-        var replies = new ReadOnlyMemory<byte>[_steps];
+        (ReadOnlyMemory<byte>[] replies, _replies) = (_replies ?? new ReadOnlyMemory<byte>[_steps], null);
         foreach (Participant one in Asked)
             one.Take(one.Reply!, replies);
         return replies;
@@ -67,10 +77,10 @@ internal sealed class Participants(TransactionId id, TransactionAttempt attempt,
         if (calls.CheckKey(name, stores: true) is not null)
             return null;
         var key = StoreKey.Holding(name.Bucket, name.Name.Span);
-        if (_byKey.TryGetValue(key, out Participant? held) || !mayTake || attempt.IsRepeated || _byKey.Count >= TransactionErrors.KeysMax
+        if (_byKey.TryGetValue(key, out Participant? held) || !mayTake || attempt.IsRepeated || !IsWithin(Limits, further: 1)
             || calls.Sender.TryHold(context, new(key, name, new(TransactionVerb.Hold, id), attempt.Options))?.Value is not { } reply)
             return held is { IsRead: true } ? held : null;
-        _byKey.Add(key, held = new Participant(key, name) { NeedsRelease = true });
+        Add(held = new Participant(key, name) { NeedsRelease = true });
 
         // The round that takes the key again then aborts.
         if (!IsConsistent(held, reply))
@@ -93,15 +103,17 @@ internal sealed class Participants(TransactionId id, TransactionAttempt attempt,
     {
         foreach (EntryKey key in used ?? [])
             Of(key).IsUsed = true;
-        var needed = new List<Participant>(_byKey.Count);
+        (List<Participant> needed, List<Participant>? others) = (new(_byKey.Count), null);
         foreach (Participant one in _byKey.Values)
         {
             if (one.IsWritten || (one.IsRead && (used is null || one.IsUsed)))
                 needed.Add(one);
             else
-                one.Release(context, calls, id);
+                (others ??= []).Add(one);
         }
 
+        if (others is not null)
+            calls.Release(context, others, id);
         return needed;
     }
 
@@ -113,11 +125,7 @@ internal sealed class Participants(TransactionId id, TransactionAttempt attempt,
         _byKey.Add(kept.Key, kept);
     }
 
-    public void ReleaseAll(IActorContext context)
-    {
-        foreach (Participant one in _byKey.Values)
-            one.Release(context, calls, id);
-    }
+    public void ReleaseAll(IActorContext context) => calls.Release(context, All, id);
 
     public List<KeyChange> Changes()
     {
@@ -125,5 +133,14 @@ internal sealed class Participants(TransactionId id, TransactionAttempt attempt,
         foreach (Participant one in _byKey.Values)
             one.AddChanges(changes);
         return changes;
+    }
+
+    // A script may read keys that are no part of its request.
+    private bool IsWithin(TransactionLimits limits, int further = 0) => _byKey.Count + further <= limits.Keys && _nameBytes <= limits.Bytes;
+
+    private void Add(Participant one)
+    {
+        _byKey.Add(one.Key, one);
+        _nameBytes += one.Name.Name.Length;
     }
 }

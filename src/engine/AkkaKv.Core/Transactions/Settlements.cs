@@ -9,15 +9,23 @@ namespace AkkaKv.Core.Transactions;
 /// <remarks>It repeats nothing itself: the next request that meets the intent, or the next sweep, asks again. See ADR 103.</remarks>
 internal sealed class Settlements(KeyCalls calls)
 {
+    // All keys of a large transaction may ask at once. Those past this number ask again, or are settled through their parts.
+    private const int RunningMax = 2 * KeyCalls.WindowMax;
+
     private readonly HashSet<StoreKey> _running = [];
+
+    // The roots whose parts are being settled.
+    private readonly HashSet<ulong> _roots = [];
 
     // All keys of a transaction may ask at once, and each recovery would fence all of them.
     private readonly Dictionary<DecisionId, List<RecordAnswer>> _resolving = [];
 
+    private int _sweptIntents;
+
     /// <summary>Brings the outcome of a transaction to one of its keys.</summary>
     public void Settle(IActorContext context, StoreKey key, DecisionId decision)
     {
-        if (!_running.Add(key))
+        if (_running.Count >= RunningMax || !_running.Add(key))
             return;
         context.Count(Counter.IntentsSettled);
         Resolve(context, decision, (then, record, error) =>
@@ -27,6 +35,8 @@ internal sealed class Settlements(KeyCalls calls)
                 Send(then, key, verb, decision, (_, _) => _running.Remove(key));
             else
                 _running.Remove(key);
+            if (record is { Parts: > 0 })
+                SettleParts(then, decision, record, isSweep: false);
         });
     }
 
@@ -58,8 +68,12 @@ internal sealed class Settlements(KeyCalls calls)
     public void Sweep(IActorContext context, StoreKey key)
     {
         // It waits at the primary like any request, so it does not abort a living transaction.
-        if (!key.IsDecision)
-            Send(context, key, TransactionVerb.Execute, decision: default, static (_, _) => { });
+        if (!key.IsDecision && _sweptIntents < KeyCalls.WindowMax)
+        {
+            _sweptIntents++;
+            Send(context, key, TransactionVerb.Execute, decision: default, (_, _) => _sweptIntents--);
+        }
+
         if (!key.IsDecision || !BinaryPrimitives.TryReadUInt64LittleEndian(key.Name.Span, out ulong name) || !_running.Add(key))
             return;
 
@@ -73,8 +87,20 @@ internal sealed class Settlements(KeyCalls calls)
                 _running.Remove(key);
             else if (record is { Staged: not null })
                 Fence(then, last, record, isSweep: true, OnRead);
+            else if (record is { Parts: > 0 } or { Root: not null })
+                Resolve(then, DecisionRecord.DecisionOf(record.Root ?? name), (now, root, failure) => OnRoot(now, record, root, failure));
             else
                 Remove(then, key, last, record);
+        }
+
+        // A part outlasts its root only if it was written after the abort.
+        void OnRoot(IActorContext then, DecisionRecord swept, DecisionRecord? root, KvError? error)
+        {
+            _running.Remove(key);
+            if (root is not null)
+                SettleParts(then, DecisionRecord.DecisionOf(swept.Root ?? name), root, isSweep: true);
+            else if (error is null && swept.Root is not null)
+                Send(then, key, TransactionVerb.RemoveRecord, new DecisionId(name, Sequence: 0), static (_, _) => { });
         }
     }
 
@@ -107,6 +133,14 @@ internal sealed class Settlements(KeyCalls calls)
             isMissing = true;
             calls.SendToRecord(now, StepOf(now, TransactionVerb.AbortStaged, decision), decided);
         }
+    }
+
+    private void SettleParts(IActorContext context, DecisionId decision, DecisionRecord root, bool isSweep)
+    {
+        if (!_roots.Add(decision.Record))
+            return;
+        TransactionOperation outcome = StepOf(context, root.Commits(decision) ? TransactionVerb.Apply : TransactionVerb.Discard, decision);
+        new PartsSettlement(calls, outcome, root, isSweep, () => _roots.Remove(decision.Record)).Next(context);
     }
 
     // An owner that got the removal but not the application would discard its intent, once the other owners are lost.

@@ -23,6 +23,9 @@ internal sealed class TransactionCoordinator(TransactionId id, TransactionAttemp
     private Stage _stage;
     private TimeSpan _since;
     private BlockedWait? _wait;
+
+    // The keys for which an older transaction has waited; null for none.
+    private List<Participant>? _wanted;
     private int _missing;
     private long _replyBytes;
     private bool _hasBlockedClients;
@@ -162,6 +165,8 @@ internal sealed class TransactionCoordinator(TransactionId id, TransactionAttemp
             return false;
         if (_wait is { Ready: null })
             return notice.Event == HoldEvent.Woken && TryWake(context, participant, notice.Command);
+        if (notice.Event == HoldEvent.Wanted && !participant.IsWanted)
+            (_wanted ??= []).Add(participant);
         participant.IsWanted |= notice.Event == HoldEvent.Wanted;
         if (notice.Event == HoldEvent.Lapsing)
             calls.Tell(context, participant, TransactionVerb.Renew, id);
@@ -172,7 +177,7 @@ internal sealed class TransactionCoordinator(TransactionId id, TransactionAttemp
     public void OnTick(IActorContext context)
     {
         bool mustYield = _stage == Stage.Running && context.Now - _since > WantedPatience
-            && _participants.All.Any(static one => one is { IsWanted: true, IsRead: true })
+            && _wanted?.Exists(static one => one is { IsWanted: true, IsRead: true }) is true
             && Asked.Exists(static one => one is { IsRead: false, Reply: null });
         if (mustYield || (_stage == Stage.Idle && context.Now - _since > IdleTimeMax))
             Abort(context, TransactionErrors.Conflict);
@@ -247,10 +252,19 @@ internal sealed class TransactionCoordinator(TransactionId id, TransactionAttemp
             Abort(context, TransactionErrors.Conflict);
         else if (_replyBytes > attempt.ReplyBytesMax)
             Abort(context, RequestErrors.ObjectTooLarge(_replyBytes, attempt.ReplyBytesMax));
+        else if (result.Value.Results.Count < participant.Steps.Count)
+            RunRest(context, participant, result.Value);
         else if (--_missing > 0)
             YieldIfWanted(context, participant);
         else
             Respond(context, new TransactionResponse(Error: null) { Replies = _participants.TakeReplies() });
+    }
+
+    // The primary has stopped early, so that its other clients get their turns.
+    private void RunRest(IActorContext context, Participant participant, TransactionReply first)
+    {
+        _participants.TakeFirst(participant, first);
+        calls.Send(context, CallOf(participant), OnReply);
     }
 
     private void YieldIfWanted(IActorContext context, Participant participant)

@@ -38,13 +38,17 @@ public sealed class Workspace
     private long _writtenBytes;
     private bool _copiesNewKeys;
 
-    internal Workspace(int valueBytesMax, RandomSource random) => (_valueBytesMax, _random) = (valueBytesMax, random);
+    internal Workspace(int valueBytesMax, TransactionLimits limits, RandomSource random)
+    {
+        (_valueBytesMax, _random) = (valueBytesMax, random);
+        WrittenBytesMax = Math.Max(limits.Bytes, Math.Max(128 << 20, 2L * valueBytesMax));
+    }
 
     /// <summary>It has the commands of an earlier transaction.</summary>
     public bool IsShared => Part > 0;
 
     // The primaries keep the changes in memory until the commit, except for the pieces of a large draft.
-    private long WrittenBytesMax => Math.Max(128 << 20, 2L * _valueBytesMax);
+    private long WrittenBytesMax { get; }
 
     /// <summary>A key with blocked clients has changed. They come before any other transaction.</summary>
     private bool WakesClients => _withBlockedClients.Exists(static key => key.WrittenIn is not null);

@@ -79,7 +79,7 @@ internal static class StepMessages
         CommandOperation[] commands = ArrayOf<CommandOperation>(reader.Length());
         for (int at = 0; at < commands.Length; at++)
             commands[at] = OrderMessages.UnpackCommand(ref reader, reader.Length(min: 1));
-        StoreKey[] keys = ArrayOf<StoreKey>(reader.Length(max: TransactionErrors.KeysMax));
+        StoreKey[] keys = ArrayOf<StoreKey>(reader.Length(max: TransactionLimits.ListedKeysMax));
         for (int at = 0; at < keys.Length; at++)
             keys[at] = reader.Key();
         var verb = (TransactionVerb)reader.Count(0, (int)TransactionVerb.Fence, "a step of a transaction is known");

@@ -21,7 +21,7 @@ internal static class TransactionMessages
     [Checks]
     public static void Check(V1.TransactionOperation step)
     {
-        Fields.Require(step.Keys.Count <= TransactionErrors.KeysMax, "a transaction has at most 10,000 keys", step.Keys.Count);
+        Fields.Require(step.Keys.Count <= TransactionLimits.ListedKeysMax, "a record lists at most 10,000 keys", step.Keys.Count);
         Fields.TimeOf(step.WaitedTicks);
     }
 

@@ -35,6 +35,8 @@ internal sealed class CommandService(
 
     public bool IsWatched => events.IsActive;
 
+    public TransactionLimits TransactionLimits => _settings.TransactionsIn(ring());
+
     public bool OrdersReads(string bucket, RequestOptions options) =>
         ring() is { } known && OrderPolicy.Of(SettingsOf(known), known, bucket, options).Reads != OrderNeed.None;
 

@@ -181,6 +181,7 @@ internal static class SettingsPlan
             IsSecretProvisional = cluster.ContextSecret is null,
             Places = [.. cluster.Members.Select(member => new MemberPlace(new NodeId(member.Name), member.Endpoint, member.Http))],
             RequestsMax = settings.Limits.RequestsPerLoopMax,
+            Transactions = TransactionLimits.Of(NodeBudget.OfProcess.MemoryBytes, bytesMin: settings.Limits.RequestBytesInFlightMax / 4),
             Gateways = loops,
             CommandsNeedMajority = settings.Node.CommandsNeedMajority,
             WithoutMajority = cluster.WithoutMajority,

@@ -104,7 +104,12 @@ internal sealed class RedisNode
 
     public ConcurrentDictionary<long, RedisClient> Clients { get; } = new();
 
-    /// <summary>The bytes of all open transactions and subscriptions.</summary>
+    /// <summary>The bytes of the watched keys and the queued commands of all clients.</summary>
+    public StrongBox<long> QueuedBytes { get; } = new();
+
+    public LargeTurns LargeTransactions { get; } = new();
+
+    /// <summary>The bytes of all blocked commands.</summary>
     public StrongBox<long> LastingBytes { get; } = new();
 
     /// <summary>The failed commands of memcached clients that asked for no reply.</summary>

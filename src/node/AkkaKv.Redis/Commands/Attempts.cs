@@ -31,6 +31,9 @@ internal sealed class Attempts(RedisClient client, IEnumerable<EntryKey> keys)
     /// <inheritdoc cref="KeyTransaction.UsesPieces"/>
     public bool UsesPieces { get; init; }
 
+    /// <summary>It has more commands than one round takes.</summary>
+    public bool IsLarge { get; init; }
+
     /// <summary>What another node needs to compute the reply of the body; null when it must run here.</summary>
     public (ProgramKind Kind, IReadOnlyList<Request> Requests)? Program { get; init; }
 
@@ -44,6 +47,7 @@ internal sealed class Attempts(RedisClient client, IEnumerable<EntryKey> keys)
         OnlyReads = OnlyReads,
         IsScript = IsScript,
         UsesPieces = UsesPieces,
+        IsLarge = IsLarge,
         IsWoken = Woken is not null,
         HasOwnOptions = client.Options != RequestOptions.Default,
         IsForwarded = _options.Origin is not null,
@@ -58,6 +62,7 @@ internal sealed class Attempts(RedisClient client, IEnumerable<EntryKey> keys)
     {
         if (client.Running is { } running)
             return await body(running);
+        using IDisposable? turn = _keys.Length > TransactionLimits.RoundCommandsMax ? await AwaitTurnAsync() : null;
         (_body, long began) = (body, Node.Clock.GetTimestamp());
         _plan = Node.Commands.Plan(Traits, _keys);
         if (client.Forwarded is not null)
@@ -84,6 +89,14 @@ internal sealed class Attempts(RedisClient client, IEnumerable<EntryKey> keys)
             if (Woken is not null)
                 client.Closed.ThrowIfCancellationRequested();
         }
+    }
+
+    private ValueTask<IDisposable> AwaitTurnAsync()
+    {
+        TransactionLimits limits = Node.Commands.TransactionLimits;
+        return _keys.Length <= limits.Keys
+            ? Node.LargeTransactions.AwaitAsync(_keys.Length, limits)
+            : throw RedisException.Of(limits.TooManyKeys());
     }
 
     /// <exception cref="RedisException">No further attempt follows.</exception>
@@ -114,7 +127,9 @@ internal sealed class Attempts(RedisClient client, IEnumerable<EntryKey> keys)
         client.Database = _database;
         AttemptOptions options = _options with
         {
-            Keys = _keys,
+
+            // Its first round takes all of these. A larger transaction takes its keys in further rounds.
+            Keys = _keys.Length <= TransactionLimits.RoundCommandsMax ? _keys : _keys[..1],
             IsOptimistic = _plan.IsOptimistic,
             IsRepeated = _plan.IsRepeated || _options.IsRepeated,
             IsInteractive = IsScript,
@@ -128,12 +143,17 @@ internal sealed class Attempts(RedisClient client, IEnumerable<EntryKey> keys)
         {
             Now = Node.Store.Now,
             Used = _used,
+            Gate = Node.Gate,
+            Limits = Node.Commands.TransactionLimits,
             UsesPieces = _plan.UsesPieces,
         };
         if (!_plan.MayShare && (!IsScript || _keys.Length == 0))
             return await CommitAsync(transaction);
         if (await transaction.BeginAsync() is { Bytes.IsEmpty: false } ofOtherNode)
             return await Node.Channels.Committed.UnpackAsync(ofOtherNode);
+
+        if (options.Keys.Count < _keys.Length)
+            await transaction.TakeAsync(_keys);
 
         // The turn has come on an event loop, and only a program is known to be small.
         if (options is { Program.IsEmpty: true, Origin: null })

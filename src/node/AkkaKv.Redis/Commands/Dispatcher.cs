@@ -209,7 +209,8 @@ internal sealed class Dispatcher(RedisClient client)
         }
         catch (RedisException error)
         {
-            client.Transaction.HasFailed |= isQueued;
+            if (isQueued)
+                client.Transaction.Fail();
             return error.Reply;
         }
     }

@@ -1,3 +1,4 @@
+using AkkaKv.Api;
 using AkkaKv.Commands.Protocol;
 using AkkaKv.Commands.Values;
 using AkkaKv.Redis.Clients;
@@ -11,6 +12,8 @@ namespace AkkaKv.Redis.Commands;
 /// </remarks>
 internal sealed class ExecRun(RedisClient client, IReadOnlyList<UsedKey> keys, IReadOnlyList<QueuedCommand> commands)
 {
+    private const int HeavyBytes = 4 << 20;
+
     private readonly Reply[] _replies = new Reply[commands.Count];
     private readonly List<KeyStep> _steps = new(commands.Count);
     private readonly List<(int Index, Range Steps)> _gathered = new(commands.Count);
@@ -18,11 +21,14 @@ internal sealed class ExecRun(RedisClient client, IReadOnlyList<UsedKey> keys, I
 
     public async ValueTask<Reply> RunAsync()
     {
+        bool isLarge = commands.Count > TransactionLimits.RoundCommandsMax;
         var attempts = new Attempts(client, keys.Select(static used => used.Key))
         {
             OnlyReads = commands.All(static queued => queued.Command is KeyCommand { Writes: false }),
             IsScript = commands.Any(IsScript),
-            Program = keys.Count > 1 && commands.All(RunsOnAnyNode)
+            IsLarge = isLarge,
+            UsesPieces = HasHeavyKey(),
+            Program = keys.Count > 1 && !isLarge && commands.All(RunsOnAnyNode)
                 ? (ProgramKind.Exec, [ProgramCodec.RequestOf(keys), .. commands.Select(static queued => queued.Request)])
                 : null,
         };
@@ -34,6 +40,27 @@ internal sealed class ExecRun(RedisClient client, IReadOnlyList<UsedKey> keys, I
         queued.Command is KeyCommand or NodeCommand { JoinsTransaction: true } or { Name: "publish" };
 
     private static bool IsScript(QueuedCommand queued) => queued.Request.Name.StartsWith("eval", StringComparison.Ordinal);
+
+    // The intent of such a key would be too long for the one step that tries it, and for its replay.
+    private bool HasHeavyKey()
+    {
+        if (commands.Count <= TransactionLimits.RoundCommandsMax && commands.Sum(static queued => queued.Request.Bytes) <= HeavyBytes)
+            return false;
+        var later = new Dictionary<EntryKey, (int Count, long Bytes)>();
+        foreach ((Command command, Request request, int database) in commands)
+        {
+            if (command is not KeyCommand { Writes: true } write || !write.HasOneKey(request))
+                continue;
+
+            // The first write may be a large value, which needs no pieces.
+            var key = new EntryKey(RedisClient.Buckets[database], request[write.Keys.First]);
+            later[key] = later.TryGetValue(key, out var sum) ? (sum.Count + 1, sum.Bytes + request.Bytes) : default;
+            if (later[key] is (>= TransactionLimits.RoundCommandsMax, _) or (_, > HeavyBytes))
+                return true;
+        }
+
+        return false;
+    }
 
     /// <returns>The reply, with 0 for each command that runs after the commit.</returns>
     private async ValueTask<Reply> AttemptAsync(KeyTransaction transaction)

@@ -40,13 +40,16 @@ internal static class FlushCommands
     {
         KeyTransaction transaction = client.Running!;
         HashSet<EntryKey> found = [.. transaction.Used.Where(key => buckets.Contains(key.Bucket))];
+        (TransactionLimits limits, long bytes) = (transaction.Limits, 0);
         foreach (string bucket in buckets)
         {
-            for (ulong? cursor = 0; cursor is { } from && found.Count <= TransactionErrors.KeysMax;)
+            for (ulong? cursor = 0; cursor is { } from && found.Count <= limits.Keys;)
             {
                 if (!(await client.Node.Api.ScanAsync(bucket, from)).TryGetValue(out KeyPage? page, out KvError? error))
                     throw transaction.Fail(RedisException.Of(error));
                 found.UnionWith(page.IsComplete ? page.Keys : throw transaction.Fail(RedisException.Of(OrderErrors.NoMajority())));
+                if ((bytes += page.Keys.Sum(static key => key.Name.Length)) > limits.Bytes)
+                    throw transaction.Fail(RedisException.Of(limits.TooManyBytes()));
                 cursor = page.NextCursor;
             }
         }

@@ -56,7 +56,7 @@ internal static class TransactionCommands
 
     private static Reply End(RedisClient client)
     {
-        client.Database = client.Transaction.Commands is [var first, ..] ? first.Database : client.Database;
+        client.Database = client.Transaction.FirstDatabase ?? client.Database;
         client.Transaction.Dispose();
         return Reply.Ok;
     }
@@ -69,8 +69,6 @@ internal static class TransactionCommands
         EntryKey[] keys = [.. request.Parts.Skip(1).Select(client.KeyOf).Distinct().Where(key => key.CanExist && !watching.Has(key))];
         try
         {
-            if (keys.Length > TransactionErrors.KeysMax)
-                throw RedisException.Of(TransactionErrors.TooManyKeys());
             watching.BeginWatch();
             foreach ((EntryKey key, string version) in keys.Zip(await VersionsAsync(client, keys)))
                 watching.Use(key, version);

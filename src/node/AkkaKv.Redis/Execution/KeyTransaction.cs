@@ -3,6 +3,7 @@ using AkkaKv.Api;
 using AkkaKv.Commands.Protocol;
 using AkkaKv.Commands.Values;
 using AkkaKv.Serving;
+using AkkaKv.Serving.Budget;
 
 namespace AkkaKv.Redis.Execution;
 
@@ -25,6 +26,9 @@ internal sealed class KeyTransaction(ICommandTransaction core, AttemptOptions op
     // Values up to this size are copied in one step.
     private const int CopiedBytesMax = 64 << 10;
 
+    // One command may be larger.
+    private const int RoundBytesMax = 1 << 20;
+
     private LargeKeys? _large;
     private bool _hasBegun;
 
@@ -46,7 +50,12 @@ internal sealed class KeyTransaction(ICommandTransaction core, AttemptOptions op
     /// <summary>Gets the key of each command.</summary>
     public required HashSet<EntryKey> Used { get; init; }
 
-    /// <summary>An earlier attempt has met a command that needs pieces. This one is alone.</summary>
+    /// <summary>Counts the replies of its rounds.</summary>
+    public required RequestGate Gate { get; init; }
+
+    public required TransactionLimits Limits { get; init; }
+
+    /// <summary>It has a command that needs pieces, or many writes of one key. It is alone.</summary>
     public required bool UsesPieces { get; init; }
 
     /// <summary>False when a listing could miss an earlier transaction, or wait for one behind the holds of this one.</summary>
@@ -55,6 +64,8 @@ internal sealed class KeyTransaction(ICommandTransaction core, AttemptOptions op
 
     /// <summary>Its way to collections of any size.</summary>
     public LargeCollections Large => new(this);
+
+    private LargeKeys LargeKeys => _large ??= new LargeKeys(steps => RepliesOfAsync(core.RunAsync(Admit(steps))));
 
     /// <summary>Bounds a value that a command needs as a whole.</summary>
     private long WholeBytesMax => Math.Max(valueBytesMax + (7L << 20), KvLimits.StringBytesMaxOf(valueBytesMax));
@@ -78,7 +89,14 @@ internal sealed class KeyTransaction(ICommandTransaction core, AttemptOptions op
     {
         if (!core.IsAlone)
             throw Fail(RedisException.NeedsPieces);
-        (_large ??= new LargeKeys(steps => RepliesOfAsync(core.RunAsync(Admit(steps))))).Add(key);
+        LargeKeys.Add(key);
+    }
+
+    /// <summary>Holds keys before their commands are known.</summary>
+    public async ValueTask TakeAsync(EntryKey[] keys)
+    {
+        foreach (EntryKey[] round in keys.Chunk(TransactionLimits.RoundCommandsMax))
+            await RepliesOfAsync(core.RunAsync(Array.ConvertAll(round, static key => new CommandStep(key, Parts: null))));
     }
 
     /// <summary>Replies that are joined from many steps count like those of one.</summary>
@@ -110,17 +128,17 @@ internal sealed class KeyTransaction(ICommandTransaction core, AttemptOptions op
         if (AbsentKeys.AreAmong(steps))
             return AbsentKeys.RunAsync(this, steps);
         _hasBegun |= steps.Count > 0;
-        return steps.Count == 0 ? new([]) : _large?.RunAsync(steps) ?? RepliesOfAsync(core.RunAsync(Admit(steps)));
+        return steps.Count == 0 ? new([]) : FitOneRound(steps) ? SendRoundAsync(steps) : SendRoundsAsync(steps);
     }
 
     /// <summary>Takes writes whose replies are not needed, to send them later. If one then fails, so does the attempt.</summary>
     /// <returns>False when the caller must run them.</returns>
-    public bool TryDefer(IReadOnlyList<KeyStep> steps) => !AbsentKeys.AreAmong(steps) && core.TryDefer(Admit(steps));
+    public bool TryDefer(IReadOnlyList<KeyStep> steps) => FitOneRound(steps) && !AbsentKeys.AreAmong(steps) && core.TryDefer(Admit(steps));
 
     /// <summary>Runs its last commands, which it may commit at once.</summary>
     public async ValueTask<Reply[]> RunLastAsync(IReadOnlyList<KeyStep> steps)
     {
-        if (_hasBegun || steps.Count == 0 || MayNeedPieces(steps) || AbsentKeys.AreAmong(steps)
+        if (_hasBegun || steps.Count == 0 || UsesPieces || !FitOneRound(steps) || AbsentKeys.AreAmong(steps)
             || steps.Any(step => !StrongNames.ShareObject(step.Key, steps[0].Key)))
             return await RunAsync(steps);
         return await RepliesOfAsync(core.ExecuteAsync(Admit(steps)));
@@ -189,6 +207,35 @@ internal sealed class KeyTransaction(ICommandTransaction core, AttemptOptions op
     /// <summary>The command that gives a key this value, or deletes it.</summary>
     public static Request WriteOf(EntryKey key, StoredValue? value) =>
         value is null ? Request.Of("del", key.Name.ToArray()) : GenericCommands.StoreRequest(key.Name.ToArray(), value, replaces: true);
+
+    private static bool FitOneRound(IReadOnlyList<KeyStep> steps) => EndOfRound(steps, first: 0) == steps.Count;
+
+    private static int EndOfRound(IReadOnlyList<KeyStep> steps, int first)
+    {
+        (int end, long bytes) = (first, 0);
+        while (end < steps.Count && end - first < TransactionLimits.RoundCommandsMax && bytes < RoundBytesMax)
+            bytes += steps[end++].Request.Bytes;
+        return end;
+    }
+
+    private ValueTask<Reply[]> SendRoundAsync(IReadOnlyList<KeyStep> steps) =>
+        UsesPieces || _large is not null ? LargeKeys.RunAsync(steps) : RepliesOfAsync(core.RunAsync(Admit(steps)));
+
+    private async ValueTask<Reply[]> SendRoundsAsync(IReadOnlyList<KeyStep> steps)
+    {
+        // Its primaries would refuse it only after seconds of work.
+        Used.UnionWith(steps.Select(static step => step.Key));
+        if (Used.Count > Limits.Keys)
+            throw Fail(RedisException.Of(Limits.TooManyKeys()));
+        using var replies = new ReplyList(Gate);
+        for (int first = 0, end; first < steps.Count; first = end)
+        {
+            end = EndOfRound(steps, first);
+            Array.ForEach(await SendRoundAsync([.. steps.Take(first..end)]), replies.Add);
+        }
+
+        return [.. replies.Items];
+    }
 
     // Few walks are long, so an attempt first sends its commands as they are.
     private bool MayNeedPieces(IReadOnlyList<KeyStep> steps) =>

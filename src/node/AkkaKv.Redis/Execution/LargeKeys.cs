@@ -10,14 +10,18 @@ internal sealed class LargeKeys(Func<IReadOnlyList<KeyStep>, ValueTask<Reply[]>>
 {
     private const int PauseMillisMax = 50;
 
-    private readonly List<EntryKey> _keys = [];
+    // By the objects of the keys, because the strong keys of one tag share a draft.
+    private readonly HashSet<EntryKey> _large = [];
+    private readonly Dictionary<EntryKey, long> _writtenBytes = [];
 
     /// <summary>The next step of the key makes its draft large.</summary>
-    public void Add(EntryKey key) => _keys.Add(key);
+    public void Add(EntryKey key) => _large.Add(ObjectOf(key));
 
     /// <summary>Runs steps, and waits until the drafts among their keys take further ones.</summary>
     public async ValueTask<Reply[]> RunAsync(IReadOnlyList<KeyStep> steps)
     {
+        foreach (KeyStep step in steps)
+            Count(step);
         KeyStep[] paces = StepsOf(PieceSteps.PaceName, steps.Select(static step => step.Key).Distinct());
         Reply[] replies = await send([.. steps, .. paces]);
         await RepeatAsync(paces, replies[steps.Count..]);
@@ -28,12 +32,27 @@ internal sealed class LargeKeys(Func<IReadOnlyList<KeyStep>, ValueTask<Reply[]>>
     public async ValueTask SealAsync(IEnumerable<EntryKey> used)
     {
         KeyStep[] seals = StepsOf(PieceSteps.SealName, used);
-        await RepeatAsync(seals, await send(seals));
+        if (seals.Length > 0)
+            await RepeatAsync(seals, await send(seals));
+    }
+
+    private static EntryKey ObjectOf(EntryKey key) =>
+        StrongNames.IsStrong(key.Bucket) ? key with { Name = StrongNames.RegisterOf(key.Name.Span).ToArray() } : key;
+
+    // A primary would have to try the intent of so many changes in one step.
+    private void Count(KeyStep step)
+    {
+        if (KeyCommand.ByName.GetValueOrDefault(step.Request.Name) is not { Writes: true, IsInternal: false })
+            return;
+        EntryKey key = ObjectOf(step.Key);
+        bool isFirst = !_writtenBytes.TryGetValue(key, out long earlier);
+        if ((_writtenBytes[key] = earlier + step.Request.Bytes) > PieceSteps.UntriedBytesMax && !isFirst)
+            _large.Add(key);
     }
 
     private KeyStep[] StepsOf(string name, IEnumerable<EntryKey> keys) =>
     [
-        .. keys.Where(key => _keys.Exists(large => StrongNames.ShareObject(large, key)))
+        .. keys.Where(key => _large.Contains(ObjectOf(key)))
             .Select(key => new KeyStep(key, Request.Of(name, key.Name.ToArray()))),
     ];
 

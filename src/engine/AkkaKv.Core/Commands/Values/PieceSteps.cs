@@ -25,6 +25,9 @@ internal static class PieceSteps
     /// <summary>So many members are removed in one write.</summary>
     public const int ShortRangeMax = 4096;
 
+    /// <summary>An intent with more bytes of commands is tried first. Its replay forms other writes, which could pass a limit.</summary>
+    public const int UntriedBytesMax = 256 << 10;
+
     // The members of a range must also be within this size.
     private const int ShortRangeBytesMax = 4 << 20;
 

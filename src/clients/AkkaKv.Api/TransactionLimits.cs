@@ -1,0 +1,45 @@
+namespace AkkaKv.Api;
+
+/// <summary>The size of the largest transaction that a node takes. It keeps all keys and commands in memory until the commit.</summary>
+/// <remarks>The bytes are those of its commands, with the memory of each argument and key beside its own bytes.</remarks>
+internal sealed record TransactionLimits(int Keys, int Commands, long Bytes)
+{
+    /// <summary>The most keys that one decision record lists. A larger commit needs parts, and so format level 5.</summary>
+    public const int ListedKeysMax = 10_000;
+
+    /// <summary>A larger transaction runs in rounds, each of which keeps an event loop for some milliseconds.</summary>
+    public const int RoundCommandsMax = 4096;
+
+    // The heap of a container with 4 GiB. The limits end there, because a commit goes through all keys within one turn of an event loop.
+    private const long MemoryBytesMax = 3L << 30;
+
+    private const int CommandsMin = 100_000;
+
+    public static TransactionLimits Largest { get; } = Of(MemoryBytesMax, bytesMin: 0);
+
+    /// <summary>The format level is the reason for <see cref="Keys"/>.</summary>
+    public bool AwaitsUpgrade { get; private init; }
+
+    /// <summary>The limits below format level 5.</summary>
+    public TransactionLimits WithoutParts() => Keys > ListedKeysMax ? this with { Keys = ListedKeysMax, AwaitsUpgrade = true } : this;
+
+    /// <param name="memoryBytes">The memory that the garbage collector may use.</param>
+    /// <param name="bytesMin">A setting may allow larger requests than the memory suggests.</param>
+    public static TransactionLimits Of(long memoryBytes, long bytesMin)
+    {
+        long bytes = Math.Min(memoryBytes, MemoryBytesMax);
+        return new(
+            Keys: (int)Math.Max(bytes / (12 << 10), ListedKeysMax),
+            Commands: (int)Math.Max(bytes / (3 << 10), CommandsMin),
+            Bytes: Math.Max(bytes / 12, bytesMin));
+    }
+
+    public KvError TooManyKeys() => Exceeded($"{Keys} keys", AwaitsUpgrade ? "until the cluster has format level 5" : "on this node");
+
+    public KvError TooManyCommands() => Exceeded($"{Commands} commands", "on this node");
+
+    public KvError TooManyBytes() => Exceeded($"{Bytes} bytes", "on this node, with 32 for each argument and 64 for each key");
+
+    private static KvError Exceeded(string limit, string scope) =>
+        new(KvErrorCode.InvalidCount, $"a transaction must have at most {limit} {scope}. Nothing was changed. Split it.");
+}
