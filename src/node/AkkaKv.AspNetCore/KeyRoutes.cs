@@ -35,6 +35,15 @@ internal sealed class KeyRoutes(Lazy<IAkkaKvNode> node, TimeProvider clock)
     public static string BucketOf(HttpRequest request) =>
         ((string)request.RouteValues["bucket"]!).Replace("%2F", "/", StringComparison.OrdinalIgnoreCase);
 
+    /// <summary>Reads the key of a route that has it in its query, and checks the permissions on it.</summary>
+    public static ProblemDocument? ReadKey(HttpContext context, KvQueryScope scope, Permissions needed, out EntryKey key, out KvQuery query)
+    {
+        ProblemDocument? malformed = KvQueryParser.Parse(context.Request.QueryString, scope, out query);
+        key = new EntryKey(BucketOf(context.Request), query.Key);
+        return malformed ?? Caller.Check(context, needed, key.Bucket, key.Name.Span)
+            ?? (query.Key is null ? Problems.InvalidQuery("key", "missing", "the name of the key", null) : null);
+    }
+
     private async Task ListAsync(HttpContext context, KeyQuery query)
     {
         KvResult<KeyList> page = await node.Value.ListKeysAsync(query, context.RequestAborted);

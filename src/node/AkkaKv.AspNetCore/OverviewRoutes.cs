@@ -124,9 +124,7 @@ internal sealed class OverviewRoutes(RouteServices shared)
 
     private async Task ReplicasAsync(HttpContext context)
     {
-        ProblemDocument? problem = KvQueryParser.Parse(context.Request.QueryString, KvQueryScope.Placement, out KvQuery query);
-        var key = new EntryKey(KeyRoutes.BucketOf(context.Request), query.Key);
-        if ((problem ?? Caller.Check(context, Permissions.Read, key.Bucket, key.Name.Span)) is { } refusal)
+        if (KeyRoutes.ReadKey(context, KvQueryScope.Placement, Permissions.Read, out EntryKey key, out KvQuery query) is { } refusal)
         {
             await ProblemWriter.WriteAsync(context, refusal);
             return;

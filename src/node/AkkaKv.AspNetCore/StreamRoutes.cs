@@ -22,12 +22,8 @@ internal sealed class StreamRoutes(Lazy<IAkkaKvNode> node)
         routes.MapDelete("/streams/{bucket}/{id}", DeleteAsync);
     }
 
-    private static ProblemDocument? ReadKey(HttpContext context, out EntryKey key)
-    {
-        ProblemDocument? malformed = KvQueryParser.Parse(context.Request.QueryString, KvQueryScope.Key, out KvQuery query);
-        key = new EntryKey(KeyRoutes.BucketOf(context.Request), query.Key);
-        return malformed ?? Caller.Check(context, Permissions.Read | Permissions.Write, key.Bucket, key.Name.Span);
-    }
+    private static ProblemDocument? ReadKey(HttpContext context, out EntryKey key) =>
+        KeyRoutes.ReadKey(context, KvQueryScope.Key, Permissions.Read | Permissions.Write, out key, out _);
 
     private async Task AddAsync(HttpContext context)
     {

@@ -62,8 +62,8 @@ public sealed class OpenApiTests(ServedNode node)
                 (client.Arguments["id"], client.Arguments["file"]) = ((string)body!["id"]!, (string)body["files"]![0]!["name"]!);
         }
 
-        // The keys have no value, and the examples have a past time and an unknown member. The replicas need a query.
-        string.Join(", ", refused).ShouldBe("get 404, getHead 404, leaseWorker 503, "
+        // The keys have no value, and the examples have a past time and an unknown member. Streams and replicas need a query.
+        string.Join(", ", refused).ShouldBe("get 404, getHead 404, addStreamEntry 400, deleteStreamEntry 400, leaseWorker 503, "
             + "stageChange 409, unstageChange 409, getPlan 409, getPlanHead 409, commit 409, abort 409, refound 409, join 409, "
             + "raiseFloors 409, restoreAccess 409, getReplicas 400");
     }

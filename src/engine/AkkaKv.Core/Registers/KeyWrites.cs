@@ -19,7 +19,7 @@ internal sealed class KeyWrites(RegisterRequest call, long version, int valueByt
     // The other expired keys wait for later requests.
     public const int ExpiredKeysMax = 256;
 
-    // Far longer than a lease, and than any pause of its holder. Without an end, each deleted key would keep its record for ever.
+    // Far longer than a lease, and than any pause of its holder. Without an end, the records of deleted keys would pile up.
     private const long FenceMillis = TimeSpan.MillisecondsPerDay;
 
     // A write that has seen this vector has seen all of a scratch set.

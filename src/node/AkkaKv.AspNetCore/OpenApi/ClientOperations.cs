@@ -44,9 +44,9 @@ internal static class ClientOperations
         api.Add($"GET {Entry}/placement", "getPlacement", "Find the owners of a key").Query(KvQueryScope.Placement)
             .Returns(Bodies.PlacementBody).AndHead();
         api.Add("POST /streams/{bucket}", "addStreamEntry", "Add an entry to a stream of Redis").Query(KvQueryScope.Key).Fails(409)
-            .Takes(Bodies.StreamEntryOrder, """{"fields":["item","tea"]}""").Returns(Bodies.StreamEntryBody);
+            .Note("`key` is required.").Takes(Bodies.StreamEntryOrder, """{"fields":["item","tea"]}""").Returns(Bodies.StreamEntryBody);
         api.Add("DELETE /streams/{bucket}/{id}", "deleteStreamEntry", "Delete an entry of a stream of Redis").Query(KvQueryScope.Key)
-            .Fails(409).Returns(Bodies.StreamEntryBody);
+            .Note("`key` is required.").Fails(409).Returns(Bodies.StreamEntryBody);
     }
 
     private static void OfUpdate(Operation update) => Write(update, KvQueryScope.Update).With("header", KvHeaders.Expires)
