@@ -55,13 +55,13 @@ public sealed class LinkTests : TestKit
     }
 
     [Fact]
-    public async Task Without_receipts_only_four_pieces_leave()
+    public async Task Without_receipts_only_sixteen_pieces_leave()
     {
         Begin(new byte[3_000_000]);
 
         await CarryAsync(loses: _ => true);
 
-        _frames.Count.ShouldBe(4);
+        _frames.Count.ShouldBe(16);
     }
 
     [Fact]
@@ -85,7 +85,7 @@ public sealed class LinkTests : TestKit
         await CarryAsync();
 
         (await ReplyOfAsync(call)).ShouldBeOfType<KvFailure>().Error.ShouldBe(_host.Refusal);
-        (_frames.Count, _host.Requests).ShouldBe((5, 0));
+        (_frames.Count, _host.Requests).ShouldBe((17, 0));
     }
 
     [Fact]

@@ -17,7 +17,8 @@ internal abstract class LinkEnd(IActorRef peer, int peerBytesMax) : UntypedActor
     private const int PartOverheadBytes = 64;
 
     // Akka.Remote queues without a bound, so only these pieces of a message travel without a receipt.
-    private const int WindowPieces = 4;
+    private const int WindowPieces = 16;
+    private const int PiecesPerReceipt = 4;
 
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
 
@@ -163,8 +164,10 @@ internal abstract class LinkEnd(IActorRef peer, int peerBytesMax) : UntypedActor
         }
 
         transfer.Arrived += piece.Bytes.Length;
-        Add(new FramePart(piece.Call, Manifest: "", Length: 0, transfer.Arrived, Bytes: default));
-        if (transfer.Arrived < transfer.Bytes.Length)
+        bool isWhole = transfer.Arrived == transfer.Bytes.Length;
+        if (isWhole || ++transfer.Pieces % PiecesPerReceipt == 0)
+            Add(new FramePart(piece.Call, Manifest: "", Length: 0, transfer.Arrived, Bytes: default));
+        if (!isWhole)
             return;
         End(_incoming, piece.Call);
         Deliver(piece.Call, transfer.Manifest, transfer.Bytes);
@@ -239,6 +242,8 @@ internal abstract class LinkEnd(IActorRef peer, int peerBytesMax) : UntypedActor
         public int Sent { get; set; }
 
         public int Arrived { get; set; }
+
+        public int Pieces { get; set; }
     }
 
     private sealed record ProgressDue(Dictionary<long, Transfer> Transfers, long Call, int Arrived) : INoSerializationVerificationNeeded;

@@ -28,8 +28,8 @@ internal static class KvMessageKinds
     /// <summary>A request without a value. It is enough for a bad key or context to arrive and be answered.</summary>
     public const int SmallBytesMax = 128 * 1024;
 
-    /// <summary>Larger frames would keep the other calls of a link waiting.</summary>
-    public const int FrameBytesMax = 256 * 1024;
+    /// <summary>Akka.Remote copies a frame several times. Each copy of a larger one would be on the large object heap.</summary>
+    public const int FrameBytesMax = 80 * 1024;
 
     /// <summary>The largest message of any kind.</summary>
     public const int LargeBytesMax = 256 * 1024 * 1024;
