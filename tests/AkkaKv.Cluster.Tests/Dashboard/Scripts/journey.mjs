@@ -247,6 +247,6 @@ await run({
     assert.equal(await named('link', 'node-2').getAttribute('href'), `${second.url}/ui/`);
     first.start();
     await see(/\d live/);
-    return /Failed to load resource.*(cluster\/overview|buckets)/;
+    return /Failed to load resource.*(cluster\/(overview|history)|buckets)/;
   },
 });

@@ -9,12 +9,13 @@ import { memberTable } from './members.js';
 
 const severities = { error: 'Error', warning: 'Warning', info: 'Note' };
 
-const recountMillis = 10_000;
+const [recountMillis, retryMillis] = [10_000, 2000];
 const counted = { keys: undefined, copies: undefined, at: 0, isRunning: false };
 
 // The members report only their copies. A count asks the owners of all partitions, so it is repeated only when it may be outdated.
 function keyCount(copies) {
-  if (!counted.isRunning && !state.failure && (copies !== counted.copies || Date.now() - counted.at > recountMillis)) {
+  const isOld = Date.now() - counted.at > (Number.isFinite(counted.keys) ? recountMillis : retryMillis);
+  if (!counted.isRunning && !state.failure && (isOld || copies !== counted.copies)) {
     counted.isRunning = true;
     call('GET', 'buckets').then(({ buckets }) => buckets.reduce((total, { keys }) => total + keys, 0), () => undefined).then(keys => {
       Object.assign(counted, { keys, copies, at: Date.now(), isRunning: false });
