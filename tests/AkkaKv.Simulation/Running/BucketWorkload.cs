@@ -30,10 +30,10 @@ internal sealed class BucketWorkload(SimWorld world, SimNetwork network, long du
 
     private readonly RandomSource _random = world.Streams.Of("buckets");
     private readonly EmptyingChecker[] _buckets = [new(world, Prefix + 1), new(world, Prefix + 2)];
-    private int _open;
+    private readonly OpenSteps _steps = new(world);
     private int _numbers;
 
-    public bool IsOver => _open == 0;
+    public bool IsOver => _steps.AreOver;
 
     // A node that has lost its disk, or was declared dead, is one more that does not know of an emptying.
     private bool IsIntact => world.Disks.Losses.Count == 0 && world.LivingDead.Count == 0;
@@ -45,7 +45,7 @@ internal sealed class BucketWorkload(SimWorld world, SimNetwork network, long du
         for (int round = 0; round < Rounds; round++)
         {
             EmptyingChecker bucket = _buckets[round % _buckets.Length];
-            Later(round * durationTicks / Rounds, () => RunRound(bucket));
+            _steps.Later(round * durationTicks / Rounds, () => RunRound(bucket));
         }
     }
 
@@ -69,11 +69,11 @@ internal sealed class BucketWorkload(SimWorld world, SimNetwork network, long du
         long absence = _random.Micros(500_000, 2_500_000);
 
         // This write is made in the old generation, and reaches the other owners with the news of the return.
-        Later(absence + (Second / 20), () => Add(bucket, Keys[^1], owner));
+        _steps.Later(absence + (Second / 20), () => Add(bucket, Keys[^1], owner));
         Use(bucket, away, after: 0, within: Second / 10);
-        Later(Second / 10, () => CutOff(away, absence));
+        _steps.Later(Second / 10, () => CutOff(away, absence));
         Use(bucket, away, after: Second / 10, within: Second / 5);
-        Later(Second / 4, () => Empty(bucket, away));
+        _steps.Later(Second / 4, () => Empty(bucket, away));
         Use(bucket, away, after: (Second / 10) + absence, within: Second / 5);
     }
 
@@ -96,17 +96,15 @@ internal sealed class BucketWorkload(SimWorld world, SimNetwork network, long du
         (SimNode node, long invoked, var edit) = (AnyMember(), world.Now, new BucketEdit([bucket.Bucket], Empties: true));
         if (!node.IsUp)
             return;
-        _open++;
         var actor = new Address(node.Id, ActorRole.Buckets, 0);
         var clients = new RequestOptions(W: _random.Chance(0.7) ? world.Ring.OwnersPerPartition : null);
-        world.Calls.Ask(node, actor, to => new BucketEditRequest(edit, clients, to), 5 * Second, reply =>
+        world.Calls.Ask(node, actor, to => new BucketEditRequest(edit, clients, to), 5 * Second, _steps.Awaiting(reply =>
         {
-            _open--;
             bucket.NoteEmptying(invoked, (reply as BucketEditResponse)?.Outcome ?? BucketEditOutcome.Unknown, clients.W is not null);
             if (clients.W is null && away is [var first, ..])
-                Later(1, () => Add(bucket, Keys[^1], first, lowChance: 1));
+                _steps.Later(1, () => Add(bucket, Keys[^1], first, lowChance: 1));
             Use(bucket, away, after: 0, within: _random.Of(Second / 1000, Second / 10));
-        });
+        }));
     }
 
     private void Use(EmptyingChecker bucket, SimNode[] away, long after, long within)
@@ -114,7 +112,7 @@ internal sealed class BucketWorkload(SimWorld world, SimNetwork network, long du
         foreach (string key in Keys)
         {
             SimNode node = away.Length > 0 && _random.Chance(0.6) ? _random.Of(away) : AnyMember();
-            Later(after + 1 + (long)(_random.NextDouble() * within), () =>
+            _steps.Later(after + 1 + (long)(_random.NextDouble() * within), () =>
             {
                 long invoked = world.Now;
                 if (_random.Chance(0.75))
@@ -177,23 +175,6 @@ internal sealed class BucketWorkload(SimWorld world, SimNetwork network, long du
 
     private SimNode AnyMember() => _random.Of<SimNode>([.. world.Members]);
 
-    private void Ask(SimNode node, EntryKey key, Func<Address, Message> request, Action<Message?> answered)
-    {
-        _open++;
-        StructureSession.Ask(world, node, key, request, reply =>
-        {
-            _open--;
-            answered(reply);
-        });
-    }
-
-    private void Later(long ticks, Action step)
-    {
-        _open++;
-        world.After(ticks, () =>
-        {
-            _open--;
-            step();
-        });
-    }
+    private void Ask(SimNode node, EntryKey key, Func<Address, Message> request, Action<Message?> answered) =>
+        StructureSession.Ask(world, node, key, request, _steps.Awaiting(answered));
 }

@@ -34,10 +34,10 @@ internal sealed class CacheWorkload(SimWorld world, long durationTicks) : IWorkl
 
     private readonly RandomSource _random = world.Streams.Of("caches");
     private readonly List<(EntryKey Name, EvictionChecker Checker)> _keys = [];
-    private int _open;
+    private readonly OpenSteps _steps = new(world);
     private int _numbers;
 
-    public bool IsOver => _open == 0;
+    public bool IsOver => _steps.AreOver;
 
     public static bool Uses(StoreKey key) => key.Bucket is Database or Plain;
 
@@ -49,9 +49,9 @@ internal sealed class CacheWorkload(SimWorld world, long durationTicks) : IWorkl
 
         // A change is refused below the newest format level, and may fail under faults.
         for (int round = 0; round < 3; round++)
-            Later(round * durationTicks / 3, Configure);
+            _steps.Later(round * durationTicks / 3, Configure);
         for (int request = 0; request < Requests; request++)
-            Later((long)(_random.NextDouble() * durationTicks), UseAnyKey);
+            _steps.Later((long)(_random.NextDouble() * durationTicks), UseAnyKey);
     }
 
     public void Check()
@@ -67,9 +67,9 @@ internal sealed class CacheWorkload(SimWorld world, long durationTicks) : IWorkl
         var edit = new BucketEdit(Buckets, Empties: false, new BucketSettings { EvictAboveBytes = _random.Of(1, 600, 1500) });
         if (AnyMember() is not { IsUp: true } node)
             return;
-        _open++;
         var actor = new Address(node.Id, ActorRole.Buckets, 0);
-        world.Calls.Ask(node, actor, to => new BucketEditRequest(edit, RequestOptions.Default, to), 5 * Second, _ => _open--);
+        Action<Message?> answered = _steps.Awaiting(static _ => { });
+        world.Calls.Ask(node, actor, to => new BucketEditRequest(edit, RequestOptions.Default, to), 5 * Second, answered);
     }
 
     private void UseAnyKey()
@@ -134,23 +134,6 @@ internal sealed class CacheWorkload(SimWorld world, long durationTicks) : IWorkl
 
     private SimNode AnyMember() => _random.Of<SimNode>([.. world.Members]);
 
-    private void Ask(EntryKey key, Func<Address, Message> request, Action<Message?> answered)
-    {
-        _open++;
-        StructureSession.Ask(world, AnyMember(), key, request, reply =>
-        {
-            _open--;
-            answered(reply);
-        });
-    }
-
-    private void Later(long ticks, Action step)
-    {
-        _open++;
-        world.After(ticks, () =>
-        {
-            _open--;
-            step();
-        });
-    }
+    private void Ask(EntryKey key, Func<Address, Message> request, Action<Message?> answered) =>
+        StructureSession.Ask(world, AnyMember(), key, request, _steps.Awaiting(answered));
 }
