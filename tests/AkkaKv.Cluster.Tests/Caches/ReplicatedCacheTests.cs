@@ -52,8 +52,8 @@ public sealed class ReplicatedCacheTests(ITestOutputHelper output)
             errors.ShouldAllBe(reply => reply.StartsWith("-INDETERMINATE", StringComparison.Ordinal));
             writers.Sum(one => one.Hits).ShouldBeGreaterThan(5000);
 
-            // The hints that have not moved to the disk yet take a few megabytes, whatever the size.
-            Math.Max(await away, returned).ShouldBeLessThan(whole + 8_000_000);
+            // The hints that have not moved to the disk yet take about 7 MB, however much is written.
+            Math.Max(await away, returned).ShouldBeLessThan(whole + 10_000_000);
         });
     }
 

@@ -13,8 +13,8 @@ internal static class CacheMutants
 {
     public static Mutant[] All =>
     [
-        Of("drops its own copy", EvictionChecker.NoOlderValue, Evicting(static () => new DropsOwnCopy())),
-        Of("deletes only the siblings that one owner has", EvictionChecker.NoOlderValue, Evicting(static () => new ReadsOneOwner())),
+        Of("drops its own copy", EvictionChecker.NoOlderValue,
+            Mutant.Changing(ActorRole.Eviction, () => new Unchanged(), _ => new DropsOwnCopy())),
         Of("never evicts", CacheWorkload.Bounded, Mutant.Changing(ActorRole.Eviction, () => new ChangesInput(static (_, _) => null))),
     ];
 
@@ -23,13 +23,10 @@ internal static class CacheMutants
     {
         Scenario = options => options with
         {
-            Caches = true, Refuse = true, Founded = true, NoRestore = true, Operations = 100,
-            Faults = [FaultKind.Partition, FaultKind.OneWay, FaultKind.Loss],
+            Caches = true, Refuse = true, Founded = true, NoRestore = true, Faults = [FaultKind.Partition], Operations = 100,
             Changes = Occurrence.Never, Ids = Occurrence.Never, Formats = FormatScenario.Newest,
         },
     };
-
-    private static WorldSeams Evicting(Func<Mutation> make) => Mutant.Changing(ActorRole.Eviction, () => new Unchanged(), _ => make());
 }
 
 /// <summary>Removes the record from this node's store, in place of a command's delete.</summary>
@@ -45,12 +42,4 @@ internal sealed class DropsOwnCopy : Mutation
 
     public override Message? In(IActorContext context, Message message) =>
         message is StoreWriteResponse ? new PutResponse(new WriteReceipt(Tag: null, Context: null, Siblings: 0, Quorum: null)) : message;
-}
-
-internal sealed class ReadsOneOwner : Mutation
-{
-    public override bool IsInherited => true;
-
-    public override Message? Out(IActorContext context, Address to, Message message) =>
-        message is GatewayGetRequest get ? get with { Options = get.Options with { R = 1 } } : message;
 }

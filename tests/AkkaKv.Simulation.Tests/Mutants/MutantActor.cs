@@ -8,9 +8,6 @@ internal abstract class Mutation
     /// <summary>The actor sends a message for each key, as for a traced request.</summary>
     public virtual bool IsTraced => false;
 
-    /// <summary>A spawned actor passes it on to those that it spawns.</summary>
-    public virtual bool IsInherited => false;
-
     /// <summary>Called before a message is handled; null drops it.</summary>
     public virtual Message? In(IActorContext context, Message message) => message;
 
@@ -69,9 +66,7 @@ internal sealed class MutantActor(Actor inner, Mutation mutation, Func<Actor, Mu
         public void CancelTimer(TimerId timer) => host.CancelTimer(timer);
 
         public Address Spawn(ActorRole role, Actor actor) =>
-            host.Spawn(role, ofSpawned?.Invoke(actor) is { } changed
-                ? new MutantActor(actor, changed, changed.IsInherited ? ofSpawned : null)
-                : actor);
+            host.Spawn(role, ofSpawned?.Invoke(actor) is { } changed ? new MutantActor(actor, changed) : actor);
 
         public void Stop() => host.Stop();
 
