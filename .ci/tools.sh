@@ -29,7 +29,9 @@ install_powershell() {
 # servers, and run the clients of other languages. The dashboard runs in a browser, and the command line in real terminals and shells.
 install_test_tools() {
   install_from_debian strace faketime openssl ip:iproute2 redis-server redis-benchmark:redis-tools memcached \
-    memccapable:libmemcached-tools /usr/lib/python3/dist-packages/redis/__init__.py:python3-redis chromium tmux zsh fish &&
+    memccapable:libmemcached-tools /usr/lib/python3/dist-packages/redis/__init__.py:python3-redis chromium tmux zsh fish \
+    php:php-cli /usr/share/doc/php-memcached/copyright:php-memcached /usr/share/doc/ruby-dalli/copyright:ruby-dalli \
+    /usr/lib/python3/dist-packages/pylibmc/__init__.py:python3-pylibmc &&
     install_postgresql &&
     install_powershell &&
     install_from_npm ioredis@6 redis@6 redlock@5.0.0-beta.2 playwright-core@1.64.1 axe-core@4.14.1

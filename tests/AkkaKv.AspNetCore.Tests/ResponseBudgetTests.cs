@@ -3,6 +3,7 @@ using System.Net.Sockets;
 using System.Text;
 using AkkaKv.Api;
 using AkkaKv.Serving.Budget;
+using AkkaKv.Cluster.Tests.Processes;
 using Microsoft.Extensions.Time.Testing;
 
 namespace AkkaKv.AspNetCore.Tests;
@@ -39,10 +40,11 @@ public class ResponseBudgetTests
     public async Task A_large_read_that_waits_for_a_silent_owner_does_not_keep_the_next_one_out()
     {
         await using var server = await LargeAsync(budget: 8L * ValueBytes);
-        var reads = new LargeReads(server.Node, new ResponseBudget(server.Node));
+        var budget = new ResponseBudget(server.Node);
+        var reads = new LargeReads(server.Node, budget);
         var (key, patient) = (EntryKey.FromText("b", "k"), new RequestOptions(Timeout: TimeSpan.FromMinutes(1)));
         var silence = new TaskCompletionSource();
-        using ResponseLease first = new ResponseBudget(server.Node).Open(), second = new ResponseBudget(server.Node).Open();
+        using ResponseLease first = budget.Open(), second = budget.Open();
         server.Node.Before = _ => silence.Task;
         var stalled = reads.ReadAsync(key, patient, ValueBytes, first, default);
         server.Node.Before = _ => Task.CompletedTask;
@@ -51,6 +53,36 @@ public class ResponseBudgetTests
 
         silence.SetResult();
         (await stalled).IsSuccess.ShouldBeTrue();
+    }
+
+    [Fact]
+    public async Task Large_reads_wait_for_memory_without_a_place_and_are_refused_at_once_when_too_many_wait()
+    {
+        var limits = new KvLimits { RequestsInFlightMax = 1, ResponseBytesInFlightMax = 8 << 20, RequestTimeout = TimeSpan.FromMinutes(1) };
+        await using var server = await TestServer.StartAsync(node: new FakeAkkaKv { Limits = limits });
+        await server.PutAsync("/kv/b/k", new string('v', 100_000));
+        await server.UntilPlacesAreFreeAsync();
+        await server.PutAsync("/kv/b/small", "value");
+        RequestGate gate = RequestGate.Of(server.Node);
+        List<Task<HttpResponseMessage>> reads = [];
+        using (ResponseLease unread = gate.Responses.Open())
+        {
+            unread.TryHold(6 << 20).ShouldBeTrue();
+            while (reads.Count < 4)
+            {
+                await server.UntilPlacesAreFreeAsync();
+                reads.Add(server.GetAsync("/kv/b/k"));
+                await Wait.UntilAsync("the read waits", () => gate.Responses.Waiting == reads.Count);
+            }
+
+            string refusal = await (await server.GetAsync("/kv/b/k")).Content.ReadAsStringAsync();
+            refusal.ShouldContain("4 large reads that wait", customMessage: refusal);
+            await server.UntilPlacesAreFreeAsync();
+            (await server.GetAsync("/kv/b/small")).StatusCode.ShouldBe(HttpStatusCode.OK);
+        }
+
+        (await Task.WhenAll(reads)).ShouldAllBe(read => read.Content.Headers.ContentLength == 100_000);
+        await Wait.UntilAsync("all is given back", () => (gate.Requests, gate.Responses.Bytes, gate.Responses.PlacesLent) == (0, 0, 0));
     }
 
     [Fact]

@@ -34,7 +34,7 @@ internal static class Banner
         }
 
         if (nodes[0].Plan.MemcachedPort is { } memcached)
-            text.Append($"\nOr a memcached client with the text protocol, at ports {memcached} to {nodes[^1].Plan.MemcachedPort}.\n");
+            text.Append($"\nOr a memcached client, at ports {memcached} to {nodes[^1].Plan.MemcachedPort}.\n");
         text.Append("\nStop with Ctrl-C.\n");
         return text.ToString();
     }

@@ -12,6 +12,15 @@ internal sealed class StoreReader(
     // A larger object is read by a request, which may refuse it for its size.
     private const int SmallBytesMax = 16 << 10;
 
+    // Reads of large objects pause for a turn of the loop after so many bytes. Otherwise a burst of them would delay all other work,
+    // and have all its objects in memory at once.
+    private const int LargeBytes = 64 << 10;
+    private const int TurnBytesMax = 8 << 20;
+
+    // Invariant: while reads are postponed, the loaded bytes are at their limit, and Resume is posted.
+    private readonly Queue<StoreReadRequest> _postponed = new();
+    private long _loadedBytes;
+
     public required Func<int, bool> HasRoom { get; init; }
 
     public required Func<string?> DescribeShortage { get; init; }
@@ -64,6 +73,9 @@ internal sealed class StoreReader(
         ? index.Of(StoreSpace.Objects).VersionOf(number)
         : index.Of(StoreSpace.Objects).Backlog?.Find(key.Span, key.Hash)?.Version ?? 0;
 
+    public long ObjectBytesOf(StoreKey key) =>
+        Find(key, StoreSpace.Objects, mayWait: false) is { } read ? backend.ObjectBytesOf(read) : 0;
+
     public DeadRecord? DeadOf(StoreKey key)
     {
         requireOwned(key);
@@ -95,7 +107,7 @@ internal sealed class StoreReader(
             send(request.ReplyTo, response);
     }
 
-    /// <returns>Null while the record is being fetched.</returns>
+    /// <returns>Null while the record is being fetched, or the read is postponed.</returns>
     private StoreReadResponse? ResponseOf(StoreReadRequest request, FetchedRecord? fetched)
     {
         // A record that has replaced the fetched one was just written, so the page cache has it.
@@ -104,6 +116,8 @@ internal sealed class StoreReader(
         long objectBytes = backend.ObjectBytesOf(read);
         if (request.Refuses(objectBytes))
             return StoreReadResponse.TooLarge(request.Ticket, objectBytes);
+        if (objectBytes > LargeBytes && fetched is null && TryPostpone(request, objectBytes))
+            return null;
         try
         {
             if (backend.Read(read with { Fetched = fetched }, out ReadOnlyMemory<byte> stored) is { } outcome)
@@ -116,6 +130,29 @@ internal sealed class StoreReader(
             // Another replica may answer a client's read. Everything else must not continue without the object.
             return new StoreReadResponse(request.Ticket, StoreOutcome.Busy, default);
         }
+    }
+
+    private bool TryPostpone(StoreReadRequest request, long objectBytes)
+    {
+        if (_loadedBytes < TurnBytesMax)
+        {
+            _loadedBytes += objectBytes;
+            return false;
+        }
+
+        _postponed.Enqueue(request);
+        if (_postponed.Count == 1)
+            post(Resume);
+        return true;
+    }
+
+    private void Resume(Action<Address, Message> send)
+    {
+        _loadedBytes = 0;
+        while (_loadedBytes < TurnBytesMax && _postponed.TryDequeue(out StoreReadRequest? request))
+            Answer(request, send);
+        if (_postponed.Count > 0)
+            post(Resume);
     }
 
     private void Fetch(StoreReadRequest request, in EntryRead read) =>

@@ -1,6 +1,7 @@
 using AkkaKv.Api;
 using AkkaKv.Api.Security;
 using AkkaKv.Api.Spelling;
+using AkkaKv.Serving.Budget;
 
 namespace AkkaKv.AspNetCore;
 
@@ -47,6 +48,10 @@ internal sealed class KeyRoutes(Lazy<IAkkaKvNode> node, TimeProvider clock)
     private async Task ListAsync(HttpContext context, KeyQuery query)
     {
         KvResult<KeyList> page = await node.Value.ListKeysAsync(query, context.RequestAborted);
+        ResponseBudget budget = RequestGate.Of(node.Value).Responses;
+        using ResponseLease lease = budget.Open();
+        if (page.ValueOrDefault is { } keys && !lease.TryHold(keys))
+            page = budget.Busy();
         await using ITimer deadline = ResponseBytes.AbortLate(context, bytes: 0, clock);
         await JsonReply.WriteAsync(context, page, KeyListBody.Of, PlainJson.Bodies.KeyListBody);
     }

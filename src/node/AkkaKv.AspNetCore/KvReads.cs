@@ -56,7 +56,7 @@ internal sealed class KvReads(IKeyValueStore store, INodeDiagnostics diagnostics
 
     private async Task GetLargeAsync(HttpContext context, EntryKey key, RequestOptions options, string? wanted, long objectBytes)
     {
-        using (ResponseLease lease = budget.Open())
+        using (ResponseLease lease = budget.Open(hasPlace: true))
         {
             var result = await largeReads.ReadAsync(key, options, objectBytes, lease, StreamBudget.TokenOfLargeWork(context));
             if (!Streams(context, result))
@@ -76,7 +76,7 @@ internal sealed class KvReads(IKeyValueStore store, INodeDiagnostics diagnostics
     // Without a path, the response is that of a whole read.
     private async Task StreamAsync(HttpContext context, EntryKey key, RequestOptions options, string? path, string? wanted)
     {
-        using ResponseLease lease = budget.Open();
+        using ResponseLease lease = budget.Open(hasPlace: true);
         var opened = await largeReads.OpenAsync(key, path ?? "", options, lease, StreamBudget.TokenOfLargeWork(context));
         try
         {
@@ -96,7 +96,7 @@ internal sealed class KvReads(IKeyValueStore store, INodeDiagnostics diagnostics
 
     private async Task GetPageAsync(HttpContext context, EntryKey key, RequestOptions options)
     {
-        using ResponseLease lease = budget.Open();
+        using ResponseLease lease = budget.Open(hasPlace: true);
         KvResult<EntrySnapshot> read = await largeReads.PageAsync(key, options, lease, StreamBudget.TokenOfLargeWork(context));
         if (read.ValueOrDefault is not { } entry || (!entry.Found && options.Part!.Snapshot is null))
         {

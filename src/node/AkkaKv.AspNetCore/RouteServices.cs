@@ -8,9 +8,6 @@ namespace AkkaKv.AspNetCore;
 /// <summary>The node, the guard and the limits that all routes of one web application share, over HTTP and gRPC.</summary>
 internal sealed class RouteServices
 {
-    /// <summary>Concurrent listings and counts. Each holds some MiB of keys, and has 64 reads in flight.</summary>
-    private const int ListingsMax = 4;
-
     // If the actor system fails to start, nothing is cached, and the next request tries again.
     private const LazyThreadSafetyMode Retried = LazyThreadSafetyMode.PublicationOnly;
 
@@ -29,7 +26,7 @@ internal sealed class RouteServices
         var log = services.GetRequiredService<ILogger<KvEndpoint>>();
         TimeSpan bodyTimeout = own?.BodyTimeout ?? AkkaKvRoutes.BodyTimeout;
         Entries = new(() => new KvEndpoint(Node.Value, RequestGate.Of(Node.Value), bodyTimeout, clock, log), Retried);
-        Listings = new RouteGate(static () => ListingsMax, ListingLimit, CountShed, isForClients: true);
+        Listings = new RouteGate(() => Node.Value.Limits.RequestsInFlightMax, ListingLimit, CountShed, isForClients: true);
 
         // A watcher's connection is never closed for another client, so watchers leave a quarter of the connections.
         int connections = services.GetService<ConnectionTable>()?.Limits.ConnectionsMax ?? int.MaxValue;
@@ -70,7 +67,8 @@ internal sealed class RouteServices
         return new(services, services.GetRequiredService<IAkkaKvNode>, services.GetService<TimeProvider>() ?? TimeProvider.System, null);
     }
 
-    private static string ListingLimit() => $"{ListingsMax} listings of keys in flight, or of connections (Limits:ConnectionsMax)";
+    private string ListingLimit() =>
+        $"{Node.Value.Limits.RequestsInFlightMax} listings in flight (Limits:RequestsInFlightMax), or connections (Limits:ConnectionsMax)";
 
     private static string WatcherLimit() => "watchers, which may have three quarters of the connections (Limits:ConnectionsMax)";
 }

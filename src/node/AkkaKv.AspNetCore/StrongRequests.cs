@@ -13,6 +13,9 @@ internal sealed class StrongRequests(IStrongStore store, RequestGate gate, Write
 {
     private const int ConditionTriesMax = 8;
 
+    // The value, its text in UTF-16, and its JSON.
+    private const int ResultCopies = 4;
+
     public ProblemDocument? Parse(HttpContext context, byte[] body, RequestOptions options, out Func<Task<ProblemDocument?>> run)
     {
         StrongRequest request = null!;
@@ -107,18 +110,21 @@ internal sealed class StrongRequests(IStrongStore store, RequestGate gate, Write
         request = gate.Requests > gate.Limits.RequestsInFlightMax / 4 ? request.WaitingAtMost(TimeSpan.Zero) : request;
         if (request.WaitTime > TimeSpan.Zero)
             HttpMetrics.LeaveOut(context);
-        using ResponseLease lease = gate.Responses.Open();
+        using ResponseLease lease = gate.Responses.Open(hasPlace: true);
         KvResult<StrongResult> outcome = await ExecuteAsync(request with { ObjectBytesMax = ResponseBudget.SmallBytes });
         if (outcome.Error is { Code: KvErrorCode.ObjectTooLarge } large)
-            outcome = lease.TryHold(large.ObjectBytes) ? await ExecuteAsync(request.WaitingAtMost(default)) : gate.Responses.Busy();
+        {
+            outcome = await gate.Responses.LoadAsync(
+                lease, large.ObjectBytes, ResultCopies, request.Timeout, () => ExecuteAsync(request.WaitingAtMost(default)), default);
+        }
+
         if (!outcome.TryGetValue(out StrongResult? result, out KvError? error))
             return Problems.Of(error);
 
         long bytes = result.Steps.Sum(static step => (long)step.Value.Length + step.Keys.Sum(static key => key.Length));
         if (bytes > ResponseBudget.SmallBytes)
         {
-            // The value, its text in UTF-16, and its JSON.
-            if (!lease.TryHold(4 * bytes))
+            if (!lease.TryHold(ResultCopies * bytes))
                 return Problems.Of(result.Succeeded && !request.IsRead ? StrongErrors.ResultDropped() : gate.Responses.Busy());
             await Task.Yield();
         }

@@ -39,7 +39,8 @@ internal sealed partial class CallGate(RouteServices shared, ILogger<CallGate> l
         return described.Name switch
         {
             nameof(KeyValueService.Watch) => context => shared.Watchers.AnswerAsync(context, serve, CallErrors.WriteAsync),
-            nameof(KeyValueService.Scan) => context => shared.Listings.AnswerAsync(context, serve, CallErrors.WriteAsync),
+            nameof(KeyValueService.Scan) or nameof(KeyValueService.Count) =>
+                context => shared.Listings.AnswerAsync(context, serve, CallErrors.WriteAsync),
             _ => context => TakePlaceAsync(context, serve),
         };
     }

@@ -9,26 +9,26 @@ namespace AkkaKv.Redis;
 /// <param name="Name">Its name in the audit log.</param>
 /// <param name="ParserOf">Makes the parser of a connection, given the bytes that a request may have.</param>
 /// <param name="DispatcherOf">Makes the function that runs the batches of a connection.</param>
-/// <param name="ErrorOf">Translates an error reply of Redis.</param>
+/// <param name="ErrorOf">Translates the error that ends a connection. It gets the parser, or null if nothing was read.</param>
 /// <param name="Starting">The error while the node starts.</param>
 internal sealed record ClientProtocol(
     string Name,
     Func<long, IRequestParser> ParserOf,
     Func<RedisClient, Func<IReadOnlyList<Request>, ValueTask>> DispatcherOf,
-    Func<Reply, Reply> ErrorOf,
+    Func<Reply, IRequestParser?, Reply> ErrorOf,
     string Starting)
 {
     public static ClientProtocol Redis { get; } = new(
         "redis",
         static bytesMax => new RequestParser(bytesMax) { DiscardsLarge = true },
         static client => new Dispatcher(client).RunAsync,
-        static error => error,
+        static (error, _) => error,
         "LOADING Redis is loading the dataset in memory");
 
     public static ClientProtocol Memcached { get; } = new(
         "memcached",
         static bytesMax => new MemcachedParser(bytesMax),
         static client => new MemcachedDispatcher(client).RunAsync,
-        MemcachedText.ErrorOf,
+        static (error, parser) => (parser as MemcachedParser)?.ErrorOf(error) ?? MemcachedText.ErrorOf(error),
         "LOADING The node is starting. Use another node, or try again.");
 }

@@ -9,19 +9,15 @@ namespace AkkaKv.Redis;
 
 /// <summary>Reads the requests of one client and runs them, a batch at a time.</summary>
 /// <param name="place">The connection's entry among the node's connections.</param>
-internal sealed class RedisConnection(RedisClient client, ClientProtocol protocol, PipeReader input, OpenConnection place)
+internal sealed class RedisConnection(
+    RedisClient client, IRequestParser parser, Func<IReadOnlyList<Request>, ValueTask> dispatch, PipeReader input, OpenConnection place)
 {
     private const int BatchRequestsMax = 128;
     private const int BatchPartsMax = 1024;
     private const int BatchesPerTurn = 4;
 
-    // The number of connections bounds these.
-    private const int UncountedBytes = 96 << 10;
-
     private static readonly TimeSpan LargeRequestTimeout = TimeSpan.FromSeconds(30);
 
-    private readonly IRequestParser _parser = protocol.ParserOf(client.Node.RequestBytesMax);
-    private readonly Func<IReadOnlyList<Request>, ValueTask> _dispatch = protocol.DispatcherOf(client);
     private readonly List<Request> _batch = [];
     private int _requestsBeforeLogin;
 
@@ -31,8 +27,9 @@ internal sealed class RedisConnection(RedisClient client, ClientProtocol protoco
     {
         using var memory = new RequestMemory(client.Node.Gate);
         using CancellationTokenRegistration stop = stopping.Register(input.CancelPendingRead);
-        using ITimer deadline =
-            client.Node.Clock.CreateTimer(_ => client.Output.Abort(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+        using ITimer deadline = client.Node.Clock.CreateTimer(_ => OnLate(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+        var readAhead = new ReadAhead(client, input, memory);
+        client.Output.WhileWaiting = readAhead.DuringAsync;
         bool isTimed = false;
         FollowLogin();
         for (int batchesWithoutWait = 0; !client.IsQuitting && !stopping.IsCancellationRequested;)
@@ -43,11 +40,12 @@ internal sealed class RedisConnection(RedisClient client, ClientProtocol protoco
             // A client must not keep the node's memory by sending only a part of a request.
             if (isTimed && _batch.Count > 0)
                 isTimed = !deadline.Change(Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
-            client.BatchBytes = memory.Bytes;
+            (client.BatchBytes, readAhead.CountedBytes) = (memory.Bytes, heldBytes - parser.HeldBytes);
             place.Begin();
-            ValueTask running = _dispatch(_batch);
+            ValueTask running = dispatch(_batch);
             batchesWithoutWait = running.IsCompleted ? (batchesWithoutWait % BatchesPerTurn) + 1 : 0;
             await running;
+            client.Output.HeardAt = client.UsedAt;
             EndBatch();
             if (malformed is not null)
                 throw malformed;
@@ -64,9 +62,11 @@ internal sealed class RedisConnection(RedisClient client, ClientProtocol protoco
         }
     }
 
+    private void OnLate() => client.Output.Disconnect($"it has not completed a large request within {LargeRequestTimeout.TotalSeconds} s");
+
     private void FollowLogin()
     {
-        _parser.IsBeforeLogin = client.Login.IsMissing;
+        parser.IsBeforeLogin = client.Login.IsMissing;
         if (!client.Login.IsRequired || client.Login.IsMissing)
             return;
         _requestsBeforeLogin = 0;
@@ -74,7 +74,7 @@ internal sealed class RedisConnection(RedisClient client, ClientProtocol protoco
     }
 
     // Before a login the parser holds little, and the connection's buffer bounds the rest.
-    private long Counted(long bytes) => _parser.IsBeforeLogin ? 0 : Math.Max(0, bytes - UncountedBytes);
+    private long Counted(long bytes) => parser.IsBeforeLogin ? 0 : Math.Max(0, bytes - RequestMemory.UncountedBytes);
 
     /// <param name="heldBytes">The memory of later requests.</param>
     /// <param name="malformed">The fault that follows the requests of the batch.</param>
@@ -85,11 +85,11 @@ internal sealed class RedisConnection(RedisClient client, ClientProtocol protoco
         (long batchBytes, int parts, bool isFull, malformed) = (0, 0, false, null);
         try
         {
-            if (!memory.TryResize(Counted(_parser.HeldBytes + rest.Length)) && !_parser.TryShed())
+            if (!memory.TryResize(Counted(parser.HeldBytes + rest.Length)) && !parser.TryShed())
                 throw RedisException.Of(client.Node.Gate.TooManyBytes());
-            while (!isFull && _parser.Next(ref rest) is { } request)
+            while (!isFull && parser.Next(ref rest) is { } request)
             {
-                if (_parser.IsBeforeLogin && ++_requestsBeforeLogin > BeforeLogin.RequestsMax)
+                if (parser.IsBeforeLogin && ++_requestsBeforeLogin > BeforeLogin.RequestsMax)
                     throw new RedisException($"NOAUTH The connection ends after {BeforeLogin.RequestsMax} commands without a login.");
 
                 // Short arguments take far more memory than their bytes on the wire.
@@ -98,18 +98,22 @@ internal sealed class RedisConnection(RedisClient client, ClientProtocol protoco
                 _batch.Add(request);
                 parts += request.Count;
                 // This request may be a login, which changes the limits of the next one.
-                isFull = _parser.IsBeforeLogin || _batch.Count == BatchRequestsMax || parts >= BatchPartsMax;
+                isFull = parser.IsBeforeLogin || _batch.Count == BatchRequestsMax || parts >= BatchPartsMax;
             }
         }
         catch (RedisException error)
         {
             malformed = error;
-            if (_parser.IsBeforeLogin)
+            if (parser.IsBeforeLogin)
                 client.Login.AuditRefusal("connection", "Closed, because its input before the login was malformed or too long.");
         }
 
-        heldBytes = _parser.HeldBytes + rest.Length;
+        heldBytes = parser.HeldBytes + rest.Length;
         input.AdvanceTo(rest.Start, isFull ? rest.Start : rest.End);
+
+        // If the rest was read ahead, the pipe would not show it again before new bytes arrive.
+        if (isFull)
+            input.CancelPendingRead();
         return read.IsCompleted && !isFull;
     }
 

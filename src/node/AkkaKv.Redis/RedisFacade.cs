@@ -12,6 +12,7 @@ using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
 
 namespace AkkaKv.Redis;
 
@@ -38,6 +39,7 @@ internal sealed class RedisFacade(DnsEndPoint? clusterEndpoint = null)
         _node = new RedisNode(node, peers, services.GetRequiredService<RequestGate>(), clock, clusterEndpoint, scripts)
         {
             Stopping = services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping,
+            Log = services.GetRequiredService<ILogger<RedisFacade>>(),
             Sentinel = Sentinel,
             Version = Version,
         };
@@ -70,11 +72,12 @@ internal sealed class RedisFacade(DnsEndPoint? clusterEndpoint = null)
         if (_node is not { } node || place.IsReserved)
         {
             string refusal = place.IsReserved ? "ERR max number of clients reached" : protocol.Starting;
-            await connection.Transport.Output.WriteAsync(protocol.ErrorOf(Reply.Error(refusal)).Bytes, CancellationToken.None);
+            await connection.Transport.Output.WriteAsync(protocol.ErrorOf(Reply.Error(refusal), null).Bytes, CancellationToken.None);
             return;
         }
 
         using var client = new RedisClient(node.Counts.AddConnection(), node, connection, protocol.Name);
+        IRequestParser parser = protocol.ParserOf(node.RequestBytesMax);
         node.Clients[client.Id] = client;
         try
         {
@@ -86,11 +89,13 @@ internal sealed class RedisFacade(DnsEndPoint? clusterEndpoint = null)
             }
 
             await node.AwaitFoundingAsync();
-            await new RedisConnection(client, protocol, connection.Transport.Input, place).RunAsync(node.Stopping);
+            await new RedisConnection(client, parser, protocol.DispatcherOf(client), connection.Transport.Input, place)
+                .RunAsync(node.Stopping);
         }
         catch (RedisException fatal)
         {
-            await client.Output.WriteAsync(protocol.ErrorOf(fatal.Reply));
+            client.Output.WhileWaiting = null;
+            await client.Output.WriteAsync(protocol.ErrorOf(fatal.Reply, parser));
         }
         catch (Exception closed) when (closed is IOException or OperationCanceledException)
         {

@@ -19,6 +19,9 @@ internal record struct PipelinedCommand(byte[] Key, byte[][] Parts)
 
     /// <summary>As in <see cref="CommandReply"/>.</summary>
     public int SiblingsReplaced { get; set; }
+
+    /// <summary>For a read that must run alone: the size of its object, if that is known to be large; else 0.</summary>
+    public long ObjectBytes { get; set; }
 }
 
 /// <summary>Runs commands of Redis and memcached at the primary of their key.</summary>

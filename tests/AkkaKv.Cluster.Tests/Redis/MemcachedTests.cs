@@ -56,10 +56,19 @@ public sealed class MemcachedTests(ITestOutputHelper output, SharedCluster share
 
         differences.Take(10).ShouldBeEmpty();
         (int exitCode, string text) = await ChildProcess.RunAsync(
-            ["memccapable", "-a", "-t", "60", "-h", "127.0.0.1", "-p", $"{cluster.Nodes[1].ClientPort(RedisCluster.MemcachedListen)}"],
+            ["memccapable", "-t", "60", "-h", "127.0.0.1", "-p", $"{cluster.Nodes[1].ClientPort(RedisCluster.MemcachedListen)}"],
             cluster.Work.Path);
         exitCode.ShouldBe(0, text);
     });
+
+    [ToolFact("php -m | grep -x memcached")]
+    public Task PHP_keeps_its_sessions_with_its_defaults() => RunClientAsync("php", "Redis/Scripts/sessions.php");
+
+    [ToolFact("ruby -e 'require \"dalli\"'")]
+    public Task Dalli_works_with_its_defaults() => RunClientAsync("ruby", "Redis/Scripts/dalli_client.rb");
+
+    [ToolFact("/usr/bin/python3 -c 'import pylibmc'")]
+    public Task Pylibmc_finds_its_items_among_thousands_of_keys() => RunClientAsync("/usr/bin/python3", "Redis/Scripts/many_items.py");
 
     [Fact]
     [Trait(Tier.Name, Tier.Full)]
@@ -101,6 +110,13 @@ public sealed class MemcachedTests(ITestOutputHelper output, SharedCluster share
         client.Send(get, "mn");
         client.ReadLine().ShouldStartWith("SERVER_ERROR TRYAGAIN ");
         client.ReadLine().ShouldBe("MN");
+    });
+
+    private Task RunClientAsync(params string[] command) => shared.RunAsync(output, async cluster =>
+    {
+        (int exitCode, string text) = await ChildProcess.RunAsync(
+            [.. command, $"{cluster.Nodes[0].ClientPort(RedisCluster.MemcachedListen)}"], AppContext.BaseDirectory);
+        exitCode.ShouldBe(0, text);
     });
 
     private static void AddFifty(RawClient client, string key)

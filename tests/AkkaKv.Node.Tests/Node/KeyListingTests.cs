@@ -98,7 +98,7 @@ public sealed class KeyListingTests
     }
 
     [Fact]
-    public async Task A_listing_stays_within_the_limits_of_a_small_node()
+    public async Task Listings_wait_for_their_turn_within_the_limits_of_a_small_node()
     {
         EntryKey[] keys = ByHash(Keys("b", "k", 40));
         var store = new FakeAkkaKv { Limits = new KvLimits { RequestsInFlightMax = 16, ResponseBytesInFlightMax = 3 << 20 }, StaleBytes = 1 << 20 };
@@ -108,20 +108,21 @@ public sealed class KeyListingTests
         int reads = 0;
         store.Before = _ =>
         {
-            RequestGate.Of(store).Responses.Bytes.ShouldBeLessThanOrEqualTo(1 << 20);
-            if (Interlocked.Increment(ref reads) == 9)
+            RequestGate.Of(store).Responses.Bytes.ShouldBeLessThanOrEqualTo(3 << 20);
+            if (Interlocked.Increment(ref reads) == 16)
                 full.SetResult();
             return release.Task;
         };
 
-        Task<KvResult<KeyList>> listing = ListAsync(Scanner.Of(keys), store, 0, TimeSpan.Zero).AsTask();
+        // Four run, and 64 wait.
+        Task<KvResult<KeyList>>[] listings = [.. Enumerable.Range(0, 68).Select(_ => ListAsync(Scanner.Of(keys), store, 0, TimeSpan.Zero).AsTask())];
         await full.Task;
-        (await ListAsync(Scanner.Of(keys), store, 0, TimeSpan.Zero)).Error!.Code.ShouldBe(KvErrorCode.Busy);
-        reads.ShouldBe(9);
+        (await ListAsync(Scanner.Of(keys), store, 0, TimeSpan.Zero)).Error!.Detail.ShouldContain("64 listings that wait");
+        (reads, RequestGate.Of(store).Requests, RequestGate.Of(store).Listings.Waiting).ShouldBe((16, 0, 64));
         release.SetResult();
 
-        (await listing).Value.Keys.ShouldBe(keys);
-        RequestGate.Of(store).Requests.ShouldBe(0);
+        foreach (KvResult<KeyList> page in await Task.WhenAll(listings))
+            page.Value.Keys.ShouldBe(keys);
     }
 
     [Fact]

@@ -8,7 +8,7 @@ namespace AkkaKv.Redis.Tests.Memcached;
 
 public sealed class MemcachedParserTests
 {
-    private static readonly ParserRuns Runs = new(() => new MemcachedParser(valueBytesMax: 16), heldBytesMax: 1024);
+    private static readonly ParserRuns Runs = new(() => new MemcachedParser(bytesMax: 300), heldBytesMax: 1024);
 
     private static readonly string[] Corpus =
     [
@@ -20,9 +20,9 @@ public sealed class MemcachedParserTests
     [InlineData("get a HTTP/b\r\n", "get|a|HTTP/b;")]
     [InlineData("set a 0 0\r\nflush_all\r\n", "CLIENT_ERROR bad command line format")]
     [InlineData("set a 0 0 1\r\nxyz\r\nflush_all\r\n", "CLIENT_ERROR bad data chunk")]
-    [InlineData("ms a 17\r\n", "object too large for cache")]
+    [InlineData("ms a 301\r\n", "object too large for cache")]
     [InlineData("POST / HTTP/1.1\r\nflush_all\r\n", "CLIENT_ERROR this port is for memcached clients. Use the node's HTTP port.")]
-    [InlineData("\u0080", "CLIENT_ERROR AkkaKv has no binary protocol. Configure the client for the text protocol.")]
+    [InlineData("mn\n \u0080\n", "mn;CLIENT_ERROR this connection began with the text protocol")]
     public void Input_is_understood_or_refused(string input, string expected) =>
         Runs.Parse(Encoding.Latin1.GetBytes(input), pieceBytes: 1).ShouldBe(expected);
 
@@ -31,6 +31,11 @@ public sealed class MemcachedParserTests
 
     [Fact]
     public void Mutated_input_means_the_same_in_any_pieces() => Runs.Fuzz(Corpus, "\r\n-09 \0"u8);
+
+    [Fact]
+    public void Mutated_binary_input_means_the_same_in_any_pieces() => Runs.Fuzz(
+        [Packet.Of(0x00, "a"), Packet.Of(0x01, "a", "\r\n", new byte[8]), Packet.Of(0x0A), Packet.Of(0x0E, "a", new string('x', 301))],
+        [0, 1, 0x80, 0xFF]);
 
     [Fact]
     public void Any_arguments_get_a_reply_and_an_error_changes_nothing()

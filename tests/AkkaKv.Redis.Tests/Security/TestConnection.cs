@@ -51,6 +51,16 @@ internal sealed class TestConnection : DefaultConnectionContext, IDuplexPipe
         return await ReadAsync();
     }
 
+    /// <summary>As <see cref="FinishAsync"/>, for bytes that are no lines.</summary>
+    public async Task<byte[]> FinishRawAsync(string bytes)
+    {
+        await _requests.Writer.WriteAsync(Encoding.Latin1.GetBytes(bytes));
+        await _requests.Writer.CompleteAsync();
+        using var replies = new MemoryStream();
+        await _replies.Reader.CopyToAsync(replies).WaitAsync(WaitMax);
+        return replies.ToArray();
+    }
+
     /// <param name="until">Null waits until the node ends the connection.</param>
     public async Task<string> ReadAsync(string? until = null)
     {

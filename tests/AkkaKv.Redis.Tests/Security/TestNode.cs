@@ -4,6 +4,7 @@ using AkkaKv.Api;
 using AkkaKv.Serving;
 using AkkaKv.Serving.Budget;
 using Microsoft.Extensions.Hosting.Internal;
+using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace AkkaKv.Redis.Tests.Security;
@@ -57,8 +58,9 @@ internal sealed class TestNode(ObservedStore store) : TimeProvider, IServiceProv
         return base.CreateTimer(callback, state, dueTime, period);
     }
 
-    public object GetService(Type serviceType) =>
-        serviceType == typeof(RequestGate) ? Gate : new ApplicationLifetime(NullLogger<ApplicationLifetime>.Instance);
+    public object GetService(Type serviceType) => serviceType == typeof(RequestGate) ? Gate
+        : serviceType == typeof(ILogger<RedisFacade>) ? NullLogger<RedisFacade>.Instance
+        : new ApplicationLifetime(NullLogger<ApplicationLifetime>.Instance);
 
     private async ValueTask<KvResult<KeyEventPage>> PollAsync(WatchQuery query, CancellationToken cancellation) =>
         new KeyEventPage(query.Cursor is null ? [] : await _events.Reader.ReadAsync(cancellation), "cursor", []);

@@ -41,6 +41,9 @@ public sealed record GatewayRunResponse(KvResult<OperationResult>[] Results) : M
 
     /// <summary>A read had to be sent again after a later write of another key had run.</summary>
     public bool IsReordered { get; init; }
+
+    /// <summary>The size for which the primary has refused the last of these commands, a read; else 0.</summary>
+    public long LastObjectBytes { get; init; }
 }
 
 /// <summary>A checked run, from the gateway to the coordinator on its loop.</summary>

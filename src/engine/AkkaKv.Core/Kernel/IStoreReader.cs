@@ -35,6 +35,9 @@ public interface IStoreReader : IRecordReader
     /// <summary>The <see cref="IndexState.Version"/> of an object; 0 for none, and null when the index does not know it.</summary>
     ulong? VersionOf(StoreKey key);
 
+    /// <summary>The size of an object, which is not read for that; 0 for none.</summary>
+    long ObjectBytesOf(StoreKey key) => 0;
+
     /// <summary>The version of an object that <see cref="RecordLife.IsReplaceable"/>; null for any other.</summary>
     ulong? ReplaceableVersionOf(StoreKey key) => null;
 

@@ -86,6 +86,9 @@ public sealed record CommandOperation : OrderedOperation
     /// <summary>Unless its request needs no context, its result has the key's committed <see cref="OperationResult.Seen"/>.</summary>
     internal bool IsBarrier => Request.Name == "exists";
 
+    /// <summary>A read whose reply is usually the whole string.</summary>
+    internal bool ReturnsString => Request.Name is "get" or "item.fetch" or "item.peek";
+
     /// <summary>The cheapest read that waits for the key's earlier writes, and for its intent.</summary>
     internal static CommandOperation BarrierOf(ReadOnlyMemory<byte> name) => new(["exists"u8.ToArray(), name.ToArray()], IsResp3: false);
 }

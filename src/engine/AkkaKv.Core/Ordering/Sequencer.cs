@@ -139,6 +139,12 @@ internal sealed class Sequencer(PartitionView view, Election election)
             context.Count(Counter.ShedRequests);
             Answer(context, request, NodeErrors.Busy(context.Self.Node.Name));
         }
+        else if (request.Operation is CommandOperation { ReturnsString: true }
+            && context.Store.ObjectBytesOf(request.Key) is > CommandOperation.ReadBytesMax and var bytes)
+        {
+            // The reader asks again when it has memory for the value. Loading it now would be wasted, and no budget would bound that.
+            Answer(context, request, RequestErrors.ObjectTooLarge(bytes, CommandOperation.ReadBytesMax));
+        }
         else
         {
             queue ??= Open(request.Key);

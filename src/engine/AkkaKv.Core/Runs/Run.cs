@@ -62,6 +62,9 @@ internal record struct Step(StoreKey Key, OrderedOperation Operation)
     public bool IsDoubtful { get; set; }
 
     public bool HasAskedAllOwners { get; set; }
+
+    /// <summary>The size for which the primary has refused this read; else 0.</summary>
+    public long ObjectBytes { get; set; }
 }
 
 /// <summary>The operations of one request, and how far each has come. A single operation is a run of one. The object is reused.</summary>
@@ -170,7 +173,7 @@ internal sealed class Run
     {
         if (Request is OrderedRun && _steps[index].Operation is CommandOperation { IsRead: true })
         {
-            _steps[index].State = StepState.Declined;
+            (_steps[index].State, _steps[index].ObjectBytes) = (StepState.Declined, error.ObjectBytes);
             return;
         }
 

@@ -249,7 +249,12 @@ internal sealed class RunActor : Actor
             : count == run.Results.Length ? run.Results : run.Results[..count];
         TimeSpan? latency = results[^1].IsSuccess ? context.Now - run.StartedAt : null;
         context.Count(Counter.ReorderedRuns, run.IsReordered ? 1 : 0);
-        context.Send(request.Request.ReplyTo, new GatewayRunResponse(results) { Receipts = receipts, IsReordered = run.IsReordered });
+        context.Send(request.Request.ReplyTo, new GatewayRunResponse(results)
+        {
+            Receipts = receipts,
+            IsReordered = run.IsReordered,
+            LastObjectBytes = run.Steps[results.Length - 1].ObjectBytes,
+        });
 
         // Runs that begin in one turn mostly end in one, and then share this message.
         (RequestKind kind, long epoch) = (run.OnlyReads ? RequestKind.Read : RequestKind.Write, request.Plan.Ring.Epoch);

@@ -17,10 +17,14 @@ internal sealed class BoundedResults(IAkkaKvNode node)
         bool mayWait = gate.Requests <= node.Limits.RequestsInFlightMax / 4;
         StrongRequest request = mayWait ? execute.Request : execute.Request.WaitingAtMost(TimeSpan.Zero);
         ResponseBudget budget = gate.Responses;
-        using ResponseLease lease = budget.Open();
+        using ResponseLease lease = budget.Open(hasPlace: true);
         KvResult<StrongResult> result = await node.ExecuteAsync(request with { ObjectBytesMax = ResponseBudget.SmallBytes });
         if (request.IsRead && result.Error is { Code: KvErrorCode.ObjectTooLarge } large)
-            result = lease.TryHold(large.ObjectBytes) ? await node.ExecuteAsync(request.WaitingAtMost(TimeSpan.Zero)) : budget.Busy();
+        {
+            result = await budget.LoadAsync(
+                lease, large.ObjectBytes, copies: 1, request.Timeout, () => node.ExecuteAsync(request.WaitingAtMost(default)), default);
+        }
+
         long bytes = result.ValueOrDefault is { Steps: var steps } ? steps.Sum(BytesOf) + KvExecute.OverheadOf(steps.Count) : 0;
         if (execute.ResultBytesMax is not { } bytesMax || bytes <= bytesMax || !result.IsSuccess)
             return result;

@@ -124,7 +124,7 @@ internal sealed class KvRequestHandler(IAkkaKvNode node, string cluster, Cluster
 
     private async ValueTask<KvResult<EntrySnapshot>> ReadLargeAsync(KvGet get, long objectBytes)
     {
-        using ResponseLease lease = _gate.Responses.Open();
+        using ResponseLease lease = _gate.Responses.Open(hasPlace: true);
         if (get.Options.Part is null && objectBytes - MetadataBytesMax > get.ValueBytesMax
             && await RefusalOfValuesAsync(get, objectBytes, lease) is { } refusal)
             return refusal;
@@ -175,8 +175,7 @@ internal sealed class KvRequestHandler(IAkkaKvNode node, string cluster, Cluster
 
     private async ValueTask<KvKeysResponse> ListAsync(KvListKeys list)
     {
-        using Admission place = Admit(bytes: 0);
-        KvResult<KeyList> result = place.Refusal ?? await _bounded.ListAsync(list);
+        KvResult<KeyList> result = await _bounded.ListAsync(list);
         return new(result.ValueOrDefault, result.Error);
     }
 

@@ -13,15 +13,12 @@ internal delegate Task<KvResult<Listing>> AskIndex(string? bucket, ulong hash, I
 /// <summary>What listings need of their node.</summary>
 internal sealed record ListingSource(AskIndex Ask, int Partitions, IAkkaKvClient Store, RequestGate Gate, TimeProvider Clock);
 
-/// <summary>The calls to the owners' indexes for one page or count, within the node's limit on requests.</summary>
+/// <summary>The calls to the owners' indexes for one page or count, in its turn among the node's listings.</summary>
 /// <remarks>Within <see cref="RunAsync"/> a failure is an <see cref="AkkaKvException"/>.</remarks>
 internal sealed class IndexCalls(ListingSource source, KeyQuery query, CancellationToken cancellation)
 {
     /// <summary>A page asks no index after this time. Its reads have as long again, so that a slow answer is not wasted.</summary>
     public static readonly TimeSpan PageTime = TimeSpan.FromMilliseconds(500);
-
-    // Enough to share the system calls between nodes, and a small part of the node's limit on requests.
-    private const int CallsAtOnce = 64;
 
     private static readonly byte[] TagStart = "{"u8.ToArray();
 
@@ -34,8 +31,8 @@ internal sealed class IndexCalls(ListingSource source, KeyQuery query, Cancellat
 
     public CancellationToken Cancellation => cancellation;
 
-    /// <summary>The calls that may be under way at once.</summary>
-    public int Width { get; private set; }
+    /// <summary>The calls that may be under way at once. All pages together have at most as many as the other requests.</summary>
+    public int Width => Math.Clamp(source.Gate.Limits.RequestsInFlightMax / ListingTurns.PagesAtOnce, 1, ListingTurns.CallsOfPage);
 
     /// <summary>The indexes know strong keys with a tag only by that tag, so their order and their ranges do not apply.</summary>
     public bool HasTags { get; private set; }
@@ -65,11 +62,10 @@ internal sealed class IndexCalls(ListingSource source, KeyQuery query, Cancellat
     public async ValueTask<KvResult<T>> RunAsync<T>(Func<Task<T>> work)
         where T : class
     {
-        if (!source.Gate.TryEnterKeys(CallsAtOnce, out int places))
-            return source.Gate.TooManyRequests();
+        if (await source.Gate.Listings.EnterAsync(cancellation) is { } refusal)
+            return refusal;
         try
         {
-            Width = places + 1;
             if (!query.Sorted && _range is not { From.IsEmpty: true, Before.IsEmpty: true })
                 await FindTagsAsync();
             _began = source.Clock.GetTimestamp();
@@ -81,7 +77,7 @@ internal sealed class IndexCalls(ListingSource source, KeyQuery query, Cancellat
         }
         finally
         {
-            source.Gate.Leave(places);
+            source.Gate.Listings.Leave();
 
             // The last read has ended on an event loop, which must not serialize the page.
             await Task.Yield();

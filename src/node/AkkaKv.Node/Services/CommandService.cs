@@ -116,6 +116,7 @@ internal sealed class CommandService(
                 Observe(new EntryKey(bucket, command.Key), run[at].Operation, done.Results[at], done.Receipts?[at], options.Connection);
         }
 
+        commands.AsSpan()[done.Results.Length - 1].ObjectBytes = done.LastObjectBytes;
         span?.End(done.Results[0] == default ? OperationResult.Nothing : done.Results[0]);
         if (run.Length == 1 && done.Results[0].ValueOrDefault is not null && (s_singles ??= new()).Count < SinglesMax)
         {

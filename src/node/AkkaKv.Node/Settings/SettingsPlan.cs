@@ -13,6 +13,7 @@ using AkkaKv.Core.Topology;
 using AkkaKv.Node.Events;
 using AkkaKv.Node.Options;
 using AkkaKv.Node.Stores;
+using AkkaKv.Serving.Budget;
 using AkkaKv.Storage;
 using AkkaKv.Storage.Encryption;
 using AkkaKv.Storage.Log;
@@ -79,7 +80,8 @@ internal static class SettingsPlan
         [.. settings.Cluster.Members.Where(member => member.Name != settings.Node.Name).Select(PeerOf)];
 
     /// <summary>How many callers may wait at once.</summary>
-    public static int CallsMaxOf(NodeSettings settings) => settings.Limits.RequestsInFlightMax + OperatorCalls;
+    public static int CallsMaxOf(NodeSettings settings) =>
+        settings.Limits.RequestsInFlightMax + (ListingTurns.PagesAtOnce * ListingTurns.CallsOfPage) + OperatorCalls;
 
     /// <summary>The largest message between nodes: it has room for the largest object that merges can make.</summary>
     public static int FrameBytesOf(int valueBytesMax) => ObjectBounds.MergedOf(valueBytesMax) + FrameBytesBeyondValues;

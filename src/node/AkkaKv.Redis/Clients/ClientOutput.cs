@@ -5,6 +5,7 @@ using AkkaKv.Commands.Protocol;
 using AkkaKv.Listeners.Connections;
 using AkkaKv.Serving.Budget;
 using Microsoft.AspNetCore.Connections;
+using Microsoft.Extensions.Logging;
 
 namespace AkkaKv.Redis.Clients;
 
@@ -12,7 +13,7 @@ namespace AkkaKv.Redis.Clients;
 /// The bytes on their way to one client. Many clients write a whole pipeline before they read, so replies wait in a queue, within the
 /// node's budget of responses. Past its share of that, the client's next commands wait.
 /// </summary>
-internal sealed class ClientOutput(ConnectionContext connection, RequestGate gate, TimeProvider clock)
+internal sealed partial class ClientOutput(ConnectionContext connection, RequestGate gate, TimeProvider clock, ILogger log)
 {
     public const int PieceBytes = 64 << 10;
 
@@ -28,27 +29,51 @@ internal sealed class ClientOutput(ConnectionContext connection, RequestGate gat
     private long _queuedBytes;
     private volatile bool _isClosed;
 
+    // The timestamp at which the present piece began to wait for the client; 0 while none waits.
+    private long _stalledAt;
+
     /// <summary>No further reply reaches the client.</summary>
     public bool IsClosed => _isClosed || connection is ClientConnection { IsClosed: true };
 
     public long QueuedBytes => Volatile.Read(ref _queuedBytes);
 
+    /// <summary>How long the client has left a piece untaken.</summary>
+    public TimeSpan StalledFor => Volatile.Read(ref _stalledAt) is > 0 and var since ? clock.GetElapsedTime(since) : TimeSpan.Zero;
+
+    /// <summary>The timestamp of the client's last input. A client that still sends its pipeline need not read.</summary>
+    public long HeardAt { get; set; }
+
+    /// <summary>Keeps the connection's input moving until a wait of its command ends; null without an input.</summary>
+    public Func<Task, Task>? WhileWaiting { get; set; }
+
     /// <summary>Queues a reply. When the queue has no space, waits until the client has taken it; the caller counts it.</summary>
-    public Task WriteAsync(Reply reply) => TryQueue(reply) ? Task.CompletedTask : WriteAsync(new[] { reply.Bytes }.ToAsyncEnumerable());
+    public Task WriteAsync(Reply reply) =>
+        TryQueue(reply, isMessage: false) ? Task.CompletedTask : WriteAsync(new[] { reply.Bytes }.ToAsyncEnumerable());
 
     /// <summary>Sends one reply as its pieces are made, with no message between them, and waits until the client has taken it.</summary>
     public Task WriteAsync(IAsyncEnumerable<ReadOnlyMemory<byte>> pieces)
     {
         var sent = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         Add(new Entry(Reply.None, sent, pieces));
-        return sent.Task;
+        return AwaitAsync(sent.Task);
     }
+
+    /// <summary>Waits for a step of the client's running command that may take long.</summary>
+    public Task AwaitAsync(Task wait) => WhileWaiting?.Invoke(wait) ?? wait;
 
     /// <summary>Queues a message from any thread. A publisher does not wait, so a subscriber without space is disconnected.</summary>
     public void Push(Reply message)
     {
-        if (!TryQueue(message))
-            Abort();
+        if (!TryQueue(message, isMessage: true))
+            Disconnect($"the node has no space for more than its {QueuedBytes} bytes of unread messages (Limits:ResponseBytesInFlightMax)");
+    }
+
+    /// <summary>Ends the connection of a client that is past a limit. The client gets no error, so the log has the reason.</summary>
+    public void Disconnect(string reason)
+    {
+        if (!IsClosed)
+            LogDisconnected(log, $"{connection.RemoteEndPoint}", reason);
+        Abort();
     }
 
     public void Abort()
@@ -117,24 +142,40 @@ internal sealed class ClientOutput(ConnectionContext connection, RequestGate gat
             {
                 ReadOnlyMemory<byte> piece = bytes.Slice(at, Math.Min(PieceBytes, bytes.Length - at));
                 ValueTask<FlushResult> flush = connection.Transport.Output.WriteAsync(piece, CancellationToken.None);
-                FlushResult done =
-                    flush.IsCompleted ? await flush : await flush.AsTask().WaitAsync(PieceTimeout, clock, CancellationToken.None);
-                if (done.IsCompleted)
+                if ((flush.IsCompleted ? await flush : await AwaitClientAsync(flush.AsTask())).IsCompleted)
                     _isClosed = true;
             }
         }
-        catch (Exception failure) when (failure is TimeoutException or IOException or OperationCanceledException)
+        catch (Exception failure) when (failure is IOException or OperationCanceledException)
         {
             Abort();
         }
     }
 
-    // Only half of the budget, so that slow readers leave the rest to other clients.
-    private bool TryQueue(Reply reply)
+    private async Task<FlushResult> AwaitClientAsync(Task<FlushResult> flush)
+    {
+        long began = clock.GetTimestamp();
+        Volatile.Write(ref _stalledAt, began);
+        while (!flush.IsCompleted && PieceTimeout - clock.GetElapsedTime(Math.Max(began, HeardAt)) is { Ticks: > 0 } left)
+            await ((Task)flush).WaitAsync(left, clock, CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        Volatile.Write(ref _stalledAt, 0);
+        if (flush.IsCompleted)
+            return await flush;
+        Disconnect($"it has neither read its replies nor sent a command for {PieceTimeout.TotalSeconds} s");
+        return default;
+    }
+
+    private bool TryQueue(Reply reply, bool isMessage)
     {
         (long bytes, long budget) = (reply.Bytes.Length + EntryOverheadBytes, gate.Limits.ResponseBytesInFlightMax);
-        bool isPastShare = QueuedBytes + bytes > PieceBytes && (QueuedBytes > budget / 8 || gate.Responses.Bytes + bytes > budget / 2);
-        if (isPastShare || !gate.Responses.TryAdd(bytes))
+        (long own, long all) = (QueuedBytes, gate.Responses.Bytes + bytes);
+
+        // Slow readers leave half of the budget to other clients.
+        bool fits = own + bytes <= PieceBytes || (own <= budget / (isMessage ? 8 : 4) && all <= budget / 2);
+
+        // A message cannot wait. So a subscriber with a short queue also outlasts large reads that have taken that half.
+        fits |= isMessage && own <= budget / 64 && all <= budget - (budget / 8);
+        if (!fits || !gate.Responses.TryAdd(bytes))
             return false;
         Interlocked.Add(ref _queuedBytes, bytes);
         Add(new Entry(reply, null));
@@ -146,6 +187,11 @@ internal sealed class ClientOutput(ConnectionContext connection, RequestGate gat
         Interlocked.Add(ref _queuedBytes, -(reply.Bytes.Length + EntryOverheadBytes));
         gate.Responses.Remove(reply.Bytes.Length + EntryOverheadBytes);
     }
+
+    [LoggerMessage(
+        EventId = 1040, EventName = "ClientDisconnected", Level = LogLevel.Warning,
+        Message = "Disconnected the client {Client}: {Reason}.")]
+    private static partial void LogDisconnected(ILogger log, string client, string reason);
 
     /// <param name="Sent">Null when the bytes are counted, so that their writer does not wait.</param>
     private readonly record struct Entry(Reply Reply, TaskCompletionSource? Sent, IAsyncEnumerable<ReadOnlyMemory<byte>>? Pieces = null);

@@ -5,7 +5,6 @@ using AkkaKv.Api;
 using AkkaKv.Api.Security;
 using AkkaKv.Commands.Protocol;
 using AkkaKv.Commands.Values;
-using AkkaKv.Listeners.Connections;
 using AkkaKv.Redis.Execution;
 using AkkaKv.Serving;
 using Microsoft.AspNetCore.Connections;
@@ -33,7 +32,7 @@ internal sealed class RedisClient(long id, RedisNode node, ConnectionContext con
     /// <summary>Only for waits: it also fires for a client that has sent its last command and still reads.</summary>
     public CancellationToken Closed { get; } = connection.ConnectionClosed;
 
-    public ClientOutput Output { get; } = new(connection, node.Gate, node.Clock);
+    public ClientOutput Output { get; } = new(connection, node.Gate, node.Clock, node.Log);
 
     public ClientLogin Login { get; } = new(node.Access, new RequestSource(protocol, (connection.RemoteEndPoint as IPEndPoint)?.Address));
 
@@ -142,13 +141,6 @@ internal sealed class RedisClient(long id, RedisNode node, ConnectionContext con
         string reason = $"It needs a grant such as {missing}.";
         Login.AuditRefusal(action, reason);
         return reason;
-    }
-
-    /// <summary>Disconnects a client that has sent more than its connection buffers, because its leaving would go unnoticed.</summary>
-    public void AbortIfInputIsPaused()
-    {
-        if (connection is ClientConnection { IsInputPaused: true })
-            Output.Abort();
     }
 
     /// <summary>Ends the transaction and the subscriptions, and returns to the settings of a new connection.</summary>

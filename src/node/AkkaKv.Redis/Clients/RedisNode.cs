@@ -8,6 +8,8 @@ using AkkaKv.Redis.Execution;
 using AkkaKv.Redis.Scripting;
 using AkkaKv.Serving;
 using AkkaKv.Serving.Budget;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
 
 namespace AkkaKv.Redis.Clients;
 
@@ -15,6 +17,8 @@ namespace AkkaKv.Redis.Clients;
 internal sealed class RedisNode
 {
     public const string DefaultVersion = "7.0.0";
+
+    private const int WholeListingsMax = 2;
 
     private static readonly TimeSpan LoginReviewPeriod = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan FoundingPatience = TimeSpan.FromSeconds(4);
@@ -37,6 +41,7 @@ internal sealed class RedisNode
         (LiveNodes, Tracker) = (new LiveNodes(this), new KeyTracker(this));
         (Role, Announcer) = (new MasterRole(this), new MasterAnnouncer(this));
         Keyspace = new KeyspaceCounts(api as IBucketCounter, clock);
+        WholeListings = new ListingTurns(api, WholeListingsMax);
         Access = api.Access is { RequiresLogin: true } access ? access : null;
     }
 
@@ -50,6 +55,8 @@ internal sealed class RedisNode
     public RequestGate Gate { get; }
 
     public TimeProvider Clock { get; }
+
+    public ILogger Log { get; init; } = NullLogger.Instance;
 
     public PeerNodes Peers { get; }
 
@@ -98,6 +105,9 @@ internal sealed class RedisNode
     public KeyspaceCounts Keyspace { get; }
 
     public KeyspaceNotifier Notifier { get; }
+
+    /// <summary>The reply of a KEYS may take a quarter of the budget of responses. Many would fill it before any has ended.</summary>
+    public ListingTurns WholeListings { get; }
 
     /// <summary>Cancelled when the node stops.</summary>
     public CancellationToken Stopping { get; init; }

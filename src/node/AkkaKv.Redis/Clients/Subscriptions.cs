@@ -248,7 +248,7 @@ internal sealed class Subscriptions
             else if (held.WrittenCount + message.Bytes.Length <= HeldBytesMax)
                 held.Write(message.Bytes.Span);
             else
-                client.Output.Abort();
+                client.Output.Disconnect($"more than {HeldBytesMax} bytes of messages have waited for the reply of its EXEC");
         }
 
         return receivers;

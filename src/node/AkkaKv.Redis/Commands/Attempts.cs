@@ -81,7 +81,9 @@ internal sealed class Attempts(RedisClient client, IEnumerable<EntryKey> keys)
             }
             catch (RedisException error) when (error.Refusal is not null)
             {
-                PlanAfter(error, Node.Clock.GetElapsedTime(began), lease);
+                PlanAfter(error, Node.Clock.GetElapsedTime(began));
+                if (_plan.Next == NextAttempt.WithLargerReplies)
+                    _options = _options with { ReplyBytesMax = await EnlargeAsync(lease, _options.ReplyBytesMax) };
                 await Task.Delay(_plan.Pause, Node.Clock).ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
             }
 
@@ -100,7 +102,7 @@ internal sealed class Attempts(RedisClient client, IEnumerable<EntryKey> keys)
     }
 
     /// <exception cref="RedisException">No further attempt follows.</exception>
-    private void PlanAfter(RedisException error, TimeSpan elapsed, ResponseLease lease)
+    private void PlanAfter(RedisException error, TimeSpan elapsed)
     {
         var refused = new RefusedAttempt(error.Refusal!.Value, elapsed)
         {
@@ -115,7 +117,6 @@ internal sealed class Attempts(RedisClient client, IEnumerable<EntryKey> keys)
             case NextAttempt.None: throw error;
             case NextAttempt.NoneInOutage: client.GaveUpAt = Node.Clock.GetTimestamp(); throw error;
             case NextAttempt.NoneForConflicts: throw RedisException.Of(TransactionErrors.Contended());
-            case NextAttempt.WithLargerReplies: _options = _options with { ReplyBytesMax = Enlarge(lease, _options.ReplyBytesMax) }; break;
             default: break;
         }
     }
@@ -161,13 +162,15 @@ internal sealed class Attempts(RedisClient client, IEnumerable<EntryKey> keys)
         return await CommitAsync(transaction);
     }
 
-    private long Enlarge(ResponseLease lease, long bytes)
+    private async ValueTask<long> EnlargeAsync(ResponseLease lease, long bytes)
     {
         // The largest bitmap has a quarter, and its copy has a header.
         long bytesMax = (Node.Gate.Limits.ResponseBytesInFlightMax / 4) + ResponseBudget.SmallBytes, next = Math.Min(4 * bytes, bytesMax);
         if (bytes >= bytesMax)
             throw new RedisException($"ERR the reply would exceed {bytesMax} bytes. Request fewer keys at once.");
-        return lease.TryHold(next) ? next : throw RedisException.Of(Node.Gate.Responses.Busy());
+        return await Node.Gate.Responses.TryHoldInTurnAsync(lease, next, client.Options.Timeout)
+            ? next
+            : throw RedisException.Of(Node.Gate.Responses.NoTurn(client.Options.Timeout));
     }
 
     [AsyncMethodBuilder(typeof(ReusingTaskBuilder<>))]

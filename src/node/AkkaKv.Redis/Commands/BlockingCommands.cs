@@ -13,7 +13,6 @@ internal static class BlockingCommands
     // The wait for one key, here and at its primary.
     private const int KeyOverheadBytes = 2048;
 
-    private static readonly TimeSpan InputCheck = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan ErrorPause = TimeSpan.FromMilliseconds(20);
 
     /// <summary>Runs one of the <see cref="PopCommands"/> outside of a transaction.</summary>
@@ -37,15 +36,15 @@ internal static class BlockingCommands
         Request[] attempts = [.. requests];
         using var memory = new RequestMemory(client.Node.Gate, client.Node.LastingBytes);
         memory.Resize((attempts.Length * KeyOverheadBytes) + client.BatchBytes);
-        using ITimer check = client.Node.Clock.CreateTimer(_ => client.AbortIfInputIsPaused(), null, InputCheck, InputCheck);
         using var timer = new CancellationTokenSource(timeout, client.Node.Clock);
         using Unblocking unblocking = client.Unblocking = new Unblocking();
         using var ended =
             CancellationTokenSource.CreateLinkedTokenSource(timer.Token, unblocking.Token, client.Closed, client.Node.Stopping);
-        Reply? reply = await WaitAtPrimariesAsync(client, request, attempts, ended.Token);
+        Task<Reply?> waiting = WaitAtPrimariesAsync(client, request, attempts, ended.Token);
+        await client.Output.AwaitAsync(waiting);
 
         // The client has left, or the node stops: the commands after this one must not run as if it had timed out.
-        return reply ?? unblocking.Reply
+        return await waiting ?? unblocking.Reply
             ?? (timer.IsCancellationRequested ? client.Resp.NullArray : throw new OperationCanceledException());
     }
 

@@ -21,10 +21,6 @@ internal static class ScanCommands
     private const int RandomKeys = 16;
     private const int ReadsAtOnce = 64;
 
-    // Reserved for a page until its size is known.
-    private const int PageBytes = 2 << 20;
-    private const int KeyOverheadBytes = 256;
-
     public static NodeCommand[] All =>
     [
         new("scan", -2, ScanAsync),
@@ -73,6 +69,20 @@ internal static class ScanCommands
 
     private static async ValueTask<Reply> KeysAsync(RedisClient client, Request request)
     {
+        if (await client.Node.WholeListings.EnterAsync(client.Node.Stopping) is { } refusal)
+            throw RedisException.Of(refusal);
+        try
+        {
+            return await KeysInTurnAsync(client, request);
+        }
+        finally
+        {
+            client.Node.WholeListings.Leave();
+        }
+    }
+
+    private static async ValueTask<Reply> KeysInTurnAsync(RedisClient client, Request request)
+    {
         using var found = new ReplyList(client.Node.Gate);
         Dictionary<byte[], string> used = await TypesOfUsedAsync(client, request[1]);
         IAsyncEnumerable<byte[]> others = PagesAsync(client, QueryOf(client, request[1]))
@@ -99,7 +109,7 @@ internal static class ScanCommands
         if (await TypesOfUsedAsync(client, pattern: null) is { Count: > 0 } used)
             count = (await OfTypeAsync(client, [.. used.Keys], "none")).Length - used.Values.Count(static type => type == "none");
         if (client.Login.Allows(Permissions.Read, query.Bucket, []))
-            return count + Unless(await node.AdmitAsync(() => node.Api.CountKeysAsync(query))).Counted;
+            return count + Unless(await node.Api.CountKeysAsync(query)).Counted;
         await foreach (KeyList page in PagesAsync(client, query))
             count += NamesOf(client, page.Keys).Length;
         return count;
@@ -132,22 +142,14 @@ internal static class ScanCommands
     private static async IAsyncEnumerable<KeyList> PagesAsync(RedisClient client, KeyQuery first)
     {
         RedisNode node = client.Node;
-        using ResponseLease lease = node.Gate.Responses.Open();
         for (KeyQuery? next = first; next is { } query;)
         {
             if (client.Output.IsClosed)
                 throw new OperationCanceledException();
-            Hold(PageBytes);
-            KeyList page = Unless(await node.AdmitAsync(() => node.Api.ListKeysAsync(query)));
-            Hold(page.Keys.Sum(static key => (2L * key.Name.Length) + KeyOverheadBytes));
-            yield return page;
+            KeyList page = Unless(await node.Api.ListKeysAsync(query));
+            using ResponseLease lease = node.Gate.Responses.Open();
+            yield return lease.TryHold(page) ? page : throw RedisException.Of(node.Gate.Responses.Busy());
             next = query.After(page);
-        }
-
-        void Hold(long bytes)
-        {
-            if (!lease.TryHold(bytes))
-                throw RedisException.Of(node.Gate.Responses.Busy());
         }
     }
 

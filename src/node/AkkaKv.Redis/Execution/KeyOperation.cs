@@ -10,6 +10,9 @@ internal sealed record KeyOperation(EntryKey Key, RequestOptions Options, RespVe
     /// <summary>A long read runs in one step, because its pieces would need a majority.</summary>
     public bool RunsWhole { get; init; }
 
+    /// <summary>The size of its object, if that is known to be large; else 0.</summary>
+    public long ObjectBytes { get; init; }
+
     public bool Writes { get; } = KeyCommand.ByName[Request.Name].Writes;
 
     /// <summary>True for a command that must not run on an event loop, where a read ends.</summary>

@@ -32,7 +32,9 @@ internal sealed class KeyStore(IKeyValueStore store, ResponseBudget budget, Time
 
     /// <param name="lease">Holds the memory of a large value.</param>
     /// <param name="withJson">The entry has its context, and a structured value as clients of HTTP get it.</param>
-    public async ValueTask<KeyReading> ReadAsync(EntryKey key, RequestOptions options, ResponseLease lease, bool withJson = false)
+    /// <param name="objectBytes">The size of a value that is known to be large, which saves a round that finds that out.</param>
+    public async ValueTask<KeyReading> ReadAsync(
+        EntryKey key, RequestOptions options, ResponseLease lease, bool withJson = false, long objectBytes = 0)
     {
         options = options with
         {
@@ -41,7 +43,9 @@ internal sealed class KeyStore(IKeyValueStore store, ResponseBudget budget, Time
             ForCommands = !withJson,
             IsCommand = !withJson,
         };
-        KvResult<EntrySnapshot> result = await store.GetAsync(key, options);
+        KvResult<EntrySnapshot> result = objectBytes > ResponseBudget.SmallBytes
+            ? RequestErrors.ObjectTooLarge(objectBytes, ResponseBudget.SmallBytes)
+            : await store.GetAsync(key, options);
         if (result.Error is { Code: KvErrorCode.ObjectTooLarge } large)
             result = await _largeReads.ReadAsync(key, options, large.ObjectBytes, lease, CancellationToken.None);
         EntrySnapshot entry = RedisException.Unless(result);

@@ -22,14 +22,14 @@ internal sealed class OperationRunner(KeyStore store, ICommandStore commands, Re
     /// <summary>Runs an operation that cannot be a part of a run.</summary>
     public async ValueTask RunAloneAsync(KeyOperation operation, Func<Reply, ValueTask> take)
     {
-        using ResponseLease lease = gate.Responses.Open();
+        using ResponseLease lease = gate.Responses.Open(hasPlace: true);
         await take(await RunAsync(operation, lease));
     }
 
     /// <exception cref="RedisException">The reply is an error.</exception>
     public async ValueTask<Reply> RunAsync(KeyOperation operation)
     {
-        using ResponseLease lease = gate.Responses.Open();
+        using ResponseLease lease = gate.Responses.Open(hasPlace: true);
         return (await RunAsync(operation, lease)).UnlessError();
     }
 
@@ -52,7 +52,7 @@ internal sealed class OperationRunner(KeyStore store, ICommandStore commands, Re
                     continue;
                 if (window.Count == WindowMax || gate.IsCrowded || DependsOnAny(next, window))
                     await FinishAsync(window, take);
-                ResponseLease lease = gate.Responses.Open();
+                ResponseLease lease = gate.Responses.Open(hasPlace: true);
                 // A read can be repeated when there is no memory for its reply; a write cannot.
                 lease.LeavesHalf = window.Count > 0 && !next.Writes;
                 window.Add(new Running(next, lease, RunAsync(next, lease)));
@@ -174,7 +174,7 @@ internal sealed class OperationRunner(KeyStore store, ICommandStore commands, Re
             return reply;
         try
         {
-            KeyReading reading = await store.ReadAsync(operation.Key, operation.Options, lease);
+            KeyReading reading = await store.ReadAsync(operation.Key, operation.Options, lease, objectBytes: operation.ObjectBytes);
             if (KeyOperation.TakesLong(request))
                 await Task.Yield();
             reading.State.Resp = operation.Resp;

@@ -58,7 +58,7 @@ internal sealed class Pipeline(
                 (window, places) = (Math.Min(CommandsMax, 2 * (ended < places ? ended : window)), 0);
                 Settle(next, ended);
                 for (int at = 0; at < ended; at++, next++)
-                    await (_run[at].Reply is { } reply ? take(new Reply(reply)) : RunAloneAsync(next));
+                    await (_run[at].Reply is { } reply ? take(new Reply(reply)) : RunAloneAsync(next, _run[at].ObjectBytes));
             }
             finally
             {
@@ -134,10 +134,10 @@ internal sealed class Pipeline(
         }
     }
 
-    private ValueTask RunAloneAsync(int index)
+    private ValueTask RunAloneAsync(int index, long objectBytes)
     {
         (Request request, KeyCommand command) = _added[index];
         var key = new EntryKey(_settings.Bucket, request[command.Keys.First]);
-        return runner.RunAloneAsync(new KeyOperation(key, _settings.Options, _settings.Resp, request), take);
+        return runner.RunAloneAsync(new KeyOperation(key, _settings.Options, _settings.Resp, request) { ObjectBytes = objectBytes }, take);
     }
 }

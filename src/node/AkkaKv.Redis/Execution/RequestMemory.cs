@@ -8,6 +8,9 @@ namespace AkkaKv.Redis.Execution;
 /// <param name="lasting">For bytes that a client may keep without a time limit: their sum, which gets a quarter of the budget.</param>
 internal sealed class RequestMemory(RequestGate gate, StrongBox<long>? lasting = null) : IDisposable
 {
+    /// <summary>So many bytes of a connection's input are not counted. The number of connections bounds them.</summary>
+    public const int UncountedBytes = 96 << 10;
+
     public long Bytes { get; private set; }
 
     /// <exception cref="RedisException">The budget has no space.</exception>

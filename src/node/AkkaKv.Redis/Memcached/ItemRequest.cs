@@ -14,7 +14,7 @@ internal sealed record ItemRequest(KeyCommand Command, byte[][] Keys, byte[][] F
 
     private static readonly Reply EndLine = MemcachedText.Line("END");
 
-    public byte[] Value { get; private init; } = [];
+    public byte[] Value { get; init; } = [];
 
     /// <summary>Follows the reply for the last key.</summary>
     public Reply End { get; private init; }
@@ -53,6 +53,10 @@ internal sealed record ItemRequest(KeyCommand Command, byte[][] Keys, byte[][] F
         _ => null,
     };
 
+    /// <exception cref="RedisException">The key is empty or too long.</exception>
+    public static ItemRequest Of(KeyCommand command, byte[] key, string[] flags, Func<Reply, Reply> show) =>
+        new(command, [Checked(key)], Array.ConvertAll(flags, MemcachedText.BytesOf), show);
+
     /// <summary>The request that <see cref="ItemCall"/> reads.</summary>
     public Request For(byte[] key) =>
         Request.Of(Command.Name, [key, Value, Request.Digits(Random.Shared.Next(1 << ItemCall.RandomBits)), .. Flags]);
@@ -79,7 +83,7 @@ internal sealed record ItemRequest(KeyCommand Command, byte[][] Keys, byte[][] F
         ItemCommands.Arithmetic, request, "", mode, "v", $"D{MemcachedText.Number<ulong>(request[2], "invalid numeric delta argument")}");
 
     private static ItemRequest Classic(KeyCommand command, Request request, string success, params string[] flags) =>
-        new(command, [Checked(request[1])], Array.ConvertAll(flags, MemcachedText.BytesOf), reply => CodeOf(reply) switch
+        Of(command, request[1], flags, reply => CodeOf(reply) switch
         {
             "VA" => reply.Rest,
             "HD" => MemcachedText.Line(success),
@@ -104,5 +108,6 @@ internal sealed record ItemRequest(KeyCommand Command, byte[][] Keys, byte[][] F
 
     private static string CodeOf(Reply reply) => MemcachedText.Of(reply.Bytes.Span[..2]);
 
-    private static byte[] Checked(byte[] key) => key.Length <= KeyBytesMax ? key : throw MemcachedText.ClientError(MemcachedText.BadFormat);
+    private static byte[] Checked(byte[] key) =>
+        key.Length is > 0 and <= KeyBytesMax ? key : throw MemcachedText.ClientError(MemcachedText.BadFormat);
 }

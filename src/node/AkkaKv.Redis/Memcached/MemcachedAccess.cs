@@ -11,6 +11,8 @@ namespace AkkaKv.Redis.Memcached;
 /// <summary>Logins and permissions of memcached clients. Source: "Authentication" in doc/protocol.txt of memcached.</summary>
 internal static class MemcachedAccess
 {
+    private const string Mechanism = "PLAIN";
+
     /// <summary>A node with authentication refuses a command that is missing here.</summary>
     public static FrozenDictionary<string, AccessRule> Rules { get; } = new[]
     {
@@ -31,12 +33,25 @@ internal static class MemcachedAccess
 
     /// <param name="value">The value of a set before the login: a user, a space and its secret, or only a token.</param>
     /// <exception cref="RedisException">The login has failed.</exception>
-    public static async ValueTask<Reply> LoginAsync(RedisClient client, byte[] value)
+    public static ValueTask<Reply> LoginAsync(RedisClient client, byte[] value)
     {
         int space = Array.IndexOf(value, (byte)' ');
-        return await client.Login.TryLoginAsync(space < 0 ? null : value[..space], value[(space + 1)..], client.Node.Stopping)
-            ? MemcachedText.Line("STORED")
-            : throw MemcachedText.ClientError("authentication failure");
+        return LoginAsync(client, space < 0 ? null : value[..space], value[(space + 1)..]);
+    }
+
+    /// <summary>Answers a request of SASL. Source: RFC 4616.</summary>
+    /// <exception cref="RedisException">The login has failed.</exception>
+    public static ValueTask<Reply> RunSaslAsync(RedisClient client, BinaryRequest request)
+    {
+        // Clients with credentials take this error to mean that they need none.
+        if (!client.Login.IsRequired)
+            throw MemcachedText.UnknownCommand;
+        if (request.Command.Name == BinaryCommand.ListMechanisms)
+            return new(MemcachedText.Line(Mechanism));
+        if (MemcachedText.Of(request.Key) != Mechanism || request.Value.Length > BeforeLogin.BytesMax
+            || MemcachedText.Of(request.Value).Split('\0') is not [var actsFor, var user, var secret] || (actsFor != "" && actsFor != user))
+            throw MemcachedText.ClientError($"authentication failure: the mechanism must be {Mechanism}, and no user may act for another");
+        return LoginAsync(client, user == "" ? null : MemcachedText.BytesOf(user), MemcachedText.BytesOf(secret));
     }
 
     /// <param name="onItems">The translated request, whose keys are decoded; null when it has none.</param>
@@ -56,4 +71,9 @@ internal static class MemcachedAccess
             ? needed
             : throw MemcachedText.ClientError($"permission denied. {client.RefuseWithout(new Grant(needed, bucket), request.Name)}");
     }
+
+    private static async ValueTask<Reply> LoginAsync(RedisClient client, byte[]? user, byte[] secret) =>
+        await client.Login.TryLoginAsync(user, secret, client.Node.Stopping)
+            ? MemcachedText.Line("STORED")
+            : throw MemcachedText.ClientError("authentication failure");
 }

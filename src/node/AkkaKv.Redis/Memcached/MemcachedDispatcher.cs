@@ -16,6 +16,9 @@ internal sealed class MemcachedDispatcher(RedisClient client)
     // Clients choose their commands by this number.
     private const string Version = "1.6.18";
 
+    // Checking more keys would delay the other work of an event loop.
+    private const int InlineKeysMax = 256;
+
     private static readonly FrozenSet<string> CommandNames =
         "get gets gat gats set add replace append prepend cas delete incr decr touch mg ms md ma me mn stats version flush_all quit login"
             .Split(' ').ToFrozenSet(StringComparer.Ordinal);
@@ -27,45 +30,58 @@ internal sealed class MemcachedDispatcher(RedisClient client)
     // A request is here once for each key whose reply is due.
     private readonly Queue<Pending> _running = [];
     private bool _isNew = true;
+    private bool _dropsReplies;
 
     public async ValueTask RunAsync(IReadOnlyList<Request> requests)
     {
         client.UsedAt = client.Node.Clock.GetTimestamp();
         foreach (Request request in requests.TakeWhile(_ => !client.IsQuitting))
         {
-            (bool hasNoReply, bool isFirst) = (ItemRequest.HasNoReply(request), _isNew);
-            _isNew = false;
+            ReplyForm form = BinaryRequest.IsOne(request)
+                ? new(request.Name, HasNoReply: false, new BinaryRequest(request))
+                : new(request.Name, ItemRequest.HasNoReply(request), Binary: null);
             try
             {
-                if (request.Name == "set" && (client.Login.IsMissing || (isFirst && MemcachedAccess.IsLogin(client, request.Parts[^1]))))
-                {
-                    await FinishAsync("login", await MemcachedAccess.LoginAsync(client, request.Parts[^1]), hasNoReply);
-                    continue;
-                }
-
-                ItemRequest? onItems = client.Login.IsMissing ? null : ItemRequest.Of(request);
-                if (onItems is not null)
-                {
-                    _waiting.Enqueue(new Pending(request.Name, onItems, Authorize(request, onItems), hasNoReply)
-                    {
-                        OnlyReads = MemcachedAccess.Rules.GetValueOrDefault(request.Name)?.NeededBy(request) == Permissions.Read,
-                    });
-                    continue;
-                }
-
-                await RunWaitingAsync();
-                _ = Authorize(request, onItems: null);
-                await FinishAsync(request.Name, await RunAloneAsync(request, request.Count - (hasNoReply ? 1 : 0)), hasNoReply);
+                await TakeRequestAsync(form.Binary?.AsText() ?? request, form);
             }
             catch (RedisException error)
             {
                 await RunWaitingAsync();
-                await FinishAsync(request.Name, error.Reply, hasNoReply);
+                await FinishAsync(form, error.Reply);
             }
+
+            _isNew = false;
         }
 
         await RunWaitingAsync();
         await _replies.FlushAsync();
+    }
+
+    private async ValueTask TakeRequestAsync(Request request, ReplyForm form)
+    {
+        if (request.Name == "set" && form.Binary is null
+            && (client.Login.IsMissing || (_isNew && MemcachedAccess.IsLogin(client, request.Parts[^1]))))
+        {
+            await FinishAsync(form with { Name = "login" }, await MemcachedAccess.LoginAsync(client, request.Parts[^1]));
+            return;
+        }
+
+        if (request.Count > InlineKeysMax)
+            await Task.Yield();
+        ItemRequest? onItems = client.Login.IsMissing ? null : form.Binary is { } binary ? binary.OnItem() : ItemRequest.Of(request);
+        if (onItems is not null)
+        {
+            _waiting.Enqueue(new Pending(form, onItems, Authorize(request, onItems))
+            {
+                OnlyReads = MemcachedAccess.Rules.GetValueOrDefault(request.Name)?.NeededBy(request) == Permissions.Read,
+            });
+            return;
+        }
+
+        await RunWaitingAsync();
+        await FinishAsync(form, form.Binary is { Command.Name: BinaryCommand.ListMechanisms or BinaryCommand.Login } sasl
+            ? await MemcachedAccess.RunSaslAsync(client, sasl)
+            : await RunAloneAsync(request, request.Count - (form.HasNoReply ? 1 : 0)));
     }
 
     private Permissions Authorize(Request request, ItemRequest? onItems) =>
@@ -77,7 +93,7 @@ internal sealed class MemcachedDispatcher(RedisClient client)
     {
         while (_waiting.TryDequeue(out Pending? pending))
         {
-            if (client.Output.IsClosed && pending.OnlyReads)
+            if ((client.Output.IsClosed || _dropsReplies) && pending.OnlyReads)
                 continue;
 
             // The remaining keys of a get are not read after an error, or for a client that has left.
@@ -107,11 +123,9 @@ internal sealed class MemcachedDispatcher(RedisClient client)
         if (pending.HasFailed)
             return;
         pending.HasFailed = reply.IsError;
-        await (reply.IsError
-            ? FinishAsync(pending.Name, reply, pending.HasNoReply)
-            : ReplyAsync(pending.Request.Show(reply), pending.HasNoReply));
+        await (reply.IsError ? FinishAsync(pending.Form, reply) : ReplyAsync(pending.Form, pending.Request.Show(reply)));
         if (!reply.IsError && ++pending.Replies == pending.Request.Keys.Length)
-            await FinishAsync(pending.Name, pending.Request.End, pending.HasNoReply);
+            await FinishAsync(pending.Form, pending.Request.End);
     }
 
     // A user that cannot refresh the item must not take that task from the others, so it gets a miss.
@@ -122,7 +136,8 @@ internal sealed class MemcachedDispatcher(RedisClient client)
 
     private async ValueTask<Reply> RunAloneAsync(Request request, int parts)
     {
-        client.IsQuitting = request.Name == "quit";
+        _ = Authorize(request, onItems: null);
+        client.IsQuitting |= request.Name == "quit";
         return (request.Name, parts) switch
         {
             ("quit", _) => Reply.None,
@@ -152,20 +167,33 @@ internal sealed class MemcachedDispatcher(RedisClient client)
         return MemcachedText.Line(string.Concat(figures.Select(static figure => $"STAT {figure}\r\n")) + "END");
     }
 
-    private ValueTask FinishAsync(string command, Reply last, bool hasNoReply)
+    private ValueTask FinishAsync(ReplyForm form, Reply last)
     {
-        _metrics.Record(command, last, client.Node.Clock.GetElapsedTime(client.UsedAt));
-        return ReplyAsync(last, hasNoReply);
+        _metrics.Record(form.Name, last, client.Node.Clock.GetElapsedTime(client.UsedAt));
+        return ReplyAsync(form, last);
     }
 
-    private ValueTask ReplyAsync(Reply reply, bool hasNoReply)
+    private ValueTask ReplyAsync(ReplyForm form, Reply reply)
     {
-        if (hasNoReply && reply.IsError)
+        if (form.HasNoReply && reply.IsError)
             Interlocked.Increment(ref client.Node.UnreportedErrors.Value);
-        return hasNoReply || reply.Bytes.IsEmpty ? default : _replies.AddAsync(reply.IsError ? MemcachedText.ErrorOf(reply) : reply);
+        if (form.HasNoReply || _dropsReplies || (reply.Bytes.IsEmpty && form is not { Name: "quit", Binary: not null }))
+            return default;
+        if (form.Binary is not { } binary)
+            return _replies.AddAsync(reply.IsError ? MemcachedText.ErrorOf(reply) : reply);
+
+        // Dalli takes an error for the end of its quiet retrievals. It would then take the later items for those of its next requests.
+        if (reply.IsError && binary.Command is { IsQuiet: true, IsRetrieval: true })
+            _dropsReplies = client.IsQuitting = true;
+        return _replies.AddAsync(BinaryResponse.Of(binary, reply));
     }
 
-    private sealed record Pending(string Name, ItemRequest Request, Permissions Needed, bool HasNoReply)
+    /// <summary>The form in which a request expects its reply.</summary>
+    /// <param name="Name">Its command, for the metrics.</param>
+    /// <param name="Binary">Null in the text protocol.</param>
+    private readonly record struct ReplyForm(string Name, bool HasNoReply, BinaryRequest? Binary);
+
+    private sealed record Pending(ReplyForm Form, ItemRequest Request, Permissions Needed)
     {
         public int Replies { get; set; }
 

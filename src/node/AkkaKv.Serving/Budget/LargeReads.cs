@@ -86,9 +86,11 @@ internal sealed class LargeReads(IKeyValueStore store, ResponseBudget budget)
     {
         // Without values, each replica loads the object for a moment, and sends a summary.
         int copies = options.WithoutValues ? 1 : CopiesWhileRead;
-        for (int round = 0; round < RoundsMax && lease.TryHold(objectBytes * copies); round++)
+        for (int round = 0; round < RoundsMax; round++)
         {
-            KvResult<EntrySnapshot> result = await LoadAsync(key, options with { ObjectBytesMax = objectBytes }, cancellation);
+            RequestOptions sized = options with { ObjectBytesMax = objectBytes };
+            KvResult<EntrySnapshot> result = await budget.LoadAsync(
+                lease, objectBytes, copies, options.Timeout, () => store.GetAsync(key, sized, cancellation), cancellation);
             if (result.TryGetValue(out EntrySnapshot? entry, out KvError? error))
                 return KeepsReservation || lease.TryHold(entry.Siblings.Sum(HeldBytesOf)) ? result : budget.Busy();
             if (error.Code != KvErrorCode.ObjectTooLarge)
@@ -97,25 +99,5 @@ internal sealed class LargeReads(IKeyValueStore store, ResponseBudget budget)
         }
 
         return budget.Busy();
-    }
-
-    private async ValueTask<KvResult<EntrySnapshot>> LoadAsync(EntryKey key, RequestOptions options, CancellationToken cancellation)
-    {
-        if (!await budget.Loading.TryEnterAsync(options.ObjectBytesMax, options.Timeout ?? store.Limits.RequestTimeout, cancellation))
-            return budget.Busy();
-        Task<KvResult<EntrySnapshot>> read;
-        try
-        {
-            // A read that takes longer waits for a silent owner, and must not keep the reads of other keys waiting.
-            read = store.GetAsync(key, options, cancellation).AsTask();
-            await ((Task)read).WaitAsync(store.Limits.RequestTimeout / 4, CancellationToken.None)
-                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        }
-        finally
-        {
-            budget.Loading.Leave(options.ObjectBytesMax);
-        }
-
-        return await read;
     }
 }

@@ -38,11 +38,14 @@ internal sealed class RequestGate(IAkkaKvNode node)
     /// <summary>The bytes of responses.</summary>
     public ResponseBudget Responses { get; } = new(node);
 
+    /// <summary>The turns of the pages of listings, and of counts.</summary>
+    public ListingTurns Listings { get; } = new(node, ListingTurns.PagesAtOnce);
+
     /// <summary>The durations of the requests.</summary>
     public RequestMetrics Metrics { get; } = new();
 
-    /// <summary>The number of current requests.</summary>
-    public int Requests => Volatile.Read(ref requests);
+    /// <summary>The number of current requests, without the large reads that wait for their turn.</summary>
+    public int Requests => Volatile.Read(ref requests) - Responses.PlacesLent;
 
     /// <summary>More than half of the places are taken. The rest is not for further commands of a pipeline.</summary>
     public bool IsCrowded => Requests > Limits.RequestsInFlightMax / 2;
@@ -62,7 +65,7 @@ internal sealed class RequestGate(IAkkaKvNode node)
     /// <summary>Takes a request's place; each true is paired with one <see cref="Leave"/>.</summary>
     public bool TryEnter(int places = 1)
     {
-        if (Interlocked.Add(ref requests, places) <= Limits.RequestsInFlightMax)
+        if (Interlocked.Add(ref requests, places) - Responses.PlacesLent <= Limits.RequestsInFlightMax)
             return true;
         Leave(places);
         return false;
@@ -75,7 +78,7 @@ internal sealed class RequestGate(IAkkaKvNode node)
     {
         int max = Limits.RequestsInFlightMax;
         places = Math.Clamp(keys - 1, 0, max / 2);
-        if (Interlocked.Add(ref requests, places) <= max - (max / 4) || places == 0)
+        if (Interlocked.Add(ref requests, places) - Responses.PlacesLent <= max - (max / 4) || places == 0)
             return true;
         Leave(places);
         return false;

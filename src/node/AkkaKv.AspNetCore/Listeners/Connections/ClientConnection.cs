@@ -35,7 +35,6 @@ internal sealed class ClientConnection : DefaultConnectionContext
     private readonly CancellationTokenSource closed = new();
     private readonly Task running;
     private Exception? closedBecause;
-    private volatile bool isInputPaused;
 
     /// <summary>Begins to receive and to send.</summary>
     /// <param name="socket">Owned by the connection.</param>
@@ -51,9 +50,6 @@ internal sealed class ClientConnection : DefaultConnectionContext
         readiness = poller?.Register(socket);
         running = Task.WhenAll(ReceiveAllAsync(), SendAllAsync());
     }
-
-    /// <summary>The socket is not read now, so the node cannot see whether the client has left.</summary>
-    public bool IsInputPaused => isInputPaused;
 
     /// <summary>No further bytes can be sent.</summary>
     public bool IsClosed => Volatile.Read(ref closedBecause) is not null;
@@ -92,11 +88,8 @@ internal sealed class ClientConnection : DefaultConnectionContext
                 received.Writer.Advance(count);
                 if (count == 0)
                     break;
-                ValueTask<FlushResult> flush = received.Writer.FlushAsync();
-                isInputPaused = !flush.IsCompleted;
-                if (await flush is { IsCompleted: true } or { IsCanceled: true })
+                if (await received.Writer.FlushAsync() is { IsCompleted: true } or { IsCanceled: true })
                     break;
-                isInputPaused = false;
                 bytesWanted = count == buffer.Length ? LargeReadBytes : SmallReadBytes;
             }
         }

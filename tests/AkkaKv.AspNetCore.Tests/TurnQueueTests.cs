@@ -2,11 +2,11 @@ using AkkaKv.Serving.Budget;
 
 namespace AkkaKv.AspNetCore.Tests;
 
-public class LoadingQueueTests
+public class TurnQueueTests
 {
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
 
-    private readonly LoadingQueue queue = new(() => 10);
+    private readonly TurnQueue queue = new(new FakeAkkaKv(), () => 10);
 
     [Fact]
     public async Task Reads_enter_in_their_order_and_one_that_exceeds_the_bound_enters_alone()
@@ -27,7 +27,7 @@ public class LoadingQueueTests
     {
         using var leaves = new CancellationTokenSource();
         await EnterAsync(6);
-        (await queue.TryEnterAsync(6, TimeSpan.Zero, default)).ShouldBeFalse();
+        (await queue.TryEnterAsync(6, TimeSpan.Zero, reserve: null, default)).ShouldBeFalse();
         (Task<bool> first, Task<bool> second) = (EnterAsync(6, leaves.Token), EnterAsync(4));
 
         await leaves.CancelAsync();
@@ -37,5 +37,5 @@ public class LoadingQueueTests
     }
 
     private Task<bool> EnterAsync(long bytes, CancellationToken cancellation = default) =>
-        queue.TryEnterAsync(bytes, Patience, cancellation).AsTask();
+        queue.TryEnterAsync(bytes, Patience, reserve: null, cancellation).AsTask();
 }

@@ -1,0 +1,171 @@
+using System.Collections.Concurrent;
+using System.Diagnostics;
+using System.Net;
+using System.Net.Http.Json;
+using System.Net.Sockets;
+using System.Text;
+using AkkaKv.Cluster.Tests.Http;
+using AkkaKv.Cluster.Tests.Processes;
+using Xunit.Abstractions;
+
+namespace AkkaKv.Cluster.Tests.Redis;
+
+/// <summary>Listings and large reads wait for their turn, and other clients get no errors meanwhile.</summary>
+[Trait(Tier.Name, Tier.Full)]
+public sealed class GentleLoadTests(ITestOutputHelper output)
+{
+    private static readonly TimeSpan Period = TimeSpan.FromSeconds(4);
+
+    private readonly ConcurrentQueue<string> _errors = new();
+
+    private static ClusterShape Shape => RedisCluster.Listening(RedisCluster.MemcachedListen, RedisCluster.RedisListen) with { Settings = [] };
+
+    [Fact]
+    public Task Many_listings_are_all_served() => ProcessCluster.RunAsync(output, Shape, async cluster =>
+    {
+        NodeProcess node = cluster.Nodes[0];
+        using var writer = new RawClient(node.ClientPort());
+        writer.Pipeline([.. Enumerable.Range(0, 5000).Select(key => $"set k{key} v")]).ShouldAllBe(reply => reply == "+OK");
+        using HttpClient http = KvHttp.NewClient();
+
+        foreach (int clients in new[] { 4, 4, 13, 100 })
+        {
+            double rate = await RateAsync(node, clients, (number, goesOn) =>
+            {
+                using var scanner = new RawClient(node.ClientPort());
+                for (string cursor = "0"; goesOn(); cursor = cursor.TrimStart('$'))
+                {
+                    if (number % 2 == 0)
+                        cursor = Checked(scanner.Ask($"scan {cursor}")).Split(' ', 3)[1];
+                    else
+                        http.Send(new(HttpMethod.Get, new Uri(node.Url, "/keys/db0?limit=250"))).StatusCode.ShouldBe(HttpStatusCode.OK);
+                }
+
+                return Task.CompletedTask;
+            });
+            output.WriteLine($"{clients} clients: {rate:F0} pages a second");
+        }
+
+        _errors.ShouldBeEmpty();
+    });
+
+    [Theory]
+    [InlineData("redis")]
+    [InlineData("memcached")]
+    [InlineData("http")]
+    public Task A_hundred_readers_of_a_large_value_get_about_the_rate_of_four(string protocol) => ProcessCluster.RunAsync(output, Shape, async cluster =>
+    {
+        Store(cluster.Nodes[0], keys: 1, bytes: 10_000_000);
+
+        // The first round compiles the code.
+        var rates = new List<double>();
+        foreach (int readers in new[] { 4, 4, 100, 100, 4 })
+            rates.Add(await ReadAsync(cluster.Nodes[0], protocol, readers, keys: 1, bytes: 10_000_000));
+
+        _errors.ShouldBeEmpty();
+        (rates[2] + rates[3]).ShouldBeGreaterThan(0.8 * (rates[1] + rates[4]));
+    });
+
+    [Fact]
+    public Task Readers_of_more_large_values_than_the_heap_holds_wait_for_their_turn() => ProcessCluster.RunAsync(
+        output, Shape with { Wrapper = static (_, _) => ["env", "DOTNET_GCHeapHardLimit=0x20000000"] }, async cluster =>
+        {
+            Store(cluster.Nodes[0], keys: 100, bytes: 6_000_000);
+
+            double few = await ReadAsync(cluster.Nodes[0], "redis", readers: 4, keys: 100, bytes: 6_000_000);
+            double many = await ReadAsync(cluster.Nodes[0], "redis", readers: 300, keys: 100, bytes: 6_000_000);
+
+            _errors.ShouldBeEmpty();
+            many.ShouldBeGreaterThan(0.5 * few);
+        });
+
+    // Database 0 for Redis and HTTP; only the first key for memcached.
+    private static void Store(NodeProcess node, int keys, int bytes)
+    {
+        using RawClient redis = new(node.ClientPort()), memcached = new(node.ClientPort(RedisCluster.MemcachedListen));
+        string value = new('v', bytes);
+        for (int key = 0; key < keys; key++)
+            redis.Ask(RawClient.Resp("set", $"large{key}", value)).ShouldBe("+OK");
+        memcached.Send($"set large0 0 0 {bytes}", value);
+        memcached.ReadLine().ShouldBe("STORED");
+    }
+
+    private async Task<double> ReadAsync(NodeProcess node, string protocol, int readers, int keys, int bytes)
+    {
+        (int port, string request, string success, int endBytes) = protocol switch
+        {
+            "redis" => (node.ClientPort(), "get large{0}\r\n", "$", 2),
+            "memcached" => (node.ClientPort(RedisCluster.MemcachedListen), "get large{0}\r\n", "VALUE", 7),
+            _ => (node.HttpPort, "GET /kv/db0/large{0} HTTP/1.1\r\nHost: 127.0.0.1\r\n\r\n", "HTTP/1.1 200", 0),
+        };
+        int refused = 0;
+        double rate = await RateAsync(node, readers, async (number, goesOn) =>
+        {
+            byte[] buffer = new byte[256 << 10];
+            using var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
+            await socket.ConnectAsync(IPAddress.Loopback, port);
+            while (goesOn())
+            {
+                for (bool isServed = false; !isServed;)
+                {
+                    await socket.SendAsync(Encoding.ASCII.GetBytes(request.Replace("{0}", $"{number % keys}", StringComparison.Ordinal)));
+                    isServed = await ReceiveAsync(socket, buffer);
+                }
+            }
+        });
+        output.WriteLine($"{readers} readers by {protocol}: {rate:F1} values a second; {refused} were busy");
+        return rate;
+
+        async Task<bool> ReceiveAsync(Socket socket, byte[] buffer)
+        {
+            int count = await socket.ReceiveAsync(buffer);
+            string start = Encoding.Latin1.GetString(buffer, 0, Math.Min(count, 1000));
+            if (!start.StartsWith(success, StringComparison.Ordinal))
+            {
+                start.ShouldMatch("^(-BUSY|SERVER_ERROR BUSY|HTTP/1.1 429) ");
+                Interlocked.Increment(ref refused);
+
+                // The body of an HTTP error may follow in pieces.
+                while (protocol == "http" && !buffer.AsSpan(0, count).TrimEnd("0\r\n"u8).EndsWith("}"u8))
+                    (count = await socket.ReceiveAsync(buffer)).ShouldBePositive();
+                return false;
+            }
+
+            int head = protocol == "http" ? start.IndexOf("\r\n\r\n", StringComparison.Ordinal) + 4 : start.IndexOf('\n') + 1;
+            for (long left = head + bytes + endBytes - count; left > 0; left -= count)
+                (count = await socket.ReceiveAsync(buffer)).ShouldBePositive();
+            return true;
+        }
+    }
+
+    /// <summary>Runs clients for a while, beside one that makes small requests.</summary>
+    /// <param name="client">Gets its number, and a function to call before each request, which counts the one before.</param>
+    private async Task<double> RateAsync(NodeProcess node, int clients, Func<int, Func<bool>, Task> client)
+    {
+        (var time, int calls) = (Stopwatch.StartNew(), 0);
+        Task all = Task.WhenAll(Enumerable.Range(0, clients).Select(number => Task.Factory.StartNew(
+            () => client(number, GoesOn), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default).Unwrap()));
+        using var small = new RawClient(node.ClientPort());
+        using HttpClient http = KvHttp.NewClient();
+        var batch = Enumerable.Range(0, 128).Select(key => new { bucket = "small", key = $"{key}" }).ToArray();
+        using var pace = new PeriodicTimer(TimeSpan.FromMilliseconds(50));
+        while (!all.IsCompleted && await pace.WaitForNextTickAsync())
+        {
+            Array.ForEach(small.Pipeline("select 1", "incr n", "get n"), reply => Checked(reply));
+            using HttpResponseMessage response = await http.PostAsJsonAsync(new Uri(node.Url, "/batch/get"), batch);
+            Checked(response.IsSuccessStatusCode ? "+OK" : $"-{await response.Content.ReadAsStringAsync()}");
+        }
+
+        await all;
+        return (calls - clients) / time.Elapsed.TotalSeconds;
+
+        bool GoesOn() => Interlocked.Increment(ref calls) > 0 && time.Elapsed < Period;
+    }
+
+    private string Checked(string reply)
+    {
+        if (reply[0] == '-')
+            _errors.Enqueue(reply);
+        return reply;
+    }
+}
