@@ -33,15 +33,60 @@ public sealed class StoreReaderTests : IDisposable
     }
 
     [Fact]
-    public void The_cache_stays_within_its_limit_and_returns_the_newest_object()
+    public void A_cached_large_object_is_never_outdated()
     {
-        (var cache, var random, var newest) = (new ObjectCache(bytesMax: 1 << 16), new RandomSource(1), new byte[]?[400]);
+        StoreOptions options = StoreDriver.Options() with { SegmentBytes = 4 << 20, CacheBytesMax = 1 << 20, LargeCacheBytesMax = 300_000 };
+        (var disk, var random, var newest, int reads) = (new FakeDisk(), new RandomSource(1), new byte[]?[5], 0);
+        using var driver = new StoreDriver(disk, options, loops: 1);
+        disk.OnRead = () => reads++;
+        for (int step = 0; step < 2000; step++)
+        {
+            int key = random.Next(1 + random.Next(newest.Length)), action = random.Next(40);
+            if (action < 3)
+                driver.Write($"{key}", newest[key] = [.. BitConverter.GetBytes(step), .. new byte[action == 0 ? 100 : 65_400 + random.Next(300)]]);
+            else if (action == 3)
+                driver.Remove($"{key}");
+            else
+                driver.Read($"{key}").Object.Span.SequenceEqual(newest[key]).ShouldBeTrue($"step {step} of seed 1");
+            newest[key] = action == 3 ? null : newest[key];
+        }
+
+        reads.ShouldBeInRange(1, 1200, "without the cache, 1,800 reads would reach the disk");
+    }
+
+    [Fact]
+    public void A_burst_of_large_reads_is_spread_over_turns_of_the_loop()
+    {
+        var completions = new Queue<StoreCompletion>();
+        (var disk, StoreOptions options) = (new FakeDisk(), StoreDriver.Options() with { SegmentBytes = 4 << 20 });
+        using (var driver = new StoreDriver(disk, options, loops: 1))
+            driver.Write("a", new byte[1 << 20]);
+        using LogStore store = LogStore.OpenInline(disk, options, 1, _ => 0);
+        (IStorePort port, List<Message> answers) = (store.OpenPort(0, completions.Enqueue), []);
+        for (ulong ticket = 0; ticket < 20; ticket++)
+            port.Submit(new StoreReadRequest(StoreDriver.Key("a"), ticket, default), (_, answer) => answers.Add(answer));
+
+        foreach (int answered in new[] { 8, 16 })
+        {
+            answers.Count.ShouldBe(answered);
+            port.Complete(completions.Dequeue(), (_, answer) => answers.Add(answer));
+        }
+
+        answers.Cast<StoreReadResponse>().Select(answer => (int)answer.Ticket).ShouldBe(Enumerable.Range(0, 20));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void The_cache_stays_within_its_limit_and_returns_the_newest_object(bool isForLarge)
+    {
+        (var cache, var random, var newest) = (new ObjectCache(bytesMax: 1 << 16, isForLarge), new RandomSource(1), new byte[]?[400]);
         int hits = 0;
         for (int step = 0; step < 20_000; step++)
         {
             int number = random.Next(1 + random.Next(newest.Length));
             if (newest[number] is not { } held || random.Next(5) == 0)
-                cache.Replace(number, newest[number] = random.Next(5) == 0 ? null : new byte[1 + random.Next(2000)]);
+                cache.Replace(number, newest[number] = random.Next(5) == 0 ? null : new byte[1 + random.Next(isForLarge ? 40_000 : 2000)]);
             else if (cache.TryGet(number, out ReadOnlyMemory<byte> found) && ++hits > 0)
                 found.Length.ShouldBe(held.Length);
             else
@@ -49,7 +94,7 @@ public sealed class StoreReaderTests : IDisposable
             cache.Bytes.ShouldBeInRange(0, 1 << 16);
         }
 
-        hits.ShouldBeGreaterThan(1000);
+        hits.ShouldBeGreaterThan(isForLarge ? 10 : 1000);
     }
 
     [Theory]

@@ -38,7 +38,7 @@ internal sealed class LogBackend(
     public StoreOutcome? Read(in EntryRead read, out ReadOnlyMemory<byte> stored)
     {
         stored = default;
-        if (read.IsObjectInMemory && index.Cache.TryGet(read.Number, out stored))
+        if (read.IsObjectInMemory && index.CacheFor(read.Record.Bytes).TryGet(read.Number, out stored))
             return StoreOutcome.Done;
         (LogPosition at, int recordBytes) = read.Record;
         bool isFetched = read.Fetched?.At == at;
@@ -64,7 +64,7 @@ internal sealed class LogBackend(
         if (!patch.IsEmpty && !KeptPayload.TryPatch(value, patch, bytes, out stored))
             index.Patches.OnReplaced(read.Key);
         if (read.IsObjectInMemory)
-            index.Cache.Offer(read.Number, stored, recordBytes);
+            index.CacheFor(recordBytes).Offer(read.Number, stored, Math.Max(recordBytes, stored.Length));
         return StoreOutcome.Done;
     }
 
@@ -99,8 +99,10 @@ internal sealed class LogBackend(
 
         int number = keys.Put(key.Span, key.Hash, operation.At, operation.RecordBytes, operation.Life.State);
         keys.SetLife(number, operation.Life);
-        if (operation.Space == StoreSpace.Objects)
-            index.Cache.Replace(number, operation.Object);
+        if (operation.Space != StoreSpace.Objects)
+            return;
+        index.Cache.Replace(number, operation.RecordBytes > ObjectCache.SmallBytesMax ? default : operation.Object);
+        index.LargeCache.Replace(number, default);
     }
 
     public StoreReserveDotsResponse Dots(StoreOutcome outcome, ulong first) => outcome == StoreOutcome.Done

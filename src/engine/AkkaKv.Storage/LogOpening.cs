@@ -45,7 +45,13 @@ internal sealed class LogOpening : IDisposable
     {
         Invariant.Require(loops is > 0 and <= ushort.MaxValue, "a store has 1 to 65,535 loops", loops);
         (_disk, _options, _loopOfHash) = (disk, options, loopOfHash);
-        _indexes = [.. Enumerable.Range(0, loops).Select(_ => new LoopIndex(options.Partitions, false, options.CacheBytesMax / loops))];
+        _indexes =
+        [
+            .. Enumerable.Range(0, loops).Select(_ => new LoopIndex(options.Partitions, false, options.CacheBytesMax / loops)
+            {
+                LargeCache = new(options.LargeCacheBytesMax / loops, isForLarge: true),
+            }),
+        ];
         _loader = new IndexLoader(_indexes, options.WorkBytesMax);
     }
 

@@ -29,6 +29,9 @@ public sealed record StoreOptions
     /// <summary>The memory for objects that are read often, for all loops together; 0 for none.</summary>
     public long CacheBytesMax { get; init; }
 
+    /// <summary>The same for objects above 64 KiB. One is cached only if it fits in the share of its loop.</summary>
+    public long LargeCacheBytesMax { get; init; }
+
     /// <summary>For a store that is opened inline: runs a read that waits for the disk, later. Null leaves it to threads.</summary>
     public Action<Action>? ScheduleRead { get; init; }
 

@@ -14,7 +14,6 @@ internal sealed class StoreReader(
 
     // Reads of large objects pause for a turn of the loop after so many bytes. Otherwise a burst of them would delay all other work,
     // and have all its objects in memory at once.
-    private const int LargeBytes = 64 << 10;
     private const int TurnBytesMax = 8 << 20;
 
     // Invariant: while reads are postponed, the loaded bytes are at their limit, and Resume is posted.
@@ -116,7 +115,8 @@ internal sealed class StoreReader(
         long objectBytes = backend.ObjectBytesOf(read);
         if (request.Refuses(objectBytes))
             return StoreReadResponse.TooLarge(request.Ticket, objectBytes);
-        if (objectBytes > LargeBytes && fetched is null && TryPostpone(request, objectBytes))
+        if (objectBytes > ObjectCache.SmallBytesMax && fetched is null && !(read.IsObjectInMemory && index.LargeCache.Has(read.Number))
+            && TryPostpone(request, objectBytes))
             return null;
         try
         {

@@ -32,7 +32,6 @@ internal sealed class CallState(RouteServices shared, HttpContext http) : IDispo
 
     public RequestGate Gate => RequestGate.Of(Node);
 
-    /// <summary>Only a call with a place waits with it.</summary>
     public ResponseLease Lease => lease ??= Gate.Responses.Open(hasPlace: true);
 
     public bool IsUpdate { get; set; }

@@ -4,6 +4,7 @@ using System.Net;
 using System.Net.Http.Json;
 using System.Net.Sockets;
 using System.Text;
+using System.Text.RegularExpressions;
 using AkkaKv.Cluster.Tests.Http;
 using AkkaKv.Cluster.Tests.Processes;
 using Xunit.Abstractions;
@@ -14,7 +15,7 @@ namespace AkkaKv.Cluster.Tests.Redis;
 [Trait(Tier.Name, Tier.Full)]
 public sealed class GentleLoadTests(ITestOutputHelper output)
 {
-    private static readonly TimeSpan Period = TimeSpan.FromSeconds(4);
+    private static readonly TimeSpan Period = TimeSpan.FromSeconds(3);
 
     private readonly ConcurrentQueue<string> _errors = new();
 
@@ -30,10 +31,10 @@ public sealed class GentleLoadTests(ITestOutputHelper output)
 
         foreach (int clients in new[] { 4, 4, 13, 100 })
         {
-            double rate = await RateAsync(node, clients, (number, goesOn) =>
+            double rate = await RateAsync(node, clients, (number, mayContinue) =>
             {
                 using var scanner = new RawClient(node.ClientPort());
-                for (string cursor = "0"; goesOn(); cursor = cursor.TrimStart('$'))
+                for (string cursor = "0"; mayContinue(); cursor = cursor.TrimStart('$'))
                 {
                     if (number % 2 == 0)
                         cursor = Checked(scanner.Ask($"scan {cursor}")).Split(' ', 3)[1];
@@ -73,11 +74,61 @@ public sealed class GentleLoadTests(ITestOutputHelper output)
             Store(cluster.Nodes[0], keys: 100, bytes: 6_000_000);
 
             double few = await ReadAsync(cluster.Nodes[0], "redis", readers: 4, keys: 100, bytes: 6_000_000);
-            double many = await ReadAsync(cluster.Nodes[0], "redis", readers: 300, keys: 100, bytes: 6_000_000);
+            double many = await ReadAsync(cluster.Nodes[0], "redis", readers: 100, keys: 100, bytes: 6_000_000);
 
             _errors.ShouldBeEmpty();
-            many.ShouldBeGreaterThan(0.5 * few);
+            many.ShouldBeGreaterThan(0.8 * few);
         });
+
+    [Fact]
+    public Task A_cached_value_is_sent_without_a_copy_and_its_parts_cost_what_they_return() => ProcessCluster.RunAsync(output, Shape, async cluster =>
+    {
+        const int bytes = 16 << 20;
+        NodeProcess node = cluster.Nodes[0];
+        Store(node, keys: 1, bytes);
+        using var redis = new RawClient(node.ClientPort());
+        foreach (string protocol in new[] { "redis", "memcached", "http" })
+        {
+            await ReadAsync(node, protocol, readers: 1, keys: 1, bytes);
+            using Socket socket = await ConnectAsync(node, protocol);
+            (byte[] buffer, List<long> allocated) = (new byte[256 << 10], []);
+            for (int read = 0; read < 21; read++)
+            {
+                long before = AllocatedBytes();
+                (await TryReadAsync(socket, protocol, key: 0, bytes, buffer)).ShouldBeTrue();
+                allocated.Add(AllocatedBytes() - before);
+            }
+
+            output.WriteLine($"a read by {protocol} allocates {allocated.Order().ElementAt(10)} bytes, with an INFO");
+            allocated.Order().ElementAt(10).ShouldBeLessThan(64 << 10, protocol);
+        }
+
+        redis.Ask(RawClient.Resp("set", "short", new string('v', 16 << 10))).ShouldBe("+OK");
+        foreach (string command in new[] { "strlen KEY", "getrange KEY 100 200" })
+        {
+            (TimeSpan Long, TimeSpan Short)[] times = [.. Enumerable.Range(0, 501).Select(_ => (TimeOf(command, "large0"), TimeOf(command, "short")))];
+            (TimeSpan ofLong, TimeSpan ofShort) = (times.Select(one => one.Long).Order().ElementAt(250), times.Select(one => one.Short).Order().ElementAt(250));
+            output.WriteLine($"{command} takes {ofLong.TotalMicroseconds:F0} us on 16 MiB, and {ofShort.TotalMicroseconds:F0} us on 16 KiB");
+            ofLong.ShouldBeLessThan(2 * ofShort);
+        }
+
+        // Each kind of change, through another node.
+        using var writer = new RawClient(cluster.Nodes[1].ClientPort());
+        foreach ((string change, string start) in new[] { ("setrange large0 0 a", "$av"), ("setrange large0 1 b", "$ab"), ("set large0 c", "$c"), ("del large0", "$-1") })
+        {
+            writer.Ask(change).ShouldNotStartWith("-");
+            redis.Pipeline("get large0", "get large0", "get large0").ShouldAllBe(reply => reply.StartsWith(start, StringComparison.Ordinal));
+        }
+
+        long AllocatedBytes() => long.Parse(Regex.Match(redis.Ask("info memory"), @"(?<=akkakv_allocated_bytes:)\d+").Value, provider: null);
+
+        TimeSpan TimeOf(string command, string key)
+        {
+            long began = Stopwatch.GetTimestamp();
+            Checked(redis.Ask(command.Replace("KEY", key, StringComparison.Ordinal)));
+            return Stopwatch.GetElapsedTime(began);
+        }
+    });
 
     // Database 0 for Redis and HTTP; only the first key for memcached.
     private static void Store(NodeProcess node, int keys, int bytes)
@@ -90,52 +141,56 @@ public sealed class GentleLoadTests(ITestOutputHelper output)
         memcached.ReadLine().ShouldBe("STORED");
     }
 
+    private static async Task<Socket> ConnectAsync(NodeProcess node, string protocol)
+    {
+        var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
+        await socket.ConnectAsync(
+            IPAddress.Loopback, protocol == "http" ? node.HttpPort : node.ClientPort(protocol == "redis" ? "" : RedisCluster.MemcachedListen));
+        return socket;
+    }
+
+    /// <returns>False when the node was busy.</returns>
+    private static async Task<bool> TryReadAsync(Socket socket, string protocol, int key, int bytes, byte[] buffer)
+    {
+        (string request, string success, string headEnd, int endBytes) = protocol switch
+        {
+            "redis" => ($"get large{key}\r\n", "$", "\r\n", 2),
+            "memcached" => ($"get large{key}\r\n", "VALUE", "\r\n", 7),
+            _ => ($"GET /kv/db0/large{key} HTTP/1.1\r\nHost: 127.0.0.1\r\n\r\n", "HTTP/1.1 200", "\r\n\r\n", 0),
+        };
+        await socket.SendAsync(Encoding.ASCII.GetBytes(request));
+        int count = await socket.ReceiveAsync(buffer);
+        string start = Encoding.Latin1.GetString(buffer, 0, Math.Min(count, 1000));
+        if (!start.StartsWith(success, StringComparison.Ordinal))
+        {
+            start.ShouldMatch("^(-BUSY|SERVER_ERROR BUSY|HTTP/1.1 429) ");
+
+            // The body of an HTTP error may follow in pieces.
+            while (protocol == "http" && !buffer.AsSpan(0, count).TrimEnd("0\r\n"u8).EndsWith("}"u8))
+                (count = await socket.ReceiveAsync(buffer)).ShouldBePositive();
+            return false;
+        }
+
+        for (long left = start.IndexOf(headEnd, StringComparison.Ordinal) + headEnd.Length + bytes + endBytes - count; left > 0; left -= count)
+            (count = await socket.ReceiveAsync(buffer)).ShouldBePositive();
+        return true;
+    }
+
     private async Task<double> ReadAsync(NodeProcess node, string protocol, int readers, int keys, int bytes)
     {
-        (int port, string request, string success, int endBytes) = protocol switch
-        {
-            "redis" => (node.ClientPort(), "get large{0}\r\n", "$", 2),
-            "memcached" => (node.ClientPort(RedisCluster.MemcachedListen), "get large{0}\r\n", "VALUE", 7),
-            _ => (node.HttpPort, "GET /kv/db0/large{0} HTTP/1.1\r\nHost: 127.0.0.1\r\n\r\n", "HTTP/1.1 200", 0),
-        };
         int refused = 0;
-        double rate = await RateAsync(node, readers, async (number, goesOn) =>
+        double rate = await RateAsync(node, readers, async (number, mayContinue) =>
         {
             byte[] buffer = new byte[256 << 10];
-            using var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
-            await socket.ConnectAsync(IPAddress.Loopback, port);
-            while (goesOn())
+            using Socket socket = await ConnectAsync(node, protocol);
+            while (mayContinue())
             {
-                for (bool isServed = false; !isServed;)
-                {
-                    await socket.SendAsync(Encoding.ASCII.GetBytes(request.Replace("{0}", $"{number % keys}", StringComparison.Ordinal)));
-                    isServed = await ReceiveAsync(socket, buffer);
-                }
+                while (!await TryReadAsync(socket, protocol, number % keys, bytes, buffer))
+                    Interlocked.Increment(ref refused);
             }
         });
         output.WriteLine($"{readers} readers by {protocol}: {rate:F1} values a second; {refused} were busy");
         return rate;
-
-        async Task<bool> ReceiveAsync(Socket socket, byte[] buffer)
-        {
-            int count = await socket.ReceiveAsync(buffer);
-            string start = Encoding.Latin1.GetString(buffer, 0, Math.Min(count, 1000));
-            if (!start.StartsWith(success, StringComparison.Ordinal))
-            {
-                start.ShouldMatch("^(-BUSY|SERVER_ERROR BUSY|HTTP/1.1 429) ");
-                Interlocked.Increment(ref refused);
-
-                // The body of an HTTP error may follow in pieces.
-                while (protocol == "http" && !buffer.AsSpan(0, count).TrimEnd("0\r\n"u8).EndsWith("}"u8))
-                    (count = await socket.ReceiveAsync(buffer)).ShouldBePositive();
-                return false;
-            }
-
-            int head = protocol == "http" ? start.IndexOf("\r\n\r\n", StringComparison.Ordinal) + 4 : start.IndexOf('\n') + 1;
-            for (long left = head + bytes + endBytes - count; left > 0; left -= count)
-                (count = await socket.ReceiveAsync(buffer)).ShouldBePositive();
-            return true;
-        }
     }
 
     /// <summary>Runs clients for a while, beside one that makes small requests.</summary>
@@ -144,7 +199,7 @@ public sealed class GentleLoadTests(ITestOutputHelper output)
     {
         (var time, int calls) = (Stopwatch.StartNew(), 0);
         Task all = Task.WhenAll(Enumerable.Range(0, clients).Select(number => Task.Factory.StartNew(
-            () => client(number, GoesOn), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default).Unwrap()));
+            () => client(number, MayContinue), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default).Unwrap()));
         using var small = new RawClient(node.ClientPort());
         using HttpClient http = KvHttp.NewClient();
         var batch = Enumerable.Range(0, 128).Select(key => new { bucket = "small", key = $"{key}" }).ToArray();
@@ -159,7 +214,7 @@ public sealed class GentleLoadTests(ITestOutputHelper output)
         await all;
         return (calls - clients) / time.Elapsed.TotalSeconds;
 
-        bool GoesOn() => Interlocked.Increment(ref calls) > 0 && time.Elapsed < Period;
+        bool MayContinue() => Interlocked.Increment(ref calls) > 0 && time.Elapsed < Period;
     }
 
     private string Checked(string reply)

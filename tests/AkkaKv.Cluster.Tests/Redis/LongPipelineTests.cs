@@ -32,7 +32,7 @@ public sealed class LongPipelineTests(ITestOutputHelper output)
     });
 
     [Fact]
-    public Task A_small_node_goes_on_within_its_budget_and_disconnects_a_client_beyond_it() => ProcessCluster.RunAsync(output, Small, async cluster =>
+    public Task A_small_node_continues_within_its_budget_and_disconnects_a_client_beyond_it() => ProcessCluster.RunAsync(output, Small, async cluster =>
     {
         NodeProcess node = cluster.Nodes[0];
         using RawClient redis = new(node.ClientPort()), memcached = new(node.ClientPort(RedisCluster.MemcachedListen));
@@ -49,6 +49,13 @@ public sealed class LongPipelineTests(ITestOutputHelper output)
         blocked.Send("blpop queue 0");
         SendUntilDisconnected(blocked, $"get {key}");
         await node.Life.WaitForTextAsync("behind a blocked one. The node keeps up to 8388608 bytes");
+
+        // One key more than a line may have.
+        using var wide = new RawClient(node.ClientPort(RedisCluster.MemcachedListen));
+        var time = Stopwatch.StartNew();
+        wide.Send("get" + string.Concat(Enumerable.Repeat(" k", 462_607)));
+        wide.ReadLine().ShouldStartWith("CLIENT_ERROR a line may have 15728640 bytes");
+        output.WriteLine($"The line was refused after {time.ElapsedMilliseconds} ms.");
         GetsAllReplies(other, key);
     });
 
@@ -92,15 +99,17 @@ public sealed class LongPipelineTests(ITestOutputHelper output)
     private void SendUntilDisconnected(RawClient client, string command)
     {
         (string[] some, var sinceLast) = ([.. Enumerable.Repeat(command, 1000)], new Stopwatch());
+        TimeSpan longest = default;
         Should.Throw<IOException>(() =>
         {
             for (int sent = 0; sent < 1000; sent++)
             {
                 sinceLast.Restart();
                 client.Send(some);
+                longest = sinceLast.Elapsed > longest ? sinceLast.Elapsed : longest;
             }
         });
-        output.WriteLine($"The connection ended {sinceLast.ElapsedMilliseconds} ms after the node had stopped reading.");
+        output.WriteLine($"The last send took {sinceLast.ElapsedMilliseconds} ms, and the longest before it {longest.TotalMilliseconds:F0} ms.");
         sinceLast.Elapsed.ShouldBeLessThan(TimeSpan.FromSeconds(10), "it must not take the 30 s of a silent client");
     }
 }

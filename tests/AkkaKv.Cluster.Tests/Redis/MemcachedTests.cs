@@ -1,6 +1,7 @@
 using System.Globalization;
 using AkkaKv.Cluster.Tests.Http;
 using AkkaKv.Cluster.Tests.Processes;
+using AkkaKv.Cluster.Tests.Security;
 using Xunit.Abstractions;
 
 namespace AkkaKv.Cluster.Tests.Redis;
@@ -66,6 +67,20 @@ public sealed class MemcachedTests(ITestOutputHelper output, SharedCluster share
 
     [ToolFact("ruby -e 'require \"dalli\"'")]
     public Task Dalli_works_with_its_defaults() => RunClientAsync("ruby", "Redis/Scripts/dalli_client.rb");
+
+    [ToolFact("ruby -e 'require \"dalli\"'")]
+    [Trait(Tier.Name, Tier.Full)]
+    public Task Dalli_logs_in_by_SASL() => ProcessCluster.RunAsync(output, Shape.Secured(), async cluster =>
+    {
+        const string password = "the-password-of-shop";
+        await cluster.ChangeAccessAsync(new { action = "set-role", name = "pages", grants = new[] { "read,write,delete@memcached/dalli:" } });
+        await cluster.ChangeAccessAsync(new { action = "set-user", name = "shop", password, roles = new[] { "pages" } });
+
+        (int exitCode, string text) = await ChildProcess.RunAsync(
+            ["ruby", "Redis/Scripts/dalli_client.rb", $"{cluster.Nodes[0].ClientPort()}", "shop", password, cluster.Certificates().AuthorityPath],
+            AppContext.BaseDirectory);
+        exitCode.ShouldBe(0, text);
+    });
 
     [ToolFact("/usr/bin/python3 -c 'import pylibmc'")]
     public Task Pylibmc_finds_its_items_among_thousands_of_keys() => RunClientAsync("/usr/bin/python3", "Redis/Scripts/many_items.py");

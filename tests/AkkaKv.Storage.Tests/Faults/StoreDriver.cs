@@ -246,7 +246,12 @@ public sealed class StoreDriver : IDisposable
     public StoreReadResponse Read(string key, StoreSpace space = StoreSpace.Objects)
     {
         StoreKey storeKey = Key(key);
+        _read = null;
         _ports[LoopOf(storeKey.Hash)].Submit(new StoreReadRequest(storeKey, ++_ticket, Asker, space), Receive);
+
+        // A large read may be postponed.
+        if (_read is null)
+            Complete();
         return _read!;
     }
 

@@ -18,6 +18,8 @@ internal sealed class OrderAcceptor(
     /// <summary>For this time after its last request, a primary is named to other candidates.</summary>
     public static readonly TimeSpan FollowTime = TimeSpan.FromSeconds(2);
 
+    private const int CopiedBytesMax = 64 << 10;
+
     private StagedAccepts _staged = null!;
     private PageStore _pageStore = null!;
     private Address _self;
@@ -166,7 +168,12 @@ internal sealed class OrderAcceptor(
             if (staged == work.Durable)
                 _pageStore.Values.NoteRead(work.Key, staged);
             vote.Version = VersionHash.Of(staged);
-            vote.Reported = vote.Version == request.KnownVersion ? default : SiblingSetCodec.Encode(staged);
+
+            // Encoding a large value again would copy it for each read.
+            bool isAsStored = ReferenceEquals(staged, work.Loaded.Record) && !staged.IsPaged && work.Loaded.Bytes.Length > CopiedBytesMax;
+            vote.Reported = vote.Version == request.KnownVersion ? default
+                : isAsStored ? work.Loaded.Bytes
+                : SiblingSetCodec.Encode(staged);
             records.FinishWhenDurable(context, work, vote);
         }
         else if (pages.Incoming.Resolve(context, work, vote, request.Object, request.Via ?? request.ReplyTo.Node) is { } incoming)

@@ -137,9 +137,11 @@ internal sealed class StagedRecords<TRecord, TChange>(IRecordRules<TRecord, TCha
 
         work!.Staged = stored;
         work.Durable = stored;
+        work.Loaded = (stored, done.Object);
         rules.OnLoaded(context, work);
         while (work.Waiting.TryDequeue(out TChange? change))
             Apply(context, work, change);
+        work.Loaded = default;
         Forget(work);
     }
 
@@ -298,6 +300,9 @@ internal sealed class StagedWork<TRecord, TChange>(StoreKey key)
 
     /// <summary>The record that a read of the store returns; null while it is unknown or damaged.</summary>
     public TRecord? Durable { get; set => (field, DurableVersion) = (value, null); }
+
+    /// <summary>The record that has just been read, and its bytes, while the changes that waited for it are applied.</summary>
+    public (TRecord? Record, ReadOnlyMemory<byte> Bytes) Loaded { get; set; }
 
     /// <summary>The version of a stored record that was not read, so that <see cref="Durable"/> may be empty; else null.</summary>
     public ulong? DurableVersion { get; set; }

@@ -40,6 +40,9 @@ internal sealed class LoopIndex
 
     public ObjectCache Cache { get; }
 
+    /// <summary>For the records above <see cref="ObjectCache.SmallBytesMax"/>. A write drops its key from this one.</summary>
+    public ObjectCache LargeCache { get; init; } = new(bytesMax: 0, isForLarge: true);
+
     public ObjectPatches Patches { get; }
 
     public EvictionIndex Eviction { get; }
@@ -97,7 +100,7 @@ internal sealed class LoopIndex
 
         bool Release(int number)
         {
-            Cache.Replace(number, default);
+            Uncache(number);
             if (_objects.StateOf(number).PageBytes > 0)
                 DeadPages.LetWait(_pages, _objects.KeyOf(number));
             return !Patches.Has(number);
@@ -137,7 +140,15 @@ internal sealed class LoopIndex
     public void Uncache(StoreKey key)
     {
         if (_objects.NumberOf(key.Bytes.Span, key.Hash) is >= 0 and var number)
-            Cache.Replace(number, default);
+            Uncache(number);
+    }
+
+    public ObjectCache CacheFor(int recordBytes) => recordBytes > ObjectCache.SmallBytesMax ? LargeCache : Cache;
+
+    private void Uncache(int number)
+    {
+        Cache.Replace(number, default);
+        LargeCache.Replace(number, default);
     }
 
     public KeyIndex Of(StoreSpace space) => space switch

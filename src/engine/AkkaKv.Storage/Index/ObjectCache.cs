@@ -2,19 +2,21 @@ using System.Numerics;
 
 namespace AkkaKv.Storage.Index;
 
-/// <summary>The small objects that one loop reads repeatedly, by the numbers of their index entries.</summary>
+/// <summary>The objects that one loop reads repeatedly, by the numbers of their index entries.</summary>
 /// <remarks>
 /// Each number has one slot. An object enters on the second read in a row that misses its slot, so scans and evenly spread reads neither
 /// displace hot objects nor promote their own to the garbage collector's oldest generation. A clock hand keeps the bytes within the limit.
 /// </remarks>
-internal sealed class ObjectCache(long bytesMax)
+/// <param name="isForLarge">Large records have a cache of their own, because each would displace thousands of small ones.</param>
+internal sealed class ObjectCache(long bytesMax, bool isForLarge = false)
 {
+    public const int SmallBytesMax = 64 << 10;
+
     private const int SlotBytes = 32;
-    private const int BytesPerSlot = 256;
     private const int ArrayOverheadBytes = 24;
 
-    private readonly int _slotCount = 1 << BitOperations.Log2((ulong)Math.Clamp(bytesMax / BytesPerSlot, 1, 1 << 17));
-    private readonly long _recordBytesMax = Math.Min(64 << 10, bytesMax / 4);
+    private readonly int _slotCount = 1 << BitOperations.Log2((ulong)Math.Clamp(bytesMax / (isForLarge ? 16 << 10 : 256), 1, 1 << 17));
+    private readonly long _recordBytesMax = isForLarge ? bytesMax / 8 * 7 : Math.Min(SmallBytesMax, bytesMax / 4);
     private int _hand;
 
     /// <summary>The memory of the objects.</summary>
@@ -30,6 +32,8 @@ internal sealed class ObjectCache(long bytesMax)
             sum += SlotOf(number).Object.Span is [var first, .., var last] ? first + last : 0;
         return sum;
     }
+
+    public bool Has(int number) => Bytes > 0 && SlotOf(number).Holder == number + 1;
 
     public bool TryGet(int number, out ReadOnlyMemory<byte> stored)
     {
@@ -56,7 +60,7 @@ internal sealed class ObjectCache(long bytesMax)
     /// <param name="written">Empty drops the key.</param>
     public void Replace(int number, ReadOnlyMemory<byte> written)
     {
-        if (Bytes == 0 || SlotOf(number).Holder != number + 1)
+        if (!Has(number))
             return;
         ref Slot slot = ref SlotOf(number);
         if (slot.IsUsed && !written.IsEmpty && written.Length <= _recordBytesMax)

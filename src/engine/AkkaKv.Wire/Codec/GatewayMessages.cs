@@ -170,6 +170,7 @@ internal static class GatewayMessages
             Indeterminate = error.Outcome == KvOutcome.Indeterminate,
             Retryable = error.Retryable,
             NamesNodes = error.Nodes is not null,
+            ObjectBytes = error.ObjectBytes,
         };
         if (error.Needed is not null)
             proto.Needed = (uint)error.Needed.Value;
@@ -193,6 +194,6 @@ internal static class GatewayMessages
             error.Retryable,
             error.HasNeeded ? Fields.IntOf(error.Needed, 0, ReplicasMax, "a quorum needs at most 15") : null,
             error.HasGot ? Fields.IntOf(error.Got, 0, ReplicasMax, "a quorum got at most 15") : null,
-            error.NamesNodes ? error.Nodes.ToArray() : null).WithCause();
+            error.NamesNodes ? error.Nodes.ToArray() : null) { ObjectBytes = Fields.BytesOf(error.ObjectBytes) }.WithCause();
     }
 }

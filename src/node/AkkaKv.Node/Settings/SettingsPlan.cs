@@ -51,6 +51,7 @@ internal static class SettingsPlan
             BytesMax = settings.Store.BytesMax,
             MemoryBytesMax = settings.Store.MemoryBytesMax,
             CacheBytesMax = Math.Min(64 << 20, settings.Store.MemoryBytesMax / 16),
+            LargeCacheBytesMax = Math.Min(512 << 20, settings.Store.MemoryBytesMax / 16),
             MemoryBecameLow = text => log(new NodeEvent(NodeEventId.MemoryLow, NodeEventLevel.Warning, text)),
             Compacts = settings.Store.Compaction,
             ScrubInterval = TimeSpan.FromHours(settings.Store.ScrubIntervalHours),

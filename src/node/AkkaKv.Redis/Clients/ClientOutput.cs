@@ -47,8 +47,9 @@ internal sealed partial class ClientOutput(ConnectionContext connection, Request
     public Func<Task, Task>? WhileWaiting { get; set; }
 
     /// <summary>Queues a reply. When the queue has no space, waits until the client has taken it; the caller counts it.</summary>
-    public Task WriteAsync(Reply reply) =>
-        TryQueue(reply, isMessage: false) ? Task.CompletedTask : WriteAsync(new[] { reply.Bytes }.ToAsyncEnumerable());
+    public Task WriteAsync(Reply reply) => TryQueue(reply, isMessage: false)
+        ? Task.CompletedTask
+        : WriteAsync((SharedReply.Of(reply)?.Parts ?? [reply.Bytes]).ToAsyncEnumerable());
 
     /// <summary>Sends one reply as its pieces are made, with no message between them, and waits until the client has taken it.</summary>
     public Task WriteAsync(IAsyncEnumerable<ReadOnlyMemory<byte>> pieces)
@@ -106,7 +107,9 @@ internal sealed partial class ClientOutput(ConnectionContext connection, Request
     {
         do
         {
-            Task sending = entry.Pieces is { } pieces ? StreamAsync(pieces) : SendAllAsync(entry.Reply.Bytes);
+            Task sending = (entry.Pieces ?? SharedReply.Of(entry.Reply)?.Parts.ToAsyncEnumerable()) is { } pieces
+                ? StreamAsync(pieces)
+                : SendAllAsync(entry.Reply.Bytes);
             await sending.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             if (entry.Sent == _ended)
                 _isClosed = true;

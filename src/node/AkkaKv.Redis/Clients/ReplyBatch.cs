@@ -10,6 +10,8 @@ internal sealed class ReplyBatch(ClientOutput output)
 
     public ValueTask AddAsync(Reply reply)
     {
+        if (reply.Bytes.Length >= ClientOutput.PieceBytes && _replies.Count > 0)
+            return AddLargeAsync(reply);
         _replies.Add(reply);
         _bytes += reply.Bytes.Length;
         return _bytes < ClientOutput.PieceBytes ? default : new ValueTask(FlushAsync());
@@ -21,5 +23,12 @@ internal sealed class ReplyBatch(ClientOutput output)
         _replies.Clear();
         _bytes = 0;
         return all.Bytes.IsEmpty ? Task.CompletedTask : output.WriteAsync(all);
+    }
+
+    // Joining it with the earlier replies would copy it.
+    private async ValueTask AddLargeAsync(Reply reply)
+    {
+        await FlushAsync();
+        await output.WriteAsync(reply);
     }
 }

@@ -177,7 +177,7 @@ internal sealed class OperationRunner(KeyStore store, ICommandStore commands, Re
             KeyReading reading = await store.ReadAsync(operation.Key, operation.Options, lease, objectBytes: operation.ObjectBytes);
             if (KeyOperation.TakesLong(request))
                 await Task.Yield();
-            reading.State.Resp = operation.Resp;
+            (reading.State.Resp, reading.State.SharesValue) = (operation.Resp, true);
             return KeyCommand.ByName[request.Name].Apply(reading.State, request);
         }
         catch (RedisException error) when (error.Refusal == KvErrorCode.CollectionTooLarge && !readsPart)

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using AkkaKv.Commands.Protocol;
 
 namespace AkkaKv.Redis.Memcached;
 
@@ -24,22 +25,24 @@ internal readonly record struct BinaryHeader(byte Opcode, ushort KeyBytes, byte 
         BinaryPrimitives.ReadUInt64BigEndian(bytes[16..]));
 
     /// <summary>The whole response to this request.</summary>
-    public byte[] Response(
-        BinaryStatus status, ReadOnlySpan<byte> value = default, ulong cas = 0, ReadOnlySpan<byte> key = default, uint? flags = null)
+    public Reply Response(BinaryStatus status, string text = "", ulong cas = 0, ReadOnlySpan<byte> key = default) =>
+        Response(status, MemcachedText.BytesOf(text), cas, key, flags: null);
+
+    /// <inheritdoc cref="Response(BinaryStatus, string, ulong, ReadOnlySpan{byte})"/>
+    public Reply Response(BinaryStatus status, ReadOnlyMemory<byte> value, ulong cas, ReadOnlySpan<byte> key, uint? flags)
     {
         int extrasBytes = flags is null ? 0 : sizeof(uint);
-        byte[] response = new byte[Bytes + extrasBytes + key.Length + value.Length];
+        byte[] response = new byte[Bytes + extrasBytes + key.Length];
         (response[0], response[1], response[4]) = (ResponseMagic, Opcode, (byte)extrasBytes);
         BinaryPrimitives.WriteUInt16BigEndian(response.AsSpan(2), (ushort)key.Length);
         BinaryPrimitives.WriteUInt16BigEndian(response.AsSpan(6), (ushort)status);
-        BinaryPrimitives.WriteInt32BigEndian(response.AsSpan(8), response.Length - Bytes);
+        BinaryPrimitives.WriteInt32BigEndian(response.AsSpan(8), response.Length - Bytes + value.Length);
         BinaryPrimitives.WriteUInt32BigEndian(response.AsSpan(12), Opaque);
         BinaryPrimitives.WriteUInt64BigEndian(response.AsSpan(16), cas);
         if (flags is { } number)
             BinaryPrimitives.WriteUInt32BigEndian(response.AsSpan(Bytes), number);
         key.CopyTo(response.AsSpan(Bytes + extrasBytes));
-        value.CopyTo(response.AsSpan(^value.Length));
-        return response;
+        return SharedReply.Around(response, value, end: default);
     }
 }
 

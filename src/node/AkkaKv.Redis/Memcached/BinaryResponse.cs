@@ -27,17 +27,17 @@ internal static class BinaryResponse
         (BinaryHeader header, BinaryCommand command) = (request.Header, request.Command);
         if (reply.IsError)
             return OfError(header, reply);
-        BinaryStatus status = StatusOf(command, reply.Bytes.Span);
+        BinaryStatus status = StatusOf(command, reply.Start);
         if (command.IsQuiet && status == (command.IsRetrieval ? BinaryStatus.NotFound : BinaryStatus.Success))
             return Reply.None;
-        return new(status switch
+        return status switch
         {
             BinaryStatus.Success => OfSuccess(request, reply),
             BinaryStatus.NotFound when command.ReturnsKey => header.Response(status, key: request.Key),
-            BinaryStatus.NotFound => header.Response(status, "Not found"u8),
-            BinaryStatus.Exists => header.Response(status, "Data exists for key."u8),
-            _ => header.Response(status, "Not stored."u8),
-        });
+            BinaryStatus.NotFound => header.Response(status, "Not found"),
+            BinaryStatus.Exists => header.Response(status, "Data exists for key."),
+            _ => header.Response(status, "Not stored."),
+        };
     }
 
     /// <summary>The value is the text of the error.</summary>
@@ -46,7 +46,7 @@ internal static class BinaryResponse
         string text = error.Text;
         BinaryStatus status = Errors.Where(known => text.StartsWith(known.Start, StringComparison.Ordinal))
             .Select(static known => known.Status).FirstOrDefault(BinaryStatus.InternalError);
-        return new(header.Response(status, error.Bytes.Span[1..^2]));
+        return header.Response(status, MemcachedText.Of(error.Bytes.Span[1..^2]));
     }
 
     private static BinaryStatus StatusOf(BinaryCommand command, ReadOnlySpan<byte> reply) =>
@@ -58,7 +58,7 @@ internal static class BinaryResponse
             _ => BinaryStatus.Success,
         };
 
-    private static byte[] OfSuccess(BinaryRequest request, Reply reply)
+    private static Reply OfSuccess(BinaryRequest request, Reply reply)
     {
         BinaryHeader header = request.Header;
         return request.Command.Name switch
@@ -66,44 +66,40 @@ internal static class BinaryResponse
             "gets" or "gats" => OfItem(request, reply),
             "set" or "add" or "replace" or "append" or "prepend" => header.Response(BinaryStatus.Success, cas: VersionOf(reply)),
             "incr" or "decr" => header.Response(BinaryStatus.Success, NumberOf(reply), VersionOf(reply)),
-            "version" => header.Response(BinaryStatus.Success, MemcachedText.BytesOf(WordsOf(reply)[1])),
+            "version" => header.Response(BinaryStatus.Success, FieldsOf(reply.Start)[1]),
             "stats" => OfStatistics(header, reply),
-            BinaryCommand.ListMechanisms => header.Response(BinaryStatus.Success, reply.Bytes.Span[..^2]),
-            BinaryCommand.Login => header.Response(BinaryStatus.Success, "Authenticated"u8),
+            BinaryCommand.ListMechanisms => header.Response(BinaryStatus.Success, FieldsOf(reply.Start)[0]),
+            BinaryCommand.Login => header.Response(BinaryStatus.Success, "Authenticated"),
             _ => header.Response(BinaryStatus.Success),
         };
     }
 
     // VALUE key flags bytes version. The key is skipped by its length, because it may contain spaces and line ends.
-    private static byte[] OfItem(BinaryRequest request, Reply reply)
+    private static Reply OfItem(BinaryRequest request, Reply reply)
     {
-        var afterKey = new Reply(reply.Bytes[("VALUE ".Length + request.Key.Length + 1)..]);
-        string[] words = WordsOf(afterKey);
-        return request.Header.Response(
-            BinaryStatus.Success,
-            afterKey.Rest.Bytes.Span[..^2],
-            ulong.Parse(words[2], provider: null),
-            request.Command.ReturnsKey ? request.Key : [],
-            uint.Parse(words[0], provider: null));
+        string[] fields = FieldsOf(reply.Start[("VALUE ".Length + request.Key.Length + 1)..]);
+        ReadOnlyMemory<byte> value = SharedReply.Of(reply)?.Parts[1] ?? reply.Bytes[^(int.Parse(fields[1], provider: null) + 2)..^2];
+        (uint flags, ulong version) = (uint.Parse(fields[0], provider: null), ulong.Parse(fields[2], provider: null));
+        return request.Header.Response(BinaryStatus.Success, value, version, request.Command.ReturnsKey ? request.Key : [], flags);
     }
 
     // Each figure is a response, and an empty one is the end.
-    private static byte[] OfStatistics(BinaryHeader header, Reply reply) =>
+    private static Reply OfStatistics(BinaryHeader header, Reply reply) => Reply.Join(
     [
-        .. MemcachedText.Of(reply.Bytes.Span).Split("\r\n")[..^2].Select(static line => line.Split(' ', 3)).SelectMany(figure =>
-            header.Response(BinaryStatus.Success, MemcachedText.BytesOf(figure[2]), key: MemcachedText.BytesOf(figure[1]))),
-        .. header.Response(BinaryStatus.Success),
-    ];
+        .. MemcachedText.Of(reply.Bytes.Span).Split("\r\n")[..^2].Select(static line => line.Split(' ', 3))
+            .Select(figure => header.Response(BinaryStatus.Success, figure[2], key: MemcachedText.BytesOf(figure[1]))),
+        header.Response(BinaryStatus.Success),
+    ]);
 
-    private static byte[] NumberOf(Reply reply)
+    private static string NumberOf(Reply reply)
     {
-        byte[] number = new byte[sizeof(ulong)];
+        Span<byte> number = stackalloc byte[sizeof(ulong)];
         BinaryPrimitives.WriteUInt64BigEndian(number, MemcachedText.Number<ulong>(reply.Rest.Bytes.Span[..^2]));
-        return number;
+        return MemcachedText.Of(number);
     }
 
     // The flag c ends the line of a meta command.
-    private static ulong VersionOf(Reply reply) => ulong.Parse(WordsOf(reply)[^1].AsSpan(1), provider: null);
+    private static ulong VersionOf(Reply reply) => ulong.Parse(FieldsOf(reply.Start)[^1].AsSpan(1), provider: null);
 
-    private static string[] WordsOf(Reply reply) => MemcachedText.Of(reply.Bytes.Span[..reply.Bytes.Span.IndexOf((byte)'\r')]).Split(' ');
+    private static string[] FieldsOf(ReadOnlySpan<byte> line) => MemcachedText.Of(line[..line.IndexOf((byte)'\r')]).Split(' ');
 }

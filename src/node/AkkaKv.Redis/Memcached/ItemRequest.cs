@@ -106,7 +106,7 @@ internal sealed record ItemRequest(KeyCommand Command, byte[][] Keys, byte[][] F
 
     private static Func<Reply, Reply> Hiding(string? code) => reply => CodeOf(reply) == code ? Reply.None : reply;
 
-    private static string CodeOf(Reply reply) => MemcachedText.Of(reply.Bytes.Span[..2]);
+    private static string CodeOf(Reply reply) => MemcachedText.Of(reply.Start[..2]);
 
     private static byte[] Checked(byte[] key) =>
         key.Length is > 0 and <= KeyBytesMax ? key : throw MemcachedText.ClientError(MemcachedText.BadFormat);

@@ -112,7 +112,7 @@ internal sealed class MemcachedDispatcher(RedisClient client)
     private async ValueTask TakeAsync(Reply reply)
     {
         Pending pending = _running.Peek();
-        if (reply.Bytes.Span.SequenceEqual(ItemCommands.NeedsPrimary.Bytes.Span))
+        if (reply.Start.SequenceEqual(ItemCommands.NeedsPrimary.Bytes.Span))
         {
             await ClaimStaleItemAsync(pending.Request);
             return;

@@ -56,10 +56,14 @@ internal sealed class LargeReads(IKeyValueStore store, ResponseBudget budget)
             options with { ObjectBytesMax = 0 },
             cancellation);
 
-        // An item may be as large as a page.
-        bool fits = opened.ValueOrDefault?.Entry is not { Part.IsComplete: false } first
-            || lease.TryHold(BytesOf(first) + store.Limits.PageBytesMax);
-        return fits ? opened : budget.Busy();
+        if (opened.ValueOrDefault?.Entry is not { Part.IsComplete: false } first)
+            return opened;
+
+        // An item may be as large as a page. A large first page has had its turn, and must keep its reservation.
+        long bytes = BytesOf(first) + store.Limits.PageBytesMax;
+        if (BytesOf(first) > ResponseBudget.SmallBytes)
+            return lease.TryHold(bytes) ? opened : budget.Busy();
+        return await budget.TryHoldInTurnAsync(lease, bytes, options.Timeout) ? opened : budget.NoTurn(options.Timeout);
     }
 
     /// <summary>Reads the part that the options name, and leaves the reservation at its size.</summary>

@@ -22,7 +22,10 @@ internal static class MemcachedText
     public static Reply Line(string text) => new(BytesOf($"{text}\r\n"));
 
     /// <summary>A line and the value that it announces.</summary>
-    public static Reply Block(string line, ReadOnlySpan<byte> value) => new((byte[])[.. Line(line).Bytes.Span, .. value, .. "\r\n"u8]);
+    /// <param name="shares">The reply may refer to the value instead of copying it.</param>
+    public static Reply Block(string line, ReadOnlyMemory<byte> value, bool shares) => shares
+        ? SharedReply.Around(Line(line).Bytes, value, Reply.LineEnd)
+        : new((byte[])[.. Line(line).Bytes.Span, .. value.Span, .. "\r\n"u8]);
 
     public static RedisException ClientError(string fault) => new(ClientErrorKind + fault);
 

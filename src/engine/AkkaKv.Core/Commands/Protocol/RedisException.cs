@@ -58,7 +58,7 @@ internal sealed class RedisException(string message) : Exception(message)
         TooMuchWork($"the reply would exceed {bytesMax} bytes, so nothing was changed. Request less.");
 
     /// <summary>True for the reply of <see cref="ReplyTooLarge"/>, and for that of <see cref="KvErrorCode.CollectionTooLarge"/>.</summary>
-    public static bool IsAboutSize(Reply reply) => reply.Bytes.Span.StartsWith("-ERR the reply would exceed "u8);
+    public static bool IsAboutSize(Reply reply) => reply.Start.StartsWith("-ERR the reply would exceed "u8);
 
     /// <summary>True for the reply of <see cref="NeedsPieces"/>.</summary>
     public static bool IsAboutPieces(Reply reply) => reply.IsError && reply.Text == NeedsPieces.Message;

@@ -9,6 +9,8 @@ internal readonly struct Reply(ReadOnlyMemory<byte> bytes)
 {
     private static readonly Reply[] Small = [.. Enumerable.Range(0, 16).Select(static number => Header(':', number))];
 
+    public static ReadOnlyMemory<byte> LineEnd { get; } = "\r\n"u8.ToArray();
+
     public static Reply Ok { get; } = Status("OK");
 
     /// <summary>No reply at all.</summary>
@@ -16,16 +18,19 @@ internal readonly struct Reply(ReadOnlyMemory<byte> bytes)
 
     public ReadOnlyMemory<byte> Bytes => bytes;
 
+    /// <summary>At least the first line. Unlike the span of <see cref="Bytes"/>, it does not copy a shared value.</summary>
+    public ReadOnlySpan<byte> Start => (SharedReply.Of(this)?.Parts[0] ?? bytes).Span;
+
     /// <summary>The first character, which says what follows: <c>*</c> for an array, <c>$</c> for a bulk string.</summary>
-    public char Type => (char)bytes.Span[0];
+    public char Type => (char)Start[0];
 
-    public bool IsWrongType => Bytes.Span.StartsWith("-WRONGTYPE"u8);
+    public bool IsWrongType => Start.StartsWith("-WRONGTYPE"u8);
 
-    public bool IsError => bytes.Span.StartsWith("-"u8);
+    public bool IsError => Start.StartsWith("-"u8);
 
-    public bool IsNull => bytes.Span is [(byte)'_', ..] or [(byte)'$' or (byte)'*', (byte)'-', ..];
+    public bool IsNull => Start is [(byte)'_', ..] or [(byte)'$' or (byte)'*', (byte)'-', ..];
 
-    public bool IsBusy => bytes.Span.StartsWith("-BUSY "u8);
+    public bool IsBusy => Start.StartsWith("-BUSY "u8);
 
     /// <summary>The text of a status or an error.</summary>
     public string Text => Encoding.UTF8.GetString(bytes.Span[1..^2]);

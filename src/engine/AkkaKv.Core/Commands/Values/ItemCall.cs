@@ -63,8 +63,11 @@ internal sealed class ItemCall(KeyState key, Request request)
 
     /// <summary>A reply with the parts of the item that the flags ask for.</summary>
     public Reply Show(string marks = "") => Flags.Has('v')
-        ? MemcachedText.Block($"VA {Item!.Bytes.Length}{Returned(Item)}{marks}", Item.Bytes.Span)
+        ? WithValue($"VA {Item!.Bytes.Length}{Returned(Item)}{marks}")
         : MemcachedText.Line($"HD{Returned(Item)}{marks}");
+
+    /// <summary>A line, and the value of the item.</summary>
+    public Reply WithValue(string line) => MemcachedText.Block(line, Item!.Bytes, key.SharesValue);
 
     private string Returned(CacheItem? item)
     {

@@ -53,9 +53,7 @@ internal static class ItemCommands
             return call.Status("EN");
         call.Store(item with { ExpiresAt = call.ExpiryOf('T', item.ExpiresAt) });
         string cas = call.Flags.Has('c') ? $" {item.Cas}" : "";
-        return call.Flags.Has('v')
-            ? MemcachedText.Block($"VALUE {call.Key} {item.Flags} {item.Bytes.Length}{cas}", item.Bytes.Span)
-            : call.Status("HD");
+        return call.Flags.Has('v') ? call.WithValue($"VALUE {call.Key} {item.Flags} {item.Bytes.Length}{cas}") : call.Status("HD");
     }
 
     private static Reply GetItem(ItemCall call)

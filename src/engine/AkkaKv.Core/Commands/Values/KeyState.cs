@@ -66,7 +66,12 @@ internal sealed class KeyState(StoredValue? read, long now, int valueBytesMax)
     public ReadOnlyMemory<byte> String =>
         _plain?.Bytes ?? (Value is { IsString: false } ? throw RedisException.WrongType : Value?.Bytes ?? default);
 
-    public Reply StringOrNull => _plain is null && Value is null ? Resp.Null : Reply.Bulk(String);
+    /// <summary>The reply goes straight to a connection, so it may be a <see cref="SharedReply"/>.</summary>
+    public bool SharesValue { get; set; }
+
+    public Reply StringOrNull => _plain is null && Value is null ? Resp.Null
+        : SharesValue ? SharedReply.Around(Reply.Header('$', String.Length).Bytes, String, Reply.LineEnd)
+        : Reply.Bulk(String);
 
     /// <summary>Begins again, with another key.</summary>
     public void Restart(StoredValue? value, long atMillis) =>
