@@ -67,7 +67,8 @@ internal sealed class KeyWrites(RegisterRequest call, long version, int valueByt
             return content;
 
         // A register may be freed at its last expiry without running a request, so a key that will expire leaves its token at once.
-        return token == 0 || value is { ExpiresAtMillis: 0 }
+        // Below level 5 a member may run the same steps without leaving one, and all must get the same content.
+        return token == 0 || !call.UsesNewFormats || value is { ExpiresAtMillis: 0 }
             ? content
             : WithFence(content, step.Key, token, Math.Max(call.NowMillis, value?.ExpiresAtMillis ?? 0));
     }
