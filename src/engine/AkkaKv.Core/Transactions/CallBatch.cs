@@ -39,6 +39,7 @@ internal sealed class CallBatch(int count, KeyAnswer ended)
     /// <summary>The <see cref="KeyCall.WrittenBytes"/> of the open calls.</summary>
     public long OpenBytes { get; set; }
 
+    /// <summary>The calls that have failed in a row. One failing partition must not keep the items of the others from their turn.</summary>
     public int Failures { get; set; }
 
     public ulong TicketOf(int at) => (Number * Tickets) + ((ulong)(_earlier?[at] ?? 0) * KeyCalls.WindowMax) + (ulong)at;

@@ -311,7 +311,7 @@ internal sealed class KeyCalls(
     {
         var ended = new KeyCallEnded(result, receipt, batch.Calls[at].Call.To, batch.Calls[at].Call.Step.Verb);
         batch.OpenBytes -= batch.Calls[at].Call.WrittenBytes;
-        (batch.Calls[at], batch.Failures, _calls) = (default, batch.Failures + (result.IsSuccess ? 0 : 1), _calls - 1);
+        (batch.Calls[at], batch.Failures, _calls) = (default, result.IsSuccess ? 0 : batch.Failures + 1, _calls - 1);
         batch.Ended(context, ended);
         batch.Open--;
         batch.ReturnPlace(at);
