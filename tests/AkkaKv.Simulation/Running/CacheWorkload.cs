@@ -30,7 +30,6 @@ internal sealed class CacheWorkload(SimWorld world, long durationTicks) : IWorkl
     private const double HighestMark = 1.12;
 
     private static readonly string[] Buckets = [Database, Plain];
-    private static readonly RequestOptions Strict = new(Mode: QuorumMode.Strict, Timeout: TimeSpan.FromSeconds(1.5));
 
     private readonly RandomSource _random = world.Streams.Of("caches");
     private readonly List<(EntryKey Name, EvictionChecker Checker)> _keys = [];
@@ -38,6 +37,9 @@ internal sealed class CacheWorkload(SimWorld world, long durationTicks) : IWorkl
     private int _numbers;
 
     public bool IsOver => _steps.AreOver;
+
+    // The default quorums of a simulated node do not overlap above three replicas.
+    private RequestOptions Strict => new(N: null, world.Shape.Majority, world.Shape.Majority, QuorumMode.Strict, TimeSpan.FromSeconds(1.5));
 
     public static bool Uses(StoreKey key) => key.Bucket is Database or Plain;
 
