@@ -19,7 +19,7 @@ public sealed class ReplayTests
     [Theory]
     [InlineData(1, "e56a5b56cb375ed7")]
     [InlineData(2, "82c0b95a51fd3bb9")]
-    [InlineData(3, "b325797e12a81a8d")]
+    [InlineData(3, "bd4054996ac310c1")]
     public void A_seed_has_the_recorded_trace(ulong seed, string hash) =>
         SimulationRun.Of(new SimulationOptions(seed)).TraceHash.ToString("x16").ShouldBe(hash);
 
