@@ -40,10 +40,10 @@ public sealed class PartitionShardsTests
 
     [Theory]
     [InlineData("", "k")]
-    [InlineData("b", "")]
+    [InlineData("b", "k", 16_385)]
     [InlineData("bücket", "k")]
-    public void A_key_out_of_bounds_is_of_partition_0_whose_entity_answers_with_the_error(string bucket, string name) =>
-        PartitionShards.PartitionOf(EntryKey.FromText(bucket, name), 256).ShouldBe(0);
+    public void A_key_out_of_bounds_is_of_partition_0_whose_entity_answers_with_the_error(string bucket, string name, int length = 1) =>
+        PartitionShards.PartitionOf(EntryKey.FromText(bucket, name.PadRight(length)), 256).ShouldBe(0);
 
     [Theory]
     [InlineData("256")]

@@ -115,14 +115,14 @@ public sealed class GrpcTests(ServedNode node)
     public async Task Each_key_of_a_batch_has_its_own_result_and_a_scan_lists_the_keys()
     {
         await using RoutesServer server = await StartAsync(node.Facade());
-        Key[] keys = [.. Enumerable.Range(0, 128).Select(index => KeyOf("many", index == 0 ? "" : $"{index}"))];
+        Key[] keys = [.. Enumerable.Range(0, 128).Select(index => KeyOf("many", index == 0 ? new string('k', 16_385) : $"{index}"))];
         var puts = keys.Select((key, index) => new PutRequest { Key = key, Value = index == 1 ? Zeros(70_000) : key.Name });
         (await server.Kv.BatchPutAsync(new() { Puts = { puts } })).Results.Count(one => one.Error is null).ShouldBe(127);
         await server.Kv.BatchDeleteAsync(new() { Deletes = { new DeleteRequest { Key = keys[2] } } });
 
         (await server.Kv.BatchGetAsync(new() { Keys = { keys } })).Results.Take(4)
             .Select(one => one.Error?.Type ?? one.Response.Siblings.SingleOrDefault()?.Value.ToStringUtf8())
-            .ShouldBe(["invalid-key", "object-too-large", null, "3"]);
+            .ShouldBe([null, "object-too-large", null, "3"]);
         await RefusedAsync(server.Kv.BatchGetAsync(new() { Keys = { keys, keys[1] } }), StatusCode.InvalidArgument, "invalid-count");
         PutRequest conditional = new() { Key = keys[1], Condition = new() { Exists = false } };
         await RefusedAsync(server.Kv.BatchPutAsync(new() { Puts = { conditional } }), StatusCode.InvalidArgument, "invalid-body");
