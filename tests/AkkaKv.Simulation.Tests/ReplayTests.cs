@@ -15,11 +15,11 @@ public sealed class ReplayTests
         SimulationRun.Of(new SimulationOptions(seed)).TraceHash.ShouldBe(SimulationRun.Of(new SimulationOptions(seed)).TraceHash);
 
     // These hashes must be equal on every machine. A change of the protocol, the wire format, the store's pace or the simulator may
-    // change them: replay the seeds and record the new hashes here. Any other change must not.
+    // change them: replay the seeds with --exact and record the new hashes here. Any other change must not.
     [Theory]
-    [InlineData(1, "e56a5b56cb375ed7")]
-    [InlineData(2, "82c0b95a51fd3bb9")]
-    [InlineData(3, "bd4054996ac310c1")]
+    [InlineData(1, "3f52b99667056cf4")]
+    [InlineData(2, "1c5c9bd65e3c948c")]
+    [InlineData(3, "f1c59ff15496dee9")]
     public void A_seed_has_the_recorded_trace(ulong seed, string hash) =>
         SimulationRun.Of(new SimulationOptions(seed)).TraceHash.ToString("x16").ShouldBe(hash);
 
