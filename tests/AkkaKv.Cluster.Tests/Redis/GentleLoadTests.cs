@@ -81,7 +81,7 @@ public sealed class GentleLoadTests(ITestOutputHelper output)
         });
 
     [Fact]
-    public Task A_cached_value_is_sent_without_a_copy_and_its_parts_cost_what_they_return() => ProcessCluster.RunAsync(output, Shape, async cluster =>
+    public Task A_cached_value_is_sent_without_a_copy() => ProcessCluster.RunAsync(output, Shape, async cluster =>
     {
         const int bytes = 16 << 20;
         NodeProcess node = cluster.Nodes[0];
@@ -94,15 +94,27 @@ public sealed class GentleLoadTests(ITestOutputHelper output)
             (byte[] buffer, List<long> allocated) = (new byte[256 << 10], []);
             for (int read = 0; read < 21; read++)
             {
-                long before = AllocatedBytes();
+                // The difference of two readings includes one INFO.
+                (long first, long before) = (AllocatedBytes(), AllocatedBytes());
                 (await TryReadAsync(socket, protocol, key: 0, bytes, buffer)).ShouldBeTrue();
-                allocated.Add(AllocatedBytes() - before);
+                allocated.Add(AllocatedBytes() - before - (before - first));
             }
 
-            output.WriteLine($"a read by {protocol} allocates {allocated.Order().ElementAt(10)} bytes, with an INFO");
+            output.WriteLine($"a read by {protocol} allocates {string.Join(", ", allocated.Order())} bytes");
             allocated.Order().ElementAt(10).ShouldBeLessThan(64 << 10, protocol);
         }
 
+        long AllocatedBytes() => long.Parse(Regex.Match(redis.Ask("info memory"), @"(?<=akkakv_allocated_bytes:)\d+").Value, provider: null);
+    });
+
+    [Fact]
+    public Task A_cached_value_is_never_outdated_and_its_parts_cost_what_they_return() => ProcessCluster.RunAsync(output, Shape, async cluster =>
+    {
+        const int bytes = 16 << 20;
+        NodeProcess node = cluster.Nodes[0];
+        Store(node, keys: 1, bytes);
+        await ReadAsync(node, "redis", readers: 1, keys: 1, bytes);
+        using var redis = new RawClient(node.ClientPort());
         redis.Ask(RawClient.Resp("set", "short", new string('v', 16 << 10))).ShouldBe("+OK");
         foreach (string command in new[] { "strlen KEY", "getrange KEY 100 200" })
         {
@@ -119,8 +131,6 @@ public sealed class GentleLoadTests(ITestOutputHelper output)
             writer.Ask(change).ShouldNotStartWith("-");
             redis.Pipeline("get large0", "get large0", "get large0").ShouldAllBe(reply => reply.StartsWith(start, StringComparison.Ordinal));
         }
-
-        long AllocatedBytes() => long.Parse(Regex.Match(redis.Ask("info memory"), @"(?<=akkakv_allocated_bytes:)\d+").Value, provider: null);
 
         TimeSpan TimeOf(string command, string key)
         {

@@ -137,7 +137,27 @@ internal sealed partial class ClientOutput(ConnectionContext connection, Request
         }
     }
 
+    // One timer watches all pieces, because a large value may wait for the client hundreds of times.
     private async Task SendAllAsync(ReadOnlyMemory<byte> bytes)
+    {
+        Task sending = SendPiecesAsync(bytes);
+        while (!sending.IsCompleted)
+        {
+            long since = Volatile.Read(ref _stalledAt);
+            TimeSpan left = since == 0 ? PieceTimeout : PieceTimeout - clock.GetElapsedTime(Math.Max(since, HeardAt));
+            if (left <= TimeSpan.Zero)
+            {
+                Disconnect($"it has neither read its replies nor sent a command for {PieceTimeout.TotalSeconds} s");
+                return;
+            }
+
+            await sending.WaitAsync(left, clock, CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
+        await sending;
+    }
+
+    private async Task SendPiecesAsync(ReadOnlyMemory<byte> bytes)
     {
         try
         {
@@ -145,27 +165,17 @@ internal sealed partial class ClientOutput(ConnectionContext connection, Request
             {
                 ReadOnlyMemory<byte> piece = bytes.Slice(at, Math.Min(PieceBytes, bytes.Length - at));
                 ValueTask<FlushResult> flush = connection.Transport.Output.WriteAsync(piece, CancellationToken.None);
-                if ((flush.IsCompleted ? await flush : await AwaitClientAsync(flush.AsTask())).IsCompleted)
+                if (!flush.IsCompleted)
+                    Volatile.Write(ref _stalledAt, clock.GetTimestamp());
+                if ((await flush).IsCompleted)
                     _isClosed = true;
+                Volatile.Write(ref _stalledAt, 0);
             }
         }
         catch (Exception failure) when (failure is IOException or OperationCanceledException)
         {
             Abort();
         }
-    }
-
-    private async Task<FlushResult> AwaitClientAsync(Task<FlushResult> flush)
-    {
-        long began = clock.GetTimestamp();
-        Volatile.Write(ref _stalledAt, began);
-        while (!flush.IsCompleted && PieceTimeout - clock.GetElapsedTime(Math.Max(began, HeardAt)) is { Ticks: > 0 } left)
-            await ((Task)flush).WaitAsync(left, clock, CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        Volatile.Write(ref _stalledAt, 0);
-        if (flush.IsCompleted)
-            return await flush;
-        Disconnect($"it has neither read its replies nor sent a command for {PieceTimeout.TotalSeconds} s");
-        return default;
     }
 
     private bool TryQueue(Reply reply, bool isMessage)

@@ -1,7 +1,5 @@
-using System.Buffers;
 using System.IO.Pipelines;
 using System.Net.Sockets;
-using System.Runtime.InteropServices;
 using AkkaKv.Serving;
 using Microsoft.AspNetCore.Connections;
 
@@ -19,18 +17,15 @@ internal sealed class ClientConnection : DefaultConnectionContext
     // In each direction. More bytes stay with their sender.
     private const int QueuedBytesMax = 64 << 10;
 
-    // The thread that reads a request also starts it, and the thread that completes the response sends it. No handler blocks.
-    private static readonly PipeOptions Inline = new(
-        readerScheduler: PipeScheduler.Inline,
-        writerScheduler: PipeScheduler.Inline,
-        pauseWriterThreshold: QueuedBytesMax,
-        resumeWriterThreshold: QueuedBytesMax / 2,
-        useSynchronizationContext: false);
+    private static readonly PipeOptions Inbound = Inline(segmentBytes: 4 << 10);
+
+    // One send takes a whole segment: a send of several allocates.
+    private static readonly PipeOptions Outbound = Inline(segmentBytes: QueuedBytesMax);
 
     private readonly Socket socket;
     private readonly ISocketReadiness? readiness;
-    private readonly Pipe received = new(Inline);
-    private readonly Pipe unsent = new(Inline);
+    private readonly Pipe received = new(Inbound);
+    private readonly Pipe unsent = new(Outbound);
     private readonly SocketOutput output;
     private readonly CancellationTokenSource closed = new();
     private readonly Task running;
@@ -122,9 +117,7 @@ internal sealed class ClientConnection : DefaultConnectionContext
         {
             while (await unsent.Reader.ReadAsync() is { IsCanceled: false, Buffer: { IsEmpty: false } bytes })
             {
-                int count = bytes.IsSingleSegment
-                    ? await socket.SendAsync(bytes.First, SocketFlags.None)
-                    : await socket.SendAsync(SegmentsOf(bytes), SocketFlags.None);
+                int count = await socket.SendAsync(bytes.First, SocketFlags.None);
                 output.OnSent(count);
                 unsent.Reader.AdvanceTo(bytes.GetPosition(count));
             }
@@ -163,14 +156,14 @@ internal sealed class ClientConnection : DefaultConnectionContext
         socket.Dispose();
     }
 
-    // The pipe's memory consists of arrays.
-    private static List<ArraySegment<byte>> SegmentsOf(ReadOnlySequence<byte> bytes)
-    {
-        var segments = new List<ArraySegment<byte>>();
-        foreach (ReadOnlyMemory<byte> memory in bytes)
-            segments.Add(MemoryMarshal.TryGetArray(memory, out ArraySegment<byte> segment) ? segment : memory.ToArray());
-        return segments;
-    }
+    // The thread that reads a request also starts it, and the thread that completes the response sends it. No handler blocks.
+    private static PipeOptions Inline(int segmentBytes) => new(
+        readerScheduler: PipeScheduler.Inline,
+        writerScheduler: PipeScheduler.Inline,
+        pauseWriterThreshold: QueuedBytesMax,
+        resumeWriterThreshold: QueuedBytesMax / 2,
+        minimumSegmentSize: segmentBytes,
+        useSynchronizationContext: false);
 
     private sealed record Pipes(PipeReader Input, PipeWriter Output) : IDuplexPipe;
 }
