@@ -19,8 +19,16 @@ public sealed class SlotTests(ITestOutputHelper output)
             first.Pipeline([.. accounts.Select(account => $"set {account} 0")]).ShouldAllBe(reply => reply == "+OK");
             await Task.WhenAll(Enumerable.Range(0, 4).Select(seed => Task.Run(() => Transfer(seed))));
             first.Ask("get {bank}count").ShouldBe("$400");
-            first.Ask(RawClient.Resp(["watch", .. Enumerable.Range(0, 262_145).Select(at => $"{at}")])).ShouldContain(" keys on this node");
+
+            // An EXEC does not run after a WATCH that was refused, for its bytes or for its keys.
+            Watch(0, 262_145).ShouldContain("a WATCH may have");
             first.Pipeline("multi", "del {bank}0", "exec")[^1].ShouldBe("*-1");
+            Watch(0, 100_000).ShouldBe("+OK");
+            Watch(100_000, 100_000).ShouldBe("+OK");
+            Watch(200_000, 62_145).ShouldContain(" keys on this node");
+            first.Pipeline("multi", "set 0 x", "exec")[^1].ShouldBe("*-1");
+
+            string Watch(int from, int count) => first.Ask(RawClient.Resp(["WATCH", .. Enumerable.Range(from, count).Select(at => $"{at}")]));
 
             void Transfer(int seed)
             {

@@ -174,10 +174,7 @@ internal sealed class Dispatcher(RedisClient client)
         bool isQueued = client.Transaction.IsOpen && request.Name is not ("exec" or "discard" or "multi" or "watch" or "quit" or "reset");
         try
         {
-            if (ReferenceEquals(request, RequestParser.Shed))
-                throw RedisException.Of(client.Node.Gate.TooManyBytes());
-            if (ReferenceEquals(request, RequestParser.TooLarge))
-                throw RedisException.CommandTooLarge(client.Node.RequestBytesMax, client.Node.Api.Limits.ValueBytesMax);
+            RefuseDiscarded(request);
             if ((isQueued || client.Login.IsRequired) && request.Count > InlineArgumentsMax)
                 await Task.Yield();
             if (!isQueued && Authorization.IsHiddenTieBreaker(client, request))
@@ -213,6 +210,18 @@ internal sealed class Dispatcher(RedisClient client)
                 client.Transaction.Fail();
             return error.Reply;
         }
+    }
+
+    private void RefuseDiscarded(Request request)
+    {
+        if (ReferenceEquals(request, RequestParser.Shed))
+            throw RedisException.Of(client.Node.Gate.TooManyBytes());
+        if (ReferenceEquals(request, RequestParser.TooLarge))
+            throw RedisException.CommandTooLarge(client.Node.RequestBytesMax, client.Node.Api.Limits.ValueBytesMax);
+        if (!ReferenceEquals(request, RequestParser.DiscardedWatch))
+            return;
+        client.Transaction.HasFailedWatch = true;
+        throw RedisException.Refused($"a WATCH may have {client.Node.RequestBytesMax} bytes, and fewer on a busy node. Send several.");
     }
 
     private ValueTask ReplyAsync(Request request, Reply reply, long startedAt)

@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Text;
 
 namespace AkkaKv.Commands.Protocol;
 
@@ -19,6 +20,7 @@ internal sealed class RequestParser(long requestBytesMax) : IRequestParser
     private readonly List<byte[]> _parts = [];
     private long _partsMissing;
     private bool _isShed;
+    private bool _discardsWatch;
 
     // While a request is discarded: the bytes that are left of its present part.
     private long? _discardedBytes;
@@ -31,6 +33,9 @@ internal sealed class RequestParser(long requestBytesMax) : IRequestParser
 
     /// <summary>Takes the place of a request for which there was no memory.</summary>
     public static Request Shed { get; } = Request.Of("shed");
+
+    /// <summary>Takes the place of a WATCH that was discarded for either reason, because its EXEC must not run unguarded.</summary>
+    public static Request DiscardedWatch { get; } = Request.Of("discarded-watch");
 
     /// <summary>A request with too many bytes is read to its end and discarded, so that its connection stays usable.</summary>
     public bool DiscardsLarge { get; init; }
@@ -57,7 +62,7 @@ internal sealed class RequestParser(long requestBytesMax) : IRequestParser
     {
         if (!DiscardsLarge || _partsMissing <= 0)
             return false;
-        _parts.Clear();
+        DropParts();
         (_isShed, _discardedBytes, HeldBytes) = (_isShed || _discardedBytes is null, _discardedBytes ?? 0, 0);
         return true;
     }
@@ -140,8 +145,8 @@ internal sealed class RequestParser(long requestBytesMax) : IRequestParser
                 return null;
         }
 
-        Request request = _discardedBytes is null ? new Request([.. _parts]) : _isShed ? Shed : TooLarge;
-        (_discardedBytes, _isShed) = (null, false);
+        Request request = _discardedBytes is null ? new Request([.. _parts]) : _discardsWatch ? DiscardedWatch : _isShed ? Shed : TooLarge;
+        (_discardedBytes, _isShed, _discardsWatch) = (null, false, false);
         _parts.Clear();
         _parts.Capacity = Math.Min(_parts.Capacity, PartsKept);
         HeldBytes = 0;
@@ -161,7 +166,7 @@ internal sealed class RequestParser(long requestBytesMax) : IRequestParser
         long length = LengthOf(line, min: 0, DiscardsLarge && !IsBeforeLogin ? DiscardedBytesMax : room, "bulk");
         if (length > room || _discardedBytes is not null)
         {
-            _parts.Clear();
+            DropParts();
             (HeldBytes, _discardedBytes) = (0, length + 2);
             reader = ahead;
             return TryDiscard(ref reader);
@@ -178,6 +183,12 @@ internal sealed class RequestParser(long requestBytesMax) : IRequestParser
         HeldBytes += length + Request.PartOverheadBytes;
         reader = ahead;
         return true;
+    }
+
+    private void DropParts()
+    {
+        _discardsWatch |= _parts is [var name, ..] && Ascii.EqualsIgnoreCase(name, "watch"u8);
+        _parts.Clear();
     }
 
     private bool TryDiscard(ref SequenceReader<byte> reader)
