@@ -64,7 +64,8 @@ internal static class ClientErrors
             HttpStatusCode.TooManyRequests => new KvError(KvErrorCode.Busy, detail, Retryable: true),
             HttpStatusCode.RequestEntityTooLarge => new KvError(KvErrorCode.ValueTooLarge, detail),
             HttpStatusCode.RequestUriTooLong => new KvError(
-                KvErrorCode.InvalidKey, $"{endpoint} refused the URL as too long. Use a shorter key, or raise the limit of that web server or proxy."),
+                KvErrorCode.InvalidKey,
+                $"{endpoint} refused the URL as too long. Use a shorter key, or raise the limit of that web server or proxy."),
             HttpStatusCode.NotFound => new KvError(KvErrorCode.InvalidMetadata, detail + RoutesAdvice) { LacksRoute = true },
             HttpStatusCode.Conflict => new KvError(KvErrorCode.TooManySiblings, detail),
             >= (HttpStatusCode)400 and < (HttpStatusCode)500 => new KvError(KvErrorCode.InvalidMetadata, detail),
