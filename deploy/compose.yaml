@@ -1,4 +1,4 @@
-# Three nodes for development, without TLS or logins, at http://127.0.0.1:7001 to :7003. See docs/operating/containers.md.
+# Three nodes for development, without TLS or logins, at http://127.0.0.1:7001 to :7003. See docs/operating/deployment.md.
 name: akkakv
 
 x-node: &node

@@ -83,9 +83,8 @@ public sealed partial class DocumentTests
     [InlineData(@"move a node to another address|where it moved|members are fixed", "`akkakv cluster move ")]
     public void Advice_to_operators_names_what_decides_the_matter(string subject, string decider)
     {
-        string[] pages = ["status", "repair", "members", "disk-space"];
-        string[] lines = [.. pages.SelectMany(page => SourceTree.Lines($"docs/operating/{page}.md"))
-            .Where(line => Regex.IsMatch(line, subject))];
+        string[] pages = [.. SourceTree.Files("docs/operating", "*.md"), .. SourceTree.Files("docs/concepts", "*.md")];
+        string[] lines = [.. pages.SelectMany(SourceTree.Lines).Where(line => Regex.IsMatch(line, subject))];
 
         lines.ShouldNotBeEmpty();
         lines.ShouldAllBe(line => line.Contains(decider, StringComparison.Ordinal));

@@ -4,7 +4,7 @@ namespace AkkaKv.Simulation.Tests;
 
 /// <summary>
 /// The cost of a repair in bytes, which is equal on every machine. The figures for a million keys are in
-/// docs/concepts/anti-entropy.md.
+/// docs/concepts/replication.md.
 /// </summary>
 public sealed class RepairMeasurementTests
 {

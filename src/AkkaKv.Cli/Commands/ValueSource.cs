@@ -59,8 +59,7 @@ internal sealed class ValueSource(Terminal terminal)
         {
             bytes.Write(buffer, 0, read);
             if (bytes.Length > BytesMax)
-                throw new UsageException(
-                    $"a value has at most {BytesMax} bytes (16 MiB unless the cluster is configured for more), but this one is larger");
+                throw new UsageException($"a value has at most {BytesMax} bytes, even with the highest Limits:ValueBytesMax");
         }
         return bytes.ToArray();
     }

@@ -30,7 +30,7 @@ public sealed record AntiEntropyInfo(long TreeBytes, TimeSpan Pause, string Wait
 /// <summary>A running comparison of one partition with another owner.</summary>
 /// <param name="Partition">The partition.</param>
 /// <param name="Peer">The other owner.</param>
-/// <param name="Step">Its current step, such as <c>walking-tree</c> or <c>moving-objects</c>; see docs/concepts/anti-entropy.md.</param>
+/// <param name="Step">Its current step, such as <c>walking-tree</c> or <c>moving-objects</c>.</param>
 /// <param name="Age">The time since it began.</param>
 /// <param name="DifferingKeys">Keys found to differ so far.</param>
 /// <param name="KeysMoved">Objects moved so far, in either direction.</param>

@@ -42,7 +42,7 @@ internal static class IdErrors
         SnowflakeOutcome.PastHorizon => new IdRefusal(
             IdRefusalKind.Spent,
             $"The {layout.TimeBits} time bits of this layout ran out at {Moment(layout.HorizonUnixMillis)}, {Span(millis)} ago by "
-            + "this node's clock. Correct the clock if it is wrong; otherwise ids need more time bits: see docs/operating/snowflake.md.",
+            + "this node's clock. Correct the clock if it is wrong; otherwise ids need more time bits: see docs/using/ids.md.",
             IsRetryable: false),
         SnowflakeOutcome.BeforeGrant => Grant(
             $"Another node may still use this node's worker number for {Span(millis)}. Try again then, or ask another node."),
@@ -70,7 +70,7 @@ internal static class IdErrors
 
     public static IdRefusal LayoutChanged(SnowflakeLayout before, SnowflakeLayout found) => NotSetUp(
         $"The layout of ids must stay {before}; found {found}. A changed layout could repeat an id: restore the old one, or see "
-        + "docs/operating/snowflake.md.");
+        + "docs/using/ids.md.");
 
     /// <summary>The stored state of a counter is of a later release, or damaged.</summary>
     public static IdRefusal UnknownCounter(string name, int bytes) => NotSetUp(
@@ -124,9 +124,9 @@ internal static class IdErrors
             return null;
         return now > horizon
             ? $"The {layout.TimeBits} time bits ran out at {Moment(layout.HorizonUnixMillis)}: no more ids are made. "
-                + "See docs/operating/snowflake.md."
+                + "See docs/using/ids.md."
             : $"The {layout.TimeBits} time bits run out at {Moment(layout.HorizonUnixMillis)}; no ids are made after that. See "
-                + "docs/operating/snowflake.md for what to do before then.";
+                + "docs/using/ids.md for what to do before then.";
     }
 
     /// <summary>A moment for people, in UTC.</summary>

@@ -5,7 +5,7 @@ using Microsoft.Extensions.DependencyInjection.Extensions;
 
 namespace Aspire.Hosting;
 
-/// <summary>Adds AkkaKv to an Aspire app host. See docs/using/aspire.md.</summary>
+/// <summary>Adds AkkaKv to an Aspire app host. See docs/using/extensions.md.</summary>
 public static class AkkaKvBuilderExtensions
 {
     private const int NodesMax = 9;

@@ -7,7 +7,7 @@ using Microsoft.Extensions.Diagnostics.HealthChecks;
 
 namespace Microsoft.Extensions.Hosting;
 
-/// <summary>Registers a client with a health check, traces and metrics. See docs/using/aspire.md.</summary>
+/// <summary>Registers a client with a health check, traces and metrics. See docs/using/extensions.md.</summary>
 public static class AspireAkkaKvExtensions
 {
     /// <summary>Registers <see cref="IAkkaKvClient"/>, and the health check <c>akkakv-client</c>.</summary>

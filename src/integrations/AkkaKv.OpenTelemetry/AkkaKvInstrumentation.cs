@@ -5,7 +5,7 @@ using OpenTelemetry.Trace;
 
 namespace Microsoft.Extensions.DependencyInjection;
 
-/// <summary>Subscribes OpenTelemetry to the clients and nodes of this process. See docs/operating/telemetry.md.</summary>
+/// <summary>Subscribes OpenTelemetry to the clients and nodes of this process. See docs/operating/monitoring.md.</summary>
 public static class AkkaKvInstrumentation
 {
     /// <summary>Adds the activity sources <c>AkkaKv.Client</c> and <c>AkkaKv</c>. Their spans contain no keys or values.</summary>

@@ -3,7 +3,7 @@ using Akka.Persistence.Query;
 
 namespace AkkaKv.Persistence;
 
-/// <summary>Moves persistent actors between two plugins of Akka.Persistence. See docs/using/persistence-moving.md.</summary>
+/// <summary>Moves persistent actors between two plugins of Akka.Persistence. See docs/using/persistence.md.</summary>
 public static class JournalCopy
 {
     /// <summary>Copies events, tags and snapshots in their order, and compares both sides. A repeated call adds what is missing.</summary>

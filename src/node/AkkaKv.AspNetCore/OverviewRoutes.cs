@@ -9,7 +9,7 @@ using Microsoft.AspNetCore.Http.Features;
 
 namespace AkkaKv.AspNetCore;
 
-/// <summary>The routes of the dashboard, which reach all members through this node. See docs/reference/overview.md.</summary>
+/// <summary>The routes of the dashboard, which reach all members through this node. See docs/operating/monitoring.md.</summary>
 internal sealed class OverviewRoutes(RouteServices shared)
 {
     /// <summary>Concurrent requests of each kind: streams, operators' requests, and looks at replicas.</summary>

@@ -6,7 +6,7 @@ using Microsoft.Extensions.Logging;
 
 namespace AkkaKv.Grpc;
 
-/// <summary>Adds the gRPC API of AkkaKv to a program. See docs/using/grpc.md.</summary>
+/// <summary>Adds the gRPC API of AkkaKv to a program. See docs/reference/http.md.</summary>
 public static class AkkaKvGrpc
 {
     /// <summary>Maps the services of <c>akkakv.v1</c>. They share their limits and permissions with the HTTP API.</summary>

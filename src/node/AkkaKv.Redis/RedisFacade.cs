@@ -59,7 +59,7 @@ internal sealed class RedisFacade(DnsEndPoint? clusterEndpoint = null)
     /// <summary>Serves the connection of a Redis client until it ends. See docs/using/redis.md.</summary>
     public Task ServeAsync(ConnectionContext connection) => ServeAsync(connection, ClientProtocol.Redis);
 
-    /// <summary>Serves the connection of a memcached client until it ends. See docs/using/memcached.md.</summary>
+    /// <summary>Serves the connection of a memcached client until it ends. See docs/using/redis.md.</summary>
     public Task ServeMemcachedAsync(ConnectionContext connection) => ServeAsync(connection, ClientProtocol.Memcached);
 
     private async Task ServeAsync(ConnectionContext connection, ClientProtocol protocol)

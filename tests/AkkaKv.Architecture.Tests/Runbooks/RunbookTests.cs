@@ -46,7 +46,7 @@ public sealed class RunbookTests
         Quotes.Where(quote => !Sentences.Any(sentence => sentence.Text.Contains(quote, StringComparison.Ordinal))).ShouldBeEmpty();
 
     [Fact]
-    public void Each_alert_has_a_section_and_each_section_an_alert() => Find("docs/operating/alerts.md", @"(?<=\n## )\w+(?=\n\n\w)")
+    public void Each_alert_has_a_section_and_each_section_an_alert() => Find("docs/operating/runbook.md", @"(?<=\n### )AkkaKv\w+(?=\n\n\w)")
         .ShouldBe(Find("deploy/prometheus/rules.yaml", @"(?<=- alert: )\w+"), ignoreOrder: true);
 
     // Other tests compare these two references with the code.
@@ -55,7 +55,7 @@ public sealed class RunbookTests
     [InlineData(@"`akkakv\.\w+`", "docs/reference/metrics.md")]
     public void The_advice_names_only_settings_and_metrics_that_exist(string name, string reference)
     {
-        string[] pages = ["index", "operating/runbook", "operating/alerts", "operating/tuning", "operating/upgrades"];
+        string[] pages = ["index", "operating/runbook", "operating/capacity", "operating/upgrades"];
 
         pages.SelectMany(page => Find($"docs/{page}.md", name)).Except(Find(reference, name)).ShouldBeEmpty();
     }

@@ -8,7 +8,7 @@ namespace AkkaKv.Cluster.Tests.Akka;
 [Trait(Tier.Name, Tier.Full)]
 public sealed class LargeObjectSpecs(ITestOutputHelper output)
 {
-    /// <summary>The seconds of the load; docs/internals/testing.md has the command for a minute.</summary>
+    /// <summary>The seconds of the load, which AKKAKV_LARGE_OBJECT_SECONDS can raise.</summary>
     private const string SecondsVariable = "AKKAKV_LARGE_OBJECT_SECONDS";
 
     private const int SecondsInTheSuite = 8;

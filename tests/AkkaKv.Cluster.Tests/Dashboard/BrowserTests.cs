@@ -4,7 +4,7 @@ using Xunit.Abstractions;
 
 namespace AkkaKv.Cluster.Tests.Dashboard;
 
-/// <summary>The dashboard in Chromium. The scripts start their own nodes, so they also run alone: see docs/operating/dashboard.md.</summary>
+/// <summary>The dashboard in Chromium. The scripts start their own nodes, so they also run alone: see docs/internals/testing.md.</summary>
 [Trait(Tier.Name, Tier.Full)]
 public sealed class BrowserTests(ITestOutputHelper output)
 {

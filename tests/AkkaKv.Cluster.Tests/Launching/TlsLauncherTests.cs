@@ -8,7 +8,7 @@ using Xunit.Abstractions;
 
 namespace AkkaKv.Cluster.Tests.Launching;
 
-/// <summary>The steps of docs/operating/certificates.md, with the real programs.</summary>
+/// <summary>The steps of docs/operating/security.md, with the real programs.</summary>
 [Trait(Tier.Name, Tier.Full)]
 public sealed class TlsLauncherTests(ITestOutputHelper output) : IDisposable
 {

@@ -4,7 +4,7 @@ using Xunit.Abstractions;
 
 namespace AkkaKv.Core.Tests.Ring;
 
-/// <summary>Measures the guarantees of docs/concepts/ring.md and prints its table.</summary>
+/// <summary>Measures the goals of ADR 2 and prints its table.</summary>
 public class RingBalanceTests(ITestOutputHelper output)
 {
     private const double EvennessMin = 0.95;

@@ -49,7 +49,7 @@ public partial class TokenTests
         Token.PartitionsFor(membersMax).ShouldBe(partitions);
 
     [Theory]
-    [InlineData("concepts/ring.md")]
+    [InlineData("concepts/replication.md")]
     [InlineData("reference/configuration.md")]
     public void The_documentation_names_the_largest_cluster_for_the_default_Q(string page)
     {

@@ -38,9 +38,9 @@ public sealed class NodeLogTests
     {
         string text = File.ReadAllText(Path.Combine(Options.OptionsTests.Root(), "docs", "reference", "log.md"));
         foreach (NodeEventId id in Enum.GetValues<NodeEventId>())
-            text.ShouldContain($"| {(int)id} | `{id}` |");
+            text.ShouldContain($"- {(int)id} `{id}`: ");
         foreach (LauncherEventId id in Enum.GetValues<LauncherEventId>())
-            text.ShouldContain($"| {(int)id} | `{id}` |");
+            text.ShouldContain($"- {(int)id} `{id}`: ");
     }
 
     [Fact]

@@ -4,7 +4,7 @@ using System.Text;
 
 namespace AkkaKv.Api.Hashing;
 
-/// <summary>The way from a key to its partition, for nodes and clients. See docs/concepts/ring.md.</summary>
+/// <summary>The way from a key to its partition, for nodes and clients. See docs/concepts/replication.md.</summary>
 internal static class KeyHash
 {
     /// <summary>The longest canonical form: the length byte, a 64-byte bucket, the longest name.</summary>

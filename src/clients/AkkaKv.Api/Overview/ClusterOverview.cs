@@ -3,7 +3,7 @@ using AkkaKv.Api.Security;
 
 namespace AkkaKv.Api.Overview;
 
-/// <summary>The whole cluster at one moment, as one node has collected it. docs/reference/overview.md explains each part.</summary>
+/// <summary>The whole cluster at one moment, as one node has collected it. See docs/operating/monitoring.md.</summary>
 internal sealed record ClusterOverview(
     DateTimeOffset At,
     string Node,

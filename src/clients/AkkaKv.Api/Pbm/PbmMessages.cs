@@ -3,7 +3,7 @@ using System.Text.Json.Serialization;
 
 namespace AkkaKv.Api.Pbm;
 
-/// <summary>The first line of a connection to a command host. See docs/reference/pbm.md.</summary>
+/// <summary>The first line of a connection to a command host. See docs/using/management.md.</summary>
 /// <param name="Protocol"><see cref="Current"/>.</param>
 /// <param name="Tls">A TLS handshake follows this line.</param>
 /// <param name="Login">The request needs credentials.</param>

@@ -5,7 +5,7 @@ using AkkaKv.ClusterClient.Messages;
 
 namespace AkkaKv.ClusterClient.Streams;
 
-/// <summary>Akka.Streams on any client. See docs/using/actors.md.</summary>
+/// <summary>Akka.Streams on any client. See docs/using/akka.md.</summary>
 public static class KvStreams
 {
     private const int ParallelismMax = 1024;

@@ -5,7 +5,7 @@ namespace AkkaKv.Core.Membership;
 
 /// <summary>
 /// Decides which members this node considers reachable. A member is reachable when the host has connections to it and new
-/// heartbeats of it arrive, directly or through others. Heartbeats spread by gossip of bounded size; see docs/internals/membership.md.
+/// heartbeats of it arrive, directly or through others. Heartbeats spread by gossip of bounded size; see docs/internals/topology.md.
 /// Changes are pushed to subscribers, so that no actor has to query in the middle of a request. Invalid gossip is ignored.
 /// </summary>
 public sealed class MembershipActor : Actor

@@ -37,7 +37,7 @@ public static class ChangePlanning
     /// <summary>
     /// The number of partition replicas that any scheme must move from the loads of one ring to those of the other: the sum of
     /// what each member gains. For one join it is what the new member owns, for one leave what the old one owned
-    /// (docs/concepts/ring.md).
+    /// (docs/concepts/replication.md).
     /// </summary>
     public static int MinMoved(RingSnapshot before, RingSnapshot after) =>
         after.MembersInOrder.Sum(member => Math.Max(0, after.ReplicasOf(member.Node) - before.ReplicasOf(member.Node)));

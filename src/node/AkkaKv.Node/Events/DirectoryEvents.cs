@@ -30,7 +30,7 @@ internal static class DirectoryEvents
         ? $"{Outdated} The node must start again, and needs a writable disk for that."
         : $"{Outdated} The node waits until all members reach each other, and lacks that report from {string.Join(", ", awaited)}. "
             + "Start all members. If one is lost and the others have the data, start this node with an empty directory and --join. "
-            + "See docs/operating/repair.md.";
+            + "See docs/operating/members.md.";
 
     public static string TextOf(CopyLoss loss) => string.Create(
         CultureInfo.InvariantCulture,

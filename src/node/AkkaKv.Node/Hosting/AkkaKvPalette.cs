@@ -8,7 +8,7 @@ using Petabridge.Cmd.Host;
 namespace AkkaKv.Node.Hosting;
 
 /// <summary>
-/// The store's commands as a palette for Petabridge.Cmd. It was never compiled against that package; see docs/reference/pbm.md.
+/// The store's commands as a palette for Petabridge.Cmd. It was never compiled against that package; see docs/using/management.md.
 /// </summary>
 public sealed class AkkaKvPalette() : CommandPaletteHandler(Definitions)
 {

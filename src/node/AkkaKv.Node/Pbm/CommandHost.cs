@@ -8,7 +8,7 @@ using AkkaKv.Security.Logins;
 
 namespace AkkaKv.Node.Pbm;
 
-/// <summary>Accepts the connections of <c>akkakv pbm</c> on loopback. See docs/reference/pbm.md.</summary>
+/// <summary>Accepts the connections of <c>akkakv pbm</c> on loopback. See docs/using/management.md.</summary>
 internal sealed class CommandHost : IAsyncDisposable
 {
     /// <summary>Connections without a permitted command. Another one evicts one, so silent clients block no operator.</summary>

@@ -4,7 +4,7 @@ using System.Security.Cryptography.X509Certificates;
 namespace AkkaKv.Security.Certificates;
 
 /// <summary>
-/// A directory with a cluster's authority and the certificates that it has issued. See docs/operating/certificates.md.
+/// A directory with a cluster's authority and the certificates that it has issued. See docs/operating/security.md.
 /// A refused operation throws <see cref="CertificateException"/>.
 /// </summary>
 public sealed class CertificateDirectory(string directory, TimeProvider clock)

@@ -16,5 +16,5 @@ public sealed record CertificateExpiry(string Kind, string Path, DateTimeOffset 
 
     internal string Warning(DateTimeOffset now) =>
         $"The {Kind} certificate in {Path} {(At < now ? "expired" : "expires")} on {At:u}. Connections fail from that time. "
-        + "Renew it as docs/operating/certificates.md describes; the node needs no restart.";
+        + "Renew it as docs/operating/security.md describes; the node needs no restart.";
 }
