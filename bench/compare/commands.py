@@ -18,6 +18,8 @@ from transactions import KEY, KEYS, WORKLOADS, measure
 
 LOAD_MEMBERS = 2000
 REQUESTS_MIN = 96
+# More than all rounds move to the other list.
+SOURCE_ELEMENTS = 500_000
 
 
 class Inputs:
@@ -52,6 +54,8 @@ class Inputs:
                 yield ["zadd", f"zset-{size}", *(part for name in some for part in (str(self.random.randrange(10**6)), name))]
                 yield ["geoadd", f"geo-{size}", *(part for name in some for part in (*self.place(), name))]
                 yield ["pfadd", f"hll-{size}", *some]
+        for _ in range(SOURCE_ELEMENTS // LOAD_MEMBERS):
+            yield ["rpush", "list-source", *self.members[:LOAD_MEMBERS]]
         yield ["sadd", "set-other", *self.members[self.sizes["medium"] // 2:][:self.sizes["medium"]]]
         for _ in range(200):
             yield ["xadd", "stream", "*", "data", self.text(100)]
@@ -81,6 +85,8 @@ class Inputs:
             "XRANGE, 100": ["xrange", "stream", "-", "+", "count", "100"],
             "XADD": ["xadd", "events-only", "maxlen", "~", "1000", "*", "data", value],
             "LPUSH": ["lpush", "queue", value],
+            "LMOVE, two lists": ["lmove", "list-source", "list-target", "left", "right"],
+            "BITFIELD, 1 MB": ["bitfield", "bitmap", "incrby", "u8", "2000000", "1"],
             "MGET, 10 keys": WORKLOADS["mget"],
             "MSET, 10 keys": WORKLOADS["mset"],
             "script on one key": WORKLOADS["limiter"],
@@ -133,6 +139,8 @@ def main() -> None:
     inputs = Inputs(options.seed)
     load = list(inputs.commands())
     chosen = {name: command for name, command in inputs.workloads().items() if name.startswith(tuple(options.only or [""]))}
+    used = {part for command in chosen.values() for part in command}
+    load = [command for command in load if command[0] == "mset" or command[1] in used]
     with scratch_directory() as data:
         redis = compare.start_redis(options, "redis-always", f"{data}/redis")[0]
         try:

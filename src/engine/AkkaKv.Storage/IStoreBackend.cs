@@ -37,6 +37,9 @@ internal interface IStoreBackend
     /// <summary>About the size of an object that is in the index.</summary>
     long ObjectBytesOf(in EntryRead read);
 
+    /// <summary>True when the read of an object with an entry in memory needs no file.</summary>
+    bool IsInMemory(in EntryRead read) => true;
+
     /// <returns>Null when the read would have to wait for the disk, and may not.</returns>
     StoreOutcome? Read(in EntryRead read, out ReadOnlyMemory<byte> stored);
 

@@ -35,6 +35,8 @@ internal sealed class LogBackend(
 
     public long ObjectBytesOf(in EntryRead read) => read.Record.Bytes - RecordFormat.HeaderBytes - read.Key.Bytes.Length;
 
+    public bool IsInMemory(in EntryRead read) => index.CacheFor(read.Record.Bytes).Has(read.Number);
+
     public StoreOutcome? Read(in EntryRead read, out ReadOnlyMemory<byte> stored)
     {
         stored = default;

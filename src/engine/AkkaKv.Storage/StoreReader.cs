@@ -16,9 +16,13 @@ internal sealed class StoreReader(
     // and have all its objects in memory at once.
     private const int TurnBytesMax = 8 << 20;
 
+    // Each miss of the cache pays for reading so many bytes into it. So a value that never stays there costs each miss little.
+    private const int LoadedBytesPerMiss = 16 << 10;
+
     // Invariant: while reads are postponed, the loaded bytes are at their limit, and Resume is posted.
     private readonly Queue<StoreReadRequest> _postponed = new();
     private long _loadedBytes;
+    private long _paidBytes;
 
     public required Func<int, bool> HasRoom { get; init; }
 
@@ -58,6 +62,13 @@ internal sealed class StoreReader(
         stored = default;
         return Find(key, StoreSpace.Objects, mayWait: false) is not { } read
             || (backend.ObjectBytesOf(read) <= SmallBytesMax && backend.Read(read, out stored) == StoreOutcome.Done);
+    }
+
+    public bool TryReadCached(StoreKey key, out ReadOnlyMemory<byte> stored)
+    {
+        stored = default;
+        return Find(key, StoreSpace.Objects, mayWait: false) is { IsObjectInMemory: true } read
+            && (backend.IsInMemory(read) || TryPayForLoad(read.Record.Bytes)) && backend.Read(read, out stored) == StoreOutcome.Done;
     }
 
     public ReadOnlyMemory<byte>? ReadPatch(StoreKey key)
@@ -130,6 +141,14 @@ internal sealed class StoreReader(
             // Another replica may answer a client's read. Everything else must not continue without the object.
             return new StoreReadResponse(request.Ticket, StoreOutcome.Busy, default);
         }
+    }
+
+    private bool TryPayForLoad(int recordBytes)
+    {
+        if (!index.CacheFor(recordBytes).Takes(recordBytes) || (_paidBytes += LoadedBytesPerMiss) < recordBytes)
+            return false;
+        _paidBytes = 0;
+        return true;
     }
 
     private bool TryPostpone(StoreReadRequest request, long objectBytes)

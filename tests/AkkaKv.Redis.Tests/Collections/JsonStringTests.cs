@@ -17,7 +17,7 @@ public sealed class JsonStringTests
             bool isSimple = text.All(letter => letter is (>= ' ' and <= '~') or '\r' or '\n' or '\t');
 
             JsonString.TryQuote(bytes).ShouldBe(isSimple ? json : null, text);
-            (JsonString.TryUnquote(json) ?? (isSimple ? null : bytes)).ShouldBe(bytes, text);
+            (JsonString.TryUnquote(json, out var read) ? read.ToArray() : isSimple ? null : bytes).ShouldBe(bytes, text);
         }
     }
 
@@ -27,5 +27,5 @@ public sealed class JsonStringTests
     [InlineData("12")]
     [InlineData("\"a\\\"")]
     [InlineData("\"\\u0041\"")]
-    public void Other_JSON_is_left_to_the_reader(string json) => JsonString.TryUnquote(Encoding.UTF8.GetBytes(json)).ShouldBeNull();
+    public void Other_JSON_is_left_to_the_reader(string json) => JsonString.TryUnquote(Encoding.UTF8.GetBytes(json), out _).ShouldBeFalse();
 }

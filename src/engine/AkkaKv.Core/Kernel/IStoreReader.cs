@@ -28,6 +28,9 @@ public interface IStoreReader : IRecordReader
     /// <returns>False when it takes a <see cref="StoreReadRequest"/>: the record is large, damaged, or only on the disk.</returns>
     bool TryRead(StoreKey key, out ReadOnlyMemory<byte> stored);
 
+    /// <summary>Reads an object of any size that is in memory. One that is asked for often enters the cache.</summary>
+    bool TryReadCached(StoreKey key, out ReadOnlyMemory<byte> stored) => TryRead(key, out stored);
+
     /// <summary>Reads the patch of an object. The object must have been read since the opening, which drops an outdated one.</summary>
     /// <returns>Null without a patch; empty when it cannot be read.</returns>
     ReadOnlyMemory<byte>? ReadPatch(StoreKey key) => null;

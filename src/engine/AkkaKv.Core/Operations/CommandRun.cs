@@ -105,8 +105,9 @@ internal sealed class CommandRun(IReadOnlyList<Sibling>? found, long nowMillis, 
                 && operation.Request.Name is not ("persist" or "getex"))
                 state.Set(lasting with { ExpiresAt = DefaultExpiryMillis });
             _replies.Add((reply, state.IsChanged != wasChanged || !ReferenceEquals(before, state.Value)));
-            _handledBytes += reply.Bytes.Length
-                + (state.Value is { Collection: null } plain ? EditedString.WorkBytesOf(plain.Bytes) : operation.Bytes);
+            _handledBytes += reply.Bytes.Length + (state.Value is { Collection: null } plain && !ReadsFewBytes(operation, plain)
+                ? EditedString.WorkBytesOf(plain.Bytes)
+                : operation.Bytes);
         }
         catch (RedisException error)
         {
@@ -159,6 +160,10 @@ internal sealed class CommandRun(IReadOnlyList<Sibling>? found, long nowMillis, 
 
     public static KeyEventKind KindOf(bool isDelete, string? contentType) =>
         isDelete ? KeyEventKind.Delete : contentType == ContentTypes.Update ? KeyEventKind.Update : KeyEventKind.Put;
+
+    // A read of an edited string goes through its edits.
+    private static bool ReadsFewBytes(CommandOperation operation, StoredValue plain) =>
+        EditedString.Of(plain.Bytes) is null && StringCommands.ReadsFewBytes(operation.Request);
 
     // A default lifetime applies after each command of a script, which only a transaction does.
     // The second run of a write takes all its commands, so the budget of time must hold here too.

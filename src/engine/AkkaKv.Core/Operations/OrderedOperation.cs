@@ -1,6 +1,7 @@
 using AkkaKv.Api;
 using AkkaKv.Commands.Protocol;
 using AkkaKv.Commands.Values;
+using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Versions;
 
 namespace AkkaKv.Core.Operations;
@@ -86,8 +87,18 @@ public sealed record CommandOperation : OrderedOperation
     /// <summary>Unless its request needs no context, its result has the key's committed <see cref="OperationResult.Seen"/>.</summary>
     internal bool IsBarrier => Request.Name == "exists";
 
-    /// <summary>A read whose reply is usually the whole string.</summary>
-    internal bool ReturnsString => Request.Name is "get" or "item.fetch" or "item.peek";
+    /// <summary>Refuses a read that would return a large string. Loading that now would be wasted, and no budget would bound it.</summary>
+    /// <remarks>The reader asks again when it has memory for the value.</remarks>
+    internal KvError? RefusalForSizeIn(IStoreReader store, StoreKey key) =>
+        Request.Name is "get" or "item.fetch" or "item.peek" && store.ObjectBytesOf(key) is > ReadBytesMax and var bytes
+            ? RequestErrors.ObjectTooLarge(bytes, ReadBytesMax)
+            : null;
+
+    /// <summary>The result, or the refusal of a read whose reply passes <see cref="ReadBytesMax"/>.</summary>
+    internal KvResult<OperationResult> Bounded(OperationResult result) =>
+        IsRead && (result.Reply.Length > ReadBytesMax || RedisException.IsAboutSize(new Reply(result.Reply)))
+            ? RequestErrors.ObjectTooLarge(Math.Max(result.Reply.Length, ReadBytesMax + 1), ReadBytesMax)
+            : result;
 
     /// <summary>The cheapest read that waits for the key's earlier writes, and for its intent.</summary>
     internal static CommandOperation BarrierOf(ReadOnlyMemory<byte> name) => new(["exists"u8.ToArray(), name.ToArray()], IsResp3: false);

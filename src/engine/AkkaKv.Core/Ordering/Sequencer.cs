@@ -1,5 +1,4 @@
 using AkkaKv.Api;
-using AkkaKv.Commands.Protocol;
 using AkkaKv.Core.Holds;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Operations;
@@ -139,11 +138,9 @@ internal sealed class Sequencer(PartitionView view, Election election)
             context.Count(Counter.ShedRequests);
             Answer(context, request, NodeErrors.Busy(context.Self.Node.Name));
         }
-        else if (request.Operation is CommandOperation { ReturnsString: true }
-            && context.Store.ObjectBytesOf(request.Key) is > CommandOperation.ReadBytesMax and var bytes)
+        else if ((request.Operation as CommandOperation)?.RefusalForSizeIn(context.Store, request.Key) is { } tooLarge)
         {
-            // The reader asks again when it has memory for the value. Loading it now would be wasted, and no budget would bound that.
-            Answer(context, request, RequestErrors.ObjectTooLarge(bytes, CommandOperation.ReadBytesMax));
+            Answer(context, request, tooLarge);
         }
         else
         {
@@ -276,9 +273,8 @@ internal sealed class Sequencer(PartitionView view, Election election)
     public void Answer(IActorContext context, OrderRequest request, KvResult<OperationResult> result)
     {
         UnderWay--;
-        if (request.Operation is CommandOperation { IsRead: true } && result.ValueOrDefault is { Reply: var reply }
-            && (reply.Length > CommandOperation.ReadBytesMax || RedisException.IsAboutSize(new Reply(reply))))
-            result = RequestErrors.ObjectTooLarge(Math.Max(reply.Length, CommandOperation.ReadBytesMax + 1), CommandOperation.ReadBytesMax);
+        if (request.Operation is CommandOperation command && result.ValueOrDefault is { } done)
+            result = command.Bounded(done);
         Respond(context, request, result);
     }
 

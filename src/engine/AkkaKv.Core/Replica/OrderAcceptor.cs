@@ -74,10 +74,13 @@ internal sealed class OrderAcceptor(
 
     /// <summary>The object with which a read in this term would be granted, if that takes no wait; else null.</summary>
     public SiblingSet? Peek(IActorContext context, StoreKey key, ulong term, long epoch) =>
-        TermOfCopy(key, epoch) == term && unread.IsAtRest(key) && ReadAtOnce(context, key) is { } set
+        TermOfCopy(key, epoch) == term && unread.IsAtRest(key) && ReadAtOnce(context, key, mayOpen: false) is { } set
         && OrderBallot.TermOf(set.Ballot) <= term
             ? set
             : null;
+
+    /// <summary>The durable object if it is in memory; else null. Opening a paged one reads pages.</summary>
+    public SiblingSet? ReadDurable(IActorContext context, StoreKey key) => ReadAtOnce(context, key, mayOpen: true);
 
     /// <summary>True when the index shows that <see cref="Peek"/> would find this small object.</summary>
     /// <remarks>An expired payload may be freed within a version. So a large one, which a write only names, must be read.</remarks>
@@ -209,11 +212,16 @@ internal sealed class OrderAcceptor(
         });
     }
 
-    private SiblingSet? ReadAtOnce(IActorContext context, StoreKey key) =>
-        !context.Store.TryRead(key, out ReadOnlyMemory<byte> stored) ? pages.EditedOf(context, key)
-        : (!ObjectHead.NeedsPages(stored) || pages.IsOpen(key)) && !pages.IsDamaged(key)
-            ? PageStore.Examine<SiblingSet?>(context, key, stored, static own => own, null)
-            : null;
+    private SiblingSet? ReadAtOnce(IActorContext context, StoreKey key, bool mayOpen)
+    {
+        bool isRead = context.Store.TryRead(key, out ReadOnlyMemory<byte> stored);
+        if (!isRead && pages.EditedOf(context, key) is { } edited)
+            return edited;
+        return (isRead || context.Store.TryReadCached(key, out stored))
+            && (mayOpen || !ObjectHead.NeedsPages(stored) || pages.IsOpen(key)) && !pages.IsDamaged(key)
+                ? PageStore.Examine<SiblingSet?>(context, key, stored, static own => own, null)
+                : null;
+    }
 
     // An owner that has lost data may have lost an intent.
     private ulong IntentFilterOf(IActorContext context, StoreKey promise) =>

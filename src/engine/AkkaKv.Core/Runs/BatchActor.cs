@@ -69,8 +69,9 @@ internal sealed class BatchActor(LoopPartitions partitions) : Actor
     {
         var copies = new KeyCopy[read.Keys.Length];
         context.Store.Prefetch<CopyQuery>(read.Keys, static query => query.Key);
+        var own = new OwnCopies(partitions, read.Epoch);
         for (int at = 0; at < copies.Length; at++)
-            copies[at] = OwnCopies.Read(context, partitions, read.Keys[at], read.Epoch);
+            copies[at] = own.Read(context, read.Keys[at]);
         context.Send(read.ReplyTo, new CopiesResponse(context.Self.Node, read.Ticket, partitions.Loops, copies));
     }
 

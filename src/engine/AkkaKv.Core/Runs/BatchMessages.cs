@@ -1,4 +1,5 @@
 using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Operations;
 using AkkaKv.Core.Ordering;
 
 namespace AkkaKv.Core.Runs;
@@ -18,13 +19,21 @@ public sealed record BatchResponse(ulong Ticket, int Taken) : Message;
 public sealed record BatchDecided(ulong Ticket, int Count) : Message;
 
 /// <param name="WithObject">False when the version is enough.</param>
-public readonly record struct CopyQuery(StoreKey Key, bool WithObject);
+public readonly record struct CopyQuery(StoreKey Key, bool WithObject)
+{
+    /// <summary>Runs on a large value, which does not travel. Only the reader's own node gets it; else null.</summary>
+    internal CommandOperation? Read { get; init; }
+}
 
 /// <summary>What an owner holds of a key.</summary>
 /// <param name="Term">The term that it has promised; 0 when its copy proves nothing.</param>
 /// <param name="Leads">It is the primary of that term, and no pipelined command of the key waits there.</param>
 /// <param name="Object">Empty unless it was asked for, is small, and was in memory.</param>
-public readonly record struct KeyCopy(uint Term, bool Leads, ulong Version, ReadOnlyMemory<byte> Object);
+public readonly record struct KeyCopy(uint Term, bool Leads, ulong Version, ReadOnlyMemory<byte> Object)
+{
+    /// <summary>Null unless the <see cref="CopyQuery.Read"/> has run.</summary>
+    internal OwnAnswer? Answer { get; init; }
+}
 
 /// <summary>The reads of one turn for one event loop of an owner. Answered by <see cref="CopiesResponse"/>.</summary>
 /// <param name="Epoch">The epoch of the ring by which the sender chose this owner.</param>

@@ -58,6 +58,9 @@ internal record struct Step(StoreKey Key, OrderedOperation Operation)
 
     public ReadOnlyMemory<byte> Object { get; set; }
 
+    /// <summary>Takes the place of a large object; null for none.</summary>
+    public OwnAnswer? Answer { get; set; }
+
     /// <summary>The copies do not prove its result.</summary>
     public bool IsDoubtful { get; set; }
 

@@ -28,6 +28,9 @@ internal sealed class RunReads(RouteTable routes, LoopPartitions partitions, Gat
 {
     private const int BatchKeysMax = 256;
 
+    // The keys of an atomic run share the places of the gate, which bound the memory of large replies.
+    private const int AtomicAnswersMax = 4;
+
     private static readonly ReadsDue Due = new();
     private static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan RepairPause = TimeSpan.FromMilliseconds(1);
@@ -37,6 +40,7 @@ internal sealed class RunReads(RouteTable routes, LoopPartitions partitions, Gat
     private readonly List<Batch> _sent = [];
     private readonly Stack<Batch> _free = new();
     private CommandRun? _commands;
+    private OwnCopies _own;
     private Peer? _self;
     private ulong _lastTicket;
     private TimeSpan _repairsAt;
@@ -47,6 +51,7 @@ internal sealed class RunReads(RouteTable routes, LoopPartitions partitions, Gat
     {
         (_self ??= routes.PeerOf(context.Self.Node)).Loops = partitions.Loops;
         (run.TriesCopies, run.HasOnePrimary) = (false, run.Steps.Length <= BatchKeysMax);
+        _own = new OwnCopies(partitions, routes.Ring.Epoch);
         foreach (ref Step step in run.Steps)
             run.HasOnePrimary &= step.Route!.SharesLoopWith(run.Steps[0].Route!);
         context.Store.Prefetch<Step>(run.Steps[..Math.Min(run.Steps.Length, BatchKeysMax)], static step => step.Key, withObjects: true);
@@ -95,7 +100,7 @@ internal sealed class RunReads(RouteTable routes, LoopPartitions partitions, Gat
         }
     }
 
-    // Pages and intents need the primary.
+    // An intent needs the primary. So do pages that this node could not read.
     private static bool CanAnswer(ReadOnlyMemory<byte> stored, out SiblingSet set) =>
         SiblingSetCodec.TryDecode(stored, out set) && set.Intent.IsEmpty && stored.Span is [] or [<= SiblingSetCodec.FormatWithOrder, ..];
 
@@ -103,14 +108,18 @@ internal sealed class RunReads(RouteTable routes, LoopPartitions partitions, Gat
     // ballot at another owner, which would undo it. Only all owners together rule that out. Source: Ongaro and Ousterhout 2014, figure 8.
     private static bool NeedsAllOwners(Run run, in Step step)
     {
-        if (!run.IsLinearizable || step.Object.IsEmpty)
+        if (!run.IsLinearizable || (step.Object.IsEmpty && step.Answer is null))
             return false;
-        if (!SiblingSetCodec.TryReadLone(step.Object, out _, out _, out ulong ballot))
+        ulong ballot = step.Answer?.Ballot ?? 0;
+        if (step.Answer is null && !SiblingSetCodec.TryReadLone(step.Object, out _, out _, out ballot))
             ballot = ObjectHead.TryDecode(step.Object, out ObjectHead head) ? head.Seen.CounterOf(OrderBallot.Writer) : 0;
         return ballot != 0 && OrderBallot.TermOf(ballot) != step.Route!.Term;
     }
 
-    private static bool LacksObject(in Step step) => step.Object.IsEmpty && step.Version != VersionHash.Absent;
+    private static bool LacksObject(in Step step) => step.Object.IsEmpty && step.Answer is null && step.Version != VersionHash.Absent;
+
+    private static bool WantsAnswer(Run run, in Step step) => step.Answer is null
+        && (step.Object.IsEmpty || ObjectHead.NeedsPages(step.Object)) && (!run.IsAtomic || run.Steps.Length <= AtomicAnswersMax);
 
     private void AskNextRound(IActorContext context, Run run)
     {
@@ -181,12 +190,16 @@ internal sealed class RunReads(RouteTable routes, LoopPartitions partitions, Gat
 
     private void Ask(IActorContext context, Run run, int index, Peer peer, bool withObject)
     {
-        PrimaryRoute route = run.Steps[index].Route!;
-        var query = new CopyQuery(run.Steps[index].Key, withObject);
+        ref Step step = ref run.Steps[index];
+        PrimaryRoute route = step.Route!;
+        var query = new CopyQuery(step.Key, withObject && step.Answer is null)
+        {
+            Read = peer == _self && WantsAnswer(run, step) ? (CommandOperation)step.Operation : null,
+        };
         int loop = peer == route.Peer ? route.Loop : route.Partition % peer.Loops;
         if (peer == _self && (ulong)loop == context.Self.Number)
         {
-            Count(context, run, index, peer, OwnCopies.Read(context, partitions, query, routes.Ring.Epoch));
+            Count(context, run, index, peer, _own.Read(context, query));
             return;
         }
 
@@ -217,6 +230,7 @@ internal sealed class RunReads(RouteTable routes, LoopPartitions partitions, Gat
     {
         Batch batch = _sent[place];
         _sent.RemoveAt(place);
+        _own = new OwnCopies(partitions, routes.Ring.Epoch);
         for (int at = 0; at < batch.Steps.Count; at++)
         {
             (Run run, int index) = batch.Steps[at];
@@ -245,6 +259,7 @@ internal sealed class RunReads(RouteTable routes, LoopPartitions partitions, Gat
 
         if (!copy.Object.IsEmpty)
             step.Object = copy.Object;
+        step.Answer ??= copy.Answer;
     }
 
     private void Continue(IActorContext context, Run run)
@@ -270,6 +285,18 @@ internal sealed class RunReads(RouteTable routes, LoopPartitions partitions, Gat
         for (int at = 0; at < run.Steps.Length && !run.Steps[at].IsDoubtful; at++)
         {
             ref Step step = ref run.Steps[at];
+            if (step.Answer?.Result is { } answer)
+            {
+                if (answer.Error is { } tooLarge)
+                {
+                    run.Fail(context, at, tooLarge);
+                    return;
+                }
+
+                run.Finish(at, answer);
+                continue;
+            }
+
             if (LacksObject(step))
             {
                 // The object is large or cold. A quorum read finds it as well, unless it needs the primary's order.

@@ -73,7 +73,7 @@ internal sealed class CommandView(DotView root) : IStoredEntries
 
     public static Item ItemOf(DotView slot)
     {
-        if (JsonString.TryUnquote(Scalars.OnlyOf(slot).Span) is { } text)
+        if (JsonString.TryUnquote(Scalars.OnlyOf(slot).Span, out ReadOnlySpan<byte> text))
             return new Item(BinaryText.Decode(text));
         Item item = TypeOf(slot) is (Part.Counter, var counter)
             ? CounterOf(counter)

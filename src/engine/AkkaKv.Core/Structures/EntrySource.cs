@@ -57,6 +57,30 @@ internal sealed class EntrySource(CollectionType type, DotView container, long b
         _ => _stored.From(rank).Select(MemberOf),
     };
 
+    // A malformed name, which only a faulty peer sends, is a foreign one. So its container is no collection.
+    public bool TryVisit(int rank, int count, MemberVisitor visit)
+    {
+        if (type == CollectionType.SortedSet || !_stored.IsFlat || ByName.FlatFrom(rank) is not { } children)
+            return false;
+        for (int left = Math.Min(count, Count - rank); left > 0; left--)
+        {
+            ReadOnlySpan<byte> name = children.Name, value = default;
+            if (type != CollectionType.Set)
+            {
+                value = JsonString.TryUnquote(Scalars.OnlyOf(children.Entry, children.SlotBytes).Span, out ReadOnlySpan<byte> text)
+                    ? BinaryText.View(text)
+                    : CommandView.ItemOf(container[name]).Value;
+            }
+
+            ReadBytes += children.SlotBytes + value.Length;
+            visit(type == CollectionType.List ? default : BinaryText.View(name), value);
+            if (left > 1)
+                children.Advance();
+        }
+
+        return true;
+    }
+
     // Pops that wait together read neighbours. From the second one on they share a search.
     private IEnumerable<Member> NamedFrom(int rank)
     {

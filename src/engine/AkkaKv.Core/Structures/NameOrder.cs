@@ -46,6 +46,11 @@ internal sealed class NameOrder : IChildOrder
         ? _runs.Cast<StoredOrder.Run>().Zip(Split(start), Split(end)).Select(static one => one.First.Slice(one.Second, one.Third))
         : null;
 
+    /// <summary>For a container that is <see cref="StoredOrder.IsFlat"/>; null for a list with moved elements.</summary>
+    public FlatChildren? FlatFrom(int rank) => _movedAway is null
+        ? new([.. _runs.Cast<StoredOrder.Run>().Zip(Split(rank), static (run, start) => (run.Slice(start, run.Count), run.Name))])
+        : null;
+
     private IEnumerable<Element> Merge(int[] starts)
     {
         var heads = new PriorityQueue<(IChildOrder, IEnumerator<Element>), ReadOnlyMemory<byte>>(_runs.Count, ByBytes);

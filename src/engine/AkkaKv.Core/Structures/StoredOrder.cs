@@ -20,8 +20,8 @@ internal sealed class StoredOrder
 
     public int Count { get; }
 
-    // Each child is one entry, as is usual. Then a rank is an index.
-    private bool IsFlat => Count == _entries.Count;
+    /// <summary>Each child is one entry, as is usual. Then a rank is an index.</summary>
+    public bool IsFlat => Count == _entries.Count;
 
     /// <param name="key">A name with its length, or the start of one.</param>
     /// <param name="orEqual">Also counts the child with this name.</param>
@@ -65,6 +65,9 @@ internal sealed class StoredOrder
     public sealed class Run(StoredOrder children, ReadOnlyMemory<byte> length, int nameBytes) : IChildOrder
     {
         public int Count => children.Count;
+
+        /// <summary>The place of a child's name in the paths of its entries.</summary>
+        public (int Start, int Bytes) Name => (children._entries.Path.Length + length.Length, nameBytes);
 
         public DotView Slice(int start, int end) => children._entries.Slice(children.StartOf(start), children.StartOf(end));
 

@@ -74,6 +74,15 @@ internal readonly struct DotView
         }
     }
 
+    /// <summary>The entries from an index to the end of its page, or of the view.</summary>
+    public ArraySegment<VersionedValue> PageFrom(int index)
+    {
+        if (_page is not null || index == Count)
+            return _page is null ? ArraySegment<VersionedValue>.Empty : new(_page, _pageOffset + index, Count - index);
+        ArraySegment<VersionedValue> leaf = Tree.LeafAt(_start + index, out int first);
+        return leaf[(_start + index - first)..Math.Min(leaf.Count, _start + Count - first)];
+    }
+
     /// <summary>Some of the entries, under the same path.</summary>
     public DotView Slice(int start, int end) =>
         new(Tree, _start + start, end - start, Path, _page is null ? default : PageFrom(start));
@@ -167,15 +176,6 @@ internal readonly struct DotView
         if (count == page.Count && start + count < Count)
             count = IndexOf(prefix.Span, orPrefixed: true) - start;
         return new DotView(Tree, _start + start, count, prefix, page);
-    }
-
-    // The entries from an index to the end of its page, or of the view.
-    private ArraySegment<VersionedValue> PageFrom(int index)
-    {
-        if (_page is not null || index == Count)
-            return _page is null ? ArraySegment<VersionedValue>.Empty : new(_page, _pageOffset + index, Count - index);
-        ArraySegment<VersionedValue> leaf = Tree.LeafAt(_start + index, out int first);
-        return leaf[(_start + index - first)..Math.Min(leaf.Count, _start + Count - first)];
     }
 
     private bool Has(bool isTombstone)

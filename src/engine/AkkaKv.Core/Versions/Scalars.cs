@@ -18,9 +18,11 @@ internal static class Scalars
 
     /// <summary>The scalar of a slot that holds nothing else, as most do; empty for other slots.</summary>
     public static ReadOnlyMemory<byte> OnlyOf(DotView slot) =>
-        slot.Count == 1 && slot.At(0) is var only && only.Path.Span[slot.Path.Length..] is [1, (byte)Part.Register]
-            ? only.Content.Payload
-            : default;
+        slot.Count == 1 ? OnlyOf(slot.At(0), slot.Path.Length) : default;
+
+    /// <summary>The same for the only entry of a slot.</summary>
+    public static ReadOnlyMemory<byte> OnlyOf(VersionedValue only, int slotBytes) =>
+        only.Path.Span[slotBytes..] is [1, (byte)Part.Register] ? only.Content.Payload : default;
 
     /// <summary>The slot's value as a score; null if it has no number. Of concurrent scores the highest counts.</summary>
     public static double? ScoreOf(DotView slot)

@@ -35,6 +35,8 @@ internal sealed class ObjectCache(long bytesMax, bool isForLarge = false)
 
     public bool Has(int number) => Bytes > 0 && SlotOf(number).Holder == number + 1;
 
+    public bool Takes(int recordBytes) => recordBytes <= _recordBytesMax;
+
     public bool TryGet(int number, out ReadOnlyMemory<byte> stored)
     {
         ref Slot slot = ref SlotOf(number);
@@ -48,7 +50,7 @@ internal sealed class ObjectCache(long bytesMax, bool isForLarge = false)
     /// <summary>Considers an object that was read from the log.</summary>
     public void Offer(int number, ReadOnlyMemory<byte> stored, int recordBytes)
     {
-        if (recordBytes > _recordBytesMax)
+        if (!Takes(recordBytes))
             return;
         if (SlotOf(number).Candidate == number + 1)
             Keep(number, stored, recordBytes);

@@ -25,7 +25,7 @@ internal static class MultiKeyCommands
     public static ValueTask<Reply> RunAsync(RedisClient client, KeyCommand command, Request request)
     {
         EntryKey[] keys = [.. command.KeysOf(request).Select(client.KeyOf)];
-        if (keys.Length == 1)
+        if (keys.Length == 1 || (PopCommands.IsMove(request) && keys[0] == keys[1]))
             return client.Node.Router.RunAsync(client.OperationOf(command.Attempts?.Invoke(request).Single() ?? request));
         return new Attempts(client, keys)
         {

@@ -1,4 +1,5 @@
 using AkkaKv.Api;
+using AkkaKv.Commands.Collections;
 using AkkaKv.Commands.Protocol;
 using AkkaKv.Commands.Values;
 using AkkaKv.Redis.Clients;
@@ -31,21 +32,36 @@ internal static class SnapshotReads
     private static async ValueTask<Reply> TryRunAsync(RedisClient client, KeyCommand command, Request request)
     {
         if (command.Run is not null)
-            return await TryReadAsync(client, command.Split(request)) is { } parts ? command.Combine(parts) : Reply.None;
+            return await TryReadAsync(client, command.Split(request), client.Resp) is { } parts ? command.Combine(parts) : Reply.None;
 
-        // Set algebra needs the values themselves.
+        // The other commands need the values themselves. Listing a set takes a fraction of the time of its dump.
         byte[][] names = [.. command.KeysOf(request).Distinct(BytesComparer.Instance)];
-        Reply[]? dumps = await TryReadAsync(client, Array.ConvertAll(names, name => TransactionSteps.DumpRequest(name, DumpedBytesMax)));
+        bool areSets = CombiningCommands.Has(request) && CombiningCommands.TypeOf(request) == CollectionType.Set;
+        Request[] reads = Array.ConvertAll(
+            names, name => areSets ? Request.Of("smembers", name) : TransactionSteps.DumpRequest(name, DumpedBytesMax));
+        Reply[]? dumps = await TryReadAsync(client, reads, resp: default);
         if (dumps is null || Array.Exists(dumps, static dump => dump.IsNull))
             return Reply.None;
         await Task.Yield();
         var states = new Dictionary<byte[], KeyState>(BytesComparer.Instance);
-        foreach ((byte[] name, (StoredValue? value, long now)) in names.Zip(dumps.Select(TransactionSteps.Load)))
+        foreach ((byte[] name, Reply dump) in names.Zip(dumps))
+        {
+            (StoredValue? value, long now) = areSets ? (SetOf(dump), client.Node.Store.Now) : TransactionSteps.Load(dump);
             (states[name] = client.Node.Store.StateOf(value, now)).Resp = client.Resp;
+        }
+
         return command.Apply(name => states[name], request);
     }
 
-    private static async ValueTask<Reply[]?> TryReadAsync(RedisClient client, Request[] requests)
+    private static StoredValue? SetOf(Reply listed)
+    {
+        var present = new Item([]);
+        byte[][] names = listed.Number == 0 ? [] : RequestParser.ReadAll(listed.Bytes)[0].Parts;
+        var members = new ArraySource(Array.ConvertAll(names, name => new Member(name, present)));
+        return StoredValue.Of(new Collection(CollectionType.Set, members), expiresAt: null);
+    }
+
+    private static async ValueTask<Reply[]?> TryReadAsync(RedisClient client, Request[] requests, RespVersion resp)
     {
         (RequestGate gate, string bucket) = (client.Node.Gate, client.Bucket);
         var reads = Array.ConvertAll(requests, static one => new PipelinedCommand(one[1], one.Parts) { Parsed = one });
@@ -55,7 +71,7 @@ internal static class SnapshotReads
             return null;
         try
         {
-            if (!await client.Node.Commands.TryReadAllAsync(bucket, reads, client.Resp.IsThree, client.Options))
+            if (!await client.Node.Commands.TryReadAllAsync(bucket, reads, resp.IsThree, client.Options))
                 return null;
         }
         finally

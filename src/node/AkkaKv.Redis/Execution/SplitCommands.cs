@@ -41,7 +41,7 @@ internal readonly struct SplitCommands(KeyTransaction transaction, string bucket
         _ = command.TimeoutOf(request);
         return await (request.Name switch
         {
-            "lmove" or "blmove" or "rpoplpush" or "brpoplpush" => MoveElementAsync(request),
+            _ when PopCommands.IsMove(request) => MoveElementAsync(request),
             "smove" => MoveMemberAsync(request[1], request[2], request[3]),
             "zrangestore" => transaction.Large.StoreRangeAsync(KeyOf(request[2]), KeyOf(request[1]), request),
             _ when GeoSearch.Is(request) =>

@@ -2,11 +2,12 @@ using AkkaKv.Commands.Protocol;
 
 namespace AkkaKv.Commands.Collections;
 
-/// <summary>A collection that was read whole, from JSON. Each order is sorted at its first use.</summary>
+/// <summary>A collection that was read whole. Each order is sorted at its first use.</summary>
 /// <param name="members">With different names, or the elements of a list.</param>
 internal sealed class ArraySource(Member[] members) : ICollectionSource
 {
     private readonly Sorted?[] _orders = new Sorted?[(int)MemberOrder.Stored + 1];
+    private Dictionary<byte[], Item>? _byName;
 
     public static ArraySource Empty { get; } = new([]);
 
@@ -16,22 +17,33 @@ internal sealed class ArraySource(Member[] members) : ICollectionSource
 
     public long ReadBytes => Bytes;
 
-    public Item? Find(byte[] name) =>
-        Search(MemberOrder.Name, BinaryText.EncodeToUtf8(name)) is >= 0 and var at ? In(MemberOrder.Name).Members[at].Item : null;
+    public Item? Find(byte[] name) => (_byName ??= Index()).GetValueOrDefault(name);
 
-    public int RankOf(MemberOrder order, byte[] key) => Search(order, key) is var at && at < 0 ? ~at : at;
+    public int RankOf(MemberOrder order, byte[] key) =>
+        Array.BinarySearch(In(order).Keys, key, BytesComparer.Instance) is var at && at < 0 ? ~at : at;
 
     public IEnumerable<Member> From(MemberOrder order, int rank) => In(order).Members.Skip(rank);
 
-    private int Search(MemberOrder order, byte[] key) => Array.BinarySearch(In(order).Keys, key, BytesComparer.Instance);
+    private Dictionary<byte[], Item> Index()
+    {
+        var byName = new Dictionary<byte[], Item>(members.Length, BytesComparer.Instance);
+        foreach ((byte[] name, Item item) in members)
+            byName[name] = item;
+        return byName;
+    }
 
     private Sorted In(MemberOrder order) => _orders[(int)order] ??= Sort(order);
 
-    // The sort is stable, so a list keeps its order.
+    // Members mostly arrive sorted. The elements of a list have equal keys, so they count as sorted and keep their order.
     private Sorted Sort(MemberOrder order)
     {
-        Member[] sorted = [.. members.OrderBy(member => SortKey.Of(order, member), BytesComparer.Instance)];
-        return new Sorted(sorted, Array.ConvertAll(sorted, member => SortKey.Of(order, member)));
+        var all = new Sorted([.. members], Array.ConvertAll(members, member => SortKey.Of(order, member)));
+        int ascending = 1;
+        while (ascending < members.Length && all.Keys[ascending - 1].SequenceCompareTo(all.Keys[ascending]) <= 0)
+            ascending++;
+        if (ascending < members.Length)
+            Array.Sort(all.Keys, all.Members, BytesComparer.Instance);
+        return all;
     }
 
     private sealed record Sorted(Member[] Members, byte[][] Keys);

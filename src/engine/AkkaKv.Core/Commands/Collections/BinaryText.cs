@@ -24,6 +24,9 @@ internal static class BinaryText
 
     public static byte[] Decode(ReadOnlySpan<byte> utf8) => Unescaped(utf8) ?? utf8.ToArray();
 
+    /// <summary>As <see cref="Decode(ReadOnlySpan{byte})"/>, without a copy of text.</summary>
+    public static ReadOnlySpan<byte> View(ReadOnlySpan<byte> utf8) => Unescaped(utf8) ?? utf8;
+
     public static byte[] EncodeToUtf8(byte[] bytes) => IsText(bytes) ? bytes : Escaped(bytes);
 
     /// <summary>True when <see cref="EncodeToUtf8"/> gives this text for some bytes.</summary>

@@ -69,6 +69,15 @@ internal sealed class Collection(CollectionType type, ICollectionSource source)
     /// <inheritdoc cref="Sequence.Range"/>
     public IEnumerable<Member> Range(int start, int count, bool isReversed = false) => ByName.Range(start, count, isReversed);
 
+    /// <summary>As <see cref="Range"/>, for a reply that needs only the bytes.</summary>
+    public void Visit(int start, int count, MemberVisitor visit)
+    {
+        if (count <= 0 || (Edits.IsEmpty && Spliced is null && source.TryVisit(start, count, visit)))
+            return;
+        foreach ((byte[] name, Item item) in Range(start, count))
+            visit(name, item.Value);
+    }
+
     /// <summary>Adds or replaces one member, as most commands do. A null removes it.</summary>
     public Collection With(byte[] name, Item? item)
     {

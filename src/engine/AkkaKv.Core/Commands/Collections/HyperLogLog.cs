@@ -21,6 +21,9 @@ internal sealed class HyperLogLog
 
     private readonly byte[] _ranks = new byte[Registers];
 
+    // As in Redis, a dense one never becomes sparse again.
+    private bool _isDense;
+
     /// <returns>Null for other bytes.</returns>
     public static HyperLogLog? Decode(ReadOnlySpan<byte> bytes)
     {
@@ -46,14 +49,17 @@ internal sealed class HyperLogLog
     {
         for (int index = 0; index < Registers; index++)
             Raise(index, other._ranks[index]);
+        _isDense |= other._isDense;
         return this;
     }
 
     public long Estimate()
     {
         var counts = new double[1 << RegisterBits];
-        foreach (byte rank in _ranks)
-            counts[rank]++;
+
+        // Few ranks occur, and counting one is vectorized.
+        for (int rank = 0, left = Registers; left > 0; left -= (int)counts[rank++])
+            counts[rank] = _ranks.AsSpan().Count((byte)rank);
         double sum = Registers * Tau(1 - (counts[RankBits + 1] / Registers));
         for (int rank = RankBits; rank >= 1; rank--)
             sum = (sum + counts[rank]) / 2;
@@ -64,7 +70,7 @@ internal sealed class HyperLogLog
     /// <summary>The last byte of the header marks the cached count as stale.</summary>
     public byte[] Encode()
     {
-        List<byte>? sparse = Sparse();
+        List<byte>? sparse = _isDense ? null : Sparse();
         return [.. "HYLL"u8, sparse is null ? (byte)0 : (byte)1, .. new byte[10], 0x80, .. sparse?.ToArray() ?? Dense()];
     }
 
@@ -110,13 +116,16 @@ internal sealed class HyperLogLog
     // Three bytes hold four registers.
     private bool TryReadDense(ReadOnlySpan<byte> bytes)
     {
-        for (int index = 0; bytes.Length == DenseBytes && index < Registers; index++)
+        if (bytes.Length != DenseBytes)
+            return false;
+        for (Span<byte> ranks = _ranks; bytes is [var low, var middle, var high, ..]; bytes = bytes[3..], ranks = ranks[4..])
         {
-            ReadOnlySpan<byte> group = bytes[(index / 4 * 3)..];
-            _ranks[index] = (byte)(((group[0] | (group[1] << 8) | (group[2] << 16)) >> (index % 4 * RegisterBits)) & 63);
+            int group = low | (middle << 8) | (high << 16);
+            int spread = (group & 0x3F) | ((group << 2) & 0x3F00) | ((group << 4) & 0x3F_0000) | ((group << 6) & 0x3F00_0000);
+            BinaryPrimitives.WriteInt32LittleEndian(ranks, spread);
         }
 
-        return bytes.Length == DenseBytes;
+        return _isDense = true;
     }
 
     private byte[] Dense()
@@ -146,7 +155,7 @@ internal sealed class HyperLogLog
             };
             if (run > Registers - index)
                 return false;
-            _ranks.AsSpan(index, run).Fill((byte)rank);
+            _ranks.AsSpan(index, rank == 0 ? 0 : run).Fill((byte)rank);
             index += run;
             bytes = bytes[length..];
         }

@@ -34,18 +34,26 @@ internal static class JsonString
         return json;
     }
 
-    /// <returns>The UTF-8 of a string; null for other JSON, and for a string with other escapes.</returns>
-    public static byte[]? TryUnquote(ReadOnlySpan<byte> json)
+    /// <param name="text">The UTF-8 of the string. Without escapes it is a part of the JSON.</param>
+    /// <returns>False for other JSON, and for a string with other escapes.</returns>
+    public static bool TryUnquote(ReadOnlySpan<byte> json, out ReadOnlySpan<byte> text)
     {
+        text = default;
         if (json is not [(byte)'"', .. var quoted, (byte)'"'])
-            return null;
+            return false;
         int length = quoted.Length;
         for (ReadOnlySpan<byte> left = quoted; left.IndexOf((byte)'\\') is >= 0 and var at; left = left[(at + 2)..], length--)
         {
             if (at + 1 == left.Length || !Letters.Contains(left[at + 1]))
-                return null;
+                return false;
         }
 
+        text = length == quoted.Length ? quoted : Unescape(quoted, length);
+        return true;
+    }
+
+    private static byte[] Unescape(ReadOnlySpan<byte> quoted, int length)
+    {
         var text = new byte[length];
         Span<byte> rest = text;
         for (int at; (at = quoted.IndexOf((byte)'\\')) >= 0; quoted = quoted[(at + 2)..], rest = rest[(at + 1)..])

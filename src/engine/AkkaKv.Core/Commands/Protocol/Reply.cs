@@ -1,3 +1,4 @@
+using System.Buffers.Text;
 using System.Globalization;
 using System.Text;
 using AkkaKv.Api.Spelling;
@@ -75,8 +76,33 @@ internal readonly struct Reply(ReadOnlyMemory<byte> bytes)
     public static Reply Join(IReadOnlyList<Reply> replies) =>
         replies.Count == 1 ? replies[0] : Filled(new byte[LengthOf(replies)], replies);
 
+    /// <summary>True for exactly one array of one or more bulk strings.</summary>
+    public static bool IsArrayOfBulks(ReadOnlySpan<byte> rest)
+    {
+        int count = TakeLine(ref rest, '*');
+        for (int at = 0; at < count; at++)
+        {
+            int length = TakeLine(ref rest, '$');
+            if (length < 0 || length > rest.Length || !rest[length..].StartsWith(LineEnd.Span))
+                return false;
+            rest = rest[(length + 2)..];
+        }
+
+        return count > 0 && rest.IsEmpty;
+    }
+
     /// <exception cref="RedisException">This reply is an error.</exception>
     public Reply UnlessError() => IsError ? throw RedisException.Of(this) : this;
+
+    /// <returns>Its number; −1 for another line.</returns>
+    private static int TakeLine(ref ReadOnlySpan<byte> rest, char type)
+    {
+        if (rest is not [var first, >= (byte)'0' and <= (byte)'9', ..] || first != type
+            || !Utf8Parser.TryParse(rest[1..], out int number, out int digits) || !rest[(digits + 1)..].StartsWith(LineEnd.Span))
+            return -1;
+        rest = rest[(digits + 3)..];
+        return number;
+    }
 
     private static int LengthOf(IReadOnlyList<Reply> replies)
     {

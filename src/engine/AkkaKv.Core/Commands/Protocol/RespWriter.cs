@@ -15,19 +15,17 @@ internal readonly struct RespWriter(int capacity)
 
     public ReadOnlyMemory<byte> Written => _output.WrittenMemory;
 
-    public void Header(char type, int number)
-    {
-        Append([(byte)type]);
-        number.TryFormat(_output.GetSpan(DigitsMax), out int digits, provider: CultureInfo.InvariantCulture);
-        _output.Advance(digits);
-        Append("\r\n"u8);
-    }
+    public int Length => _output.WrittenCount;
+
+    public void Header(char type, int number) => _output.Advance(WriteLine(_output.GetSpan(FramingBytes), type, number));
 
     public void Bulk(ReadOnlySpan<byte> value)
     {
-        Header('$', value.Length);
-        Append(value);
-        Append("\r\n"u8);
+        Span<byte> free = _output.GetSpan(value.Length + FramingBytes);
+        int start = WriteLine(free, '$', value.Length), end = start + value.Length;
+        value.CopyTo(free[start..]);
+        (free[end], free[end + 1]) = ((byte)'\r', (byte)'\n');
+        _output.Advance(end + 2);
     }
 
     public void Bulk(string text)
@@ -50,5 +48,13 @@ internal readonly struct RespWriter(int capacity)
     {
         bytes.CopyTo(_output.GetSpan(bytes.Length));
         _output.Advance(bytes.Length);
+    }
+
+    /// <returns>Its length.</returns>
+    private static int WriteLine(Span<byte> line, char type, int number)
+    {
+        number.TryFormat(line[1..], out int digits, provider: CultureInfo.InvariantCulture);
+        (line[0], line[digits + 1], line[digits + 2]) = ((byte)type, (byte)'\r', (byte)'\n');
+        return digits + 3;
     }
 }

@@ -26,7 +26,8 @@ internal static class Score
     {
         double.PositiveInfinity => "inf",
         double.NegativeInfinity => "-inf",
-        _ when double.IsInteger(score) && Math.Abs(score) < 1e17 => score.ToString("F0", CultureInfo.InvariantCulture),
+        0 => double.IsNegative(score) ? "-0" : "0",
+        _ when double.IsInteger(score) && Math.Abs(score) < 1e17 => ((long)score).ToString(CultureInfo.InvariantCulture),
         _ => score.ToString("R", CultureInfo.InvariantCulture).Replace('E', 'e'),
     };
 

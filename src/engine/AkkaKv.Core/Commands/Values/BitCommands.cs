@@ -1,4 +1,5 @@
 using System.Numerics;
+using System.Runtime.InteropServices;
 using AkkaKv.Commands.Protocol;
 
 namespace AkkaKv.Commands.Values;
@@ -21,7 +22,9 @@ internal static class BitCommands
             throw new RedisException("ERR bit is not an integer or out of range");
         (int at, int mask) = ((int)(offset / 8), 0x80 >> (int)(offset % 8));
         byte before = EditedString.Read(key.String, at, 1)[0];
-        key.Overwrite(at, [(byte)(request[3][0] == '1' ? before | mask : before & ~mask)]);
+        var after = (byte)(request[3][0] == '1' ? before | mask : before & ~mask);
+        if (after != before || at >= key.String.Length || !key.IsOrdered)
+            key.Overwrite(at, [after]);
         return (before & mask) == 0 ? 0 : 1;
     }
 
@@ -37,7 +40,14 @@ internal static class BitCommands
         (int start, int end) = BitsOf(request, 2, bytes.Length);
         long count = 0;
         for (int at = start / 8; at * 8 < end; at++)
+        {
             count += BitOperations.PopCount(bytes[at] & MaskOf(at, start, end));
+            ReadOnlySpan<ulong> words = MemoryMarshal.Cast<byte, ulong>(WholeBytesAfter(at, bytes, end));
+            foreach (ulong word in words)
+                count += BitOperations.PopCount(word);
+            at += words.Length * sizeof(ulong);
+        }
+
         return count;
     }
 
@@ -54,6 +64,8 @@ internal static class BitCommands
         {
             if (((wanted == 1 ? bytes[at] : ~(uint)bytes[at]) & MaskOf(at, start, end)) is > 0 and var found)
                 return (at * 8) + byte.LeadingZeroCount((byte)found);
+            ReadOnlySpan<byte> whole = WholeBytesAfter(at, bytes, end);
+            at += whole.IndexOfAnyExcept(wanted == 1 ? byte.MinValue : byte.MaxValue) is >= 0 and var other ? other : whole.Length;
         }
 
         // Without the end of a range, the string counts as followed by zeros.
@@ -74,6 +86,10 @@ internal static class BitCommands
         (int start, int count) = StringCommands.RangeOf(first, last, bytes * 8L / unit);
         return (start * unit, (start + count) * unit);
     }
+
+    // The bytes that need no mask.
+    private static ReadOnlySpan<byte> WholeBytesAfter(int at, ReadOnlySpan<byte> bytes, int end) =>
+        bytes[(at + 1)..Math.Max(at + 1, end / 8)];
 
     private static uint MaskOf(int at, int start, int end) =>
         (0xFFu >> Math.Max(0, start - (at * 8))) & (0xFFu << Math.Max(0, (at * 8) + 8 - end));

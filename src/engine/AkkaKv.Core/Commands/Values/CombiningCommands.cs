@@ -83,10 +83,23 @@ internal static class CombiningCommands
         IEnumerable<byte[]> names = request.Name[1] switch
         {
             'u' => sets.SelectMany(static set => set.Names).Distinct(BytesComparer.Instance).Order(BytesComparer.Instance),
-            'i' => sets.MinBy(static set => set.Count)!.Names.Where(name => Array.TrueForAll(sets, set => set[name] is not null)),
-            _ => sets[0].Names.Where(name => sets.Skip(1).All(set => set[name] is null)),
+            'i' => Filter([.. sets.OrderBy(static set => set.Count)], isInOthers: true),
+            _ => Filter(sets, isInOthers: false),
         };
         return names.Select(name => new Scored(name, options?.ScoreOf(name, sets) ?? 0));
+    }
+
+    // The names of the first set that are in all others, or in none.
+    private static IEnumerable<byte[]> Filter(Collection[] sets, bool isInOthers)
+    {
+        foreach ((byte[] name, _) in sets[0].All)
+        {
+            int next = 1;
+            while (next < sets.Length && sets[next][name] is not null == isInOthers)
+                next++;
+            if (next == sets.Length)
+                yield return name;
+        }
     }
 
     private sealed record Options(double[] Weights, string Aggregate = "sum", bool HasScores = false)

@@ -15,8 +15,8 @@ internal static class HashCommands
         KeyCommand.Read("hlen", 2, static (key, _) => HashOf(key).Count),
         KeyCommand.Read("hstrlen", 3, static (key, request) => HashOf(key)[request[2]]?.Value.Length ?? 0),
         KeyCommand.Read("hexists", 3, static (key, request) => HashOf(key)[request[2]] is null ? 0 : 1),
-        KeyCommand.Read("hkeys", 2, static (key, _) => ShowEach(key, static one => one.Name)),
-        KeyCommand.Read("hvals", 2, static (key, _) => ShowEach(key, static one => one.Item.Value)),
+        KeyCommand.Read("hkeys", 2, static (key, _) => Show(key, ('*', 1), static (output, name, _) => output.Bulk(name))),
+        KeyCommand.Read("hvals", 2, static (key, _) => Show(key, ('*', 1), static (output, _, value) => output.Bulk(value))),
         KeyCommand.Write("hset", -4, Set),
         KeyCommand.Write("hmset", -4, Set),
         KeyCommand.Write("hsetnx", 4, static (key, request) => HashOf(key)[request[2]] is null ? Set(key, request) : 0),
@@ -27,18 +27,18 @@ internal static class HashCommands
 
     private static Collection HashOf(KeyState key) => key.As(CollectionType.Hash);
 
-    private static Reply ShowEach(KeyState key, Func<Member, byte[]> textOf)
+    private static Reply Show(KeyState key, (char Type, int Items) header, MemberWriter write)
     {
-        var hash = Walk.Through(key, HashOf(key));
-        return key.Bulks(hash.Count, hash.Members.Select(textOf));
+        Collection hash = HashOf(key);
+        return Walk.Show(key, hash, (0, hash.Count), header, write);
     }
 
-    private static Reply GetAll(KeyState key, Request request)
-    {
-        var hash = Walk.Through(key, HashOf(key));
-        IEnumerable<byte[]> texts = hash.Members.SelectMany(static one => new[] { one.Name, one.Item.Value });
-        return key.Resp.IsThree ? key.Bulks(hash.Count, texts, type: '%') : key.Bulks(2 * hash.Count, texts);
-    }
+    private static Reply GetAll(KeyState key, Request request) =>
+        Show(key, key.Resp.IsThree ? ('%', 1) : ('*', 2), static (output, name, value) =>
+        {
+            output.Bulk(name);
+            output.Bulk(value);
+        });
 
     private static Reply GetSeveral(KeyState key, Request request)
     {

@@ -72,7 +72,10 @@ internal sealed record KeyCommand(string Name, int Arity, Func<KeyState, Request
     /// <summary>True for a command that needs a plain value, which is always read whole.</summary>
     public static bool ReadsString(Request request) => StringNames.Contains(request.Name);
 
-    public bool HasOneKey(Request request) => Run is not null && (Keys.Last > 0 || request.Count == 1 + Keys.Step);
+    /// <summary>True for a request that is one operation of one key.</summary>
+    public bool HasOneKey(Request request) => Run is null
+        ? request.Count == 2 && Name == "pfcount"
+        : Keys.Last > 0 || request.Count == 1 + Keys.Step;
 
     /// <summary>One request for each key.</summary>
     public Request[] Split(Request request)

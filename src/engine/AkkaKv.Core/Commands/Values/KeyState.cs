@@ -193,21 +193,6 @@ internal sealed class KeyState(StoredValue? read, long now, int valueBytesMax)
         return all;
     }
 
-    /// <summary>An array, or an aggregate of another type, within <see cref="ReplyBytesMax"/>.</summary>
-    public Reply Bulks(int count, IEnumerable<byte[]> values, char type = '*')
-    {
-        RequireReplySize((long)count * BulkBytesMin);
-        var output = new RespWriter(2 * BulkBytesMin * count);
-        output.Header(type, count);
-        foreach (byte[] value in values)
-        {
-            RequireReplySize((long)output.Written.Length + value.Length);
-            output.Bulk(value);
-        }
-
-        return new Reply(output.Written);
-    }
-
     /// <summary>Another key with the same limits, for a command that replaces it.</summary>
     public KeyState Unread() =>
         new(read: null, Now, valueBytesMax) { HasRemains = true, HasLargeStructures = HasLargeStructures, Draw = Draw };

@@ -60,9 +60,8 @@ internal static class ListCommands
 
     private static Reply ShowRange(KeyState key, Request request)
     {
-        (int start, int count) = RanksOf(request.Integer(2), request.Integer(3), ListOf(key).Count);
-        var walk = Walk.Through(key, ListOf(key), start, count);
-        return key.Bulks(walk.Count, walk.Members.Select(static element => element.Item.Value));
+        (int Start, int Count) range = RanksOf(request.Integer(2), request.Integer(3), ListOf(key).Count);
+        return Walk.Show(key, ListOf(key), range, ('*', 1), static (output, _, value) => output.Bulk(value));
     }
 
     private static Reply Trim(KeyState key, Request request)

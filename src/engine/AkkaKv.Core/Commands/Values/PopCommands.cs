@@ -18,6 +18,8 @@ internal static class PopCommands
         PopMany("blmpop", 2) with { TimeoutIndex = 1 }, PopMany("bzmpop", 2) with { TimeoutIndex = 1 },
     ];
 
+    public static bool IsMove(Request request) => request.Name is "lmove" or "blmove" or "rpoplpush" or "brpoplpush";
+
     /// <summary>The ends of the lists at which an LMOVE or one of its relatives takes and puts.</summary>
     public static (bool TakesLeft, bool PutsLeft) SidesOf(Request move) =>
         move.Count > 4 ? (IsLeft(move, 3), IsLeft(move, 4)) : (false, true);

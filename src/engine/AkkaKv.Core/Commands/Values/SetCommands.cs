@@ -25,8 +25,8 @@ internal static class SetCommands
 
     private static Reply ShowAll(KeyState key, Request request)
     {
-        var set = Walk.Through(key, SetOf(key));
-        return key.Resp.Set(key.Bulks(set.Count, set.Members.Select(static member => member.Name)));
+        Collection set = SetOf(key);
+        return Walk.Show(key, set, (0, set.Count), (key.Resp.IsThree ? '~' : '*', 1), static (output, name, _) => output.Bulk(name));
     }
 
     // Without a primary, a member that exists is written again, so that it survives a concurrent removal.

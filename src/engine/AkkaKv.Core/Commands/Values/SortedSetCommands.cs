@@ -50,9 +50,23 @@ internal static class SortedSetCommands
     public static bool ShowsScore(Request add) =>
         Enumerable.Range(2, add.Count - 2).Select(add.Keyword).TakeWhile(IsOption).Contains("incr", StringComparer.Ordinal);
 
-    public static Reply Show(KeyState key, IEnumerable<Scored> members, bool hasScores) => hasScores
-        ? key.Pairs(members.Select(member => (Reply.Bulk(member.Name), key.Resp.Double(member.Score))))
-        : key.BoundedArray(members.Select(static member => Reply.Bulk(member.Name)));
+    /// <summary>An array within <see cref="KeyState.ReplyBytesMax"/>. With scores, RESP3 has an array for each member.</summary>
+    public static Reply Show(KeyState key, IEnumerable<Scored> members, bool hasScores)
+    {
+        (var output, long count) = (new RespWriter(capacity: 256), 0);
+        foreach ((byte[] name, double score) in members)
+        {
+            if (hasScores && key.Resp.IsThree)
+                output.Header('*', 2);
+            output.Bulk(name);
+            if (hasScores)
+                output.Append(key.Resp.Double(score).Bytes.Span);
+            key.RequireReplySize(output.Length);
+            count += hasScores && !key.Resp.IsThree ? 2 : 1;
+        }
+
+        return Reply.Join([Reply.Header('*', count), new Reply(output.Written)]);
+    }
 
     /// <summary>Replaces a key of any type, and its expiry.</summary>
     /// <returns>The number of members.</returns>

@@ -25,9 +25,7 @@ internal static class StreamCommands
         for (int at = 4; at < request.Count; at += 2)
             limit = request.Keyword(at) == "count" ? request.Integer(at + 1) : throw RedisException.Syntax;
         var stream = new StreamLog(key);
-        return stream.Exists && limit <= 0
-            ? key.Resp.NullArray
-            : key.BoundedArray(stream.List(first, last, limit, isReversed));
+        return stream.Exists && limit <= 0 ? key.Resp.NullArray : stream.Show(first, last, limit, isReversed);
     }
 
     private static Reply Add(KeyState key, Request request)

@@ -1,4 +1,6 @@
 using System.Globalization;
+using System.Text;
+using System.Text.Unicode;
 using AkkaKv.Commands.Protocol;
 
 namespace AkkaKv.Commands.Values;
@@ -6,11 +8,19 @@ namespace AkkaKv.Commands.Values;
 /// <summary>The id of an entry of a stream is one number: milliseconds in its upper half, and a sequence number in its lower one.</summary>
 internal static class StreamId
 {
+    public const int TextBytesMax = 41;
+
     public static RedisException Invalid => new("ERR Invalid stream ID specified as stream command argument");
 
     public static ulong MillisOf(UInt128 id) => (ulong)(id >> 64);
 
-    public static string Format(UInt128 id) => $"{MillisOf(id)}-{(ulong)id}";
+    public static string Format(UInt128 id) => Encoding.ASCII.GetString(Format(id, stackalloc byte[TextBytesMax]));
+
+    public static ReadOnlySpan<byte> Format(UInt128 id, Span<byte> buffer)
+    {
+        Utf8.TryWrite(buffer, CultureInfo.InvariantCulture, $"{MillisOf(id)}-{(ulong)id}", out int length);
+        return buffer[..length];
+    }
 
     /// <param name="sequence">For a text without one.</param>
     public static UInt128? TryParse(ReadOnlySpan<byte> text, ulong sequence = 0)

@@ -42,9 +42,10 @@ internal sealed class StreamLog
     public IEnumerable<(UInt128 Id, Reply Entry)> Range(UInt128 first, UInt128 last, long limit, bool isReversed = false) =>
         Rows.Range(Entries, first, last, limit, isReversed).Select(static one => (one.Id, EntryOf(one.Id, one.Row)));
 
-    /// <summary>The same as the <see cref="Walk"/> of a command.</summary>
-    public IEnumerable<Reply> List(UInt128 first, UInt128 last, long limit, bool isReversed) =>
-        Rows.Range(Entries, first, last, limit, isReversed, isWalk: true).Select(static one => EntryOf(one.Id, one.Row));
+    /// <summary>The same as the reply of a <see cref="Walk"/>.</summary>
+    public Reply Show(UInt128 first, UInt128 last, long limit, bool isReversed) => isReversed
+        ? Key.BoundedArray(Rows.Range(Entries, first, last, limit, isReversed, isWalk: true).Select(static one => EntryOf(one.Id, one.Row)))
+        : Rows.Show(Entries, first, last, limit, static (output, name, row) => Write(output, StreamRows.IdOf(name[Entries.Length..]), row));
 
     public IEnumerable<(UInt128 Id, Reply Entry)> After(UInt128 id, long limit) =>
         id == UInt128.MaxValue ? [] : Range(id + 1, UInt128.MaxValue, limit);
@@ -92,7 +93,20 @@ internal sealed class StreamLog
         return Rows.Save(reply);
     }
 
-    private static Reply EntryOf(UInt128 id, byte[] row) => RequestParser.ReadAll(row) is [var fields]
-        ? Reply.Array(StreamId.Format(id), Reply.Bulks(fields.Parts))
-        : throw StreamRows.Malformed;
+    private static Reply EntryOf(UInt128 id, byte[] row)
+    {
+        var output = new RespWriter(row.Length + (2 * StreamId.TextBytesMax));
+        Write(output, id, row);
+        return new Reply(output.Written);
+    }
+
+    // A row is its own reply. A client of the HTTP API may have written other bytes, which would break the framing.
+    private static void Write(RespWriter output, UInt128 id, ReadOnlySpan<byte> row)
+    {
+        if (!Reply.IsArrayOfBulks(row))
+            throw StreamRows.Malformed;
+        output.Header('*', 2);
+        output.Bulk(StreamId.Format(id, stackalloc byte[StreamId.TextBytesMax]));
+        output.Append(row);
+    }
 }

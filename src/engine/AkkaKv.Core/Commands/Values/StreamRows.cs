@@ -1,3 +1,5 @@
+using System.Buffers;
+using System.Buffers.Binary;
 using System.Globalization;
 using System.Numerics;
 using System.Text;
@@ -61,12 +63,14 @@ internal sealed class StreamRows(KeyState key)
     public IEnumerable<(UInt128 Id, byte[] Row)> Range(
         string table, UInt128 first, UInt128 last, long limit, bool isReversed = false, bool isWalk = false)
     {
-        (int start, int end) = (RankOf(table + NameOf(first)), RankAfter(table + NameOf(last)));
-        int count = (int)Math.Max(0, Math.Min(end - start, limit));
-        start = isReversed ? end - count : start;
+        (int start, int count) = RanksOf(table, first, last, limit, isReversed);
         return (isWalk ? Walk.Through(key, _members, start, count, isReversed).Members : _members.Range(start, count, isReversed))
             .Select(member => (IdOf(member.Name.AsSpan(table.Length)), member.Item.Value));
     }
+
+    /// <summary>The reply with the rows of a <see cref="Range"/> that ascends.</summary>
+    public Reply Show(string table, UInt128 first, UInt128 last, long limit, MemberWriter write) =>
+        Walk.Show(key, _members, RanksOf(table, first, last, limit, isReversed: false), ('*', 1), write);
 
     /// <summary>So many rows of a table with ids, from an index on. The table must have them.</summary>
     public IEnumerable<(UInt128 Id, byte[] Row)> At(string table, int index, int count) =>
@@ -116,14 +120,24 @@ internal sealed class StreamRows(KeyState key)
 
     private static byte[] BytesOf(string text) => Encoding.Latin1.GetBytes(text);
 
-    public static UInt128 IdOf(ReadOnlySpan<byte> digits) =>
-        digits.Length == IdDigits && UInt128.TryParse(digits, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out UInt128 id)
-            ? id
+    public static UInt128 IdOf(ReadOnlySpan<byte> digits)
+    {
+        Span<byte> id = stackalloc byte[IdDigits / 2];
+        return digits.Length == IdDigits && Convert.FromHexString(digits, id, out _, out _) == OperationStatus.Done
+            ? BinaryPrimitives.ReadUInt128BigEndian(id)
             : throw Malformed;
+    }
 
     // A capped stream loses a block of entries for each block that it gets. Removing them one by one would double the cost of XADD.
     private bool IsTrimmedUnread(int count) => count > 0 && key.Work.TrimsUnread
         && (PieceSteps.IsLong(_members, count) || (count >= StreamTrim.BlockEntries && key.Read?.Size > WorkLimits.UpdatedBytesMax));
+
+    private (int Start, int Count) RanksOf(string table, UInt128 first, UInt128 last, long limit, bool isReversed)
+    {
+        (int start, int end) = (RankOf(table + NameOf(first)), RankAfter(table + NameOf(last)));
+        int count = (int)Math.Max(0, Math.Min(end - start, limit));
+        return (isReversed ? end - count : start, count);
+    }
 
     private int RankOf(string name) => _members.RankOf(BytesOf(name));
 

@@ -12,6 +12,9 @@ internal sealed class WalkWindow(int skipped)
     public int Next { get; set; }
 }
 
+/// <summary>Adds a member to a reply.</summary>
+internal delegate void MemberWriter(RespWriter output, ReadOnlySpan<byte> name, ReadOnlySpan<byte> value);
+
 /// <summary>The members that a command lists or searches in one turn of an event loop. See ADR 113.</summary>
 /// <remarks>A primary refuses to go further. The client's node then runs the command once for each <see cref="WalkWindow"/>.</remarks>
 /// <param name="Start">The lowest rank, also of a reversed walk.</param>
@@ -22,10 +25,30 @@ internal readonly record struct Walk(int Start, int Count, IEnumerable<Member> M
 
     private const int ShortBytesMax = 4 << 20;
 
+    private const int ShownBytesExpectedMax = 64 << 10;
+
     // A long walk keeps its event loop busy, so other clients meet many of its windows.
     private const int WindowShare = 16;
 
-    public static Walk Through(KeyState key, Collection all) => Through(key, all, 0, all.Count);
+    /// <summary>The reply with a range of members in the order of their names, within <see cref="KeyState.ReplyBytesMax"/>.</summary>
+    /// <param name="header">The type of the aggregate, and its items for each member.</param>
+    public static Reply Show(KeyState key, Collection all, (int Start, int Count) range, (char Type, int Items) header, MemberWriter write)
+    {
+        (int skipped, int taken) = PartOf(key, all, range.Count);
+        key.RequireReplySize((long)taken * header.Items * KeyState.BulkBytesMin);
+        if (taken < range.Count && key.Window is null)
+            throw RedisException.NeedsPieces;
+
+        // A stored member has more metadata than its reply has framing, so the buffer rarely grows.
+        var output = new RespWriter((int)Math.Min(all.Bytes * taken / Math.Max(1, all.Count), ShownBytesExpectedMax));
+        output.Header(header.Type, taken * header.Items);
+        all.Visit(range.Start + skipped, taken, (name, value) =>
+        {
+            write(output, name, value);
+            key.RequireReplySize(output.Length);
+        });
+        return new Reply(output.Written);
+    }
 
     /// <summary>A range of ranks. Those of a sorted set are by score.</summary>
     public static Walk Through(KeyState key, Collection all, int start, int count, bool isReversed = false)
