@@ -1,3 +1,5 @@
+using AkkaKv.Api.Structures;
+
 namespace AkkaKv.Api;
 
 /// <summary>One write of <see cref="IKeyValueStore.PutManyAsync"/>.</summary>
@@ -33,8 +35,11 @@ internal static class Batch
     {
         ArgumentNullException.ThrowIfNull(puts);
         return RefusalOf([.. puts.Select(static put => put?.Put is null ? null! : put.Key)], isWrite: true)
-            ?? (puts.Any(static put => put.Put.ContentType == ContentTypes.Update) ? RequestErrors.UpdateInBatch() : null);
+            ?? (puts.All(static put => Takes(put.Put)) ? null : RequestErrors.UpdateInBatch());
     }
+
+    /// <summary>False for an update that tests or pops. The elements that it returns could exceed the memory for a batch.</summary>
+    internal static bool Takes(PutRequest put) => put.ContentType != ContentTypes.Update || !Update.TestsOrPops(put.Value.Span);
 
     internal static KvError? RefusalOf(IReadOnlyList<BatchDelete> deletes)
     {

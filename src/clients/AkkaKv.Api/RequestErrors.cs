@@ -71,9 +71,9 @@ internal static class RequestErrors
         KvErrorCode.InvalidCount,
         $"A batch must have at most {Batch.KeysMax} keys; found {(found is { } keys ? $"{keys}" : "more")}. Send several batches.");
 
-    /// <summary>A batch has no place for the results of an update.</summary>
+    /// <summary>A batch has no memory for the elements that an update reads.</summary>
     internal static KvError UpdateInBatch() =>
-        new(KvErrorCode.InvalidUpdate, "A batch cannot contain an update, because it returns no results. Send each update by itself.");
+        new(KvErrorCode.InvalidUpdate, "A batch cannot contain an update with \"test\" or \"pop\". Send that update by itself.");
 
     /// <summary>A batch writes a key twice.</summary>
     internal static KvError RepeatedKey(int index) => new(

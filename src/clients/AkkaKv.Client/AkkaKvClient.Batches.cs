@@ -55,6 +55,12 @@ public sealed partial class AkkaKvClient
         (call, options) => Combines(options) && Combines(call.Put) ? EntryOf(call) : null,
         KvReader.Put);
 
+    private KeyOperation<BatchPut, WriteReceipt> UpdateOperation() => PutOperation() with
+    {
+        Name = "update",
+        BatchShapeOf = (_, options) => BatchShape("put", options),
+    };
+
     private KeyOperation<BatchDelete, WriteReceipt> DeleteOperation() => new(
         "delete",
         (call, options) => DeleteShape(call.Key, call.Context, options),
@@ -68,7 +74,7 @@ public sealed partial class AkkaKvClient
 
     // A header loses the spaces around it, and copied values must all go to one node.
     private static bool Combines(PutRequest put) => put is { Value.Length: <= CombinedValueBytesMax, WrittenAt: null }
-        && put.ContentType is not ("" or [' ', ..] or [.., ' ']) && !ContentTypes.IsStructured(put.ContentType);
+        && put.ContentType is not ("" or [' ', ..] or [.., ' ']) && put.ContentType != ContentTypes.Structured && Batch.Takes(put);
 
     private byte[]? EntryOf(BatchPut put) => BatchEntries.Of(put, _time.GetUtcNow(), Limits.ValueBytesMax);
 

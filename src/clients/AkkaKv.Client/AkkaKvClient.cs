@@ -27,6 +27,7 @@ public sealed partial class AkkaKvClient : IAkkaKvClient, IKeyScanner, IDisposab
     private readonly RequestSender _sender;
     private readonly CallCombiner<EntryKey, EntrySnapshot> _gets;
     private readonly CallCombiner<BatchPut, WriteReceipt> _puts;
+    private readonly CallCombiner<BatchPut, WriteReceipt> _updates;
     private readonly CallCombiner<BatchDelete, WriteReceipt> _deletes;
 
     /// <summary>Makes a client; opens no connection yet.</summary>
@@ -45,6 +46,7 @@ public sealed partial class AkkaKvClient : IAkkaKvClient, IKeyScanner, IDisposab
         _sender = new RequestSender(options, time, random);
         _gets = new(_sender, options, time, GetOperation());
         _puts = new(_sender, options, time, PutOperation());
+        _updates = new(_sender, options, time, UpdateOperation());
         _deletes = new(_sender, options, time, DeleteOperation());
         Admin = new AdminOverHttp(_sender, options.AttemptTimeout, time);
         Diagnostics = new DiagnosticsOverHttp(_sender.SendAsync, options.AttemptTimeout);
@@ -124,7 +126,8 @@ public sealed partial class AkkaKvClient : IAkkaKvClient, IKeyScanner, IDisposab
         ArgumentNullException.ThrowIfNull(put);
         if ((RefusalOf(put) ?? OrderErrors.RefusalOf(options)) is { } refusal)
             return refusal;
-        return await _puts.SendAsync(key, new BatchPut(key, put), options, cancellationToken).ConfigureAwait(false);
+        CallCombiner<BatchPut, WriteReceipt> calls = put.ContentType == ContentTypes.Update ? _updates : _puts;
+        return await calls.SendAsync(key, new BatchPut(key, put), options, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>

@@ -64,6 +64,12 @@ internal static class BatchWriter
     {
         json.WriteString("tag", receipt.Tag);
         json.WriteNumber("siblingCount", receipt.Siblings);
+        if (!receipt.Results.IsEmpty)
+        {
+            json.WritePropertyName("results");
+            json.WriteRawValue(receipt.Results.Span, skipInputValidation: true);
+        }
+
         Write(json, receipt.Context, receipt.Quorum, QuorumText.OfWrite);
     }
 

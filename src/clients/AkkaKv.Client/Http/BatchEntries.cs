@@ -47,7 +47,7 @@ internal static class BatchEntries
             json.WriteString("expiresAt", exact.UtcDateTime);
         else if (put.ExpiresAt is { } moment)
             json.WriteString("ttl", RequestPath.Milliseconds(moment - now));
-        if (put.LastWriteWins is { } wins)
+        if (put.LastWriteWins is { } wins && put.ContentType != ContentTypes.Update)
             json.WriteBoolean("lww", wins);
         return End(json);
     }

@@ -4,8 +4,8 @@ using AkkaKv.Client.Sending;
 
 namespace AkkaKv.Client.Http;
 
-/// <summary>The two ways to send a get, a put or a delete, which give the same result: alone, and in a batch.</summary>
-/// <param name="Name">As in the path of its batch.</param>
+/// <summary>The two ways to send a get, a put, an update or a delete, which give the same result: alone, and in a batch.</summary>
+/// <param name="Name">As in its telemetry, and mostly in the path of its batch.</param>
 /// <param name="ShapeOf">The request of one call.</param>
 /// <param name="Read">Reads its response.</param>
 /// <param name="BatchShapeOf">The request of a batch, without its body.</param>

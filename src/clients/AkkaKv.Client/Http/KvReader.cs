@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Net;
+using System.Runtime.InteropServices;
 using System.Text.Json;
 using AkkaKv.Api;
 using AkkaKv.Api.Spelling;
@@ -68,7 +69,10 @@ internal static class KvReader
 
     /// <summary>Reads one result of a batch.</summary>
     public static WriteReceipt Put(JsonElement result) =>
-        new(result.Text("tag"), Context(result), result.GetProperty("siblingCount").GetInt32(), Quorum(result));
+        new(result.Text("tag"), Context(result), result.GetProperty("siblingCount").GetInt32(), Quorum(result))
+        {
+            Results = result.TryGetProperty("results"u8, out JsonElement results) ? JsonMarshal.GetRawUtf8Value(results).ToArray() : null,
+        };
 
     public static KeyList Keys(JsonElement root, string bucket)
     {

@@ -1,5 +1,5 @@
-using System.Text.Json;
 using AkkaKv.Api;
+using AkkaKv.Api.Structures;
 using AkkaKv.Core.Operations;
 using AkkaKv.Core.Versions;
 
@@ -30,7 +30,7 @@ internal static class WritePolicy
         RequestOptions options = write.Request.Options;
         if (options.KeepsSiblings)
             return WriteWay.Plain;
-        if (options.Order == WriteOrder.IfUnchanged || (write.IsUpdate && TestsOrPops(write.Content.Payload.Span)))
+        if (options.Order == WriteOrder.IfUnchanged || (write.IsUpdate && Update.TestsOrPops(write.Content.Payload.Span)))
             return WriteWay.Condition;
 
         // The next command would discard a sibling. Only a copy keeps its own, because a restore must write them all.
@@ -52,29 +52,4 @@ internal static class WritePolicy
 
     private static bool ReplacesOnlyItsRead(ClientWrite write) =>
         write is { Context: not null, IsUpdate: false, ReplacesAll: false, Request.Options.Order: WriteOrder.Concurrent };
-
-    private static bool TestsOrPops(ReadOnlySpan<byte> update)
-    {
-        // Most updates have neither word, and no escape that could spell one.
-        if (update.IndexOf("\"pop\""u8) < 0 && update.IndexOf("\"test\""u8) < 0 && update.IndexOf("\\u00"u8) < 0)
-            return false;
-        var json = new Utf8JsonReader(update);
-        try
-        {
-            int depth = json.Read() && json.TokenType == JsonTokenType.StartArray ? 2 : 3;
-            while (json.Read())
-            {
-                if (json.CurrentDepth == depth && json.TokenType == JsonTokenType.PropertyName && json.ValueTextEquals("op"u8)
-                    && json.Read() && (json.ValueTextEquals("pop"u8) || json.ValueTextEquals("test"u8)))
-                    return true;
-            }
-        }
-        catch (Exception malformed) when (malformed is JsonException or InvalidOperationException)
-        {
-            // The owner names the fault.
-            return false;
-        }
-
-        return false;
-    }
 }
