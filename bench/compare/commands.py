@@ -91,7 +91,7 @@ class Inputs:
             "MSET, 10 keys": WORKLOADS["mset"],
             "script on one key": WORKLOADS["limiter"],
             "script that enqueues": WORKLOADS["enqueue"],
-            "SCAN": ["scan", "0", "count", "100"],
+            "SCAN, 1,000 keys": ["scan", "0", "count", "1000"],
             "PUBLISH": ["publish", "news", value],
         }
         for size, label in (("small", "10"), ("large", "100,000")):

@@ -100,11 +100,33 @@ internal sealed class ListingTally(IndexPart?[] parts, Func<string, int> ownersO
         return Math.Max(parts.Take(owners).Count(static part => part is not null), StrongNames.IsStrong(bucket) ? (owners / 2) + 1 : 0);
     }
 
+    // By key, and then by rank. Owners mostly list the same keys in this order, so that taking them in turn needs no sort.
+    private List<(IndexedKey Key, int Rank)> ClaimsOf(Func<StoreKey, bool> isCovered, Comparison<StoreKey> order)
+    {
+        int longest = parts.Max(static part => part?.Keys.Count) ?? 0;
+        (List<(IndexedKey Key, int Rank)> claims, bool isSorted) = (new(longest * parts.Length), true);
+        for (int at = 0; at < longest; at++)
+        {
+            for (int rank = 0; rank < parts.Length; rank++)
+            {
+                if (parts[rank] is not { Keys: var keys } || at >= keys.Count || !isCovered(keys[at].Key))
+                    continue;
+                isSorted = isSorted && (claims.Count == 0 || Order(claims[^1], (keys[at], rank)) < 0);
+                claims.Add((keys[at], rank));
+            }
+        }
+
+        if (!isSorted)
+            claims.Sort(Order);
+        return claims;
+
+        int Order((IndexedKey Key, int Rank) left, (IndexedKey Key, int Rank) right) =>
+            order(left.Key.Key, right.Key.Key) is not 0 and var sign ? sign : left.Rank - right.Rank;
+    }
+
     private List<IndexedKey> Compare(Func<StoreKey, bool> isCovered, Comparison<StoreKey> order)
     {
-        List<(IndexedKey Key, int Rank)> claims =
-            [.. parts.SelectMany((part, rank) => (part?.Keys ?? []).Where(one => isCovered(one.Key)).Select(one => (one, rank)))];
-        claims.Sort((left, right) => order(left.Key.Key, right.Key.Key) is not 0 and var sign ? sign : left.Rank - right.Rank);
+        List<(IndexedKey Key, int Rank)> claims = ClaimsOf(isCovered, order);
         (List<IndexedKey> keys, string bucket, int owners, int needed) = ([], "", 0, 0);
         for (int at = 0; at < claims.Count;)
         {

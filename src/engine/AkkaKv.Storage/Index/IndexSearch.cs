@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using System.Text;
 using AkkaKv.Api;
 using AkkaKv.Core.Kernel;
@@ -61,7 +62,7 @@ internal sealed class IndexSearch(KeyIndex index, IndexEntries entries, KeyOrder
         bool isSparse = Runs(from, before).Sum(run => Math.Min(run.End - run.Start, ListedIn(run.Leaf))) <= SortedKeysMax;
         List<int> numbers = isSparse ? [.. Listed(from, before).Where(number => entries[number].HashTop >= first)] : [];
         uint last = isSparse ? end : Filter(first, end, from, before, numbers);
-        numbers.Sort((left, right) => entries[left].HashTop.CompareTo(entries[right].HashTop));
+        CollectionsMarshal.AsSpan(numbers.ConvertAll(number => entries[number].HashTop)).Sort(CollectionsMarshal.AsSpan(numbers));
         int fitting = 0;
         for (int weight = 0; fitting < numbers.Count && weight < query.Limit; fitting++)
             weight += WeightOf(numbers[fitting]);

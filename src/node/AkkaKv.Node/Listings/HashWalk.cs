@@ -66,8 +66,13 @@ internal sealed class HashWalk(IndexCalls calls, string? bucket, ulong first, Ac
             ulong? next = at + 1 < listing.Keys.Count ? listing.Keys[at + 1].Key.Hash : listing.NextHash;
             if (next == listing.Keys[at].Key.Hash)
                 continue;
-            sameHash.ForEach(visit);
-            (Cursor, _visited) = (next, _visited + sameHash.Sum(static one => EntryKey.WeightOf(one.Key.Name.Length)));
+            foreach (LiveKey one in sameHash)
+            {
+                visit(one);
+                _visited += EntryKey.WeightOf(one.Key.Name.Length);
+            }
+
+            Cursor = next;
             sameHash.Clear();
             if (_visited >= KeysMax || (IsTimed && isLate))
                 return false;

@@ -53,9 +53,9 @@ internal static class ScanCommands
         KeyQuery query = QueryOf(client, pattern, cursor << CursorShift, (int)Math.Clamp(count, CountMin, KeyQuery.LimitMax));
         await foreach (KeyList page in PagesAsync(client, query))
         {
-            ILookup<bool, byte[]> byUse = NamesOf(client, page.Keys, pattern).ToLookup(used.ContainsKey);
-            byte[][] others = await OfTypeAsync(client, [.. byUse[false]], type);
-            foreach (byte[] name in others.Concat(byUse[true].Where(name => cursor > 0 && Fits(used[name]))))
+            byte[][] names = NamesOf(client, page.Keys, pattern);
+            byte[][] others = await OfTypeAsync(client, Array.FindAll(names, name => !used.ContainsKey(name)), type);
+            foreach (byte[] name in others.Concat(names.Where(name => cursor > 0 && used.TryGetValue(name, out string? own) && Fits(own))))
                 found.Add(Reply.Bulk(name));
             next = (page.NextCursor ?? 0) >> CursorShift;
             if ((count -= page.Keys.Count) <= 0 && next > cursor)

@@ -55,10 +55,11 @@ internal static class SnapshotReads
 
     private static StoredValue? SetOf(Reply listed)
     {
-        var present = new Item([]);
-        byte[][] names = listed.Number == 0 ? [] : RequestParser.ReadAll(listed.Bytes)[0].Parts;
-        var members = new ArraySource(Array.ConvertAll(names, name => new Member(name, present)));
-        return StoredValue.Of(new Collection(CollectionType.Set, members), expiresAt: null);
+        (var members, var present) = (new Member[listed.Number], new Item([]));
+        ReadOnlySpan<byte> rest = listed.Rest.Bytes.Span;
+        foreach (ref Member member in members.AsSpan())
+            member = Reply.TryTakeBulk(ref rest, out var name) ? new(name.ToArray(), present) : throw RedisException.OtherRelease;
+        return StoredValue.Of(new Collection(CollectionType.Set, new ArraySource(members, isByName: true)), expiresAt: null);
     }
 
     private static async ValueTask<Reply[]?> TryReadAsync(RedisClient client, Request[] requests, RespVersion resp)

@@ -4,7 +4,8 @@ namespace AkkaKv.Commands.Collections;
 
 /// <summary>A collection that was read whole. Each order is sorted at its first use.</summary>
 /// <param name="members">With different names, or the elements of a list.</param>
-internal sealed class ArraySource(Member[] members) : ICollectionSource
+/// <param name="isByName">They are in the order of their names.</param>
+internal sealed class ArraySource(Member[] members, bool isByName = false) : ICollectionSource
 {
     private readonly Sorted?[] _orders = new Sorted?[(int)MemberOrder.Stored + 1];
     private Dictionary<byte[], Item>? _byName;
@@ -13,7 +14,7 @@ internal sealed class ArraySource(Member[] members) : ICollectionSource
 
     public int Count => members.Length;
 
-    public long Bytes { get; } = members.Sum(static member => Member.BytesOf(member.Name, member.Item));
+    public long Bytes { get; } = BytesOf(members);
 
     public long ReadBytes => Bytes;
 
@@ -22,7 +23,16 @@ internal sealed class ArraySource(Member[] members) : ICollectionSource
     public int RankOf(MemberOrder order, byte[] key) =>
         Array.BinarySearch(In(order).Keys, key, BytesComparer.Instance) is var at && at < 0 ? ~at : at;
 
-    public IEnumerable<Member> From(MemberOrder order, int rank) => In(order).Members.Skip(rank);
+    public IEnumerable<Member> From(MemberOrder order, int rank) =>
+        new ArraySegment<Member>(isByName && order == MemberOrder.Name ? members : In(order).Members)[Math.Min(rank, Count)..];
+
+    private static long BytesOf(Member[] members)
+    {
+        long bytes = 0;
+        foreach ((byte[] name, Item item) in members)
+            bytes += Member.BytesOf(name, item);
+        return bytes;
+    }
 
     private Dictionary<byte[], Item> Index()
     {

@@ -82,23 +82,32 @@ internal readonly struct Reply(ReadOnlyMemory<byte> bytes)
         int count = TakeLine(ref rest, '*');
         for (int at = 0; at < count; at++)
         {
-            int length = TakeLine(ref rest, '$');
-            if (length < 0 || length > rest.Length || !rest[length..].StartsWith(LineEnd.Span))
+            if (!TryTakeBulk(ref rest, out _))
                 return false;
-            rest = rest[(length + 2)..];
         }
 
         return count > 0 && rest.IsEmpty;
+    }
+
+    /// <summary>Reads the bulk string at the start, and advances past it.</summary>
+    public static bool TryTakeBulk(scoped ref ReadOnlySpan<byte> rest, out ReadOnlySpan<byte> content)
+    {
+        int length = TakeLine(ref rest, '$');
+        bool isWhole = length >= 0 && length <= rest.Length && rest[length..] is [(byte)'\r', (byte)'\n', ..];
+        content = isWhole ? rest[..length] : default;
+        rest = isWhole ? rest[(length + 2)..] : rest;
+        return isWhole;
     }
 
     /// <exception cref="RedisException">This reply is an error.</exception>
     public Reply UnlessError() => IsError ? throw RedisException.Of(this) : this;
 
     /// <returns>Its number; −1 for another line.</returns>
-    private static int TakeLine(ref ReadOnlySpan<byte> rest, char type)
+    private static int TakeLine(scoped ref ReadOnlySpan<byte> rest, char type)
     {
         if (rest is not [var first, >= (byte)'0' and <= (byte)'9', ..] || first != type
-            || !Utf8Parser.TryParse(rest[1..], out int number, out int digits) || !rest[(digits + 1)..].StartsWith(LineEnd.Span))
+            || !Utf8Parser.TryParse(rest[1..], out int number, out int digits)
+            || rest[(digits + 1)..] is not [(byte)'\r', (byte)'\n', ..])
             return -1;
         rest = rest[(digits + 3)..];
         return number;
