@@ -13,6 +13,10 @@ namespace AkkaKv.Cli.Backup;
 internal sealed class RestoreCommand(Terminal terminal, ConnectionFlags connection)
 {
     private readonly Argument<string> _backup = BackupCommand.BackupArgument();
+    private readonly Option<string?> _at = new("--at")
+    {
+        Description = "The last instant of a continuous backup up to this time, such as 2030-01-31T12:00:00Z.", HelpName = "TIME",
+    };
     private readonly Option<string?> _bucket = new("--bucket", "-b") { Description = "Only this bucket. Default: all.", HelpName = "NAME" };
     private readonly Option<bool> _deleteOthers = new("--delete-others") { Description = "Also delete the keys that the backup lacks." };
     private readonly WriteFlags _flags = new(terminal, connection);
@@ -23,13 +27,17 @@ internal sealed class RestoreCommand(Terminal terminal, ConnectionFlags connecti
     public Command Build() => new Verb(
         "restore", "Writes the keys of a backup into a running cluster. Their values replace the present ones.", RunAsync)
     {
-        _backup, _bucket, _deleteOthers, _without, _flags.Resume, _flags.DryRun, _keyFile, _numbers.All,
+        _backup, _at, _bucket, _deleteOthers, _without, _flags.Resume, _flags.DryRun, _keyFile, _numbers.All,
     };
+
+    private static DateTimeOffset TimeOf(string text) => ZonedTimeConverter.Parse(text) ?? throw new UsageException(
+        $"--at must be a time with its zone, such as 2030-01-31T12:00:00Z or \"2030-01-31 13:00+01:00\"; found \"{text}\"");
 
     private async Task<int> RunAsync(ParseResult parse, CancellationToken cancellation)
     {
         RestoreOptions options = _numbers.Read(parse) with
         {
+            At = parse.GetValue(_at) is { } time ? TimeOf(time) : null,
             Bucket = parse.GetValue(_bucket),
             DeleteOthers = parse.GetValue(_deleteOthers),
             DryRun = parse.GetValue(_flags.DryRun),

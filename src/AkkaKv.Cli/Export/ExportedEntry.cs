@@ -119,14 +119,19 @@ internal sealed record ExportedSibling(
 /// <summary>Refuses a time without a zone, which would be read in that of the importing machine.</summary>
 internal sealed partial class ZonedTimeConverter : JsonConverter<DateTimeOffset>
 {
-    public override DateTimeOffset Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
-        reader.TokenType == JsonTokenType.String && Time().Match(reader.GetString()!) is { Success: true } time
+    /// <returns>Null unless the text is a time with its zone.</returns>
+    public static DateTimeOffset? Parse(string text) =>
+        Time().Match(text) is { Success: true } time
         && DateTimeOffset.TryParse(
             time.Result("${day}T${time}") + (time.Groups["offset"].Success ? time.Groups["offset"].Value : "Z"),
             CultureInfo.InvariantCulture,
             out DateTimeOffset instant)
             ? instant
-            : throw new JsonException("A time must be a string with its zone, as in \"2030-01-31T12:00:00Z\".");
+            : null;
+
+    public override DateTimeOffset Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
+        (reader.TokenType == JsonTokenType.String ? Parse(reader.GetString()!) : null)
+            ?? throw new JsonException("A time must be a string with its zone, as in \"2030-01-31T12:00:00Z\".");
 
     public override void Write(Utf8JsonWriter writer, DateTimeOffset value, JsonSerializerOptions options) =>
         writer.WriteStringValue(value);

@@ -142,7 +142,7 @@ internal sealed class Compactor
 
     private bool LacksSpace => IsShort || _planner.IsCramped;
 
-    private bool IsHeld => _scope.Segments.Files.Any(static file => file.IsHeld);
+    private bool WaitsForBackup => _scope.Segments.Files.Any(static file => file.IsHeld) || _space.KeptFiles.Count > 0;
 
     private IEnumerable<CompactionStep> Run()
     {
@@ -163,7 +163,7 @@ internal sealed class Compactor
             // its segment after its writes, and the look may have come between the two.
             if (_sealed > 0 && (IsShort || looked != _log.Engine.BytesWritten || last != _sealed))
             {
-                looked = _pace.IsIdle && !IsHeld ? _log.Engine.BytesWritten : -1;
+                looked = _pace.IsIdle && !WaitsForBackup ? _log.Engine.BytesWritten : -1;
                 last = _sealed;
                 var use = new IReadOnlyDictionary<uint, long>[_loops.Length];
                 var inBacklog = new IReadOnlyDictionary<uint, long>[_loops.Length];
@@ -198,7 +198,7 @@ internal sealed class Compactor
 
             if (Rotation is { HasRewritten: true })
                 continue;
-            _report.Rest(hasDamage: Damaged.Files.Count > 0, IsHeld);
+            _report.Rest(hasDamage: Damaged.Files.Count > 0, WaitsForBackup);
             _isResting = true;
             yield return default;
             _isResting = false;

@@ -1,4 +1,5 @@
 using System.Globalization;
+using AkkaKv.Storage.Backup;
 using AkkaKv.Storage.Disk;
 using AkkaKv.Storage.Log;
 
@@ -81,6 +82,13 @@ internal sealed class DiskSpace(IStoreDisk disk, LogEngine engine, StoreOptions 
     /// Whether an index may be written, which only makes the next opening faster. Safe to call from any thread.
     /// </summary>
     public bool HasSpaceForIndex => _status.Shortage is null && FreeBytes(TemporaryBytes()) >= BytesToResume;
+
+    public KeptSegments Kept { get; } = new(engine, options.Time);
+
+    /// <summary>The files that wait for a follower. There are none once they take more space than is left, so writes come first.</summary>
+    public IReadOnlyList<LogFile> KeptFiles =>
+        Kept.Files() is { Count: > 0 } kept && kept.Sum(static file => file.Bytes) + BytesToResume <= ForCompaction
+            && _status.Shortage is null ? kept : [];
 
     private long BytesToResume => BytesToResumeWith(fileBytes: 0);
 

@@ -15,6 +15,9 @@ public interface INodeStore : IDisposable
     /// <summary>A snapshot of the store's counters. Safe to read from any thread.</summary>
     StoreStatus Status { get; }
 
+    /// <summary>Null when the store has no files.</summary>
+    KeptSegments? Kept => null;
+
     /// <summary>Opens a loop's port. Each loop has one.</summary>
     /// <param name="loop">0 to the number of loops − 1.</param>
     /// <param name="completed">

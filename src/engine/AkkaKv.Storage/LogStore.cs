@@ -91,6 +91,9 @@ public sealed class LogStore : INodeStore
         Encryption = _compactor.Rotation?.Status,
     };
 
+    /// <inheritdoc/>
+    public KeptSegments Kept => _space.Kept;
+
     /// <summary>The part of <see cref="Status"/> that a host without a writer thread reads after each step.</summary>
     public (long BytesWritten, long PendingBytes, long Compactions) Progress =>
         (_log.Engine.BytesWritten, _queue.PendingBytes, _compactor.Status.Runs);

@@ -61,7 +61,7 @@ internal sealed class RunPlanner(OpenedLog log, StoreOptions options, DiskSpace 
         foreach ((uint file, long bytes) in use.SelectMany(loop => loop))
             live[file] = live.GetValueOrDefault(file) + bytes;
         // The copy of a file that a checkpoint holds would take space and free none.
-        HashSet<LogFile> staying = [.. damaged.Files, .. log.Engine.Segments.Files.Where(static file => file.IsHeld)];
+        HashSet<LogFile> staying = [.. damaged.Files, .. space.KeptFiles, .. log.Engine.Segments.Files.Where(static file => file.IsHeld)];
         return
         [
             .. log.Engine.Segments.Files.TakeWhile(file => file.Name.Last <= last)

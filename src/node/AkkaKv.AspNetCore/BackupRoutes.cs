@@ -14,9 +14,13 @@ internal sealed class BackupRoutes(Lazy<IAkkaKvNode> node)
     // A response has several reads of the node, which saves round trips.
     private const int ResponseBytes = 1 << 20;
 
+    private const long FollowerAuditMillis = 3_600_000;
+
     // The files hold all keys, and the hashes of the passwords.
     private static readonly RoutePermissions OfCheckpoints =
         RoutePermissions.Of(Permissions.Operator | Permissions.Read | Permissions.Users);
+
+    private volatile AuditedFollower? _follower;
 
     /// <summary>Adds the routes.</summary>
     public void Map(IEndpointRouteBuilder routes)
@@ -77,12 +81,25 @@ internal sealed class BackupRoutes(Lazy<IAkkaKvNode> node)
             return;
         }
 
-        if (order.Action is BackupAction.Cut or BackupAction.Open)
+        if (order is { Action: BackupAction.Cut, From.Count: > 0 })
+            AuditFollower(context);
+        else if (order.Action is BackupAction.Cut or BackupAction.Open)
             Caller.Of(context).Audit(context, order.Action == BackupAction.Cut ? "pause writes for a backup" : "begin a backup");
         KvResult<BackupReceipt> result = node.Value is IBackupRelay relay
             ? await relay.SendAsync(order, context.RequestAborted)
             : RequestErrors.ChangeRefused("The program has replaced its node by one without backups. Ask another member.");
         await JsonReply.WriteAsync(context, result, PlainJson.Bodies.BackupReceipt);
+    }
+
+    // An entry for each instant would push the changes of members and users out of the audit log within days.
+    private void AuditFollower(HttpContext context)
+    {
+        var caller = Caller.Of(context);
+        var now = new AuditedFollower(caller.Principal?.Name, Caller.SourceOf(context), Environment.TickCount64 / FollowerAuditMillis);
+        if (now == _follower)
+            return;
+        _follower = now;
+        caller.Audit(context, "pause writes for a continuous backup; its further instants of this hour are not logged");
     }
 
     private async Task OpenAsync(HttpContext context)
@@ -125,6 +142,8 @@ internal sealed class BackupRoutes(Lazy<IAkkaKvNode> node)
 
     private static Task ReplyAsync(HttpContext context, KvResult<CheckpointInfo> result) =>
         JsonReply.WriteAsync(context, result, PlainJson.Bodies.CheckpointInfo);
+
+    private sealed record AuditedFollower(string? User, RequestSource Source, long Hour);
 }
 
 /// <summary>A page of a scan.</summary>

@@ -26,6 +26,7 @@ internal sealed record Fixture(string Name, int ManifestFormat, string Features)
         new("two-founders", 1, "structures unfounded"),
         new("format-level-5", 4, "structures renewed prolonged payments"),
         new("level-5-sizes", 4, "structures sizes"),
+        new("continuous-backup", 4, "structures followed"),
     ];
 
     /// <summary>A cluster on its directories. A dead member does not start.</summary>

@@ -106,6 +106,7 @@ public sealed class ReleasedDataTests(ITestOutputHelper output)
     [InlineData("format-level-4", "import", "export.jsonl")]
     [InlineData("level-4-encrypted", "restore", "backups")]
     [InlineData("format-level-5", "restore", "backups")]
+    [InlineData("continuous-backup", "restore", "backups")]
     public Task A_new_cluster_takes_the_backup_and_the_export_of_a_release(string name, string command, string source)
     {
         var fixture = Fixture.Of(name);
@@ -122,6 +123,11 @@ public sealed class ReleasedDataTests(ITestOutputHelper output)
             string[] skipped = fixture.Has("users") && command == "restore" ? ["--skip", "users"] : [];
             await cluster.RunToolAsync(0, [command, files.Of(source), .. keys, .. skipped]);
             await ReleasedData.CheckAndChangeAsync(cluster, fixture);
+            if (!fixture.Has("followed"))
+                return;
+            string time = (await File.ReadAllTextAsync(files.Of("before-the-delete"))).Trim();
+            await cluster.RunToolAsync(0, command, files.Of(source), "--at", time);
+            (await ReleasedData.ReadAsync(cluster, "plain/deleted")).Texts.ShouldBe(["gone"]);
         });
     }
 

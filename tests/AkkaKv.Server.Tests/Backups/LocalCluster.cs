@@ -104,11 +104,14 @@ internal sealed class LocalCluster(FormatLevel formats) : IAsyncDisposable
         await OpenAsync(nodes, limits ?? new KvLimits(), authority: null);
     }
 
-    public Task<CliRun> TryAsync(params string[] arguments) => CliRun.RunAsync(
+    public Task<CliRun> TryAsync(params string[] arguments) => TryAsync(arguments, CancellationToken.None);
+
+    public Task<CliRun> TryAsync(string[] arguments, CancellationToken cancellation) => CliRun.RunAsync(
         [.. arguments, .. Enumerable.Range(0, Math.Min(_urls, Nodes.Count)).SelectMany(node => new[] { "-e", UrlOf(node) })],
         environment: name => _servers[0].Facade.Access is null ? null
             : name switch { "AKKAKV_USER" => "admin", "AKKAKV_PASSWORD" => TestAccess.Password, _ => null },
-        time: TimeProvider.System);
+        time: TimeProvider.System,
+        cancellation: cancellation);
 
     /// <summary>Runs a command that must succeed, and returns both outputs.</summary>
     public async Task<string> RunAsync(params string[] arguments)

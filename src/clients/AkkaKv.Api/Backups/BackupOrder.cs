@@ -31,11 +31,31 @@ internal enum BackupAction
 
     /// <summary>The second stage.</summary>
     Resume,
+
+    /// <summary>Keeps the segments that a follower has yet to copy out of the compaction, for a limited time.</summary>
+    Keep,
+
+    /// <summary>Reports that a follower has added an instant.</summary>
+    ConfirmInstant,
 }
 
 /// <summary>The body of <c>POST /cluster/backup</c>. A confirmation has the time since the backup began, so no clocks must agree.</summary>
 internal sealed record BackupOrder(
-    BackupAction Action, IReadOnlyList<string> Members, string? Id = null, string? File = null, long Offset = 0, long AgeMillis = 0);
+    BackupAction Action, IReadOnlyList<string> Members, string? Id = null, string? File = null, long Offset = 0, long AgeMillis = 0)
+{
+    /// <summary>By member, the first segment that a follower needs; null unless a follower sends the order. See ADR 164.</summary>
+    /// <remarks>For a member that is not listed, a cut has all files, and "keep" only prolongs what the member keeps.</remarks>
+    public IReadOnlyDictionary<string, uint>? From { get; init; }
+}
+
+/// <summary>Where the log of a member ends in a follower's cut.</summary>
+/// <param name="Node">The member.</param>
+/// <param name="Lineage">Changes when the log may no longer continue an earlier copy, or needs other encryption keys.</param>
+/// <param name="PurgeStamp">Changes with each purge.</param>
+/// <param name="Segment">The active segment.</param>
+/// <param name="Offset">The end of its last record.</param>
+/// <param name="MayLackWrites">The member is new, or has lost writes that it had acknowledged.</param>
+internal sealed record LogEnd(string Node, string Lineage, long PurgeStamp, uint Segment, uint Offset, bool MayLackWrites);
 
 /// <summary>The checkpoints that were opened or closed, in the order of the members; or the bytes of a read.</summary>
 /// <remarks>It also says how many members a backup of one instant may leave out.</remarks>
@@ -44,4 +64,7 @@ internal sealed record BackupReceipt(IReadOnlyList<CheckpointInfo> Checkpoints, 
     /// <summary>The wall clock of the node that passes the requests on, in milliseconds since 1970; 0 if it reports none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public long NowMillis { get; init; }
+
+    /// <summary>One for each checkpoint of a follower's cut; else null.</summary>
+    public IReadOnlyList<LogEnd>? Logs { get; init; }
 }

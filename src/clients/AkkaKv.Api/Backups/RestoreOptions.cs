@@ -25,6 +25,9 @@ public enum BackupParts
 /// <summary>What a restore writes.</summary>
 public sealed record RestoreOptions
 {
+    /// <summary>Restores the last instant of a continuous backup up to this time; null for the newest backup or instant.</summary>
+    public DateTimeOffset? At { get; init; }
+
     /// <summary>The only bucket; null for all.</summary>
     public string? Bucket { get; init; }
 
@@ -60,4 +63,8 @@ public sealed record RestoreOptions
 /// <param name="Deleted">The keys that the backup lacks, and that were deleted.</param>
 /// <param name="Users">The cluster has taken the users, roles and tokens.</param>
 /// <param name="Numbers">Versions, fencing tokens and ids continue above those of the backup.</param>
-public sealed record RestoreResult(long Written, long Failed, long Expired, long Deleted, bool Users, bool Numbers);
+public sealed record RestoreResult(long Written, long Failed, long Expired, long Deleted, bool Users, bool Numbers)
+{
+    /// <summary>The time of the instant, if the backup is a continuous one; else null.</summary>
+    public DateTimeOffset? At { get; init; }
+}

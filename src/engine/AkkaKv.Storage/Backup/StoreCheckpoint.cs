@@ -17,10 +17,11 @@ public sealed class StoreCheckpoint : IDisposable
     private const long BlockBytes = 4096;
 
     private readonly IStoreDisk _disk;
-    private readonly IReadOnlyList<LogFile> _log;
     private readonly LogPosition _floor;
     private readonly (string Name, byte[] Content)[] _small;
     private readonly Func<Func<bool>> _pause;
+    private readonly ulong _manifestHash;
+    private IReadOnlyList<LogFile> _log;
     private volatile Func<bool>? _resume;
     private int _isDisposed;
 
@@ -28,12 +29,32 @@ public sealed class StoreCheckpoint : IDisposable
     internal StoreCheckpoint(IStoreDisk disk, Manifest manifest, LogEngine engine, Func<Func<bool>> pause)
     {
         (_disk, _log, _floor, _pause) = (disk, engine.Segments.Hold(), engine.Floor, pause);
+        byte[] manifestBytes = (manifest with { FormatVersion = Manifest.CompactedVersion }).ToBytes();
+        _manifestHash = StableHash.Of(manifestBytes);
         _small =
         [
             (MarkerName, "This directory is part of a backup. Restore it with 'akkakv restore'.\n"u8.ToArray()),
-            (Manifest.FileName, (manifest with { FormatVersion = Manifest.CompactedVersion }).ToBytes()),
+            (Manifest.FileName, manifestBytes),
             (SyncedMark.FileName, SyncedMark.BytesOf(manifest.StoreId, _floor)),
         ];
+    }
+
+    /// <summary>The position after the last record.</summary>
+    public (uint Segment, uint Offset) End => (_floor.Segment, _floor.Offset);
+
+    /// <summary>Changes with the store's id, its writer id and its encryption keys. A copy cannot be continued after that.</summary>
+    public string Lineage => $"{_manifestHash:x16}";
+
+    /// <summary>Changes with each purge of the directory. A copy from before that has bytes that the node has erased.</summary>
+    public long PurgeStamp { get; init; }
+
+    /// <summary>Releases the files that a follower has already. Call it before other threads read the checkpoint.</summary>
+    public void ReleaseBefore(uint segment)
+    {
+        ILookup<bool, LogFile> isNeeded = _log.ToLookup(file => file.Name.First >= segment && !file.Name.IsCompacted);
+        _log = [.. isNeeded[true]];
+        foreach (LogFile file in isNeeded[false])
+            file.Release();
     }
 
     /// <summary>Begins a <see cref="Core.Backups.WritePause"/>. Only the callback that receives the checkpoint may call it.</summary>
@@ -81,9 +102,11 @@ public sealed class StoreCheckpoint : IDisposable
             file.Release();
     }
 
-    // The last segment is mostly zeros, so its copy is a shorter segment: its records, and room for a seal.
-    private long LengthOf(LogFile file) =>
-        file.Name.Id == _floor.Segment ? Math.Min(file.Bytes, ((_floor.Offset / BlockBytes) + 2) * BlockBytes) : file.Bytes;
+    /// <summary>The length of a shortened segment: its records, and room for a seal.</summary>
+    internal static long LengthWith(long recordsEnd) => ((recordsEnd / BlockBytes) + 2) * BlockBytes;
+
+    // The last segment is mostly zeros, so its copy is shorter.
+    private long LengthOf(LogFile file) => file.Name.Id == _floor.Segment ? Math.Min(file.Bytes, LengthWith(_floor.Offset)) : file.Bytes;
 
     // The header of an index has the store's id and a digest of the file's records. The last segment may be sealed by now, but the
     // checkpoint has only a part of it.

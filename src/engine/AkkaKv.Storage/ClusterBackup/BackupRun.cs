@@ -15,12 +15,17 @@ namespace AkkaKv.Backup;
 internal sealed class BackupRun(IBackupCluster cluster, BackupOptions options, ProgressLine progress)
 {
     private const int CutAttemptsMax = 3;
-    private const int RelayedAtOnce = 2;
 
     private static readonly TimeSpan CutPause = TimeSpan.FromSeconds(1);
 
     /// <summary>The last sentence of the error when no copy of one instant is possible.</summary>
     public string Remedy { get; init; } = "With --best-effort the command keeps such a backup.";
+
+    /// <summary>The copy is the base of a continuous backup.</summary>
+    public bool IsBase { get; init; }
+
+    /// <summary>After a copy of one instant: the response to its cut.</summary>
+    public BackupReceipt? Cut { get; private set; }
 
     /// <summary>After a copy: a time that had passed before its cut, by the clocks of both this machine and a node.</summary>
     public DateTimeOffset PassedTime { get; private set; }
@@ -52,12 +57,13 @@ internal sealed class BackupRun(IBackupCluster cluster, BackupOptions options, P
     public async Task<(BackupFolder Backup, BackupCheck Check, BackupResult Result)> CopyAsync(string directory, CancellationToken stop)
     {
         DateTimeOffset startedAt = progress.Time.GetUtcNow();
-        (ClusterStatus status, RingInfo ring) = await SettledClusterAsync(stop);
+        SettledCluster members = await SettledCluster.ReadAsync(cluster, stop);
+        ClusterStatus status = members.Status;
         BackupReceipt probe = (await cluster.SendAsync(new BackupOrder(BackupAction.Probe, []), stop)).Value;
         PassedTime = DateTimeOffset.FromUnixTimeMilliseconds(Math.Min(probe.NowMillis, startedAt.ToUnixTimeMilliseconds()));
-        IReadOnlyList<string> without = LeftOut(status, ring, probe.LeftOutMax);
+        IReadOnlyList<string> without = LeftOut(members, probe.LeftOutMax);
         bool isInstant = Allows(GapOf(without, unfilled: [], probe.LeftOutMax));
-        using var turns = new SemaphoreSlim(RelayedAtOnce);
+        using var turns = new SemaphoreSlim(RelayedCheckpoints.AtOnce);
         NodeDownload[] nodes =
         [
             .. status.Members.Where(member => !without.Contains(member.Name)).Select(member => new NodeDownload(
@@ -71,12 +77,12 @@ internal sealed class BackupRun(IBackupCluster cluster, BackupOptions options, P
             // A slow node's checkpoint may be so much later that it lacks the decisions for the intents in the others.
             if (!isInstant)
                 await Task.WhenAll(nodes.Select(node => node.OpenAsync(stop)));
-            (status, RingInfo later) = await SettledClusterAsync(stop);
-            if (later.Epoch != ring.Epoch)
-                throw MembersChange();
+            status = await members.RequireUnchangedAsync(cluster, stop);
             CheckpointInfo[] checkpoints = Array.ConvertAll(nodes, static node => node.Checkpoint!);
-            var manifest = new BackupManifest(BackupFolder.SettlingFormat, startedAt, status.ClusterId, checkpoints, without);
-            string folder = Path.Combine(new LocalDisk(directory).Directory, BackupFolder.NameOf(startedAt));
+            int format = IsBase ? BackupFolder.ContinuousFormat : BackupFolder.SettlingFormat;
+            var manifest = new BackupManifest(format, startedAt, status.ClusterId, checkpoints, without) { Logs = Cut?.Logs };
+            string name = BackupFolder.NameOf(startedAt) + (IsBase ? BackupFolder.ContinuousSuffix : "");
+            string folder = Path.Combine(new LocalDisk(directory).Directory, name);
             return await WriteAsync(new BackupFolder(folder, manifest, isInstant), nodes, probe.LeftOutMax, stop);
         }
         finally
@@ -85,12 +91,9 @@ internal sealed class BackupRun(IBackupCluster cluster, BackupOptions options, P
         }
     }
 
-    private static AkkaKvException MembersChange() => AkkaKvException.From(new KvError(
-        KvErrorCode.NotReady, "The members are changing, so no backup was made. Retry when 'akkakv cluster status' shows no change."));
-
     /// <summary>Why the copies may lack acknowledged writes; null when they cannot.</summary>
     /// <remarks>A node that has lost writes counts as left out. But the copies of all members have whatever the cluster has.</remarks>
-    private static string? GapOf(IReadOnlyList<string> without, IReadOnlyList<string> unfilled, int leftOutMax)
+    public static string? GapOf(IReadOnlyList<string> without, IReadOnlyList<string> unfilled, int leftOutMax)
     {
         if (without.Count == 0 || without.Count + unfilled.Count <= leftOutMax)
             return null;
@@ -100,10 +103,10 @@ internal sealed class BackupRun(IBackupCluster cluster, BackupOptions options, P
             : $"{gap}, because the lowest W of the cluster and its buckets lets a copy leave out {leftOutMax} members.";
     }
 
-    private IReadOnlyList<string> LeftOut(ClusterStatus status, RingInfo ring, int leftOutMax)
+    private IReadOnlyList<string> LeftOut(SettledCluster members, int leftOutMax)
     {
-        IReadOnlyList<string> without = LeftOutNodes.Of(options.Without, [.. status.Members.Select(static member => member.Name)]);
-        string[] away = [.. without.Union(ring.Members.Where(static member => !member.Reachable).Select(static member => member.Name))];
+        IReadOnlyList<string> without = LeftOutNodes.Of(options.Without, members.Names);
+        string[] away = [.. without.Union(members.Unreachable)];
 
         // If too many are away, the copy still tries them: perhaps only their links to the responding node are cut.
         without = options.WithoutUnreachable && (away.Length <= leftOutMax || !options.RequireInstant) ? away : without;
@@ -115,12 +118,16 @@ internal sealed class BackupRun(IBackupCluster cluster, BackupOptions options, P
     /// <returns>Why the checkpoints are not of one instant; null when they are.</returns>
     private async Task<string?> CutAsync(NodeDownload[] nodes, CancellationToken cancellation)
     {
-        var order = new BackupOrder(BackupAction.Cut, [.. nodes.Select(static node => node.Name)]);
+        var order = new BackupOrder(BackupAction.Cut, [.. nodes.Select(static node => node.Name)])
+        {
+            From = IsBase ? new Dictionary<string, uint>() : null,
+        };
         for (int attempt = 1; ; attempt++)
         {
             if ((await cluster.SendAsync(order, cancellation)).TryGetValue(out BackupReceipt? cut, out KvError? error))
             {
                 await Task.WhenAll(nodes.Select(node => node.ReplaceAsync(cut.Checkpoints.Single(one => one.Node == node.Name))));
+                Cut = cut;
                 return null;
             }
 
@@ -175,13 +182,5 @@ internal sealed class BackupRun(IBackupCluster cluster, BackupOptions options, P
             backup = backup with { Instant = backup.Instant && Allows(GapOf(backup.Manifest.Without, check.Unfilled, leftOutMax)) };
             return true;
         }
-    }
-
-    // While partitions move, a key may reach one node after its checkpoint and leave another before its checkpoint.
-    private async Task<(ClusterStatus Status, RingInfo Ring)> SettledClusterAsync(CancellationToken cancellation)
-    {
-        RingInfo ring = (await cluster.Diagnostics.RingAsync(cancellation)).Value;
-        ClusterStatus status = (await cluster.Admin.StatusAsync(cancellation)).Value;
-        return status.Phase == TopologyPhase.Settled ? (status, ring) : throw MembersChange();
     }
 }

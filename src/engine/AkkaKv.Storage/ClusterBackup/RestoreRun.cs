@@ -20,7 +20,9 @@ internal sealed class RestoreRun(IBackupCluster cluster, RestoreOptions options,
     public async Task<RestoreResult> RunAsync(string path, CancellationToken cancellation)
     {
         var numbers = new NumberRestore(cluster, options, progress) { Preview = options.DryRun ? changes : null };
-        BackupFolder backup = Choose(path);
+        BackupFolder backup = options.At is { } time ? new Timeline(BackupFolder.FindAll(path)).At(time, progress.Announce) : Choose(path);
+        if (backup.IsContinuous)
+            progress.Announce($"restoring the instant {Timeline.TextOf(backup.Manifest.StartedAt)}");
         IReadOnlyList<string> without = LeftOutNodes.Of(options.Without, [.. backup.Manifest.Nodes.Select(static node => node.Node)]);
         Check([.. backup.Manifest.Without.Union(without)]);
         using var reader = new BackupReader(backup, without, KeyFile.ReadAll(options.KeyFiles), progress, cancellation);
@@ -48,13 +50,16 @@ internal sealed class RestoreRun(IBackupCluster cluster, RestoreOptions options,
         if (Restores(BackupParts.Settings))
             await state.RestoreSettingsAsync(options.Bucket, cancellation);
         long failed = sink.Failed + journals.LeftOut.Count + state.Failed;
-        return new RestoreResult(sink.Written, failed, sink.Expired, deleted, users, numbers.Continues);
+        return new RestoreResult(sink.Written, failed, sink.Expired, deleted, users, numbers.Continues)
+        {
+            At = backup.IsContinuous ? backup.Manifest.StartedAt : null,
+        };
     }
 
     // Between a newer backup and a whole one, only the user can choose.
     private BackupFolder Choose(string path)
     {
-        BackupFolder newest = BackupFolder.Find(path);
+        BackupFolder newest = BackupFolder.Find(path).Newest();
         if (newest.Instant)
             return newest;
         if (newest.Folder != path && BackupFolder.In(path).LastOrDefault(static one => one.Instant) is { } whole)

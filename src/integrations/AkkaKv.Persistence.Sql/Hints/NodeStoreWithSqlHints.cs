@@ -12,6 +12,8 @@ internal sealed class NodeStoreWithSqlHints(INodeStore store, SqlHintStore hints
 
     public StoreStatus Status => hints.AddTo(store.Status);
 
+    public KeptSegments? Kept => store.Kept;
+
     public IStorePort OpenPort(int loop, Action<StoreCompletion> completed) => new Port(store.OpenPort(loop, completed), hints);
 
     public bool TryReadFact(string name, out ReadOnlyMemory<byte> value) => store.TryReadFact(name, out value);

@@ -67,7 +67,7 @@ internal static class OperatorOperations
             .Note("`akkakv restore` sends this. It cannot be undone. `nowMillis` must be within 10 minutes of the node's clock.").Fails(409)
             .Takes(Bodies.FloorsOrder, """{"round":5,"counter":10001,"seenMillis":1767225600000,"nowMillis":1767225600000}""");
         api.Add("POST /cluster/backup", "relayBackup", "Pass a step of a backup on to members").Returns(Bodies.BackupReceipt)
-            .Note("`akkakv backup create` sends this. `cut` opens checkpoints of one instant. Only nodes may send `pause` and `resume`.")
+            .Note("`akkakv backup` sends this. `cut` opens checkpoints of one instant. Only nodes may send `pause` and `resume`.")
             .Takes(Bodies.BackupOrder, """{"action":"probe","members":[]}""").Fails(404).Fails(409);
         api.Add("POST /cluster/checkpoints", "openCheckpoint", "Open a checkpoint").Returns(Bodies.CheckpointInfo).Fails(404);
         api.Add("GET /cluster/checkpoints/{id}/{file}/{offset}", "readCheckpoint", "Read a file of a checkpoint").Fails(404)

@@ -59,7 +59,7 @@ internal sealed class Schemas
         nameof(String) => Text(),
         nameof(Boolean) => Flag(),
         nameof(Int32) => Simple("integer", "int32"),
-        nameof(Int64) => Simple("integer", "int64"),
+        nameof(Int64) or nameof(UInt32) => Simple("integer", "int64"),
         nameof(Double) => Simple("number", "double"),
         nameof(Guid) => Text("uuid"),
         nameof(DateTimeOffset) => Text("date-time"),

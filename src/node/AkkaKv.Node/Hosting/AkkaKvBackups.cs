@@ -2,12 +2,13 @@ using AkkaKv.Api;
 using AkkaKv.Api.Backups;
 using AkkaKv.Backup;
 using AkkaKv.Backup.Clusters;
+using AkkaKv.Backup.Following;
 using AkkaKv.Node.Backups;
 
 namespace AkkaKv.Node.Hosting;
 
 /// <summary>Backups and restores of the whole cluster, through a node in this process. No member needs an HTTP port.</summary>
-/// <remarks>They run the code of <c>akkakv backup create</c> and <c>akkakv restore</c>. See docs/operating/backups.md.</remarks>
+/// <remarks>They run the code of <c>akkakv backup</c> and <c>akkakv restore</c>. See docs/operating/backups.md.</remarks>
 public static class AkkaKvBackups
 {
     private static readonly TimeSpan ProgressInterval = TimeSpan.FromSeconds(5);
@@ -27,6 +28,29 @@ public static class AkkaKvBackups
         ArgumentException.ThrowIfNullOrEmpty(directory);
         var run = new BackupRun(ClusterOf(node), options ?? new BackupOptions(), LineOf(progress));
         return Task.Run(() => run.CreateAsync(directory, cancellationToken), cancellationToken);
+    }
+
+    /// <summary>Backs up all members continuously, until it is cancelled. <see cref="RestoreOptions.At"/> restores to a time.</summary>
+    /// <param name="directory">The directory of the backups, on this machine. A later call continues in it.</param>
+    /// <param name="progress">Receives each new base, and the start and the end of each gap.</param>
+    /// <exception cref="AkkaKvException">A member keeps its data in memory. Other failures of the cluster only leave gaps.</exception>
+    /// <exception cref="IOException">An option is invalid, or the directory cannot be used.</exception>
+    public static Task FollowAsync(
+        this IAkkaKvNode node,
+        string directory,
+        FollowOptions? options = null,
+        IProgress<string>? progress = null,
+        CancellationToken cancellationToken = default)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(directory);
+        EmbeddedCluster cluster = ClusterOf(node);
+        return Task.Run(RunAsync, cancellationToken);
+
+        async Task RunAsync()
+        {
+            using var run = new FollowRun(cluster, directory, options ?? new FollowOptions(), LineOf(progress));
+            await run.RunAsync(cancellationToken);
+        }
     }
 
     /// <summary>Writes the keys of a backup into the running cluster. Their values replace the present ones.</summary>

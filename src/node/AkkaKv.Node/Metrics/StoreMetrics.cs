@@ -34,6 +34,7 @@ internal static class StoreMetrics
             "Why it waits: 0 it does not, 1 little garbage, 2 slow commits, 3 a backup, 4 damage, 5 turned off, 6 a failure."),
         new("isCompactionFailing", "store_compaction_failing", "1 from a failed compaction until one succeeds, else 0."),
         new("backupAgeSeconds", "backup_age_seconds", "Time since the last verified backup with this node began."),
+        new("backupLagSeconds", "backup_lag_seconds", "Time since the last instant of a continuous backup with this node."),
         new("encryptionOlderKeys", "store_encryption_older_keys", "Older keys that the log still needs; plain values count as one."),
         new("encryptionBytesLeft", "store_encryption_bytes_left", "Bytes of the files that the key rotation has yet to rewrite."),
         new("isEncryptionFailing", "store_encryption_failing", "1 while the encryption keys cannot be read or changed, else 0."),

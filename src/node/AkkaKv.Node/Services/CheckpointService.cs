@@ -22,9 +22,12 @@ internal sealed class CheckpointService(INodeStore store, TimeProvider clock) : 
     private int _count;
     private volatile BackupProgress? _lastEnded;
 
-    /// <summary>The open checkpoints, and the last one that has ended.</summary>
+    /// <summary>The open checkpoints, and the last one that has ended. Those of a follower's instants are too brief to show.</summary>
     public IReadOnlyList<BackupProgress> Progress() =>
-        [.. _open.Values.Select(static open => open.ProgressAs(BackupState.Running)).Append(_lastEnded).OfType<BackupProgress>()];
+    [
+        .. _open.Values.Where(static open => open.IsWhole).Select(static open => open.ProgressAs(BackupState.Running))
+            .Append(_lastEnded).OfType<BackupProgress>(),
+    ];
 
     public async ValueTask<KvResult<CheckpointInfo>> OpenCheckpointAsync(CancellationToken cancellationToken = default)
     {
@@ -85,17 +88,20 @@ internal sealed class CheckpointService(INodeStore store, TimeProvider clock) : 
     public ValueTask<KvResult<CheckpointInfo>> CloseCheckpointAsync(string id, CancellationToken cancellationToken = default) =>
         new(Task.Run(() => Close(id, BackupState.Closed), CancellationToken.None));
 
-    // Runs even if the caller has stopped waiting, so that the checkpoint expires.
-    public async Task<CheckpointInfo> RegisterAsync(Task<StoreCheckpoint> made, string id)
+    /// <summary>Runs even if the caller has stopped waiting, so that the checkpoint expires.</summary>
+    /// <param name="firstSegment">The first one that a follower needs; null for all files.</param>
+    public async Task<CheckpointInfo> RegisterAsync(Task<StoreCheckpoint> made, string id, uint? firstSegment = null)
     {
         StoreCheckpoint files = await made;
+        if (firstSegment is { } first)
+            files.ReleaseBefore(first);
         var info = new CheckpointInfo(
             id,
             store.Identity.Node,
             store.Status.Keys,
             [.. files.Files().Select(static file => new CheckpointFile(file.Name, file.Bytes, file.Tag))]);
         ITimer expiry = clock.CreateTimer(_ => Close(info.Id, BackupState.Expired), null, IdleMax, Timeout.InfiniteTimeSpan);
-        _open[info.Id] = new OpenCheckpoint(info, files, expiry, clock.GetUtcNow());
+        _open[info.Id] = new OpenCheckpoint(info, files, expiry, clock.GetUtcNow()) { IsWhole = firstSegment is null };
         return info;
     }
 
@@ -103,7 +109,8 @@ internal sealed class CheckpointService(INodeStore store, TimeProvider clock) : 
     {
         if (!_open.TryRemove(id, out OpenCheckpoint? open))
             return Unknown();
-        _lastEnded = open.ProgressAs(end);
+        if (open.IsWhole)
+            _lastEnded = open.ProgressAs(end);
         open.Expiry.Dispose();
         Discard(open.Files);
         return open.Info;
@@ -115,6 +122,8 @@ internal sealed class CheckpointService(INodeStore store, TimeProvider clock) : 
     {
         private readonly ConcurrentDictionary<string, (long End, DateTimeOffset At)> _reads = new(
             Info.Files.Select(file => KeyValuePair.Create(file.Name, (0L, OpenedAt))), StringComparer.Ordinal);
+
+        public required bool IsWhole { get; init; }
 
         public void MarkRead(string file, long end, DateTimeOffset now)
         {

@@ -31,7 +31,9 @@ internal sealed class HealthService(
 
     public SiblingMonitor Siblings { get; } = new(plan, clock);
 
-    public LastBackup LastBackup { get; } = new(store, clock);
+    public LastBackup LastBackup { get; } = new(store, LastBackup.FileName, clock);
+
+    public LastBackup LastInstant { get; } = new(store, LastBackup.InstantFileName, clock);
 
     /// <summary>Makes the report.</summary>
     public async Task<NodeHealth> MakeAsync()
@@ -65,7 +67,7 @@ internal sealed class HealthService(
             reasons.Add($"{FirstReadiness.WhyNoVote(recovery)} {(reasons.Count == 0 ? runtime.PeerProblems : "")}".TrimEnd());
         else if (reasons.Count == 0 && plan.Actors.Votes && await _first.WhyNotAsync(recovery) is { } starting)
             reasons.Add(starting);
-        var facts = StoreFacts.Of(stored, store.Identity, Siblings.CountRefusedKeys(), LastBackup.AgeSeconds);
+        var facts = StoreFacts.Of(stored, store.Identity, Siblings.CountRefusedKeys(), LastBackup.AgeSeconds, LastInstant.AgeSeconds);
         return new NodeHealth(_self.Name, reasons.Count == 0, reasons, facts)
         {
             Warnings = [.. await WarningsAsync(views.FirstOrDefault(), recovery), .. WarningsOf(directory)],

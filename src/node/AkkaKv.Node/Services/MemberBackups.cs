@@ -1,13 +1,17 @@
 using AkkaKv.Api;
 using AkkaKv.Api.Backups;
+using AkkaKv.Core.Node;
 using AkkaKv.Node.Stores;
+using AkkaKv.Storage;
 using AkkaKv.Storage.Backup;
 
 namespace AkkaKv.Node.Services;
 
 /// <summary>Serves the requests of a backup that concern this member, and so its part of a cut. See ADR 106.</summary>
-internal sealed class MemberBackups(CheckpointService checkpoints, LastBackup last, TimeProvider clock)
+internal sealed class MemberBackups(INodeStore store, CheckpointService checkpoints, HealthService health, TimeProvider clock)
 {
+    private const int FollowerIdLengthMax = 64;
+
     private static readonly BackupReceipt Done = new([]);
 
     // The store continues by itself much earlier. This only frees the files of a cut whose coordinator has gone.
@@ -23,8 +27,10 @@ internal sealed class MemberBackups(CheckpointService checkpoints, LastBackup la
         { Action: BackupAction.Close, Id: { } id } => ReceiptOf(await checkpoints.CloseCheckpointAsync(id)),
         { Action: BackupAction.Read, Id: { } id, File: { } file, Offset: >= 0 } => await ReadAsync(id, file, order.Offset),
         { Action: BackupAction.Pause, Id: { } id } => await PauseAsync(id),
-        { Action: BackupAction.Resume, Id: { } id } => await ResumeAsync(id),
-        { Action: BackupAction.Confirm, AgeMillis: >= 0 } => await Task.Run(() => Confirm(order.AgeMillis)),
+        { Action: BackupAction.Resume, Id: { } id } => await ResumeAsync(id, order.From),
+        { Action: BackupAction.Confirm, AgeMillis: >= 0 } => await Task.Run(() => Confirm(health.LastBackup, order.AgeMillis)),
+        { Action: BackupAction.ConfirmInstant, AgeMillis: >= 0 } => await Task.Run(() => Confirm(health.LastInstant, order.AgeMillis)),
+        { Action: BackupAction.Keep, Id: { Length: <= FollowerIdLengthMax } id } => Keep(id, FirstSegmentIn(order.From)),
         _ => new KvError(KvErrorCode.InvalidMetadata, "The request lacks the id or the file of its checkpoint, or has a negative number."),
     };
 
@@ -54,17 +60,42 @@ internal sealed class MemberBackups(CheckpointService checkpoints, LastBackup la
         return Done;
     }
 
-    private async Task<KvResult<BackupReceipt>> ResumeAsync(string id)
+    private async Task<KvResult<BackupReceipt>> ResumeAsync(string id, IReadOnlyDictionary<string, uint>? from)
     {
         if (Volatile.Read(ref _cut) is not { } cut || cut.Id != id || !TryTake(cut))
             return Continued();
         bool hasPaused = cut.Made.Task.IsCompleted;
         StoreCheckpoint files = await cut.Made.Task;
+
+        // During the pause, so that no fact is newer than the checkpoint.
+        LogEnd[]? logs = from is null ? null : [LogOf(files)];
         if (files.ResumeWrites() && hasPaused)
-            return new BackupReceipt([await Task.Run(() => checkpoints.RegisterAsync(cut.Made.Task, id))]);
+        {
+            CheckpointInfo opened = await Task.Run(() => checkpoints.RegisterAsync(cut.Made.Task, id, FirstSegmentIn(from)));
+            return new BackupReceipt([opened]) { Logs = logs };
+        }
+
         checkpoints.Discard(files);
         return Continued();
     }
+
+    private LogEnd LogOf(StoreCheckpoint files) => new(
+        store.Identity.Node,
+        files.Lineage,
+        files.PurgeStamp,
+        files.End.Segment,
+        files.End.Offset,
+        StoredCompleteness.MayLackWrites(name => store.TryReadFact(name, out ReadOnlyMemory<byte> value) ? value : default));
+
+    private uint? FirstSegmentIn(IReadOnlyDictionary<string, uint>? from) =>
+        from?.TryGetValue(store.Identity.Node, out uint first) is true ? first : null;
+
+    private KvResult<BackupReceipt> Keep(string follower, uint? first) => store.Kept?.TryKeep(follower, first) switch
+    {
+        true => Done,
+        false => NodeErrors.AtLimit($"{KeptSegments.FollowersMax} continuous backups"),
+        null => NodeErrors.NoFiles(store.Identity.Node),
+    };
 
     private async Task ExpireAsync(PendingCut cut, StoreCheckpoint files)
     {
@@ -75,7 +106,7 @@ internal sealed class MemberBackups(CheckpointService checkpoints, LastBackup la
 
     private bool TryTake(PendingCut cut) => ReferenceEquals(Interlocked.CompareExchange(ref _cut, null, cut), cut);
 
-    private KvResult<BackupReceipt> Confirm(long ageMillis)
+    private static KvResult<BackupReceipt> Confirm(LastBackup last, long ageMillis)
     {
         try
         {

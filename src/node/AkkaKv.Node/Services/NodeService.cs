@@ -69,7 +69,7 @@ internal abstract class NodeService : IAkkaKvNode, IBucketCounter, IFloorAdmin
         _buckets = new BucketService(this, _gateway, self, plan.Actors.Gateway);
         _checkpoints = new CheckpointService(_store, clock);
         Readiness = new HealthService(runtime, plan, _store, _gateway, _topology, clock);
-        OwnBackups = new MemberBackups(_checkpoints, Readiness.LastBackup, clock);
+        OwnBackups = new MemberBackups(_store, _checkpoints, Readiness, clock);
         Keys = new KeyCalls(this, runtime, _gateway, events);
         _health = new SharedCall<NodeHealth>(Readiness.MakeAsync, pause: TimeSpan.Zero, clock);
     }

@@ -9,8 +9,11 @@ namespace AkkaKv.Node.Services;
 /// <summary>A store's status as text, for /ready and for people.</summary>
 internal static class StoreFacts
 {
+    // A follower that has stopped for so long is taken for removed. Otherwise its alert would never end.
+    private const long BackupLagSecondsMax = 7 * 24 * 3600;
+
     public static IReadOnlyDictionary<string, string> Of(
-        StoreStatus status, StoreIdentity identity, int keysWithTooManySiblings = 0, long? backupAgeSeconds = null)
+        StoreStatus status, StoreIdentity identity, int keysWithTooManySiblings = 0, long? backupAgeSeconds = null, long? lagSeconds = null)
     {
         // A fact without a value is left out.
         var facts = new Dictionary<string, string?>(StringComparer.Ordinal)
@@ -63,6 +66,8 @@ internal static class StoreFacts
             facts["keysWithTooManySiblings"] = Number(keysWithTooManySiblings);
         if (backupAgeSeconds is { } age)
             facts["backupAgeSeconds"] = Number(age);
+        if (lagSeconds is <= BackupLagSecondsMax and { } lag)
+            facts["backupLagSeconds"] = Number(lag);
         if (status.CutBytes > 0)
             facts["cutBytes"] = Number(status.CutBytes);
         facts["prepareFault"] = status.PrepareFault;

@@ -8,8 +8,8 @@ namespace AkkaKv.Node.Stores;
 internal static class DataPermissions
 {
     private static readonly string[] KnownNames =
-        [.. StoreFiles.Names, HintLocation.FileName, LastBackup.FileName, "hints.db*", "shards.db*", "access.json", "audit.log*",
-            "admin.token", "lost+found"];
+        [.. StoreFiles.Names, HintLocation.FileName, LastBackup.FileName, LastBackup.InstantFileName, "hints.db*", "shards.db*",
+            "access.json", "audit.log*", "admin.token", "lost+found"];
 
     /// <summary>Creates a data directory that only its owner can use, unless it exists.</summary>
     public static void CreateDirectory(string directory) => PrivateFiles.CreateDirectory(directory);

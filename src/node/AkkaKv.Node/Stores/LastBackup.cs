@@ -4,16 +4,17 @@ using AkkaKv.Storage.Disk;
 
 namespace AkkaKv.Node.Stores;
 
-/// <summary>When the last verified backup with this node began, by the node's clock. A small file keeps it across restarts.</summary>
-internal sealed class LastBackup(INodeStore store, TimeProvider clock)
+/// <summary>When the last verified backup or instant with this node began, by the node's clock. A file keeps it across restarts.</summary>
+internal sealed class LastBackup(INodeStore store, string fileName, TimeProvider clock)
 {
     public const string FileName = "last-backup";
+    public const string InstantFileName = "last-instant";
 
     private readonly Lock _writing = new();
     private LocalDisk? _disk;
 
     // Unix milliseconds; 0 for none.
-    private long _millis = HasFiles(store) ? Read(Path.Combine(store.Identity.Directory, FileName)) : 0;
+    private long _millis = HasFiles(store) ? Read(Path.Combine(store.Identity.Directory, fileName)) : 0;
 
     /// <summary>Null before the first backup.</summary>
     public long? AgeSeconds => Volatile.Read(ref _millis) is > 0 and var began ? Math.Max(0, NowMillis - began) / 1000 : null;
@@ -30,7 +31,7 @@ internal sealed class LastBackup(INodeStore store, TimeProvider clock)
             Span<byte> bytes = stackalloc byte[sizeof(long)];
             Volatile.Write(ref _millis, NowMillis - ageMillis);
             BinaryPrimitives.WriteInt64LittleEndian(bytes, _millis);
-            WholeFile.Replace(_disk ??= new LocalDisk(store.Identity.Directory), FileName, bytes);
+            WholeFile.Replace(_disk ??= new LocalDisk(store.Identity.Directory), fileName, bytes);
         }
     }
 

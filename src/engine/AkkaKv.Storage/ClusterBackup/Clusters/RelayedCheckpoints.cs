@@ -7,6 +7,9 @@ namespace AkkaKv.Backup.Clusters;
 /// <param name="turns">Shared by all members, because the node that passes the requests on takes only a few at a time.</param>
 internal sealed class RelayedCheckpoints(IBackupRelay relay, string member, SemaphoreSlim turns) : ICheckpoints
 {
+    /// <summary>The number of turns.</summary>
+    public const int AtOnce = 2;
+
     public ValueTask<KvResult<CheckpointInfo>> OpenCheckpointAsync(CancellationToken cancellationToken = default) =>
         SendAsync(new(BackupAction.Open, [member]), static receipt => receipt.Checkpoints[0], cancellationToken);
 

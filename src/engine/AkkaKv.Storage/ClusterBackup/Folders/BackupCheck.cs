@@ -21,19 +21,21 @@ internal sealed class BackupCheck(BackupFolder backup, KeyRing? keys, ProgressLi
     /// <summary>Verifies every checksum, and names each damaged place.</summary>
     public bool AreFilesWhole(CancellationToken cancellation)
     {
-        var damage = new List<StoreDamage>();
+        InstantFile? instants = backup.IsContinuous ? new InstantFile(backup.Folder) : null;
+        BackupFolder files = instants is null ? backup : backup.WithAll(instants);
+        List<StoreDamage> damage = instants?.Damage is { } inInstants ? [inInstants] : [];
         foreach (CheckpointInfo node in backup.Manifest.Nodes)
         {
             cancellation.ThrowIfCancellationRequested();
             progress.Announce($"verifying the copy of {node.Node}");
-            damage.AddRange(backup.DamageOf(node, keys, copy => Inspect(node.Node, copy)));
+            damage.AddRange(files.DamageOf(node, keys, copy => Inspect(node.Node, copy)));
         }
 
         damage.ForEach(place => progress.Announce($"akkakv: {place}"));
         return damage.Count == 0;
     }
 
-    /// <summary>Reads every value as a restore does.</summary>
+    /// <summary>Reads every value as a restore does. For a continuous backup, these are the values of its last instant.</summary>
     /// <exception cref="BackupException">Some cannot be read. Each was named.</exception>
     public async Task DecodeAsync(CancellationToken cancellation)
     {
@@ -43,7 +45,7 @@ internal sealed class BackupCheck(BackupFolder backup, KeyRing? keys, ProgressLi
             return;
         }
 
-        using var reader = new BackupReader(backup, without: [], keys, progress, cancellation);
+        using var reader = new BackupReader(backup.Newest(), without: [], keys, progress, cancellation);
         var check = new EntryCheck(store: null, limits: null, progress);
         await check.RunAsync(reader.Entries(bucket: null), cancellation);
         if (check.Refused > 0)

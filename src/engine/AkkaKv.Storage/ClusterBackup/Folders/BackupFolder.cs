@@ -1,11 +1,14 @@
 using System.Globalization;
 using System.Text.Json;
+using System.Text.Json.Serialization;
 using AkkaKv.Api;
+using AkkaKv.Api.Backups;
 using AkkaKv.Backup.Clusters;
 using AkkaKv.Storage.Backup;
 using AkkaKv.Storage.Disk;
 using AkkaKv.Storage.Encryption;
 using AkkaKv.Storage.Inspection;
+using AkkaKv.Storage.Log;
 
 namespace AkkaKv.Backup.Folders;
 
@@ -13,7 +16,12 @@ namespace AkkaKv.Backup.Folders;
 /// <param name="StartedAt">The backup has every write that was acknowledged before this time.</param>
 /// <param name="Without">The members that the operator left out.</param>
 internal sealed record BackupManifest(
-    int Format, DateTimeOffset StartedAt, string ClusterId, IReadOnlyList<CheckpointInfo> Nodes, IReadOnlyList<string> Without);
+    int Format, DateTimeOffset StartedAt, string ClusterId, IReadOnlyList<CheckpointInfo> Nodes, IReadOnlyList<string> Without)
+{
+    /// <summary>In the base of a continuous backup, the end of each node's log; else null.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<LogEnd>? Logs { get; init; }
+}
 
 /// <summary>One backup: its manifest, and a folder with the files of each node.</summary>
 /// <param name="Instant">It is a state in which the whole cluster was at one moment, with all acknowledged writes.</param>
@@ -24,6 +32,14 @@ internal sealed record BackupFolder(string Folder, BackupManifest Manifest, bool
     /// <summary>Acknowledged transactions may still be intents. Older releases would drop these, so they must refuse the backup.</summary>
     public const int SettlingFormat = 2;
 
+    /// <summary>The base of a continuous backup. Older releases would drop its later records, so they must refuse it.</summary>
+    public const int ContinuousFormat = 3;
+
+    /// <summary>Ends the name of such a backup. So the rules of scheduled backups leave it alone.</summary>
+    public const string ContinuousSuffix = "-follow";
+
+    private const string NameFormat = "yyyyMMdd'T'HHmmss.fff'Z'";
+
     // A file of its own, because older releases refuse a manifest with further fields.
     private const string InstantName = "one-instant.txt";
 
@@ -33,6 +49,12 @@ internal sealed record BackupFolder(string Folder, BackupManifest Manifest, bool
         WriteIndented = true,
     };
 
+    [JsonIgnore]
+    public bool IsContinuous => Manifest.Logs is not null;
+
+    /// <summary>The ends of the logs at one of the instants; null for the files of the manifest.</summary>
+    private IReadOnlyDictionary<string, ulong>? Ends { get; init; }
+
     /// <summary>The backups in a directory, oldest first.</summary>
     /// <exception cref="BackupException">One of them has an invalid manifest.</exception>
     public static IReadOnlyList<BackupFolder> In(string directory) =>
@@ -40,15 +62,19 @@ internal sealed record BackupFolder(string Folder, BackupManifest Manifest, bool
 
     /// <summary>The backup at a path, or the newest one in it.</summary>
     /// <exception cref="BackupException">There is none, or they are of several clusters.</exception>
-    public static BackupFolder Find(string path)
+    public static BackupFolder Find(string path) => FindAll(path).OrderBy(static backup => backup.Newest().Manifest.StartedAt).Last();
+
+    /// <summary>The backup at a path, or those in it.</summary>
+    /// <exception cref="BackupException">There is none, or they are of several clusters.</exception>
+    public static IReadOnlyList<BackupFolder> FindAll(string path)
     {
         if (IsBackup(path))
-            return Read(path);
+            return [Read(path)];
         IReadOnlyList<BackupFolder> backups = Directory.Exists(path) ? In(path) : [];
         return backups.DistinctBy(static backup => ClusterLineage.Of(backup.Manifest.ClusterId)).Count() switch
         {
             0 => throw new BackupException($"{path} holds no complete backup. Give a backup, or the directory of the backups"),
-            1 => backups[^1],
+            1 => backups,
             _ => throw new BackupException($"{path} holds backups of several clusters. Give one of those that 'akkakv backup list' shows"),
         };
     }
@@ -59,7 +85,53 @@ internal sealed record BackupFolder(string Folder, BackupManifest Manifest, bool
         ? Path.Combine(directory, name)
         : throw new BackupException($"'{name}' cannot be the name of a node or a file in a backup");
 
-    public static string NameOf(DateTimeOffset startedAt) => startedAt.ToString("yyyyMMdd'T'HHmmss.fff'Z'", CultureInfo.InvariantCulture);
+    public static string NameOf(DateTimeOffset startedAt) => startedAt.ToString(NameFormat, CultureInfo.InvariantCulture);
+
+    /// <summary>Whether a follower has given a folder this name.</summary>
+    public static bool IsNameOfBase(string name) =>
+        DateTime.TryParseExact(name, $"{NameFormat}'{ContinuousSuffix}'", CultureInfo.InvariantCulture, DateTimeStyles.None, out _);
+
+    public static bool IsBackup(string folder) => File.Exists(Path.Combine(folder, BackupWriter.ManifestName));
+
+    /// <summary>A continuous backup as a backup of one of its instants.</summary>
+    public BackupFolder At(BackupInstant instant) => this with
+    {
+        Manifest = Manifest with
+        {
+            StartedAt = instant.Time,
+            Nodes = [.. Manifest.Nodes.Where(node => instant.Ends.ContainsKey(node.Node))],
+            Without = instant.Without,
+        },
+        Ends = instant.Ends,
+        Instant = true,
+    };
+
+    /// <summary>The last instant of a continuous backup; any other backup as it is.</summary>
+    public BackupFolder Newest() => IsContinuous && new InstantFile(Folder).Instants is [.., var last] ? At(last) : this;
+
+    /// <summary>With all records that any instant uses. It is only for verifying them, because the ends may be of several cuts.</summary>
+    public BackupFolder WithAll(InstantFile instants) => this with { Ends = instants.LastEnds() };
+
+    /// <summary>The files of a node, for reading.</summary>
+    public IStoreDisk CopyOf(CheckpointInfo node)
+    {
+        var files = new ReadOnlyDisk(FolderOf(node));
+        return Ends?.TryGetValue(node.Node, out ulong end) is true
+            ? new ContinuedLog(files, StartOf(node.Node), LogPosition.Unpack(end))
+            : files;
+    }
+
+    /// <summary>The position at which the later records of a continuous backup begin.</summary>
+    public LogPosition StartOf(string node)
+    {
+        LogEnd log = Manifest.Logs!.First(one => one.Node == node);
+        return new LogPosition(log.Segment, log.Offset);
+    }
+
+    /// <summary>The bytes of the records that a follower has added to a node's copy.</summary>
+    public long TailBytesOf(CheckpointInfo node) => IsContinuous && Directory.Exists(FolderOf(node))
+        ? new DirectoryInfo(FolderOf(node)).EnumerateFiles("*" + ContinuedLog.TailExtension).Sum(static file => file.Length)
+        : 0;
 
     public void SaveInstant()
     {
@@ -95,17 +167,17 @@ internal sealed record BackupFolder(string Folder, BackupManifest Manifest, bool
     {
         if (MissingFilesOf(node) is { Count: > 0 } missing)
             return missing;
-        using StoppedStore store = Open(FolderOf(node), keys);
+        using StoppedStore store = Open(node, keys);
         StoreCheck check = store.Check();
         inspect(store);
         return check.Damage;
     }
 
-    private static StoppedStore Open(string directory, KeyRing? keys)
+    private StoppedStore Open(CheckpointInfo node, KeyRing? keys)
     {
         try
         {
-            return StoppedStore.Open(directory, keys);
+            return Ends is null ? StoppedStore.Open(FolderOf(node), keys) : StoppedStore.Open(CopyOf(node), keys);
         }
         catch (StoreOpenException refused)
         {
@@ -113,7 +185,9 @@ internal sealed record BackupFolder(string Folder, BackupManifest Manifest, bool
         }
     }
 
-    private static bool IsBackup(string folder) => File.Exists(Path.Combine(folder, BackupWriter.ManifestName));
+    private static bool HasLogOfEachNode(BackupManifest manifest) =>
+        manifest.Logs?.Select(static log => log is { Segment: > 0, Offset: >= SegmentHeader.Bytes } ? log.Node : null)
+            .SequenceEqual(manifest.Nodes.Select(static node => node.Node)) is true;
 
     private static BackupFolder Read(string folder)
     {
@@ -123,8 +197,9 @@ internal sealed record BackupFolder(string Folder, BackupManifest Manifest, bool
             // A manifest grows with the data, so it has no size limit. Streaming stops at the first invalid byte.
             using FileStream json = File.OpenRead(path);
             if (JsonSerializer.Deserialize<BackupManifest>(json, Json) is { Nodes.Count: > 0 } manifest
-                && manifest.Format is FirstFormat or SettlingFormat
-                && manifest.Nodes.All(static node => node is not null && node.Files.All(static file => file is not null)))
+                && manifest.Nodes.All(static node => node is not null && node.Files.All(static file => file is not null))
+                && (manifest is { Format: FirstFormat or SettlingFormat, Logs: null }
+                    || (manifest.Format == ContinuousFormat && HasLogOfEachNode(manifest))))
                 return new BackupFolder(folder, manifest, File.Exists(Path.Combine(folder, InstantName)));
         }
         catch (JsonException)

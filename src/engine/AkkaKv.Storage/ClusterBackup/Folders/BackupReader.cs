@@ -88,7 +88,7 @@ internal sealed class BackupReader : IDisposable
             return missing.ToString();
         try
         {
-            Copy.Add(backup.FolderOf(node));
+            Copy.Add(backup.CopyOf(node));
             return null;
         }
         catch (StoreOpenException refused)

@@ -1,0 +1,187 @@
+using AkkaKv.Api;
+using AkkaKv.Api.Backups;
+using AkkaKv.Cli.Tests.Shell;
+using AkkaKv.Cluster.Tests.Processes;
+using AkkaKv.Core.Ring;
+using AkkaKv.Node.Hosting;
+
+namespace AkkaKv.Server.Tests.Backups;
+
+/// <summary>Continuous backups, and restores to a time.</summary>
+public sealed class FollowTests : IDisposable
+{
+    private const int Usage = 2;
+    private const int Damaged = 10;
+
+    private readonly ScratchDirectory _files = new();
+
+    private string Backups => _files.File("backups");
+
+    public void Dispose() => _files.Dispose();
+
+    [Fact]
+    public async Task A_restore_goes_back_to_a_time_for_one_bucket_or_for_all()
+    {
+        await using LocalCluster cluster = await LocalCluster.StartAsync(nodes: 3);
+        await using var follower = new RunningFollower(cluster, Backups);
+        await follower.NextInstantAsync();
+        await cluster.RedisAsync("SET k good", "SELECT 16", "SET k good");
+        DateTimeOffset good = await follower.NextInstantAsync();
+        await cluster.RedisAsync("MSET k bad later bad", "SELECT 16", "SET k bad");
+        await follower.NextInstantAsync();
+        string[] restore = ["restore", Backups, "--delete-others", "--at", good.ToOffset(TimeSpan.FromHours(2)).ToString("O")];
+
+        (await cluster.RunAsync([.. restore, "--dry-run"])).ShouldMatch("(?s)restoring the instant.*1 others would be deleted");
+        (await ValuesAsync()).ShouldBe("*2 $3 bad $3 bad +OK $3 bad +OK ");
+        await cluster.RunAsync([.. restore, "--bucket", "db0"]);
+        (await ValuesAsync()).ShouldBe("*2 $4 good $-1 +OK $3 bad +OK ");
+        (await cluster.RunAsync(restore)).ShouldNotContain("warning");
+        (await ValuesAsync()).ShouldBe("*2 $4 good $-1 +OK $4 good +OK ");
+
+        (await cluster.RunAsync("status")).ShouldMatch("(?s)The last good backup began.*The continuous backup is .*s behind");
+        (await cluster.RunAsync("backup", "verify", Backups)).ShouldMatch("(?s)is verified, with the records of all.*COVERED FROM");
+        Directory.GetDirectories(Backups).ShouldHaveSingleItem();
+
+        Task<string> ValuesAsync() => cluster.RedisAsync("MGET k later", "SELECT 16", "GET k");
+    }
+
+    [Fact]
+    public async Task A_program_follows_members_without_a_URL_and_a_dead_one_is_left_out()
+    {
+        await using LocalCluster cluster = await LocalCluster.StartEmbeddedAsync(nodes: 3);
+        await using var follower = new RunningFollower(cluster.Api, Backups);
+        await follower.NextInstantAsync();
+        await cluster.RedisAsync(LocalCluster.CommandOf("SET", "k", new string('v', 200_000)));
+        DateTimeOffset whole = await follower.NextInstantAsync();
+
+        await cluster.StopLastAsync();
+        await Wait.UntilAsync("a write succeeds without the member", async () => await cluster.RedisAsync("SET k short") == "+OK +OK ");
+        DateTimeOffset without = await follower.NextInstantAsync();
+
+        follower.Text.ShouldContain(", without n2");
+        (await cluster.Api.RestoreAsync(Backups, new RestoreOptions { At = whole })).At.ShouldBe(whole);
+        (await cluster.RedisAsync("STRLEN k")).ShouldBe(":200000 +OK ");
+        await cluster.Api.RestoreAsync(Backups, new RestoreOptions { At = without });
+        (await cluster.RedisAsync("GET k")).ShouldBe("$5 short +OK ");
+        cluster.Requests.ShouldBeEmpty();
+    }
+
+    [Fact]
+    public async Task No_instant_is_added_without_a_member_that_may_have_acknowledged_a_write_alone()
+    {
+        await using LocalCluster cluster = await LocalCluster.StartAsync(nodes: 3);
+        await cluster.RunAsync("bucket", "set", "quick", "--w", "1");
+        await using var follower = new RunningFollower(cluster.Api, Backups);
+        await follower.NextInstantAsync();
+
+        await cluster.StopLastAsync();
+
+        await Wait.UntilAsync("the gap is reported", () => follower.Text.Contains("may be only on n2", StringComparison.Ordinal));
+        follower.Text.ShouldNotContain("without n2");
+    }
+
+    [Fact]
+    public async Task A_follower_continues_its_base_after_its_own_restart_and_after_that_of_the_nodes()
+    {
+        await using LocalCluster cluster = await LocalCluster.StartAsync();
+        await using (var first = new RunningFollower(cluster, Backups))
+        {
+            await first.NextInstantAsync();
+            await first.NextInstantAsync();
+            CliRun second = await cluster.TryAsync("backup", "follow", "--to", Backups);
+            (second.Code, second.Error.Contains("in use by another follower", StringComparison.Ordinal)).ShouldBe((Usage, true));
+        }
+
+        string folder = Directory.GetDirectories(Backups).Single();
+        Directory.CreateDirectory(Path.Combine(Backups, "20300131T120000.000Z-follow", "n0"));
+        await cluster.RedisAsync("SET k meanwhile");
+        await cluster.RestartAsync();
+        (await cluster.Node.HealthAsync()).Value.Store.ShouldContainKey("backupLagSeconds");
+
+        // The node has another port now, so the follower reads through the relay.
+        await using (var again = new RunningFollower(cluster, Backups))
+            await again.NextInstantAsync();
+
+        Directory.GetDirectories(Backups).ShouldBe([folder]);
+        await cluster.RedisAsync("SET k lost");
+        await cluster.RunAsync("restore", Backups);
+        (await cluster.RedisAsync("GET k")).ShouldBe("$9 meanwhile +OK ");
+    }
+
+    [Fact]
+    public async Task The_folder_grows_with_the_bytes_written_and_damage_in_them_is_found()
+    {
+        const int ValueBytes = 100_000;
+        await using LocalCluster cluster = await LocalCluster.StartAsync();
+        await WriteAsync("old", 100);
+        await using (var follower = new RunningFollower(cluster, Backups))
+        {
+            await follower.NextInstantAsync();
+            long withBase = FolderBytes();
+            for (int round = 0; round < 5; round++)
+            {
+                await WriteAsync($"new{round}", 20);
+                await follower.NextInstantAsync();
+            }
+
+            (FolderBytes() - withBase).ShouldBeInRange(100 * ValueBytes, 102 * ValueBytes);
+        }
+
+        using (FileStream tail = File.OpenWrite(Directory.GetFiles(Backups, "*.tail", SearchOption.AllDirectories).Min()!))
+            tail.Write("damage"u8);
+        (await cluster.TryAsync("backup", "verify", Backups)).Code.ShouldBe(Damaged);
+        (await cluster.TryAsync("restore", Backups)).Code.ShouldBe(Damaged);
+
+        long FolderBytes() => new DirectoryInfo(Backups).EnumerateFiles("*", SearchOption.AllDirectories).Sum(file => file.Length);
+
+        Task WriteAsync(string prefix, int keys) => cluster.RedisAsync(
+            [.. Enumerable.Range(0, keys).Select(key => LocalCluster.CommandOf("SET", $"{prefix}-{key}", new string('v', ValueBytes)))]);
+    }
+
+    [Fact]
+    [Trait(Tier.Name, Tier.Full)]
+    public async Task Old_bases_are_deleted_but_no_instant_within_the_limit_and_no_scheduled_backup()
+    {
+        await using LocalCluster cluster = await LocalCluster.StartAsync();
+        string scheduled = (await cluster.Api.BackupAsync(Backups)).Folder;
+        await using (var follower = new RunningFollower(cluster, Backups, "100ms", "--keep-for", "1s"))
+        {
+            await follower.NextInstantAsync();
+            string first = Directory.GetDirectories(Backups, "*-follow").Min()!;
+            await Wait.UntilAsync("the first base is deleted", () => !Directory.Exists(first));
+        }
+
+        (DateTimeOffset From, DateTimeOffset To)[] periods = await RunningFollower.PeriodsAsync(Backups);
+        periods[0].From.ShouldBeLessThan(periods[^1].To.AddSeconds(-1));
+        (await cluster.Api.BackupAsync(Backups, new BackupOptions { Keep = 1 })).Deleted.ShouldBe([scheduled]);
+    }
+
+    [Fact]
+    public async Task A_follower_whose_base_was_moved_away_makes_a_new_one()
+    {
+        await using LocalCluster cluster = await LocalCluster.StartAsync();
+        await using var follower = new RunningFollower(cluster.Api, Backups);
+        await follower.NextInstantAsync();
+
+        Directory.Move(Directory.GetDirectories(Backups).Single(), _files.File("away"));
+
+        await follower.NextInstantAsync();
+        await cluster.RunAsync("backup", "verify", Backups);
+    }
+
+    [Fact]
+    public async Task A_cluster_that_may_have_members_of_the_last_release_is_refused_as_are_invalid_options()
+    {
+        await using LocalCluster cluster = await LocalCluster.StartAsync(formats: (FormatLevel)4);
+        string[] follow = ["backup", "follow", "--to", Backups];
+
+        await using (var follower = new RunningFollower(cluster.Api, Backups))
+            await Wait.UntilAsync("the follower waits", () => follower.Text.Contains("needs format level 5", StringComparison.Ordinal));
+        var keep = new BackupOrder(BackupAction.Keep, ["n0"], "follower");
+        (await ((IBackupRelay)cluster.Node).SendAsync(keep, default)).Error!.Code.ShouldBe(KvErrorCode.ChangeRefused);
+        (await cluster.TryAsync([.. follow, "--interval", "2m"])).Error.ShouldContain("--interval must be from 100ms to 1m; found 2m");
+        (await cluster.TryAsync([.. follow, "--keep-for", "1s"])).Error.ShouldContain("--keep-for must be at least the interval");
+        await cluster.Api.BackupAsync(Backups);
+        (await cluster.TryAsync("restore", Backups, "--at", "2100-01-01T00:00Z")).Error.ShouldContain("--at needs the instants");
+    }
+}
