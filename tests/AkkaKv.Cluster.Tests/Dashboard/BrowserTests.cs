@@ -26,6 +26,9 @@ public sealed class BrowserTests(ITestOutputHelper output)
     [ToolFact(Tools)]
     public Task The_rows_of_collections_are_found_added_edited_and_removed() => RunAsync("rows.mjs");
 
+    [ToolFact(Tools)]
+    public Task The_lag_of_the_continuous_backup_is_that_of_its_last_instant() => RunAsync("backups.mjs");
+
     private async Task RunAsync(string script)
     {
         using var work = new TempDirectory();

@@ -75,6 +75,11 @@ export class Node {
     ]);
   }
 
+  /** Runs the command line in the place of a server, until it is killed. */
+  startTool(flags) {
+    this.#spawn(options.cli, flags);
+  }
+
   #spawn(program, flags) {
     this.process = spawn(options.dotnet, [resolve(program), ...flags], { cwd: directory });
     this.exited = once(this.process, 'exit');

@@ -64,12 +64,25 @@ const compactionCard = nodes => card('Compaction', table(nodes, {
   Freed: ({ compaction }) => compaction ? bytes(compaction.bytesFreed) : unknown,
 }));
 
+// A member that a backup has left out knows only an earlier one. Infinity if no member knows any.
+const leastSeconds = (nodes, fact) => Math.min(...nodes.map(({ health }) => Number(health.store[fact])).filter(Number.isFinite));
+
 function lastBackup(nodes) {
-  const ages = nodes.map(({ health }) => Number(health.store.backupAgeSeconds)).filter(Number.isFinite);
-  return prose(ages.length > 0 ? `The last good backup began ${millis(1000 * Math.min(...ages))} ago.` : 'No good backup is known.');
+  const age = leastSeconds(nodes, 'backupAgeSeconds');
+  return prose(Number.isFinite(age) ? `The last good backup began ${millis(1000 * age)} ago.` : 'No good backup is known.');
 }
 
-const backupsCard = (backups, nodes) => card('Backups', lastBackup(nodes), table(backups, {
+// The threshold of the alert AkkaKvBackupBehind.
+const lagSecondsMax = 300;
+
+function backupLag(nodes) {
+  const lag = leastSeconds(nodes, 'backupLagSeconds');
+  if (!Number.isFinite(lag)) return note("No continuous backup is known. Start one with 'akkakv backup follow --to DIRECTORY'.");
+  const text = `The continuous backup is ${lag > 0 ? millis(1000 * lag) : 'less than a second'} behind.`;
+  return lag > lagSecondsMax ? banner('warning', `${text} Read the log of 'akkakv backup follow'.`) : note(text);
+}
+
+const backupsCard = (backups, nodes) => card('Backups', lastBackup(nodes), backupLag(nodes), table(backups, {
   Member: memberCell,
   Progress: backup => progress(backup.bytesDone, backup.bytes, `${bytes(backup.bytesDone)} of ${bytes(backup.bytes)}`),
   State: backup =>
