@@ -28,8 +28,10 @@ the_kubernetes_api_accepts_the_manifests_as_restricted() {
       | all(.[].spec | .selector // .podSelector | .matchLabels // .; . == $set.template.metadata.labels)
       and any(.[]; .metadata.name == $set.serviceName and .spec.clusterIP == "None" and .spec.publishNotReadyAddresses)' "${variant#*/}.json"
   done
-  echo '{namespace: akkakv, resources: [base], components: [components/discovery, components/backup]}' >kubernetes/kustomization.yaml
+  echo '{namespace: akkakv, resources: [base], components: [components/discovery, components/backup, components/follow]}' \
+    >kubernetes/kustomization.yaml
   kube create -k kubernetes --validate=strict --warnings-as-errors
+  kube -n akkakv create -f kubernetes/restore.yaml --validate=strict --warnings-as-errors
   account=system:serviceaccount:akkakv:$(kube -n akkakv get statefulset akkakv -o 'jsonpath={..serviceAccountName}')
   eventually kube -n akkakv auth can-i list pods --as "$account"
   [[ $(kube -n akkakv auth can-i get secrets --as "$account") == no ]]

@@ -33,6 +33,8 @@ tests:
       - {series: 'akkakv_store_encryption_failing', values: 0+0x70}
       - {series: 'akkakv_backup_age_seconds{instance="a"}', values: 86400+60x70}
       - {series: 'akkakv_backup_age_seconds{instance="left-out"}', values: 200000+60x70}
+      - {series: 'akkakv_backup_lag_seconds{instance="a"}', values: 300+0x70}
+      - {series: 'akkakv_backup_lag_seconds{instance="left-out"}', values: 1000+60x70}
     promql_expr_test:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 65m
@@ -69,6 +71,7 @@ tests:
       - {series: 'akkakv_certificate_expiry_seconds', values: 2500000+0x70}
       - {series: 'akkakv_store_encryption_failing', values: 1+0x70}
       - {series: 'akkakv_backup_age_seconds', values: 93601+60x70}
+      - {series: 'akkakv_backup_lag_seconds', values: 301+0x70}
     promql_expr_test:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 65m
@@ -97,3 +100,4 @@ tests:
           - {labels: '{alertname="AkkaKvCertificateExpiring"}', value: 1}
           - {labels: '{alertname="AkkaKvEncryptionFailing"}', value: 1}
           - {labels: '{alertname="AkkaKvBackupOld"}', value: 1}
+          - {labels: '{alertname="AkkaKvBackupBehind"}', value: 1}

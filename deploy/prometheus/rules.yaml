@@ -171,3 +171,10 @@ groups:
         annotations:
           summary: "The last good backup is more than 26 hours old."
           runbook: docs/operating/runbook.md#akkakvbackupold
+      - alert: AkkaKvBackupBehind
+        expr: min by (job) (akkakv_backup_lag_seconds) > 300
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "The continuous backup has added no instant for five minutes."
+          runbook: docs/operating/runbook.md#akkakvbackupbehind
