@@ -3,17 +3,24 @@
 
     dotnet build AkkaKv.sln -c Release
     python3 bench/compare/backup_pause.py
+    python3 bench/compare/backup_pause.py --follow
 
 A write with W = 1 needs no other node, so its latency shows the pause.
+
+With --follow it measures what a continuous backup costs the writers, in three minutes. Two local clusters take turns under the
+same load, and one of them has a follower. Each of its turns lasts from one instant to the next, so it includes the whole copy.
 """
 
+import argparse
 import asyncio
 import contextlib
 import http.client
+import pathlib
 import statistics
 import subprocess
 import threading
 import time
+from collections.abc import Callable
 
 import compare
 import listings
@@ -22,6 +29,11 @@ import servers
 NODES = 3
 ROUNDS = 3
 ROUND_TRIP_SECONDS = 0.1
+# Less than the follower's interval of ten seconds, so that the next turn can begin with an instant.
+PLAIN_TURN_SECONDS = 9
+PATIENCE_SECONDS = 60
+# The bytes of a value, and the requests in a pipeline.
+LOADS = [(100, 1), (1000, 16)]
 
 
 async def delay(reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
@@ -80,7 +92,61 @@ def slowest_write(port: int, data: str, *, kills: bool) -> float:
     return slowest
 
 
-def main() -> None:
+def bytes_in(folder: pathlib.Path, pattern: str) -> int:
+    return sum(file.stat().st_size for file in folder.glob(pattern))
+
+
+def wait_for_instant(backups: pathlib.Path) -> None:
+    before, until = bytes_in(backups, "*/instants"), time.monotonic() + PATIENCE_SECONDS
+    while bytes_in(backups, "*/instants") == before:
+        if time.monotonic() > until:
+            raise SystemExit("The measurement is void: the follower adds no instant.")
+        time.sleep(0.02)
+
+
+def writes_in_turn(cluster: servers.Cluster, load: tuple[int, int], wait: Callable[[], None]) -> tuple[int, float]:
+    """Returns the number of SETs, and the seconds. An error reply ends redis-benchmark."""
+    port = cluster.resp.ports[0]
+    command = ["redis-benchmark", *map(str, ["-p", port, "-t", "set", "-n", 10**9, "-r", 100_000, "-d", load[0], "-P", load[1]])]
+    with servers.Redis(port) as redis:
+        def count() -> int:
+            return int(redis("INFO", "stats").decode().partition("total_commands_processed:")[2].split()[0])
+
+        before, began = count(), time.monotonic()
+        with subprocess.Popen(command, stdout=subprocess.DEVNULL) as writers, contextlib.ExitStack() as stack:
+            stack.callback(writers.kill)
+            wait()
+            if writers.poll() is not None:
+                raise SystemExit("The measurement is void: a write failed.")
+            return count() - before, time.monotonic() - began
+
+
+def measure_follower() -> None:
+    with servers.scratch_directory() as data, contextlib.ExitStack() as stack:
+        plain, followed = (stack.enter_context(servers.Cluster(servers.BUILT_SERVER, f"{data}/{name}")) for name in ("plain", "followed"))
+        backups = pathlib.Path(data, "backups")
+        command = ["dotnet", listings.BUILT_CLI, "backup", "follow", f"--to={backups}",
+                   f"--endpoint=http://127.0.0.1:{followed.http.ports[0]}"]
+        stack.callback(stack.enter_context(subprocess.Popen(command)).kill)
+        for cluster in (plain, followed):
+            writes_in_turn(cluster, LOADS[0], lambda: time.sleep(PLAIN_TURN_SECONDS))
+        servers.print_head("SET", "a second", "with a follower", "cost, %", "bytes of the folder for each")
+        for load in LOADS:
+            rates, costs, written, size = [], [], 0, 0
+            for _ in range(ROUNDS):
+                wait_for_instant(backups)
+                size -= bytes_in(backups, "**/*")
+                writes, seconds = writes_in_turn(followed, load, lambda: wait_for_instant(backups))
+                plain_writes, plain_seconds = writes_in_turn(plain, load, lambda: time.sleep(PLAIN_TURN_SECONDS))
+                written, size = written + writes, size + bytes_in(backups, "**/*")
+                rates.append((plain_writes / plain_seconds, writes / seconds))
+                costs.append(100 * (1 - rates[-1][1] / rates[-1][0]))
+            without, with_follower = (statistics.median(column) for column in zip(*rates, strict=True))
+            cost = f"{statistics.median(costs):.1f} ({min(costs):.1f} to {max(costs):.1f})"
+            servers.print_row(f"{load[0]} bytes, pipelines of {load[1]}", without, with_follower, cost, size / written)
+
+
+def measure_pause() -> None:
     with servers.scratch_directory() as data, contextlib.ExitStack() as stack:
         port = start_nodes(stack, data)
         for _ in range(2):
@@ -93,4 +159,6 @@ def main() -> None:
 
 
 if __name__ == "__main__":
-    main()
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("--follow", action="store_true", help="measure a continuous backup")
+    (measure_follower if parser.parse_args().follow else measure_pause)()
