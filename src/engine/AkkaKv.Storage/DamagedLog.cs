@@ -7,7 +7,7 @@ namespace AkkaKv.Storage;
 /// <summary>Sets a log aside that is too damaged to open, so that the next opening creates an empty store with new identities.</summary>
 /// <remarks>
 /// All files go, not only the damaged one: it may have held the removal of a key that an older file still has. See
-/// <c>docs/adr/0046-remove-damage-from-the-log.md</c>.
+/// <c>docs/adr/0031-heal-a-damaged-record-from-all-other-owners.md</c>.
 /// </remarks>
 public static class DamagedLog
 {

@@ -3,7 +3,7 @@ using AkkaKv.Storage.Log;
 
 namespace AkkaKv.Storage;
 
-/// <summary>Decides which files are compacted next, and how urgently (ADR 82). Only the compaction's thread uses it.</summary>
+/// <summary>Decides which files are compacted next, and how urgently (ADR 58). Only the compaction's thread uses it.</summary>
 internal sealed class RunPlanner(OpenedLog log, StoreOptions options, DiskSpace space, DamagedFiles damaged)
 {
     // A run frees nothing before its end, and clients write meanwhile.

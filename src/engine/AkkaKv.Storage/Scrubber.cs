@@ -6,7 +6,7 @@ namespace AkkaKv.Storage;
 
 /// <summary>
 /// Finds damage in the log and removes it, as steps between those of the compaction. A scrub verifies every file in turn. The reasons for
-/// the order of the steps are in <c>docs/adr/0046-remove-damage-from-the-log.md</c>.
+/// the order of the steps are in <c>docs/adr/0031-heal-a-damaged-record-from-all-other-owners.md</c>.
 /// </summary>
 internal sealed class Scrubber(CompactionScope scope, StoreOptions options, int loops, DamagedFiles damaged, CompactionReport report)
 {

@@ -5,7 +5,7 @@ using AkkaKv.Core.Ring;
 
 namespace AkkaKv.Core.Gateway;
 
-/// <summary>Decides what a cluster serves until all its founders have met. No owner votes before that. See ADR 135.</summary>
+/// <summary>Decides what a cluster serves until all its founders have met. No owner votes before that. See ADR 11.</summary>
 internal static class FoundingPolicy
 {
     /// <summary>False for what plain requests can do: a write that may leave siblings, and a read that may be old.</summary>

@@ -12,7 +12,7 @@ namespace AkkaKv.Core.Gateway;
 /// Finds the owner that proposes a request to a strong bucket: the primary, or else this node, or else the first that accepts an offer.
 /// </summary>
 /// <remarks>
-/// Invariant: the request goes to another owner only after a response has said that it had no effect, or if it may run twice. See ADR 85.
+/// Invariant: the request goes to another owner only after a response has said that it had no effect, or if it may run twice. See ADR 61.
 /// </remarks>
 /// <param name="late">The time for an owner to accept before the next one is asked too.</param>
 public sealed class StrongCoordinator(RequestPlan plan, StrongRequest request, bool isClockAhead, TimeSpan late) : Actor

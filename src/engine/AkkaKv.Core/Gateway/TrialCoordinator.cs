@@ -15,7 +15,7 @@ internal sealed record GatewayTrialRequest(bool WithCommands, Address ReplyTo) :
 /// <param name="Failure">The error of the first request that did not end in time; null when all did.</param>
 internal sealed record GatewayTrialResponse(KvError? Failure) : Message;
 
-/// <summary>Reads absent keys as a client would, one at a time, to learn whether this node serves in time. See ADR 135.</summary>
+/// <summary>Reads absent keys as a client would, one at a time, to learn whether this node serves in time. See ADR 11.</summary>
 /// <remarks>
 /// A refusal counts as a result in time. Otherwise a node on the small side of a split would never take the requests that it can serve.
 /// </remarks>

@@ -4,7 +4,7 @@ using AkkaKv.Core.Operations;
 
 namespace AkkaKv.Core.Holds;
 
-/// <summary>Decides which request of a key runs next: that of its holder, then a blocked client, then the others. See ADR 99.</summary>
+/// <summary>Decides which request of a key runs next: that of its holder, then a blocked client, then the others. See ADR 103.</summary>
 /// <remarks>
 /// A transaction passes the <see cref="HoldStage"/>s here, and then applies or discards its intent. All others wait in the
 /// <see cref="Contention"/>. Invariants: submitted requests run in their order, so a hold begins after all earlier writes. A successor

@@ -3,7 +3,7 @@ using AkkaKv.Ids;
 
 namespace AkkaKv.Core.Ids;
 
-/// <summary>The newest lease of each worker number that is reserved for clients. It is the value of one strong key (ADR 69).</summary>
+/// <summary>The newest lease of each worker number that is reserved for clients. It is the value of one strong key (ADR 15).</summary>
 /// <remarks>
 /// Invariant: no id of a number has a timestamp after the end of its slot, and a new holder starts after that end. Only the holder
 /// lowers the end, to its last id. Clocks choose the ranges, but cannot make two of them overlap.

@@ -6,7 +6,7 @@ using AkkaKv.Core.Ring;
 
 namespace AkkaKv.Core.Ordering;
 
-/// <summary>The other nodes whose stores are full, as the primaries of one event loop know them. See ADR 104.</summary>
+/// <summary>The other nodes whose stores are full, as the primaries of one event loop know them. See ADR 45.</summary>
 /// <remarks>It only decides who tries a write. A pre-vote shows whether a node is still full, so no write is risked for that.</remarks>
 internal sealed class FullOwners
 {

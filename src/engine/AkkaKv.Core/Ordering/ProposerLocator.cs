@@ -41,7 +41,7 @@ internal sealed class ProposerLocator(PartitionView view)
         SearchIfDue(context);
     }
 
-    /// <summary>Takes the request of a node whose link to the primary is cut. See ADR 85.</summary>
+    /// <summary>Takes the request of a node whose link to the primary is cut. See ADR 61.</summary>
     public void PassOn(IActorContext context, RegisterRequest call)
     {
         TimeSpan left = call.StartBy - context.Now - call.Request.WaitTime;

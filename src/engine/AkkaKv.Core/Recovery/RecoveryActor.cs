@@ -10,7 +10,7 @@ namespace AkkaKv.Core.Recovery;
 /// <summary>Lets the replicas of a new data directory vote, each once it has the registers of all other owners. See ADR 61.</summary>
 /// <remarks>
 /// A new directory cannot know whether the node had another one before, so the founders of a cluster do this too. The founding waits
-/// for them, and their replicas wait for the founding. So all founders begin to vote together. See ADR 135.
+/// for them, and their replicas wait for the founding. So all founders begin to vote together. See ADR 11.
 /// </remarks>
 /// <param name="storeId">Changes when the directory is lost or restored.</param>
 public sealed class RecoveryActor(ulong storeId, int partitions) : Actor

@@ -5,7 +5,7 @@ namespace AkkaKv.Core.Topology;
 
 /// <summary>
 /// The worker numbers that are reserved for clients. They are assigned permanently to a name that no node can have, so
-/// <see cref="LeaseRules"/> keeps them from the members. See ADR 69.
+/// <see cref="LeaseRules"/> keeps them from the members. See ADR 15.
 /// </summary>
 public static class ClientWorkers
 {

@@ -7,7 +7,7 @@ using AkkaKv.Core.Runs;
 
 namespace AkkaKv.Core.Transactions;
 
-/// <summary>Coordinates the transactions and the waits of one event loop, and settles abandoned intents. See ADR 99 and ADR 103.</summary>
+/// <summary>Coordinates the transactions and the waits of one event loop, and settles abandoned intents. See ADR 103.</summary>
 internal sealed class TransactionActor(GatewayOptions gateway, LoopPartitions loop) : Actor
 {
     private static readonly TimeSpan TickPeriod = TimeSpan.FromMilliseconds(20);

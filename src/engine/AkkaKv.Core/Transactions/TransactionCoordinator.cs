@@ -5,7 +5,7 @@ using AkkaKv.Core.Kernel;
 
 namespace AkkaKv.Core.Transactions;
 
-/// <summary>Takes the keys of a group at their primaries, and runs its steps there. It has one request at a time. See ADR 99.</summary>
+/// <summary>Takes the keys of a group at their primaries, and runs its steps there. It has one request at a time. See ADR 103.</summary>
 /// <remarks>
 /// It asks for all keys of a request at once. Invariant: it does not keep waiting for a key while an older transaction waits for one of
 /// its own, so there is no deadlock. It gives that key back if its client has not seen it, and aborts otherwise.

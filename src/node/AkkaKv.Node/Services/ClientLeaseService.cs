@@ -6,7 +6,7 @@ using AkkaKv.Ids;
 
 namespace AkkaKv.Node.Services;
 
-/// <summary>Leases worker numbers to clients, and reserves more numbers when all are leased. See ADR 69.</summary>
+/// <summary>Leases worker numbers to clients, and reserves more numbers when all are leased. See ADR 15.</summary>
 internal sealed class ClientLeaseService(
     StrongService strong, GatewayCalls calls, NodeId self, IdOptions options, KvLimits limits, TimeProvider clock) : IWorkerLeaseService
 {

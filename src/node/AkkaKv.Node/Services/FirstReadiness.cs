@@ -4,7 +4,7 @@ using AkkaKv.Core.Recovery;
 
 namespace AkkaKv.Node.Services;
 
-/// <summary>Keeps a node from being ready until it votes, and until its trial requests have ended in time. See ADR 135.</summary>
+/// <summary>Keeps a node from being ready until it votes, and until its trial requests have ended in time. See ADR 11.</summary>
 /// <remarks>
 /// A process passes this check once. If a fault of other members could undo it, all nodes might lose their clients at the same time.
 /// Only one health report is made at a time, so the check needs no lock.
