@@ -29,14 +29,33 @@ internal sealed class DirectoryActor(DirectoryOptions options, ClusterConfigurat
     private DirectoryStage _announced;
     private DirectoryTraits _reported;
     private ulong _process;
+    private Opening _opening = Opening.Reading;
+
+    // The record has a change that cannot wait for the next interval.
     private bool _mustWrite;
+
+    // A counter has already caused a read in this interval.
     private bool _hasHurried;
-    private bool _hasFirstAnswer;
-    private bool _hasWaited;
+
+    /// <summary>How far this process has come in comparing its directory with what the peers remember. It only advances.</summary>
+    private enum Opening
+    {
+        /// <summary>The record is not read yet, so all messages wait.</summary>
+        Reading,
+
+        /// <summary>No peer has reported. That may last, because a node that is cut off has no peer to hold back.</summary>
+        AwaitingFirstReport,
+
+        /// <summary>One peer has reported, and the others have until <see cref="PatienceOver"/>.</summary>
+        AwaitingOtherReports,
+
+        /// <summary>Each peer that has reported is admitted, unless the directory is outdated.</summary>
+        Compared,
+    }
 
     private bool IsOutdated => _record.Stage >= DirectoryStage.Outdated;
 
-    private bool IsAdmitting => _hasWaited && _store.HasTried && !IsOutdated;
+    private bool IsAdmitting => _opening == Opening.Compared && _store.HasTried && !IsOutdated;
 
     private DirectoryTraits Traits => (_view.HaveAllAnswered ? DirectoryTraits.Checked : DirectoryTraits.None)
         | (IsOutdated ? DirectoryTraits.Outdated : DirectoryTraits.None)
@@ -49,9 +68,6 @@ internal sealed class DirectoryActor(DirectoryOptions options, ClusterConfigurat
         NodeId self = context.Self.Node;
         _view = new DirectoryView(self, first, _peers);
         _process = context.Random.NextUInt64();
-
-        // A directory that the members have not accepted yet has nothing to hold back.
-        _hasWaited = !_view.Names(self, directory);
         CounterKind[] kinds = ids is null ? [] : [CounterKind.Tickets, CounterKind.Increment];
         _ceilings = Array.ConvertAll(kinds, kind => new CounterCeiling(kind, CounterOptions.Of(ids!, self, kind), ids!.CeilingAhead));
         DirectoryStore.Read(context);
@@ -63,14 +79,14 @@ internal sealed class DirectoryActor(DirectoryOptions options, ClusterConfigurat
         switch (message)
         {
             case FactReadResponse done when !_store.OnRead(done): return;
-            case FactReadResponse when _record is null: OnLoaded(context); break;
-            case var _ when _record is null: _early.Add(message); return;
+            case FactReadResponse when _opening == Opening.Reading: OnLoaded(context); break;
+            case var _ when _opening == Opening.Reading: _early.Add(message); return;
             case FactReadResponse: OnFacts(context); break;
             case FactWriteResponse done: OnWritten(done); break;
             case PeerConnected connected: _peers.Connect(connected.Peer); break;
             case PeerDisconnected disconnected: _peers.Disconnect(disconnected.Peer); break;
             case DirectoryReport report: OnReport(context, report); break;
-            case PatienceOver: _hasWaited = true; break;
+            case PatienceOver: _opening = Opening.Compared; break;
             case ConfigurationResponse adopted: OnConfiguration(adopted.Configuration); break;
             case CounterAdvanced advanced: OnCounter(context, advanced); break;
             case RecoveryRecorded: DirectoryStore.Read(context); return;
@@ -89,6 +105,9 @@ internal sealed class DirectoryActor(DirectoryOptions options, ClusterConfigurat
         _record = stored?.Own.Directory == directory
             ? stored
             : new(DirectoryStage.Current, new(_view.Self, directory, Epoch: 0, Start: 0, []), 0, stored?.Table ?? DirectoryTable.Empty);
+
+        // A directory that the members have not accepted yet has nothing to hold back.
+        _opening = _view.Names(_view.Self, directory) ? Opening.AwaitingFirstReport : Opening.Compared;
         RaiseMark();
         RaiseIdFloor(context, _record.IdFloorMillis);
         _early.ForEach(message => Receive(context, message));
@@ -180,10 +199,11 @@ internal sealed class DirectoryActor(DirectoryOptions options, ClusterConfigurat
 
     private void Decide(IActorContext context)
     {
-        _hasWaited |= _view.HaveAllAnswered;
-        if (!_hasWaited && !_hasFirstAnswer && _peers.All.Any(static peer => peer.HasAnswered))
+        if (_view.HaveAllAnswered)
+            _opening = Opening.Compared;
+        if (_opening == Opening.AwaitingFirstReport && _peers.All.Any(static peer => peer.HasAnswered))
         {
-            _hasFirstAnswer = true;
+            _opening = Opening.AwaitingOtherReports;
             context.StartTimer(options.Patience, new PatienceOver());
         }
 
