@@ -1,21 +1,22 @@
 using AkkaKv.Cli.Output;
 using AkkaKv.Cli.Shell;
 using AkkaKv.Client.Reports;
+using HdrHistogram;
 
 namespace AkkaKv.Cli.Bench;
 
 /// <summary>Latencies in microseconds.</summary>
 internal sealed record LatencyReport(long Count, double PerSecond, double Mean, double P50, double P90, double P99, double P999, double Max)
 {
-    public static LatencyReport Of(LatencyHistogram histogram, double seconds) => new(
-        histogram.Count,
-        seconds > 0 ? Math.Round(histogram.Count / seconds, 1) : 0,
-        Micros(histogram.Mean),
-        Micros(histogram.Percentile(0.5)),
-        Micros(histogram.Percentile(0.9)),
-        Micros(histogram.Percentile(0.99)),
-        Micros(histogram.Percentile(0.999)),
-        Micros(histogram.Max));
+    public static LatencyReport Of(LongHistogram nanos, double seconds) => nanos.TotalCount == 0 ? new(0, 0, 0, 0, 0, 0, 0, 0) : new(
+        nanos.TotalCount,
+        seconds > 0 ? Math.Round(nanos.TotalCount / seconds, 1) : 0,
+        Micros(nanos.GetMean()),
+        Micros(nanos.GetValueAtPercentile(50)),
+        Micros(nanos.GetValueAtPercentile(90)),
+        Micros(nanos.GetValueAtPercentile(99)),
+        Micros(nanos.GetValueAtPercentile(99.9)),
+        Micros(nanos.GetValueAtPercentile(100)));
 
     private static double Micros(double nanoseconds) => Math.Round(nanoseconds / 1000, 1);
 }

@@ -115,7 +115,7 @@ internal sealed class BenchWorker(
             return;
         }
         long nanoseconds = (long)Stopwatch.GetElapsedTime(connection.SentAt - (connection.Schedule?.Delay ?? 0), now).TotalNanoseconds;
-        (connection.Kind == OperationKind.Read ? Tally.Reads : Tally.Writes).Record(nanoseconds);
+        Tally.Record(connection.Kind, nanoseconds);
         if (verdict.Finding == Finding.Missed)
             Tally.Misses++;
         if (verdict.Finding == Finding.FoundSiblings)
