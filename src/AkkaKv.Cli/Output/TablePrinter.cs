@@ -1,14 +1,11 @@
 using AkkaKv.Api.Spelling;
 using AkkaKv.Cli.Shell;
-using Spectre.Console;
 
 namespace AkkaKv.Cli.Output;
 
 /// <summary>Tables for people: as wide as the terminal allows, and with all columns where output is redirected.</summary>
 internal sealed class TablePrinter(Terminal terminal, TextPrinter text)
 {
-    private const int RedirectedWidth = 400;
-
     public static TablePrinter ForOut(Terminal terminal) => new(terminal, TextPrinter.ForOut(terminal));
 
     public static TablePrinter ForError(Terminal terminal) => new(terminal, TextPrinter.ForError(terminal));
@@ -17,14 +14,11 @@ internal sealed class TablePrinter(Terminal terminal, TextPrinter text)
     public void Print(IReadOnlyList<string> columns, IEnumerable<IReadOnlyList<string>> rows, params IReadOnlyList<string> optional)
     {
         string[][] cells = [.. rows.Select(static row => row.Select(static cell => VisibleText.Of(cell)).ToArray())];
-        if (!text.IsTerminal)
-        {
-            PrintRedirected(columns, cells);
-            return;
-        }
-
         ColumnLayout[] all = [.. columns.Select((name, at) => new ColumnLayout(name, [.. cells.Select(row => row[at])]))];
-        if (TableLayout.Fit(all, terminal.ShowsAllColumns ? [] : optional, terminal.Size().Columns) is not { } shown)
+        List<(ColumnLayout Column, int Width)>? shown = text.IsTerminal
+            ? TableLayout.Fit(all, terminal.ShowsAllColumns ? [] : optional, terminal.Size().Columns)
+            : [.. all.Select(static column => (column, column.FullWidth()))];
+        if (shown is null)
         {
             PrintBlocks(columns, cells);
             return;
@@ -69,22 +63,4 @@ internal sealed class TablePrinter(Terminal terminal, TextPrinter text)
     }
 
     private void WriteLine(string line) => text.Writer.Write(line.TrimEnd() + Environment.NewLine);
-
-    private void PrintRedirected(IReadOnlyList<string> columns, string[][] rows)
-    {
-        IAnsiConsole console = AnsiConsole.Create(new AnsiConsoleSettings
-        {
-            Ansi = AnsiSupport.No,
-            ColorSystem = ColorSystemSupport.NoColors,
-            Interactive = InteractionSupport.No,
-            Out = new AnsiConsoleOutput(text.Writer),
-        });
-        console.Profile.Width = RedirectedWidth;
-        var table = new Table { Border = TableBorder.None };
-        foreach (string column in columns)
-            table.AddColumn(new TableColumn(new Text(column)) { NoWrap = true });
-        foreach (string[] row in rows)
-            table.AddRow(row.Select(static cell => new Text(cell)));
-        console.Write(table);
-    }
 }

@@ -19,7 +19,7 @@ public sealed class ClusterCommandTests : IDisposable
         status.Code.ShouldBe(ExitCode.Ok, status.Error);
         status.Out.ShouldContain("node-1 *");
         status.Out.ShouldMatch(@"KEYS +DEAD +INTERNAL +LIVE BYTES +DURABILITY");
-        status.Out.ShouldMatch(@"node-1 \*.* 7 ");
+        status.Out.ShouldMatch(@"(?m)node-1 \*.* 7\r?$");
         status.Out.ShouldContain("1 of 1 nodes are ready");
         status.Out.ShouldNotContain("\x1b");
         status.Out.ShouldNotContain("│");
