@@ -59,6 +59,7 @@ internal sealed class Compactor
         _report = new CompactionReport(options);
         Scrubber = new Scrubber(_scope, options, log.Indexes.Length, Damaged, _report);
         Rotation = log.Encryption is { } encryption ? new KeyRotation(encryption, _scope, options, space, Damaged) : null;
+        Purge = new LogPurge(_scope, space, Damaged, _report);
         _indexes = new MissingIndexes(_scope, () => space.HasSpaceForIndex, _report.BeginIndex, Damaged.Add);
         _loops = new Action<StoreCompletion>?[log.Indexes.Length];
         _sealed = log.Engine.ActiveSegment - 1;
@@ -70,6 +71,8 @@ internal sealed class Compactor
     public DamagedFiles Damaged { get; }
 
     public Scrubber Scrubber { get; }
+
+    public LogPurge Purge { get; }
 
     /// <summary>Null without encryption.</summary>
     public KeyRotation? Rotation { get; }
@@ -144,6 +147,9 @@ internal sealed class Compactor
 
     private bool WaitsForBackup => _scope.Segments.Files.Any(static file => file.IsHeld) || _space.KeptFiles.Count > 0;
 
+    // A key rotation or a purge takes the next file without a rest.
+    private bool IsGoingThroughLog => Rotation is { HasRewritten: true } || Purge.HasAdvanced;
+
     private IEnumerable<CompactionStep> Run()
     {
         long looked = -1;
@@ -153,7 +159,7 @@ internal sealed class Compactor
             _pace.Observe(_committer.Figures, isCompacting: false);
             // Read before the loops are asked for damaged keys: only then do their answers cover these segments.
             uint complete = _sealed;
-            foreach (CompactionStep step in DamageAndRotationSteps(complete))
+            foreach (CompactionStep step in StepsBesideRuns(complete))
             {
                 looked = -1;
                 yield return step;
@@ -171,7 +177,7 @@ internal sealed class Compactor
                     OnLoops: (loop, index) => (use[loop], inBacklog[loop]) = (index.Files.Copy(), index.Files.CopyBacklog()));
                 _planner.ClearUrgency();
                 IReadOnlyList<LogFile> run = _options.Compacts || LacksSpace
-                    ? _planner.Choose(use, inBacklog, last, _pace.IsIdle, isRotating: Rotation is { HasRewritten: true })
+                    ? _planner.Choose(use, inBacklog, last, _pace.IsIdle, isRotating: IsGoingThroughLog)
                     : [];
                 foreach (CompactionStep step in _indexes.Write(FilesToIndex(run, last)))
                     yield return step;
@@ -196,7 +202,7 @@ internal sealed class Compactor
                 continue;
             }
 
-            if (Rotation is { HasRewritten: true })
+            if (IsGoingThroughLog)
                 continue;
             _report.Rest(hasDamage: Damaged.Files.Count > 0, WaitsForBackup);
             _isResting = true;
@@ -205,9 +211,10 @@ internal sealed class Compactor
         }
     }
 
-    private IEnumerable<CompactionStep> DamageAndRotationSteps(uint complete) =>
+    private IEnumerable<CompactionStep> StepsBesideRuns(uint complete) =>
         Scrubber.RemoveDamage((file, check) => ReplaceDamaged(file, check, complete))
-            .Concat(Rotation?.Steps(complete, LacksSpace, (file, keys) => Rewrite([file], salvage: null, complete, keys)) ?? []);
+            .Concat(Rotation?.Steps(complete, LacksSpace, (file, keys) => Rewrite([file], salvage: null, complete, keys)) ?? [])
+            .Concat(Purge.Steps(complete, LacksSpace, file => Rewrite([file], salvage: null, complete)));
 
     // The files of the run need no index any more. When it is urgent, the list ends early: the run or the next choice comes first.
     private IEnumerable<LogFile> FilesToIndex(IReadOnlyList<LogFile> run, uint last) => _scope.Segments.Files

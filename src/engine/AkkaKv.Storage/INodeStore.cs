@@ -36,6 +36,9 @@ public interface INodeStore : IDisposable
     /// <summary>Verifies every record in the background, after a scrub that is running. Safe to call from any thread.</summary>
     void StartScrub();
 
+    /// <summary>Removes the records that are superseded by now from all files. One at a time; safe to call from any thread.</summary>
+    StorePurge BeginPurge();
+
     /// <summary>Requests a checkpoint with every write that was acknowledged so far. Safe to call from any thread.</summary>
     /// <param name="made">Called on the writer's thread after its next sync, unless the store is closed. Must be quick.</param>
     /// <returns>False when the store has no files.</returns>
@@ -138,6 +141,9 @@ public sealed record StoreStatus(
 
     /// <summary>The number of pages of large values.</summary>
     public long PageKeys { get; init; }
+
+    /// <summary>When the last purge of the log ended, in Unix milliseconds; 0 for none.</summary>
+    public long PurgedAtMillis { get; init; }
 
     public bool Writable => ReadOnlyBecause is null;
 

@@ -89,19 +89,9 @@ internal sealed class KeyRotation(
             : "The rotation waits for disk space, the end of a backup, or the repair of damage.";
     }
 
-    // A compaction that failed may have left its copy, or the files that it replaced.
     private void Finish()
     {
-        CompactedFile.DeleteUnfinished(scope.Disk);
-        IReadOnlyList<LogFile> files = scope.Segments.Files;
-        HashSet<LogFileName> current = [.. files.Select(static file => file.Name)];
-        foreach (string name in scope.Disk.List())
-        {
-            if (LogFileName.TryParse(name, out LogFileName found) && !current.Contains(found) && files.Any(file => file.Name.Covers(found)))
-                scope.Disk.Delete(name);
-        }
-
-        scope.Disk.SyncDirectory();
+        CompactedFile.DeleteLeftovers(scope);
         encryption.Save(encryption.Use with { Older = [] });
     }
 

@@ -81,6 +81,7 @@ public sealed class LogStore : INodeStore
         LastSlowCommits = _committer.LastSlowCommits,
         Compaction = _compactor.Status,
         Scrub = _compactor.Scrubber.Status,
+        PurgedAtMillis = _compactor.Purge.FinishedAtMillis,
         Disk = _space.Status,
         DeadKeys = _log.Indexes.Sum(static index => index.Counts.Dead),
         SystemKeys = _log.Indexes.Sum(static index => index.Counts.System),
@@ -163,6 +164,9 @@ public sealed class LogStore : INodeStore
     public void StartScrub() => _compactor.Scrubber.Request();
 
     /// <inheritdoc/>
+    public StorePurge BeginPurge() => _compactor.Purge.Begin();
+
+    /// <inheritdoc/>
     public bool TryBeginCheckpoint(Action<StoreCheckpoint> made)
     {
         _queue.Enqueue(new StoreCompletion(loop: -1, _ => made(MakeCheckpoint())) { MustSync = true });
@@ -219,7 +223,10 @@ public sealed class LogStore : INodeStore
 
     // The manifest lists the keys of all files: it is read before they are held, and no file gets a newer key before the next commit.
     private StoreCheckpoint MakeCheckpoint() =>
-        new(_log.Disk, _log.Encryption?.Manifest ?? _log.Manifest, _log.Engine, () => _queue.Pause(_options.Time));
+        new(_log.Disk, _log.Encryption?.Manifest ?? _log.Manifest, _log.Engine, () => _queue.Pause(_options.Time))
+        {
+            PurgeStamp = _compactor.Purge.FinishedAtMillis,
+        };
 
     private void Shut(bool cleanly)
     {

@@ -13,6 +13,7 @@ public sealed class MemoryStore : INodeStore
 {
     private readonly LoopIndex[] _indexes;
     private readonly MemoryBackend?[] _backends;
+    private readonly Action<StoreCompletion>[] _loops;
     private readonly StoreOptions _options;
     private readonly Func<ulong, int> _loopOfHash;
     private readonly CommitQueue _pending;
@@ -29,6 +30,7 @@ public sealed class MemoryStore : INodeStore
         _indexes = Enumerable.Range(0, loops).Select(_ => new LoopIndex(options.Partitions, isOrdered: true)).ToArray();
         _memory = new MemorySpace(options, new StoreContents(_indexes, areValuesInMemory: true));
         _backends = new MemoryBackend?[loops];
+        _loops = new Action<StoreCompletion>[loops];
         long share = options.MemoryBytesMax == 0 ? long.MaxValue : options.MemoryBytesMax / loops;
         foreach ((int loop, LoopIndex index) in _indexes.Index())
             index.UseBacklogs(new TemporaryDisk(), loop, options.Backlog, share, (space, number) => _backends[loop]!.Spill(space, number));
@@ -76,7 +78,7 @@ public sealed class MemoryStore : INodeStore
         Invariant.Require(_backends[loop] is null, "each loop opens its port once", loop);
         var backend = new MemoryBackend(_indexes[loop], _pending, TakeDots, Identity.WriterId, _options.DotsPerBlock);
         _indexes[loop].Eviction.MeasureExcess = () => _memory.ExcessShare;
-        _backends[loop] = backend;
+        (_backends[loop], _loops[loop]) = (backend, completed);
         _indexes[loop].Clock.Open(_options.Time);
         return new StorePort(loop, completed, _indexes[loop], _pending, _loopOfHash, backend, _facts, _memory);
     }
@@ -88,6 +90,9 @@ public sealed class MemoryStore : INodeStore
     public void StartScrub()
     {
     }
+
+    /// <inheritdoc/>
+    public StorePurge BeginPurge() => new BacklogPurge(_loops).Begin();
 
     /// <inheritdoc/>
     public bool TryBeginCheckpoint(Action<Backup.StoreCheckpoint> made) => false;

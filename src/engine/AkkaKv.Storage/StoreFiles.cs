@@ -13,5 +13,6 @@ public static class StoreFiles
     [
         LocalDisk.LockName, Manifest.FileName, OriginFile.FileName, SyncedMark.FileName, DamagedLog.FolderName,
         OutdatedLog.FolderPrefix + "*", "segment-*", "compacted-*", BacklogFile.NamePrefix + "*", "*" + WholeFile.UnfinishedExtension,
+        LogPurge.FileName,
     ];
 }

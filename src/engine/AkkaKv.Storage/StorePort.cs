@@ -143,8 +143,8 @@ internal sealed class StorePort(
         }
 
         // Only a batch of actors is followed by removals, so one that fails is not repeated at once.
-        while (completion.Bytes > 0 && !backend.IsReadOnly && index.Patches.TakeUnused() is { } unused)
-            Add(new StagedOperation(StagedKind.Remove, StoreSpace.Pages, unused, default, 0, default), 0);
+        if (completion.Bytes > 0)
+            RemoveUnusedPatches();
         Spill(SpillStepsMin + (2 * completion.Count));
         index.Eviction.OnBatch(completion.Bytes, send);
         completion.Clear();
@@ -179,6 +179,12 @@ internal sealed class StorePort(
         {
             index.Patches.OnRemovalFailed(owner);
         }
+    }
+
+    private void RemoveUnusedPatches()
+    {
+        while (!backend.IsReadOnly && index.Patches.TakeUnused() is { } unused)
+            Add(new StagedOperation(StagedKind.Remove, StoreSpace.Pages, unused, default, 0, default), 0);
     }
 
     private bool HasRoomFor(int bytes) =>
@@ -229,8 +235,10 @@ internal sealed class StorePort(
     {
         var found = new List<StoreKey>();
         long next = index.Of(scan.Space).Scan(scan.FirstHash, scan.LastHash, scan.Cursor, found);
-        if (scan.Space == StoreSpace.Pages)
-            found.RemoveAll(static page => ObjectPatches.IsPatch(page.Bytes.Span));
+
+        // A sweep does not see patches, and a quiet loop has no batch after which it would remove them.
+        if (scan.Space == StoreSpace.Pages && found.RemoveAll(static page => ObjectPatches.IsPatch(page.Bytes.Span)) > 0)
+            RemoveUnusedPatches();
         return new StoreScanResponse(scan.Ticket, found, next);
     }
 

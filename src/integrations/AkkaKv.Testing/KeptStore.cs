@@ -23,6 +23,8 @@ internal sealed class KeptStore(INodeStore memory, int loops) : INodeStore
 
     public void StartScrub() => memory.StartScrub();
 
+    public StorePurge BeginPurge() => memory.BeginPurge();
+
     public bool TryBeginCheckpoint(Action<StoreCheckpoint> made) => memory.TryBeginCheckpoint(made);
 
     public void Dispose()

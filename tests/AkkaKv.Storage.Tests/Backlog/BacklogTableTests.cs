@@ -1,3 +1,4 @@
+using System.Text;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Storage.Backlog;
 using AkkaKv.Storage.Disk;
@@ -46,6 +47,49 @@ public sealed class BacklogTableTests : IDisposable
 
         table.Count.ShouldBe(twin.Count);
         faults.ShouldBePositive();
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    [InlineData(3)]
+    public void A_purge_removes_replaced_objects_from_the_file_while_the_table_changes(ulong seed)
+    {
+        const int Keys = 600;
+        using var file = new BacklogFile(new LocalDisk(_directory.Path), "backlog-hints-0", Tiny, 0);
+        (var table, var random, Dictionary<int, string> twin) = (new BacklogTable(file, Tiny), new RandomSource(seed), []);
+        for (int key = 0; key < Keys; key++)
+            Set(key, key % 9 == 0 ? "MARK" : "kept");
+        for (int key = 0; key < Keys; key += 9)
+            Set(key, key % 2 == 0 ? "new" : null);
+        HasMark().ShouldBeTrue();
+
+        foreach (bool _ in table.Purge())
+        {
+            Set(random.Next(Keys), random.Next(4) == 0 ? null : "later");
+            table.Step();
+        }
+
+        HasMark().ShouldBeFalse($"seed {seed}");
+        table.Scan(0, ulong.MaxValue).ToDictionary(one => BitConverter.ToInt32(one.Key), one => Encoding.ASCII.GetString(one.Record.Object.Span))
+            .ShouldBe(twin, ignoreOrder: true);
+
+        void Set(int key, string? value)
+        {
+            WaitingRecord? after = value is null ? null : RecordOf(1) with { Bytes = BytesOf(key).Length + value.Length, Object = Encoding.ASCII.GetBytes(value) };
+            if (twin.Remove(key) || value is not null)
+                table.Change(BytesOf(key), HashOf(key), table.Find(BytesOf(key), HashOf(key)), after);
+            if (value is not null)
+                twin[key] = value;
+        }
+
+        bool HasMark()
+        {
+            using IStoreFile stored = new LocalDisk(_directory.Path).Open("backlog-hints-0");
+            byte[] bytes = new byte[stored.Length];
+            stored.ReadAt(0, bytes);
+            return bytes.AsSpan().IndexOf("MARK"u8) >= 0;
+        }
     }
 
     [Fact]

@@ -37,6 +37,9 @@ internal sealed class BacklogFile(IStoreDisk disk, string name, BacklogOptions o
 
     public long MemoryBytes => _filterBytes + _isUsed.Count + ((long)_chunks * BacklogChunk.Bytes) + (_buffers.Count * options.ChunkBytes);
 
+    /// <summary>The number of slots that the file may have bytes of.</summary>
+    public int Slots => (int)((Math.Max(0, Length - options.BlockBytes) + options.ChunkBytes - 1) / options.ChunkBytes);
+
     /// <summary>A used slot that keeps a mostly empty file from shrinking; null for none.</summary>
     public int? BlockingSlot => IsSparse && _isUsed.IndexOf(true, _isUsed.Count - TrimmedSlots) is >= 0 and var slot ? slot : null;
 
@@ -140,6 +143,18 @@ internal sealed class BacklogFile(IStoreDisk disk, string name, BacklogOptions o
         (_chunks, _filterBytes) = (_chunks - 1, _filterBytes - chunk.FilterBytes);
     }
 
+    /// <summary>Overwrites what earlier chunks have left in a slot.</summary>
+    /// <param name="chunk">The one that it has now; null for none.</param>
+    /// <exception cref="IOException">The disk is full or has failed.</exception>
+    public void Wipe(int slot, BacklogChunk? chunk)
+    {
+        long start = OffsetOf(slot) + (chunk is { } kept ? kept.Blocks * options.BlockBytesOf(kept.IsWide) : 0);
+        byte[] zeros = Rent();
+        Array.Clear(zeros);
+        _file!.WriteAt(start, zeros.AsSpan(0, (int)Math.Max(0, Math.Min(OffsetOf(slot + 1), Length) - start)));
+        _buffers.Push(zeros);
+    }
+
     /// <summary>Gives some free slots at the end back to the disk.</summary>
     /// <exception cref="IOException">The empty file cannot be deleted.</exception>
     public void Trim()
@@ -212,7 +227,12 @@ internal sealed class BacklogFile(IStoreDisk disk, string name, BacklogOptions o
     private void WriteBlocks(long offset, Span<byte> blocks, bool isWide)
     {
         for (int at = 0; at < blocks.Length; at += options.BlockBytesOf(isWide))
+        {
+            // The buffer still has the entries of its last use.
+            blocks[(at + LengthOf(blocks[at..]))..Math.Min(blocks.Length, at + options.BlockBytesOf(isWide))].Clear();
             BinaryPrimitives.WriteUInt32LittleEndian(blocks[at..], ChecksumOf(blocks[at..], offset + at));
+        }
+
         _file ??= disk.Exists(name) ? disk.Open(name) : disk.Create(name);
         _file.WriteAt(offset, blocks);
         Volatile.Write(ref _length, Math.Max(_length, offset + blocks.Length));

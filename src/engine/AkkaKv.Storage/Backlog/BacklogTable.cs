@@ -106,6 +106,36 @@ internal sealed class BacklogTable(BacklogFile file, BacklogOptions options)
             Guard(Flush);
     }
 
+    /// <summary>Removes the entries that are replaced by now from the file, in short steps. The table may change between them.</summary>
+    /// <remarks>An entry goes when the one that shadows it reaches its level. Its bytes stay in a free slot until that is wiped.</remarks>
+    /// <exception cref="IOException">The disk is full or has failed.</exception>
+    public IEnumerable<bool> Purge()
+    {
+        if (_levels.Count > 0 && _buffer.Count > 0)
+            Flush();
+        foreach (BacklogLevel level in _levels.ToArray())
+        {
+            for (ulong from = 0; _levels.IndexOf(level) is >= 0 and var upper && upper < _levels.Count - 1;)
+            {
+                if (level.Seek(from) == level.Count)
+                    break;
+                level.Cursor = from;
+                MoveDown(upper);
+                from = level.Cursor;
+                yield return true;
+                if (from == 0)
+                    break;
+            }
+        }
+
+        for (int slot = 0; slot < file.Slots; slot++)
+        {
+            file.Wipe(slot, _levels.Select(level => level.PlaceOf(slot) is >= 0 and var place ? level[place] : (BacklogChunk?)null)
+                .FirstOrDefault(static chunk => chunk is not null));
+            yield return true;
+        }
+    }
+
     private static int ValuesIn(Presence? presence) => presence is Presence.Plain or Presence.Structured or Presence.Unsure ? 1 : 0;
 
     private BacklogEntry? FindInFile(ReadOnlySpan<byte> key, ulong hash)

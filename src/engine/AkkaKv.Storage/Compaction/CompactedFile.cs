@@ -47,6 +47,21 @@ internal sealed class CompactedFile : IDisposable
             disk.Delete(name);
     }
 
+    /// <summary>Also deletes the files that a failed compaction has replaced, and makes all deletions durable.</summary>
+    public static void DeleteLeftovers(CompactionScope scope)
+    {
+        DeleteUnfinished(scope.Disk);
+        IReadOnlyList<LogFile> files = scope.Segments.Files;
+        HashSet<LogFileName> current = [.. files.Select(static file => file.Name)];
+        foreach (string name in scope.Disk.List())
+        {
+            if (LogFileName.TryParse(name, out LogFileName found) && !current.Contains(found) && files.Any(file => file.Name.Covers(found)))
+                scope.Disk.Delete(name);
+        }
+
+        scope.Disk.SyncDirectory();
+    }
+
     public void Append(RecordType type, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
     {
         int size = RecordFormat.SizeOf(key.Length, value.Length);

@@ -20,6 +20,8 @@ internal sealed class NodeStoreWithSqlHints(INodeStore store, SqlHintStore hints
 
     public void StartScrub() => store.StartScrub();
 
+    public StorePurge BeginPurge() => store.BeginPurge();
+
     public bool TryBeginCheckpoint(Action<StoreCheckpoint> made) => store.TryBeginCheckpoint(made);
 
     public void Dispose() => store.Dispose();

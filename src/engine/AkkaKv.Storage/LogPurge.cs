@@ -1,0 +1,157 @@
+using System.Buffers.Binary;
+using System.Text;
+using AkkaKv.Storage.Compaction;
+using AkkaKv.Storage.Disk;
+using AkkaKv.Storage.Index;
+using AkkaKv.Storage.Log;
+
+namespace AkkaKv.Storage;
+
+/// <summary>Removes every superseded record from the log, as steps between those of the compaction. See ADR 166.</summary>
+/// <remarks>
+/// 1. Seal the active segment. The purge concerns all files up to that one.
+/// 2. Search each of them for a superseded record or a removal, and rewrite it if it has one. The oldest comes first, so that removals,
+///    which have the names of keys, can go too.
+/// 3. Delete what failed compactions have left, make the deletions durable, and note the time.
+/// </remarks>
+internal sealed class LogPurge(CompactionScope scope, DiskSpace space, DamagedFiles damaged, CompactionReport report)
+{
+    /// <summary>Has <see cref="FinishedAtMillis"/> as 8 bytes.</summary>
+    public const string FileName = "last-purge";
+
+    private const string NoSpace = "The disk lacks the space to rewrite the log. Free some.";
+
+    private volatile StorePurge? _wanted;
+    private StorePurge? _running;
+    private uint _lastSegment;
+    private long _bytes;
+    private long _finishedAtMillis = ReadTime(scope.Disk);
+
+    /// <summary>When the last purge of this directory ended, in Unix milliseconds; 0 for none. Safe to read from any thread.</summary>
+    public long FinishedAtMillis => Volatile.Read(ref _finishedAtMillis);
+
+    /// <summary>Whether the last <see cref="Steps"/> made progress, so that the next may follow at once.</summary>
+    public bool HasAdvanced { get; private set; }
+
+    private LogFile[] Left => [.. scope.Segments.Files.Where(file => file.Name.First <= _lastSegment && file.CleanThrough < _lastSegment)];
+
+    /// <summary>Takes the place of a running purge. Safe to call from any thread.</summary>
+    public StorePurge Begin() => _wanted = new StorePurge();
+
+    /// <summary>Handles at most one file, so that other compactions never wait for a whole purge.</summary>
+    /// <param name="lastSealed">The loops were sent all completions of the segments up to this one.</param>
+    /// <param name="isFull">The remaining space is for the compactions that free more.</param>
+    public IEnumerable<CompactionStep> Steps(uint lastSealed, bool isFull, Func<LogFile, IEnumerable<CompactionStep>> rewrite)
+    {
+        HasAdvanced = false;
+        if (_wanted is not { IsOver: false } purge)
+            yield break;
+        if (_running != purge)
+        {
+            yield return new CompactionStep(SyncsLog: true);
+            (_running, _lastSegment) = (purge, scope.Floor().Segment);
+            _bytes = Left.Sum(static file => file.Bytes);
+        }
+
+        if (lastSealed < _lastSegment)
+        {
+            if (scope.Floor().Segment == _lastSegment)
+                yield return new CompactionStep(SealsSegment: true);
+            purge.Progress = new(Percent: 0, scope.Floor().Segment == _lastSegment ? NoSpace : null);
+            yield break;
+        }
+
+        if (Left is not [var oldest, ..] left)
+        {
+            Finish(purge);
+            yield break;
+        }
+
+        LogFile? next = Array.Find(left, file => ObstacleOf(file, isFull) is null);
+        int percent = (int)Math.Clamp(100 - (100 * left.Sum(static file => file.Bytes) / _bytes), 0, 99);
+        purge.Progress = new(percent, next is null ? ObstacleOf(oldest, isFull) : null);
+        foreach (CompactionStep step in next is null ? [] : Clean(next, rewrite))
+            yield return step;
+        HasAdvanced = next is not null;
+    }
+
+    private static long ReadTime(IStoreDisk disk)
+    {
+        try
+        {
+            if (!disk.Exists(FileName))
+                return 0;
+            using IStoreFile file = disk.Open(FileName);
+            Span<byte> bytes = stackalloc byte[sizeof(long)];
+            return file.ReadAt(0, bytes) == bytes.Length ? BinaryPrimitives.ReadInt64LittleEndian(bytes) : 0;
+        }
+        catch (IOException)
+        {
+            // The next purge only comes sooner.
+            return 0;
+        }
+    }
+
+    private string? ObstacleOf(LogFile file, bool isFull) => file.IsHeld ? "A backup or an export reads the log. Wait for its end."
+        : damaged.Files.Contains(file) ? $"{file.Name} is damaged, and is replaced when the other owners have healed its keys."
+        : isFull || space.ForCompaction < file.Bytes ? NoSpace
+        : null;
+
+    // A file with only newest records is read, and not written. The rewrite of a damaged one reports the damage.
+    private IEnumerable<CompactionStep> Clean(LogFile file, Func<LogFile, IEnumerable<CompactionStep>> rewrite)
+    {
+        var piece = new RecordReader(scope, file) { RecordsMax = scope.LookupsMax };
+        bool hasGarbage = false;
+        report.BeginCheck(file);
+        while (!hasGarbage && piece.Next())
+        {
+            yield return new CompactionStep(OnLoops: (loop, index) => Mark(piece, loop, index));
+            hasGarbage = HasGarbage(piece);
+            yield return new CompactionStep(Bytes: piece.Bytes);
+        }
+
+        if (!hasGarbage && piece.DamagedAt is null)
+        {
+            file.CleanThrough = _lastSegment;
+            yield break;
+        }
+
+        foreach (CompactionStep step in rewrite(file))
+            yield return step;
+    }
+
+    private void Mark(RecordReader piece, int loop, LoopIndex index)
+    {
+        foreach (ref FoundRecord record in piece.Records)
+        {
+            if (RecordTypes.IsPut(record.Type) && scope.LoopOfHash(record.Hash) == loop)
+                record.IsNeeded = index.Of(NeededRecords.SpaceOf(record.Type)!.Value).RefersTo(record.At, piece.KeyOf(record), record.Hash);
+        }
+    }
+
+    // Facts have no values of clients. But a clean file lets later ones drop their removals, also those of facts.
+    private bool HasGarbage(RecordReader piece)
+    {
+        foreach (ref readonly FoundRecord record in piece.Records)
+        {
+            bool isGarbage = record.Type == RecordType.Fact
+                ? !scope.Facts.TryFind(Encoding.ASCII.GetString(piece.KeyOf(record)), out LogPosition newest) || newest != record.At
+                : NeededRecords.SpaceOf(record.Type) is not null && !record.IsNeeded;
+            if (isGarbage)
+                return true;
+        }
+
+        return false;
+    }
+
+    private void Finish(StorePurge purge)
+    {
+        CompactedFile.DeleteLeftovers(scope);
+        long now = scope.Time.GetUtcNow().ToUnixTimeMilliseconds();
+        Span<byte> bytes = stackalloc byte[sizeof(long)];
+        BinaryPrimitives.WriteInt64LittleEndian(bytes, now);
+        WholeFile.Replace(scope.Disk, FileName, bytes);
+        Volatile.Write(ref _finishedAtMillis, now);
+        purge.Progress = PurgeProgress.Finished;
+    }
+}
