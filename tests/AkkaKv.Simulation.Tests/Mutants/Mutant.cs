@@ -184,6 +184,7 @@ public sealed record Mutant(string Name, string Promise, WorldSeams Seams)
         OfStructure("pushes a structured element before the earlier one has arrived", StructureChecker.Order, ChangesUpdates.IgnoresContexts),
         .. BucketMutants.All,
         .. CacheMutants.All,
+        .. PurgeMutants.All,
         .. WatchMutants.All,
         .. OrderMutants.All,
         .. TransactionMutants.All,

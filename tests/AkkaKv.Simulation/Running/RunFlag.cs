@@ -33,6 +33,8 @@ internal sealed record RunFlag(
             "Buckets are emptied while members are away."),
         new("--caches", 0.15, run => run.Caches, (run, on) => run with { Caches = on },
             "Further clients overfill buckets that evict."),
+        new("--purges", 0.1, run => run.Purges, (run, on) => run with { Purges = on },
+            "Nodes purge their keys, pages and logs."),
         new("--resize", 0.1, run => run.Resize, (run, on) => run with { Resize = on },
             "Operators change N as well as the members."),
         new("--datacenters", 0.2, run => run.Datacenters, (run, on) => run with { Datacenters = on },

@@ -46,6 +46,9 @@ public sealed record SimulationOptions(ulong Seed, int Nodes = 5, int Operations
     /// <summary>Whether further clients use buckets that evict.</summary>
     public bool Caches { get; init; }
 
+    /// <summary>Whether nodes purge their keys, pages and logs.</summary>
+    public bool Purges { get; init; }
+
     /// <summary>Whether operators change N as well as the members.</summary>
     public bool Resize { get; init; }
 

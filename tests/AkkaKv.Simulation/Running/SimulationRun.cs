@@ -82,6 +82,7 @@ public sealed class SimulationRun
             transfers,
             options.Ordered ? new OrderedWorkload(_world, _network, ticks, isolates: options.Seed % 2 == 1) : null,
             options.Backups ? new InstantWorkload(_world, transfers?.Bank, ticks) : null,
+            options.Purges ? new PurgeWorkload(_world, ticks) : null,
         ];
     }
 

@@ -31,6 +31,7 @@ public sealed class AntiEntropyActor(AntiEntropyOptions options, TreeShape shape
     private TimerId? _tick;
     private RepairRun? _repair;
     private CompareRun? _compare;
+    private CompareRun? _purge;
     private Reason _lastFailure = Reason.None;
 
     /// <summary>Null in a node whose replicas always count as complete.</summary>
@@ -130,6 +131,7 @@ public sealed class AntiEntropyActor(AntiEntropyOptions options, TreeShape shape
         bool onSchedule = options.Window is not { } window || window.Contains(context.WallNow);
         while (_exchanges.Count < ExchangesMax
             && (_compare?.Take(context, _ring, IsReachable) ?? Refill?.Run?.Take(context, _ring, IsReachable)
+                ?? _purge?.Take(context, _ring, IsReachable)
                 ?? _schedule.Take(context.Now, onSchedule, IsReachable, context.Random)) is { } state)
             Begin(context, state, _pace);
         if (_exchanges.Count < ExchangesMax || HasRoomForUrgent)
@@ -237,15 +239,16 @@ public sealed class AntiEntropyActor(AntiEntropyOptions options, TreeShape shape
 
     private void OnCompareStart(IActorContext context, CompareStartRequest start)
     {
-        if (_compare?.Number != start.Run)
+        ref CompareRun? run = ref start.IsOfPurge ? ref _purge : ref _compare;
+        if (run?.Number != start.Run)
         {
-            _compare?.Abandon();
+            run?.Abandon();
             EndAll(context, exchange => exchange.State.IsGone, ComparisonReasons.Replaced());
-            _compare = new CompareRun(start, context.Random);
+            run = new CompareRun(start, context.Random);
             TickIn(context, Pause);
         }
 
-        _compare.Report(context, [], Reason.None);
+        context.Send(start.ReplyTo, new CompareResponse(run.Number, [], run.Left, run.DamagedKeys, Reason.None));
     }
 
     private void OnRepairStart(IActorContext context, RepairStartRequest start)
@@ -318,7 +321,8 @@ public sealed class AntiEntropyActor(AntiEntropyOptions options, TreeShape shape
 
     private bool HasRoomForUrgent => Refill is { IsUrgent: true } && _exchanges.Count < ExchangesMax + UrgentExchangesMax;
 
-    private bool HasWaiting => _schedule.HasWaiting || _compare is { HasWaiting: true } || Refill?.Run is { HasWaiting: true };
+    private bool HasWaiting => _schedule.HasWaiting || _compare is { HasWaiting: true } || _purge is { HasWaiting: true }
+        || Refill?.Run is { HasWaiting: true };
 
     private bool IsReachable(NodeId peer) => _reachability is { } snapshot && snapshot.IsReachable(peer);
 

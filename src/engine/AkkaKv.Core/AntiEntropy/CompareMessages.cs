@@ -20,6 +20,9 @@ public sealed record CompareStartRequest(
 {
     /// <summary>This node sends nothing, so a peer with a full disk does not delay the run.</summary>
     public bool IsFetchOnly { get; init; }
+
+    /// <summary>The run of a purge has a place of its own, so it replaces no transfer's. A repeated request gets its progress.</summary>
+    internal bool IsOfPurge { get; init; }
 }
 
 /// <param name="Done">The pairs that were compared since the last response.</param>

@@ -104,6 +104,10 @@ internal sealed class CompareRun
             state.IsGone = true;
     }
 
-    public void Report(IActorContext context, IReadOnlyList<ExchangePair> done, Reason waiting) =>
-        context.Send(_start.ReplyTo, new CompareResponse(Number, done, Left, DamagedKeys, waiting));
+    // A purge polls instead.
+    public void Report(IActorContext context, IReadOnlyList<ExchangePair> done, Reason waiting)
+    {
+        if (!_start.IsOfPurge)
+            context.Send(_start.ReplyTo, new CompareResponse(Number, done, Left, DamagedKeys, waiting));
+    }
 }

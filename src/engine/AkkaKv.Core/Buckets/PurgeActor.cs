@@ -1,10 +1,12 @@
 using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Purging;
 using AkkaKv.Core.Replica;
 using AkkaKv.Core.Ring;
 
 namespace AkkaKv.Core.Buckets;
 
 /// <summary>Removes the retired keys of the partitions on one event loop. Nothing but space depends on it, so it asks no peer.</summary>
+/// <remarks>It also starts the steps of a node's purge that concern these partitions.</remarks>
 public sealed class PurgeActor(int loops) : Actor
 {
     // A step shares one sync. Its replicas read each record, and take a few milliseconds of the loop for all.
@@ -44,6 +46,12 @@ public sealed class PurgeActor(int loops) : Actor
             case RingChanged changed: OnRing(context, changed.Ring); break;
             case StepDue: Step(context); break;
             case ReplicaForgetResponse done: OnRemoved(context, done.IsForgotten); break;
+            case PurgeKeysRequest keys when _ring is null: context.StartTimer(RestMin, keys); break;
+            case PurgeKeysRequest keys:
+                Address gateway = context.Self with { Role = ActorRole.Gateway };
+                context.Spawn(ActorRole.Request, new PartitionPurgeCoordinator(keys, _ring, gateway));
+                break;
+            case PurgePagesRequest pages: context.Spawn(ActorRole.Pages, new PagePurgeCoordinator(pages, _ring!.Partitions)); break;
             default: throw new InvariantException($"the purge does not handle {message.GetType().Name}");
         }
     }

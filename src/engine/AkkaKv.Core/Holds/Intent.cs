@@ -47,6 +47,9 @@ public sealed record Intent(
         return ReadMillis(ref input) + lifetime;
     }
 
+    /// <summary>The <see cref="NowMillis"/> of an encoded intent.</summary>
+    public static long MillisOf(ReadOnlyMemory<byte> encoded) => DueMillisOf(encoded) - LifetimeMillis;
+
     /// <returns>Null for bytes of another format, and for none.</returns>
     public static Intent? Decode(ReadOnlyMemory<byte> bytes)
     {

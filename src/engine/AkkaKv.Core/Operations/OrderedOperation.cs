@@ -100,6 +100,13 @@ public sealed record CommandOperation : OrderedOperation
             ? RequestErrors.ObjectTooLarge(Math.Max(result.Reply.Length, ReadBytesMax + 1), ReadBytesMax)
             : result;
 
+    /// <summary>Removes what its key keeps of removed values. Its reply is empty if there was nothing. It needs level 5.</summary>
+    internal bool IsCleanup => Command is null && Request.Name == "kv.cleanup";
+
+    /// <inheritdoc cref="IsCleanup"/>
+    internal static CommandOperation CleanupOf(ReadOnlyMemory<byte> name) =>
+        new(["kv.cleanup"u8.ToArray(), name.ToArray()], IsResp3: false);
+
     /// <summary>The cheapest read that waits for the key's earlier writes, and for its intent.</summary>
     internal static CommandOperation BarrierOf(ReadOnlyMemory<byte> name) => new(["exists"u8.ToArray(), name.ToArray()], IsResp3: false);
 }
@@ -109,6 +116,9 @@ public sealed record CommandOperation : OrderedOperation
 public sealed record OperationResult(ReadOnlyMemory<byte> Reply)
 {
     public static OperationResult Nothing { get; } = new(Reply: default);
+
+    /// <summary>The result of a cleanup that has removed something. No reader sees a change.</summary>
+    internal static OperationResult Cleaned { get; } = new("+OK\r\n"u8.ToArray());
 
     /// <summary>The usual result of SET, for a client that needs no context.</summary>
     public static OperationResult Stored { get; } = new("+OK\r\n"u8.ToArray()) { Change = KeyEventKind.Put, Siblings = 1 };

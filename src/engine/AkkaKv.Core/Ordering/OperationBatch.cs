@@ -95,6 +95,7 @@ internal sealed class OperationBatch
         {
             case KeyAccess access: Results.Add(Access(context, next, access)); break;
             case var _ when !Set.Intent.IsEmpty: Results.Add(TransactionErrors.Unsettled); break;
+            case CommandOperation { IsCleanup: true }: Results.Add(Clean(context, next.Key)); break;
             case CommandOperation: RunCommands(context, requests, commandsMax: requests.Count - Results.Count); break;
             case WriteOperation write when IsMet(write): Results.Add(Write(context, next.Key, write.Content, ReplacedBy(write))); break;
             default: Results.Add(OrderErrors.Changed()); break;
@@ -134,6 +135,16 @@ internal sealed class OperationBatch
         return after.Written with { Reply = reply };
     }
 
+    // A request that began before an expiry may still prolong the value, so the sweep lags by the timeout.
+    private OperationResult Clean(IActorContext context, StoreKey key)
+    {
+        (Dot ballot, long passed) = (_election.NextBallot(context), _nowMillis - (long)_view.Gateway.Timeout.TotalMilliseconds);
+        if (Cleanup.Swept(key, Set, ballot, passed, RecentTimes.Of(context)) is not { } swept)
+            return OperationResult.Nothing;
+        (Set, IsChanged) = (Layers.AfterOrdered(Set, swept, ballot), true);
+        return OperationResult.Cleaned;
+    }
+
     private void RunCommands(IActorContext context, List<OrderRequest> requests, int commandsMax)
     {
         OrderRequest first = requests[Results.Count];
@@ -146,7 +157,8 @@ internal sealed class OperationBatch
         {
             run.Run((CommandOperation)requests[Results.Count + run.Count].Operation);
         }
-        while (run.Count < commandsMax && run.TakesMore && requests[Results.Count + run.Count].Operation is CommandOperation);
+        while (run.Count < commandsMax && run.TakesMore
+            && requests[Results.Count + run.Count].Operation is CommandOperation { IsCleanup: false });
 
         WorkBytes += run.WorkBytes;
         KvResult<OperationResult> written = run.IsChanged ? Write(context, requests, run) : OperationResult.Nothing;

@@ -80,6 +80,22 @@ internal sealed class PageUpkeep(PageOptions options, Func<IActorContext, StoreK
             BeginSweep(context, key, suspect: null, grace: TimeSpan.Zero);
     }
 
+    public void SweepNow(IActorContext context, SweepRequest request)
+    {
+        if (maySweep(context, request.Key))
+            BeginSweep(context, request.Key, suspect: null, options.Grace, request);
+        else
+            context.Send(request.ReplyTo, new SweepResponse(request.Key, IsComplete: false));
+    }
+
+    public bool TryFold(IActorContext context, ChangeList changes)
+    {
+        if (changes.Folding is not null || _hasFoldFailed)
+            return false;
+        context.Spawn(ActorRole.Pages, new FoldCoordinator(PageStore.Of(context), changes, context.Self));
+        return true;
+    }
+
     public void OnMarked(IActorContext context, StoreKey key)
     {
         _marking--;
@@ -115,14 +131,6 @@ internal sealed class PageUpkeep(PageOptions options, Func<IActorContext, StoreK
         StartTimer(context);
     }
 
-    private bool TryFold(IActorContext context, ChangeList changes)
-    {
-        if (changes.Folding is not null || _hasFoldFailed)
-            return false;
-        context.Spawn(ActorRole.Pages, new FoldCoordinator(PageStore.Of(context), changes, context.Self));
-        return true;
-    }
-
     private void SweepNext(IActorContext context)
     {
         for (; _marking == 0 && _sweepsDue > 0; _sweepsDue--)
@@ -136,11 +144,12 @@ internal sealed class PageUpkeep(PageOptions options, Func<IActorContext, StoreK
         }
     }
 
-    private void BeginSweep(IActorContext context, StoreKey key, StoreKey? suspect, TimeSpan grace)
+    private void BeginSweep(IActorContext context, StoreKey key, StoreKey? suspect, TimeSpan grace, SweepRequest? request = null)
     {
         _marking++;
         _unusedBytes.Remove(key);
-        context.Spawn(ActorRole.Pages, new SweepCoordinator(PageStore.Of(context), key, suspect, grace, context.Self));
+        var sweep = new SweepCoordinator(PageStore.Of(context), key, suspect, grace, context.Self) { Request = request };
+        context.Spawn(ActorRole.Pages, sweep);
     }
 
     private void StartTimer(IActorContext context)

@@ -6,7 +6,10 @@ namespace AkkaKv.Core.Pages;
 
 /// <summary>A version of a key that is read in pieces.</summary>
 /// <param name="NowMillis">The time by which its entries expire for its reader.</param>
-internal sealed record Snapshot(StoreKey Key, SiblingSet Set, long NowMillis, TimeSpan UsedAt);
+internal sealed record Snapshot(StoreKey Key, SiblingSet Set, long NowMillis, TimeSpan UsedAt)
+{
+    public TimeSpan BegunAt { get; } = UsedAt;
+}
 
 /// <summary>The snapshots of one event loop. Their pages are not freed. Of too many, the least recently used one ends.</summary>
 internal sealed class Snapshots
@@ -41,6 +44,9 @@ internal sealed class Snapshots
     public EntryTree[] TreesOf(IActorContext context, StoreKey key) =>
         [.. _byId.Values.Where(one => one.Set.IsPaged && one.Key.Equals(key) && !HasEnded(one, context))
             .Select(static one => one.Set.StoredEntries)];
+
+    public bool HasBegunBefore(IActorContext context, StoreKey key, TimeSpan time) =>
+        _byId.Values.Any(one => one.BegunAt < time && one.Set.IsPaged && one.Key.Equals(key) && !HasEnded(one, context));
 
     private static bool HasEnded(Snapshot snapshot, IActorContext context) => context.Now - snapshot.UsedAt > PartQuery.SnapshotLifetime;
 }

@@ -10,6 +10,13 @@ internal sealed record SweepMarked(StoreKey Key, StoreKey? Damaged) : Message, I
 /// <summary>These keys may have unused pages.</summary>
 internal sealed record SweepWanted(IReadOnlyList<StoreKey> Keys) : Message, IPageNews;
 
+/// <summary>Sweeps a key at once; sent only within a node. Answered by <see cref="SweepResponse"/>.</summary>
+/// <param name="Since">On the monotonic clock. A snapshot from before this time keeps the sweep from being complete.</param>
+internal sealed record SweepRequest(StoreKey Key, TimeSpan Since, Address ReplyTo) : Message, IPageNews;
+
+/// <param name="IsComplete">No page of an earlier version is left.</param>
+internal sealed record SweepResponse(StoreKey Key, bool IsComplete) : Message;
+
 /// <summary>Frees the unused pages of one key: marks those in use, lists all, and removes the rest. It reads no leaf.</summary>
 /// <remarks>
 /// Every later version is made from one that is known at the start, so it has only marked pages and those with later numbers. A fetch has
@@ -35,10 +42,14 @@ internal sealed class SweepCoordinator(PageStore pages, StoreKey key, StoreKey? 
     private int _underWay;
     private int _pageMisses;
     private bool _leavesPages;
+    private bool _isComplete;
 
     // Null once their marking has begun.
     private EntryTree[]? _snapshots = [];
     private StoreKey? _damaged;
+
+    /// <summary>Null when no actor waits for the sweep.</summary>
+    public SweepRequest? Request { get; init; }
 
     public override void Start(IActorContext context) => Receive(context, new StepDue(Begin));
 
@@ -59,7 +70,7 @@ internal sealed class SweepCoordinator(PageStore pages, StoreKey key, StoreKey? 
             context.Send(replica, new SweepMarked(key, _snapshots is null ? _damaged : failure.Page));
             if (_snapshots is null)
                 context.Send(replica, new SweepWanted([key]));
-            context.Stop();
+            End(context, isComplete: false);
         }
     }
 
@@ -81,8 +92,11 @@ internal sealed class SweepCoordinator(PageStore pages, StoreKey key, StoreKey? 
         foreach (DraftTree draft in pages.DraftsOf(key))
             Add(draft.Replaced);
         _snapshots = pages.Snapshots.TreesOf(context, key);
-        _leavesPages = _snapshots.Length > 0 || value is { ChangeList: not null, Durable: null }
+        bool isChanging = value is { ChangeList: not null, Durable: null }
             || value?.Versions.Exists(version => version.Base != value.ChangeList?.Base.Tree) is true;
+        _leavesPages = _snapshots.Length > 0 || isChanging;
+        _isComplete = Request is not null && !isChanging && !pages.Unfinished.Exists(tree => tree.Key.Equals(key))
+            && !pages.Snapshots.HasBegunBefore(context, key, Request.Since);
         Mark(context);
     }
 
@@ -174,6 +188,13 @@ internal sealed class SweepCoordinator(PageStore pages, StoreKey key, StoreKey? 
         pages.BeingFreed.Remove(key);
         if (_leavesPages)
             context.Send(replica, new SweepWanted([key]));
+        End(context, _isComplete);
+    }
+
+    private void End(IActorContext context, bool isComplete)
+    {
+        if (Request is not null)
+            context.Send(Request.ReplyTo, new SweepResponse(key, isComplete));
         context.Stop();
     }
 
@@ -188,7 +209,7 @@ internal sealed class SweepCoordinator(PageStore pages, StoreKey key, StoreKey? 
         }
         else if (done.Outcome != StoreOutcome.Done)
         {
-            _leavesPages = true;
+            (_leavesPages, _isComplete) = (true, false);
             _unused.Clear();
         }
 

@@ -39,6 +39,15 @@ internal static class RecordedIds
         int moved = call.UsesNewFormats ? CountToMove(content) : 0;
         if (moved == 0 && (call.Request.IsRead || !content.Tree.Entries.Summary.Has(EntryKinds.UpdateId)))
             return content;
+        return Move(content, call, recent, dot, moved);
+    }
+
+    /// <summary>Forgets some old ids of the tree. The same instance when it has none.</summary>
+    public static RegisterContent WithoutOldInTree(RegisterContent content, RegisterRequest call, RecentTimes recent, Dot dot) =>
+        content.Tree.Entries.Summary.Has(EntryKinds.UpdateId) ? Move(content, call, recent, dot, moved: 0) : content;
+
+    private static RegisterContent Move(RegisterContent content, RegisterRequest call, RecentTimes recent, Dot dot, int moved)
+    {
         var draft = new Draft(new DotView(content.Tree.Entries), dot, call.NowMillis, addedBytesMax: long.MaxValue)
         {
             ForgetsIds = !call.IsClockAhead,

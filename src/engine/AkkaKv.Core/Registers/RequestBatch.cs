@@ -83,9 +83,10 @@ internal sealed class RequestBatch(Proposer proposer, StoreKey key, RequestBound
                 continue;
             }
 
-            if (pending.Call.Operation is CommandOperation)
+            if (pending.Call.Operation is CommandOperation command)
             {
-                content = RunCommands(context, content, (long)ballot + Count + 1, locks);
+                long version = (long)ballot + Count + 1;
+                content = command.IsCleanup ? Clean(context, content, pending, version) : RunCommands(context, content, version, locks);
                 continue;
             }
 
@@ -172,6 +173,15 @@ internal sealed class RequestBatch(Proposer proposer, StoreKey key, RequestBound
         foreach ((int index, KvResult<StrongResult> result) in commands.Run(context.Random, calls.Length).Index())
             _requests[Count + index].Result = result;
         return commands.Content;
+    }
+
+    private RegisterContent Clean(IActorContext context, RegisterContent content, Pending pending, long version)
+    {
+        var keys = new KeyWrites(pending.Call, version, valueBytesMax);
+        RegisterContent cleaned = RegisterCleanup.Run(content, pending.Call, keys, RecentTimes.Of(context));
+        OperationResult result = ReferenceEquals(cleaned, content) ? OperationResult.Nothing : OperationResult.Cleaned;
+        pending.Result = new StrongResult(Succeeded: true, [new StepResult(0) { Value = result.Reply }]);
+        return cleaned;
     }
 
     private void Fail(IActorContext context, Func<Pending, KvError?> errorOf) =>

@@ -15,6 +15,11 @@ internal static class PatchRules
     public static bool MayBePatch(ReplicaChange change) =>
         change is ReplicaChange.OrderVote { Request.Object.Span: [KeptPayload.Format, ..] };
 
+    /// <summary>False when the key surely has no patch, stored or under way.</summary>
+    public static bool MayHavePatch(IActorContext context, PageStore pages, StagedWork<SiblingSet, ReplicaChange> work) =>
+        !work.Key.IsStrong && !KeptPayload.OnlyOf(work.Staged!, pages.Options.Shape.InlineBytesMax).IsEmpty
+        && (work.WritesUnderWay > 0 || context.Store.ReadPatch(work.Key) is not null);
+
     /// <param name="received">The bytes in which the set has arrived.</param>
     /// <returns>Empty when the set must be written whole.</returns>
     public static ReadOnlyMemory<byte> PatchOf(
@@ -24,7 +29,7 @@ internal static class PatchRules
 
         // A set that is being written comes again only to replace a damaged record.
         if (work.Newest?.Record == set || work is not { Durable: { } durable, Staged: { } staged, WholeWritesUnderWay: 0 }
-            || KeptPayload.OnlyOf(set, aboveBytes) is not { IsEmpty: false } payload
+            || work.NeedsWholeWrite || KeptPayload.OnlyOf(set, aboveBytes) is not { IsEmpty: false } payload
             || work.Key.IsStrong || !KeptPayload.Follows(set, staged))
             return default;
         int editBytes = received.Span is [KeptPayload.Format, ..] && ObjectHead.TryDecode(received, out var head) ? head.Rest.Length : 0;

@@ -79,6 +79,7 @@ public sealed class ReplicaActor : Actor
             case ReplicaAgesRequest ages: _writes.Ages.Answer(context, ages, _proposer); break;
             case ReplicaForgetRequest forget: OnForget(context, forget); break;
             case ReplicaExpireRequest expire: _writes.Space.Expire(context, expire); break;
+            case ReplicaPurgeRequest purge: _writes.Purge(context, purge); break;
             case KeyEvicted evicted: _writes.Space.Unwatched.OnChanged(context, evicted.Key); break;
             case UnwatchedChangesWanted: _writes.Space.WantUnwatched(context); break;
             case UnwatchedChanges.ReportDue due: _writes.Space.Unwatched.OnDue(context, due); break;

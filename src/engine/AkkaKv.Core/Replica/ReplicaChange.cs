@@ -67,6 +67,13 @@ internal abstract record ReplicaChange
         public long QuorumDueMillis { get; set; }
     }
 
+    /// <summary>A step of a purge.</summary>
+    public sealed record Purge(ReplicaPurgeRequest Request) : ReplicaChange
+    {
+        /// <summary>The reply unless the step fails; null until it was applied.</summary>
+        public ReplicaPurgeResponse? Response { get; set; }
+    }
+
     /// <summary>Changes nothing: makes sure that the record can be read, or is healed. It has no reply.</summary>
     public sealed record Heal : ReplicaChange
     {

@@ -60,6 +60,7 @@ internal sealed class ReplicaPages
             case PageArrived arrived: Deferred.Resume(context, arrived.Key); break;
             case FoldEnded fold: OnFolded(context, fold); break;
             case SweepWanted wanted: wanted.Keys.ToList().ForEach(key => _upkeep.Sweep(context, key)); break;
+            case SweepRequest request: _upkeep.SweepNow(context, request); break;
             case SweepMarked marked: OnMarked(context, marked); break;
             case StoreRecordDamaged damaged: _upkeep.Sweep(context, PageKeys.OwnerOf(damaged.Key), damaged.Key); break;
             case PageFetchRequest { Source: { } source } request:
@@ -75,6 +76,9 @@ internal sealed class ReplicaPages
             default: throw new InvariantException($"the pages do not handle {message.GetType().Name}");
         }
     }
+
+    /// <summary>Begins a fold, unless one is running or the store has just refused one.</summary>
+    public void Fold(IActorContext context, ChangeList changes) => _upkeep.TryFold(context, changes);
 
     public bool IsDamaged(StoreKey key) => Store.IsDamaged(key);
 

@@ -20,6 +20,7 @@ internal sealed class ReplicaWrites : IRecordRules<SiblingSet, ReplicaChange>
     private readonly DamagedRecords _damaged;
     private readonly ReplicaVotes _votes;
     private readonly RingFence _fence;
+    private readonly ReplicaPurge _purge;
 
     public ReplicaWrites(
         ReplicaOptions options,
@@ -38,6 +39,7 @@ internal sealed class ReplicaWrites : IRecordRules<SiblingSet, ReplicaChange>
         _records = new StagedRecords<SiblingSet, ReplicaChange>(this, StoreSpace.Objects);
         Pages = new ReplicaPages(options.Pages, _records);
         (Space, IntentWaits) = (new ReplicaSpace(_records), new IntentWaits(_records));
+        _purge = new ReplicaPurge(_records, Pages, fence);
         Uploads = new ReplicaUploads(options, bound, _records, Pages);
         _damaged = new DamagedRecords(options, dots)
         {
@@ -72,6 +74,9 @@ internal sealed class ReplicaWrites : IRecordRules<SiblingSet, ReplicaChange>
 
     public void Forget(IActorContext context, ReplicaForgetRequest forget) =>
         _records.Change(context, forget.Key, new ReplicaChange.Forget(forget));
+
+    public void Purge(IActorContext context, ReplicaPurgeRequest purge) =>
+        _records.Change(context, purge.Key, new ReplicaChange.Purge(purge));
 
     public void Vote(IActorContext context, RegisterVoteRequest vote)
     {
@@ -163,6 +168,7 @@ internal sealed class ReplicaWrites : IRecordRules<SiblingSet, ReplicaChange>
             case ReplicaChange.Vote vote: Apply(context, work, vote); break;
             case ReplicaChange.OrderVote vote: Order.Apply(context, work, vote); break;
             case ReplicaChange.Expire expire: Space.Apply(context, work, expire); break;
+            case ReplicaChange.Purge purge: _purge.Apply(context, work, purge); break;
             case ReplicaChange.Fetched fetched: Pages.Incoming.Apply(context, work, fetched); break;
             case ReplicaChange.NewBase fold: Pages.Apply(context, work, fold); break;
             case ReplicaChange.Heal: Pages.OnSuspected(context, work, isDamaged: _damaged.Contains(work.Key)); break;
@@ -206,6 +212,7 @@ internal sealed class ReplicaWrites : IRecordRules<SiblingSet, ReplicaChange>
             case ReplicaChange.Vote vote: _votes.Finish(context, vote, outcome); break;
             case ReplicaChange.OrderVote vote: Order.Finish(context, vote, outcome); break;
             case ReplicaChange.Expire expire: ReplicaSpace.Finish(context, expire, outcome == ReplicaOutcome.Done); break;
+            case ReplicaChange.Purge purge: ReplicaPurge.Finish(context, purge, outcome); break;
             case ReplicaChange.Fetched fetched: Pages.CatchUps.End(context, fetched.Key, outcome); break;
             case ReplicaChange.Heal or ReplicaChange.NewBase: break;
             default: throw new InvariantException($"A replica finishes puts, merges and removals; found {change.GetType().Name}");

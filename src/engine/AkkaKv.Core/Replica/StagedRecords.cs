@@ -320,6 +320,9 @@ internal sealed class StagedWork<TRecord, TChange>(StoreKey key)
 
     /// <summary>Those of them that are no patches.</summary>
     public int WholeWritesUnderWay { get; set; }
+
+    /// <summary>The write that is being staged must not be a patch.</summary>
+    public bool NeedsWholeWrite { get; set; }
 }
 
 /// <summary>One write at the store, with the changes that are finished when it is durable.</summary>
