@@ -86,7 +86,7 @@ internal static class CommandLine
         var root = new RootCommand(
             "AkkaKv: a replicated key-value store. Exit codes: 0 ok, 1 not found, 2 usage, 3 conflict, 4 refused, 5 unavailable, "
             + "6 indeterminate, 7 load incomplete, 8 repair incomplete, 9 measurement void, 10 store damaged, 11 lock lost, "
-            + "12 access denied.");
+            + "12 access denied, 13 purge incomplete.");
         connection.AddTo(root);
         root.Subcommands.Add(new GetCommand(terminal, connection).Build());
         root.Subcommands.Add(new ItemsCommand(terminal, connection).Build());
@@ -109,6 +109,7 @@ internal static class CommandLine
         root.Subcommands.Add(new DoctorCommand(terminal, connection).Build());
         root.Subcommands.Add(new HintsCommand(terminal, connection).Build());
         root.Subcommands.Add(new RepairCommand(terminal, connection).Build());
+        root.Subcommands.Add(new PurgeCommand(terminal, connection).Build());
         root.Subcommands.Add(new DrainCommand(terminal, connection).Build());
         root.Subcommands.Add(new TombstonesCommand(terminal, connection).Build());
         root.Subcommands.Add(new ClusterCommand(terminal, connection).Build());

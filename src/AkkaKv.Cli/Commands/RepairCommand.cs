@@ -73,12 +73,12 @@ internal sealed class RepairCommand(Terminal terminal, ConnectionFlags connectio
     /// <summary>Polls until all repairs have ended; false when the user stopped the command.</summary>
     private async Task<bool> FollowAsync(AkkaKvClient client, List<RepairRun> runs, CancellationToken cancellation)
     {
-        var progress = new RepairProgress(terminal);
+        var progress = new MemberProgress(terminal);
         try
         {
             while (!runs.TrueForAll(run => run.IsOver))
             {
-                progress.Show(runs);
+                progress.Show([.. runs.Select(run => (run.Node, run.Line(), run.IsOver))]);
                 await Task.Delay(PollPause, terminal.Time, cancellation);
                 await Task.WhenAll(runs.Where(run => !run.IsOver).Select(run => AskAsync(client, run, cancellation)));
             }

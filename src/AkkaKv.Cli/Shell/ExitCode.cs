@@ -16,5 +16,6 @@ internal static class ExitCode
     public const int StoreDamaged = 10;
     public const int LockLost = 11;
     public const int AccessDenied = 12;
+    public const int PurgeIncomplete = 13;
     public const int Interrupted = 130;
 }

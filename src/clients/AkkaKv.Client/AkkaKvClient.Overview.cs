@@ -14,6 +14,16 @@ public sealed partial class AkkaKvClient
     // Longer than the node waits for a silent member.
     private static readonly TimeSpan RelayTimeout = TimeSpan.FromSeconds(15);
 
+    internal IPurger Purger => new PurgerOverHttp(_sender, RelayTimeout);
+
+    /// <summary>Removes the bytes of deleted, overwritten and expired values from the files of all members now.</summary>
+    /// <remarks>It needs the permissions <c>members</c> and <c>operator</c>.</remarks>
+    /// <param name="progress">Receives the state of each member twice a second.</param>
+    /// <param name="cancellationToken">Ends the wait. The members continue.</param>
+    /// <exception cref="AkkaKvException">The request has failed, or a member is not clean. The message names what remains.</exception>
+    public Task PurgeAsync(IProgress<PurgeStatus>? progress = null, CancellationToken cancellationToken = default) =>
+        PurgeRun.RequireCleanAsync(Purger, progress, cancellationToken);
+
     /// <summary>The whole cluster. It has rates if the last call was less than 10 s ago.</summary>
     internal ValueTask<KvResult<ClusterOverview>> OverviewAsync(CancellationToken cancellationToken) =>
         RelayAsync(HttpMethod.Get, "/cluster/overview", OverviewJson.Default.ClusterOverview, cancellationToken);

@@ -42,6 +42,7 @@ internal sealed class OverviewRoutes(RouteServices shared)
             [HttpMethods.Get, HttpMethods.Post],
             RoutePermissions.Members,
             context => operators.AnswerAsync(context, RefoundAsync, ProblemWriter.WriteAsync));
+        new PurgeRoutes(shared, operators).Map(routes);
         routes.MapPlain("/security/session", [HttpMethods.Get], RoutePermissions.Public, SessionAsync);
         DashboardFiles.Map(routes, shared.CountShed);
 

@@ -2,10 +2,12 @@ using System.Text;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Persistence;
+using Akka.Persistence.Query;
 using AkkaKv.Api;
 using AkkaKv.Cli.Tests.Shell;
 using AkkaKv.Cluster.Tests.Processes;
 using AkkaKv.Persistence;
+using AkkaKv.Server.Tests.Purging;
 
 namespace AkkaKv.Server.Tests.Backups;
 
@@ -112,6 +114,24 @@ public sealed class JournalTests : IAsyncLifetime, IDisposable
         partly.Error.ShouldContain("the journal in strong:journal.akkakv is left out");
         await _cluster.RunAsync("get", "k");
         (await PersistAsync(Start("a"), "kept")).ShouldBe("saved new kept");
+    }
+
+    [Fact]
+    [Trait(Tier.Name, Tier.Full)]
+    public async Task After_an_erasure_and_a_purge_no_file_and_no_new_backup_has_the_events()
+    {
+        (IActorRef erased, IActorRef kept) = (Start("erased"), Start("kept"));
+        for (int number = 0; number < 300; number++)
+            await Task.WhenAll(PersistAsync(erased, MarkedValues.Of("event") + new string('x', number)), PersistAsync(kept, MarkedValues.Of("other")));
+        await _systems[0].Terminate();
+        await _systems[1].ReadJournalFor<AkkaKvReadJournal>(AkkaKvReadJournal.Identifier).EraseAsync(["erased"]);
+        MarkedValues.FoundIn(_cluster.DataDirectory, ["event", "other"]).ShouldBe(["event", "other"]);
+
+        await _cluster.RunAsync("purge");
+
+        MarkedValues.FoundIn(_cluster.DataDirectory, ["event", "other"]).ShouldBe(["other"]);
+        await _cluster.RunAsync("backup", "create", "--to", _files.File("backups"));
+        MarkedValues.FoundIn(_files.File("backups"), ["event", "other"]).ShouldBe(["other"]);
     }
 
     public async Task InitializeAsync() => _cluster = await LocalCluster.StartAsync();

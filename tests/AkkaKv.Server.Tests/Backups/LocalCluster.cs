@@ -4,6 +4,7 @@ using System.Net;
 using System.Net.Sockets;
 using System.Text;
 using AkkaKv.Api;
+using AkkaKv.Api.Security;
 using AkkaKv.AspNetCore;
 using AkkaKv.Cli.Tests.Shell;
 using AkkaKv.Cluster.Tests.Processes;
@@ -40,6 +41,7 @@ internal sealed class LocalCluster(FormatLevel formats) : IAsyncDisposable
     private readonly ScratchDirectory _data = new();
     private readonly List<(StartingNodeService Facade, RedisFacade Redis, WebApplication App)> _servers = [];
     private QuorumDefaults? _quorum;
+    private TimeProvider _clock = TimeProvider.System;
     private int _urls = int.MaxValue;
     private Dictionary<string, BucketDefaults> _buckets = [];
 
@@ -52,10 +54,15 @@ internal sealed class LocalCluster(FormatLevel formats) : IAsyncDisposable
 
     public string Url => UrlOf(0);
 
+    /// <summary>It has a folder for each node.</summary>
+    public string DataDirectory => _data.File("");
+
     public AccessControl Access => (AccessControl)_servers[0].Facade.Access!;
 
     /// <summary>The paths of all HTTP requests.</summary>
     public ConcurrentQueue<string> Requests { get; } = new();
+
+    public ConcurrentQueue<AuditEvent> Audited { get; } = new();
 
     /// <summary>For a client on a fake clock, where such a pause would never end.</summary>
     public bool OmitsRetryAfter { get; set; }
@@ -74,6 +81,14 @@ internal sealed class LocalCluster(FormatLevel formats) : IAsyncDisposable
     {
         var cluster = new LocalCluster(formats) { _buckets = buckets };
         await cluster.OpenAsync(nodes: 3, new KvLimits(), authority: null);
+        return cluster;
+    }
+
+    /// <summary>The nodes read this clock, and their timers keep real time.</summary>
+    public static async Task<LocalCluster> StartAsync(int nodes, TimeProvider clock, FormatLevel formats = FormatLevels.Newest)
+    {
+        var cluster = new LocalCluster(formats) { _clock = clock };
+        await cluster.OpenAsync(nodes, new KvLimits(), authority: null);
         return cluster;
     }
 
@@ -97,11 +112,14 @@ internal sealed class LocalCluster(FormatLevel formats) : IAsyncDisposable
     /// <summary>A command for <see cref="RedisAsync"/> with arguments of any size. Each character is a byte.</summary>
     public static string CommandOf(params string[] parts) => $"*{parts.Length}" + string.Concat(parts.Select(part => $"\r\n${part.Length}\r\n{part}"));
 
-    public async Task RestartAsync(KvLimits? limits = null)
+    /// <param name="nodes">Null for those that run.</param>
+    /// <param name="meanwhile">Runs while all nodes are down.</param>
+    public async Task RestartAsync(KvLimits? limits = null, int? nodes = null, Action? meanwhile = null)
     {
-        int nodes = Nodes.Count;
+        nodes ??= Nodes.Count;
         await StopAsync();
-        await OpenAsync(nodes, limits ?? new KvLimits(), authority: null);
+        meanwhile?.Invoke();
+        await OpenAsync(nodes.Value, limits ?? new KvLimits(), authority: null);
     }
 
     public Task<CliRun> TryAsync(params string[] arguments) => TryAsync(arguments, CancellationToken.None);
@@ -156,7 +174,7 @@ internal sealed class LocalCluster(FormatLevel formats) : IAsyncDisposable
                 node.SetPeerEndpoint(peer.Self, "127.0.0.1", peer.Bind().Port);
             node.Start();
             server.Facade.Open(node);
-            server.Redis.Open(node, node.Peers, server.App.Services, TimeProvider.System);
+            server.Redis.Open(node, node.Peers, server.App.Services, _clock);
         }
 
         EntryKey[] probes = [.. Enumerable.Range(0, 32).Select(number => EntryKey.FromText("strong:probe", $"{number}"))];
@@ -180,7 +198,7 @@ internal sealed class LocalCluster(FormatLevel formats) : IAsyncDisposable
         {
             var access = new AccessOptions
             {
-                RequiresLogin = true, Audit = _ => { }, PasswordIterations = 1, FailureDelay = TimeSpan.Zero,
+                RequiresLogin = true, Audit = Audited.Enqueue, PasswordIterations = 1, FailureDelay = TimeSpan.Zero,
                 Certificates = new NodeCertificates(new NodeCertificateOptions(authority, "node-1"), TimeProvider.System),
                 ClusterId = async () => (await facade.StatusAsync(default)).ValueOrDefault?.ClusterId,
             };
@@ -194,7 +212,7 @@ internal sealed class LocalCluster(FormatLevel formats) : IAsyncDisposable
             OtherProtocols = [(any, redis.ServeAsync, "redis"), (any, redis.ServeMemcachedAsync, "memcached")],
             UseMoreRoutes = OptionalRoutes.Use,
         };
-        WebApplication app = HttpFacade.Build(options, facade, TimeProvider.System);
+        WebApplication app = HttpFacade.Build(options, facade, _clock);
         app.Services.GetRequiredService<DiagnosticListener>().Subscribe(new RequestLog(this));
         await app.StartAsync();
         _servers.Add((facade, redis, app));
@@ -217,7 +235,7 @@ internal sealed class LocalCluster(FormatLevel formats) : IAsyncDisposable
         };
         var store = new StoreOptions
         {
-            Node = self.Name, Cluster = "test", Time = TimeProvider.System, SegmentBytes = 8 << 20,
+            Node = self.Name, Cluster = "test", Time = _clock, SegmentBytes = 8 << 20,
             DrawId = () => BitConverter.ToUInt64(Guid.NewGuid().ToByteArray()),
         };
         var runtime = new RuntimeOptions
@@ -226,7 +244,7 @@ internal sealed class LocalCluster(FormatLevel formats) : IAsyncDisposable
             Peers = [.. members.Where(member => member.Node != self).Select(member => new PeerEndpoint(member.Node, "127.0.0.1", 0))],
         };
         string directory = Directory.CreateDirectory(_data.File(self.Name)).FullName;
-        return KvNode.Open(new KvNodePlan(new NodePlan(actors, 1, store, directory, SiblingsWarn: 25, _ => { }), runtime), TimeProvider.System);
+        return KvNode.Open(new KvNodePlan(new NodePlan(actors, 1, store, directory, SiblingsWarn: 25, _ => { }), runtime), _clock);
     }
 
     private async Task StopAsync()

@@ -18,6 +18,7 @@ namespace AkkaKv.Api.Overview;
 [JsonSerializable(typeof(CopyLimits))]
 [JsonSerializable(typeof(BucketList))]
 [JsonSerializable(typeof(BucketReceipt))]
+[JsonSerializable(typeof(PurgeStatus))]
 [JsonSerializable(typeof(RefoundOrder))]
 [JsonSerializable(typeof(RefoundState))]
 internal sealed partial class OverviewJson : JsonSerializerContext;

@@ -33,6 +33,10 @@ internal static class OperatorOperations
         api.Add("GET /cluster/tombstones", "getTombstones", "Count the tombstones").Returns(Bodies.TombstonesBody).AndHead();
         api.Add("GET /cluster/repair", "getRepair", "Follow the last repair").Returns(Bodies.RepairBody).AndHead();
         api.Add("POST /cluster/repair", "startRepair", "Start a repair").Returns(202, "The repair runs.").As(Bodies.RepairBody);
+        api.Add("GET /cluster/purge", "getLastPurge", "Show the latest purge of each member").Returns(OverviewJson.Default.PurgeStatus);
+        api.Add("GET /cluster/purge/{id}", "getPurge", "Follow a purge of all members").Returns(OverviewJson.Default.PurgeStatus);
+        api.Add("POST /cluster/purge", "startPurge", "Remove deleted values from the files of all members")
+            .Returns(202, "The purge runs.").As(OverviewJson.Default.PurgeStatus);
     }
 
     private static void DescribeMembers(ApiDocument api)

@@ -79,6 +79,12 @@ public enum NodeEventId
     /// <summary>Partitions have lost most of their copies.</summary>
     CopiesLost = 1024,
 
+    /// <summary>A purge has removed the bytes of deleted values from the node's files.</summary>
+    Purged = 1025,
+
+    /// <summary>A purge has ended, and such bytes may remain.</summary>
+    PurgeIncomplete = 1026,
+
     /// <summary>An operator has drained the node, or has ended the drain.</summary>
     Drained = 1030,
 

@@ -7,6 +7,7 @@ using AkkaKv.Core.Replica;
 using AkkaKv.Core.Ring;
 using AkkaKv.Core.Versions;
 using AkkaKv.Node.Events;
+using AkkaKv.Node.Purging;
 using AkkaKv.Node.Services;
 using AkkaKv.Node.Stores;
 using AkkaKv.Node.Traffic;
@@ -23,6 +24,8 @@ internal sealed class MemberService(NodeService node, NodePlan plan, INodeStore 
     private LoadRecorder? _recorder;
 
     public required Func<RingSnapshot?> Ring { get; init; }
+
+    public required MemberPurges Purges { get; init; }
 
     /// <summary>Null outside of an Akka cluster.</summary>
     public AkkaView? Akka { get; set; }
@@ -43,6 +46,8 @@ internal sealed class MemberService(NodeService node, NodePlan plan, INodeStore 
     {
         { Key: { } key } => await ReadAsync(key),
         { Backup: { } order } => ResponseOf(await node.OwnBackups.ServeAsync(order)),
+        { Purge: { Begins: true, Id: { } id } } => new(Purge: Purges.Begin(id)),
+        { Purge: { } asked } => new(Purge: Purges.StatusOf(asked.Id)),
         { WantsPast: true } => new(Past: _recorder?.Read()),
         { Action: null } => new(Sample: await SampleAsync()),
         { Action: MemberAction.Repair } => await RepairAsync(),

@@ -17,6 +17,7 @@ using AkkaKv.Node.Loops;
 using AkkaKv.Node.Options;
 using AkkaKv.Node.Overview;
 using AkkaKv.Node.PeerCalls;
+using AkkaKv.Node.Purging;
 using AkkaKv.Node.Services;
 using AkkaKv.Node.Stores;
 using AkkaKv.Node.Watching;
@@ -34,7 +35,7 @@ namespace AkkaKv.Node.Runtime;
 /// <see cref="Start"/>, <see cref="DisposeAsync"/>. A node needs no actor system; one that is given a node's loops
 /// (<see cref="Loops"/>) can run its own actors on them.
 /// </remarks>
-internal sealed class KvNode : NodeService, IObservedNode, ILocalNode, IBackupRelay, IAsyncDisposable
+internal sealed class KvNode : NodeService, IObservedNode, ILocalNode, IBackupRelay, IPurger, IAsyncDisposable
 {
     private const int ResponseShareOfEvents = 8;
 
@@ -46,6 +47,7 @@ internal sealed class KvNode : NodeService, IObservedNode, ILocalNode, IBackupRe
     private readonly INodeStoreLayer? _layer;
     private readonly NodeRuntime _runtime;
     private readonly BackupRelay _backups;
+    private readonly PurgeRelay _purges;
     private readonly Lazy<ClusterObserver> _observer;
 
     private KvNode(KvNodePlan plan, NodeStore store, NodeRuntime runtime, IReadOnlyList<ActorPlan> actors, TimeProvider clock)
@@ -77,8 +79,15 @@ internal sealed class KvNode : NodeService, IObservedNode, ILocalNode, IBackupRe
         _runtime.OnExpired = expired => peers.Facade?.NoteExpiry(expired.Key, expired.AtMillis);
         _runtime.OnUnwatchedChange = change => peers.Facade?.NoteUnwatchedChange(change.Key);
         _ = Feed.EndWithNodeAsync();
-        Member = new MemberService(this, plan.Node, _store, Gateways, clock.GetUtcNow()) { Ring = () => Ring };
+        var purges = new MemberPurges(new PurgeScope(plan.Node, _store, Gateways, () => Ring, peers.Reaches, clock)
+        {
+            ReportAsync = ReportAsync,
+            ClockCorrection = () => Loops[0].ClockCorrection,
+            HasHintsInDatabase = _layer is not null,
+        });
+        Member = new MemberService(this, plan.Node, _store, Gateways, clock.GetUtcNow()) { Ring = () => Ring, Purges = purges };
         var calls = new MemberCalls(peers, Member);
+        _purges = new PurgeRelay(this, calls);
         peers.ServeOverview = calls.ServeAsync;
         _backups = new BackupRelay(calls, plan.Node.Actors.Gateway, () => Ring, clock);
         _observer = new(() => new ClusterObserver(
@@ -168,6 +177,7 @@ internal sealed class KvNode : NodeService, IObservedNode, ILocalNode, IBackupRe
         _layer?.Start(_runtime.PostAlways, _runtime.Fail);
         _runtime.PostAlways(new Address(Self, ActorRole.RingManager, 0), new RingSubscribe(new Address(Self, ActorRole.Network, 0)));
         _runtime.Start();
+        _ = Task.Run(() => Member.Purges.RunAsync(Stopped));
         for (int loop = 0; _votes && loop < Loops.Count; loop++)
             _ = Programs.ServeAsync(new Address(Self, ActorRole.Transactions, (ulong)loop));
     }
@@ -214,6 +224,12 @@ internal sealed class KvNode : NodeService, IObservedNode, ILocalNode, IBackupRe
 
     Task<KvResult<BackupReceipt>> IBackupRelay.SendAsync(BackupOrder order, CancellationToken cancellationToken) =>
         _backups.SendAsync(order).WaitAsync(cancellationToken);
+
+    Task<KvResult<PurgeStatus>> IPurger.StartPurgeAsync(CancellationToken cancellationToken) =>
+        _purges.StartAsync().WaitAsync(cancellationToken);
+
+    Task<KvResult<PurgeStatus>> IPurger.PurgeStatusAsync(string? id, CancellationToken cancellationToken) =>
+        _purges.StatusAsync(id).WaitAsync(cancellationToken);
 
     private static IReadOnlyList<ActorPlan> ActorsOf(NodeOptions options)
     {

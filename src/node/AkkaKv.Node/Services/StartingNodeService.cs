@@ -11,7 +11,7 @@ namespace AkkaKv.Node.Services;
 /// after it has closed.
 /// </summary>
 internal sealed class StartingNodeService
-    : IAkkaKvNode, IBucketCounter, IFloorAdmin, IBackupRelay, IObservedNode, ILocalNode, IIdService
+    : IAkkaKvNode, IBucketCounter, IFloorAdmin, IBackupRelay, IPurger, IObservedNode, ILocalNode, IIdService
 {
     private volatile string node = "this node";
     private volatile KvLimits limits = new();
@@ -168,6 +168,12 @@ internal sealed class StartingNodeService
 
     public Task<KvResult<BackupReceipt>> SendAsync(BackupOrder order, CancellationToken cancellationToken) =>
         (inner as IBackupRelay)?.SendAsync(order, cancellationToken) ?? Task.FromResult<KvResult<BackupReceipt>>(NotReady());
+
+    public Task<KvResult<PurgeStatus>> StartPurgeAsync(CancellationToken cancellationToken) =>
+        (inner as IPurger)?.StartPurgeAsync(cancellationToken) ?? Task.FromResult<KvResult<PurgeStatus>>(NotReady());
+
+    public Task<KvResult<PurgeStatus>> PurgeStatusAsync(string? id, CancellationToken cancellationToken) =>
+        (inner as IPurger)?.PurgeStatusAsync(id, cancellationToken) ?? Task.FromResult<KvResult<PurgeStatus>>(NotReady());
 
     public ValueTask<KvResult<CheckpointInfo>> OpenCheckpointAsync(CancellationToken cancellationToken) =>
         inner?.OpenCheckpointAsync(cancellationToken) ?? new(NotReady());

@@ -22,6 +22,8 @@ internal static class DiskSettings
             "false lets the log grow until the disk is nearly full. Use it to measure what the compaction costs."),
         new("Store:ScrubIntervalHours", "168", SettingRule.Whole(1, 8760),
             "How often the node verifies every record on its disk. The first scrub begins an hour after the start."),
+        new("Store:PurgeIntervalHours", "72", SettingRule.Whole(0, 8760),
+            "How often the node removes the bytes of deleted values from its files. With 0 it does so only on command."),
         new("Store:RepairDamaged", "false", SettingRule.OneOf("true", "false"),
             "If the log is too damaged to open, set it aside and refill the node from the other members, once all of them are ready."),
         new("Store:EncryptionKeyFile", null, SettingRule.Text,

@@ -203,6 +203,9 @@ internal sealed record StoreSettings
     /// <summary>The time between two verifications of every record.</summary>
     public required long ScrubIntervalHours { get; init; }
 
+    /// <summary>The time between two purges without a command; 0 for none.</summary>
+    public required long PurgeIntervalHours { get; init; }
+
     /// <summary>A log that is too damaged to open is set aside, and the other members refill the node.</summary>
     public required bool RepairDamaged { get; init; }
 }

@@ -176,6 +176,7 @@ internal sealed class OptionsBuilder(IReadOnlyDictionary<string, SettingValue> v
         Evicts = string.Equals(values["Store:Eviction"].Text, "lru", StringComparison.OrdinalIgnoreCase),
         Compaction = bool.Parse(values["Store:Compaction"].Text),
         ScrubIntervalHours = Long("Store:ScrubIntervalHours"),
+        PurgeIntervalHours = Long("Store:PurgeIntervalHours"),
         RepairDamaged = bool.Parse(values["Store:RepairDamaged"].Text),
         EncryptionKeyFile = Optional("Store:EncryptionKeyFile") is { } keyFile ? Path.GetFullPath(keyFile) : null,
     };

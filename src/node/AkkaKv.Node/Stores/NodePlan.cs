@@ -33,6 +33,9 @@ internal sealed record NodePlan(
     /// <summary>A package may keep the hints in a database, and checks where they are.</summary>
     public bool KeepsHintsElsewhere { get; init; }
 
+    /// <summary>The time between two purges without a command; zero for none.</summary>
+    internal TimeSpan PurgeInterval { get; init; } = TimeSpan.FromDays(3);
+
     /// <summary>The last events of <see cref="Log"/>; null when they are not kept.</summary>
     internal RecentEvents? RecentEvents { get; init; }
 

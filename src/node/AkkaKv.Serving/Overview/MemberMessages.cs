@@ -9,7 +9,13 @@ internal sealed record MemberRequest(EntryKey? Key = null, MemberAction? Action 
 {
     /// <summary>An order for one other member, which the sender cannot reach.</summary>
     public BackupOrder? PassedOn { get; init; }
+
+    public PurgeOrder? Purge { get; init; }
 }
+
+/// <summary>Begins a purge, or asks for its progress.</summary>
+/// <param name="Id">As in <see cref="PurgeStatus"/>.</param>
+internal sealed record PurgeOrder(string? Id, bool Begins);
 
 /// <summary>It has the part that was requested, or the reason for the failure.</summary>
 internal sealed record MemberResponse(
@@ -19,7 +25,8 @@ internal sealed record MemberResponse(
     string? Failure = null,
     IReadOnlyList<MemberPast>? Past = null,
     BackupReceipt? Backup = null,
-    KvError? Error = null);
+    KvError? Error = null,
+    MemberPurge? Purge = null);
 
 /// <summary>One member's share of an overview.</summary>
 internal sealed record MemberSample(

@@ -1,6 +1,5 @@
 using AkkaKv.Cli.Output;
 using AkkaKv.Cli.Shell;
-using AkkaKv.Client.Reports;
 
 namespace AkkaKv.Cli.Commands;
 
@@ -8,30 +7,29 @@ namespace AkkaKv.Cli.Commands;
 /// Shows the progress of the nodes on standard error: on a terminal one line that is updated, elsewhere a line
 /// for each node with news, every few seconds.
 /// </summary>
-internal sealed class RepairProgress(Terminal terminal)
+internal sealed class MemberProgress(Terminal terminal)
 {
     private static readonly TimeSpan Every = TimeSpan.FromSeconds(5);
 
     private readonly Dictionary<string, string> _shown = [];
     private long? _last;
 
-    public void Show(IReadOnlyList<RepairRun> runs)
+    public void Show(IReadOnlyList<(string Node, string Line, bool IsOver)> runs)
     {
         if (terminal.ErrorIsTerminal)
         {
-            TextPrinter.ForError(terminal).ReplaceLine(string.Join(" | ", runs.Where(run => !run.IsOver).Select(run => run.Line())));
+            TextPrinter.ForError(terminal).ReplaceLine(string.Join(" | ", runs.Where(run => !run.IsOver).Select(run => run.Line)));
             return;
         }
 
         if (_last is { } last && terminal.Time.GetElapsedTime(last) < Every)
             return;
         _last = terminal.Time.GetTimestamp();
-        foreach (RepairRun run in runs)
+        foreach ((string node, string line, _) in runs)
         {
-            string line = run.Line();
-            if (_shown.GetValueOrDefault(run.Node) == line)
+            if (_shown.GetValueOrDefault(node) == line)
                 continue;
-            _shown[run.Node] = line;
+            _shown[node] = line;
             terminal.Error.WriteLine(line);
         }
     }

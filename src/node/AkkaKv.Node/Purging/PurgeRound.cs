@@ -1,0 +1,260 @@
+using AkkaKv.Api;
+using AkkaKv.Core.AntiEntropy;
+using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Purging;
+using AkkaKv.Core.Ring;
+using AkkaKv.Node.Services;
+using AkkaKv.Node.Stores;
+using AkkaKv.Storage;
+
+namespace AkkaKv.Node.Purging;
+
+/// <summary>The parts of its node that a purge uses.</summary>
+/// <param name="Ring">Returns null before the first one.</param>
+/// <param name="Reaches">Whether a peer is reachable now.</param>
+internal sealed record PurgeScope(
+    NodePlan Plan, INodeStore Store, GatewayCalls Actors, Func<RingSnapshot?> Ring, Func<NodeId, bool> Reaches, TimeProvider Clock)
+{
+    public required Func<CancellationToken, ValueTask<KvResult<NodeReport>>> ReportAsync { get; init; }
+
+    /// <summary>Returns what makes this node's clock the cluster's.</summary>
+    public required Func<TimeSpan> ClockCorrection { get; init; }
+
+    public bool HasHintsInDatabase { get; init; }
+
+    public NodeId Self => Plan.Actors.Self;
+
+    public bool HasLog => Plan.DataDirectory is not null;
+}
+
+/// <summary>One purge of this node: the bytes of values that were gone at its begin leave all files. See ADR 166.</summary>
+/// <remarks>Each step makes garbage that a later one removes. A step that fails notes what remains, and the others still run.</remarks>
+/// <param name="isCommanded">An operator waits, so it takes more of the disk, and waits less for obstacles.</param>
+internal sealed class PurgeRound(PurgeScope node, bool isCommanded)
+{
+    // Partitions at a time. A sweep mostly waits.
+    private const int CommandedWalksMax = 8;
+    private const int SweepsMax = 64;
+    private const int AttemptsMax = 7;
+
+    private static readonly TimeSpan Poll = TimeSpan.FromMilliseconds(100);
+
+    // Together the attempts outlast the intent of a dead coordinator.
+    private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(3);
+
+    // The times of ids and intents come from other members, whose idea of the cluster's time differs a little.
+    private static readonly TimeSpan ClockError = TimeSpan.FromSeconds(1);
+
+    private readonly List<string> _remains = [];
+    private volatile MemberPurge _status = new(node.Self.Name, PurgeState.Running, 0, "waits for its turn", []);
+
+    public bool IsCommanded => isCommanded;
+
+    /// <summary>Safe to read from any thread.</summary>
+    public MemberPurge Status => _status;
+
+    /// <summary>Another round may remove more, even if no operator does anything.</summary>
+    public bool NeedsRepetition { get; private set; }
+
+    private TimeSpan Patience => isCommanded ? TimeSpan.FromMinutes(1) : TimeSpan.FromHours(1);
+
+    public async Task RunAsync(CancellationToken cancellation)
+    {
+        long began = node.Clock.GetTimestamp();
+        DateTimeOffset before = node.Clock.GetUtcNow() + node.ClockCorrection() + ClockError;
+        if (node.Ring() is not { } ring)
+        {
+            _remains.Add(PurgeRemains.NoRing);
+        }
+        else if (node.HasLog || node.Store.Status.Backlog is not null)
+        {
+            await CompareAsync(ring, cancellation);
+            await PurgeKeysAsync(ring, before, cancellation);
+            await SweepAsync(ring, cancellation);
+            await AwaitHintsAsync(began, cancellation);
+            if (ring.Second is not null || node.Ring()!.Epoch != ring.Epoch)
+                _remains.Add(PurgeRemains.MembersChange);
+        }
+
+        await RewriteAsync(cancellation);
+        NeedsRepetition = _remains.Count > 0;
+        _remains.AddRange(PurgeRemains.OutsideStore(node));
+        End();
+    }
+
+    public void Fail(string reason)
+    {
+        _remains.Add(reason);
+        NeedsRepetition = true;
+        End();
+    }
+
+    private void End()
+    {
+        PurgeState state = _remains.Count == 0 ? PurgeState.Clean : PurgeState.Incomplete;
+        _status = new(node.Self.Name, state, Percent: 100, Activity: "", [.. _remains]) { FinishedAt = node.Clock.GetUtcNow() };
+    }
+
+    private void Show(string activity, int percent) =>
+        _status = _status with { Activity = activity, Percent = Math.Max(_status.Percent, percent), Remains = [.. _remains] };
+
+    // This node may have missed a delete. It only fetches, because each owner runs its own round.
+    private async Task CompareAsync(RingSnapshot ring, CancellationToken cancellation)
+    {
+        ExchangePair[] all = [.. ring.PartitionsOf(node.Self).SelectMany(partition =>
+            ring.OwnersOf(partition).Where(owner => owner != node.Self).Select(owner => new ExchangePair(partition, owner)))];
+        ExchangePair[] pairs = Array.FindAll(all, pair => node.Reaches(pair.Peer));
+        (ulong run, int left, long advancedAt) = ((ulong)Random.Shared.NextInt64(), pairs.Length, node.Clock.GetTimestamp());
+        try
+        {
+            while (left > 0 && node.Clock.GetElapsedTime(advancedAt) < 5 * Patience && node.Ring()!.Epoch == ring.Epoch
+                && pairs.Count(pair => !node.Reaches(pair.Peer)) is var lost && (lost < left || !HasWaited(advancedAt, RetryPause)))
+            {
+                Show("compares its keys with the other owners", 10 * (pairs.Length - left) / pairs.Length);
+                if (await AskAsync(run, pairs, cancellation) is { } done && done.Left < left)
+                    (left, advancedAt) = (done.Left, node.Clock.GetTimestamp());
+                await Task.Delay(Poll, node.Clock, cancellation);
+            }
+        }
+        finally
+        {
+            await AskAsync(run + 1, [], CancellationToken.None);
+        }
+
+        IEnumerable<NodeId> absent = all.Select(static pair => pair.Peer).Distinct().Order().Where(peer => !node.Reaches(peer));
+        if (left > 0 || pairs.Length < all.Length)
+            _remains.Add(PurgeRemains.NotCompared([.. absent.Select(static peer => peer.Name)]));
+
+        ValueTask<CompareResponse?> AskAsync(ulong number, ExchangePair[] wanted, CancellationToken token) =>
+            node.Actors.AskAsync<CompareResponse>(
+                ActorRole.AntiEntropy,
+                to => new CompareStartRequest(number, ring.Epoch, wanted, IsPushOnly: false, to) { IsFetchOnly = true, IsOfPurge = true },
+                token);
+    }
+
+    // Only the partitions with an obstacle that may end are walked again.
+    private async Task PurgeKeysAsync(RingSnapshot ring, DateTimeOffset before, CancellationToken cancellation)
+    {
+        var left = new IReadOnlyList<KeysLeft>[ring.Partitions];
+        int[] open = [.. Enumerable.Range(0, ring.Partitions)];
+        for (int attempt = 1; ; attempt++)
+        {
+            await AskEachAsync(open, isCommanded ? CommandedWalksMax : 1, left, RequestOf, Examines, cancellation);
+            open = Array.FindAll(open, partition => left[partition].Any(keys => keys.Obstacle != PurgeObstacle.FormatLevel
+                && (keys.Obstacle != PurgeObstacle.Owners || ReachesOwners(partition))));
+            if (open.Length == 0 || attempt == AttemptsMax)
+                break;
+            KeysLeft longest = open.SelectMany(partition => left[partition]).MaxBy(static keys => keys.WaitMillis)!;
+            await WaitAsync(longest, cancellation);
+        }
+
+        _remains.AddRange(KeysLeft.Sum(left.SelectMany(static keys => keys)).Select(PurgeRemains.Of));
+
+        void Examines(int done) => Show("examines its keys", 10 + (35 * (ring.Partitions - open.Length + done) / ring.Partitions));
+
+        bool ReachesOwners(int partition) => ring.OwnersOf(partition).All(owner => owner == node.Self || node.Reaches(owner));
+
+        Message RequestOf(int partition, Address replyTo) =>
+            new PurgeKeysRequest(partition, before.ToUnixTimeMilliseconds(), node.Plan.Actors.Gateway.Timeout, replyTo)
+            {
+                IsPaced = !isCommanded,
+                HasLog = node.HasLog,
+                ReachesOwners = ReachesOwners(partition),
+            };
+    }
+
+    // The wall clock decides what is old, and it may be set meanwhile.
+    private async Task WaitAsync(KeysLeft keys, CancellationToken cancellation)
+    {
+        TimeSpan wait = keys.WaitMillis > 0 ? TimeSpan.FromMilliseconds(keys.WaitMillis) + ClockError : RetryPause;
+        (long began, DateTimeOffset end) = (node.Clock.GetTimestamp(), node.Clock.GetUtcNow() + wait);
+        while (!HasWaited(began, wait) && end - node.Clock.GetUtcNow() is { Ticks: > 0 } rest)
+        {
+            Show(PurgeRemains.WaitFor(keys.Obstacle, rest), percent: 0);
+            await Task.Delay(Poll, node.Clock, cancellation);
+        }
+    }
+
+    private async Task SweepAsync(RingSnapshot ring, CancellationToken cancellation)
+    {
+        var left = new IReadOnlyList<KeysLeft>[ring.Partitions];
+        await AskEachAsync(
+            [.. Enumerable.Range(0, ring.Partitions)],
+            isCommanded ? SweepsMax : 1,
+            left,
+            static (partition, replyTo) => new PurgePagesRequest(partition, replyTo),
+            done => Show("frees the old pages of large values", 45 + (5 * done / ring.Partitions)),
+            cancellation);
+        _remains.AddRange(KeysLeft.Sum(left.SelectMany(static keys => keys)).Select(PurgeRemains.Of));
+    }
+
+    private async Task AskEachAsync(
+        int[] partitions, int atOnce, IReadOnlyList<KeysLeft>[] left, Func<int, Address, Message> requestOf, Action<int> advanced,
+        CancellationToken cancellation)
+    {
+        int done = 0;
+        advanced(done);
+        var options = new ParallelOptions { MaxDegreeOfParallelism = atOnce, CancellationToken = cancellation };
+        await Parallel.ForEachAsync(partitions, options, async (partition, token) =>
+        {
+            var actor = new Address(node.Self, ActorRole.Purge, (ulong)(partition % node.Plan.Loops));
+            PurgeResponse? response;
+            while ((response = await node.Actors.AskAsync<PurgeResponse>(actor, to => requestOf(partition, to), token)) is null)
+                await Task.Delay(Poll, node.Clock, token);
+
+            // The response arrives on an event loop.
+            await Task.Yield();
+            left[partition] = response.Left;
+            advanced(Interlocked.Increment(ref done));
+        });
+    }
+
+    // A hint may be the only copy of a write on this side of a split, so it is never dropped.
+    private async Task AwaitHintsAsync(long began, CancellationToken cancellation)
+    {
+        for ((long least, long advancedAt) = (long.MaxValue, began); ; await Task.Delay(Poll, node.Clock, cancellation))
+        {
+            TimeSpan age = node.Clock.GetElapsedTime(began);
+            NodeReport report = (await node.ReportAsync(cancellation)).Value;
+            await Task.Yield();
+            HintsInfo[] old = [.. report.Hints.Where(hints => hints.OldestAge >= age - ClockError)];
+            long deliverable = old.Where(hints => node.Reaches(new NodeId(hints.Target))).Sum(static hints => hints.Keys);
+            if (deliverable < least)
+                (least, advancedAt) = (deliverable, node.Clock.GetTimestamp());
+            if ((report.IsComplete && deliverable == 0) || HasWaited(advancedAt, Patience))
+            {
+                _remains.AddRange(report.IsComplete ? old.Select(PurgeRemains.Of) : [PurgeRemains.HintsUnknown]);
+                return;
+            }
+
+            Show($"delivers the hints of {deliverable} keys", percent: 50);
+        }
+    }
+
+    private async Task RewriteAsync(CancellationToken cancellation)
+    {
+        StorePurge purge = node.Store.BeginPurge();
+        try
+        {
+            for (long workedAt = node.Clock.GetTimestamp(); purge.Progress is { IsFinished: false } progress;)
+            {
+                string? obstacle = PurgeRemains.FailureOf(node.Store.Status) ?? progress.Obstacle;
+                workedAt = obstacle is null ? node.Clock.GetTimestamp() : workedAt;
+                if (HasWaited(workedAt, Patience))
+                {
+                    _remains.Add($"Its files are not all rewritten. {obstacle}");
+                    return;
+                }
+
+                Show(obstacle is null ? "rewrites its files" : $"waits: {obstacle}", 50 + (progress.Percent / 2));
+                await Task.Delay(Poll, node.Clock, cancellation);
+            }
+        }
+        finally
+        {
+            purge.Abandon();
+        }
+    }
+
+    private bool HasWaited(long since, TimeSpan time) => node.Clock.GetElapsedTime(since) >= time;
+}
