@@ -29,6 +29,9 @@ public sealed class BrowserTests(ITestOutputHelper output)
     [ToolFact(Tools)]
     public Task The_lag_of_the_continuous_backup_is_that_of_its_last_instant() => RunAsync("backups.mjs");
 
+    [ToolFact(Tools)]
+    public Task A_purge_is_started_by_keyboard_and_reports_what_the_files_hold() => RunAsync("purge.mjs");
+
     private async Task RunAsync(string script)
     {
         using var work = new TempDirectory();

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { setInterval } from 'node:timers/promises';
@@ -115,6 +115,16 @@ export class Node {
     return JSON.parse((await this.send(method, path, body && JSON.stringify(body), 'application/json')).text);
   }
 }
+
+/** The files of the nodes that have this text. A node may delete a file at any time. */
+export const filesWith = text => readdirSync(directory, { recursive: true }).filter(name => {
+  try {
+    return readFileSync(join(directory, name)).includes(text);
+  } catch (error) {
+    if (error.code === 'EISDIR' || error.code === 'ENOENT') return false;
+    throw error;
+  }
+});
 
 export const logs = () => [...started].map(node => `=== ${node.name}\n${node.log.slice(-1200)}`).join('\n');
 

@@ -2,10 +2,11 @@ import { bytes, count, date, duration, millis, number, unknown } from '../core/f
 import { state } from '../core/state.js';
 import { badge, banner, card, columns, nodeName, note, progress, prose, table } from '../parts/layout.js';
 import { memberAction } from './members.js';
+import { purgeCard } from './purge.js';
 
 const memberCell = ({ member }) => nodeName(member.name);
 
-export function maintenanceView({ members }) {
+export function maintenanceView({ at, members }) {
   const nodes = members.filter(({ details }) => details).map(({ member, details }) => ({ member, ...details }));
   const missing = members.filter(({ details }) => !details?.report.isComplete).map(({ member }) => member.name);
   const each = items => nodes.flatMap(node => items(node).map(item => ({ ...node, ...item })));
@@ -19,6 +20,7 @@ export function maintenanceView({ members }) {
       Keys: ({ keys }) => number(keys),
       Reason: ({ reason }) => prose(reason),
     }, { whenEmpty: 'The last sweeps found none.' })),
+    purgeCard(at),
   ];
 }
 
