@@ -23,14 +23,14 @@ import time
 from collections.abc import Callable
 
 import compare
-import listings
 import servers
+from whole_store import BUILT_CLI
 
 NODES = 3
 ROUNDS = 3
 ROUND_TRIP_SECONDS = 0.1
 # Less than the follower's interval of ten seconds, so that the next turn can begin with an instant.
-PLAIN_TURN_SECONDS = 9
+PLAIN_TURN_SECONDS = 7
 PATIENCE_SECONDS = 60
 # The bytes of a value, and the requests in a pipeline.
 LOADS = [(100, 1), (1000, 16)]
@@ -78,7 +78,7 @@ def write(connection: http.client.HTTPConnection) -> float:
 
 def slowest_write(port: int, data: str, *, kills: bool) -> float:
     connection, slowest = http.client.HTTPConnection("127.0.0.1", port + 1, timeout=60), 0.0
-    command = ["dotnet", listings.BUILT_CLI, "backup", "create", "--instant", f"--to={data}/backups", f"--endpoint=http://127.0.0.1:{port}"]
+    command = ["dotnet", BUILT_CLI, "backup", "create", "--instant", f"--to={data}/backups", f"--endpoint=http://127.0.0.1:{port}"]
     with subprocess.Popen(command, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL) as backup:
         while backup.poll() is None:
             killer = threading.Timer(0.6 * ROUND_TRIP_SECONDS, backup.kill)
@@ -125,7 +125,7 @@ def measure_follower() -> None:
     with servers.scratch_directory() as data, contextlib.ExitStack() as stack:
         plain, followed = (stack.enter_context(servers.Cluster(servers.BUILT_SERVER, f"{data}/{name}")) for name in ("plain", "followed"))
         backups = pathlib.Path(data, "backups")
-        command = ["dotnet", listings.BUILT_CLI, "backup", "follow", f"--to={backups}",
+        command = ["dotnet", BUILT_CLI, "backup", "follow", f"--to={backups}",
                    f"--endpoint=http://127.0.0.1:{followed.http.ports[0]}"]
         stack.callback(stack.enter_context(subprocess.Popen(command)).kill)
         for cluster in (plain, followed):

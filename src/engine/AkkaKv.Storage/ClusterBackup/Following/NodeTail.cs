@@ -12,7 +12,7 @@ namespace AkkaKv.Backup.Following;
 internal sealed class NodeTail(LogEnd inBase, TailWriter writer, long bytesCopied)
 {
     // A restore reads all records after the base, also the superseded ones. A small store still should not need a base every minute.
-    private const long TailBytesMin = 1L << 30;
+    private const long TailBytesMin = 8L << 30;
 
     private bool _isPurged;
     private bool _isRelayed;
