@@ -86,8 +86,7 @@ public sealed class FollowTests : IDisposable
         await using LocalCluster cluster = await LocalCluster.StartAsync();
         await using (var first = new RunningFollower(cluster, Backups))
         {
-            await first.NextInstantAsync();
-            await first.NextInstantAsync();
+            await Wait.UntilAsync("the node knows an instant", async () => await HasLagAsync(cluster));
             CliRun second = await cluster.TryAsync("backup", "follow", "--to", Backups);
             (second.Code, second.Error.Contains("in use by another follower", StringComparison.Ordinal)).ShouldBe((Usage, true));
         }
@@ -96,7 +95,7 @@ public sealed class FollowTests : IDisposable
         Directory.CreateDirectory(Path.Combine(Backups, "20300131T120000.000Z-follow", "n0"));
         await cluster.RedisAsync("SET k meanwhile");
         await cluster.RestartAsync();
-        (await cluster.Node.HealthAsync()).Value.Store.ShouldContainKey("backupLagSeconds");
+        (await HasLagAsync(cluster)).ShouldBeTrue();
 
         // The node has another port now, so the follower reads through the relay.
         await using (var again = new RunningFollower(cluster, Backups))
@@ -184,4 +183,7 @@ public sealed class FollowTests : IDisposable
         await cluster.Api.BackupAsync(Backups);
         (await cluster.TryAsync("restore", Backups, "--at", "2100-01-01T00:00Z")).Error.ShouldContain("--at needs the instants");
     }
+
+    private static async Task<bool> HasLagAsync(LocalCluster cluster) =>
+        (await cluster.Node.HealthAsync()).Value.Store.ContainsKey("backupLagSeconds");
 }

@@ -27,8 +27,8 @@ public sealed class RestoreToTimeTests(ITestOutputHelper output) : IDisposable
 
     /// <param name="lagSeconds">A restore outside a gap has every write that was acknowledged this long before its time.</param>
     [Theory]
-    [InlineData("10s", 1, 15)]
-    [InlineData("500ms", 4, 5)]
+    [InlineData("10s", 2, 15)]
+    [InlineData("500ms", 8, 5)]
     public async Task Twenty_restores_have_the_right_total_the_earlier_transfers_and_no_later_one(string interval, int waits, int lagSeconds)
     {
         (int seed, string backups) = (Random.Shared.Next(), _files.File("backups"));
@@ -46,7 +46,9 @@ public sealed class RestoreToTimeTests(ITestOutputHelper output) : IDisposable
             string said = await target.RunAsync("restore", backups, "--delete-others", "--at", time.ToString("O"));
             bool isInGap = said.Contains("The restore lacks the writes", StringComparison.Ordinal);
             outsideGaps += isInGap ? 0 : 1;
-            await CheckAsync(target, time, isInGap ? DateTimeOffset.MinValue : time.AddSeconds(-lagSeconds));
+            var instant = DateTimeOffset.Parse(Regex.Match(said, @"(?<=restoring the instant )\S+").Value, CultureInfo.InvariantCulture);
+            instant.ShouldBeInRange(isInGap ? first : time.AddSeconds(-lagSeconds), time);
+            await CheckAsync(target, instant);
         }
 
         output.WriteLine($"{outsideGaps} restores were outside gaps; {_rounds.Sum(rounds => rounds[^1].Acknowledged)} transfers");
@@ -102,14 +104,15 @@ public sealed class RestoreToTimeTests(ITestOutputHelper output) : IDisposable
         }
     }
 
-    private async Task CheckAsync(LocalCluster target, DateTimeOffset time, DateTimeOffset complete)
+    // The time of an instant is rounded up to milliseconds.
+    private async Task CheckAsync(LocalCluster target, DateTimeOffset time)
     {
         int[] balances = await NumbersAsync(target, Names);
         (balances.Length, balances.Sum()).ShouldBe((Accounts, Accounts * Balance), $"at {time:O}");
         int[] counts = await NumbersAsync(target, Enumerable.Range(0, Clients).Select(client => $"transfers{client}"));
         foreach ((int client, var rounds) in _rounds.Index())
         {
-            int least = rounds.LastOrDefault(round => round.Answered <= complete).Acknowledged;
+            int least = rounds.LastOrDefault(round => round.Answered < time.AddMilliseconds(-1)).Acknowledged;
             int most = TransfersAtOnce * rounds.Count(round => round.Sent <= time);
             counts[client].ShouldBeInRange(least, most, $"client {client} at {time:O}");
         }

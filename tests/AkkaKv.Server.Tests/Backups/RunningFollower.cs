@@ -34,7 +34,7 @@ internal sealed class RunningFollower : IAsyncDisposable, IProgress<string>
     {
         var options = new FollowOptions { Interval = TimeSpan.FromMilliseconds(100) };
         _directory = directory;
-        _running = Should.ThrowAsync<OperationCanceledException>(() => node.FollowAsync(directory, options, this, _stop.Token));
+        _running = Should.ThrowAsync<OperationCanceledException>(() => node.BackupContinuouslyAsync(directory, options, this, _stop.Token));
     }
 
     /// <summary>The command line's output is there only after its end.</summary>
@@ -55,8 +55,15 @@ internal sealed class RunningFollower : IAsyncDisposable, IProgress<string>
     /// <summary>Waits for an instant with all earlier writes, and returns a time that means it.</summary>
     public async Task<DateTimeOffset> NextInstantAsync()
     {
-        // The first one may be of a cut that was running.
-        return await InstantAfterAsync(await InstantAfterAsync(DateTimeOffset.UtcNow));
+        // The time of an instant is rounded up to milliseconds.
+        (DateTimeOffset time, DateTimeOffset last) = (DateTimeOffset.UtcNow.AddMilliseconds(1), default);
+        await Wait.UntilAsync("the follower adds an instant", async () =>
+        {
+            _running.IsCompleted.ShouldBeFalse(Text);
+            last = (await PeriodsAsync(_directory)).Select(period => period.To).DefaultIfEmpty().Max();
+            return last > time && DateTimeOffset.UtcNow > last;
+        });
+        return last;
     }
 
     public async ValueTask DisposeAsync()
@@ -64,17 +71,5 @@ internal sealed class RunningFollower : IAsyncDisposable, IProgress<string>
         await _stop.CancelAsync();
         await _running;
         _stop.Dispose();
-    }
-
-    private async Task<DateTimeOffset> InstantAfterAsync(DateTimeOffset time)
-    {
-        DateTimeOffset last = default;
-        await Wait.UntilAsync("the follower adds an instant", async () =>
-        {
-            _running.IsCompleted.ShouldBeFalse(Text);
-            last = (await PeriodsAsync(_directory)).Select(period => period.To).DefaultIfEmpty().Max();
-            return last > time;
-        });
-        return last;
     }
 }

@@ -62,6 +62,7 @@ internal sealed record LogEnd(string Node, string Lineage, long PurgeStamp, uint
 internal sealed record BackupReceipt(IReadOnlyList<CheckpointInfo> Checkpoints, byte[]? Bytes = null, int LeftOutMax = 0)
 {
     /// <summary>The wall clock of the node that passes the requests on, in milliseconds since 1970; 0 if it reports none.</summary>
+    /// <remarks>For a cut, it is a time at which all members were paused.</remarks>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public long NowMillis { get; init; }
 

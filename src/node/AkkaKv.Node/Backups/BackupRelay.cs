@@ -15,6 +15,8 @@ internal sealed class BackupRelay(MemberCalls members, GatewayOptions gateway, F
 {
     private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(5);
 
+    private long NowMillis => clock.GetUtcNow().ToUnixTimeMilliseconds();
+
     public async Task<KvResult<BackupReceipt>> SendAsync(BackupOrder order)
     {
         if (newestRing() is not { } ring)
@@ -31,7 +33,7 @@ internal sealed class BackupRelay(MemberCalls members, GatewayOptions gateway, F
         int leftOutMax = gateway.With(ring.Buckets).QuorumsOf(bucket: null, ring)
             .Min(quorum => CutTally.LeftOutMax(ring.ReplicaCount, quorum.CopiesIn(ring)));
         return result.ValueOrDefault is { } receipt
-            ? receipt with { LeftOutMax = leftOutMax, NowMillis = clock.GetUtcNow().ToUnixTimeMilliseconds() }
+            ? receipt with { LeftOutMax = leftOutMax, NowMillis = order.Action == BackupAction.Cut ? receipt.NowMillis : NowMillis }
             : result;
     }
 
@@ -51,9 +53,12 @@ internal sealed class BackupRelay(MemberCalls members, GatewayOptions gateway, F
         var tally = new CutTally([.. order.Members.Select(static name => new NodeId(name))]);
         order = order with { Id = Guid.NewGuid().ToString("n") };
         KvResult<BackupReceipt> paused = await AskAllAsync(order with { Action = BackupAction.Pause }, tally);
+
+        // If the cut succeeds, all members are paused now. So it has each write that was acknowledged before, and none that begins later.
+        long instantMillis = NowMillis;
         KvResult<BackupReceipt> resumed = await AskAllAsync(order with { Action = BackupAction.Resume }, tally);
         if (tally.IsInstant)
-            return resumed;
+            return resumed.Value with { NowMillis = instantMillis };
         await AskAllAsync(order with { Action = BackupAction.Close });
 
         // A client would repeat a retryable request at once, and so hold the writes again and again.

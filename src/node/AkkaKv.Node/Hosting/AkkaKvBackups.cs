@@ -35,7 +35,7 @@ public static class AkkaKvBackups
     /// <param name="progress">Receives each new base, and the start and the end of each gap.</param>
     /// <exception cref="AkkaKvException">A member keeps its data in memory. Other failures of the cluster only leave gaps.</exception>
     /// <exception cref="IOException">An option is invalid, or the directory cannot be used.</exception>
-    public static Task FollowAsync(
+    public static Task BackupContinuouslyAsync(
         this IAkkaKvNode node,
         string directory,
         FollowOptions? options = null,

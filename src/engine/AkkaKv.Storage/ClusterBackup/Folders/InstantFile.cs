@@ -8,7 +8,7 @@ using AkkaKv.Storage.Inspection;
 namespace AkkaKv.Backup.Folders;
 
 /// <summary>One cut of a continuous backup.</summary>
-/// <param name="Time">A node's time just after the cut. The instant has no write that began later.</param>
+/// <param name="Time">The coordinator's time while all nodes were paused.</param>
 /// <param name="IntervalMillis">The time after which the next instant was due.</param>
 /// <param name="Ends">By node, the end of its log: the segment times 2^32, plus the offset. No other node's copy may be read.</param>
 /// <param name="Without">The members that were left out.</param>
