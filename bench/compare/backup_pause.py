@@ -7,8 +7,8 @@
 
 A write with W = 1 needs no other node, so its latency shows the pause.
 
-With --follow it measures what a continuous backup costs the writers, in three minutes. Two local clusters take turns under the
-same load, and one of them has a follower. Each of its turns lasts from one instant to the next, so it includes the whole copy.
+With --follow it measures what a continuous backup costs the writers, in four minutes. Two local clusters take turns under the
+same load, and one of them has a follower. Its turn lasts for three whole intervals, with their pauses, copies and compactions.
 """
 
 import argparse
@@ -20,7 +20,7 @@ import statistics
 import subprocess
 import threading
 import time
-from collections.abc import Callable
+from collections import Counter
 
 import compare
 import servers
@@ -29,8 +29,6 @@ from whole_store import BUILT_CLI
 NODES = 3
 ROUNDS = 3
 ROUND_TRIP_SECONDS = 0.1
-# Less than the follower's interval of ten seconds, so that the next turn can begin with an instant.
-PLAIN_TURN_SECONDS = 7
 PATIENCE_SECONDS = 60
 # The bytes of a value, and the requests in a pipeline.
 LOADS = [(100, 1), (1000, 16)]
@@ -96,54 +94,63 @@ def bytes_in(folder: pathlib.Path, pattern: str) -> int:
     return sum(file.stat().st_size for file in folder.glob(pattern))
 
 
-def wait_for_instant(backups: pathlib.Path) -> None:
-    before, until = bytes_in(backups, "*/instants"), time.monotonic() + PATIENCE_SECONDS
-    while bytes_in(backups, "*/instants") == before:
-        if time.monotonic() > until:
-            raise SystemExit("The measurement is void: the follower adds no instant.")
-        time.sleep(0.02)
+def wait_for_instants(backups: pathlib.Path, instants: int) -> None:
+    for _ in range(instants):
+        before, until = bytes_in(backups, "*/instants"), time.monotonic() + PATIENCE_SECONDS
+        while bytes_in(backups, "*/instants") == before:
+            if time.monotonic() > until:
+                raise SystemExit("The measurement is void: the follower adds no instant.")
+            time.sleep(0.05)
 
 
-def writes_in_turn(cluster: servers.Cluster, load: tuple[int, int], wait: Callable[[], None]) -> tuple[int, float]:
-    """Returns the number of SETs, and the seconds. An error reply ends redis-benchmark."""
+def read_counters(redis: servers.Redis, follower: int, backups: pathlib.Path) -> Counter[str]:
+    """Processor times are in ticks. That of the machine leaves out what its neighbours have taken."""
+    user, nice, system, _, _, hard, soft = map(int, pathlib.Path("/proc/stat").read_text().split()[1:8])
+    return Counter(
+        writes=int(redis("INFO", "stats").decode().partition("total_commands_processed:")[2].split()[0]),
+        millis=time.monotonic_ns() // 10**6,
+        machine=user + nice + system + hard + soft,
+        follower=sum(map(int, pathlib.Path(f"/proc/{follower}/stat").read_text().split()[13:15])),
+        folder=bytes_in(backups, "**/*"))
+
+
+def run_turn(cluster: servers.Cluster, load: tuple[int, int], follower: int, backups: pathlib.Path, *, is_followed: bool) -> Counter[str]:
+    """The start of a turn does not count, because the other cluster still compacts, and this one has nothing to compact yet."""
     port = cluster.resp.ports[0]
     command = ["redis-benchmark", *map(str, ["-p", port, "-t", "set", "-n", 10**9, "-r", 100_000, "-d", load[0], "-P", load[1]])]
-    with servers.Redis(port) as redis:
-        def count() -> int:
-            return int(redis("INFO", "stats").decode().partition("total_commands_processed:")[2].split()[0])
-
-        before, began = count(), time.monotonic()
-        with subprocess.Popen(command, stdout=subprocess.DEVNULL) as writers, contextlib.ExitStack() as stack:
-            stack.callback(writers.kill)
-            wait()
-            if writers.poll() is not None:
-                raise SystemExit("The measurement is void: a write failed.")
-            return count() - before, time.monotonic() - began
+    with servers.Redis(port) as redis, subprocess.Popen(command, stdout=subprocess.DEVNULL) as writers, contextlib.ExitStack() as stack:
+        stack.callback(writers.kill)
+        counters = []
+        for instants, seconds in [(2, 10), (3, 15)]:
+            if is_followed:
+                wait_for_instants(backups, instants)
+            else:
+                time.sleep(seconds)
+            counters.append(read_counters(redis, follower, backups))
+        if writers.poll() is not None:
+            raise SystemExit("The measurement is void: a write failed.")
+        return counters[1] - counters[0]
 
 
 def measure_follower() -> None:
     with servers.scratch_directory() as data, contextlib.ExitStack() as stack:
         plain, followed = (stack.enter_context(servers.Cluster(servers.BUILT_SERVER, f"{data}/{name}")) for name in ("plain", "followed"))
         backups = pathlib.Path(data, "backups")
-        command = ["dotnet", BUILT_CLI, "backup", "follow", f"--to={backups}",
-                   f"--endpoint=http://127.0.0.1:{followed.http.ports[0]}"]
-        stack.callback(stack.enter_context(subprocess.Popen(command)).kill)
-        for cluster in (plain, followed):
-            writes_in_turn(cluster, LOADS[0], lambda: time.sleep(PLAIN_TURN_SECONDS))
-        servers.print_head("SET", "a second", "with a follower", "cost, %", "bytes of the folder for each")
+        command = ["dotnet", BUILT_CLI, "backup", "follow", f"--to={backups}", f"--endpoint=http://127.0.0.1:{followed.http.ports[0]}"]
+        follower = stack.enter_context(subprocess.Popen(command))
+        stack.callback(follower.kill)
+        wait_for_instants(backups, 1)
+        servers.print_head("SET", "a second, before", "followed", "after", "cost, %", "more processor time for each, %",
+                           "follower's share of it, %", "bytes of the folder for each")
         for load in LOADS:
-            rates, costs, written, size = [], [], 0, 0
-            for _ in range(ROUNDS):
-                wait_for_instant(backups)
-                size -= bytes_in(backups, "**/*")
-                writes, seconds = writes_in_turn(followed, load, lambda: wait_for_instant(backups))
-                plain_writes, plain_seconds = writes_in_turn(plain, load, lambda: time.sleep(PLAIN_TURN_SECONDS))
-                written, size = written + writes, size + bytes_in(backups, "**/*")
-                rates.append((plain_writes / plain_seconds, writes / seconds))
-                costs.append(100 * (1 - rates[-1][1] / rates[-1][0]))
-            without, with_follower = (statistics.median(column) for column in zip(*rates, strict=True))
-            cost = f"{statistics.median(costs):.1f} ({min(costs):.1f} to {max(costs):.1f})"
-            servers.print_row(f"{load[0]} bytes, pipelines of {load[1]}", without, with_follower, cost, size / written)
+            before, during, after = (run_turn(one, load, follower.pid, backups, is_followed=one is followed)
+                                     for one in (plain, followed, plain))
+            turns = (before, during, after, before + after)
+            rates = [1000 * turn["writes"] / turn["millis"] for turn in turns]
+            ticks = [turn["machine"] / turn["writes"] for turn in turns]
+            servers.print_row(f"{load[0]} bytes, pipelines of {load[1]}", *rates[:3], 100 * (1 - rates[1] / rates[3]),
+                              100 * (ticks[1] / ticks[3] - 1), 100 * during["follower"] / during["machine"],
+                              during["folder"] / during["writes"])
 
 
 def measure_pause() -> None:
