@@ -33,6 +33,7 @@ redis.call('lpush', KEYS[2], id)
 redis.call('xadd', KEYS[3], 'maxlen', '~', 1000, '*', 'job', id)
 return id"""
 WORKLOADS = {
+    "set": ["set", KEY, VALUE],
     "mset": ["mset", *10 * [KEY, VALUE]],
     "mget": ["mget", *10 * [KEY]],
     "incr": ["incr", "count:__rand_int__"],
@@ -49,12 +50,14 @@ TEN_WRITES: dict[str, tuple[Callable[[list[str]], list[list[str]]], bytes]] = {
 }
 
 
+def children_of(process: int) -> list[int]:
+    return list(map(int, subprocess.run(["pgrep", "-P", str(process)], capture_output=True, text=True, check=False).stdout.split()))
+
+
 def processor_seconds(process: int) -> float:
     """Of a process and its living descendants."""
-    folder = Path(f"/proc/{process}")
-    ticks = (folder / "stat").read_text().rpartition(")")[2].split()[11:13]
-    children = subprocess.run(["pgrep", "-P", str(process)], capture_output=True, text=True, check=False).stdout.split()
-    return sum(map(int, ticks)) / os.sysconf("SC_CLK_TCK") + sum(processor_seconds(int(child)) for child in children)
+    ticks = Path(f"/proc/{process}/stat").read_text().rpartition(")")[2].split()[11:13]
+    return sum(map(int, ticks)) / os.sysconf("SC_CLK_TCK") + sum(map(processor_seconds, children_of(process)))
 
 
 def measure(system: compare.System, command: list[str], requests: int) -> tuple[float, float]:
