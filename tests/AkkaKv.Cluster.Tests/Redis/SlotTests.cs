@@ -21,7 +21,7 @@ public sealed class SlotTests(ITestOutputHelper output)
             first.Ask("get {bank}count").ShouldBe("$400");
 
             // An EXEC does not run after a WATCH that was refused, for its bytes or for its keys.
-            Watch(0, 262_145).ShouldContain("a WATCH may have");
+            Watch(0, 262_145).ShouldContain("a command must have at most");
             first.Pipeline("multi", "del {bank}0", "exec")[^1].ShouldBe("*-1");
             Watch(0, 100_000).ShouldBe("+OK");
             Watch(100_000, 100_000).ShouldBe("+OK");

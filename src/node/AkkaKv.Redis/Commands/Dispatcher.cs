@@ -171,7 +171,8 @@ internal sealed class Dispatcher(RedisClient client)
     {
         // A web page can make a browser post commands to this port.
         client.IsQuitting |= request.Name is "post" or "host:";
-        bool isQueued = client.Transaction.IsOpen && request.Name is not ("exec" or "discard" or "multi" or "watch" or "quit" or "reset");
+        bool isQueued = client.Transaction.IsOpen
+            && (request.Name is not ("exec" or "discard" or "multi" or "watch" or "quit" or "reset") || request.Discard != default);
         try
         {
             RefuseDiscarded(request);
@@ -214,14 +215,12 @@ internal sealed class Dispatcher(RedisClient client)
 
     private void RefuseDiscarded(Request request)
     {
-        if (ReferenceEquals(request, RequestParser.Shed))
-            throw RedisException.Of(client.Node.Gate.TooManyBytes());
-        if (ReferenceEquals(request, RequestParser.TooLarge))
-            throw RedisException.CommandTooLarge(client.Node.RequestBytesMax, client.Node.Api.Limits.ValueBytesMax);
-        if (!ReferenceEquals(request, RequestParser.DiscardedWatch))
+        if (request.Discard == DiscardCause.None)
             return;
-        client.Transaction.HasFailedWatch = true;
-        throw RedisException.Refused($"a WATCH may have {client.Node.RequestBytesMax} bytes, and fewer on a busy node. Send several.");
+        client.Transaction.HasFailedWatch |= request.Name == "watch";
+        throw request.Discard == DiscardCause.NoMemory
+            ? RedisException.Of(client.Node.Gate.TooManyBytes())
+            : RedisException.CommandTooLarge(client.Node.RequestBytesMax, client.Node.Api.Limits.ValueBytesMax);
     }
 
     private ValueTask ReplyAsync(Request request, Reply reply, long startedAt)

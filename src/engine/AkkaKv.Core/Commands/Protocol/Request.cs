@@ -5,6 +5,14 @@ using AkkaKv.Api.Spelling;
 
 namespace AkkaKv.Commands.Protocol;
 
+/// <summary>Why a request was read to its end without being kept.</summary>
+internal enum DiscardCause : byte
+{
+    None,
+    TooLarge,
+    NoMemory,
+}
+
 /// <summary>A command's name and its arguments.</summary>
 internal sealed class Request(params byte[][] parts)
 {
@@ -25,6 +33,9 @@ internal sealed class Request(params byte[][] parts)
     public int Count => parts.Length;
 
     public long Bytes { get; } = BytesOf(parts);
+
+    /// <summary>A discarded request has no arguments. Only a WATCH keeps its name, because its EXEC must not run unguarded.</summary>
+    public DiscardCause Discard { get; init; }
 
     public byte[] this[int index] => parts[index];
 

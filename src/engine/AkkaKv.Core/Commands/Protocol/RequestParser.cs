@@ -28,15 +28,6 @@ internal sealed class RequestParser(long requestBytesMax) : IRequestParser
     // Clients mostly repeat their command.
     private (byte[] Bytes, string Text) _lastName = ([], "");
 
-    /// <summary>Takes the place of a request that was discarded.</summary>
-    public static Request TooLarge { get; } = Request.Of("too-large");
-
-    /// <summary>Takes the place of a request for which there was no memory.</summary>
-    public static Request Shed { get; } = Request.Of("shed");
-
-    /// <summary>Takes the place of a WATCH that was discarded for either reason, because its EXEC must not run unguarded.</summary>
-    public static Request DiscardedWatch { get; } = Request.Of("discarded-watch");
-
     /// <summary>A request with too many bytes is read to its end and discarded, so that its connection stays usable.</summary>
     public bool DiscardsLarge { get; init; }
 
@@ -145,7 +136,12 @@ internal sealed class RequestParser(long requestBytesMax) : IRequestParser
                 return null;
         }
 
-        Request request = _discardedBytes is null ? new Request([.. _parts]) : _discardsWatch ? DiscardedWatch : _isShed ? Shed : TooLarge;
+        Request request = _discardedBytes is null
+            ? new Request([.. _parts])
+            : new Request(_discardsWatch ? "watch"u8.ToArray() : "discarded"u8.ToArray())
+            {
+                Discard = _isShed ? DiscardCause.NoMemory : DiscardCause.TooLarge,
+            };
         (_discardedBytes, _isShed, _discardsWatch) = (null, false, false);
         _parts.Clear();
         _parts.Capacity = Math.Min(_parts.Capacity, PartsKept);
