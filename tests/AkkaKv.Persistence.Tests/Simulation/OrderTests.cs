@@ -14,7 +14,7 @@ public sealed class OrderTests
         RecordingClient[] both = [story.Start(30), story.Start(0)];
         List<Append> before = await HandOffAsync(story, both);
 
-        story.Store.DownKey = Sequencer.Key;
+        story.Store.DownKey = EntryStamper.Key;
         TimeSpan began = story.Time.Now;
         List<Append> during = await HandOffAsync(story, both);
 
@@ -38,7 +38,7 @@ public sealed class OrderTests
         RecordingClient[] both = [story.Start(), story.Start()];
         await HandOffAsync(story, both);
 
-        (story.Store.FullKeys, story.Store.FullUntil) = (Sequencer.Key, story.Time.Now + TimeSpan.FromSeconds(10));
+        (story.Store.FullKeys, story.Store.FullUntil) = (EntryStamper.Key, story.Time.Now + TimeSpan.FromSeconds(10));
         (await story.PersistAsync(both[0], "0")).IsOrderOpen.ShouldBeTrue();
         await story.Time.SleepAsync(TimeSpan.FromSeconds(14));
 
@@ -50,11 +50,11 @@ public sealed class OrderTests
     {
         RecordingClient[] lone = [story.Start()];
         await HandOffAsync(story, lone);
-        long version = story.Store.Keys[Sequencer.Key].Stored.Version;
+        long version = story.Store.Keys[EntryStamper.Key].Stored.Version;
 
         await HandOffAsync(story, lone);
 
-        story.Store.Keys[Sequencer.Key].Stored.Version.ShouldBe(version);
+        story.Store.Keys[EntryStamper.Key].Stored.Version.ShouldBe(version);
     });
 
     [Fact]

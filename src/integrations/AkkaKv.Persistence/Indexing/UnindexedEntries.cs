@@ -43,7 +43,7 @@ internal sealed class UnindexedEntries(AppendLog log, long cursor)
         {
             Invariant.Require(entry.Value.Number == Last + 1, "the indexer skips no entry", (log.Number, Last, entry.Value.Number));
             Entries.Add(entry.Value);
-            log.Sequencer.Observe(entry.Value);
+            log.Stamper.Observe(entry.Value);
             _bytes += entry.Bytes;
             return Last < to && Last != log.Known.Checkpoint && hasRoom();
         }

@@ -16,7 +16,7 @@ internal sealed class JournalStore(JournalBucket bucket, JournalLayout first, La
     private readonly LayoutSwitch _layouts = new(bucket, first, options, stopping);
 
     /// <summary>Null unless the appends of this process continue without an order.</summary>
-    public string? OrderWarning => _layouts.Migrated?.Sequencer.Warning;
+    public string? OrderWarning => _layouts.Migrated?.Stamper.Warning;
 
     public Task<MultiLogStore> MigrateAsync(CancellationToken cancellation) => _layouts.MigrateAsync(cancellation);
 

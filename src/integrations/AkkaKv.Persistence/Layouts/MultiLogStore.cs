@@ -22,8 +22,8 @@ internal sealed class MultiLogStore : IEventReader
         _reader = new PageReader(Cells);
         Writer = new PageWriter(Cells, _reader, options);
         Remover = new PageRemover(Cells, _reader, Writer);
-        Sequencer = new Sequencer(bucket, options.Patience, stopping);
-        AppendLog[] logs = [.. Enumerable.Range(0, options.Logs).Select(log => new AppendLog(Cells, log, options.Slots, Sequencer))];
+        Stamper = new EntryStamper(bucket, options.Patience, stopping);
+        AppendLog[] logs = [.. Enumerable.Range(0, options.Logs).Select(log => new AppendLog(Cells, log, options.Slots, Stamper))];
         Indexer = new Indexer(Cells, Writer, logs, seal, options);
         Logs = [.. logs.Select(log => new Checkpointer(Cells, log, Writer, Indexer, options))];
         var assignment = new LogAssignment(Cells, options);
@@ -56,7 +56,7 @@ internal sealed class MultiLogStore : IEventReader
 
     public PageRemover Remover { get; }
 
-    public Sequencer Sequencer { get; }
+    public EntryStamper Stamper { get; }
 
     public Indexer Indexer { get; }
 

@@ -28,12 +28,12 @@ internal sealed class AppendLog
     private long _completeAt = -1;
     private volatile Backlog _backlog = new(0, [], 0);
 
-    // The last entry of this process whose order the sequencer has confirmed.
+    // The last entry of this process whose order the stamper has confirmed.
     private long _confirmed;
 
-    public AppendLog(CellStore cells, int number, int slots, Sequencer sequencer)
+    public AppendLog(CellStore cells, int number, int slots, EntryStamper stamper)
     {
-        (_cells, Number, _slots, Sequencer) = (cells, number, slots, sequencer);
+        (_cells, Number, _slots, Stamper) = (cells, number, slots, stamper);
         Keys = new LogKeys(cells, number, slots);
         _turns = new WriterTurns(cells.Bucket, cells.Near(Keys.StateKey, $"{Keys.StateKey}/turn"), cells.Stopping);
         (_reading, _writing) = (cells.Bucket.Share(CatchUpAsync), cells.Bucket.Share(WriteAsync));
@@ -43,7 +43,7 @@ internal sealed class AppendLog
 
     public LogKeys Keys { get; }
 
-    public Sequencer Sequencer { get; }
+    public EntryStamper Stamper { get; }
 
     /// <summary>The entries that this process has in memory.</summary>
     public Backlog Known => _backlog;
@@ -163,11 +163,11 @@ internal sealed class AppendLog
             return;
         entry.Changes.AddRange(admitted.Select(static pending => pending.Change));
         bool followsOwn = entry.Number == _confirmed + 1 && entry.Changes.All(static change => change.After is null);
-        Task? ending = await Sequencer.StampAsync(entry, Keys, followsOwn);
+        Task? ending = await Stamper.StampAsync(entry, Keys, followsOwn);
         bool isStored = await Keys.TryAppendAsync(entry);
 
         // Also after false, because the actors may then find their changes in the log, and be acknowledged.
-        bool isConfirmed = await Sequencer.ConfirmAsync(ending, Keys);
+        bool isConfirmed = await Stamper.ConfirmAsync(ending, Keys);
         if (isStored)
         {
             Learn(new BacklogEntry(entry));

@@ -69,7 +69,7 @@ internal sealed class LogAssignment
         WriterList list = (await _cells.UpdateAsync<WriterList>(Key, Renew)).Value;
         Writers = list.Writers.Count;
 
-        // Beside other writers, an entry also costs a step of the sequencer and a read by the indexer. Fewer logs have fewer entries.
+        // Beside other writers, an entry also costs a step of the stamper and a read by the indexer. Fewer logs have fewer entries.
         int[] share = [.. list.Writers.Single(writer => writer.Id == _self).Logs];
         int used = Math.Max(1, share.Length / Math.Max(1, Writers - 1));
         int[] own = [.. share.Take(used).DefaultIfEmpty((int)(_self % (ulong)_options.Logs)).Order()];

@@ -70,7 +70,7 @@ internal abstract class NodeService : IAkkaKvNode, IBucketCounter, IFloorAdmin
         _checkpoints = new CheckpointService(_store, clock);
         Readiness = new HealthService(runtime, plan, _store, _gateway, _topology, clock);
         OwnBackups = new MemberBackups(_store, _checkpoints, Readiness, clock);
-        Keys = new KeyCalls(this, runtime, _gateway, events);
+        Keys = new KeyService(this, runtime, _gateway, events);
         _health = new SharedCall<NodeHealth>(Readiness.MakeAsync, pause: TimeSpan.Zero, clock);
     }
 
@@ -100,7 +100,7 @@ internal abstract class NodeService : IAkkaKvNode, IBucketCounter, IFloorAdmin
     /// <summary>The identity of the store.</summary>
     public StoreIdentity StoreIdentity => _store.Identity;
 
-    internal KeyCalls Keys { get; }
+    internal KeyService Keys { get; }
 
     internal TopologyService Topology => _topology;
 

@@ -7,7 +7,7 @@ namespace AkkaKv.Persistence.Logs;
 /// In round r, its owner stamps 2r and all others 2r + 1. An entry with an odd stamp is acknowledged only once the round has ended.
 /// So a later entry has a higher stamp, or the same even one and a later time of the same process. See ADR 130.
 /// </remarks>
-internal sealed class Sequencer
+internal sealed class EntryStamper
 {
     public const string Key = "order";
 
@@ -32,7 +32,7 @@ internal sealed class Sequencer
     // The last step that was late or has failed. No entry waits for the key while it runs.
     private volatile Task _missed = Task.CompletedTask;
 
-    public Sequencer(JournalBucket bucket, TimeSpan patience, CancellationToken stopping)
+    public EntryStamper(JournalBucket bucket, TimeSpan patience, CancellationToken stopping)
     {
         (_bucket, _patience, _stopping, _self) = (bucket, patience, stopping, bucket.NewId());
         (_reading, _advancing, _retrying) = (bucket.Share(ReadAsync), bucket.Share(AdvanceAsync), bucket.Share(RetryAsync));

@@ -14,7 +14,7 @@ using AkkaKv.Serving;
 namespace AkkaKv.Node.Services;
 
 /// <summary>Brings the reads and writes that the node's API has checked to their gateways, and records their results.</summary>
-internal sealed class KeyCalls(NodeService node, INodeRuntime runtime, GatewayCalls gateway, EventLog events)
+internal sealed class KeyService(NodeService node, INodeRuntime runtime, GatewayCalls gateway, EventLog events)
 {
     public ValueTask<KvResult<EntrySnapshot>> GetAsync(EntryKey key, RequestOptions options, CancellationToken cancellationToken) =>
         ForCaller(RequestSpan.IsWanted ? TracedReadAsync(key, options, cancellationToken) : ReadAsync(key, options, cancellationToken));
