@@ -18,6 +18,9 @@ from transactions import KEY, KEYS, WORKLOADS, measure
 
 LOAD_MEMBERS = 2000
 REQUESTS_MIN = 96
+# A node optimizes a method after some thousand calls, so a slow command gets a longer warm-up.
+WARM_REQUESTS = 30_000
+WARM_UPS_MAX = 4
 # More than all rounds move to the other list.
 SOURCE_ELEMENTS = 500_000
 
@@ -110,11 +113,12 @@ class Inputs:
 
 def requests_for(system: compare.System, command: list[str], warm_up: float, seconds: float) -> int:
     """Warms a workload up, and returns the requests of one round. It begins with few, because some commands are slow."""
-    requests, spent = REQUESTS_MIN, 0.0
+    requests, spent, sent = REQUESTS_MIN, 0.0, 0
     while True:
         rate, _ = measure(system, command, requests)
         spent += requests / rate
-        if spent >= warm_up:
+        sent += requests
+        if spent >= warm_up and (sent >= WARM_REQUESTS or spent >= WARM_UPS_MAX * warm_up):
             return max(REQUESTS_MIN, int(rate * seconds))
         requests = max(REQUESTS_MIN, int(rate * min(1, warm_up / 2)))
 
@@ -133,7 +137,7 @@ def main() -> None:
     parser.add_argument("--seed", type=int, default=random.randrange(10**6))
     parser.add_argument("--rounds", type=int, default=3)
     parser.add_argument("--seconds", type=float, default=1, help="of a round")
-    parser.add_argument("--warm-up", type=float, default=5, help="seconds for each workload, while the nodes compile")
+    parser.add_argument("--warm-up", type=float, default=3, help="seconds for each workload, while the nodes compile")
     options = parser.parse_args()
     print(f"Seed: {options.seed}", flush=True)
     inputs = Inputs(options.seed)
