@@ -55,6 +55,28 @@ public sealed class StoreReaderTests : IDisposable
     }
 
     [Fact]
+    public void A_large_object_that_is_asked_for_often_enters_the_cache_until_it_changes()
+    {
+        StoreOptions options = StoreDriver.Options() with { SegmentBytes = 4 << 20, LargeCacheBytesMax = 300_000 };
+        (var disk, int reads) = (new FakeDisk(), 0);
+        using var driver = new StoreDriver(disk, options, loops: 1);
+        driver.Write("too large", new byte[400_000]);
+        for (byte version = 1; version <= 3; version++)
+        {
+            byte[] value = [version, .. new byte[160_000]];
+            driver.Write("a", value);
+            (reads, disk.OnRead) = (0, () => reads++);
+
+            byte[]?[] found = [.. Enumerable.Range(0, 40).Select(_ => Cached("a"))];
+
+            found.OfType<byte[]>().ShouldAllBe(one => one.SequenceEqual(value));
+            (found[0], found[20..].Contains(null), Cached("too large"), reads).ShouldBe((null, false, null, 2));
+        }
+
+        byte[]? Cached(string key) => driver.ReaderOf(key).TryReadCached(StoreDriver.Key(key), out var stored) ? stored.ToArray() : null;
+    }
+
+    [Fact]
     public void A_burst_of_large_reads_is_spread_over_turns_of_the_loop()
     {
         var completions = new Queue<StoreCompletion>();

@@ -1,5 +1,3 @@
-using AkkaKv.Api.Structures;
-
 namespace AkkaKv.Api;
 
 /// <summary>One write of <see cref="IKeyValueStore.PutManyAsync"/>.</summary>
@@ -39,7 +37,7 @@ internal static class Batch
     }
 
     /// <summary>False for an update that tests or pops. The elements that it returns could exceed the memory for a batch.</summary>
-    internal static bool Takes(PutRequest put) => put.ContentType != ContentTypes.Update || !Update.TestsOrPops(put.Value.Span);
+    internal static bool Takes(PutRequest put) => put.ContentType != ContentTypes.Update || !UpdateText.TestsOrPops(put.Value.Span);
 
     internal static KvError? RefusalOf(IReadOnlyList<BatchDelete> deletes)
     {

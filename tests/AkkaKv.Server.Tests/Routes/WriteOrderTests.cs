@@ -1,6 +1,8 @@
+using System.Text;
 using Akka.Actor;
 using AkkaKv.Api;
 using AkkaKv.Api.Buckets;
+using AkkaKv.Api.Structures;
 using AkkaKv.Client;
 using AkkaKv.Cluster.Tests.Processes;
 using AkkaKv.ClusterClient.Messages;
@@ -34,6 +36,24 @@ public sealed class WriteOrderTests : IAsyncLifetime
     {
         _client.Dispose();
         await _cluster.DisposeAsync();
+    }
+
+    [Fact]
+    public async Task Updates_in_batches_each_run_once_and_get_their_own_results()
+    {
+        EntryKey[] keys = [.. Enumerable.Range(0, 100).Select(number => EntryKey.FromText("b", $"counter{number}"))];
+        BatchPut[] increments = [.. keys.Select((key, at) => new BatchPut(key, new Update().Increment("", at).ToPut()))];
+
+        var batch = await _client.PutManyAsync([.. increments, new(Key, Put)]);
+        var combined = await Task.WhenAll(increments.Select(one => _client.PutAsync(one.Key, one.Put).AsTask()));
+        var totals = await Task.WhenAll(keys.Select(key => _client.GetAsync(key, new RequestOptions(R: 2)).AsTask()));
+
+        batch.Select(TextOf).ShouldBe([.. keys.Select((_, at) => $"[{at}]"), ""]);
+        combined.Select(TextOf).Index().ShouldAllBe(one => one.Item == $"[{2 * one.Index}]" || one.Item == $"[{one.Index}]");
+        totals.Select(one => Encoding.UTF8.GetString(one.Value.Siblings.Single().Value.Span))
+            .ShouldBe(keys.Select((_, at) => $$"""{"$counter":{{2 * at}}}"""));
+
+        static string TextOf(KvResult<WriteReceipt> write) => Encoding.UTF8.GetString(write.Value.Results.Span);
     }
 
     [Fact]

@@ -109,32 +109,6 @@ public sealed class Update
         (body.ValueKind == JsonValueKind.Object ? body.GetProperty("operations") : body).EnumerateArray()
         .All(static one => one.GetProperty("op").ValueEquals("expire") && one.GetProperty("path").ValueEquals("")));
 
-    /// <summary>True when an update depends on what it reads. Only such an update may have large results.</summary>
-    internal static bool TestsOrPops(ReadOnlySpan<byte> update)
-    {
-        // Most updates have neither word, and no escape that could spell one.
-        if (update.IndexOf("\"pop\""u8) < 0 && update.IndexOf("\"test\""u8) < 0 && update.IndexOf("\\u00"u8) < 0)
-            return false;
-        var json = new Utf8JsonReader(update);
-        try
-        {
-            int depth = json.Read() && json.TokenType == JsonTokenType.StartArray ? 2 : 3;
-            while (json.Read())
-            {
-                if (json.CurrentDepth == depth && json.TokenType == JsonTokenType.PropertyName && json.ValueTextEquals("op"u8)
-                    && json.Read() && (json.ValueTextEquals("pop"u8) || json.ValueTextEquals("test"u8)))
-                    return true;
-            }
-        }
-        catch (Exception malformed) when (malformed is JsonException or InvalidOperationException)
-        {
-            // The owner names the fault.
-            return false;
-        }
-
-        return false;
-    }
-
     /// <summary>The id in the body of an update; null for none.</summary>
     internal static string? IdOf(ReadOnlyMemory<byte> update)
     {

@@ -1,5 +1,4 @@
 using AkkaKv.Api;
-using AkkaKv.Api.Structures;
 using AkkaKv.Core.Operations;
 using AkkaKv.Core.Versions;
 
@@ -30,7 +29,7 @@ internal static class WritePolicy
         RequestOptions options = write.Request.Options;
         if (options.KeepsSiblings)
             return WriteWay.Plain;
-        if (options.Order == WriteOrder.IfUnchanged || (write.IsUpdate && Update.TestsOrPops(write.Content.Payload.Span)))
+        if (options.Order == WriteOrder.IfUnchanged || (write.IsUpdate && UpdateText.TestsOrPops(write.Content.Payload.Span)))
             return WriteWay.Condition;
 
         // The next command would discard a sibling. Only a copy keeps its own, because a restore must write them all.
