@@ -43,6 +43,28 @@ public sealed class LargeValueReadTests
     }
 
     [Fact]
+    public void A_large_value_expires_together_with_a_small_one_of_the_same_run()
+    {
+        TestWorld world = WithHash(loops: 1);
+        NodeId reader = world.CandidatesOf(OrderWorld.Key)[1];
+        world.RunAll(reader, "set small 1 px 10", "pexpire k 10").ShouldBe(["OK", "1"]);
+        List<(Address To, Message Message)> held = [];
+        world.Loses = (_, to, message) =>
+        {
+            held.AddRange(message is CopiesResponse ? [(to, message)] : []);
+            return message is CopiesResponse;
+        };
+
+        ulong read = world.StartAll(reader, "exists small", "hlen k");
+        world.Advance(TimeSpan.FromMilliseconds(15));
+        world.Loses = (_, _, _) => false;
+        held.ShouldNotBeEmpty();
+        held.ForEach(one => world.Post(one.To, one.Message));
+
+        world.FinishAll(read).ShouldBe(["0", "0"]);
+    }
+
+    [Fact]
     public void A_reply_for_which_the_reader_has_no_memory_is_left_to_a_request_of_its_own()
     {
         TestWorld world = WithHash(loops: 1);

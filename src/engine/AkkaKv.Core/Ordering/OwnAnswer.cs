@@ -13,7 +13,12 @@ namespace AkkaKv.Core.Ordering;
 /// <param name="WorkBytes">As <see cref="CommandRun.WorkBytes"/>.</param>
 internal sealed record OwnAnswer(KvResult<OperationResult> Result, ulong Ballot, long WorkBytes)
 {
-    /// <returns>Null leaves the read to the primary: the copy has an intent or another version, or is not in memory.</returns>
+    private const int ValidMillis = 1000;
+
+    /// <summary>Nothing in the value expires before this time. So the result fits those of keys that are read a round later.</summary>
+    public long ValidUntilMillis { get; private init; } = long.MaxValue;
+
+    /// <returns>Null leaves the read to the primary: the copy has an intent or another version, expires soon, or is cold.</returns>
     public static OwnAnswer? TryRun(IActorContext context, PartitionView view, StoreKey key, CommandOperation read, ulong version)
     {
         if (!view.IsKnown)
@@ -26,7 +31,7 @@ internal sealed record OwnAnswer(KvResult<OperationResult> Result, ulong Ballot,
             PageStore.Of(context).Cold.RunUnlessCold(() =>
             {
                 if (view.Acceptor.ReadDurable(context, key) is { Intent.IsEmpty: true } set && VersionHash.Of(set) == version)
-                    answer = Run(context, view, key, read, set);
+                    answer = RunOn(context, view, key, read, set);
             });
         }
         catch (PageUnavailableException failure)
@@ -37,12 +42,17 @@ internal sealed record OwnAnswer(KvResult<OperationResult> Result, ulong Ballot,
         return answer;
     }
 
-    private static OwnAnswer Run(IActorContext context, PartitionView view, StoreKey key, CommandOperation read, SiblingSet set)
+    private static OwnAnswer? RunOn(IActorContext context, PartitionView view, StoreKey key, CommandOperation read, SiblingSet set)
     {
-        long now = context.ClusterNow.ToUnixTimeMilliseconds();
+        long now = context.ClusterNow.ToUnixTimeMilliseconds(), until = now + ValidMillis;
+        if (set.Entries.Summary.HasExpiryBy(until) || set.WithoutEntries().VisibleAt(until) != set.WithoutEntries().VisibleAt(now))
+            return null;
         CommandRun run = view.Loop.Commands ??= new(found: null, now, view.Limits.ValueBytesMax, context.Random);
         OperationBatch.Restart(run, view, key, read, set, now).ReadBytesMax = CommandOperation.ReadBytesMax;
         run.Run(read);
-        return new OwnAnswer(read.Bounded(run.ResultOf(0, OperationResult.Nothing)), set.Ballot, run.WorkBytes);
+        return new OwnAnswer(read.Bounded(run.ResultOf(0, OperationResult.Nothing)), set.Ballot, run.WorkBytes)
+        {
+            ValidUntilMillis = until,
+        };
     }
 }

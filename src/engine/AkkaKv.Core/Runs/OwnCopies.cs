@@ -10,6 +10,9 @@ namespace AkkaKv.Core.Runs;
 /// <remarks>One instance serves one handler.</remarks>
 internal struct OwnCopies(LoopPartitions partitions, long epoch)
 {
+    // A command without an answer may have gone far before it met a cold page.
+    private const int AbandonedWorkBytes = CommandRun.WorkBytesMax / 4;
+
     // Once the commands of a handler have gone through so many bytes, the further ones are left to their primaries.
     private long _workBytes;
 
@@ -27,10 +30,13 @@ internal struct OwnCopies(LoopPartitions partitions, long epoch)
             return default;
         bool leads = sequencer.Confirms(key, term) && !partitions.IsReserved(key);
         bool isLarge = known != VersionHash.Absent && (stored.IsEmpty || ObjectHead.NeedsPages(stored));
-        OwnAnswer? answer = isLarge && query.Read is { } read && _workBytes < CommandRun.WorkBytesMax
-            ? OwnAnswer.TryRun(context, sequencer.View, key, read, known)
-            : null;
-        _workBytes += answer?.WorkBytes ?? 0;
+        OwnAnswer? answer = null;
+        if (isLarge && query.Read is { } read && _workBytes < CommandRun.WorkBytesMax)
+        {
+            answer = OwnAnswer.TryRun(context, sequencer.View, key, read, known);
+            _workBytes += answer?.WorkBytes ?? AbandonedWorkBytes;
+        }
+
         return new KeyCopy((uint)term, leads, known, query.WithObject ? stored : default) { Answer = answer };
     }
 }

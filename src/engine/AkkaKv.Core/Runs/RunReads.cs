@@ -285,6 +285,7 @@ internal sealed class RunReads(RouteTable routes, LoopPartitions partitions, Gat
         for (int at = 0; at < run.Steps.Length && !run.Steps[at].IsDoubtful; at++)
         {
             ref Step step = ref run.Steps[at];
+            step.Answer = now < step.Answer?.ValidUntilMillis ? step.Answer : null;
             if (step.Answer?.Result is { } answer)
             {
                 if (answer.Error is { } tooLarge)
