@@ -32,6 +32,7 @@ public sealed class CoreRoomTests
         ["Transactions"] = ["Runs", "Ordering", "Holds", "Gateway", "Coordination", "Registers", "Operations", "Versions", "Ring"],
         ["Backups"] = ["Holds", "Coordination", "Operations", "Registers", "Replica", "Structures", "Versions", "Ring"],
         ["Watching"] = ["Topology", "Membership", "Ring"],
+        ["Histories"] = ["Watching", "Gateway", "Coordination", "Operations", "Registers", "Replica", "Versions", "Topology", "Membership", "Ring"],
         ["Ids"] = [],
         ["Directories"] = ["Recovery", "AntiEntropy", "Replica", "Topology", "Ids", "Membership", "Ring"],
         ["Purging"] = ["Gateway", "Operations", "Reaping", "Replica", "Registers", "Pages", "Ring"],
@@ -44,7 +45,7 @@ public sealed class CoreRoomTests
         ["Ordering"] =
             ["Holds", "Pages", "Gateway", "Operations", "Coordination", "Hints", "Replica", "Registers", "Trees", "Structures", "Versions", "Membership", "Ring"],
         ["Gateway"] = ["Replica", "Holds", "Operations", "Registers", "Coordination", "Ring", "Membership", "Versions", "Hints", "AntiEntropy", "Reaping", "Topology"],
-        ["Node"] = ["Directories", "Transactions", "Pages", "Buckets", "Eviction", "Expiry", "Registers", "Watching", "Runs", "Ordering", "Recovery", "Versions", "Agreement", "Ring", "Membership", "Topology", "Transfer", "Trees", "Replica", "Hints", "AntiEntropy", "Reaping", "Ids", "Coordination", "Gateway"],
+        ["Node"] = ["Histories", "Directories", "Transactions", "Pages", "Buckets", "Eviction", "Expiry", "Registers", "Watching", "Runs", "Ordering", "Recovery", "Versions", "Agreement", "Ring", "Membership", "Topology", "Transfer", "Trees", "Replica", "Hints", "AntiEntropy", "Reaping", "Ids", "Coordination", "Gateway"],
     };
 
     private static readonly string[] BannedTypes =

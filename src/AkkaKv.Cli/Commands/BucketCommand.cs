@@ -18,6 +18,13 @@ internal sealed class BucketCommand(Terminal terminal, ConnectionFlags connectio
     private readonly Option<TimeSpan?> _ttl = DurationOption.Of("--ttl", "The lifetime of a key whose write names none.");
     private readonly Option<long?> _evictAbove =
         SizeOption.Of("--evict-above", "Evict the least recently used keys above this size, such as 2GB. 'none' ends that.");
+    private readonly Option<TimeSpan?> _history = new("--history")
+    {
+        Description = "Let watches continue for this long, such as 24h. 'none' ends that.",
+        HelpName = "DURATION",
+        CustomParser = static result => result.Tokens[0].Value == "none" ? TimeSpan.Zero : DurationOption.Parse(result),
+    };
+
     private readonly Option<bool> _replace = new("--replace") { Description = "Remove the agreed settings that are not named." };
     private readonly Option<bool> _yes = new("--yes") { Description = "Delete the keys. Without it, the command only counts them." };
     private readonly QuorumFlags _quorum = new();
@@ -28,7 +35,7 @@ internal sealed class BucketCommand(Terminal terminal, ConnectionFlags connectio
         new Verb("show", "Shows the keys, the size and the settings of a bucket.", Connected(ShowAsync)) { _name },
         new Verb("set", "Creates or changes the settings of a bucket on all members.", Connected(SetAsync))
         {
-            _name, _r, _w, _lww, _ttl, _evictAbove, _replace,
+            _name, _r, _w, _lww, _ttl, _evictAbove, _history, _replace,
         },
         new Verb("reset", "Removes the agreed settings of a bucket. Its keys stay.", Connected(ResetAsync)) { _name },
         new Verb("empty", "Deletes all keys of a bucket. If its clients name lower quorums, name them too.", Connected(EmptyAsync))
@@ -44,6 +51,7 @@ internal sealed class BucketCommand(Terminal terminal, ConnectionFlags connectio
         StrongNames.IsStrong(bucket.Name) ? "none" : bucket.LastWriteWins ? "last write wins" : "kept",
         bucket.Settings?.DefaultTtl is { } ttl ? DurationText.Shortest(ttl) : "none",
         bucket.Settings?.EvictAboveBytes is { } size ? OverviewPrinter.Size(size) : "none",
+        bucket.Settings?.History is { } history ? DurationText.Shortest(history) : "none",
     ];
 
     private Func<ParseResult, CancellationToken, Task<int>> Connected(Func<ParseResult, IBucketAdmin, CancellationToken, Task> run) =>
@@ -77,6 +85,7 @@ internal sealed class BucketCommand(Terminal terminal, ConnectionFlags connectio
             LastWriteWins = parse.GetValue(_lww) ?? old?.LastWriteWins,
             DefaultTtl = parse.GetValue(_ttl) ?? old?.DefaultTtl,
             EvictAboveBytes = (parse.GetValue(_evictAbove) ?? old?.EvictAboveBytes) is > 0 and var size ? size : null,
+            History = (parse.GetValue(_history) ?? old?.History) is { Ticks: > 0 } history ? history : null,
         };
         Report(parse, (await buckets.ConfigureAsync(name, settings, cancellation)).Value, $"configured {name}");
     }
@@ -102,7 +111,7 @@ internal sealed class BucketCommand(Terminal terminal, ConnectionFlags connectio
 
     private void Print<T>(ParseResult parse, T json, IReadOnlyList<BucketInfo> rows)
     {
-        string[] columns = ["bucket", "keys", "size", "N", "R", "W", "conflicts", "default ttl", "evict above"];
+        string[] columns = ["bucket", "keys", "size", "N", "R", "W", "conflicts", "default ttl", "evict above", "history"];
         if (connection.IsJson(parse))
             JsonText.Print(terminal, json);
         else

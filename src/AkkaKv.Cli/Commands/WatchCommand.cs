@@ -13,10 +13,12 @@ internal sealed class WatchCommand(Terminal terminal, ConnectionFlags connection
     private readonly Argument<string?> _key = new("key") { Description = "Only this key.", Arity = ArgumentArity.ZeroOrOne };
     private readonly Option<long?> _limit = new("--limit") { Description = "Stop after this many writes. Default: never.", HelpName = "N" };
     private readonly Option<string?> _cursor = new("--cursor") { Description = "Continue an earlier watch.", HelpName = "CURSOR" };
+    private readonly Option<bool> _values = new("--values") { Description = "Print the values too. The bucket needs a history." };
+    private readonly Option<bool> _fromStart = new("--from-start") { Description = "Begin with all existing keys. It needs a history." };
 
     public Command Build() => new Verb("watch", "Prints the writes of a key, a prefix or a bucket as they happen.", RunAsync)
     {
-        _key, _query.All, _limit, _cursor,
+        _key, _query.All, _limit, _cursor, _values, _fromStart,
     };
 
     private async Task<int> RunAsync(ParseResult parse, CancellationToken cancellation)
@@ -54,18 +56,34 @@ internal sealed class WatchCommand(Terminal terminal, ConnectionFlags connection
         ? "akkakv: waiting for writes"
         : $"akkakv: waiting for writes; those through {string.Join(", ", progress.MissingNodes)} are delayed until it responds";
 
+    private static string TextOf(Sibling value) => value.OmittedBytes > 0 ? "(too large; read the key)" : VisibleText.Of(value.Value.Span);
+
     private WatchQuery QueryOf(ParseResult parse)
     {
         (KeyQuery keys, string? key) = (_query.Read(parse), parse.GetValue(_key));
         if (key is not null && !keys.Prefix.IsEmpty)
             throw new UsageException("give a key or --prefix, not both");
         ReadOnlyMemory<byte> prefix = key is null ? keys.Prefix : StrictText.Encode(key);
-        return new WatchQuery(keys.Bucket) { Prefix = prefix, IsExact = key is not null, Cursor = parse.GetValue(_cursor) };
+        return new WatchQuery(keys.Bucket)
+        {
+            Prefix = prefix,
+            IsExact = key is not null,
+            Cursor = parse.GetValue(_cursor),
+            WithValues = parse.GetValue(_values),
+            FromStart = parse.GetValue(_fromStart),
+        };
     }
 
     private Task PrintAsync(KeyEvent one, bool isJson, CancellationToken cancellation)
     {
-        string subject = one.Key?.NameText ?? "Events may have been lost. Read the keys again.";
+        string subject = one switch
+        {
+            { Key: { } key } => string.Join(' ', [key.NameText, .. (one.Siblings ?? []).Select(TextOf)]),
+            { Listing: { } tag } => string.Join(' ', tag.Keys.Select(static name => VisibleText.Of(name.Span))
+                .Prepend($"{(tag.Tag.IsEmpty ? tag.TagHash : VisibleText.Of(tag.Tag.Span))}:")),
+            { Kind: KeyEventKind.Emptied } => "All earlier keys are gone.",
+            _ => "Events may have been lost. Read the keys again.",
+        };
         terminal.OutText.WriteLine(isJson
             ? JsonText.LineOf(KeyEventBody.Of(one))
             : $"{KeyEventBody.NameOf(one.Kind)}{(one.IsIndeterminate ? " (indeterminate)" : "")} {subject}");

@@ -30,6 +30,15 @@ public sealed record WatchQuery(string? Bucket)
     /// <summary>The time after which a page is returned without events: 0 to <see cref="WaitMax"/>.</summary>
     public TimeSpan Wait { get; init; } = TimeSpan.FromSeconds(15);
 
+    /// <summary>Events have their <see cref="KeyEvent.Siblings"/>. It needs a <see cref="BucketSettings.History"/>.</summary>
+    public bool WithValues { get; init; }
+
+    /// <summary>All existing keys come first, and again after a loss. It needs a <see cref="BucketSettings.History"/>.</summary>
+    public bool FromStart { get; init; }
+
+    /// <summary>The size of a page that its receiver can take; null for any.</summary>
+    internal int? PageBytesMax { get; init; }
+
     /// <summary>Watches one key.</summary>
     public static WatchQuery Of(EntryKey key)
     {
@@ -55,6 +64,12 @@ public enum KeyEventKind
 
     /// <summary>No write: a stream has begun, has a newer cursor, or has other missing nodes.</summary>
     Progress = 4,
+
+    /// <summary>With a history: the bucket was emptied. Its later keys follow.</summary>
+    Emptied = 5,
+
+    /// <summary>With a history: the keys of a strong <c>{tag}</c> may have changed. See <see cref="KeyEvent.Listing"/>.</summary>
+    Keys = 6,
 }
 
 /// <summary>A write, or a notice about the watch.</summary>
@@ -73,6 +88,16 @@ public sealed record KeyEvent(KeyEventKind Kind, EntryKey? Key = null, string? T
     /// <summary>For <see cref="KeyEventKind.Progress"/>: see <see cref="KeyEventPage.MissingNodes"/>.</summary>
     public IReadOnlyList<string> MissingNodes { get; init; } = [];
 
+    /// <summary>For <see cref="KeyEventKind.Progress"/>: see <see cref="KeyEventPage.IsBehind"/>.</summary>
+    public bool IsBehind { get; init; }
+
+    /// <summary>After <see cref="WatchQuery.WithValues"/>: the key's committed values, and none for a delete. Otherwise null.</summary>
+    /// <remarks>Values of more than 32 KiB together are left out, and have <see cref="Sibling.OmittedBytes"/>. Read such a key.</remarks>
+    public IReadOnlyList<Sibling>? Siblings { get; init; }
+
+    /// <summary>For <see cref="KeyEventKind.Keys"/>; otherwise null.</summary>
+    public TagListing? Listing { get; init; }
+
     /// <summary>The write has changed nothing but the key's expiry.</summary>
     internal ExpiryChange Expiry { get; init; }
 
@@ -84,4 +109,8 @@ public sealed record KeyEvent(KeyEventKind Kind, EntryKey? Key = null, string? T
 /// <param name="Events">May be empty.</param>
 /// <param name="Cursor">For the next query.</param>
 /// <param name="MissingNodes">The nodes that do not respond. The events of the writes that they have received are delayed.</param>
-public sealed record KeyEventPage(IReadOnlyList<KeyEvent> Events, string Cursor, IReadOnlyList<string> MissingNodes);
+public sealed record KeyEventPage(IReadOnlyList<KeyEvent> Events, string Cursor, IReadOnlyList<string> MissingNodes)
+{
+    /// <summary>With a history: existing keys or earlier changes are still to come.</summary>
+    public bool IsBehind { get; init; }
+}

@@ -17,16 +17,28 @@ public static class KeyWatches
         ArgumentNullException.ThrowIfNull(query);
         if (query.Wait == TimeSpan.Zero)
             throw new ArgumentException("A stream needs a Wait of more than zero.", nameof(query));
-        for (IReadOnlyList<string>? missing = null; ;)
+        for (KeyEventPage? last = null; ;)
         {
-            WatchQuery next = missing is null ? query with { Wait = TimeSpan.Zero } : query;
+            WatchQuery next = last is null ? query with { Wait = TimeSpan.Zero } : query;
             KeyEventPage page = (await watcher.PollEventsAsync(next, cancellationToken).ConfigureAwait(false)).Value;
-            bool hasProgress = missing is null || page.Events.Count == 0 || !missing.SequenceEqual(page.MissingNodes);
-            IReadOnlyList<KeyEvent> events =
-                hasProgress ? [new KeyEvent(KeyEventKind.Progress) { MissingNodes = page.MissingNodes }, .. page.Events] : page.Events;
+            List<KeyEvent> events = EventsOf(page, last);
             for (int at = 0; at < events.Count; at++)
                 yield return events[at] with { Cursor = at == events.Count - 1 ? page.Cursor : query.Cursor };
-            (query, missing) = (query with { Cursor = page.Cursor }, page.MissingNodes);
+            (query, last) = (query with { Cursor = page.Cursor }, page);
         }
+    }
+
+    // The notice that the watch has caught up follows the events that it covers.
+    private static List<KeyEvent> EventsOf(KeyEventPage page, KeyEventPage? last)
+    {
+        var progress = new KeyEvent(KeyEventKind.Progress) { MissingNodes = page.MissingNodes, IsBehind = page.IsBehind };
+        if (page.Events.Count == 0)
+            return [progress];
+        bool isHistory = page.IsBehind || last is { IsBehind: true } || page.Events[0].Siblings is not null;
+        bool begins = last is null || !last.MissingNodes.SequenceEqual(page.MissingNodes);
+        List<KeyEvent> events = begins ? [progress with { IsBehind = isHistory }, .. page.Events] : [.. page.Events];
+        if (!page.IsBehind && (last is { IsBehind: true } || (begins && isHistory)))
+            events.Add(progress);
+        return events;
     }
 }

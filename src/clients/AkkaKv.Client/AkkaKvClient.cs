@@ -29,6 +29,7 @@ public sealed partial class AkkaKvClient : IAkkaKvClient, IKeyScanner, IDisposab
     private readonly CallCombiner<BatchPut, WriteReceipt> _puts;
     private readonly CallCombiner<BatchPut, WriteReceipt> _updates;
     private readonly CallCombiner<BatchDelete, WriteReceipt> _deletes;
+    private uint _watchMoves;
 
     /// <summary>Makes a client; opens no connection yet.</summary>
     /// <param name="options">Endpoints and limits.</param>
@@ -187,6 +188,8 @@ public sealed partial class AkkaKvClient : IAkkaKvClient, IKeyScanner, IDisposab
             RequestOptions.Default,
             $"{(query.IsExact ? "key" : "prefix")}={RequestPath.Encode(query.Prefix.Span)}",
             $"wait={RequestPath.Milliseconds(query.Wait)}",
+            query.WithValues ? "values=true" : null,
+            query.FromStart ? "from=start" : null,
             query.Cursor is null ? null : $"cursor={Uri.EscapeDataString(query.Cursor)}");
 
         // A node's first poll also waits until it has asked all members.
@@ -194,11 +197,20 @@ public sealed partial class AkkaKvClient : IAkkaKvClient, IKeyScanner, IDisposab
         {
             IsLongPoll = true,
             MayHedge = false,
+
+            // A node remembers what it has sent to a watcher of a history, and leaves out the repetitions.
+            Affinity = (uint)(query.Bucket ?? "").Sum(static letter => letter) + Volatile.Read(ref _watchMoves),
         };
 
         // When a node fails at the end of the wait, the next one needs all of it again.
         var deadline = new Deadline(_options.Deadline + (2 * shape.AttemptTimeout), _time);
-        return AnswerReader.ReadJson(await _sender.SendAsync(shape, deadline, cancellationToken).ConfigureAwait(false), EventReader.Page);
+        KvResult<KeyEventPage> page =
+            AnswerReader.ReadJson(await _sender.SendAsync(shape, deadline, cancellationToken).ConfigureAwait(false), EventReader.Page);
+
+        // The node may be the one that is cut off.
+        if (page.ValueOrDefault is { Events: [], MissingNodes: not [] })
+            Interlocked.Increment(ref _watchMoves);
+        return page;
     }
 
     // These names would change the path instead of reaching the node's check.

@@ -16,6 +16,9 @@ internal interface IStoreBackend
     /// <summary>It stores patches as they are: see <see cref="StoreWriteRequest.Whole"/>.</summary>
     bool TakesPatches => false;
 
+    /// <summary>Null for a store without a log.</summary>
+    ChangeRequests? Changes => null;
+
     /// <summary>Whether the disk has space for a write now.</summary>
     /// <param name="freesSpace">The key needs less space after it.</param>
     bool HasSpace(bool freesSpace);

@@ -17,6 +17,8 @@ internal sealed class LogBackend(
     /// <summary>Runs a read that waits for the disk.</summary>
     public required Action<Action> ScheduleRead { get; init; }
 
+    public required ChangeRequests Changes { get; init; }
+
     public bool IsReadOnly => committer.Fault is not null;
 
     public long RecordsWritten => committer.Records;

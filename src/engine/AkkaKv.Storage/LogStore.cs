@@ -26,6 +26,7 @@ public sealed class LogStore : INodeStore
     private readonly StorePort?[] _ports;
     private readonly Compactor _compactor;
     private readonly ReaderThreads _readers = new();
+    private readonly ChangeRequests _changes;
     private readonly Thread? _writer;
     private List<StoreCompletion> _committing = [];
     private bool _written;
@@ -46,6 +47,7 @@ public sealed class LogStore : INodeStore
         _compactor = new Compactor(log, options, loopOfHash, _queue, _committer, _space);
         _space.TemporaryBytes = () => _compactor.TemporaryBytes;
         log.Engine.SpaceForNextSegment = () => _space.ForNextSegment;
+        _changes = new ChangeRequests(log, options, options.ScheduleRead ?? _readers.Run);
         _committer.Start();
         if (!ownThread)
             return;
@@ -147,11 +149,13 @@ public sealed class LogStore : INodeStore
         var backend = new LogBackend(index, _log, _queue, _committer, _space, _compactor.Damaged)
         {
             ScheduleRead = _options.ScheduleRead ?? _readers.Run,
+            Changes = _changes,
         };
         index.Eviction.MeasureExcess = () => Math.Max(_memory.ExcessShare, backend.ExcessShare);
         _ports[loop] = new StorePort(loop, completed, index, _queue, _loopOfHash, backend, _log.Facts, _memory);
         _ports[loop]!.ReportMemory();
         _compactor.AddLoop(loop, completed);
+        _changes.AddLoop(loop, completed);
         if (_writer is not null && _compactor.HasAllLoops)
             _compactor.StartThread();
         return _ports[loop]!;
@@ -282,6 +286,8 @@ public sealed class LogStore : INodeStore
         }
 
         _committing.Clear();
+        if (_committer.Fault is null)
+            _changes.OnCommitted();
         _compactor.NoteSealed(_log.Engine.ActiveSegment - 1);
     }
 

@@ -66,6 +66,12 @@ internal sealed class StorePort(
             case StoreScanRequest scan:
                 send(scan.ReplyTo, Scan(scan));
                 break;
+            case StoreLogRequest log when backend.Changes is { } changes:
+                changes.Begin(log);
+                break;
+            case StoreLogRequest log:
+                send(log.ReplyTo, new StoreLogResponse(log.Ticket, Part: null));
+                break;
             case StoreDueRequest due:
                 send(due.ReplyTo, TakeDue(due));
                 break;

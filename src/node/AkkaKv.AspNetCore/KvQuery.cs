@@ -53,6 +53,6 @@ internal struct KvQuery
     /// <summary>Its cursor, whose form depends on the order.</summary>
     public string? KeysCursor { get; set; }
 
-    /// <summary>The cursor and the wait of a watch.</summary>
+    /// <summary>A watch without its bucket and its keys.</summary>
     public WatchQuery? Watch { get; set; }
 }

@@ -19,7 +19,7 @@ internal static class KvQueryParser
     private static readonly string[] BatchNames = ["n", "r", "w", "quorum", "timeout"];
     private static readonly string[] ListNames = ["prefix", "from", "before", "sorted", "descending", "cursor", "limit"];
     private static readonly string[] CountNames = ["prefix", "from", "before", "cursor"];
-    private static readonly string[] WatchNames = ["key", "prefix", "cursor", "wait"];
+    private static readonly string[] WatchNames = ["key", "prefix", "cursor", "wait", "values", "from"];
 
     /// <summary>Parses the query of a routed request.</summary>
     public static ProblemDocument? Parse(QueryString text, KvQueryScope scope, out KvQuery query) =>
@@ -66,6 +66,8 @@ internal static class KvQueryParser
         "sibling" => ReadSibling(value, ref query),
         "ttl" => ReadTimeToLive(value, ref query),
         "merge" => (query.MergesJson = value is "json") ? null : "\"json\"",
+        "from" when query.Watch is { } watch => (query.Watch = watch with { FromStart = value is "start" }).FromStart ? null : "\"start\"",
+        "values" => ReadValues(value, ref query),
         "prefix" or "from" or "before" => ReadBound(name, value, ref query),
         "sorted" or "descending" => ReadOrder(name, value, ref query),
         "cursor" when query.Watch is { } watch => (query.Watch = watch with { Cursor = value.ToString() }).Cursor is "" ? "a cursor" : null,
@@ -167,6 +169,12 @@ internal static class KvQueryParser
             return DurationText.Required;
         query.Watch = query.Watch! with { Wait = wait };
         return null;
+    }
+
+    private static string? ReadValues(ReadOnlySpan<char> value, ref KvQuery query)
+    {
+        query.Watch = query.Watch! with { WithValues = value is "true" };
+        return value is "true" or "false" ? null : Flag;
     }
 
     private static string? ReadLimit(ReadOnlySpan<char> value, ref KvQuery query)

@@ -88,7 +88,7 @@ internal sealed class WatchRoutes(Lazy<IAkkaKvNode> node, CancellationToken stop
         }
 
         context.Response.ContentType = "application/json";
-        var body = new KeyEventPageBody(page.Events.Select(KeyEventBody.Of), page.Cursor, page.MissingNodes);
+        var body = new KeyEventPageBody(page.Events.Select(KeyEventBody.Of), page.Cursor, page.MissingNodes, page.IsBehind ? true : null);
         await JsonSerializer.SerializeAsync(context.Response.Body, body, PlainJson.Bodies.KeyEventPageBody, context.RequestAborted);
     }
 
@@ -105,4 +105,4 @@ internal sealed class WatchRoutes(Lazy<IAkkaKvNode> node, CancellationToken stop
 }
 
 /// <summary>The response of a long poll.</summary>
-internal sealed record KeyEventPageBody(IEnumerable<KeyEventBody> Events, string Cursor, IReadOnlyList<string> MissingNodes);
+internal sealed record KeyEventPageBody(IEnumerable<KeyEventBody> Events, string Cursor, IReadOnlyList<string> MissingNodes, bool? Behind);

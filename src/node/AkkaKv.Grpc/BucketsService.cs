@@ -33,6 +33,7 @@ internal sealed class BucketsService : V1.Buckets.BucketsBase
             LastWriteWins = given.HasLastWriteWins ? given.LastWriteWins : null,
             DefaultTtl = Requests.DurationOf("default_ttl", given.DefaultTtl),
             EvictAboveBytes = given.HasEvictAboveBytes ? given.EvictAboveBytes : null,
+            History = Requests.DurationOf("history", given.History),
         };
         return MessageOf((await BucketAccess.ConfigureAsync(call.Http, call.Node, request.Bucket, settings)).OrThrow());
     }
@@ -60,7 +61,7 @@ internal sealed class BucketsService : V1.Buckets.BucketsBase
         if (info.Settings is not { } settings)
             return message;
 
-        message.Settings = new V1.BucketSettings { DefaultTtl = settings.DefaultTtl?.ToDuration() };
+        message.Settings = new() { DefaultTtl = settings.DefaultTtl?.ToDuration(), History = settings.History?.ToDuration() };
         if (settings.R is { } r)
             message.Settings.R = r;
         if (settings.W is { } w)

@@ -94,6 +94,8 @@ internal static class Requests
             Prefix = (watch.HasName ? watch.Name : watch.Prefix).Memory,
             IsExact = watch.HasName,
             Cursor = OrNull(watch.Cursor),
+            WithValues = watch.Values,
+            FromStart = watch.FromStart,
         };
         return query with { Wait = DurationOf("wait", watch.Wait) ?? query.Wait };
     }

@@ -44,6 +44,8 @@ internal static class Responses
             KeyEventKind.Update => EventKind.Update,
             KeyEventKind.Delete => EventKind.Delete,
             KeyEventKind.Progress => EventKind.Progress,
+            KeyEventKind.Emptied => EventKind.Emptied,
+            KeyEventKind.Keys => EventKind.Keys,
             _ => EventKind.Lost,
         },
         Key = one.Key is null ? null : Of(one.Key),
@@ -52,11 +54,23 @@ internal static class Responses
         Indeterminate = one.IsIndeterminate,
         Cursor = one.Cursor ?? "",
         MissingNodes = { one.MissingNodes },
+        Behind = one.IsBehind,
+        Siblings = { (one.Siblings ?? []).Select(Of) },
+        Listing = one.Listing is { } listing ? Of(listing) : null,
     };
 
     private static V1.Error Of(KvError error) => CallErrors.MessageOf(BatchWriter.ProblemOf(error));
 
     private static V1.Key Of(EntryKey key) => new() { Bucket = key.Bucket, Name = BytesOf(key.Name) };
+
+    private static V1.TagListing Of(TagListing listing) => new()
+    {
+        Tag = BytesOf(listing.Tag),
+        TagHash = listing.TagHash,
+        Keys = { listing.Keys.Select(static name => BytesOf(name)) },
+        After = BytesOf(listing.After),
+        Through = BytesOf(listing.Through),
+    };
 
     private static V1.Sibling Of(Sibling sibling) => new()
     {

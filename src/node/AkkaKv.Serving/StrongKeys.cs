@@ -92,7 +92,7 @@ internal static class StrongKeys
 
     private static string TagOf(StepResult result) => result.Version.ToString(CultureInfo.InvariantCulture);
 
-    private static CausalContext ContextOf(EntryKey key, long version)
+    public static CausalContext ContextOf(EntryKey key, long version)
     {
         uint checksum = key.Bucket.Aggregate(0u, static (sum, letter) => BitOperations.Crc32C(sum, (ushort)letter));
         foreach (byte next in key.Name.Span)

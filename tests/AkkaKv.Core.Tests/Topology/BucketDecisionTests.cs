@@ -197,6 +197,34 @@ public sealed class BucketDecisionTests
         BucketRules.Change(Current, cache with { Buckets = ["strong:b"] }, 1, 0).Configuration.ShouldBeNull();
     }
 
+    [Fact]
+    public void The_stored_form_of_a_bucket_with_a_history_stays_readable()
+    {
+        byte[] stored = Convert.FromHexString(
+            "0B" + "1F" + "0700000000000000" + "1001030000" + "01" + "0161" + "000000000000F03F" + "00000000" + "0900000000000000"
+            + "000000" + "000000" + "05050301" + "00" + "01" + "1F" + "0500000000000000" + "01" + "0162" + "0000" + "01" + "00000000"
+            + "000000" + "00" + "00" + "00" + "E0D403" + "1D" + "1E");
+
+        ConfigurationCodec.TryDecode(stored, out ClusterConfiguration? read).ShouldBeTrue();
+
+        read!.Buckets.Entries.ShouldHaveSingleItem().ShouldBe(
+            new BucketEntry("b", Settings: new() { History = TimeSpan.FromMinutes(1) }) { HistorySince = 29, HistoryCutIn = 30 });
+    }
+
+    [Fact]
+    public void A_history_needs_the_newest_level_and_begins_again_after_a_gap()
+    {
+        ClusterConfiguration previous = Current with { Formats = Current.Formats with { Active = FormatLevels.Previous } };
+        ClusterConfiguration on = After(Current, Hours(5)), longer = After(on, Hours(9)), cut = After(longer, Hours(1));
+        ClusterConfiguration again = After(cut, Hours(9)), renewed = After(After(again, new(["b"], Empties: false)), Hours(9));
+
+        BucketRules.Change(previous, Hours(5), 1, 0).Problem.Text.ShouldContain("only at format level 5");
+        new[] { on, longer, cut, again, renewed }.Select(static one => one.Buckets.Find("b")!.HistorySince)
+            .ShouldBe([on.Epoch, on.Epoch, on.Epoch, cut.Epoch, renewed.Epoch]);
+
+        static BucketEdit Hours(int hours) => new(["b"], Empties: false, new BucketSettings { History = TimeSpan.FromHours(hours) });
+    }
+
     private static ClusterConfiguration After(ClusterConfiguration before, BucketEdit edit) =>
         BucketRules.Change(before, edit, changeId: 1, enteredByAll: 0).Configuration.ShouldNotBeNull();
 

@@ -20,7 +20,7 @@ public sealed class BucketTests
         (await old.TryAsync("bucket", "empty", "db0")).Error.ShouldContain("all keys of db0 (2)");
         (await old.RunAsync("bucket", "empty", "db0", "--yes")).Trim().ShouldBe("emptied db0");
         await old.RedisAsync("set kept 2");
-        await old.RunAsync("bucket", "set", "db0", "--ttl", "90m", "--evict-above", "1.5GiB");
+        await old.RunAsync("bucket", "set", "db0", "--ttl", "90m", "--evict-above", "1.5GiB", "--history", "2h");
         await old.RunAsync("bucket", "set", "db0", "--lww", "true");
         await old.RunAsync("bucket", "set", "unused");
 
@@ -31,7 +31,7 @@ public sealed class BucketTests
         foreach (LocalCluster cluster in new[] { old, fresh })
         {
             (await cluster.RedisAsync("get gone", "get kept", "ttl kept", "keys *")).ShouldBe("$-1 $1 2 :-1 *1 $4 kept +OK ");
-            (await cluster.RunAsync("bucket", "list")).ShouldMatch(@"db0 +1 +\S+ B +1 +1 +1 +last write wins +90m +1.5 GiB\s+unused +0");
+            (await cluster.RunAsync("bucket", "list")).ShouldMatch(@"db0 +1 +\S+ B +1 +1 +1 +last write wins +90m +1.5 GiB +2h\s+unused +0");
             (await cluster.RedisAsync("config get maxmemory-policy", "select 1", "info memory")).ShouldMatch("allkeys-lru.*noeviction");
             await cluster.RunAsync("bucket", "set", "db0", "--evict-above", "none");
             (await cluster.RedisAsync("config get maxmemory-policy")).ShouldContain("noeviction");
@@ -101,6 +101,8 @@ public sealed class BucketTests
     [InlineData("..", "bucket")]
     [InlineData("b --ttl 0.1ms", "1 ms")]
     [InlineData("strong:b --evict-above 1GB", "cannot evict")]
+    [InlineData("b --history 31d", "30 days")]
+    [InlineData("b --history 999ms", "1 second")]
     [InlineData("b --evict-above 100", "a size with its unit")]
     [InlineData("b --evict-above 0.1B", "a size with its unit")]
     [InlineData("b --evict-above 99999999TB", "a size with its unit")]

@@ -171,6 +171,25 @@ public sealed class GrpcTests(ServedNode node)
     }
 
     [Fact]
+    public async Task A_watch_of_a_history_has_the_existing_values_and_the_keys_of_a_tag()
+    {
+        await using RoutesServer server = await StartAsync(node.Facade());
+        var (buckets, history) = (new Buckets.BucketsClient(server.Channel), new BucketSettings { History = new() { Seconds = 3600 } });
+        Key key = KeyOf("strong:followed", "{t}k");
+        await server.Kv.PutAsync(new() { Key = key, Value = Text("v") });
+        using var early = server.Kv.Watch(new() { Bucket = key.Bucket, Values = true });
+        (await Should.ThrowAsync<RpcException>(early.ResponseStream.MoveNext())).Status.Detail.ShouldContain("history");
+        await buckets.ConfigureBucketAsync(new() { Bucket = key.Bucket, Settings = history });
+
+        using var watch = server.Kv.Watch(new() { Bucket = key.Bucket, Values = true, FromStart = true });
+        (WatchResponse put, WatchResponse tag) = (await NextWriteAsync(watch), await NextWriteAsync(watch));
+
+        (put.Key, put.Siblings.Single().Value).ShouldBe((key, Text("v")));
+        (tag.Kind, tag.Listing.Tag, tag.Listing.Keys.Single()).ShouldBe((WatchResponse.Types.Kind.Keys, Text("{t}"), key.Name));
+        (await buckets.GetBucketAsync(new() { Bucket = key.Bucket })).Settings.ShouldBe(history);
+    }
+
+    [Fact]
     public async Task Ids_are_issued_up_to_the_limit()
     {
         await using RoutesServer server = await StartAsync(node.Facade());

@@ -185,6 +185,7 @@ public sealed record Mutant(string Name, string Promise, WorldSeams Seams)
         .. BucketMutants.All,
         .. CacheMutants.All,
         .. PurgeMutants.All,
+        .. HistoryMutants.All,
         .. WatchMutants.All,
         .. OrderMutants.All,
         .. TransactionMutants.All,

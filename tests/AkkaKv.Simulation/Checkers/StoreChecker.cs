@@ -122,6 +122,9 @@ internal sealed class StoreChecker(SimWorld world) : IWorldObserver
     /// <summary>The values that a key may hold: the last acknowledged one, or one of those written later.</summary>
     private sealed class Expected
     {
+        // The store refuses a read by the size of its record, which includes the padding and the envelope of the encryption.
+        private const int RecordSlackBytesMax = 7 + 44;
+
         private readonly List<ReadOnlyMemory<byte>> _unsure = [];
         private ReadOnlyMemory<byte> _sure;
 
@@ -144,9 +147,9 @@ internal sealed class StoreChecker(SimWorld world) : IWorldObserver
 
         public bool IsNow(ReadOnlyMemory<byte> found) => found.Span.SequenceEqual(_sure.Span);
 
-        public bool Explains(StoreReadRequest read, StoreReadResponse found) => read.Refuses(_sure.Length)
-            ? found.Outcome == StoreOutcome.ObjectTooLarge
-            : found.Outcome == StoreOutcome.Done && IsNow(found.Object);
+        public bool Explains(StoreReadRequest read, StoreReadResponse found) => found.Outcome == StoreOutcome.ObjectTooLarge
+            ? read.Refuses(found.ObjectBytes) && found.ObjectBytes - _sure.Length is >= 0 and <= RecordSlackBytesMax
+            : found.Outcome == StoreOutcome.Done && IsNow(found.Object) && !read.Refuses(_sure.Length);
 
         public bool Allows(ReadOnlyMemory<byte> found) =>
             IsNow(found)

@@ -272,7 +272,7 @@ internal sealed class HealedCluster(
     {
         foreach (StoreKey held in node.Life!.Store.KeysOf(StoreSpace.Objects))
         {
-            bool isOfBuckets = BucketWorkload.Uses(held) || CacheWorkload.Uses(held);
+            bool isOfBuckets = BucketWorkload.Uses(held) || CacheWorkload.Uses(held) || HistoryKeys.Uses(held);
             if (world.Ring.Buckets.IsRetired(held) || (isOfBuckets && world.Ring.Owns(node.Id, world.Ring.PartitionOf(held))))
                 continue;
             WorkloadKey? key = plan.Keys.FirstOrDefault(candidate => candidate.Store.Equals(held));

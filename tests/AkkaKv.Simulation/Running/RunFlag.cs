@@ -35,6 +35,8 @@ internal sealed record RunFlag(
             "Further clients overfill buckets that evict."),
         new("--purges", 0.1, run => run.Purges, (run, on) => run with { Purges = on },
             "Nodes purge their keys, pages and logs."),
+        new("--history", 0.15, run => run.History, (run, on) => run with { History = on },
+            "Consumers keep copies of an ordinary and a strong bucket from their histories."),
         new("--resize", 0.1, run => run.Resize, (run, on) => run with { Resize = on },
             "Operators change N as well as the members."),
         new("--datacenters", 0.2, run => run.Datacenters, (run, on) => run with { Datacenters = on },

@@ -49,6 +49,9 @@ public sealed record SimulationOptions(ulong Seed, int Nodes = 5, int Operations
     /// <summary>Whether nodes purge their keys, pages and logs.</summary>
     public bool Purges { get; init; }
 
+    /// <summary>Consumers keep copies of buckets with a history.</summary>
+    public bool History { get; init; }
+
     /// <summary>Whether operators change N as well as the members.</summary>
     public bool Resize { get; init; }
 

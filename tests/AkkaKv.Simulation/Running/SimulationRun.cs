@@ -75,7 +75,8 @@ public sealed class SimulationRun
             options.Buckets ? new BucketWorkload(_world, _network, ticks) : null,
             options.Caches ? new CacheWorkload(_world, ticks) : null,
             _world.Shape.Lists ? new ListingWorkload(_world, ticks) : null,
-            _world.Shape.Watches ? new WatchWorkload(_world) : null,
+            options is { Ordered: true, NoWatches: false } ? new WatchWorkload(_world) : null,
+            options.History ? new HistoryWorkload(_world, ticks) : null,
             options.Structures ? new StructureWorkload(_world, ticks, isVaried: options.Seed % 2 == 1) : null,
             options.Strong ? new StrongWorkload(_world, ticks) : null,
             options.Stock ? new StockWorkload(_world, ticks) : null,
@@ -96,7 +97,7 @@ public sealed class SimulationRun
         options = (options.Buckets || options.Caches) && !options.Ordered ? options with { Ordered = true, NoWatches = true } : options;
         return shape with
         {
-            Watches = options is { Ordered: true, NoWatches: false },
+            Watches = options is { Ordered: true, NoWatches: false } or { History: true },
             LoopsMax = options.Loops ?? shape.LoopsMax,
             PendingBytesMax = options.Roomy ? 1 << 20 : shape.PendingBytesMax,
             UnderWayMax = options.Roomy ? 16_384 : shape.UnderWayMax,
@@ -111,7 +112,7 @@ public sealed class SimulationRun
             WritesAlone = options is { Refuse: false, Datacenters: false } && streams.Of("alone").Chance(0.3),
             HasLargerN = options.Changes == Occurrence.Never && streams.Of("larger").Chance(0.5),
             Ids = IdShape.Draw(streams.Of("ids"), shape, options.Resets ? Occurrence.Always : options.Ids),
-            Strong = options.Strong || options.Stock || options.Transfers || options.Ordered,
+            Strong = options.Strong || options.Stock || options.Transfers || options.Ordered || options.History,
             Formats = options.Formats,
         };
     }

@@ -45,11 +45,12 @@ internal sealed class NodeStore
     /// <exception cref="PowerCutException">The power went meanwhile.</exception>
     public void Open(StoreOptions options)
     {
+        RandomSource reads = World.Streams.Of("reads-" + _life.Node.Index, _life.Node.Boots);
+        options = options with { ScheduleRead = read => Fetch(read, reads.Next(PauseTicksMax)) };
         if (World.Shape.Lists)
         {
-            RandomSource reads = World.Streams.Of("reads-" + _life.Node.Index, _life.Node.Boots);
             _life.Node.Disk.MissesPageCache = () => reads.Chance(0.3);
-            options = options with { CacheBytesMax = reads.Next(2) * 4096, ScheduleRead = read => Fetch(read, reads.Next(PauseTicksMax)) };
+            options = options with { CacheBytesMax = reads.Next(2) * 4096 };
         }
 
         _store = LogStore.OpenInline(World.Seams.Disk(_life.Node.Disk), options, _life.Loops, _life.LoopOfHash);

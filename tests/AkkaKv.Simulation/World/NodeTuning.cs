@@ -116,6 +116,9 @@ internal static class NodeTuning
         BatchBytesMax = random.Of(1000, 1 << 20),
         PageBytesMax = random.Of(5000, 1 << 17),
         ExaminedEventsMax = random.Of(30, 20_000),
+        HistoryBytesMax = random.Of(700, 1 << 19),
+        HistoryKeysMax = random.Of(2, 5, 1000),
+        ValueBytesMax = random.Of(150, 1 << 15),
     };
 
     private static TransferOptions Moving { get; } = new()

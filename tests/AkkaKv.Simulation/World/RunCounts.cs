@@ -25,6 +25,8 @@ public enum RunCount
     WritesKeptAfterEmptying,
     WatchedWrites,
     WatchLosses,
+    HistoryEvents,
+    HistoryLosses,
     StrongResults,
     OrderedResults,
     TransactionResults,

@@ -5,6 +5,7 @@ using AkkaKv.Core.Coordination;
 using AkkaKv.Core.Directories;
 using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Hints;
+using AkkaKv.Core.Histories;
 using AkkaKv.Core.Holds;
 using AkkaKv.Core.Ids;
 using AkkaKv.Core.Kernel;
@@ -157,6 +158,12 @@ internal sealed class MessageGenerator(ulong seed)
         g => new PreVoteResponse(g.Random.NextUInt64(), g.Flip(), g.Term(), g.Flip() ? null : g.Reply().Node) { IsFull = g.Flip() },
         g => new Detour(g.Reply().Node, g.Reply().Node, new OrderVoteRequest(g.Key(), VoteKind.Accept, g.Term(), g.Bytes(3000), g.Random.NextUInt64(), g.Reply(), g.Epoch())),
         g => new TermEnded(g.Reply().Node, g.Term()),
+        g => new LogPartRequest(new("b", g.Bytes(100), g.Flip()), g.Mark(), 1 + g.Random.Next(2000), (long)g.Term(), g.Random.NextUInt64(), g.Reply()),
+        g => new LogPartResponse(g.Random.NextUInt64(), g.Flip() ? null : new LogPart([.. g.Versions().Select(one => new LoggedKey(one.Key, g.Mark().Next))], g.Mark())
+        {
+            IsRewound = g.Flip(),
+            HasDamage = g.Flip(),
+        }),
     ];
 
     public static readonly NodeId Sender = new("node-1");
@@ -336,4 +343,8 @@ internal sealed class MessageGenerator(ulong seed)
         Flip() ? Random.Next(16) : null,
         Flip() ? Random.Next(16) : null,
         Maybe<IReadOnlyList<string>>(() => [.. Enumerable.Range(0, Random.Next(4)).Select(_ => Text(20))]));
+
+    private LogMark Mark() => new(Number32(), new(Number32(), Number32(), Number32()), new(Number32(), Number32(), Number32()), Flip());
+
+    private uint Number32() => (uint)Random.NextUInt64();
 }

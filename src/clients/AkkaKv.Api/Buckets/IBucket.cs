@@ -78,7 +78,7 @@ public interface IBucket<T>
     ValueTask<RangePage<T>> GetRangeAsync(KeyRange range, CancellationToken cancellationToken = default);
 
     /// <summary>A reset, and then the entry of each key after its writes, without an end. Several writes may make one change.</summary>
-    /// <remarks>An expiry is not reported, and a write through an unreachable node is reported late. See docs/using/watching.md.</remarks>
+    /// <remarks>Without a history, an expiry is not reported, and a write through an unreachable node is reported late.</remarks>
     /// <exception cref="AkkaKvUnavailableException">The cluster is unreachable. Watch again.</exception>
     IAsyncEnumerable<BucketChange<T>> WatchAsync(string prefix = "", CancellationToken cancellationToken = default);
 }

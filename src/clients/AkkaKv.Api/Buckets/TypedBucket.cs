@@ -161,7 +161,7 @@ internal sealed class TypedBucket<T>(IAkkaKvClient client, string name, BucketOp
         for (var query = new WatchQuery(name) { Prefix = StrictText.Encode(prefix) }; ;)
         {
             KeyEventPage page = (await client.PollEventsAsync(query, cancellationToken).ConfigureAwait(false)).Value;
-            if (query.Cursor is null || page.Events.Any(static change => change.Kind == KeyEventKind.Lost))
+            if (query.Cursor is null || page.Events.Any(static change => change.Key is null))
                 yield return new BucketChange<T>(Entry: null);
             IEnumerable<EntryKey> written = page.Events.Select(static change => change.Key).OfType<EntryKey>().Distinct();
             await foreach (Entry<T> entry in ReadAsync(written, cancellationToken).ConfigureAwait(false))
@@ -272,7 +272,7 @@ internal sealed class TypedBucket<T>(IAkkaKvClient client, string name, BucketOp
     private PutRequest PutOf(Entry<T> read, T value) =>
         PutOf(Codec.Rewrite(read.StoredKey, value, read.Sources), read.Snapshot.Context, options.TimeToLive);
 
-    private Entry<T> EntryOf(EntryKey key, KvResult<EntrySnapshot> read) => new(key, read.Value, Codec.Serializer, options.Resolver);
+    public Entry<T> EntryOf(EntryKey key, KvResult<EntrySnapshot> read) => new(key, read.Value, Codec.Serializer, options.Resolver);
 
     private KeyQuery QueryOf(string prefix, ulong cursor = 0) => new(name) { Prefix = StrictText.Encode(prefix), Cursor = cursor };
 

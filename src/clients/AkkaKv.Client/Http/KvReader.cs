@@ -124,7 +124,7 @@ internal static class KvReader
     private static Sibling[] Siblings(JsonElement root) => [.. root.GetProperty("siblings").EnumerateArray()
         .Select(static each => SiblingOf(each, each.GetProperty("value").GetBytesFromBase64()))];
 
-    private static Sibling SiblingOf(JsonElement sibling, byte[] value) => new(
+    public static Sibling SiblingOf(JsonElement sibling, byte[] value) => new(
         sibling.GetProperty("tag").GetString() ?? "",
         value,
         sibling.Text("contentType"),

@@ -19,6 +19,7 @@ internal sealed class AttemptRouter(
         if (shape.KeyHash is not null || shape.Endpoint is not null)
             _discovery.Use();
         NodeEndpoint? pinned = isFirst && shape.WrittenAt is not null ? Array.Find(endpoints.Listed, static one => !one.IsSuspect) : null;
+        pinned ??= isFirst && shape.Affinity is { } affinity ? endpoints.Preferred(affinity) : null;
         NodeEndpoint next = pinned ?? shape.Endpoint ?? endpoints.Next(isFirst ? shape.KeyHash : null);
         if (options.UseHttp2 && !next.IsSuspect && next.Http2.TryBeginProbe())
             _ = ProbeHttp2Async(next);

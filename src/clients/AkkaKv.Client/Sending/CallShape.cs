@@ -46,6 +46,9 @@ internal sealed record CallShape(
     /// <summary>The endpoint that was chosen for the keys of combined calls.</summary>
     public NodeEndpoint? Endpoint { get; init; }
 
+    /// <summary>Calls with the same number go to the same endpoint while that is usable; null for any.</summary>
+    public uint? Affinity { get; init; }
+
     /// <summary>True when the node may wait for an event. Such a call takes no slot, and its silence is no sign of a hang.</summary>
     public bool IsLongPoll { get; init; }
 

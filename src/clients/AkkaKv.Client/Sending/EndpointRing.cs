@@ -40,6 +40,10 @@ internal sealed class EndpointRing(AkkaKvClientOptions options, TimeProvider tim
         return owner ?? AnyAt(turn);
     }
 
+    /// <summary>The same listed endpoint for the same number, until it is suspect; null if all are.</summary>
+    public NodeEndpoint? Preferred(uint affinity) => Enumerable.Range(0, Listed.Length)
+        .Select(step => Listed[(affinity + step) % Listed.Length]).FirstOrDefault(static one => one is { IsSuspect: false, IsFar: false });
+
     /// <summary>Divides calls among few owners of their keys. A call without a usable owner joins the first group.</summary>
     public List<(NodeEndpoint Endpoint, List<T> Calls)> GroupByOwner<T>(List<T> calls, Func<T, ulong?> hashOf)
     {

@@ -76,6 +76,7 @@ internal static partial class Protos
     public static partial V1.Unsubscribed Of(KvUnsubscribed ended);
 
     [MapProperty("IsIndeterminate", "Indeterminate")]
+    [MapPropertyFromSource("WithValues", Use = nameof(HasValues))]
     public static partial V1.KeyEvent Of(KeyEvent change);
 
     [MapNestedProperties(nameof(KvDecodeResponse.Parts))]
@@ -144,6 +145,8 @@ internal static partial class Protos
     [MapProperty("Outcome", "Indeterminate")]
     [MapPropertyFromSource("ListsTags", Use = nameof(ListsTags))]
     public static partial V1.Error Of(KvError error);
+
+    private static bool HasValues(KeyEvent change) => change.Siblings is not null;
 
     private static bool ListsTags(KvError error) => error.Tags is not null;
 

@@ -84,6 +84,8 @@ internal static class Requests
         IsExact = watch.IsExact,
         Cursor = watch.HasCursor ? watch.Cursor : null,
         Wait = SpanOf(watch.WaitMillis),
+        WithValues = watch.WithValues,
+        FromStart = watch.FromStart,
     };
 
     private static StrongStep StepOf(V1.Step step) => new((StepKind)(step.Kind & ~Protos.KindWithBucket), step.Key.Memory)

@@ -43,7 +43,7 @@ internal static class Responses
         : new(Page: null, FromProto(page.Error));
 
     public static KvEventsResponse Read(V1.PollResponse page) => page.Error is null
-        ? new(new KeyEventPage([.. page.Events.Select(EventOf)], page.Cursor, [.. page.MissingNodes]))
+        ? new(new KeyEventPage([.. page.Events.Select(EventOf)], page.Cursor, [.. page.MissingNodes]) { IsBehind = page.IsBehind })
         : new(Page: null, FromProto(page.Error));
 
     public static KvChanged Read(V1.KeyEvent change) => new(EventOf(change));
@@ -101,6 +101,17 @@ internal static class Responses
             IsIndeterminate = change.Indeterminate,
             Cursor = change.HasCursor ? change.Cursor : null,
             MissingNodes = [.. change.MissingNodes],
+            IsBehind = change.IsBehind,
+            Siblings = change.WithValues ? [.. change.Siblings.Select(SiblingOf)] : null,
+            Listing = change.Listing is { } listing ? ListingOf(listing) : null,
+        };
+
+    private static TagListing ListingOf(V1.TagListing listing) =>
+        new(listing.Bucket, listing.TagHash, [.. listing.Keys.Select(static name => name.Memory)])
+        {
+            Tag = listing.Tag.Memory,
+            After = listing.After.Memory,
+            Through = listing.Through.Memory,
         };
 
     private static ClientLease LeaseOf(V1.WorkerLease lease) => new(

@@ -11,7 +11,7 @@ public static class KvStreams
     private const int ParallelismMax = 1024;
 
     /// <summary>The events of <see cref="KeyWatches.WatchAsync"/>. It polls only on demand, and continues through outages.</summary>
-    /// <remarks>A consumer that falls behind the nodes' buffers receives <see cref="KeyEventKind.Lost"/>.</remarks>
+    /// <remarks>A consumer that falls behind the nodes' buffers or the history receives <see cref="KeyEventKind.Lost"/>.</remarks>
     public static Source<KeyEvent, NotUsed> ChangeSource(this IKeyWatcher watcher, WatchQuery query)
     {
         ArgumentNullException.ThrowIfNull(watcher);

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using AkkaKv.Api;
 
 namespace AkkaKv.ClusterClient.Streams;
@@ -7,11 +8,12 @@ internal sealed class ResumingWatcher(IKeyWatcher watcher) : IKeyWatcher
 {
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(250);
 
-    private IReadOnlyList<string>? _missing;
+    private KeyEventPage? _last;
 
     public async ValueTask<KvResult<KeyEventPage>> PollEventsAsync(WatchQuery query, CancellationToken cancellationToken = default)
     {
-        while (true)
+        // The consumer of a history stores its cursor, so it must get a newer one before that is too old.
+        for (long began = Stopwatch.GetTimestamp(); ;)
         {
             if (!(await watcher.PollEventsAsync(query, cancellationToken)).TryGetValue(out KeyEventPage? page, out KvError? error))
             {
@@ -19,15 +21,18 @@ internal sealed class ResumingWatcher(IKeyWatcher watcher) : IKeyWatcher
                     return error;
                 await Task.Delay(Pause, cancellationToken);
             }
-            else if (page.Events.Count == 0 && _missing?.SequenceEqual(page.MissingNodes) == true)
+            else if (IsQuiet(page) && (!(query.WithValues || query.FromStart) || Stopwatch.GetElapsedTime(began) < query.Wait))
             {
                 query = query with { Cursor = page.Cursor };
             }
             else
             {
-                _missing = page.MissingNodes;
+                _last = page;
                 return page;
             }
         }
     }
+
+    private bool IsQuiet(KeyEventPage page) =>
+        page.Events.Count == 0 && _last?.IsBehind == page.IsBehind && _last.MissingNodes.SequenceEqual(page.MissingNodes);
 }

@@ -5,7 +5,11 @@ using AkkaKv.Core.Ring;
 namespace AkkaKv.Core.Coordination;
 
 /// <summary>The outcome of a read, sent to the address in the request.</summary>
-public sealed record GetResponse(KvResult<EntrySnapshot> Result) : Message;
+public sealed record GetResponse(KvResult<EntrySnapshot> Result) : Message
+{
+    /// <summary>Null unless the read <see cref="RequestOptions.IsForHistory"/>.</summary>
+    internal FoundState? Found { get; init; }
+}
 
 /// <summary>The outcome of a write or a delete, sent to the address in the request.</summary>
 /// <param name="Ticket">The ticket of the request when several nodes are asked one after the other; else 0.</param>

@@ -114,14 +114,17 @@ internal sealed class PagedRead(RequestPlan plan, ReadPolicy policy, ReadTally t
         KvResult<EntrySnapshot> found = view.Error is { } error ? error
             : policy.ForCommands && !head.IsPaged ? ClientView.Of(context, plan.Key, head.Set, policy.Query, long.MaxValue)
             : new EntrySnapshot(view.Siblings, null, null) { Part = view.Part };
-        Answer(context, ClientView.WithContext(found, head.Seen, plan, policy, plan.Report(plan.Quorum.R, _got, context.Self.Node)));
         _read = (head, node);
+        Answer(context, ClientView.WithContext(found, head.Seen, plan, policy, plan.Report(plan.Quorum.R, _got, context.Self.Node)));
         Repair(context);
     }
 
     private void Answer(IActorContext context, KvResult<EntrySnapshot> result)
     {
-        context.Send(plan.ReplyTo, new GetResponse(result));
+        context.Send(plan.ReplyTo, new GetResponse(result)
+        {
+            Found = policy.IsForHistory && _read is var (head, source) ? FoundState.Of(plan, tally, head, source) : null,
+        });
         HasAnswered = true;
     }
 

@@ -196,7 +196,10 @@ public sealed class QuorumRead(RequestPlan plan, ReadPolicy policy) : KeyQuorum
             return;
         var view = ClientView.Of(context, Plan.Key, Tally.Merged, Policy.Query, long.MaxValue);
         QuorumReport report = Plan.Report(Plan.Quorum.R, Tally.Got, context.Self.Node);
-        context.Send(Plan.ReplyTo, new GetResponse(ClientView.WithContext(view, Tally.Merged.Seen, Plan, Policy, report)));
+        context.Send(Plan.ReplyTo, new GetResponse(ClientView.WithContext(view, Tally.Merged.Seen, Plan, Policy, report))
+        {
+            Found = Policy.IsForHistory ? FoundState.Of(Plan, Tally, Policy.WithoutValues) : null,
+        });
         _latency = context.Now - _startedAt;
         if (Policy.WithoutValues)
         {

@@ -21,6 +21,9 @@ public readonly record struct ReadPolicy(
     /// <summary>As in <see cref="RequestOptions"/>.</summary>
     internal PartQuery? Part { get; init; }
 
+    /// <summary>As in <see cref="RequestOptions"/>.</summary>
+    internal bool IsForHistory { get; init; }
+
     internal ValueQuery Query => new(ObjectBytesMax, WithoutValues, ForCommands, Part);
 
     /// <summary>The limit for the replicas. A part may lie in a large value that is not paged yet.</summary>

@@ -46,6 +46,9 @@ public sealed record GatewayScanRequest(string? Bucket, ulong Cursor, Address Re
 {
     /// <summary>With a query the reply is a <see cref="Coordination.ListingResponse"/>, unless the gateway refuses it.</summary>
     public IndexQuery? Query { get; init; }
+
+    /// <summary>It asks the ring's owners and needs a majority of them, whatever the quorums of the bucket are.</summary>
+    internal bool NeedsMajority { get; init; }
 }
 
 /// <summary>

@@ -131,10 +131,10 @@ public sealed record GatewayOptions
         .Select(name => QuorumOf(name, RequestOptions.Default, ring.ReplicaCount))];
 
     internal ScanPlan PlanOf(GatewayScanRequest scan, RingSnapshot ring, IReadOnlySet<NodeId> reachable, Address gateway) =>
-        new(scan.Bucket ?? "", scan.Cursor, QuorumsOf(scan.Bucket, ring), ring, reachable, scan.ReplyTo, gateway)
+        new(scan.Bucket ?? "", scan.Cursor, QuorumsOf(scan, ring), ring, reachable, scan.ReplyTo, gateway)
         {
             Query = scan.Query,
-            OwnersOf = bucket => QuorumOf(bucket, RequestOptions.Default, ring.ReplicaCount).N,
+            OwnersOf = bucket => scan.NeedsMajority ? ring.ReplicaCount : QuorumOf(bucket, RequestOptions.Default, ring.ReplicaCount).N,
         };
 
     // A command must see the ordered writes for as long as it can, and a local quorum may lack them.
@@ -144,10 +144,15 @@ public sealed record GatewayOptions
         return new QuorumRead(plan, PolicyOf(get.Options, late + plan.FarPatience));
     }
 
+    private Quorum[] QuorumsOf(GatewayScanRequest scan, RingSnapshot ring) => scan.NeedsMajority
+        ? [OrderedCall.MajorityOf(ring, Timeout) with { R = (ring.OwnersPerPartition / 2) + 1 }]
+        : QuorumsOf(scan.Bucket, ring);
+
     private ReadPolicy PolicyOf(RequestOptions read, TimeSpan late) => new(
         late, ReadsAskAllOneIn, read.ObjectBytesMax, read.WithoutValues, read.WithoutContext, read.WithoutValues ? 0 : DigestAboveBytes)
     {
         ForCommands = read.ForCommands,
+        IsForHistory = read.IsForHistory,
         Part = read.Part,
         ProvesAbsence = Votes,
     };

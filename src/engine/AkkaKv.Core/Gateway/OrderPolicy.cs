@@ -55,8 +55,8 @@ public readonly record struct OrderPolicy(OrderNeed Writes, OrderNeed Reads)
     /// <param name="plan">Has the quorum of the request.</param>
     internal static OrderNeed NeedOf(GatewayOptions settings, GatewayOperationRequest request, RequestPlan plan)
     {
-        if (request.Operation is not CommandOperation { IsCleanup: false } command)
-            return AlwaysOrdered(plan); // A step of a transaction, or a cleanup.
+        if (request.Operation is not CommandOperation { IsCleanup: false } command || request.Options.IsForHistory)
+            return AlwaysOrdered(plan); // A step of a transaction, a cleanup, or the barrier of a watch.
         OrderPolicy policy = Of(settings, plan.Ring, request.Key.Bucket, request.Options);
         return command.IsRead ? policy.Reads : policy.Writes;
     }

@@ -97,6 +97,9 @@ public enum ActorRole : byte
 
     /// <summary>Deletes the least recently used keys of the buckets that evict. Its number is the event loop.</summary>
     Eviction = 50,
+
+    /// <summary>Serves the watches of buckets with a history, and reads this node's log for them. Its number is always 0.</summary>
+    History = 55,
 }
 
 /// <summary>The destination of a message: a node and a path within it. Written <c>node-2/replica/17</c>.</summary>

@@ -86,6 +86,9 @@ public sealed class StoreKey : IEquatable<StoreKey>
         bytes is [var length, (byte)'.' or (byte)'s', ..] && length < bytes.Length && StoredBucketOf(bytes) is var bucket
         && (Ascii.Equals(bucket, DecisionBucket) || bucket.SequenceEqual("strong:"u8) || Ascii.Equals(bucket, Principal.ReservedBucket));
 
+    /// <summary>Whether these are the bytes of a key in any generation of the bucket.</summary>
+    public static bool IsOfBucket(ReadOnlySpan<byte> bytes, string bucket) => Ascii.Equals(BucketOf(StoredBucketOf(bytes)), bucket);
+
     /// <summary>The key of the object that holds a client's key. Strong keys with the same tag share one.</summary>
     public static StoreKey Holding(string bucket, ReadOnlySpan<byte> name) =>
         Of(bucket, StrongNames.IsStrong(bucket) ? StrongNames.RegisterOf(name) : name);

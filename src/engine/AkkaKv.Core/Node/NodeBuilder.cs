@@ -8,6 +8,7 @@ using AkkaKv.Core.Eviction;
 using AkkaKv.Core.Expiry;
 using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Hints;
+using AkkaKv.Core.Histories;
 using AkkaKv.Core.Ids;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Membership;
@@ -140,6 +141,7 @@ public static class NodeBuilder
         {
             plans.Add(new ActorPlan(ActorRole.EventLog, 0, () => new EventLogActor(watches)));
             plans.Add(new ActorPlan(ActorRole.EventFeed, 0, () => new EventFeedActor(watches)));
+            plans.Add(new ActorPlan(ActorRole.History, 0, () => new HistoryActor(watches, options.Gateway)));
         }
 
         for (int partition = 0; partition < options.Topology.Partitions && options.ExpiryInterval is { } interval; partition++)

@@ -70,6 +70,8 @@ internal sealed class ReapCheckCoordinator(DeadKeysRequest request, Address reap
             return ReapVerdict.Hinted;
         if (age is null)
             return ReapVerdict.Differs;
+        if (view.IsInHistory(context.Store, request.Keys[at].Key, request.Grace))
+            return ReapVerdict.StillAlive;
         bool isRecent = age < request.Grace || RecentHints.Of(context).MayHaveHad(request.Keys[at].Key, context.Now - request.Grace);
         return isRecent ? ReapVerdict.StillAlive : ReapVerdict.Agreed;
     }

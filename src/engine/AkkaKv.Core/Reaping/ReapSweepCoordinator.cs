@@ -87,6 +87,7 @@ internal sealed class ReapSweepCoordinator(ReapSweepPlan plan, ReapOptions optio
 
         ulong last = Token.LastOf((int)plan.Reaper.Number, plan.Ring.Partitions).Value;
         _nextHash = context.Store.ListDead(first, last, plan.Wait, _keysMax - _listed.Count, _listed);
+        _listed.RemoveAll(dead => dead.Age < view.Ring!.Buckets.RetentionOf(dead.Key) + plan.Wait);
         if (_listed.Count == 0 || (_listed.Count < _keysMax && _nextHash is not null))
         {
             context.StartTimer(TimeSpan.Zero, new ListingDue());
@@ -117,6 +118,14 @@ internal sealed class ReapSweepCoordinator(ReapSweepPlan plan, ReapOptions optio
     {
         if (VersionHash.Of(set) != dead.Version || !DeadRule.IsDead(set, context.ClusterNow, TimeSpan.Zero))
             return false;
+        if (!dead.Key.IsStrong && view.Ring!.Buckets.RetentionOf(dead.Key) is not null && !WriteTraits.LifeOf(dead.Key, set).IsDead)
+        {
+            // The value has expired in the backlog, so the log does not name that change yet.
+            var expire = new ReplicaExpireRequest(dead.Key, MarkerTime.PassedMillis(context, plan.Grace), context.Self) { IsLate = true };
+            context.Send(plan.Reaper with { Role = ActorRole.Replica }, expire);
+            return false;
+        }
+
         Retention kept = Retention.Of(dead.Key, set, options);
         bool isDue = (!plan.IsAfterSoleStart && kept.HasEnded(dead.Age, plan.Grace))
             || (view.WasAlone && dead.PrecedesStart && kept.HasEndedAfterRestart(dead.Age, plan.Grace, context.WallNow));

@@ -58,6 +58,10 @@ internal sealed class ReapView(bool isSettled)
 
     public bool IsStableFor(TimeSpan time, TimeSpan now) => now <= _awakeUntil && now - _stableSince >= time;
 
+    /// <summary>Whether this node holds a deleted key that a watch may not have read yet. See ADR 162.</summary>
+    public bool IsInHistory(IStoreReader store, StoreKey key, TimeSpan grace) =>
+        Ring!.Buckets.RetentionOf(key) is { } kept && store.DeadOf(key)?.Age < kept + grace;
+
     private void Adopt(RingSnapshot ring)
     {
         _stableSince = ring.Epoch == Ring?.Epoch ? _stableSince : null;

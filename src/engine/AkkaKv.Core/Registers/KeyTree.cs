@@ -1,6 +1,5 @@
 using System.Buffers.Binary;
 using System.Runtime.InteropServices;
-using System.Security.Cryptography;
 using AkkaKv.Api;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Structures;
@@ -134,10 +133,8 @@ internal sealed class KeyTree(EntryTree entries)
         return new KeyTree(draft.Root.Tree);
     }
 
-    // Each entry of a key repeats its path. So a long name is cut, and ends with its hash; its length tells it from all short names.
-    private static ReadOnlySpan<byte> PathNameOf(ReadOnlyMemory<byte> name) => name.Length <= EntryKey.ShortNameBytesMax
-        ? name.Span
-        : (byte[])[.. name.Span[..(EntryKey.ShortNameBytesMax + 1 - SHA256.HashSizeInBytes)], .. SHA256.HashData(name.Span)];
+    // Each entry of a key repeats its path, so a long name is cut.
+    private static ReadOnlySpan<byte> PathNameOf(ReadOnlyMemory<byte> name) => TagListing.ShortNameOf(name.Span);
 
     private static ReadOnlyMemory<byte> NameOf(DotView slot) =>
         slot.Path[EntryPath.NameAt(slot.Path.Span, EntryPath.PartBytes).Start..] is { Length: <= EntryKey.ShortNameBytesMax } name

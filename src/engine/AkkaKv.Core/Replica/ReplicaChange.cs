@@ -63,6 +63,9 @@ internal abstract record ReplicaChange
     {
         public KeyExpired[] Expiries { get; set; } = [];
 
+        /// <summary>Set when the object is only written again for watches. Its past expiries must not make it due once more.</summary>
+        public RecordLife? Life { get; set; }
+
         /// <summary>See <see cref="ReplicaExpireResponse.QuorumDueMillis"/>.</summary>
         public long QuorumDueMillis { get; set; }
     }

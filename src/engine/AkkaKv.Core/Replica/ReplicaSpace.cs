@@ -19,6 +19,9 @@ public sealed record ReplicaExpireRequest(StoreKey Key, long PassedMillis, Addre
 
     /// <summary>It frees nothing, and leaves the index alone.</summary>
     public bool OnlyLists { get; init; }
+
+    /// <summary>The index counts the key as dead, although the log may not name its expiry.</summary>
+    internal bool IsLate { get; init; }
 }
 
 /// <param name="IsFreed">Markers have replaced plain values.</param>
@@ -32,7 +35,7 @@ public sealed record ReplicaExpireResponse(StoreKey Key, bool IsFreed, long Quor
 }
 
 /// <summary>Frees the expired values of a replica. See ADR 87.</summary>
-internal sealed class ReplicaSpace(StagedRecords<SiblingSet, ReplicaChange> records)
+internal sealed class ReplicaSpace(StagedRecords<SiblingSet, ReplicaChange> records, RingFence fence)
 {
     private const long RetryMillis = 10_000;
 
@@ -63,6 +66,9 @@ internal sealed class ReplicaSpace(StagedRecords<SiblingSet, ReplicaChange> reco
 
         SiblingSet marked = work.Key.IsStrong || work.WritesUnderWay > 0 ? held : held.WithExpiryMarkers(now);
         bool hasEnded = life.DueMillis != 0 && (!StructuredValue.HasAnyValue(held, now) || HasHiddenRemains(work.Key, held, now));
+        bool hasHistory = fence.Buckets.RetentionOf(work.Key) is not null;
+        bool isLogged = hasHistory && marked == held && life.DueMillis > 0 && life.DueMillis <= now
+            && NeedsRecord(context, work, change.Request, hasEnded);
         var retry = new RecordLife(now + RetryMillis, IsDead: false);
         if (marked != held || work.WritesUnderWay > 0)
             life = retry; // The store may refuse the write.
@@ -76,7 +82,7 @@ internal sealed class ReplicaSpace(StagedRecords<SiblingSet, ReplicaChange> reco
             (change.QuorumDueMillis, life) = (life.DueMillis, retry with { IsDead = IndexStates.HasExpired(work.Key, held, now) });
 
         // Without a majority no value is freed, but the store may move an expired key to the disk.
-        if (change.Request.PresumedMillis is > 0 and var presumed && life.DueMillis > 0 && life.DueMillis <= presumed)
+        if (!hasHistory && change.Request.PresumedMillis is > 0 and var presumed && life.DueMillis > 0 && life.DueMillis <= presumed)
             life = new RecordLife(presumed + RetryMillis, work.WritesUnderWay == 0 && IndexStates.HasExpired(work.Key, held, presumed));
 
         // The key was taken ahead of its time. It is due again when that time has passed, or for its next expiry.
@@ -88,20 +94,29 @@ internal sealed class ReplicaSpace(StagedRecords<SiblingSet, ReplicaChange> reco
         }
 
         life = life with { State = work.Durable is { } durable ? IndexStates.Of(work.Key, durable) : IndexState.Damaged };
-        context.SendToStore(new StoreRecordExamined(work.Key, life));
+        change.Life = isLogged ? life : null;
+        context.SendToStore(new StoreRecordExamined(work.Key, isLogged ? retry with { State = life.State } : life));
         Unwatched.OnExamined(context, work.Key, held, life.DueMillis);
-        if (marked == held)
+        if (marked == held && !isLogged)
             Finish(context, change, isFreed: false);
         else
             records.Write(context, work, marked, SiblingSetCodec.Encode(marked), change);
     }
 
-    public static void Finish(IActorContext context, ReplicaChange.Expire change, bool isFreed) =>
-        context.Send(change.Request.ReplyTo, new ReplicaExpireResponse(change.Request.Key, isFreed, change.QuorumDueMillis)
+    public static void Finish(IActorContext context, ReplicaChange.Expire change, bool isFreed) => context.Send(
+        change.Request.ReplyTo,
+        new ReplicaExpireResponse(change.Request.Key, isFreed && change.Life is null, change.QuorumDueMillis)
         {
             Expiries = change.Expiries,
             OnlyLists = change.Request.OnlyLists,
         });
+
+    // The expiry of a field, of a collection or of one key of a tag leaves no marker. Watches learn of it because the same object is
+    // written again. A register that has ended needs no such record, because its removal is a write.
+    private static bool NeedsRecord(
+        IActorContext context, StagedWork<SiblingSet, ReplicaChange> work, ReplicaExpireRequest request, bool hasEnded) =>
+        work.WritesUnderWay == 0 && RegisterState.IntentOf(work.Key, work.Staged!).IsEmpty
+        && (work.Key.IsStrong ? !hasEnded : request.IsLate || context.Store.DeadOf(work.Key) is null);
 
     // A hash without fields is no key of Redis, so no client would write it again. A register frees any expired field when it is read.
     private static bool HasHiddenRemains(StoreKey key, SiblingSet held, long nowMillis) => RedisDatabases.Contains(key.Bucket)

@@ -38,7 +38,7 @@ internal sealed class ReplicaWrites : IRecordRules<SiblingSet, ReplicaChange>
         (_votes, _fence) = (votes, fence);
         _records = new StagedRecords<SiblingSet, ReplicaChange>(this, StoreSpace.Objects);
         Pages = new ReplicaPages(options.Pages, _records);
-        (Space, IntentWaits) = (new ReplicaSpace(_records), new IntentWaits(_records));
+        (Space, IntentWaits) = (new ReplicaSpace(_records, fence), new IntentWaits(_records));
         _purge = new ReplicaPurge(_records, Pages, fence);
         Uploads = new ReplicaUploads(options, bound, _records, Pages);
         _damaged = new DamagedRecords(options, dots)

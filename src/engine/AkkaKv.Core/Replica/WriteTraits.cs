@@ -23,7 +23,8 @@ internal readonly record struct WriteTraits(bool FreesSpace, bool IsCopy = false
             ReplicaChange.OrderVote vote => vote.Request.ReplyTo.Node != self,
             _ => true,
         };
-        return new WriteTraits(frees, isCopy, LifeOf(key, write.Record) with { State = IndexStates.Of(key, write.Record) });
+        RecordLife life = (write.Changes[0] as ReplicaChange.Expire)?.Life ?? LifeOf(key, write.Record);
+        return new WriteTraits(frees, isCopy, life with { State = IndexStates.Of(key, write.Record) });
     }
 
     public static RecordLife LifeOf(StoreKey key, SiblingSet set) => RegisterState.IntentOf(key, set) is { IsEmpty: false } intent

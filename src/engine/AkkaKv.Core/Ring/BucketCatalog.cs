@@ -9,7 +9,14 @@ namespace AkkaKv.Core.Ring;
 /// <param name="Generation">The epoch in which it was last emptied; 0 for never.</param>
 /// <param name="Settings">Null for none.</param>
 /// <param name="FormerQuorum">The lowest R or W of earlier settings that a member may still use; 0 for none.</param>
-public sealed record BucketEntry(string Name, long Generation = 0, BucketSettings? Settings = null, int FormerQuorum = 0);
+public sealed record BucketEntry(string Name, long Generation = 0, BucketSettings? Settings = null, int FormerQuorum = 0)
+{
+    /// <summary>A cursor from before this epoch may lack deletes, because the history was off or shorter since. 0 without one.</summary>
+    public long HistorySince { get; init; }
+
+    /// <summary>The epoch in which the history was last shortened; 0 for never.</summary>
+    public long HistoryCutIn { get; init; }
+}
 
 /// <summary>The buckets that have agreed settings or were emptied. Immutable, and safe to share between loops. See ADR 96.</summary>
 /// <remarks>A key of an earlier generation than its bucket's is <em>retired</em>: no request reads it, and its replicas drop it.</remarks>
@@ -26,6 +33,7 @@ public sealed class BucketCatalog : IEquatable<BucketCatalog>
             _byName[entry.Name] = entry;
             LastGeneration = Math.Max(LastGeneration, entry.Generation);
             HasCaches |= entry.Settings?.EvictAboveBytes is not null;
+            HasHistories |= entry.Settings?.History is not null;
         }
     }
 
@@ -51,12 +59,8 @@ public sealed class BucketCatalog : IEquatable<BucketCatalog>
     /// <summary>Whether any bucket has <see cref="BucketSettings.EvictAboveBytes"/>.</summary>
     public bool HasCaches { get; }
 
-    /// <summary>The agreed settings as plain values, for the storage, which does not know the API.</summary>
-    public IEnumerable<(string Bucket, int? R, int? W, bool? LastWriteWins, TimeSpan? DefaultTtl, long? EvictAboveBytes)> Settings =>
-        from entry in Entries
-        let set = entry.Settings
-        where set is not null
-        select (entry.Name, set.R, set.W, set.LastWriteWins, set.DefaultTtl, set.EvictAboveBytes);
+    /// <summary>Whether any bucket has a <see cref="BucketSettings.History"/>.</summary>
+    public bool HasHistories { get; }
 
     public BucketEntry? Find(string bucket) => _byName.GetValueOrDefault(bucket);
 
@@ -79,6 +83,10 @@ public sealed class BucketCatalog : IEquatable<BucketCatalog>
     /// <summary>The expiry of a write that has none, in Unix milliseconds; 0 for never.</summary>
     public long DefaultExpiryOf(StoreKey key, long nowMillis) =>
         Find(key)?.Settings?.DefaultTtl is { } ttl ? nowMillis + (long)ttl.TotalMilliseconds : 0;
+
+    /// <summary>How long each holder must keep a deleted key: a consumer may rest for one history, and catch up for another.</summary>
+    /// <returns>Null for a bucket without a history.</returns>
+    public TimeSpan? RetentionOf(StoreKey key) => HasHistories && !IsRetired(key) ? 2 * Find(key)?.Settings?.History : null;
 
     public bool Equals(BucketCatalog? other) =>
         other is not null && Epoch == other.Epoch && ChangeId == other.ChangeId && MajorityRule == other.MajorityRule

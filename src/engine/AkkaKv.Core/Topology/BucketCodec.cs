@@ -60,6 +60,34 @@ internal static class BucketCodec
         return new BucketCatalog(read.Epoch, read.ChangeId, [.. entries]) { MajorityRule = read.MajorityRule };
     }
 
+    /// <summary>Writes the history of each entry in milliseconds, or 0. Its two epochs follow a history (varints).</summary>
+    public static void WriteHistories(ref ByteWriter writer, BucketCatalog catalog)
+    {
+        foreach (BucketEntry entry in catalog.Entries)
+        {
+            writer.VarInt((ulong)(entry.Settings?.History?.TotalMilliseconds ?? 0));
+            if (entry.Settings?.History is null)
+                continue;
+            writer.VarInt((ulong)entry.HistorySince);
+            writer.VarInt((ulong)entry.HistoryCutIn);
+        }
+    }
+
+    public static BucketCatalog ReadHistories(ref ByteReader reader, BucketCatalog read)
+    {
+        BucketEntry[] entries = [.. read.Entries];
+        foreach (ref BucketEntry entry in entries.AsSpan())
+        {
+            ulong millis = reader.VarInt();
+            if (millis == 0 || millis > BucketSettings.HistoryMax.TotalMilliseconds || entry.Settings is null)
+                continue;
+            BucketSettings settings = entry.Settings with { History = TimeSpan.FromMilliseconds((long)millis) };
+            entry = entry with { Settings = settings, HistorySince = (long)reader.VarInt(), HistoryCutIn = (long)reader.VarInt() };
+        }
+
+        return new BucketCatalog(read.Epoch, read.ChangeId, [.. entries]) { MajorityRule = read.MajorityRule };
+    }
+
     private static BucketEntry ReadEntry(ref ByteReader reader)
     {
         (string name, long generation, int former) = (reader.Text(EntryKey.BucketCharsMax), (long)reader.VarInt(), reader.Byte());

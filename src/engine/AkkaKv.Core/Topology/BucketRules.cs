@@ -36,7 +36,11 @@ internal static class BucketRules
             BucketEntry entry = entries.GetValueOrDefault(name) ?? new BucketEntry(name);
             entries[name] = edit.Empties
                 ? entry with { Generation = before.Epoch + 1 }
-                : entry with { Settings = edit.Settings, FormerQuorum = LowestQuorumOf(entry) ?? 0 };
+                : WithHistory(entry, edit.Settings?.History, before.Epoch + 1) with
+                {
+                    Settings = edit.Settings,
+                    FormerQuorum = LowestQuorumOf(entry) ?? 0,
+                };
         }
 
         IEnumerable<BucketEntry> needed = entries.Values.Where(static entry => entry != new BucketEntry(entry.Name));
@@ -75,6 +79,8 @@ internal static class BucketRules
             return BucketReasons.TooMany(BucketsMax);
         if (catalog.HasCaches && configuration.Formats.Active < FormatLevel.OneProtocol)
             return BucketReasons.EvictionBeforeUpgrade();
+        if (catalog.HasHistories && configuration.Formats.Active < FormatLevel.OneProtocol)
+            return BucketReasons.HistoryBeforeUpgrade();
 
         bool isOrdered = catalog.Entries.Zip(catalog.Entries.Skip(1), static (one, next) => string.CompareOrdinal(one.Name, next.Name))
             .All(static order => order < 0);
@@ -82,12 +88,23 @@ internal static class BucketRules
         return isOrdered && isPast && catalog.Entries.All(IsValid) ? null : BucketReasons.Malformed();
     }
 
+    // A cursor knows the shortest history that it has met. It misses one that was cut and prolonged again in its absence.
+    private static BucketEntry WithHistory(BucketEntry entry, TimeSpan? history, long epoch) => (entry.Settings?.History, history) switch
+    {
+        (_, null) => entry with { HistorySince = 0, HistoryCutIn = 0 },
+        (null, _) => entry with { HistorySince = epoch },
+        var (old, next) when next < old => entry with { HistoryCutIn = epoch },
+        var (old, next) when next > old => entry with { HistorySince = Math.Max(entry.HistorySince, entry.HistoryCutIn) },
+        _ => entry,
+    };
+
     // A new register would begin with low versions, and would not know who holds its locks. So strong buckets have no generations.
     private static bool IsValid(BucketEntry entry) => StoreKey.CanBe(entry.Name, "k"u8)
         && (entry.Generation == 0 || (entry.Generation > 0 && !StrongNames.IsStrong(entry.Name)))
         && entry.Settings?.R is null or Quorums.Local or (>= 1 and <= RingTopology.ReplicaCountMax)
         && entry.Settings?.W is null or Quorums.Local or Quorums.Each or (>= 1 and <= RingTopology.ReplicaCountMax)
         && (entry.Settings?.EvictAboveBytes is not { } bytes || (bytes > 0 && !StrongNames.IsStrong(entry.Name)))
+        && (entry.Settings?.History is not { } history || (history.TotalSeconds >= 1 && history <= BucketSettings.HistoryMax))
         && (entry.Settings?.DefaultTtl is not { } ttl || (ttl.TotalMilliseconds >= 1 && ttl <= BucketSettings.TtlMax));
 
     private static ClusterConfiguration With(ClusterConfiguration before, BucketCatalog buckets) =>

@@ -24,6 +24,7 @@ namespace AkkaKv.Core.Topology;
 /// Version 8 appends the <see cref="MajorityRule"/> (one byte), if there is one.
 /// Version 9 appends the <see cref="ClusterSecret"/> (16 bytes), if there is one.
 /// Version 10 precedes the secret by 1, or has 0 in its place, and appends the sizes of the buckets that evict, if there are any.
+/// Version 11 appends the histories of the buckets, if there are any.
 /// If the highest bit of the version byte is set, the three <see cref="NumberFloors"/> (varints) follow that byte.
 /// </remarks>
 public static class ConfigurationCodec
@@ -48,6 +49,7 @@ public static class ConfigurationCodec
     private const byte WithMajorityRule = 8;
     private const byte WithSecret = 9;
     private const byte WithCaches = 10;
+    private const byte WithHistories = 11;
 
     public static ReadOnlyMemory<byte> Encode(ClusterConfiguration configuration)
     {
@@ -105,6 +107,8 @@ public static class ConfigurationCodec
 
         if (version >= WithCaches)
             BucketCodec.WriteSizes(ref writer, configuration.Buckets);
+        if (version >= WithHistories)
+            BucketCodec.WriteHistories(ref writer, configuration.Buckets);
         return writer.Written;
     }
 
@@ -116,7 +120,7 @@ public static class ConfigurationCodec
             return false;
         var reader = new ByteReader(bytes);
         (byte version, NumberFloors floors) = ReadHead(ref reader);
-        if (version is < WithoutLeases or > WithCaches)
+        if (version is < WithoutLeases or > WithHistories)
             return false;
         ClusterConfiguration read = Read(ref reader) with { Floors = floors };
         if (version == WithLeases || (version >= WithMoves && reader.Byte() != 0))
@@ -137,6 +141,8 @@ public static class ConfigurationCodec
             read = read with { Secret = new ClusterSecret(reader.UInt64(), reader.UInt64()) };
         if (version >= WithCaches)
             read = read with { Buckets = BucketCodec.ReadSizes(ref reader, read.Buckets) };
+        if (version >= WithHistories)
+            read = read with { Buckets = BucketCodec.ReadHistories(ref reader, read.Buckets) };
         if (!reader.IsComplete || ConfigurationRules.Problems(read).Count > 0)
             return false;
 
@@ -193,6 +199,8 @@ public static class ConfigurationCodec
 
     private static byte VersionOf(ClusterConfiguration configuration)
     {
+        if (configuration.Buckets.HasHistories)
+            return WithHistories;
         if (configuration.Buckets.HasCaches)
             return WithCaches;
         if (configuration.Secret is not null)

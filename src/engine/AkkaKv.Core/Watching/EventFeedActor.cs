@@ -36,6 +36,7 @@ public sealed class EventFeedActor : Actor
     {
         switch (message)
         {
+            case WatchRequest poll when IsOfHistory(poll): context.Send(context.Self with { Role = ActorRole.History }, poll); break;
             case WatchRequest poll: OnPoll(context, poll); break;
             case WatchWaitEnded ended: _polls.Wake(context, ended.Ticket); break;
             case PollsDue: break;
@@ -50,6 +51,10 @@ public sealed class EventFeedActor : Actor
 
         _polls.Serve(context);
     }
+
+    private bool IsOfHistory(WatchRequest poll) => !poll.IsForBuffers
+        && (poll is { Query.WithValues: true } or { Query.FromStart: true } or { Query.Cursor: not null, Cursor: null }
+            || (poll.Query.Bucket is { } bucket && _ring?.Buckets.Find(bucket)?.Settings?.History is not null));
 
     private void OnPoll(IActorContext context, WatchRequest poll)
     {

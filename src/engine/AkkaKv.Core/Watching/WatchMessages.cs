@@ -47,13 +47,21 @@ public sealed record KeyWritten(KeyEvent Event) : Message
 public sealed record EventsDropped : Message;
 
 /// <summary>A watcher's poll. The host bounds their number.</summary>
-/// <param name="Cursor">The query's cursor, decoded; null to begin now.</param>
+/// <param name="Cursor">The query's cursor, decoded; null to begin now, and for one of a history.</param>
 /// <param name="Ticket">Unique within the process.</param>
-public sealed record WatchRequest(WatchQuery Query, WatchCursor? Cursor, ulong Ticket, Address ReplyTo) : Message;
+public sealed record WatchRequest(WatchQuery Query, WatchCursor? Cursor, ulong Ticket, Address ReplyTo) : Message
+{
+    /// <summary>The feed answers it from its buffers, whatever the bucket's history is.</summary>
+    internal bool IsForBuffers { get; init; }
+}
 
 /// <param name="Cursor">Null when the node is no member.</param>
 public sealed record WatchResponse(ulong Ticket, IReadOnlyList<KeyEvent> Events, WatchCursor? Cursor, IReadOnlyList<string> MissingNodes)
-    : Message;
+    : Message
+{
+    /// <summary>The answer of a bucket's history, in the place of all else.</summary>
+    public KvResult<KeyEventPage>? OfHistory { get; init; }
+}
 
 /// <summary>A poll must get its response without waiting for an event: its time is over, or its caller has left.</summary>
 public sealed record WatchWaitEnded(ulong Ticket) : Message;

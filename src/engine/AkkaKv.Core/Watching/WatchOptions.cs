@@ -26,6 +26,15 @@ public sealed record WatchOptions(long BytesMax, TimeSpan ResponseTimeout)
     /// <summary>The events that a feed compares with queries before it lets the other actors of its loop run.</summary>
     public int ExaminedEventsMax { get; init; } = 20_000;
 
+    /// <summary>With a history: the size at which a page is full.</summary>
+    public int HistoryBytesMax { get; init; } = 512 << 10;
+
+    /// <summary>With a history: the keys that are read for one page.</summary>
+    public int HistoryKeysMax { get; init; } = 1000;
+
+    /// <summary>An event only names larger values. With a long key it must still fit into a frame of Akka.Remote.</summary>
+    public int ValueBytesMax { get; init; } = 32 << 10;
+
     /// <summary>The size of the log and of each copy.</summary>
     internal long ShareOf(int members) => BytesMax / (members + 1);
 }

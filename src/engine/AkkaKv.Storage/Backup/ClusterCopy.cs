@@ -29,10 +29,6 @@ public sealed class ClusterCopy(KeyRing? keys = null) : IDisposable
     /// <inheritdoc cref="SettledCopy.IsInstant"/>
     public bool IsInstant { get; init; } = true;
 
-    /// <summary>The buckets that have agreed settings.</summary>
-    public IEnumerable<(string Bucket, int? R, int? W, bool? LastWriteWins, TimeSpan? DefaultTtl, long? EvictAboveBytes)> Settings =>
-        _buckets.Settings;
-
     /// <summary>The generations and settings of the buckets.</summary>
     public BucketCatalog Buckets => _buckets;
 

@@ -1,6 +1,7 @@
 using AkkaKv.Api;
 using AkkaKv.Api.Security;
 using AkkaKv.Backup.Clusters;
+using AkkaKv.Core.Ring;
 using AkkaKv.Storage.Backup;
 
 namespace AkkaKv.Backup;
@@ -44,21 +45,13 @@ internal sealed class StateRestore(IBackupCluster cluster, ClusterCopy copy, Pro
     /// <param name="only">Null for all buckets.</param>
     public async Task RestoreSettingsAsync(string? only, CancellationToken cancellation)
     {
-        foreach (var saved in copy.Settings.Where(one => only is null || one.Bucket == only))
+        foreach (BucketEntry saved in copy.Buckets.Entries.Where(one => one.Settings is not null && (only is null || one.Name == only)))
         {
-            if (IsPreview($"restore the settings of bucket {saved.Bucket}"))
+            if (IsPreview($"restore the settings of bucket {saved.Name}"))
                 continue;
-            var settings = new BucketSettings
-            {
-                R = saved.R,
-                W = saved.W,
-                LastWriteWins = saved.LastWriteWins,
-                DefaultTtl = saved.DefaultTtl,
-                EvictAboveBytes = saved.EvictAboveBytes,
-            };
-            if ((await cluster.Store.Buckets.ConfigureAsync(saved.Bucket, settings, cancellation)).Error is { } error
-                && (await cluster.Store.Buckets.GetAsync(saved.Bucket, cancellation)).ValueOrDefault?.Settings != settings)
-                LeaveOut("settings", $"the settings of bucket {saved.Bucket} are not restored", error.Detail);
+            if ((await cluster.Store.Buckets.ConfigureAsync(saved.Name, saved.Settings, cancellation)).Error is { } error
+                && (await cluster.Store.Buckets.GetAsync(saved.Name, cancellation)).ValueOrDefault?.Settings != saved.Settings)
+                LeaveOut("settings", $"the settings of bucket {saved.Name} are not restored", error.Detail);
         }
     }
 

@@ -3,6 +3,7 @@ using AkkaKv.Core.Coordination;
 using AkkaKv.Core.Directories;
 using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Hints;
+using AkkaKv.Core.Histories;
 using AkkaKv.Core.Holds;
 using AkkaKv.Core.Ids;
 using AkkaKv.Core.Kernel;
@@ -174,6 +175,10 @@ internal static class MessageTable
         Of<EventPullRequest>(ActorRole.EventLog).AnsweredBy<EventPullResponse>(),
         Of<EventPullResponse>(ActorRole.EventFeed)
             .SizedBy(done => done.Batch.Events.Sum(static one => one.Key!.Name.Length + (one.Context?.Token.Length ?? 0))),
+
+        // Histories.
+        Of<LogPartRequest>(ActorRole.History).AnsweredBy<LogPartResponse>(),
+        Of<LogPartResponse>(ActorRole.Request).SizedBy(done => done.Part?.Keys.Sum(static one => one.Key.Bytes.Length) ?? 0),
 
         // Calls between the facades of nodes. A caller waits for the response where the order matters.
         Of<PeerPublishRequest>(ActorRole.PeerCalls).AnsweredBy<PeerPublishResponse>().SizedBy(call => call.Body.Length),

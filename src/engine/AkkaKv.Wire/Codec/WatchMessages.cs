@@ -1,4 +1,5 @@
 using AkkaKv.Api;
+using AkkaKv.Core.Histories;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Watching;
 
@@ -24,6 +25,14 @@ internal static class WatchMessages
     {
         Fields.Require(done.First <= done.Head && (ulong)done.Events.Count <= done.Head - done.First, "events are in their log", done.Head);
         return new(done.Ticket, new EventBatch(new LogPosition(done.Log, done.First), done.Head, [.. done.Events.Select(FromProto)]));
+    }
+
+    [Checks]
+    public static void Check(LogPartRequest request)
+    {
+        Fields.Require(request.KeysMax is >= 1 and <= LogPartRequest.KeysMaxMost, "a part of a log has 1 to 2000 keys", request.KeysMax);
+        Fields.TextOf(request.Keys.Bucket, EntryKey.BucketCharsMax, "a bucket has at most 64 characters");
+        Fields.Require(request.Keys.Prefix.Length <= EntryKey.StoredNameBytesMax, "a prefix fits a key", request.Keys.Prefix.Length);
     }
 
     private static V1.KeyEvent ToProto(KeyEvent one) => new()

@@ -76,7 +76,7 @@ internal sealed class HybridTags(IKeyWatcher watcher, CacheStore store, string b
             try
             {
                 KeyEventPage page = (await watcher.PollEventsAsync(watch, _disposed.Token).ConfigureAwait(false)).Value;
-                bool hasMissed = watch.Cursor is null || page.Events.Any(static change => change.Kind == KeyEventKind.Lost);
+                bool hasMissed = watch.Cursor is null || page.Events.Any(static change => change.Key is null);
                 IEnumerable<string> names = hasMissed ? _markers.Keys : page.Events
                     .Select(static change => change.Key).OfType<EntryKey>().Select(static key => Encoding.UTF8.GetString(key.Name.Span));
                 if (Stopwatch.GetElapsedTime(hashedAt) >= HashedInterval)

@@ -81,7 +81,7 @@ internal sealed class BucketConfigurationProvider(IAkkaKvClient client, KeyQuery
     {
         var watch = new WatchQuery(query.Bucket) { Prefix = query.Prefix, Cursor = cursor };
         KeyEventPage page = (await client.PollEventsAsync(watch, _disposed.Token).ConfigureAwait(false)).Value;
-        bool lists = cursor is null || page.Events.Any(static change => change.Kind == KeyEventKind.Lost)
+        bool lists = cursor is null || page.Events.Any(static change => change.Key is null)
             || Stopwatch.GetElapsedTime(_listedAt) > ListInterval;
         if (lists)
             _listedAt = Stopwatch.GetTimestamp();

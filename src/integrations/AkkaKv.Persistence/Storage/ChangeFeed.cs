@@ -105,7 +105,7 @@ internal sealed class ChangeFeed(JournalBucket bucket, IKeyWatcher? watcher)
 
     private async Task DispatchAsync(KeyEventPage page)
     {
-        bool hasGap = !IsWatching || page.Events.Any(static change => change.Kind == KeyEventKind.Lost);
+        bool hasGap = !IsWatching || page.Events.Any(static change => change.Key is null);
         _cursor = page.Cursor;
         EntryKey[] keys = [.. page.Events.Select(static change => change.Key).OfType<EntryKey>()];
         if (Array.Exists(keys, JournalMarker.IsKey))

@@ -51,9 +51,15 @@ internal sealed class BoundedResults(IAkkaKvNode node)
     // A page has one cursor, so it cannot be divided. With Akka's default frame, only a full page of very long keys is too large.
     public async ValueTask<KvEventsResponse> PollAsync(KvPollEvents poll)
     {
-        if (!(await node.PollEventsAsync(poll.Query)).TryGetValue(out KeyEventPage? page, out KvError? error))
+        // A history makes its page that small. Its cursor grows with the members.
+        WatchQuery query = poll.Query with { PageBytesMax = poll.ResultBytesMax - (2 * poll.Query.Cursor?.Length ?? 0) };
+        if (!(await node.PollEventsAsync(query)).TryGetValue(out KeyEventPage? page, out KvError? error))
             return new(null, error);
         int fitting = CountFitting(page.Events.Select(BytesOf), poll.ResultBytesMax);
+
+        // A loss would make a watch from the start forget keys that never come again.
+        if (fitting < page.Events.Count && (query.WithValues || query.FromStart))
+            return new(null, KvGetResponse.TooLarge(page.Events.Sum(BytesOf), poll.ResultBytesMax!.Value).Error);
         return new(fitting == page.Events.Count ? page : page with { Events = [.. page.Events.Take(fitting), new(KeyEventKind.Lost)] });
     }
 
@@ -65,7 +71,10 @@ internal sealed class BoundedResults(IAkkaKvNode node)
 
     private static long BytesOf(EntryKey? key) => ItemBytes + (key is null ? 0 : key.Bucket.Length + key.Name.Length);
 
-    private static long BytesOf(KeyEvent change) => BytesOf(change.Key) + (change.Tag?.Length ?? 0) + (change.Context?.Token.Length ?? 0);
+    private static long BytesOf(KeyEvent change) =>
+        BytesOf(change.Key) + (change.Tag?.Length ?? 0) + (change.Context?.Token.Length ?? 0)
+        + (change.Siblings?.Sum(static one => ItemBytes + one.Tag.Length + one.Value.Length + (one.ContentType?.Length ?? 0)) ?? 0)
+        + (change.Listing?.Keys.Sum(static name => sizeof(int) + name.Length) ?? 0);
 
     private static long BytesOf(StepResult step) => step.Value.Length + (step.ContentType?.Length ?? 0) + (step.Holder?.Length ?? 0)
         + step.Keys.Sum(static key => (long)key.Length + sizeof(int));

@@ -10,7 +10,7 @@ using AkkaKv.Core.Topology;
 namespace AkkaKv.Node.Services;
 
 /// <inheritdoc/>
-internal sealed class BucketService(NodeService node, GatewayCalls calls, NodeId self, GatewayOptions own) : IBucketAdmin
+internal sealed class BucketService(NodeService node, GatewayCalls calls, NodeId self, GatewayOptions own, bool hasLog) : IBucketAdmin
 {
     private IBucketCounter Counter => node;
 
@@ -51,6 +51,8 @@ internal sealed class BucketService(NodeService node, GatewayCalls calls, NodeId
             return error;
         if (own.DefaultsOf(bucket).N is not null && (Quorums.IsByDatacenter(settings?.R) || Quorums.IsByDatacenter(settings?.W)))
             return RequestErrors.LocalWithOwnN();
+        if (settings?.History is not null && !hasLog)
+            return new KvError(KvErrorCode.InvalidMetadata, "A history is read from the log, and a store in memory has none. Use a disk.");
         return RefusalOf(bucket, settings, Math.Min(Describe(bucket, known).N, known.Members.Count))
             ?? await EditAsync(new BucketEdit([bucket], Empties: false, settings), RequestOptions.Default, cancellationToken);
     }
@@ -95,7 +97,7 @@ internal sealed class BucketService(NodeService node, GatewayCalls calls, NodeId
     private static KvError? RefusalOf(string bucket, BucketSettings? settings, int n) => settings switch
     {
         { R: not null } or { W: not null } or { LastWriteWins: not null } when StrongNames.IsStrong(bucket) =>
-            new(KvErrorCode.InvalidQuorum, "A strong bucket always uses majorities, and has no conflicts. Set only its default lifetime."),
+            new(KvErrorCode.InvalidQuorum, "A strong bucket always uses majorities, and has no conflicts. Set only a lifetime or history."),
         { EvictAboveBytes: not null } when StrongNames.IsStrong(bucket) =>
             new(KvErrorCode.InvalidMetadata, "A strong bucket cannot evict. Use an ordinary bucket, or give the keys a lifetime."),
         { EvictAboveBytes: < 1 and var bytes } =>
@@ -105,6 +107,8 @@ internal sealed class BucketService(NodeService node, GatewayCalls calls, NodeId
         { W: { } w and not (Quorums.Local or Quorums.Each) } when w < 1 || w > n => RequestErrors.QuorumSize("W", w, n),
         { DefaultTtl: { } ttl } when ttl.TotalMilliseconds < 1 || ttl > BucketSettings.TtlMax =>
             new(KvErrorCode.InvalidMetadata, $"The default lifetime must be 1 ms to {BucketSettings.TtlMax.Days} days; found {ttl}."),
+        { History: { } history } when history.TotalSeconds < 1 || history > BucketSettings.HistoryMax =>
+            new(KvErrorCode.InvalidMetadata, $"The history must be 1 second to {BucketSettings.HistoryMax.Days} days; found {history}."),
         _ => null,
     };
 

@@ -1,7 +1,9 @@
+using System.Globalization;
 using AkkaKv.Api;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Watching;
 using AkkaKv.Node.Callers;
+using AkkaKv.Serving;
 
 namespace AkkaKv.Node.Watching;
 
@@ -20,9 +22,7 @@ internal sealed class EventFeed(INodeRuntime runtime, NodeId self)
     /// <returns>Null when the node is no member or has stopped.</returns>
     public async ValueTask<KvResult<KeyEventPage>?> PollAsync(WatchQuery query, CancellationToken cancellation)
     {
-        WatchCursor? cursor = null;
-        if (query.Cursor is not null && (cursor = WatchCursor.Decode(query.Cursor)) is null)
-            return WatchErrors.Cursor();
+        WatchCursor? cursor = query.Cursor is null ? null : WatchCursor.Decode(query.Cursor);
         cancellation.ThrowIfCancellationRequested();
         var response = new TaskCompletionSource<WatchResponse?>(TaskCreationOptions.RunContinuationsAsynchronously);
         ulong ticket;
@@ -46,6 +46,8 @@ internal sealed class EventFeed(INodeRuntime runtime, NodeId self)
         {
             // The response may be there already, and the caller may be on an event loop.
             WatchResponse? page = await response.Task.WaitAsync(cancellation).ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+            if (page?.OfHistory is { } result)
+                return result.ValueOrDefault is { } found && StrongNames.IsStrong(query.Bucket!) ? WithContexts(found) : result;
             if (page?.Cursor is null)
                 return null;
             return new KeyEventPage(page.Events, page.Cursor.Encode(), page.MissingNodes);
@@ -53,6 +55,7 @@ internal sealed class EventFeed(INodeRuntime runtime, NodeId self)
         catch (OperationCanceledException)
         {
             runtime.TryPost(_actor, new WatchWaitEnded(ticket));
+            runtime.TryPost(_actor with { Role = ActorRole.History }, new WatchWaitEnded(ticket));
             throw;
         }
     }
@@ -70,6 +73,17 @@ internal sealed class EventFeed(INodeRuntime runtime, NodeId self)
             _waiting.Clear();
         }
     }
+
+    // The context of a strong key is its version, which the core does not encode.
+    private static KeyEventPage WithContexts(KeyEventPage page) => page with
+    {
+        Events =
+        [
+            .. page.Events.Select(static one => one.Key is null
+                ? one
+                : one with { Context = StrongKeys.ContextOf(one.Key, long.Parse(one.Tag ?? "0", CultureInfo.InvariantCulture)) }),
+        ],
+    };
 
     private TaskCompletionSource<WatchResponse?>? Remove(ulong ticket)
     {

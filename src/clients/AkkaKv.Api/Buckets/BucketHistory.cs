@@ -1,0 +1,74 @@
+using System.Runtime.CompilerServices;
+using AkkaKv.Api.Spelling;
+
+namespace AkkaKv.Api.Buckets;
+
+/// <summary>The next changes of a bucket. Apply them to your copy, and then store the cursor.</summary>
+/// <param name="IsReset">Clear the copy first: the watch has begun or is lost, or the bucket was emptied. All its keys follow.</param>
+/// <param name="Entries">The committed state of each changed key. One that is not <see cref="Entry{T}.Found"/> is gone.</param>
+/// <param name="Listings">In a strong bucket: the tags that may have lost keys.</param>
+/// <param name="Cursor">Continues after these changes, on any node.</param>
+/// <param name="IsBehind">Existing keys or earlier changes are still to come.</param>
+public sealed record BucketChanges<T>(
+    bool IsReset, IReadOnlyList<Entry<T>> Entries, IReadOnlyList<TagListing> Listings, string Cursor, bool IsBehind);
+
+/// <summary>Follows typed buckets that have a <see cref="BucketSettings.History"/>. See docs/using/watching.md.</summary>
+public static class BucketHistory
+{
+    /// <summary>All existing keys and then every change, without an end. A quiet bucket yields a newer cursor every 15 seconds.</summary>
+    /// <param name="bucket">From a client of this library.</param>
+    /// <param name="cursor">That of earlier changes with the same prefix; null to begin with the existing keys.</param>
+    /// <param name="prefix">Empty for all keys.</param>
+    /// <param name="cancellationToken">Ends the stream.</param>
+    /// <exception cref="AkkaKvException">A poll has failed. Follow again with the last cursor.</exception>
+    public static async IAsyncEnumerable<BucketChanges<T>> FollowAsync<T>(
+        this IBucket<T> bucket,
+        string? cursor = null,
+        string prefix = "",
+        [EnumeratorCancellation] CancellationToken cancellationToken = default)
+    {
+        TypedBucket<T> typed = bucket as TypedBucket<T> ?? throw new ArgumentException("The bucket must be from a client.", nameof(bucket));
+        var query = new WatchQuery(bucket.Name) { Prefix = StrictText.Encode(prefix), WithValues = true, FromStart = true };
+        while (true)
+        {
+            query = query with { Cursor = cursor };
+            KeyEventPage page = (await typed.Client.PollEventsAsync(query, cancellationToken).ConfigureAwait(false)).Value;
+            List<Entry<T>> entries = [];
+            bool isBehind = page.IsBehind;
+            foreach (KeyEvent one in page.Events.Where(static one => one.Key is not null))
+            {
+                if (await StateOfAsync(typed.Client, one, cancellationToken).ConfigureAwait(false) is { } state)
+                    entries.Add(typed.EntryOf(one.Key!, state));
+                else
+                    isBehind = true;
+            }
+
+            bool isReset = cursor is null || page.Events.Any(static one => one.Kind is KeyEventKind.Lost or KeyEventKind.Emptied);
+            TagListing[] listings = [.. page.Events.Select(static one => one.Listing).OfType<TagListing>()];
+            yield return new BucketChanges<T>(isReset, entries, listings, cursor = page.Cursor, isBehind);
+        }
+    }
+
+    /// <returns>Null for a large value that has changed since its event. That change may still be undone, and has its own event.</returns>
+    private static async ValueTask<EntrySnapshot?> StateOfAsync(IAkkaKvClient client, KeyEvent one, CancellationToken cancellation)
+    {
+        if (one.Siblings is { } values && values.All(static value => value.OmittedBytes == 0))
+            return new EntrySnapshot(values, one.Context, Quorum: null);
+        var strict = new RequestOptions(Mode: QuorumMode.Strict);
+        EntrySnapshot read = (await client.GetAsync(one.Key!, strict, cancellation).ConfigureAwait(false)).Value;
+        if (StrongNames.IsStrong(one.Key!.Bucket))
+            return read;
+
+        // A majority has the state of an event, so only the read of a majority is certain to be no older.
+        if (read.Quorum is { } quorum && quorum.Needed <= quorum.N / 2)
+            read = (await client.GetAsync(one.Key, strict with { R = (quorum.N / 2) + 1 }, cancellation).ConfigureAwait(false)).Value;
+
+        // An event with several omitted siblings has no context.
+        bool isSame = one.Context is null ? TagsOf(read.Siblings).SequenceEqual(TagsOf(one.Siblings ?? [])) : one.Context == read.Context;
+        return isSame ? read : null;
+    }
+
+    // The tag of a structured value depends on the replica that has served it.
+    private static IEnumerable<string> TagsOf(IEnumerable<Sibling> values) =>
+        values.Select(static value => value.ContentType == ContentTypes.Structured ? "" : value.Tag);
+}
