@@ -32,6 +32,9 @@ public sealed class BrowserTests(ITestOutputHelper output)
     [ToolFact(Tools)]
     public Task A_purge_is_started_by_keyboard_and_reports_what_the_files_hold() => RunAsync("purge.mjs");
 
+    [ToolFact(Tools)]
+    public Task A_bucket_gets_a_history_and_shows_its_changes_live() => RunAsync("history.mjs");
+
     private async Task RunAsync(string script)
     {
         using var work = new TempDirectory();

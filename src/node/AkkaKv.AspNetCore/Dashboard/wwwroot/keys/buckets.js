@@ -9,7 +9,7 @@ import { listingHashOf } from './address.js';
 
 /**
  * @typedef {{ name: string, keys?: number, bytes?: number, n: number, r: number, w: number, lastWriteWins: boolean,
- *   settings?: { defaultTtl?: string, evictAboveBytes?: number } }} Bucket
+ *   settings?: { defaultTtl?: string, evictAboveBytes?: number, history?: string } }} Bucket
  */
 
 const rowsMax = 100;
@@ -27,6 +27,7 @@ export const bucketFigures = {
   'N / R / W': ({ n, r, w }) => `${n} / ${r} / ${w}`,
   Conflicts: ({ name, lastWriteWins }) => name.startsWith('strong:') ? 'none' : lastWriteWins ? 'last wins' : 'kept',
   'Default expiry': ({ settings }) => settings?.defaultTtl ? duration(settings.defaultTtl) : 'none',
+  History: ({ settings }) => settings?.history ? duration(settings.history) : 'none',
 };
 
 /** The buckets that the user may see. */

@@ -9,6 +9,7 @@ import { badge, card, link, row, table, tiles } from '../parts/layout.js';
 import { Pager } from '../parts/pager.js';
 import { hashOf, keyLink, nameOf } from './address.js';
 import { bucketFigures } from './buckets.js';
+import { editHistory, LiveChanges } from './history.js';
 import { structuredType } from './types.js';
 
 /**
@@ -45,6 +46,7 @@ export class KeyListing {
   constructor({ bucket, prefix }) {
     this.bucket = bucket;
     this.prefix = prefix;
+    this.changes = new LiveChanges({ bucket, prefix });
     this.#pager = new Pager(cursor => this.#readPage(cursor));
   }
 
@@ -58,9 +60,13 @@ export class KeyListing {
     return [
       h('div.row.spread', h('h2', link('keys', 'Buckets'), ` / ${bucket}`), row(
         button('Read again', () => this.read()),
+        button('Set the history', () => this.#setHistory(), {
+          refusal: refusal('operator') ?? refusal('write', { bucket, key: [] }) ?? refusal('delete', { bucket, key: [] }),
+        }),
         button('Empty the bucket', () => this.#empty(), { style: 'danger', refusal: refusal('delete', { bucket, key: [] }) }))),
       info && tiles(Object.fromEntries(Object.entries(bucketFigures).map(([name, of]) => [name, of(info)]))),
       this.keysCard(prefix ? `Keys that begin with ${exactText(prefix)}` : 'All keys'),
+      this.changes.view(),
     ];
   }
 
@@ -87,7 +93,14 @@ export class KeyListing {
       ...key,
       ...await call('GET', `kv/${bucket}?key=${toPercent(nameOf(key))}&limit=0`).catch(error => ({ siblings: [], failure: error.message })),
     })));
+    this.changes.setHistory(Boolean(info?.settings?.history));
     return { rows, info, next: page.nextCursor };
+  }
+
+  async #setHistory() {
+    const result = await editHistory(this.bucket);
+    if (result) await this.read();
+    return result;
   }
 
   async #empty() {

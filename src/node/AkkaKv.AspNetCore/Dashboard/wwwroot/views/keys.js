@@ -32,6 +32,7 @@ export function followKey(hash) {
     return;
   }
   if (shown.entry) shown.entry.isWatched = false;
+  if (shown.list?.changes) shown.list.changes.isOn = false;
   const [address, listed] = [addressOf(hash), listingOf(hash)];
   shown = { hash, ...address ? openKey(address) : listed ? openListing(listed) : hash.startsWith('#/keys') && openBuckets() };
 }
