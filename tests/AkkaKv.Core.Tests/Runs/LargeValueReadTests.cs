@@ -56,6 +56,7 @@ public sealed class LargeValueReadTests
         };
 
         ulong read = world.StartAll(reader, "exists small", "hlen k");
+        world.WallNow += TimeSpan.FromMilliseconds(15);
         world.Advance(TimeSpan.FromMilliseconds(15));
         world.Loses = (_, _, _) => false;
         held.ShouldNotBeEmpty();
