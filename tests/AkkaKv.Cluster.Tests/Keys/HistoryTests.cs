@@ -211,7 +211,7 @@ public sealed class HistoryTests(ITestOutputHelper output)
         await client.Bucket<int>("plain").DeleteAsync("key");
         await Wait.UntilAsync("all members have compacted, and some have reaped", async () =>
         {
-            await PutAsync(client, "filler", first: 0, count: 40, valueBytes: 20_000);
+            await PutAsync(client, "filler", first: 0, count: 8, valueBytes: 20_000);
             return (await SumsAsync("akkakv_store_compactions")).All(static runs => runs > 0)
                 && (await SumsAsync("akkakv_tombstones_reaped")).Sum() > 0;
         });
