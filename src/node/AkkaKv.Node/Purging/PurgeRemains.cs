@@ -59,5 +59,5 @@ internal static class PurgeRemains
             yield return "Its hints are in a database, which keeps delivered ones. Set Akka:Hints=log, and then delete that database.";
     }
 
-    private static string Count(long keys) => keys == 1 ? "1 key" : FormattableString.Invariant($"{keys:N0} keys");
+    public static string Count(long keys) => keys == 1 ? "1 key" : FormattableString.Invariant($"{keys:N0} keys");
 }

@@ -227,7 +227,7 @@ internal sealed class PurgeRound(PurgeScope node, bool isCommanded)
                 return;
             }
 
-            Show($"delivers the hints of {deliverable} keys", percent: 50);
+            Show($"delivers the hints of {PurgeRemains.Count(deliverable)}", percent: 50);
         }
     }
 
