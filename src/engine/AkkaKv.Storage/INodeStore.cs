@@ -37,7 +37,8 @@ public interface INodeStore : IDisposable
     void StartScrub();
 
     /// <summary>Removes the records that are superseded by now from all files. One at a time; safe to call from any thread.</summary>
-    StorePurge BeginPurge();
+    /// <param name="hasRemains">Becomes <see cref="StoreStatus.PurgeHasRemains"/>.</param>
+    StorePurge BeginPurge(bool hasRemains = false);
 
     /// <summary>Requests a checkpoint with every write that was acknowledged so far. Safe to call from any thread.</summary>
     /// <param name="made">Called on the writer's thread after its next sync, unless the store is closed. Must be quick.</param>
@@ -144,6 +145,9 @@ public sealed record StoreStatus(
 
     /// <summary>When the last purge of the log ended, in Unix milliseconds; 0 for none.</summary>
     public long PurgedAtMillis { get; init; }
+
+    /// <summary>The node knew of removed values that the last purge could not reach.</summary>
+    public bool PurgeHasRemains { get; init; }
 
     public bool Writable => ReadOnlyBecause is null;
 

@@ -16,19 +16,23 @@ namespace AkkaKv.Storage;
 /// </remarks>
 internal sealed class LogPurge(CompactionScope scope, DiskSpace space, DamagedFiles damaged, CompactionReport report)
 {
-    /// <summary>Has <see cref="FinishedAtMillis"/> as 8 bytes.</summary>
+    /// <summary>Has <see cref="FinishedAtMillis"/> as 8 bytes, and <see cref="HasRemains"/> as one.</summary>
     public const string FileName = "last-purge";
 
+    private const int FileBytes = sizeof(long) + 1;
     private const string NoSpace = "The disk lacks the space to rewrite the log. Free some.";
 
     private volatile StorePurge? _wanted;
     private StorePurge? _running;
     private uint _lastSegment;
     private long _bytes;
-    private long _finishedAtMillis = ReadTime(scope.Disk);
+    private volatile byte[] _last = ReadLast(scope.Disk);
 
     /// <summary>When the last purge of this directory ended, in Unix milliseconds; 0 for none. Safe to read from any thread.</summary>
-    public long FinishedAtMillis => Volatile.Read(ref _finishedAtMillis);
+    public long FinishedAtMillis => BinaryPrimitives.ReadInt64LittleEndian(_last);
+
+    /// <inheritdoc cref="StoreStatus.PurgeHasRemains"/>
+    public bool HasRemains => _last[^1] != 0;
 
     /// <summary>Whether the last <see cref="Steps"/> made progress, so that the next may follow at once.</summary>
     public bool HasAdvanced { get; private set; }
@@ -36,7 +40,7 @@ internal sealed class LogPurge(CompactionScope scope, DiskSpace space, DamagedFi
     private LogFile[] Left => [.. scope.Segments.Files.Where(file => file.Name.First <= _lastSegment && file.CleanThrough < _lastSegment)];
 
     /// <summary>Takes the place of a running purge. Safe to call from any thread.</summary>
-    public StorePurge Begin() => _wanted = new StorePurge();
+    public StorePurge Begin(bool hasRemains) => _wanted = new StorePurge { HasRemains = hasRemains };
 
     /// <summary>Handles at most one file, so that other compactions never wait for a whole purge.</summary>
     /// <param name="lastSealed">The loops were sent all completions of the segments up to this one.</param>
@@ -75,21 +79,21 @@ internal sealed class LogPurge(CompactionScope scope, DiskSpace space, DamagedFi
         HasAdvanced = next is not null;
     }
 
-    private static long ReadTime(IStoreDisk disk)
+    private static byte[] ReadLast(IStoreDisk disk)
     {
+        var bytes = new byte[FileBytes];
         try
         {
-            if (!disk.Exists(FileName))
-                return 0;
-            using IStoreFile file = disk.Open(FileName);
-            Span<byte> bytes = stackalloc byte[sizeof(long)];
-            return file.ReadAt(0, bytes) == bytes.Length ? BinaryPrimitives.ReadInt64LittleEndian(bytes) : 0;
+            using IStoreFile? file = disk.Exists(FileName) ? disk.Open(FileName) : null;
+            file?.ReadAt(0, bytes);
         }
         catch (IOException)
         {
             // The next purge only comes sooner.
-            return 0;
+            Array.Clear(bytes);
         }
+
+        return bytes;
     }
 
     private string? ObstacleOf(LogFile file, bool isFull) => file.IsHeld ? "A backup or an export reads the log. Wait for its end."
@@ -147,11 +151,11 @@ internal sealed class LogPurge(CompactionScope scope, DiskSpace space, DamagedFi
     private void Finish(StorePurge purge)
     {
         CompactedFile.DeleteLeftovers(scope);
-        long now = scope.Time.GetUtcNow().ToUnixTimeMilliseconds();
-        Span<byte> bytes = stackalloc byte[sizeof(long)];
-        BinaryPrimitives.WriteInt64LittleEndian(bytes, now);
+        var bytes = new byte[FileBytes];
+        BinaryPrimitives.WriteInt64LittleEndian(bytes, scope.Time.GetUtcNow().ToUnixTimeMilliseconds());
+        bytes[^1] = Convert.ToByte(purge.HasRemains);
         WholeFile.Replace(scope.Disk, FileName, bytes);
-        Volatile.Write(ref _finishedAtMillis, now);
+        _last = bytes;
         purge.Progress = PurgeProgress.Finished;
     }
 }

@@ -84,6 +84,7 @@ public sealed class LogStore : INodeStore
         Compaction = _compactor.Status,
         Scrub = _compactor.Scrubber.Status,
         PurgedAtMillis = _compactor.Purge.FinishedAtMillis,
+        PurgeHasRemains = _compactor.Purge.HasRemains,
         Disk = _space.Status,
         DeadKeys = _log.Indexes.Sum(static index => index.Counts.Dead),
         SystemKeys = _log.Indexes.Sum(static index => index.Counts.System),
@@ -168,7 +169,7 @@ public sealed class LogStore : INodeStore
     public void StartScrub() => _compactor.Scrubber.Request();
 
     /// <inheritdoc/>
-    public StorePurge BeginPurge() => _compactor.Purge.Begin();
+    public StorePurge BeginPurge(bool hasRemains = false) => _compactor.Purge.Begin(hasRemains);
 
     /// <inheritdoc/>
     public bool TryBeginCheckpoint(Action<StoreCheckpoint> made)

@@ -92,7 +92,7 @@ public sealed class MemoryStore : INodeStore
     }
 
     /// <inheritdoc/>
-    public StorePurge BeginPurge() => new BacklogPurge(_loops).Begin();
+    public StorePurge BeginPurge(bool hasRemains = false) => new BacklogPurge(_loops).Begin();
 
     /// <inheritdoc/>
     public bool TryBeginCheckpoint(Action<Backup.StoreCheckpoint> made) => false;

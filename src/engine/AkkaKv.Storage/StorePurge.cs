@@ -8,6 +8,9 @@ public sealed class StorePurge
 
     public PurgeProgress Progress { get => _progress; internal set => _progress = value; }
 
+    /// <inheritdoc cref="StoreStatus.PurgeHasRemains"/>
+    internal bool HasRemains { get; init; }
+
     internal bool IsOver => _isAbandoned || _progress.IsFinished;
 
     /// <summary>Ends it after the present step.</summary>

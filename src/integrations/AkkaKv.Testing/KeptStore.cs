@@ -23,7 +23,7 @@ internal sealed class KeptStore(INodeStore memory, int loops) : INodeStore
 
     public void StartScrub() => memory.StartScrub();
 
-    public StorePurge BeginPurge() => memory.BeginPurge();
+    public StorePurge BeginPurge(bool hasRemains = false) => memory.BeginPurge(hasRemains);
 
     public bool TryBeginCheckpoint(Action<StoreCheckpoint> made) => memory.TryBeginCheckpoint(made);
 

@@ -121,6 +121,45 @@ public sealed class PurgeTests : IDisposable
     }
 
     [Fact]
+    public async Task A_purge_waits_for_deletes_that_are_still_hints_on_other_members()
+    {
+        await using var cluster = await LocalCluster.StartAsync(nodes: 5, _clock);
+        var contexts = new Dictionary<EntryKey, CausalContext?>();
+        foreach (EntryKey key in Enumerable.Range(0, 200).Select(number => EntryKey.FromText("people", $"{number}")))
+        {
+            var put = new PutRequest(Encoding.ASCII.GetBytes(Of("unaware")));
+            contexts[key] = (await cluster.Api.PutAsync(key, put, new RequestOptions(W: 3))).Value.Context;
+        }
+
+        while (cluster.Nodes.Count > 3)
+            await cluster.StopLastAsync();
+        await Wait.UntilAsync("3 are left", async () => (await cluster.Api.MembersAsync()).Value.Count(member => member.Reachable) == 3);
+        foreach ((EntryKey key, CausalContext? context) in contexts)
+            (await cluster.Api.DeleteAsync(key, context, new RequestOptions(W: 3))).Error.ShouldBeNull();
+
+        // For some keys n2 was the only owner that had the delete.
+        await cluster.RestartAsync(nodes: 5, meanwhile: () => Directory.Delete(Path.Combine(cluster.DataDirectory, "n2"), recursive: true));
+
+        await cluster.Api.PurgeAsync();
+
+        FoundIn(cluster.DataDirectory, ["unaware"]).ShouldBeEmpty();
+    }
+
+    [Fact]
+    public async Task An_incomplete_purge_is_repeated_after_half_a_day_although_the_nodes_restart()
+    {
+        await using var cluster = await LocalCluster.StartAsync(nodes: 3, _clock);
+        await cluster.StopLastAsync();
+        await Wait.UntilAsync("n2 is unreachable", async () => !(await cluster.Api.MembersAsync()).Value[^1].Reachable);
+        (await cluster.TryAsync("purge")).Code.ShouldBe(Incomplete);
+        await cluster.RestartAsync(nodes: 3, meanwhile: () => _clock.Advance(TimeSpan.FromHours(12)));
+
+        _clock.Advance(TimeSpan.FromMinutes(6));
+
+        await Wait.UntilAsync("n0 has purged again", async () => (await LatestAsync(cluster)).Members[0].State == PurgeState.Clean);
+    }
+
+    [Fact]
     public async Task A_copy_that_has_missed_the_delete_and_gets_no_hint_is_purged()
     {
         await using var cluster = await LocalCluster.StartAsync(nodes: 5, _clock);

@@ -20,7 +20,7 @@ internal sealed class NodeStoreWithSqlHints(INodeStore store, SqlHintStore hints
 
     public void StartScrub() => store.StartScrub();
 
-    public StorePurge BeginPurge() => store.BeginPurge();
+    public StorePurge BeginPurge(bool hasRemains = false) => store.BeginPurge(hasRemains);
 
     public bool TryBeginCheckpoint(Action<StoreCheckpoint> made) => store.TryBeginCheckpoint(made);
 

@@ -48,6 +48,7 @@ internal sealed class MemberService(NodeService node, NodePlan plan, INodeStore 
         { Backup: { } order } => ResponseOf(await node.OwnBackups.ServeAsync(order)),
         { Purge: { Begins: true, Id: { } id } } => new(Purge: Purges.Begin(id)),
         { Purge: { } asked } => new(Purge: Purges.StatusOf(asked.Id)),
+        { WantsReport: true } => new(Report: await ReportAsync()),
         { WantsPast: true } => new(Past: _recorder?.Read()),
         { Action: null } => new(Sample: await SampleAsync()),
         { Action: MemberAction.Repair } => await RepairAsync(),
@@ -56,6 +57,15 @@ internal sealed class MemberService(NodeService node, NodePlan plan, INodeStore 
     };
 
     private static MemberResponse ResponseOf(KvResult<BackupReceipt> result) => new(Backup: result.ValueOrDefault, Error: result.Error);
+
+    private async Task<NodeReport?> ReportAsync()
+    {
+        KvResult<NodeReport> report = await node.ReportAsync();
+
+        // The response arrives on an event loop.
+        await Task.Yield();
+        return report.ValueOrDefault;
+    }
 
     private async Task<MemberSample> SampleAsync()
     {

@@ -12,6 +12,13 @@ internal sealed class PurgeRelay(INodeDiagnostics node, MemberCalls members)
 
     public Task<KvResult<PurgeStatus>> StatusAsync(string? id) => AskAllAsync(new PurgeOrder(id, Begins: false));
 
+    /// <returns>Null when the member is silent. The previous release responds with a whole sample.</returns>
+    public async Task<NodeReport?> ReportOfAsync(string member)
+    {
+        MemberResponse response = await members.CallAsync(member, new MemberRequest { WantsReport = true }, CallTimeout);
+        return response.Report ?? response.Sample?.Details.Report;
+    }
+
     private async Task<KvResult<PurgeStatus>> AskAllAsync(PurgeOrder order)
     {
         if (!(await node.MembersAsync()).TryGetValue(out IReadOnlyList<MemberInfo>? known, out KvError? error))

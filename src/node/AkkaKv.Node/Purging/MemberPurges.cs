@@ -58,7 +58,7 @@ internal sealed class MemberPurges(PurgeScope node)
     public async Task RunAsync(Task stopped)
     {
         DateTimeOffset startedAt = node.Clock.GetUtcNow(), last = StoredEnd() ?? node.Store.Identity.CreatedAt;
-        TimeSpan interval = node.Plan.PurgeInterval, rest = interval;
+        TimeSpan interval = node.Plan.PurgeInterval, rest = RestAfter(node.Store.Status.PurgeHasRemains);
         using var ticks = new PeriodicTimer(Tick, node.Clock);
         while (await ticks.WaitForNextTickAsync() && !stopped.IsCompleted)
         {
@@ -69,8 +69,10 @@ internal sealed class MemberPurges(PurgeScope node)
             if (!isDue && Volatile.Read(ref _waiting) is null)
                 continue;
             PurgeRound round = await RunNextAsync(stopped);
-            (last, rest) = (node.Clock.GetUtcNow(), round.NeedsRepetition ? interval / RepetitionsPerInterval : interval);
+            (last, rest) = (node.Clock.GetUtcNow(), RestAfter(round.NeedsRepetition));
         }
+
+        TimeSpan RestAfter(bool hasRemains) => node.Plan.PurgeInterval / (hasRemains ? RepetitionsPerInterval : 1);
     }
 
     private async Task<PurgeRound> RunNextAsync(Task stopped)

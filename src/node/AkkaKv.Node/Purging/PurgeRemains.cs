@@ -9,7 +9,9 @@ internal static class PurgeRemains
 {
     public const string NoRing = "It has no ring yet, so it has not examined its keys. Wait until it is ready.";
     public const string MembersChange = "The members are changing, so copies of keys are under way. Wait for the end of the change.";
-    public const string HintsUnknown = "It has not counted its hints in time. Check its load.";
+
+    public static string HintsAwaited(string[] holders) =>
+        $"It may have missed deletes, because the hints of {string.Join(", ", holders)} were not delivered in time. See 'akkakv status'.";
 
     public static string NotCompared(string[] unreachable) => unreachable.Length > 0
         ? $"It may have missed deletes that only {string.Join(", ", unreachable)} received. Start or replace the unreachable members."

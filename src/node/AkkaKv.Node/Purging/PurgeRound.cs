@@ -15,7 +15,8 @@ namespace AkkaKv.Node.Purging;
 internal sealed record PurgeScope(
     NodePlan Plan, INodeStore Store, GatewayCalls Actors, Func<RingSnapshot?> Ring, Func<NodeId, bool> Reaches, TimeProvider Clock)
 {
-    public required Func<CancellationToken, ValueTask<KvResult<NodeReport>>> ReportAsync { get; init; }
+    /// <summary>Returns null when the member is silent.</summary>
+    public required Func<NodeId, Task<NodeReport?>> ReportOfAsync { get; init; }
 
     /// <summary>Returns what makes this node's clock the cluster's.</summary>
     public required Func<TimeSpan> ClockCorrection { get; init; }
@@ -58,6 +59,9 @@ internal sealed class PurgeRound(PurgeScope node, bool isCommanded)
 
     private TimeSpan Patience => isCommanded ? TimeSpan.FromMinutes(1) : TimeSpan.FromHours(1);
 
+    // Each member asks all others.
+    private TimeSpan HintsPoll => TimeSpan.FromSeconds(isCommanded ? 0.5 : 5);
+
     public async Task RunAsync(CancellationToken cancellation)
     {
         long began = node.Clock.GetTimestamp();
@@ -68,10 +72,10 @@ internal sealed class PurgeRound(PurgeScope node, bool isCommanded)
         }
         else if (node.HasLog || node.Store.Status.Backlog is not null)
         {
-            await CompareAsync(ring, cancellation);
+            NodeId[] unreachable = await AwaitHintsAsync(ring, began, cancellation);
+            await CompareAsync(ring, unreachable, cancellation);
             await PurgeKeysAsync(ring, before, cancellation);
             await SweepAsync(ring, cancellation);
-            await AwaitHintsAsync(began, cancellation);
             if (ring.Second is not null || node.Ring()!.Epoch != ring.Epoch)
                 _remains.Add(PurgeRemains.MembersChange);
         }
@@ -98,8 +102,38 @@ internal sealed class PurgeRound(PurgeScope node, bool isCommanded)
     private void Show(string activity, int percent) =>
         _status = _status with { Activity = activity, Percent = Math.Max(_status.Percent, percent), Remains = [.. _remains] };
 
+    /// <summary>Waits for the earlier hints of all members: a delete may have reached no owner yet.</summary>
+    /// <remarks>A hint may be the only copy of a write, so it is never dropped.</remarks>
+    /// <returns>The members that could not be asked.</returns>
+    private async Task<NodeId[]> AwaitHintsAsync(RingSnapshot ring, long began, CancellationToken cancellation)
+    {
+        NodeId[] peers = [.. ring.MembersInOrder.Select(static member => member.Node).Where(member => member != node.Self)];
+        for ((long least, long advancedAt) = (long.MaxValue, began); ; await Task.Delay(HintsPoll, node.Clock, cancellation))
+        {
+            TimeSpan age = node.Clock.GetElapsedTime(began) - ClockError;
+            NodeId[] asked = [node.Self, .. peers.Where(node.Reaches)];
+            NodeReport?[] reports = await Task.WhenAll(asked.Select(node.ReportOfAsync)).WaitAsync(cancellation);
+            HintsInfo[][] old = Array.ConvertAll(reports, report => report?.Hints.Where(hints => hints.OldestAge >= age).ToArray() ?? []);
+            HintsInfo[][] deliverable = Array.ConvertAll(old, held => Array.FindAll(held, hints => asked.Contains(new(hints.Target))));
+            string[] awaited = [.. asked.Where((_, index) => reports[index] is not { IsComplete: true } || deliverable[index].Length > 0)
+                .Select(static member => member.Name)];
+            long keys = deliverable.SelectMany(static held => held).Sum(static hints => hints.Keys);
+            if (keys < least)
+                (least, advancedAt) = (keys, node.Clock.GetTimestamp());
+            if (awaited.Length == 0 || HasWaited(advancedAt, Patience))
+            {
+                _remains.AddRange(old[0].Select(PurgeRemains.Of));
+                if (awaited.Length > 0)
+                    _remains.Add(PurgeRemains.HintsAwaited(awaited));
+                return [.. peers.Except(asked)];
+            }
+
+            Show($"waits for the hints of {PurgeRemains.Count(keys)}", percent: 0);
+        }
+    }
+
     // This node may have missed a delete. It only fetches, because each owner runs its own round.
-    private async Task CompareAsync(RingSnapshot ring, CancellationToken cancellation)
+    private async Task CompareAsync(RingSnapshot ring, NodeId[] unreachable, CancellationToken cancellation)
     {
         ExchangePair[] all = [.. ring.PartitionsOf(node.Self).SelectMany(partition =>
             ring.OwnersOf(partition).Where(owner => owner != node.Self).Select(owner => new ExchangePair(partition, owner)))];
@@ -121,8 +155,8 @@ internal sealed class PurgeRound(PurgeScope node, bool isCommanded)
             await AskAsync(run + 1, [], CancellationToken.None);
         }
 
-        IEnumerable<NodeId> absent = all.Select(static pair => pair.Peer).Distinct().Order().Where(peer => !node.Reaches(peer));
-        if (left > 0 || pairs.Length < all.Length)
+        IEnumerable<NodeId> absent = all.Select(static pair => pair.Peer).Where(peer => !node.Reaches(peer)).Union(unreachable).Order();
+        if (left > 0 || pairs.Length < all.Length || unreachable.Length > 0)
             _remains.Add(PurgeRemains.NotCompared([.. absent.Select(static peer => peer.Name)]));
 
         ValueTask<CompareResponse?> AskAsync(ulong number, ExchangePair[] wanted, CancellationToken token) =>
@@ -209,31 +243,9 @@ internal sealed class PurgeRound(PurgeScope node, bool isCommanded)
         });
     }
 
-    // A hint may be the only copy of a write on this side of a split, so it is never dropped.
-    private async Task AwaitHintsAsync(long began, CancellationToken cancellation)
-    {
-        for ((long least, long advancedAt) = (long.MaxValue, began); ; await Task.Delay(Poll, node.Clock, cancellation))
-        {
-            TimeSpan age = node.Clock.GetElapsedTime(began);
-            NodeReport report = (await node.ReportAsync(cancellation)).Value;
-            await Task.Yield();
-            HintsInfo[] old = [.. report.Hints.Where(hints => hints.OldestAge >= age - ClockError)];
-            long deliverable = old.Where(hints => node.Reaches(new NodeId(hints.Target))).Sum(static hints => hints.Keys);
-            if (deliverable < least)
-                (least, advancedAt) = (deliverable, node.Clock.GetTimestamp());
-            if ((report.IsComplete && deliverable == 0) || HasWaited(advancedAt, Patience))
-            {
-                _remains.AddRange(report.IsComplete ? old.Select(PurgeRemains.Of) : [PurgeRemains.HintsUnknown]);
-                return;
-            }
-
-            Show($"delivers the hints of {PurgeRemains.Count(deliverable)}", percent: 50);
-        }
-    }
-
     private async Task RewriteAsync(CancellationToken cancellation)
     {
-        StorePurge purge = node.Store.BeginPurge();
+        StorePurge purge = node.Store.BeginPurge(hasRemains: _remains.Count > 0);
         try
         {
             for (long workedAt = node.Clock.GetTimestamp(); purge.Progress is { IsFinished: false } progress;)

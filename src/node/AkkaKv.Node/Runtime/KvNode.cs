@@ -81,7 +81,7 @@ internal sealed class KvNode : NodeService, IObservedNode, ILocalNode, IBackupRe
         _ = Feed.EndWithNodeAsync();
         var purges = new MemberPurges(new PurgeScope(plan.Node, _store, Gateways, () => Ring, peers.Reaches, clock)
         {
-            ReportAsync = ReportAsync,
+            ReportOfAsync = ReportOfAsync,
             ClockCorrection = () => Loops[0].ClockCorrection,
             HasHintsInDatabase = _layer is not null,
         });
@@ -230,6 +230,8 @@ internal sealed class KvNode : NodeService, IObservedNode, ILocalNode, IBackupRe
 
     Task<KvResult<PurgeStatus>> IPurger.PurgeStatusAsync(string? id, CancellationToken cancellationToken) =>
         _purges.StatusAsync(id).WaitAsync(cancellationToken);
+
+    private Task<NodeReport?> ReportOfAsync(NodeId member) => _purges.ReportOfAsync(member.Name);
 
     private static IReadOnlyList<ActorPlan> ActorsOf(NodeOptions options)
     {

@@ -11,6 +11,9 @@ internal sealed record MemberRequest(EntryKey? Key = null, MemberAction? Action 
     public BackupOrder? PassedOn { get; init; }
 
     public PurgeOrder? Purge { get; init; }
+
+    /// <summary>Asks for only this part of a sample.</summary>
+    public bool WantsReport { get; init; }
 }
 
 /// <summary>Begins a purge, or asks for its progress.</summary>
@@ -26,7 +29,8 @@ internal sealed record MemberResponse(
     IReadOnlyList<MemberPast>? Past = null,
     BackupReceipt? Backup = null,
     KvError? Error = null,
-    MemberPurge? Purge = null);
+    MemberPurge? Purge = null,
+    NodeReport? Report = null);
 
 /// <summary>One member's share of an overview.</summary>
 internal sealed record MemberSample(
