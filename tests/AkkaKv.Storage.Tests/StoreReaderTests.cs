@@ -70,7 +70,7 @@ public sealed class StoreReaderTests : IDisposable
             byte[]?[] found = [.. Enumerable.Range(0, 40).Select(_ => Cached("a"))];
 
             found.OfType<byte[]>().ShouldAllBe(one => one.SequenceEqual(value));
-            (found[0], found[20..].Contains(null), Cached("too large"), reads).ShouldBe((null, false, null, 2));
+            (found[0], found.Skip(20).Contains(null), Cached("too large"), reads).ShouldBe((null, false, null, 2));
         }
 
         byte[]? Cached(string key) => driver.ReaderOf(key).TryReadCached(StoreDriver.Key(key), out var stored) ? stored.ToArray() : null;
