@@ -21,6 +21,8 @@ internal sealed class PollCoordinator(WatchRequest poll, HistoryCursor? cursor, 
 
     private readonly WatchQuery _query = poll.Query;
     private readonly bool _wasBehind = cursor is { IsBehind: true };
+    private HistoryCursor? _cursor = cursor;
+    private WatchSession _session = session;
     private Stage _stage;
     private RingSnapshot _ring = null!;
     private LogRound? _logs;
@@ -90,8 +92,8 @@ internal sealed class PollCoordinator(WatchRequest poll, HistoryCursor? cursor, 
         }
 
         (_ring, _roundBegan, _logs, _listing) = (ring, context.Now, null, null);
-        session.BeginRound();
-        CursorVerdict? verdict = cursor?.Judge(view, Bucket, NowOf(context));
+        _session.BeginRound();
+        CursorVerdict? verdict = _cursor?.Judge(view, Bucket, NowOf(context));
         _isLost |= verdict == CursorVerdict.IsLost;
         if (verdict == CursorVerdict.IsAhead)
             End(context, WatchErrors.NewerCursor());
@@ -99,10 +101,10 @@ internal sealed class PollCoordinator(WatchRequest poll, HistoryCursor? cursor, 
             LeaveToFeed(context);
         else if (context.Clock.PassedByMajority(context.WallNow, context.Now) == 0)
             End(context, WatchErrors.NoClock(context.Self.Node.Name));
-        else if (_isLost || cursor is null)
+        else if (_isLost || _cursor is null)
             BeginWatch(context, bucket);
         else
-            Continue(context, cursor, bucket);
+            Continue(context, _cursor, bucket);
     }
 
     private void LeaveToFeed(IActorContext context)
@@ -113,32 +115,32 @@ internal sealed class PollCoordinator(WatchRequest poll, HistoryCursor? cursor, 
             return;
         }
 
-        WatchRequest plain = poll with { Cursor = cursor is null ? poll.Cursor : Foreign, IsForBuffers = true };
+        WatchRequest plain = poll with { Cursor = _cursor is null ? poll.Cursor : Foreign, IsForBuffers = true };
         context.Send(context.Self with { Role = ActorRole.EventFeed, Number = 0 }, plain);
         Stop(context, issued: null);
     }
 
     private void BeginWatch(IActorContext context, BucketEntry bucket)
     {
-        session = new WatchSession(context.Random.NextUInt64());
-        cursor = HistoryCursor.Begin(view, bucket, Watched, NowOf(context)) with { ListFrom = _query.FromStart ? 0 : null };
+        _session = new WatchSession(context.Random.NextUInt64());
+        _cursor = HistoryCursor.Begin(view, bucket, Watched, NowOf(context)) with { ListFrom = _query.FromStart ? 0 : null };
         AskLogs(context, Stage.Beginning);
     }
 
     private void Continue(IActorContext context, HistoryCursor before, BucketEntry bucket)
     {
-        cursor = before.In(_ring, bucket, NowOf(context));
+        _cursor = before.In(_ring, bucket, NowOf(context));
         if (before.Catalog < bucket.Generation)
         {
-            session = new WatchSession(context.Random.NextUInt64());
-            cursor = cursor with { ListFrom = cursor.ListFrom is null ? null : 0, IsBehind = true };
+            _session = new WatchSession(context.Random.NextUInt64());
+            _cursor = _cursor with { ListFrom = _cursor.ListFrom is null ? null : 0, IsBehind = true };
             Respond(context, [new KeyEvent(KeyEventKind.Emptied)]);
         }
-        else if (cursor.Unfinished is { } rest)
+        else if (_cursor.Unfinished is { } rest)
         {
             Read(context, [[StoreKey.Of(bucket.Name, rest.Tag.Span)]]);
         }
-        else if (cursor.ListFrom is { } from)
+        else if (_cursor.ListFrom is { } from)
         {
             _listing = new KeyListing(Watched, from, view.Options.HistoryKeysMax);
             List(context);
@@ -152,7 +154,7 @@ internal sealed class PollCoordinator(WatchRequest poll, HistoryCursor? cursor, 
     private void AskLogs(IActorContext context, Stage stage)
     {
         Enter(context, stage, (view.Timeout / 2) + _ring.FarPatience);
-        _logs = new LogRound(cursor!, _ring, session, NowOf(context));
+        _logs = new LogRound(_cursor!, _ring, _session, NowOf(context));
         _logs.Ask(context, view, Watched);
     }
 
@@ -165,10 +167,10 @@ internal sealed class PollCoordinator(WatchRequest poll, HistoryCursor? cursor, 
         }
         else if (_stage == Stage.Beginning)
         {
-            cursor = _logs.Advance(cursor!.HistoryMillis) with { IsBehind = _query.FromStart };
+            _cursor = _logs.Advance(_cursor!.HistoryMillis) with { IsBehind = _query.FromStart };
             Respond(context, _isLost ? [new KeyEvent(KeyEventKind.Lost)] : []);
         }
-        else if ((cursor! with { Rewinds = _logs.Rewinds }).Judge(view, Bucket, NowOf(context)) == CursorVerdict.IsLost)
+        else if ((_cursor! with { Rewinds = _logs.Rewinds }).Judge(view, Bucket, NowOf(context)) == CursorVerdict.IsLost)
         {
             // The process may also have been paused since the round began, while deleted keys were reaped.
             _isLost = true;
@@ -214,13 +216,13 @@ internal sealed class PollCoordinator(WatchRequest poll, HistoryCursor? cursor, 
 
     private void ContinueReading(IActorContext context)
     {
-        _draft!.Read(context, (key, ticket) => ReaderOf(new StatePlan(key, cursor!.IssuedAt, ticket, context.Self)));
+        _draft!.Read(context, (key, ticket) => ReaderOf(new StatePlan(key, _cursor!.IssuedAt, ticket, context.Self)));
         if (_draft.IsComplete)
             EndReading(context);
     }
 
     private Actor ReaderOf(StatePlan plan) => plan.Key.IsStrong
-        ? new RegisterRead(plan, view, _query, cursor!.Unfinished?.After ?? default, Math.Max(1, BytesMax / 3))
+        ? new RegisterRead(plan, view, _query, _cursor!.Unfinished?.After ?? default, Math.Max(1, BytesMax / 3))
         : new CommittedRead(plan, view, _logs?.ResponsiveOwnersOf(plan.Key) ?? 0);
 
     // Slow keys do not delay the others. Once only they are left, they get their time.
@@ -241,18 +243,18 @@ internal sealed class PollCoordinator(WatchRequest poll, HistoryCursor? cursor, 
     /// <param name="pause">The time before the next round, if this one has no events and has left work.</param>
     private void EndRound(IActorContext context, TimeSpan pause)
     {
-        List<KeyEvent> events = _draft!.Finish(session, isListing: _listing is not null);
-        UnfinishedTag? rest = _draft.HasState ? _draft.Unfinished : cursor!.Unfinished;
-        cursor = _logs?.Advance(HistoryCursor.MillisOf(Bucket!)) ?? cursor! with { IsBehind = true };
-        cursor = cursor with
+        List<KeyEvent> events = _draft!.Finish(_session, isListing: _listing is not null);
+        UnfinishedTag? rest = _draft.HasState ? _draft.Unfinished : _cursor!.Unfinished;
+        _cursor = _logs?.Advance(HistoryCursor.MillisOf(Bucket!)) ?? _cursor! with { IsBehind = true };
+        _cursor = _cursor with
         {
-            ListFrom = _listing is null ? cursor.ListFrom : _listing.Advance(session.WasReadNow),
+            ListFrom = _listing is null ? _cursor.ListFrom : _listing.Advance(_session.WasReadNow),
             Unfinished = rest,
-            IsBehind = cursor.IsBehind || rest is not null,
+            IsBehind = _cursor.IsBehind || rest is not null,
         };
-        if (events.Count > 0 || context.Now >= _deadline || (_wasBehind && !cursor.IsBehind))
+        if (events.Count > 0 || context.Now >= _deadline || (_wasBehind && !_cursor.IsBehind))
             Respond(context, events);
-        else if (cursor.IsBehind)
+        else if (_cursor.IsBehind)
             Rest(context, _logs is { LacksMajority: true } ? FailurePause : pause);
         else
             AwaitWrite(context);
@@ -260,7 +262,7 @@ internal sealed class PollCoordinator(WatchRequest poll, HistoryCursor? cursor, 
 
     private void AwaitWrite(IActorContext context)
     {
-        Rest(context, TimeSpan.FromMilliseconds(Math.Min(IdlePause.TotalMilliseconds, cursor!.HistoryMillis / 4.0)));
+        Rest(context, TimeSpan.FromMilliseconds(Math.Min(IdlePause.TotalMilliseconds, _cursor!.HistoryMillis / 4.0)));
         if (_wakeTicket is not null)
             return;
         _wakeTicket = context.Random.NextUInt64() | (1UL << 62);
@@ -286,8 +288,8 @@ internal sealed class PollCoordinator(WatchRequest poll, HistoryCursor? cursor, 
 
     private void Respond(IActorContext context, List<KeyEvent> events)
     {
-        string text = CursorCodec.Encode(cursor! with { Nonce = (uint)context.Random.NextUInt64() });
-        End(context, new KeyEventPage(events, text, _missing) { IsBehind = cursor!.IsBehind });
+        string text = CursorCodec.Encode(_cursor! with { Nonce = (uint)context.Random.NextUInt64() });
+        End(context, new KeyEventPage(events, text, _missing) { IsBehind = _cursor!.IsBehind });
     }
 
     /// <param name="result">Null when the node is no member.</param>
@@ -301,7 +303,7 @@ internal sealed class PollCoordinator(WatchRequest poll, HistoryCursor? cursor, 
     {
         if (_wakeTicket is { } ticket)
             context.Send(context.Self with { Role = ActorRole.EventFeed, Number = 0 }, new WatchWaitEnded(ticket));
-        context.Send(context.Self with { Role = ActorRole.History, Number = 0 }, new PollEnded(poll, issued, session));
+        context.Send(context.Self with { Role = ActorRole.History, Number = 0 }, new PollEnded(poll, issued, _session));
         context.Stop();
     }
 
