@@ -82,7 +82,13 @@ internal sealed class HistoryWorkload : IWorkload
             _world.Fail(CopyChecker.Equal, $"{difference}; the last poll: {consumer.LastPoll}");
     }
 
-    private string? Expired(Consumer consumer) => consumer.Copy.ExpiredBy(_world.Members.Min(static node => node.Clock.GetUtcNow()));
+    private string? Expired(Consumer consumer) => consumer.Query.Bucket == HistoryKeys.Strong && _world.Members.All(IsFarAhead)
+        ? null
+        : consumer.Copy.ExpiredBy(_world.Members.Min(static node => node.Clock.GetUtcNow()));
+
+    // Such a node lets no strong key expire. A sole member compares its clock with those of the nodes that wait to join.
+    private bool IsFarAhead(SimNode node) => node.Clock.GetUtcNow() - TimeSpan.FromMinutes(10)
+        > _world.Nodes.Where(one => one != node && one.Life is not null).Max(static one => (DateTimeOffset?)one.Clock.GetUtcNow());
 
     private string? Difference(Consumer consumer)
     {
