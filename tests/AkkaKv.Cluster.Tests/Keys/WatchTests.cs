@@ -77,7 +77,7 @@ public sealed class WatchTests(ITestOutputHelper output)
         string[] arguments = ["watch", "-b", "other", "--limit", "1", "--cursor", cursor, "--endpoint", $"{cluster.Nodes[2].Url}"];
         (int code, string text) = await ChildProcess.RunAsync([Programs.Dotnet, "exec", Programs.CommandLineTool, .. arguments], cluster.Work.Path);
         (code, text.Contains("put k", StringComparison.Ordinal)).ShouldBe((0, true), text);
-        foreach (string invalid in (string[])["b?cursor=x", "b?wait=2m", "b?key=a&prefix=b", "b?key=", "b?limit=1", "a%20b"])
+        foreach (string invalid in (string[])["b?cursor=x", "b?wait=2m", "b?key=a&prefix=b", "strong:b?key=", "b?limit=1", "a%20b"])
             (await cluster.Nodes[0].Http.GetAsync($"/watch/{invalid}")).Status.ShouldBe(400, invalid);
     }
 }
