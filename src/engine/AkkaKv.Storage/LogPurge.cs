@@ -22,11 +22,15 @@ internal sealed class LogPurge(CompactionScope scope, DiskSpace space, DamagedFi
     private const int FileBytes = sizeof(long) + 1;
     private const string NoSpace = "The disk lacks the space to rewrite the log. Free some.";
 
+    // A running follower copies the sealed segment within its interval. Without that segment it has a gap until its next base.
+    private static readonly TimeSpan FollowerPatience = TimeSpan.FromSeconds(30);
+
     private volatile StorePurge? _wanted;
     private StorePurge? _running;
     private uint _lastSegment;
     private long _bytes;
     private volatile byte[] _last = ReadLast(scope.Disk);
+    private long _beganAt;
 
     /// <summary>When the last purge of this directory ended, in Unix milliseconds; 0 for none. Safe to read from any thread.</summary>
     public long FinishedAtMillis => BinaryPrimitives.ReadInt64LittleEndian(_last);
@@ -53,7 +57,7 @@ internal sealed class LogPurge(CompactionScope scope, DiskSpace space, DamagedFi
         if (_running != purge)
         {
             yield return new CompactionStep(SyncsLog: true);
-            (_running, _lastSegment) = (purge, scope.Floor().Segment);
+            (_running, _lastSegment, _beganAt) = (purge, scope.Floor().Segment, scope.Time.GetTimestamp());
             _bytes = Left.Sum(static file => file.Bytes);
         }
 
@@ -99,7 +103,10 @@ internal sealed class LogPurge(CompactionScope scope, DiskSpace space, DamagedFi
     private string? ObstacleOf(LogFile file, bool isFull) => file.IsHeld ? "A backup or an export reads the log. Wait for its end."
         : damaged.Files.Contains(file) ? $"{file.Name} is damaged, and is replaced when the other owners have healed its keys."
         : isFull || space.ForCompaction < file.Bytes ? NoSpace
+        : WaitsForFollower(file) ? "A continuous backup has yet to copy the newest records."
         : null;
+
+    private bool WaitsForFollower(LogFile file) => space.KeptFiles.Contains(file) && scope.Time.GetElapsedTime(_beganAt) < FollowerPatience;
 
     // A file with only newest records is read, and not written. The rewrite of a damaged one reports the damage.
     private IEnumerable<CompactionStep> Clean(LogFile file, Func<LogFile, IEnumerable<CompactionStep>> rewrite)

@@ -156,6 +156,36 @@ public sealed class FollowTests : IDisposable
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.Full)]
+    public async Task After_a_purge_one_new_base_follows_without_a_lost_log_and_lacks_the_deleted_value()
+    {
+        await using LocalCluster cluster = await LocalCluster.StartAsync(nodes: 3);
+        await using (var follower = new RunningFollower(cluster.Api, Backups))
+        {
+            await follower.NextInstantAsync();
+            await cluster.RedisAsync("SET kept v", "SET k MARKED-VALUE");
+            await cluster.RedisAsync("DEL k");
+
+            await cluster.RunAsync("purge");
+
+            await Wait.UntilAsync("a second base has begun", () => Directory.GetDirectories(Backups).Length > 1);
+            string second = Directory.GetDirectories(Backups).Max()!;
+            await Wait.UntilAsync("it gets the instants", () => follower.Text.Contains($"to {second}", StringComparison.Ordinal));
+            await follower.NextInstantAsync();
+            follower.Text.ShouldContain("has purged its files");
+            follower.Text.ShouldNotContain("does not continue");
+        }
+
+        Directory.GetDirectories(Backups).Order().Select(HasMark).ShouldBe([true, false]);
+        await cluster.RedisAsync("DEL kept");
+        await cluster.RunAsync("restore", Backups);
+        (await cluster.RedisAsync("MGET kept k")).ShouldBe("*2 $1 v $-1 +OK ");
+
+        static bool HasMark(string folder) => Directory.GetFiles(folder, "*", SearchOption.AllDirectories)
+            .Any(file => File.ReadAllBytes(file).AsSpan().IndexOf("MARKED-VALUE"u8) >= 0);
+    }
+
+    [Fact]
     public async Task A_follower_whose_base_was_moved_away_makes_a_new_one()
     {
         await using LocalCluster cluster = await LocalCluster.StartAsync();

@@ -85,6 +85,31 @@ public class ContinuedLogTests
         (await FollowAsync(driver, writer)).ShouldBeFalse();
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_purge_waits_for_a_running_follower_and_for_half_a_minute_at_most(bool isRunning)
+    {
+        using var driver = new StoreDriver(new FakeDisk());
+        TailWriter writer = MakeBase(driver);
+        Overwrite(driver, times: 2);
+
+        StorePurge purge = driver.Store.BeginPurge();
+        driver.Compact();
+        purge.Progress.Obstacle.ShouldNotBeNull().ShouldContain("continuous backup");
+        if (isRunning)
+        {
+            (await FollowAsync(driver, writer)).ShouldBeTrue();
+            driver.Store.Kept.TryKeep(Follower, writer.End.Segment);
+        }
+
+        driver.Time.Advance(TimeSpan.FromSeconds(isRunning ? 0 : 30));
+        driver.Compact();
+
+        purge.Progress.IsFinished.ShouldBeTrue();
+        (await FollowAsync(driver, writer)).ShouldBe(isRunning);
+    }
+
     [Fact]
     public void A_store_keeps_segments_for_a_limited_number_of_followers()
     {

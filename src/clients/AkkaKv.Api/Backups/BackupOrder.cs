@@ -68,4 +68,8 @@ internal sealed record BackupReceipt(IReadOnlyList<CheckpointInfo> Checkpoints, 
 
     /// <summary>One for each checkpoint of a follower's cut; else null.</summary>
     public IReadOnlyList<LogEnd>? Logs { get; init; }
+
+    /// <summary>In a follower's cut: one of the members is purging its files.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsPurging { get; init; }
 }

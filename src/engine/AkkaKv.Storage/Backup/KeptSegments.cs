@@ -4,8 +4,8 @@ namespace AkkaKv.Storage.Backup;
 
 /// <summary>The segments that the followers of a store have yet to copy. Safe to use from any thread. See ADR 164.</summary>
 /// <remarks>
-/// Only the ordinary compaction avoids them. A purge, a key rotation, a repair or a restart may replace one, and its follower then
-/// makes a new base.
+/// The ordinary compaction avoids them, and a purge waits briefly. After that, or by a key rotation, a repair or a restart, one may be
+/// replaced. Its follower then makes a new base.
 /// </remarks>
 public sealed class KeptSegments
 {

@@ -43,6 +43,7 @@ internal sealed class BackupRelay(MemberCalls members, GatewayOptions gateway, F
             : new BackupReceipt([.. all.SelectMany(static one => one.Value.Checkpoints)], all is [var only] ? only.Value.Bytes : null)
             {
                 Logs = all is [{ Value.Logs: not null }, ..] ? [.. all.SelectMany(static one => one.Value.Logs ?? [])] : null,
+                IsPurging = Array.Exists(all, static one => one.Value.IsPurging),
             };
 
     private async Task<KvResult<BackupReceipt>> CutAsync(BackupOrder order)

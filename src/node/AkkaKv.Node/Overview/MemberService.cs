@@ -56,7 +56,9 @@ internal sealed class MemberService(NodeService node, NodePlan plan, INodeStore 
         _ => new(Failure: "Its release does not have this action. Upgrade it."),
     };
 
-    private static MemberResponse ResponseOf(KvResult<BackupReceipt> result) => new(Backup: result.ValueOrDefault, Error: result.Error);
+    private MemberResponse ResponseOf(KvResult<BackupReceipt> result) => result.ValueOrDefault is { Logs: not null } cut
+        ? new(Backup: cut with { IsPurging = Purges.StatusOf(id: null).State == PurgeState.Running })
+        : new(Backup: result.ValueOrDefault, Error: result.Error);
 
     private async Task<NodeReport?> ReportAsync()
     {

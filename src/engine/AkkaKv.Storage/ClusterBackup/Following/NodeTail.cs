@@ -47,7 +47,9 @@ internal sealed class NodeTail(LogEnd inBase, TailWriter writer, long bytesCopie
 
         // The relay is too slow for a busy node, so only a URL that has never worked is given up for good.
         _isRelayed &= !_hasUrlWorked;
-        _isPurged = log.PurgeStamp != inBase.PurgeStamp;
+
+        // A base holds the files of all members, so it would make the purge of a slower one fail.
+        _isPurged = log.PurgeStamp != inBase.PurgeStamp && !cut.IsPurging;
         try
         {
             IsLost = log.Lineage != inBase.Lineage || !await writer.TryAppendAsync(new LogPosition(log.Segment, log.Offset), ReadAsync);
