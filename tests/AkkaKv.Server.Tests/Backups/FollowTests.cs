@@ -157,6 +157,22 @@ public sealed class FollowTests : IDisposable
 
     [Fact]
     [Trait(Tier.Name, Tier.Full)]
+    public async Task Old_bases_are_deleted_also_while_no_instant_is_possible_and_the_last_one_stays()
+    {
+        await using LocalCluster cluster = await LocalCluster.StartAsync(nodes: 3);
+        await cluster.RunAsync("bucket", "set", "quick", "--w", "1");
+        await using var follower = new RunningFollower(cluster, Backups, "100ms", "--keep-for", "1s");
+        await follower.NextInstantAsync();
+        await Wait.UntilAsync("there are two bases", async () => (await RunningFollower.PeriodsAsync(Backups)).Length > 1);
+
+        await cluster.StopLastAsync();
+
+        await Wait.UntilAsync("one base is left", () => Directory.GetDirectories(Backups).Length == 1);
+        await cluster.RunAsync("backup", "verify", Backups);
+    }
+
+    [Fact]
+    [Trait(Tier.Name, Tier.Full)]
     public async Task After_a_purge_one_new_base_follows_without_a_lost_log_and_lacks_the_deleted_value()
     {
         await using LocalCluster cluster = await LocalCluster.StartAsync(nodes: 3);

@@ -87,22 +87,25 @@ internal sealed class FollowRun : IDisposable
     {
         if (_next is { IsCompleted: true })
             await TakeNextAsync();
-        if (await ReadMembersAsync(stop) is not var (members, leftOutMax))
+        if (await ReadMembersAsync(stop) is not var (members, probe))
             return;
+
+        // Before the instant, which a full disk would prevent.
+        DeleteOld(members.Status.ClusterId, DateTimeOffset.FromUnixTimeMilliseconds(probe.NowMillis));
         bool isSameCluster = _present?.Backup.Manifest.ClusterId == members.Status.ClusterId;
         if (isSameCluster && _cuts.IsDue())
-            await AddInstantAsync(_present!, members, leftOutMax, stop);
+            await AddInstantAsync(_present!, members, probe.LeftOutMax, stop);
         string? reason = isSameCluster ? BaseReasonOf(_present!, members) : "the directory has none of this cluster";
         if (_next is not null || reason is null)
             return;
-        if (BackupRun.GapOf(members.Unreachable, unfilled: [], leftOutMax) is { } gap)
+        if (BackupRun.GapOf(members.Unreachable, unfilled: [], probe.LeftOutMax) is { } gap)
             Report($"warning: no instant is possible now. {gap}");
         else if (_bases.IsDue())
             await BeginBaseAsync(members, reason, isSameCluster ? _present!.Segments() : [], stop);
     }
 
     /// <returns>Null when no cut is possible now.</returns>
-    private async Task<(SettledCluster Members, int LeftOutMax)?> ReadMembersAsync(CancellationToken stop)
+    private async Task<(SettledCluster Members, BackupReceipt Probe)?> ReadMembersAsync(CancellationToken stop)
     {
         try
         {
@@ -113,12 +116,27 @@ internal sealed class FollowRun : IDisposable
                 throw AkkaKvException.From(new KvError(KvErrorCode.NotReady, "The cluster is not founded yet. Start all its members."));
             if (members.Status.Formats?.Level is null or < (int)FormatLevel.OneProtocol)
                 throw AkkaKvException.From(NodeErrors.CannotFollowYet());
-            return (members, (await _cluster.SendAsync(new BackupOrder(BackupAction.Probe, []), stop)).Value.LeftOutMax);
+            return (members, (await _cluster.SendAsync(new BackupOrder(BackupAction.Probe, []), stop)).Value);
         }
         catch (AkkaKvException failure) when (IsTemporary(failure))
         {
             Report($"warning: no instant is possible now. {failure.Error.Detail}");
             return null;
+        }
+    }
+
+    private void DeleteOld(string clusterId, DateTimeOffset nodeTime)
+    {
+        // One clock that is ahead must not delete the backups.
+        DateTimeOffset now = new[] { nodeTime, Time.GetUtcNow() }.Min();
+        try
+        {
+            if (_options.KeepFor is { } kept && kept < now - DateTimeOffset.UnixEpoch)
+                _directory.DeleteBefore(now - kept, clusterId, folder => _progress.Announce($"deleted {folder}"));
+        }
+        catch (Exception failure) when (IsTemporary(failure))
+        {
+            _progress.Announce($"warning: an old base cannot be deleted. {failure.Message}");
         }
     }
 
@@ -137,11 +155,6 @@ internal sealed class FollowRun : IDisposable
                 await _calls.KeepAsync([.. instant.Ends.Keys], backup.Segments(), stop);
             await _calls.ConfirmAsync(BackupAction.ConfirmInstant, instant.Ends.Keys, began, stop);
             ReportAdded(backup.Backup, instant, beganAt);
-
-            // One clock that is ahead must not delete the backups.
-            DateTimeOffset now = instant.Time < beganAt ? instant.Time : beganAt;
-            if (_options.KeepFor is { } kept && kept < now - DateTimeOffset.UnixEpoch)
-                _directory.DeleteBefore(now - kept, members.Status.ClusterId, folder => _progress.Announce($"deleted {folder}"));
         }
         catch (Exception failure) when (IsTemporary(failure))
         {
@@ -182,10 +195,11 @@ internal sealed class FollowRun : IDisposable
         long began = Time.GetTimestamp();
         var run = new BackupRun(_cluster, options, _progress) { IsBase = true, Remedy = "" };
         var made = new FollowedBackup((await run.CopyAsync(_directory.Folder, stop)).Backup, _options.Interval);
-        made.Begin(run.Cut!);
-        await _calls.ConfirmAsync(BackupAction.Confirm, made.Last!.Ends.Keys, began, stop);
         try
         {
+            made.Begin(run.Cut!);
+            await _calls.ConfirmAsync(BackupAction.Confirm, made.Last!.Ends.Keys, began, stop);
+
             // Otherwise the first instant after a long copy would take long too, and leave a gap.
             for (int round = 0; round < CatchUpRoundsMax && Time.GetElapsedTime(began) > _options.Interval; round++)
             {

@@ -33,7 +33,7 @@ internal sealed class FollowedBackup
 
     public BackupFolder Backup { get; }
 
-    /// <summary>Null if a crash came between the base and its instant.</summary>
+    /// <summary>Null if a failure came between the base and its instant.</summary>
     public BackupInstant? Last => _instants.Instants is [.., var last] ? last : null;
 
     /// <summary>By node, the segment in which its copy ends. Nodes whose copies cannot be continued are left out.</summary>
