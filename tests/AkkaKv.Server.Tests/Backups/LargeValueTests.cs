@@ -154,7 +154,7 @@ public sealed class LargeValueTests(ITestOutputHelper output) : IDisposable
         (await old.Node.Buckets.ConfigureAsync(Buckets[0], lifetime with { LastWriteWins = random.Next(2) == 0, W = random.Next(2, 4) })).Error.ShouldBeNull();
         (await old.Node.Buckets.ConfigureAsync(Buckets[1], lifetime)).Error.ShouldBeNull();
 
-        await CheckCopiesAsync(old, names);
+        await CheckCopiesAsync(old, names, nodes: 3);
 
         // Half are at their limit, and the others are of any magnitude below it.
         int Size(int max) => random.Next(2) == 0 ? max : (int)Math.Pow(max, random.NextDouble());
@@ -177,14 +177,14 @@ public sealed class LargeValueTests(ITestOutputHelper output) : IDisposable
         return values;
     }
 
-    private async Task CheckCopiesAsync(LocalCluster old, string[] names)
+    private async Task CheckCopiesAsync(LocalCluster old, string[] names, int nodes = 1)
     {
         List<string> before = await ReadAsync(old, names);
         before.ShouldNotBeEmpty();
         await old.RunAsync("backup", "create", "--to", Backups);
         await old.RunAsync("export", _files.File("all"), "--key-by-key");
         await old.RunAsync("export", _files.File("instant"));
-        await using LocalCluster fresh = await StartAsync();
+        await using LocalCluster fresh = await StartAsync(nodes);
         foreach (var (cluster, command, source) in new[]
         {
             (old, "restore", "backups"), (old, "import", "all"), (fresh, "restore", "backups"), (fresh, "import", "instant"),
