@@ -46,6 +46,8 @@ await run({
     await see(/photo put large; open the key/, changes());
     await node.send('DELETE', '/kv/shop/cart');
     await see(/cart delete – /, changes());
+    await node.send('PUT', '/kv/shop/offer', 'half price');
+    await see(/offer put half price/, changes());
     await node.send('PUT', '/kv/shop/offer?ttl=1s', 'half price');
     await see(/offer delete – .* offer put half price/, changes());
     await audit('Live changes', 'dark');
