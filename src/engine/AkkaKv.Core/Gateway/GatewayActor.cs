@@ -122,7 +122,9 @@ public sealed class GatewayActor : Actor
         var all = new Quorum(Ring.ReplicaCount, Ring.ReplicaCount, Ring.ReplicaCount, Strict: true, request.Timeout ?? Options.Timeout);
         StoreKey key = strong.Hashed ?? StoreKey.Holding(request.Bucket, request.Steps[0].Key.Span);
         RequestPlan plan = _planner.PlanOf(context, key, all, strong.ReplyTo, strong.Ticket);
-        Adoption.Begin(context, new StrongCoordinator(plan, request, _planner.IsClockAhead(context, out _), Options.Lateness.Initial)
+        bool isOutvoted = strong.IsForHistory && context.WallNow - context.ClusterNow > Options.ClockAheadMax;
+        bool isClockAhead = _planner.IsClockAhead(context, out _) && !isOutvoted;
+        Adoption.Begin(context, new StrongCoordinator(plan, request, isClockAhead, Options.Lateness.Initial)
         {
             UsesPrimary = Options.Votes, Operation = strong.Operation,
             IsPassedOn = strong.IsPassedOn,
