@@ -33,6 +33,9 @@ internal sealed class CommitQueue(long bytesMax)
     /// <summary>A write was refused before it was staged.</summary>
     public bool HasRefused { get; set; }
 
+    /// <summary>The <see cref="BatchScheduling"/> of the thread that has enqueued the last batch.</summary>
+    public bool IsSenderBatching { get; private set; }
+
     public bool HasBatches
     {
         get
@@ -70,6 +73,7 @@ internal sealed class CommitQueue(long bytesMax)
                 AddLarge(batch);
             else
                 _waiting.Add(batch);
+            IsSenderBatching = BatchScheduling.IsOn;
             Monitor.Pulse(_gate);
         }
     }

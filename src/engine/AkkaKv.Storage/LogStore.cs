@@ -259,6 +259,7 @@ public sealed class LogStore : INodeStore
     {
         while (_queue.Wait(_committer.IdleDelay))
         {
+            BatchScheduling.IsOn = _queue.IsSenderBatching;
             if (WriteWaiting())
                 FinishCommit();
             else

@@ -277,6 +277,7 @@ internal sealed class EventLoop : IActorHost
         long handledBefore = Counters.Handled;
         int inputs = RunInbox();
         _pace.OnTurn(inputs);
+        BatchScheduling.IsOn = _pace.MayYield(_actors.NowTicks);
         RunTimers();
         RunLocal();
         for (int times = 0; times < GatheringsMax && _pace.IsBusy && IsShort() && FindsInput(); times++)
