@@ -38,6 +38,34 @@ public sealed class ListingTests
     }
 
     [Fact]
+    public void Owners_that_agree_confirm_the_keys_of_the_coordinators_own_replica_and_the_others_list_theirs()
+    {
+        Shown(Ask("b", new(IndexView.ByHash, 9))).Split(' ').ShouldBe(["b/a", "b/b", "b/c"], ignoreOrder: true);
+        KeysSent().ShouldBe([3, 0, 0]);
+
+        _world.Loses = (_, to, message) => to.Node == _world.Nodes[2] && message is ReplicaMergeRequest;
+        Delete("b/a");
+        Put("b/c");
+        _world.Trace.Clear();
+
+        Shown(Ask("b", new(IndexView.ByHash, 9))).Split(' ').ShouldBe(["b/a?", "b/b", "b/c?"], ignoreOrder: true);
+        KeysSent().ShouldBe([2, 0, 3], ignoreOrder: true);
+
+        int[] KeysSent() => [.. _world.Trace.Select(one => one.Message).OfType<ReplicaScanResponse>().Select(done => done.Part!.Keys.Count)];
+    }
+
+    [Fact]
+    public void A_listing_does_without_the_coordinators_own_replica_if_that_is_silent()
+    {
+        _world.Loses = (_, to, message) => to.Node == _world.Nodes[0] && message is ReplicaScanRequest;
+
+        Address caller = _world.Ask(_world.Nodes[0], replyTo => new GatewayScanRequest("b", 0, replyTo) { Query = new(IndexView.ByHash, 9) });
+        _world.Advance(TimeSpan.FromMinutes(1));
+
+        Shown(_world.Reply<ListingResponse>(caller)!.Result.Value).Split(' ').ShouldBe(["b/a", "b/b", "b/c"], ignoreOrder: true);
+    }
+
+    [Fact]
     public void With_an_owner_of_an_earlier_release_keys_are_listed_by_hash_and_read()
     {
         _world.Stores[_world.Nodes[2]].KeysPerScan = 100;

@@ -156,6 +156,7 @@ internal sealed class TestStore(TestWorld world, NodeId node, ulong actorId) : I
         List<IndexedKey> keys = found.ConvertAll(one => new IndexedKey(one.Key, one.State.Presence, one.State.Version, one.Length, one.State.ExpiresAtMillis != 0));
         return query.View switch
         {
+            IndexView.ByHash when query.Known is { } known && KnownKeys.Of(new(keys, HasMore: false), known.LastHash) == known => new([], HasMore: false) { IsKnown = true },
             IndexView.ByHash => new(keys, HasMore: false),
             IndexView.ByName => new([.. (query.Descending ? Enumerable.Reverse(keys) : keys).Take(query.Limit)], keys.Count > query.Limit),
             _ => new(keys.FindAll(one => one.Presence == Presence.Unsure), HasMore: false)

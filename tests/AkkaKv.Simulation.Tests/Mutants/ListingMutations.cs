@@ -10,6 +10,22 @@ internal sealed class HidesTheEndOfItsListing : Mutation
         message is ReplicaScanResponse { Part: { } part } done ? done with { Part = part with { HasMore = false } } : message;
 }
 
+/// <summary>An owner confirms the keys of another owner without comparing them.</summary>
+internal sealed class ConfirmsEveryListing : Mutation
+{
+    private readonly HashSet<Address> _asking = [];
+
+    public override Message? In(IActorContext context, Message message)
+    {
+        if (message is ReplicaScanRequest { Query.Known: not null } scan)
+            _asking.Add(scan.ReplyTo);
+        return message;
+    }
+
+    public override Message? Out(IActorContext context, Address to, Message message) =>
+        message is ReplicaScanResponse { Part: not null } done && _asking.Remove(to) ? done with { Part = new([], HasMore: false) { IsKnown = true } } : message;
+}
+
 /// <summary>After a start, every key in the index counts as one with a value.</summary>
 internal sealed class TakesUnexaminedKeysForLive : Mutation
 {

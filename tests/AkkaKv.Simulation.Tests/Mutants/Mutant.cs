@@ -90,6 +90,7 @@ public sealed record Mutant(string Name, string Promise, WorldSeams Seams)
         new("never scrubs", HealedCluster.DamageIsRemoved, new WorldSeams { Store = options => options with { ScrubDelay = TimeSpan.MaxValue } }),
         OfActor("leaves a key out of a scan", ScanInspection.Promise, ActorRole.Replica, () => new ListsOneKeyLess()),
         OfListing("hides the end of a listing", () => new HidesTheEndOfItsListing()),
+        OfListing("confirms every listing", () => new ConfirmsEveryListing()),
         OfListing("lists unexamined keys as live", () => new TakesUnexaminedKeysForLive()),
         OfListing("lists expired keys", () => new ListsExpiredKeys()),
         new("empties a replaced file that a backup still reads", BackupDrill.Promise, new WorldSeams { Disk = disk => new EmptiesDeletedFiles(disk) }),

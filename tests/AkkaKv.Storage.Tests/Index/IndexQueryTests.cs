@@ -104,6 +104,11 @@ public class IndexQueryTests
             pages.Add(Ask(bucket, pages[^1].LastHash + 1, query));
         pages.SelectMany(page => page.Keys).Select(one => one.Key).OrderBy(key => key.Hash).ShouldBe(expected.OrderBy(key => key.Hash));
 
+        KnownKeys known = KnownKeys.Of(pages[0], Token.LastOf(partition, Partitions).Value);
+        Ask(bucket, first, query with { Known = known }).IsKnown.ShouldBeTrue();
+        foreach (IndexPart other in pages[0].Keys is [var one, ..] ? [new([.. pages[0].Keys.Skip(1)], false), new([one with { Version = ~one.Version }, .. pages[0].Keys.Skip(1)], false)] : Array.Empty<IndexPart>())
+            Ask(bucket, first, query with { Known = KnownKeys.Of(other, known.LastHash) }).Keys.ShouldBe(pages[0].Keys);
+
         IndexState StateOf(StoreKey key) => _twin[key].State.At(query.NowMillis);
 
         KeySum Add(KeySum sum, StoreKey key) => sum.Plus(KeySum.Of((uint)(key.Hash >> 32), StateOf(key), _twin[key].Bytes));

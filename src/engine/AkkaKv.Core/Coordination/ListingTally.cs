@@ -1,3 +1,4 @@
+using System.Numerics;
 using AkkaKv.Api;
 using AkkaKv.Core.Kernel;
 
@@ -101,18 +102,19 @@ internal sealed class ListingTally(IndexPart?[] parts, Func<string, int> ownersO
     }
 
     // By key, and then by rank. Owners mostly list the same keys in this order, so that taking them in turn needs no sort.
-    private List<(IndexedKey Key, int Rank)> ClaimsOf(Func<StoreKey, bool> isCovered, Comparison<StoreKey> order)
+    private List<Claim> ClaimsOf(Func<StoreKey, bool> isCovered, Comparison<StoreKey> order)
     {
+        List<(IReadOnlyList<IndexedKey> Keys, uint Ranks)> answers = DistinctAnswers();
         int longest = parts.Max(static part => part?.Keys.Count) ?? 0;
-        (List<(IndexedKey Key, int Rank)> claims, bool isSorted) = (new(longest * parts.Length), true);
+        (List<Claim> claims, bool isSorted) = (new(longest * answers.Count), true);
         for (int at = 0; at < longest; at++)
         {
-            for (int rank = 0; rank < parts.Length; rank++)
+            foreach ((IReadOnlyList<IndexedKey> keys, uint ranks) in answers)
             {
-                if (parts[rank] is not { Keys: var keys } || at >= keys.Count || !isCovered(keys[at].Key))
+                if (at >= keys.Count || new Claim(keys[at], ranks) is var claim && !isCovered(claim.Key.Key))
                     continue;
-                isSorted = isSorted && (claims.Count == 0 || Order(claims[^1], (keys[at], rank)) < 0);
-                claims.Add((keys[at], rank));
+                isSorted = isSorted && (claims.Count == 0 || Order(claims[^1], claim) < 0);
+                claims.Add(claim);
             }
         }
 
@@ -120,26 +122,43 @@ internal sealed class ListingTally(IndexPart?[] parts, Func<string, int> ownersO
             claims.Sort(Order);
         return claims;
 
-        int Order((IndexedKey Key, int Rank) left, (IndexedKey Key, int Rank) right) =>
-            order(left.Key.Key, right.Key.Key) is not 0 and var sign ? sign : left.Rank - right.Rank;
+        int Order(Claim left, Claim right) => order(left.Key.Key, right.Key.Key) is not 0 and var sign ? sign
+            : BitOperations.TrailingZeroCount(left.Ranks) - BitOperations.TrailingZeroCount(right.Ranks);
+    }
+
+    // Owners that have confirmed an answer share it.
+    private List<(IReadOnlyList<IndexedKey> Keys, uint Ranks)> DistinctAnswers()
+    {
+        List<(IReadOnlyList<IndexedKey> Keys, uint Ranks)> answers = [];
+        for (int rank = 0; rank < parts.Length; rank++)
+        {
+            if (parts[rank] is not { Keys: var keys })
+                continue;
+            if (answers.FindIndex(one => ReferenceEquals(one.Keys, keys)) is >= 0 and var same)
+                answers[same] = (keys, answers[same].Ranks | (1u << rank));
+            else
+                answers.Add((keys, 1u << rank));
+        }
+
+        return answers;
     }
 
     private List<IndexedKey> Compare(Func<StoreKey, bool> isCovered, Comparison<StoreKey> order)
     {
-        List<(IndexedKey Key, int Rank)> claims = ClaimsOf(isCovered, order);
-        (List<IndexedKey> keys, string bucket, int owners, int needed) = ([], "", 0, 0);
+        List<Claim> claims = ClaimsOf(isCovered, order);
+        (List<IndexedKey> keys, string bucket, uint owners, int needed) = (new(claims.Count), "", 0, 0);
         for (int at = 0; at < claims.Count;)
         {
             (IndexedKey first, int same) = (claims[at].Key, 0);
             if (!first.Key.IsIn(bucket))
             {
                 bucket = first.Key.StoredBucket;
-                (owners, needed) = (ownersOf(bucket), NeededFor(bucket));
+                (owners, needed) = ((uint)((1L << Math.Min(ownersOf(bucket), parts.Length)) - 1), NeededFor(bucket));
             }
 
-            for (; at < claims.Count && claims[at] is var (other, rank) && other.Key.Equals(first.Key); at++)
+            for (; at < claims.Count && claims[at] is var (other, ranks) && other.Key.Equals(first.Key); at++)
             {
-                same += rank < owners && (other.Presence, other.Version) == (first.Presence, first.Version) ? 1 : 0;
+                same += (other.Presence, other.Version) == (first.Presence, first.Version) ? BitOperations.PopCount(ranks & owners) : 0;
                 first = first.Bytes == 0 ? first with { Bytes = other.Bytes, Expires = other.Expires } : first;
             }
 
@@ -149,4 +168,7 @@ internal sealed class ListingTally(IndexPart?[] parts, Func<string, int> ownersO
 
         return keys;
     }
+
+    /// <param name="Ranks">One bit for each owner that lists the key in this state.</param>
+    private readonly record struct Claim(IndexedKey Key, uint Ranks);
 }

@@ -32,11 +32,15 @@ public sealed record ScanResponse(KvResult<KeyPage> Result) : Message;
 /// <summary>One page of a scan or a listing: asks the owners of the cursor's partition, and replies with their union.</summary>
 /// <remarks>
 /// The coordinator waits for all reachable owners and not only for R: a sloppy write may be on one owner only until its hints arrive.
+/// For a listing by hash, an owner asks its own replica first. The others then only confirm that answer, unless they have another.
 /// </remarks>
 public sealed class ScanCoordinator : Actor
 {
     // Lets other requests run between the slices in which an owner examines its keys.
     private static readonly TimeSpan ExaminationPause = TimeSpan.FromMilliseconds(1);
+
+    // After this time the other owners are asked without the answer of the own replica.
+    private static readonly TimeSpan OwnPatience = TimeSpan.FromMilliseconds(50);
 
     private readonly ScanPlan _plan;
     private readonly int _partition;
@@ -47,6 +51,10 @@ public sealed class ScanCoordinator : Actor
     private Witnesses _witnesses;
     private uint _reachable;
     private uint _awaited;
+    private uint _unasked;
+
+    // The answer for which the query's digest stands.
+    private IndexPart? _known;
     private bool _hasPlainScan;
     private NodeId? _newerRingAt;
     private TimerId _timeout;
@@ -76,17 +84,22 @@ public sealed class ScanCoordinator : Actor
         }
 
         for (int rank = 0; rank < _owners.Length; rank++)
-        {
-            if (!_plan.Reachable.Contains(_owners[rank]))
-                continue;
-            _awaited = _reachable |= 1u << rank;
-            Ask(context, rank);
-        }
-
+            _reachable |= _plan.Reachable.Contains(_owners[rank]) ? 1u << rank : 0;
+        _unasked = _awaited = _reachable;
+        uint own = Array.IndexOf(_owners, context.Self.Node) is >= 0 and var place ? _reachable & (1u << place) : 0;
         if (_awaited == 0)
+        {
             End(context);
+        }
+        else if (_query is { View: IndexView.ByHash, WithDeleted: false } && own != 0 && own != _reachable)
+        {
+            Ask(context, BitOperations.TrailingZeroCount(own));
+            _timeout = context.StartTimer(OwnPatience, new ScanTimeout());
+        }
         else
-            _timeout = context.StartTimer(_plan.Quorums[0].Timeout, new ScanTimeout());
+        {
+            AskUnasked(context);
+        }
     }
 
     public override void Receive(IActorContext context, Message message)
@@ -96,26 +109,37 @@ public sealed class ScanCoordinator : Actor
             case ReplicaScanResponse done when done.Ticket < (ulong)_owners.Length: OnListed(context, (int)done.Ticket, done); break;
             case QueryDue due: Ask(context, due.Rank); break;
             case RingChanged changed when changed.Ring.Epoch == _plan.Ring.Epoch: Repeat(context, changed.Ring); break;
+            case ScanTimeout when _unasked != 0: AskUnasked(context); break;
             case ScanTimeout or RingChanged: End(context); break;
             default: break; // Reply to a different request; ignore.
         }
     }
 
-    private void Ask(IActorContext context, int rank) => context.Send(
-        new Address(_owners[rank], ActorRole.Replica, (ulong)_partition),
-        new ReplicaScanRequest(_plan.Ring.Buckets.StoredNameOf(_plan.Bucket), _plan.Cursor, (ulong)rank, context.Self, _plan.Ring.Epoch)
-        {
-            Query = _query,
-        });
+    private void Ask(IActorContext context, int rank)
+    {
+        _unasked &= ~(1u << rank);
+        string bucket = _plan.Ring.Buckets.StoredNameOf(_plan.Bucket);
+        context.Send(
+            new Address(_owners[rank], ActorRole.Replica, (ulong)_partition),
+            new ReplicaScanRequest(bucket, _plan.Cursor, (ulong)rank, context.Self, _plan.Ring.Epoch) { Query = _query });
+    }
+
+    // The owners have their whole time from here on.
+    private void AskUnasked(IActorContext context)
+    {
+        while (_unasked != 0)
+            Ask(context, BitOperations.TrailingZeroCount(_unasked));
+        context.CancelTimer(_timeout);
+        _timeout = context.StartTimer(_plan.Quorums[0].Timeout, new ScanTimeout());
+    }
 
     private void OnListed(IActorContext context, int rank, ReplicaScanResponse done)
     {
-        if ((_awaited & (1u << rank)) == 0)
+        if ((_awaited & ~_unasked & (1u << rank)) == 0)
             return;
         if (done.Part is { IsUnexamined: true })
         {
-            context.CancelTimer(_timeout);
-            _timeout = context.StartTimer(_plan.Quorums[0].Timeout, new ScanTimeout());
+            AskUnasked(context);
             context.StartTimer(ExaminationPause, new QueryDue(rank));
             return;
         }
@@ -123,17 +147,27 @@ public sealed class ScanCoordinator : Actor
         _awaited &= ~(1u << rank);
         if (done.Outcome == ReplicaOutcome.Done && Advances(done))
         {
-            _parts[rank] = done.Part ?? PartOf(done);
+            _parts[rank] = done.Part is { IsKnown: true } ? _known : done.Part ?? PartOf(done);
             _hasPlainScan |= done.Part is null;
             _witnesses = _witnesses.WithAnswer(rank).WithClaim(rank, done.Completeness);
         }
 
         if (done.Outcome == ReplicaOutcome.OlderRing)
             _newerRingAt = _owners[rank];
-        if (_awaited == 0 && _newerRingAt is { } node)
+        if (_unasked != 0)
+            AskToConfirm(context, _hasPlainScan ? null : _parts[rank]);
+        else if (_awaited == 0 && _newerRingAt is { } node)
             context.Send(_plan.Gateway, new RingNewer(_plan.Ring.Revision, node, context.Self));
         else if (_awaited == 0)
             End(context);
+    }
+
+    /// <param name="own">Null when the own replica has no answer from its index.</param>
+    private void AskToConfirm(IActorContext context, IndexPart? own)
+    {
+        if ((_known = own) is not null)
+            _query = _query! with { Known = KnownKeys.Of(_known, _lastHash) };
+        AskUnasked(context);
     }
 
     // The bucket was emptied, and the owners are the same.
@@ -147,6 +181,7 @@ public sealed class ScanCoordinator : Actor
     private bool Advances(ReplicaScanResponse done) => (done.Part, _query?.View) switch
     {
         (null, _) => done.LastHash >= _plan.Cursor,
+        ({ IsKnown: true }, _) => _known is not null,
         ({ HasMore: false }, _) or (_, IndexView.Sums) => true,
         (var part, IndexView.ByName) => part.Keys is [.., var last] && _query!.Includes(last.Key.Name.Span),
         (var part, _) => part.LastHash >= _plan.Cursor,

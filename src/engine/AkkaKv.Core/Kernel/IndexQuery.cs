@@ -46,6 +46,9 @@ public sealed record IndexQuery(IndexView View, int Limit)
     /// <summary>By name: the answer may leave out the registers that are <see cref="IndexState.IsGrouped"/>.</summary>
     public bool WithoutGrouped { get; init; }
 
+    /// <summary>By hash: another owner's answer. An index that has the same keys may confirm it instead of listing them.</summary>
+    public KnownKeys? Known { get; init; }
+
     /// <summary>Compares two names, or two keys of one bucket, in the order of the answer.</summary>
     public int Compare(ReadOnlySpan<byte> left, ReadOnlySpan<byte> right) =>
         Descending ? right.SequenceCompareTo(left) : left.SequenceCompareTo(right);
@@ -56,6 +59,21 @@ public sealed record IndexQuery(IndexView View, int Limit)
 
     public bool Includes(ReadOnlySpan<byte> name) =>
         name.SequenceCompareTo(From.Span) >= 0 && (Before.IsEmpty || name.SequenceCompareTo(Before.Span) < 0);
+}
+
+/// <summary>Stands for the keys of an answer by hash, with their versions.</summary>
+/// <param name="LastHash">The last hash that the answer covers.</param>
+/// <param name="Digest">The <see cref="KeySum.Digest"/> of its keys.</param>
+public sealed record KnownKeys(ulong LastHash, ulong Digest)
+{
+    /// <param name="lastOfPartition">The last hash of the answer's partition.</param>
+    public static KnownKeys Of(IndexPart answer, ulong lastOfPartition)
+    {
+        KeySum sum = default;
+        foreach (IndexedKey one in answer.Keys)
+            sum = sum.Plus(KeySum.Of((uint)(one.Key.Hash >> 32), new IndexState(one.Presence, one.Version, 0), one.Bytes));
+        return new KnownKeys(answer.HasMore ? answer.LastHash : lastOfPartition, sum.Digest);
+    }
 }
 
 /// <summary>A key as the index knows it at the time of a query.</summary>
@@ -114,6 +132,9 @@ public sealed record IndexPart(IReadOnlyList<IndexedKey> Keys, bool HasMore)
 
     /// <summary>It is no answer yet: its keys must be examined, and the query repeated.</summary>
     public bool IsUnexamined { get; init; }
+
+    /// <summary>It has no keys, because they are those of <see cref="IndexQuery.Known"/>.</summary>
+    public bool IsKnown { get; init; }
 }
 
 /// <summary>Describes an object that was <see cref="Presence.Unexamined"/>. The store ignores it if a write has come first.</summary>

@@ -16,6 +16,8 @@ internal sealed class IndexSearch(KeyIndex index, IndexEntries entries, KeyOrder
     private const int UnexaminedKeysMax = 64;
     private const int UnexaminedBytesMax = 128 << 10;
 
+    private static readonly IndexPart Confirmation = new([], HasMore: false) { IsKnown = true };
+
     private readonly List<OrderLeaf> _leaves = order.LeavesOf(firstHash);
     private readonly List<int> _found = [];
     private readonly List<int> _unexamined = [];
@@ -34,7 +36,8 @@ internal sealed class IndexSearch(KeyIndex index, IndexEntries entries, KeyOrder
             IndexView.ByName => ByName(from, before),
             _ => Sums(from, before),
         };
-        return _unexamined.Count == 0 ? part with { Keys = _found.ConvertAll(Describe) }
+        return part.IsKnown ? part
+            : _unexamined.Count == 0 ? part with { Keys = _found.ConvertAll(Describe) }
             : new IndexPart(_unexamined.ConvertAll(Describe), HasMore: true) { IsUnexamined = true };
     }
 
@@ -58,34 +61,69 @@ internal sealed class IndexSearch(KeyIndex index, IndexEntries entries, KeyOrder
 
     private IndexPart ByHash(byte[] from, byte[] before)
     {
-        (uint first, uint end) = ((uint)(firstHash >> 32), (uint)(order.LastHashOf(firstHash) >> 32));
-        bool isSparse = Runs(from, before).Sum(run => Math.Min(run.End - run.Start, ListedIn(run.Leaf))) <= SortedKeysMax;
-        List<int> numbers = isSparse ? [.. Listed(from, before).Where(number => entries[number].HashTop >= first)] : [];
-        uint last = isSparse ? end : Filter(first, end, from, before, numbers);
-        CollectionsMarshal.AsSpan(numbers.ConvertAll(number => entries[number].HashTop)).Sort(CollectionsMarshal.AsSpan(numbers));
+        uint end = (uint)(order.LastHashOf(firstHash) >> 32);
+        if (query.Known is { } known && (uint)(known.LastHash >> 32) <= end && Confirms(known, from, before))
+            return Confirmation;
+        List<HashedNumber> all = [];
+        uint last = Collect(end, query.Limit, from, before, all);
+        Span<HashedNumber> sorted = CollectionsMarshal.AsSpan(all);
+        MemoryMarshal.Cast<HashedNumber, ulong>(sorted).Sort();
         int fitting = 0;
-        for (int weight = 0; fitting < numbers.Count && weight < query.Limit; fitting++)
-            weight += WeightOf(numbers[fitting]);
-        if (fitting < numbers.Count)
-            last = entries[numbers[fitting - 1]].HashTop;
-        foreach (int number in numbers.TakeWhile(number => entries[number].HashTop <= last))
-            Take(number);
+        for (int weight = 0; fitting < sorted.Length && weight < query.Limit; fitting++)
+            weight += WeightOf(sorted[fitting].Number);
+        if (fitting < sorted.Length)
+            last = sorted[fitting - 1].HashTop;
+        _found.Capacity = fitting;
+        for (int at = 0; at < sorted.Length && sorted[at].HashTop <= last; at++)
+            Take(sorted[at].Number);
         return new IndexPart([], HasMore: last < end) { LastHash = ((ulong)last << 32) | uint.MaxValue };
     }
 
-    /// <returns>The upper bits of the last hash that it has covered.</returns>
-    private uint Filter(uint first, uint end, byte[] from, byte[] before, List<int> numbers)
+    // An unexamined key changes the digest, so the answer in full then has it examined.
+    private bool Confirms(KnownKeys known, byte[] from, byte[] before)
     {
-        long next = first;
-        for (int examined = 0; next <= end && numbers.Count < query.Limit && examined < FilteredKeysMax;)
+        (uint end, List<HashedNumber> all, KeySum sum) = ((uint)(known.LastHash >> 32), [], default);
+        if (Collect(end, int.MaxValue, from, before, all) != end)
+            return false;
+        foreach (HashedNumber one in all)
+            sum = sum.Plus(entries.SumOf(one.Number, StateOf(one.Number)));
+        return sum.Digest == known.Digest;
+    }
+
+    /// <summary>Adds the listed keys of the range from the first hash on, in no order. It may stop when it has so many.</summary>
+    /// <returns>The upper bits of the last hash that it has covered.</returns>
+    private uint Collect(uint end, int wanted, byte[] from, byte[] before, List<HashedNumber> all)
+    {
+        (LeafRun[] runs, int listed) = ([.. Runs(from, before)], 0);
+        foreach (LeafRun run in runs)
+            listed += Math.Min(run.End - run.Start, ListedIn(run.Leaf));
+        if (listed > SortedKeysMax)
+            return Filter(end, wanted, from, before, all);
+        all.Capacity = listed;
+        foreach ((OrderLeaf leaf, int start, int stop) in runs)
+        {
+            foreach (int number in ListedIn(leaf) > 0 ? leaf.Numbers[start..stop] : [])
+            {
+                if (IsListedUpTo(end, number))
+                    all.Add(new HashedNumber(entries[number].HashTop, number));
+            }
+        }
+
+        return end;
+    }
+
+    private uint Filter(uint end, int wanted, byte[] from, byte[] before, List<HashedNumber> all)
+    {
+        long next = (uint)(firstHash >> 32);
+        for (int examined = 0; next <= end && all.Count < wanted && examined < FilteredKeysMax;)
         {
             KeyBucket bucket = index.BucketOf((uint)next);
             for (int slot = 0; slot < bucket.SlotCount; slot++)
             {
                 int number = bucket.NumberAt(slot);
-                if (number >= 0 && entries[number].HashTop >= first && entries[number].HashTop <= end && IsListed(number)
+                if (number >= 0 && IsListedUpTo(end, number)
                     && entries.KeyOf(number) is var key && key.SequenceCompareTo(from) >= 0 && key.SequenceCompareTo(before) < 0)
-                    numbers.Add(number);
+                    all.Add(new HashedNumber(entries[number].HashTop, number));
             }
 
             (next, examined) = (KeyIndex.EndOf(bucket, next), examined + 1 + bucket.Count);
@@ -93,6 +131,9 @@ internal sealed class IndexSearch(KeyIndex index, IndexEntries entries, KeyOrder
 
         return (uint)Math.Min(next - 1, end);
     }
+
+    private bool IsListedUpTo(uint end, int number) =>
+        entries[number].HashTop >= (uint)(firstHash >> 32) && entries[number].HashTop <= end && IsListed(number);
 
     private IndexPart Sums(byte[] from, byte[] before)
     {
@@ -193,4 +234,14 @@ internal sealed class IndexSearch(KeyIndex index, IndexEntries entries, KeyOrder
     }
 
     private readonly record struct LeafRun(OrderLeaf Leaf, int Start, int End);
+
+    /// <summary>An entry with its hash in the upper half of one integer, so that a sort needs no comparer.</summary>
+    private readonly struct HashedNumber(uint hashTop, int number)
+    {
+        private readonly ulong _both = ((ulong)hashTop << 32) | (uint)number;
+
+        public uint HashTop => (uint)(_both >> 32);
+
+        public int Number => (int)(uint)_both;
+    }
 }

@@ -50,8 +50,8 @@ internal static class MessageTable
         Of<PutResponse>(ActorRole.Request).SizedBy(done => done.Result.ValueOrDefault?.Results.Length ?? 0),
         Of<GatewayOfferRequest>(ActorRole.Gateway).AnsweredBy<GatewayOfferResponse>(),
         Of<GatewayOfferResponse>(ActorRole.Request),
-        Of<ReplicaScanRequest>(ActorRole.Replica).AnsweredBy<ReplicaScanResponse>().On(MessageClass.Bulk),
-        Of<ReplicaScanResponse>(ActorRole.Request).On(MessageClass.Bulk),
+        Of<ReplicaScanRequest>(ActorRole.Replica).AnsweredBy<ReplicaScanResponse>().On(ScanMessages.ClassOf),
+        Of<ReplicaScanResponse>(ActorRole.Request).On(ScanMessages.ClassOf),
 
         // The turns of unordered commands.
         Of<TurnRequest>(ActorRole.Gateway).AnsweredBy<TurnResponse>().Packed(TurnMessages.Pack, TurnMessages.UnpackRequest),

@@ -4,9 +4,13 @@ using AkkaKv.Core.Replica;
 
 namespace AkkaKv.Wire.Codec;
 
-/// <summary>The bounds of a scan, and of the queries of an index.</summary>
+/// <summary>The connections and the bounds of a scan, and of the queries of an index.</summary>
 internal static class ScanMessages
 {
+    public static MessageClass ClassOf(ReplicaScanRequest scan) => scan.Query?.Known is null ? MessageClass.Bulk : MessageClass.Data;
+
+    public static MessageClass ClassOf(ReplicaScanResponse done) => done.Part is { IsKnown: true } ? MessageClass.Data : MessageClass.Bulk;
+
     [Checks]
     public static void Check(ReplicaScanRequest scan) =>
         Fields.TextOf(scan.Bucket, StoreKey.BytesMax - 1 - EntryKey.StoredNameBytesMax, "a bucket and its generation fit a key");

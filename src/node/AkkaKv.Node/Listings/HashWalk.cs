@@ -60,11 +60,18 @@ internal sealed class HashWalk(IndexCalls calls, string? bucket, ulong first, Ac
     {
         // A cursor is a hash, so keys with the same hash are visited together.
         List<LiveKey> sameHash = [];
-        await foreach ((int at, LiveKey[] live, bool isLate) in _resolver.ResolveAsync(listing.Keys))
+        IReadOnlyList<IndexedKey> keys = listing.Keys;
+        await using var unsure = _resolver.ResolveAsync([.. keys.Where(static key => !key.HasValue)]).GetAsyncEnumerator();
+        for (int at = 0; at < keys.Count; at++)
         {
-            sameHash.AddRange(live);
-            ulong? next = at + 1 < listing.Keys.Count ? listing.Keys[at + 1].Key.Hash : listing.NextHash;
-            if (next == listing.Keys[at].Key.Hash)
+            IndexedKey key = keys[at];
+            bool isRead = !key.HasValue && await unsure.MoveNextAsync();
+            if (isRead)
+                sameHash.AddRange(unsure.Current.Live);
+            else if (_resolver.LiveOf(key) is { } sure)
+                sameHash.Add(sure);
+            ulong? next = at + 1 < keys.Count ? keys[at + 1].Key.Hash : listing.NextHash;
+            if (next == key.Key.Hash)
                 continue;
             foreach (LiveKey one in sameHash)
             {
@@ -74,7 +81,7 @@ internal sealed class HashWalk(IndexCalls calls, string? bucket, ulong first, Ac
 
             Cursor = next;
             sameHash.Clear();
-            if (_visited >= KeysMax || (IsTimed && isLate))
+            if (_visited >= KeysMax || (IsTimed && isRead && unsure.Current.IsLate))
                 return false;
         }
 

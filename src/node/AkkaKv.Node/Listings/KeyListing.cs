@@ -6,7 +6,7 @@ namespace AkkaKv.Node.Listings;
 internal sealed class KeyListing(ListingSource source, KeyQuery query, CancellationToken cancellation)
 {
     private readonly IndexCalls _calls = new(source, query, cancellation);
-    private readonly List<EntryKey> _keys = [];
+    private readonly List<EntryKey> _keys = new(Math.Clamp(query.Limit, 0, KeyQuery.LimitMax));
 
     public ValueTask<KvResult<KeyList>> RunAsync() => query switch
     {

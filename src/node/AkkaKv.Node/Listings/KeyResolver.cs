@@ -5,7 +5,7 @@ using AkkaKv.Serving.Budget;
 namespace AkkaKv.Node.Listings;
 
 /// <summary>A key that has a value.</summary>
-internal sealed record LiveKey(EntryKey Key, long Bytes, bool Expires);
+internal readonly record struct LiveKey(EntryKey Key, long Bytes, bool Expires);
 
 /// <summary>Turns the keys of the indexes into those that have a value. Only the unsure ones are read, without their values.</summary>
 /// <param name="skipping">The advice for a key that cannot be read.</param>
@@ -50,10 +50,13 @@ internal sealed class KeyResolver(IndexCalls calls, Func<StoreKey, string> skipp
         }
     }
 
+    /// <summary>A key that has a value; null if it is outside the query's range.</summary>
+    public LiveKey? LiveOf(IndexedKey one) =>
+        calls.Query.Includes(one.Key.Name.Span) ? new LiveKey(KeyOf(one), one.Bytes, one.Expires) : null;
+
     private EntryKey KeyOf(IndexedKey one) => new(calls.Query.Bucket is "" ? one.Key.Bucket : calls.Query.Bucket, one.Key.Name);
 
-    private LiveKey[] LiveOf(IndexedKey one, bool exists) =>
-        exists && calls.Query.Includes(one.Key.Name.Span) ? [new(KeyOf(one), one.Bytes, one.Expires)] : [];
+    private LiveKey[] LiveOf(IndexedKey one, bool exists) => exists && LiveOf(one) is { } live ? [live] : [];
 
     private async Task<KvResult<LiveKey[]>> ReadAsync(IndexedKey one, bool isLarge)
     {
