@@ -76,9 +76,10 @@ internal interface ICommandTransaction : IDisposable
     /// <summary>Runs and commits all steps of a transaction on one key, in one round.</summary>
     ValueTask<KvResult<ReadOnlyMemory<byte>[]>> ExecuteAsync(IReadOnlyList<CommandStep> steps);
 
+    /// <param name="last">Writes, as for <see cref="TryDefer"/>. With them it may be the only call, and another node may run it.</param>
     /// <param name="result">That of a forwarded program, in case this node dies after the commit.</param>
     /// <param name="hasEffects">Such a program must not run twice, even if it writes nothing.</param>
-    ValueTask<KvError?> CommitAsync(ReadOnlyMemory<byte> result, bool hasEffects);
+    ValueTask<KvError?> CommitAsync(IReadOnlyList<CommandStep> last, ReadOnlyMemory<byte> result, bool hasEffects);
 
     /// <summary>Takes a place among the blocked clients of some keys.</summary>
     /// <param name="waited">The earlier waits of the client, which decide that place.</param>

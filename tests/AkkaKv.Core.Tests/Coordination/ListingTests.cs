@@ -59,7 +59,7 @@ public sealed class ListingTests
     {
         _world.Loses = (_, to, message) => to.Node == _world.Nodes[0] && message is ReplicaScanRequest;
 
-        Address caller = _world.Ask(_world.Nodes[0], replyTo => new GatewayScanRequest("b", 0, replyTo) { Query = new(IndexView.ByHash, 9) });
+        ulong caller = _world.Ask(_world.Nodes[0], replyTo => new GatewayScanRequest("b", 0, replyTo) { Query = new(IndexView.ByHash, 9) });
         _world.Advance(TimeSpan.FromMinutes(1));
 
         Shown(_world.Reply<ListingResponse>(caller)!.Result.Value).Split(' ').ShouldBe(["b/a", "b/b", "b/c"], ignoreOrder: true);

@@ -77,11 +77,19 @@ internal sealed class ScriptHost(SimWorld world)
     private void Attempt(SimNode node, Address coordinator, BookingStep[] steps, TransactionAttempt attempt, Ending ended)
     {
         List<CommandResult> replies = [];
-        Send(TransactionAction.Begin, []);
+
+        // As an MSET, blind writes are one request.
+        bool isWhole = attempt is { Style: TransactionStyle.Blind, ReportsVersions: false }
+            && Array.TrueForAll(steps, static step => step.Verb != StepVerb.Read);
+        replies.AddRange(isWhole ? steps.Select(static _ => new CommandResult(default)) : []);
+        if (isWhole)
+            Send(TransactionAction.Commit, Array.ConvertAll(steps, static step => new TransactionStep(step.Account.Key, step.Command)));
+        else
+            Send(TransactionAction.Begin, []);
 
         void Send(TransactionAction action, TransactionStep[] some)
         {
-            var request = new TransactionRequest(attempt, action, some, IsFirst: action == TransactionAction.Begin, ReplyTo: default)
+            var request = new TransactionRequest(attempt, action, some, IsFirst: isWhole || action == TransactionAction.Begin, default)
             {
                 Result = TransactionCodec.Encode(new TransactionReply(replies)),
             };

@@ -76,6 +76,7 @@ internal sealed class CommitGroup
     public void Start(IActorContext context)
     {
         Coordinator.Start(context);
+        _beganAt = context.Now;
         BeginTurn(context);
     }
 

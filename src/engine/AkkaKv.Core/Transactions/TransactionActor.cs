@@ -37,7 +37,9 @@ internal sealed class TransactionActor(GatewayOptions gateway, LoopPartitions lo
             case StepsResponse done: _calls.OnResponse(context, done); break;
             case GatewayOperationResponse done: _calls.OnResponse(context, done); break;
             case RouteResponse found: _calls.OnRoute(context, found); break;
-            case TransactionRequest { Action: TransactionAction.Begin } request: _origin.Begin(context, request); break;
+            case TransactionRequest { IsFirst: true, Action: TransactionAction.Begin or TransactionAction.Commit } request:
+                _origin.Begin(context, request);
+                break;
             case TransactionRequest request: _groups.OnRequest(context, request); break;
             case TransactionAborted aborted: _origin.OnAborted(aborted.Number); _groups.OnAborted(context, aborted.Number); break;
             case ProgramRequest program: _executor.OnRequest(context, program); break;

@@ -67,7 +67,7 @@ public enum TransactionAction
     /// <summary>Runs them: those of a key in their order. Only the commit shows that their replies are true.</summary>
     Run,
 
-    /// <summary>Runs them and commits. They are on keys that it holds, and an error of one aborts.</summary>
+    /// <summary>Runs them and commits. An error of one aborts. As the first request, it also does what <see cref="Begin"/> does.</summary>
     Commit,
 
     /// <summary>Runs and commits all steps of a transaction on one key or register, in one round.</summary>

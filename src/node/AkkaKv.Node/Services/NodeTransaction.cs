@@ -67,9 +67,9 @@ internal sealed class NodeTransaction(
         RepliesOf(await AskAsync(RequestOf(TransactionAction.Execute, StepsOf(steps)), CancellationToken.None));
 
     [AsyncMethodBuilder(typeof(ReusingTaskBuilder<>))]
-    public async ValueTask<KvError?> CommitAsync(ReadOnlyMemory<byte> result, bool hasEffects)
+    public async ValueTask<KvError?> CommitAsync(IReadOnlyList<CommandStep> last, ReadOnlyMemory<byte> result, bool hasEffects)
     {
-        TransactionRequest commit = RequestOf(TransactionAction.Commit, []) with { Result = result, HasEffects = hasEffects };
+        TransactionRequest commit = RequestOf(TransactionAction.Commit, StepsOf(last)) with { Result = result, HasEffects = hasEffects };
         return (await AskAsync(commit, CancellationToken.None)).Error;
     }
 

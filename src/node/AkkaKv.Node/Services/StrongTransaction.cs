@@ -76,7 +76,7 @@ internal sealed class StrongTransaction(INodeRuntime runtime, GatewayCalls gatew
         ReadOnlyMemory<byte> forOrigin = options.Origin is null ? default : RegisterCodec.Encode(_pending);
         error = forOrigin.Length > AttemptOptions.ProgramBytesMax
             ? TransactionErrors.MustRunAlone
-            : await transaction.CommitAsync(forOrigin, hasEffects: false);
+            : await transaction.CommitAsync([], forOrigin, hasEffects: false);
         return (committed, error);
     }
 

@@ -28,6 +28,9 @@ internal sealed class Attempts(RedisClient client, IEnumerable<EntryKey> keys)
     /// <inheritdoc cref="AttemptOptions.IsBlind"/>
     public bool IsBlind { get; init; }
 
+    /// <summary>The few small writes that are its whole body, whose reply is OK; null for another body.</summary>
+    public KeyStep[]? Writes { get; init; }
+
     /// <inheritdoc cref="KeyTransaction.UsesPieces"/>
     public bool UsesPieces { get; init; }
 
@@ -128,7 +131,6 @@ internal sealed class Attempts(RedisClient client, IEnumerable<EntryKey> keys)
         client.Database = _database;
         AttemptOptions options = _options with
         {
-
             // Its first round takes all of these. A larger transaction takes its keys in further rounds.
             Keys = _keys.Length <= TransactionLimits.RoundCommandsMax ? _keys : _keys[..1],
             IsOptimistic = _plan.IsOptimistic,
@@ -150,6 +152,8 @@ internal sealed class Attempts(RedisClient client, IEnumerable<EntryKey> keys)
         };
         if (!_plan.MayShare && (!IsScript || _keys.Length == 0))
             return await CommitAsync(transaction);
+        if (_plan.MayShare && Writes?.Length == _keys.Length)
+            return await transaction.WriteAsync(Writes);
         if (await transaction.BeginAsync() is { Bytes.IsEmpty: false } ofOtherNode)
             return await Node.Channels.Committed.UnpackAsync(ofOtherNode);
 
