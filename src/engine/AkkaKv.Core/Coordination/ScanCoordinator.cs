@@ -53,7 +53,7 @@ public sealed class ScanCoordinator : Actor
     private uint _awaited;
     private uint _unasked;
 
-    // The answer for which the query's digest stands.
+    // The answer that the query's digest represents.
     private IndexPart? _known;
     private bool _hasPlainScan;
     private NodeId? _newerRingAt;

@@ -61,7 +61,7 @@ public sealed record IndexQuery(IndexView View, int Limit)
         name.SequenceCompareTo(From.Span) >= 0 && (Before.IsEmpty || name.SequenceCompareTo(Before.Span) < 0);
 }
 
-/// <summary>Stands for the keys of an answer by hash, with their versions.</summary>
+/// <summary>Represents the keys of an answer by hash, with their versions.</summary>
 /// <param name="LastHash">The last hash that the answer covers.</param>
 /// <param name="Digest">The <see cref="KeySum.Digest"/> of its keys.</param>
 public sealed record KnownKeys(ulong LastHash, ulong Digest)
