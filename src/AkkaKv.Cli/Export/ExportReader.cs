@@ -1,6 +1,5 @@
 using System.Text;
 using System.Text.Json;
-using System.Text.Unicode;
 using AkkaKv.Api;
 using AkkaKv.Backup.Entries;
 using AkkaKv.Cli.Load;
@@ -10,7 +9,7 @@ namespace AkkaKv.Cli.Export;
 
 /// <summary>Reads the keys of exports of any version, of several joined ones, and of handwritten lines, in one pass.</summary>
 /// <param name="onFrame">Receives the first and the last line of each export, in their place among the keys.</param>
-internal sealed class ExportReader(ByteSource source, Action<ExportFrame> onFrame)
+internal sealed class ExportReader(TextSource source, Action<ExportFrame> onFrame)
 {
     // The largest key with all its siblings fits, even if JSON escapes every character.
     private const int LineBytesMax = 512 << 20;
@@ -25,7 +24,6 @@ internal sealed class ExportReader(ByteSource source, Action<ExportFrame> onFram
     public IEnumerable<KeyValues> Entries()
     {
         bool isFirst = true;
-        InputCheck.Require(source.Ahead());
         using IEnumerator<JsonRecord> lines = new JsonRecords(source, LineBytesMax).Read().GetEnumerator();
         for (; lines.MoveNext(); isFirst = false)
         {
@@ -55,8 +53,6 @@ internal sealed class ExportReader(ByteSource source, Action<ExportFrame> onFram
     {
         if (line.IsTooLong)
             throw new UsageException($"line {line.Line} must have at most {LineBytesMax} bytes; found more");
-        if (!Utf8.IsValid(line.Text.Span))
-            throw new UsageException($"the import stopped at line {line.Line}: {EncodingOption.NotUtf8}");
         ExportFrame? frame;
         try
         {

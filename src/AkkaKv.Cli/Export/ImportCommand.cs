@@ -74,8 +74,7 @@ internal sealed class ImportCommand(Terminal terminal, ConnectionFlags connectio
             await terminal.OutText.WriteLineAsync(_flags.SummaryOf(parse, "imported", sink.Written, failed, sink.Expired));
         return failed == 0 && rdb is not { HasLeftData: true } ? ExitCode.Ok : ExitCode.LoadIncomplete;
 
-        ExportReader ReaderOf(Action<ExportFrame> onFrame) =>
-            new(new ByteSource(input) { Stop = cancellation, Encoding = encoding }, onFrame);
+        ExportReader ReaderOf(Action<ExportFrame> onFrame) => new(TextSource.Open(input, encoding, cancellation), onFrame);
 
         // The sink reads its input synchronously.
         void OnFrame(ExportFrame frame) => TakeAsync(frame, numbers, progress, cancellation).GetAwaiter().GetResult();

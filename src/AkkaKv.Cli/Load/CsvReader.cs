@@ -1,7 +1,5 @@
-using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json;
-using System.Text.Unicode;
 using AkkaKv.Cli.Shell;
 
 namespace AkkaKv.Cli.Load;
@@ -11,74 +9,61 @@ internal sealed class CsvReader : IRecordReader
 {
     private static readonly JsonWriterOptions Relaxed = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
-    private readonly ByteSource _source;
-    private readonly CsvRowReader _rows;
+    private readonly TextSource _source;
+    private readonly int _recordBytesMax;
     private readonly string[] _names;
     private readonly int _fieldsMin;
     private readonly int _keyAt;
 
     /// <summary>Reads the header.</summary>
     /// <exception cref="UsageException">There is no usable header, or it does not name the key.</exception>
-    public CsvReader(ByteSource source, string keyField, int recordBytesMax, CsvOptions options = default)
+    public CsvReader(TextSource source, string keyField, int recordBytesMax, CsvOptions options = default)
     {
-        _source = source;
-        _rows = new CsvRowReader(source, recordBytesMax);
-        Header = CsvHeader.Read(_rows, keyField, options);
+        (_source, _recordBytesMax) = (source, recordBytesMax);
+        Header = CsvHeader.Find(source, keyField, options);
         (_names, _keyAt) = (Header.Names, Header.KeyAt);
         _fieldsMin = Math.Max(_keyAt, Array.FindLastIndex(_names, static name => name.Length > 0)) + 1;
     }
 
     public CsvHeader Header { get; }
 
-    public long BytesRead => _source.Consumed;
-
-    public IEnumerable<LoadItem> Read()
-    {
-        while (_rows.Next() is { } row)
-            yield return Convert(row) with { Header = Header.Text };
-    }
+    public IEnumerable<LoadItem> Read() => CsvRow.Read(_source, Header.Separator, Header.IsPadded)
+        .Where(row => row.Line > Header.Line).Select(row => Convert(row) with { Header = Header.Text });
 
     private LoadItem Convert(CsvRow row)
     {
-        if (row.IsTooLong)
-        {
-            row.FailTooLong();
-            return LoadItem.TooLong(row.Line, row.Problem!);
-        }
-
+        if (row.Raw.Length > _recordBytesMax)
+            return LoadItem.TooLong(row.Line, $"it is longer than {_recordBytesMax} bytes. An unclosed quote joins many lines to one");
         var source = row.Raw;
         if (row.Problem is { } problem)
             return LoadItem.Malformed(row.Line, source, problem);
 
         // Some programs end each field with a separator.
-        while (row.Fields.Count > _names.Length && !row.Fields[^1].AsSpan().ContainsAnyExcept(" \t"u8))
+        while (row.Fields.Count > _names.Length && CsvRow.IsPadding(row.Fields[^1]))
             row.Fields.RemoveAt(row.Fields.Count - 1);
         if (row.Fields.Count < _fieldsMin || row.Fields.Count > _names.Length)
             return LoadItem.Malformed(row.Line, source, $"it has {row.Fields.Count} fields, but the header has {_names.Length}");
         if (row.Fields[_keyAt].Length == 0)
             return LoadItem.Malformed(row.Line, source, $"its field '{_names[_keyAt]}' is empty, so it names no key");
-        if (!Utf8.IsValid(source.Span))
-            return LoadItem.Malformed(row.Line, source, EncodingOption.NotUtf8);
-        string[] texts = [.. row.Fields.Select(Encoding.UTF8.GetString)];
-        if (texts.Where((text, at) => _names[at].Length == 0 && text.Length > 0).Skip(1).Any())
+        if (row.Fields.Where((text, at) => _names[at].Length == 0 && text.Length > 0).Skip(1).Any())
             return LoadItem.Malformed(row.Line, source, "it has values in several columns without a name. Name them in the header");
-        return IsHeader(texts, source.Span)
+        return IsHeader(row)
             ? LoadItem.Malformed(row.Line, source, "it repeats the header line, as in a file that was joined from several")
-            : new LoadItem(row.Line, texts[_keyAt], ToJson(texts), source, null);
+            : new LoadItem(row.Line, row.Fields[_keyAt], ToJson(row.Fields), source, null);
     }
 
     // The second file's byte order mark is in front of its header.
-    private bool IsHeader(string[] texts, ReadOnlySpan<byte> source) =>
-        (texts[0].TrimStart('\uFEFF') == _names[0] && texts.AsSpan(1).SequenceEqual(_names.AsSpan(1)))
-        || Encoding.UTF8.GetString(source).TrimStart('\uFEFF') == Header.Text;
+    private bool IsHeader(CsvRow row) =>
+        (row.Fields[0].TrimStart('\uFEFF') == _names[0] && row.Fields.Skip(1).SequenceEqual(_names.Skip(1)))
+        || row.Text.TrimStart('\uFEFF') == Header.Text;
 
-    private byte[] ToJson(string[] texts)
+    private byte[] ToJson(List<string> texts)
     {
         using var bytes = new MemoryStream();
         using (var writer = new Utf8JsonWriter(bytes, Relaxed))
         {
             writer.WriteStartObject();
-            for (int at = 0; at < texts.Length; at++)
+            for (int at = 0; at < texts.Count; at++)
             {
                 if (_names[at].Length + texts[at].Length > 0)
                     writer.WriteString(_names[at], texts[at]);

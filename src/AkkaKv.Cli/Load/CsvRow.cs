@@ -1,50 +1,65 @@
-using System.Buffers;
+using System.Text;
+using AkkaKv.Cli.Shell;
+using CsvHelper;
 
 namespace AkkaKv.Cli.Load;
 
-/// <summary>One record of a CSV file while it is read: its raw bytes, its fields, and its first problem.</summary>
-internal sealed class CsvRow(long line, int bytesMax)
+/// <summary>One record of a CSV file.</summary>
+/// <param name="Raw">The record as it is in the file, in UTF-8 and without its line's end.</param>
+/// <param name="Problem">How it breaks the rules of RFC 4180; null when it does not.</param>
+internal sealed record CsvRow(long Line, byte[] Raw, List<string> Fields, string? Problem)
 {
-    private readonly ArrayBufferWriter<byte> _raw = new();
-    private readonly ArrayBufferWriter<byte> _field = new();
+    // The reader continues after a record that is too long, but an unclosed quote must not bring the whole file into memory.
+    private const int BufferedBytesMax = 64 << 20;
 
-    public long Line { get; } = line;
-
-    public List<byte[]> Fields { get; } = [];
-
-    public string? Problem { get; private set; }
-
-    /// <summary>The record as it is in the file, without its line's end.</summary>
-    public ReadOnlyMemory<byte> Raw => _raw.WrittenSpan.TrimEnd("\r\n"u8).ToArray();
-
-    /// <summary>True when spaces around a field were skipped.</summary>
-    public bool HasPadding { get; set; }
+    public string Text => Encoding.UTF8.GetString(Raw);
 
     /// <summary>True for an empty line, and for the empty row of a spreadsheet. A single quoted field is a record.</summary>
-    public bool IsBlank => Problem is null && !IsTooLong && Fields.TrueForAll(static one => !one.AsSpan().ContainsAnyExcept(" \t"u8))
-        && (Fields.Count > 1 || !_raw.WrittenSpan.Contains((byte)'"'));
+    private bool IsBlank => Problem is null && Fields.TrueForAll(IsPadding) && (Fields.Count > 1 || !Raw.Contains((byte)'"'));
 
-    public int FieldNumber => Fields.Count + 1;
+    public static bool IsPadding(string field) => !field.AsSpan().ContainsAnyExcept(' ', '\t');
 
-    /// <summary>True when the record is too long, so that the rest of its line is skipped.</summary>
-    public bool IsTooLong => _raw.WrittenCount >= bytesMax;
-
-    public void Keep(int value)
+    /// <summary>The records that are not blank.</summary>
+    /// <param name="skipsPadding">Spaces and tabs outside quotes at the ends of a field are not part of it.</param>
+    /// <exception cref="UsageException">While enumerating: a record has no end.</exception>
+    public static IEnumerable<CsvRow> Read(TextReader text, char separator, bool skipsPadding)
     {
-        if (!IsTooLong)
-            _raw.Write([(byte)value]);
+        string? problem = null;
+        var options = new CsvReaderOptions
+        {
+            Separator = separator,
+            HasHeader = false,
+            TrimWhitespace = skipsPadding,
+            TrackLineNumbers = true,
+            MaxRecordSize = BufferedBytesMax,
+            OnMalformedRecord = record => problem = ProblemOf(record.Reason),
+        };
+        using var rows = CsvHelper.CsvReader.Create(text, options, leaveOpen: true);
+        for (; Next(rows); problem = null)
+        {
+            List<string> fields = [.. Enumerable.Range(0, rows.FieldCount).Select(at => rows[at].ToString())];
+            if (new CsvRow(rows.LineNumber, rows.RawRecord.ToArray(), fields, problem) is { IsBlank: false } row)
+                yield return row;
+        }
     }
 
-    public void Append(int value) => _field.Write([(byte)value]);
-
-    public void EndField(bool trims)
+    private static bool Next(CsvHelper.CsvReader rows)
     {
-        Fields.Add((trims ? _field.WrittenSpan.TrimEnd(" \t"u8) : _field.WrittenSpan).ToArray());
-        HasPadding |= Fields[^1].Length < _field.WrittenCount;
-        _field.ResetWrittenCount();
+        try
+        {
+            return rows.Read();
+        }
+        catch (CsvFormatException endless)
+        {
+            throw new UsageException($"the file was not read to its end: the record in line {endless.LineNumber} is longer than "
+                + $"{BufferedBytesMax} bytes. An unclosed quote joins many lines to one record");
+        }
     }
 
-    public void FailTooLong() => Fail($"the record is longer than {bytesMax} bytes. An unclosed quote joins many lines to one record");
-
-    public void Fail(string problem) => Problem ??= problem;
+    private static string ProblemOf(CsvMalformedReason reason) => reason switch
+    {
+        CsvMalformedReason.StrayQuote => "a field has a quote but does not begin with one",
+        CsvMalformedReason.TextAfterClosingQuote => "a field has text after its closing quote",
+        _ => "a field begins with a quote that is never closed",
+    };
 }

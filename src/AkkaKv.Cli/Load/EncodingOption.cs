@@ -7,12 +7,10 @@ namespace AkkaKv.Cli.Load;
 /// <summary><c>--encoding</c>. The bytes of a file do not show which code page it has, so none is guessed.</summary>
 internal sealed class EncodingOption : Option<string?>
 {
-    public const string NotUtf8 = "it has bytes that are not UTF-8. Name the file's encoding, as in --encoding windows-1252";
-
     public EncodingOption()
         : base("--encoding")
     {
-        Description = "The file's code page, such as windows-1252. UTF-8, UTF-16 and UTF-32 are detected.";
+        Description = "The encoding of a file without a byte order mark, such as windows-1252. Default: utf-8";
         HelpName = "NAME";
     }
 

@@ -9,7 +9,7 @@ namespace AkkaKv.Cli.Load;
 /// Reads the <see cref="FailureFile"/> of an earlier load. Each record is read as in its original file,
 /// so that it has the same key and value.
 /// </summary>
-internal sealed class FailedFileReader(ByteSource source, string keyField, int recordBytesMax, char? separator = null) : IRecordReader
+internal sealed class FailedFileReader(TextSource source, string keyField, int recordBytesMax, char? separator = null) : IRecordReader
 {
     // People edit these files. If a misspelt "header" were ignored, a row of CSV would be read as JSON.
     private static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web)
@@ -21,8 +21,6 @@ internal sealed class FailedFileReader(ByteSource source, string keyField, int r
     private readonly int _lineBytesMax = (recordBytesMax * 6) + (64 * 1024);
 
     private readonly JsonLinesReader _lines = new(source, keyField, recordBytesMax);
-
-    public long BytesRead => source.Consumed;
 
     public IEnumerable<LoadItem> Read()
     {
@@ -36,24 +34,23 @@ internal sealed class FailedFileReader(ByteSource source, string keyField, int r
         try
         {
             var failed = JsonSerializer.Deserialize<FailedRecord>(line.Source.Span, Json);
-            if (failed is { Record: null, RecordBase64: null })
+            if (failed is not { Record: { } record })
                 return LoadItem.TooLong(line.Line, "the earlier load did not keep this record, because it was too long");
-            byte[] record = failed!.Record is { } text ? Encoding.UTF8.GetBytes(text) : Convert.FromBase64String(failed.RecordBase64!);
-            return failed.Header is { } header ? FromCsv(line, header, record) : _lines.Parse(line.Line, record);
+            return failed.Header is { } header ? FromCsv(line, header, record) : _lines.Parse(line.Line, Encoding.UTF8.GetBytes(record));
         }
-        catch (Exception failure) when (failure is JsonException or FormatException)
+        catch (JsonException failure)
         {
             return LoadItem.Malformed(line.Line, line.Source, $"it is not a line of a failed file: {failure.Message}");
         }
     }
 
-    private LoadItem FromCsv(LoadItem line, string header, byte[] record)
+    private LoadItem FromCsv(LoadItem line, string header, string text)
     {
-        byte[] file = [.. Encoding.UTF8.GetBytes(header), (byte)'\n', .. record];
+        (string file, byte[] record) = ($"{header}\n{text}", Encoding.UTF8.GetBytes(text));
         try
         {
-            var bytes = new ByteSource(new MemoryStream(file), file.Length);
-            var items = new CsvReader(bytes, keyField, recordBytesMax, new CsvOptions(separator, HeaderLine: 1)).Read().ToList();
+            using var rows = new TextSource(new StringReader(file), file.Length);
+            var items = new CsvReader(rows, keyField, recordBytesMax, new CsvOptions(separator, HeaderLine: 1)).Read().ToList();
             return items is [var only]
                 ? only
                 : LoadItem.Malformed(line.Line, record, $"it has {items.Count} records instead of one") with { Header = header };

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
-using AkkaKv.Api.Spelling;
+using System.Text;
+using System.Text.Json.Serialization;
 using AkkaKv.Cli.Output;
 
 namespace AkkaKv.Cli.Load;
@@ -20,11 +21,8 @@ internal sealed class FailureFile(string path) : IDisposable
 
     public void Write(LoadItem item, string outcome, string reason)
     {
-        string? record = null;
-        string? recordBase64 = null;
-        if (!item.IsCut && !StrictText.TryDecode(item.Source.Span, out record))
-            recordBase64 = Convert.ToBase64String(item.Source.Span);
-        _file.Write(JsonText.LineOf(new FailedRecord(item.Line, item.Key, outcome, reason, item.Header, record, recordBase64)));
+        string? record = item.IsCut ? null : Encoding.UTF8.GetString(item.Source.Span);
+        _file.Write(JsonText.LineOf(new FailedRecord(item.Line, item.Key, outcome, reason, item.Header, record)));
         _wasWritten = true;
         if (item.Key is not null)
             _keys[item.Key] = true;
@@ -53,7 +51,10 @@ internal sealed class FailureFile(string path) : IDisposable
 /// <param name="Outcome">malformed, not-attempted, indeterminate or loaded.</param>
 /// <param name="Reason">The reason.</param>
 /// <param name="Header">The header line of a CSV file; null for JSON Lines.</param>
-/// <param name="Record">The original record; null when it is not text or was too long.</param>
-/// <param name="RecordBase64">The record's bytes when they are not UTF-8.</param>
-internal sealed record FailedRecord(
-    long Line, string? Key, string Outcome, string Reason, string? Header, string? Record, string? RecordBase64);
+/// <param name="Record">The original record; null when it was too long.</param>
+internal sealed record FailedRecord(long Line, string? Key, string Outcome, string Reason, string? Header, string? Record)
+{
+    /// <summary>The files of earlier releases have this member.</summary>
+    [JsonIgnore]
+    public string? RecordBase64 { get; init; }
+}

@@ -1,16 +1,13 @@
 using System.Buffers;
 using System.Text;
 using System.Text.Json;
-using System.Text.Unicode;
 using AkkaKv.Cli.Shell;
 
 namespace AkkaKv.Cli.Load;
 
 /// <summary>The objects of a JSON file, as <see cref="JsonRecords"/> finds them. The value is the object's unchanged text.</summary>
-internal sealed class JsonLinesReader(ByteSource source, string keyField, int recordBytesMax) : IRecordReader
+internal sealed class JsonLinesReader(TextSource source, string keyField, int recordBytesMax) : IRecordReader
 {
-    public long BytesRead => source.Consumed;
-
     /// <exception cref="UsageException">The file has no record, as after a failed export.</exception>
     public IEnumerable<LoadItem> Read()
     {
@@ -27,8 +24,6 @@ internal sealed class JsonLinesReader(ByteSource source, string keyField, int re
     /// <summary>Reads one line.</summary>
     public LoadItem Parse(long number, ReadOnlyMemory<byte> text)
     {
-        if (!Utf8.IsValid(text.Span))
-            return LoadItem.Malformed(number, text, EncodingOption.NotUtf8);
         try
         {
             return FindKey(text.Span, out string problem) is { } key

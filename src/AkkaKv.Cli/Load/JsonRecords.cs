@@ -1,3 +1,5 @@
+using System.Buffers;
+using System.Text;
 using AkkaKv.Cli.Shell;
 
 namespace AkkaKv.Cli.Load;
@@ -8,54 +10,65 @@ internal readonly record struct JsonRecord(long Line, ReadOnlyMemory<byte> Text,
 
 /// <summary>Cuts a file into the texts of its objects: JSON Lines, an array, or indented objects as jq prints them.</summary>
 /// <remarks>It does not parse them, so one that is malformed or too long does not hide the next.</remarks>
-internal sealed class JsonRecords(ByteSource source, int recordBytesMax)
+internal sealed class JsonRecords(TextSource source, int recordBytesMax)
 {
-    private long _line = 1;
+    private const string Blank = " \t\r\n";
 
-    private static ReadOnlySpan<byte> Blank => " \t\r\n"u8;
+    private long _line = 1;
+    private char _lineEnd = '\n';
 
     /// <summary>Whether a file with this beginning is more likely JSON than CSV.</summary>
-    public static bool IsLikely(ReadOnlySpan<byte> beginning) =>
-        beginning.TrimStart(Blank) is [] or [(byte)'{' or (byte)'[', ..] || beginning.IndexOf("\n{"u8) >= 0;
+    public static bool IsLikely(ReadOnlySpan<char> beginning) =>
+        beginning.TrimStart(Blank) is [] or ['{' or '[', ..] || beginning.Contains("\n{", StringComparison.Ordinal);
 
     /// <exception cref="UsageException">While enumerating: an array is cut off, or has other elements than objects.</exception>
     public IEnumerable<JsonRecord> Read()
     {
-        ReadOnlySpan<byte> text = source.Ahead().TrimStart(Blank);
+        ReadOnlySpan<char> text = source.Ahead.TrimStart(Blank);
 
         // JSON has no carriage return within a string, so these are line ends.
-        if (!text.Contains((byte)'\n') && text.TrimEnd(Blank).Contains((byte)'\r'))
-            source.LineEnd = (byte)'\r';
-        bool isArray = text is [(byte)'[', ..] && text[1..].TrimStart(Blank) is [] or [(byte)'{' or (byte)']', ..];
-        bool isIndented = text is [(byte)'{', (byte)'\r' or (byte)'\n', ..] && text[1..].TrimStart(Blank) is [] or [(byte)'"', ..];
+        if (!text.Contains('\n') && text.TrimEnd(Blank).Contains('\r'))
+            _lineEnd = '\r';
+        bool isArray = text is ['[', ..] && text[1..].TrimStart(Blank) is [] or ['{' or ']', ..];
+        bool isIndented = text is ['{', '\r' or '\n', ..] && text[1..].TrimStart(Blank) is [] or ['"', ..];
         return isArray || isIndented ? Objects() : Lines();
     }
 
     private IEnumerable<JsonRecord> Lines()
     {
-        using var line = new MemoryStream();
-        for (; source.TakeLine(line, recordBytesMax, out bool isTooLong); _line++, line.SetLength(0))
+        (var line, Encoder encoder) = (new ArrayBufferWriter<byte>(), Encoding.UTF8.GetEncoder());
+        for (; !source.Ahead.IsEmpty; _line++, line.ResetWrittenCount())
         {
-            ReadOnlyMemory<byte> text = line.ToArray().AsMemory().TrimEnd((byte)'\r');
+            for (bool hasEnded = false; !hasEnded;)
+            {
+                int end = source.Ahead.IndexOf(_lineEnd);
+                ReadOnlySpan<char> piece = source.Take(end < 0 ? source.Ahead.Length : end + 1);
+                hasEnded = end >= 0 || piece.IsEmpty;
+                if (line.WrittenCount <= recordBytesMax)
+                    encoder.Convert(piece.TrimEnd(_lineEnd), line, flush: hasEnded, out _, out _);
+            }
+
+            encoder.Reset();
+            ReadOnlySpan<byte> text = line.WrittenSpan.TrimEnd((byte)'\r');
 
             // A file that was joined from several has their byte order marks.
-            if (text.Span.StartsWith("\uFEFF"u8))
+            if (text.StartsWith("\uFEFF"u8))
                 text = text[3..];
-            if (isTooLong || text.Span.ContainsAnyExcept(Blank))
-                yield return new JsonRecord(_line, text, isTooLong);
+            if (line.WrittenCount > recordBytesMax || text.ContainsAnyExcept(" \t\r\n"u8))
+                yield return new JsonRecord(_line, text.ToArray(), line.WrittenCount > recordBytesMax);
         }
     }
 
     private IEnumerable<JsonRecord> Objects()
     {
         bool isInArray = false;
-        for (int next = Take(); next != ByteSource.None; next = Take())
+        for (int next = Take(); next >= 0; next = Take())
         {
             if (next == '{')
                 yield return RestOfObject();
             else if (next == (isInArray ? ']' : '['))
                 isInArray = !isInArray;
-            else if (next != ',' && !Blank.Contains((byte)next))
+            else if (next != ',' && !Blank.Contains((char)next, StringComparison.Ordinal))
                 throw new UsageException($"line {_line} must have a JSON object; found other text. The rest of the file was not read");
         }
 
@@ -65,25 +78,25 @@ internal sealed class JsonRecords(ByteSource source, int recordBytesMax)
 
     private JsonRecord RestOfObject()
     {
-        using var text = new MemoryStream();
-        text.WriteByte((byte)'{');
+        var text = new StringBuilder("{");
         (long line, long depth, bool isInString, bool isEscaped) = (_line, 1, false, false);
-        while (depth > 0 && Take() is not ByteSource.None and var next)
+        while (depth > 0 && Take() is >= 0 and var next)
         {
             if (text.Length <= recordBytesMax)
-                text.WriteByte((byte)next);
+                text.Append((char)next);
             isInString ^= next == '"' && !isEscaped;
             isEscaped = next == '\\' && !isEscaped;
             depth += isInString ? 0 : next == '{' ? 1 : next == '}' ? -1 : 0;
         }
 
-        return new JsonRecord(line, text.ToArray(), text.Length > recordBytesMax);
+        byte[] bytes = Encoding.UTF8.GetBytes(text.ToString());
+        return new JsonRecord(line, bytes, bytes.Length > recordBytesMax);
     }
 
     private int Take()
     {
-        int next = source.Next();
-        _line += next == source.LineEnd ? 1 : 0;
+        int next = source.Read();
+        _line += next == _lineEnd ? 1 : 0;
         return next;
     }
 }

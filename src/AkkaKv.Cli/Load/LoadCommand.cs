@@ -99,7 +99,7 @@ internal sealed class LoadCommand(Terminal terminal, ConnectionFlags connection)
         var counts = new LoadCounts();
         using var batches = new RecordBatches(client, WriteOptions(parse));
         using var engine = new LoadEngine(options, batches.PutAsync, counts, failures, acks, terminal.Time);
-        var progress = new LoadProgress(terminal, counts, () => reader.BytesRead, stream.CanSeek ? stream.Length : null);
+        var progress = new LoadProgress(terminal, counts, () => stream.Position, stream.CanSeek ? stream.Length : null);
         await engine.RunAsync(new PaddedKeyWarning(reader, terminal.Error), progress.ShowAsync, interrupt);
         if (engine.Fault is UsageException misuse)
             throw misuse;
@@ -158,12 +158,11 @@ internal sealed class LoadCommand(Terminal terminal, ConnectionFlags connection)
     {
         string key = parse.GetRequiredValue(_key);
         CsvOptions csv = CsvOptionsOf(parse);
-        var source = new ByteSource(stream) { Encoding = _encoding.Read(parse) };
-        InputCheck.Require(source.Ahead());
-        return (parse.GetValue(_format) ?? FormatOf(file, source.Ahead())) switch
+        var source = TextSource.Open(stream, _encoding.Read(parse));
+        return (parse.GetValue(_format) ?? FormatOf(file, source.Ahead)) switch
         {
             "csv" => Announced(new CsvReader(source, key, RecordBytesMax, csv)),
-            "failed" when source.Encoding is not null =>
+            "failed" when _encoding.Read(parse) is not null =>
                 throw new UsageException("a file of failed records is always UTF-8. Load the original file with --encoding"),
             "failed" => new FailedFileReader(source, key, RecordBytesMax, csv.Separator),
             _ when csv != default => throw new UsageException("--separator and --header-line are for CSV. Add --format csv"),
@@ -192,7 +191,7 @@ internal sealed class LoadCommand(Terminal terminal, ConnectionFlags connection)
             ? throw new UsageException($"--header-line must be at least 1; found {line}")
             : parse.GetValue(_headerLine));
 
-    private static string FormatOf(string file, ReadOnlySpan<byte> beginning)
+    private static string FormatOf(string file, ReadOnlySpan<char> beginning)
     {
         if (file.EndsWith(".failed.jsonl", StringComparison.Ordinal))
             return "failed";

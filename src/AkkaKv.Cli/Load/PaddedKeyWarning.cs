@@ -5,8 +5,6 @@ namespace AkkaKv.Cli.Load;
 /// <summary>Warns of the first key with white space at an end, because a read without that space would not find it.</summary>
 internal sealed class PaddedKeyWarning(IRecordReader records, TextWriter errors) : IRecordReader
 {
-    public long BytesRead => records.BytesRead;
-
     public IEnumerable<LoadItem> Read()
     {
         bool hasWarned = false;

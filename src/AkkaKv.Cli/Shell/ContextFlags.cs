@@ -38,7 +38,7 @@ internal sealed class ContextFlags
         {
             if (!File.Exists(given[1..]))
                 throw new UsageException($"--context {given}: there is no such file. 'akkakv get KEY --context-out FILE' writes one");
-            text = await ReadFileAsync(given[1..], cancellation);
+            text = await Task.Run(() => SmallFile.Read(given[1..], SmallFile.Text), cancellation);
         }
         if (CausalContext.TryParse(text.Trim(), out var context))
             return context;
@@ -87,14 +87,5 @@ internal sealed class ContextFlags
         {
             throw new UsageException($"--context-out {path} cannot be written, so nothing was sent: {failure.Message}");
         }
-    }
-
-    // Empty for a file that is too long for a context, or is not UTF-8. It may be a device without an end.
-    private static async Task<string> ReadFileAsync(string path, CancellationToken cancellation)
-    {
-        var bytes = new byte[2 * CausalContext.TokenBytesMax];
-        await using FileStream file = File.OpenRead(path);
-        int count = await file.ReadAtLeastAsync(bytes, bytes.Length, throwOnEndOfStream: false, cancellation);
-        return count < bytes.Length && StrictText.TryDecodeFile(bytes.AsSpan(0, count), out string? text, out _) ? text : "";
     }
 }

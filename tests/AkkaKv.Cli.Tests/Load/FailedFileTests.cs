@@ -1,5 +1,3 @@
-using System.Text;
-using System.Text.Json;
 using System.Text.Json.Nodes;
 using AkkaKv.Cli.Shell;
 using AkkaKv.Cli.Tests.Shell;
@@ -69,17 +67,15 @@ public sealed class FailedFileTests : IDisposable
     }
 
     [Fact]
-    public async Task Bytes_that_are_not_text_survive_in_the_failed_file()
+    public async Task The_failed_file_of_an_earlier_release_is_loaded()
     {
-        string file = _scratch.Write("in.csv", Encoding.Latin1.GetBytes("id,x\n1,é\n"));
-        await CliRun.AgainstAsync(_store, "load", file, "--key", "id");
+        string file = _scratch.Write(
+            "in.csv.failed.jsonl",
+            """{"line":2,"key":"1","outcome":"indeterminate","reason":"","header":"id,x","record":"1,é","recordBase64":null}""");
 
-        var failed = JsonDocument.Parse(File.ReadAllText(file + ".failed.jsonl")).RootElement;
-        var again = await CliRun.AgainstAsync(_store, "load", file + ".failed.jsonl", "--key", "id");
+        (await CliRun.AgainstAsync(_store, "load", file, "--key", "id")).Code.ShouldBe(ExitCode.Ok);
 
-        failed.GetProperty("recordBase64").GetBytesFromBase64().ShouldBe(Encoding.Latin1.GetBytes("1,é"));
-        again.Code.ShouldBe(ExitCode.LoadIncomplete);
-        again.Out.ShouldContain("malformed      1");
+        _store.Texts("/kv/default/1").ShouldBe(["""{"id":"1","x":"é"}"""]);
     }
 
     [Fact]

@@ -25,7 +25,9 @@ public sealed class ForeignInputTests : IDisposable
         { "a.csv", [], "is empty" },
         { "a.csv", [0xEF, 0xBB, 0xBF], "is empty" },
         { "a.csv", Encoding.Latin1.GetBytes("id,größe\n1,a\n"), "--encoding windows-1252" },
-        { "a.csv", [0xFF, 0xFE, 0, 0xDC, 0x41, 0], "not valid in its encoding at byte 2" },
+        { "a.csv", Encoding.Latin1.GetBytes("id,x\n1,é\n"), "--encoding windows-1252" },
+        { "a.csv", [0xFF, 0xFE, 0, 0xDC, 0x41, 0], "not valid in its encoding" },
+        { "a.csv", Encoding.Unicode.GetBytes("id,x\n1,a\n"), "--encoding utf-16" },
         { "a.csv", "id:x\n1:a\n"u8.ToArray(), "--separator" },
         { "a.csv", "a;b\n1;2\n"u8.ToArray(), "Its fields are a, b" },
         { "a.csv", "ID,Id\n1,2\n"u8.ToArray(), "Its fields are ID, Id" },
@@ -63,8 +65,8 @@ public sealed class ForeignInputTests : IDisposable
     [InlineData("id:x\n1:a\n2:b", "utf-8", "--separator=:")]
     [InlineData("Größen\nid,x\n1,a\n2,b", "latin1", "--encoding=windows-1252")]
     [InlineData("\uFEFFid\tx\r\n1\ta\r\n2\tb\r\n", "utf-16")]
-    [InlineData("id,x\n1,a\n2,b", "utf-32")]
-    [InlineData("{'id':'1','x':'a'}\r{'id':'2','x':'b'}\r", "utf-16BE")]
+    [InlineData("id,x\n1,a\n2,b", "utf-32", "--encoding=utf-32")]
+    [InlineData("\uFEFF{'id':'1','x':'a'}\r{'id':'2','x':'b'}\r", "utf-16BE")]
     [InlineData("{'id':'1','x':'a'}\n\uFEFF{'id':'2','x':'b'}")]
     [InlineData("[\n  {'id':'1','x':'a'},\n  {'id':'2','x':'b'}\n]\n")]
     public async Task A_file_as_people_save_it_loads_like_a_clean_one(string text, string encoding = "utf-8", string option = "--blind")

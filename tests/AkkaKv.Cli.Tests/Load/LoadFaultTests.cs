@@ -114,8 +114,6 @@ public sealed class LoadFaultTests : IDisposable
 
     private sealed class Records(long count, Exception? end) : IRecordReader
     {
-        public long BytesRead => 0;
-
         public IEnumerable<LoadItem> Read()
         {
             for (long line = 1; line <= count; line++)

@@ -38,14 +38,12 @@ public sealed class RecordReaderTests
     }
 
     [Fact]
-    public void A_line_that_is_not_utf8_is_malformed()
+    public void Bytes_that_are_not_utf8_end_the_reading_also_after_a_byte_order_mark()
     {
-        byte[] bytes = [.. "{\"id\":\"a\",\"x\":\""u8, 0xC3, 0x28, .. "\"}\n{\"id\":\"b\"}"u8];
+        byte[] bytes = [.. "\uFEFF{\"id\":\"a\",\"x\":\""u8, 0xC3, 0x28, .. "\"}\n{\"id\":\"b\"}"u8];
 
-        var items = new JsonLinesReader(new ByteSource(new MemoryStream(bytes)), "id", 1000).Read().ToList();
-
-        items[0].Problem.ShouldNotBeNull().ShouldContain("UTF-8");
-        items[1].Key.ShouldBe("b");
+        Should.Throw<UsageException>(() => new JsonLinesReader(TextSource.Open(new MemoryStream(bytes)), "id", 1000).Read().ToList())
+            .Message.ShouldContain("not valid text (C3)");
     }
 
     [Fact]
@@ -53,7 +51,7 @@ public sealed class RecordReaderTests
     {
         byte[] bytes = [0xEF, 0xBB, 0xBF, .. "{\"id\":\"a\"}"u8];
 
-        new JsonLinesReader(new ByteSource(new MemoryStream(bytes)), "id", 1000).Read().ToList().ShouldHaveSingleItem().Key.ShouldBe("a");
+        new JsonLinesReader(TextSource.Open(new MemoryStream(bytes)), "id", 1000).Read().ToList().ShouldHaveSingleItem().Key.ShouldBe("a");
     }
 
     [Fact]
@@ -128,24 +126,29 @@ public sealed class RecordReaderTests
         Should.Throw<UsageException>(() => Csv(text)).Message.ShouldContain(reason);
 
     [Fact]
-    public void Csv_lines_may_end_in_carriage_returns_alone_where_the_header_does()
+    public void Csv_lines_may_end_in_carriage_returns_alone()
     {
         var items = Csv("id,x\r1,\"a\rb\nc\"\r\r2,b\n\r3,c");
 
-        items.Select(each => each.Line).ShouldBe([2L, 6L, 8L]);
+        items.Select(each => (each.Line, each.Key!)).ShouldBe([(2L, "1"), (6L, "2"), (8L, "3")]);
         Text(items[0]).ShouldBe("{\"id\":\"1\",\"x\":\"a\\rb\\nc\"}");
-        items[1].Problem.ShouldNotBeNull().ShouldContain("field 2 has a line break outside quotes");
-        Text(items[2]).ShouldBe("{\"id\":\"3\",\"x\":\"c\"}");
     }
 
     [Fact]
-    public void A_stray_carriage_return_neither_ends_a_csv_record_nor_becomes_data()
+    public void A_stray_carriage_return_ends_a_csv_line_and_the_rest_is_reported()
     {
         var items = Csv("id,x\n1,a\rb\n2,c\n");
 
-        items[0].Problem.ShouldNotBeNull().ShouldContain("field 2 has a line break outside quotes");
-        items[1].Key.ShouldBe("2");
-        items[1].Line.ShouldBe(3);
+        items.Select(each => each.Key).ShouldBe(["1", null, "2"]);
+        items[1].Problem.ShouldNotBeNull().ShouldContain("it has 1 fields");
+    }
+
+    [Fact]
+    public void A_header_is_found_in_text_that_arrives_in_pieces()
+    {
+        var source = new TextSource(new StringReader("Title\n\"two\nlines\";id\na;1\n"), bufferChars: 2);
+
+        Text(new CsvReader(source, "id", 100).Read().ToList().ShouldHaveSingleItem()).ShouldBe("{\"two\\nlines\":\"a\",\"id\":\"1\"}");
     }
 
     [Fact]
@@ -189,16 +192,18 @@ public sealed class RecordReaderTests
     [Fact]
     public void A_character_may_be_split_between_two_reads()
     {
-        var source = new ByteSource(new MemoryStream(Encoding.Unicode.GetBytes("\uFEFFid\n😀ü😀😀")), bufferBytes: 5);
+        var csv = new TextSource(new StringReader("id\n😀ü😀😀😀😀"), bufferChars: 3);
+        var json = new TextSource(new StringReader("{\"id\":\"😀ü😀😀\"}"), bufferChars: 1);
 
-        new CsvReader(source, "id", 100).Read().ToList().ShouldHaveSingleItem().Key.ShouldBe("😀ü😀😀");
+        new CsvReader(csv, "id", 100).Read().ToList().ShouldHaveSingleItem().Key.ShouldBe("😀ü😀😀😀😀");
+        new JsonLinesReader(json, "id", 100).Read().ToList().ShouldHaveSingleItem().Key.ShouldBe("😀ü😀😀");
     }
 
     private static List<LoadItem> JsonLines(string text, int recordBytesMax = 1_000_000) =>
-        [.. new JsonLinesReader(new ByteSource(new MemoryStream(Encoding.UTF8.GetBytes(text))), "id", recordBytesMax).Read()];
+        [.. new JsonLinesReader(TextSource.Open(new MemoryStream(Encoding.UTF8.GetBytes(text))), "id", recordBytesMax).Read()];
 
     private static List<LoadItem> Csv(string text, int recordBytesMax = 1_000_000) =>
-        [.. new CsvReader(new ByteSource(new MemoryStream(Encoding.UTF8.GetBytes(text))), "id", recordBytesMax).Read()];
+        [.. new CsvReader(TextSource.Open(new MemoryStream(Encoding.UTF8.GetBytes(text))), "id", recordBytesMax).Read()];
 
     private static string Text(LoadItem item) => Encoding.UTF8.GetString(item.Value.Span);
 }

@@ -65,8 +65,7 @@ public sealed class SignalTests : IDisposable
     {
         var pipe = new Pipe();
         using var stop = new CancellationTokenSource();
-        var source = new ByteSource(pipe.Reader.AsStream()) { Stop = stop.Token };
-        Task<Exception?> reading = Task.Run<Exception?>(() => Record.Exception(() => source.Peek()));
+        Task<Exception?> reading = Task.Run<Exception?>(() => Record.Exception(() => TextSource.Open(pipe.Reader.AsStream(), stop: stop.Token)));
         await stop.CancelAsync();
         (await reading.WaitAsync(TimeSpan.FromMinutes(1))).ShouldBeAssignableTo<OperationCanceledException>();
         await pipe.Writer.CompleteAsync();

@@ -29,7 +29,7 @@ public sealed class StandaloneHoconTests : IDisposable
 
     [Fact]
     public void Bytes_that_are_not_UTF8_are_refused_with_their_offset() =>
-        Refusal([.. "akka.loglevel = \"INFO"u8, 0xFF, (byte)'"']).ShouldContain("is not UTF-8 at byte 21");
+        Refusal([.. "akka.loglevel = \"INFO"u8, 0xFF, (byte)'"']).ShouldContain("must be UTF-8; its byte 21 is not");
 
     private string Refusal(ReadOnlySpan<byte> content)
     {

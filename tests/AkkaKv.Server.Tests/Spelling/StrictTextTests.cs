@@ -50,12 +50,10 @@ public sealed class StrictTextTests(ITestOutputHelper output)
     }
 
     [Fact]
-    public void A_file_may_begin_with_a_byte_order_mark_and_names_its_first_invalid_byte()
+    public void A_file_may_begin_with_a_byte_order_mark_and_stays_strict()
     {
-        StrictText.TryDecodeFile([.. Encoding.UTF8.Preamble, .. "{}"u8], out string? text, out _).ShouldBeTrue();
-        text.ShouldBe("{}");
-        StrictText.TryDecodeFile([.. Encoding.UTF8.Preamble, .. "{é"u8, 0xFF, .. "}"u8], out _, out int invalidAt).ShouldBeFalse();
-        invalidAt.ShouldBe(6);
+        StrictText.ReaderOf(new MemoryStream([.. Encoding.UTF8.Preamble, .. "{}"u8]), 16).ReadToEnd().ShouldBe("{}");
+        Should.Throw<DecoderFallbackException>(StrictText.ReaderOf(new MemoryStream([.. Encoding.UTF8.Preamble, 0xFF]), 16).ReadToEnd);
     }
 
     [Theory]

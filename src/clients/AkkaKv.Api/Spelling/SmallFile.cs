@@ -32,9 +32,21 @@ internal static class SmallFile
         return bytes.ToArray();
     }
 
-    public static string Text(FileStream file) => StrictText.TryDecodeFile(Bytes(file), out string? text, out int invalidAt)
-        ? text
-        : throw new IOException($"{file.Name} must be {StrictText.Required}; its byte {invalidAt} is not.");
+    public static string Text(FileStream file)
+    {
+        byte[] bytes = Bytes(file);
+        using StreamReader reader = StrictText.ReaderOf(new MemoryStream(bytes), bytes.Length + 1);
+        try
+        {
+            return reader.ReadToEnd();
+        }
+        catch (DecoderFallbackException invalid)
+        {
+            // The index of a last character that is cut off counts from the end.
+            int at = invalid.Index < 0 ? bytes.Length + invalid.Index : invalid.Index;
+            throw new IOException($"{file.Name} must be {StrictText.Required}; its byte {at} is not. Save it as UTF-8.", invalid);
+        }
+    }
 
     /// <summary>PEM blocks are ASCII, but the comments between them may have any encoding. Latin-1 replaces no byte.</summary>
     public static string Pem(FileStream file)

@@ -14,7 +14,8 @@ internal static class StrictText
 
     private const char Replacement = '\uFFFD';
 
-    private static readonly UTF8Encoding Utf8 = new(encoderShouldEmitUTF8Identifier: false, throwOnInvalidBytes: true);
+    // With the identifier, a reader keeps this encoding after a byte order mark. GetBytes never writes one.
+    private static readonly UTF8Encoding Utf8 = new(encoderShouldEmitUTF8Identifier: true, throwOnInvalidBytes: true);
 
     /// <summary>Decodes UTF-8.</summary>
     /// <returns>False when a byte is not part of UTF-8.</returns>
@@ -24,38 +25,10 @@ internal static class StrictText
         return text is not null;
     }
 
-    /// <summary>Decodes the content of a text file: UTF-8, or the encoding of its byte order mark.</summary>
-    /// <returns>False with the offset of the first byte that is not part of that encoding.</returns>
-    public static bool TryDecodeFile(ReadOnlySpan<byte> bytes, [NotNullWhen(true)] out string? text, out int invalidAt)
-    {
-        if (WideEncodingOf(bytes) is { } wide && bytes.StartsWith(wide.Preamble))
-        {
-            try
-            {
-                (text, invalidAt) = (wide.GetString(bytes)[1..], -1);
-                return true;
-            }
-            catch (DecoderFallbackException invalid)
-            {
-                (text, invalidAt) = (null, invalid.Index);
-                return false;
-            }
-        }
-
-        int mark = bytes.StartsWith(Encoding.UTF8.Preamble) ? Encoding.UTF8.Preamble.Length : 0;
-        invalidAt = TryDecode(bytes[mark..], out text) ? -1 : IndexOfInvalid(bytes);
-        return text is not null;
-    }
-
-    /// <summary>UTF-16 or UTF-32, by a byte order mark or the zeros of a first character of ASCII; else null.</summary>
-    public static Encoding? WideEncodingOf(ReadOnlySpan<byte> beginning) => beginning switch
-    {
-        [0xFF, 0xFE, 0, 0, ..] or [> 0, 0, 0, 0, ..] => new UTF32Encoding(bigEndian: false, true, throwOnInvalidCharacters: true),
-        [0, 0, 0xFE, 0xFF, ..] or [0, 0, 0, > 0, ..] => new UTF32Encoding(bigEndian: true, true, throwOnInvalidCharacters: true),
-        [0xFF, 0xFE, ..] or [> 0, 0, ..] => new UnicodeEncoding(bigEndian: false, true, throwOnInvalidBytes: true),
-        [0xFE, 0xFF, ..] or [0, > 0, ..] => new UnicodeEncoding(bigEndian: true, true, throwOnInvalidBytes: true),
-        _ => null,
-    };
+    /// <summary>Reads a file in the encoding of its byte order mark, else in the given one, else as UTF-8.</summary>
+    /// <remarks>Invalid UTF-8 is a <see cref="DecoderFallbackException"/>.</remarks>
+    public static StreamReader ReaderOf(Stream file, int bufferBytes, Encoding? encoding = null) =>
+        new(file, encoding ?? Utf8, detectEncodingFromByteOrderMarks: true, bufferBytes);
 
     /// <summary>Encodes as UTF-8.</summary>
     /// <exception cref="ArgumentException">The text has half of a surrogate pair.</exception>
@@ -105,13 +78,5 @@ internal static class StrictText
         }
 
         return IsIntact(text);
-    }
-
-    private static int IndexOfInvalid(ReadOnlySpan<byte> bytes)
-    {
-        int at = 0;
-        while (Rune.DecodeFromUtf8(bytes[at..], out _, out int length) == System.Buffers.OperationStatus.Done)
-            at += length;
-        return at;
     }
 }

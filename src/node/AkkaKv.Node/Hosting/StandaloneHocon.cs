@@ -51,9 +51,7 @@ internal static class StandaloneHocon
             return Config.Empty;
         try
         {
-            if (!StrictText.TryDecodeFile(SmallFile.Read(path, SmallFile.Bytes), out string? text, out int invalidAt))
-                throw Unusable($"{path} is not {StrictText.Required} at byte {invalidAt}.");
-            Config hocon = ConfigurationFactory.ParseString(text);
+            Config hocon = ConfigurationFactory.ParseString(SmallFile.Read(path, SmallFile.Text));
             return HoconSettings.Of(hocon) is [var unread, ..]
                 ? throw Unusable($"{path} contains {unread.Origin.Place}, which a server does not read there. Set {unread.Name} instead.")
                 : hocon;

@@ -1,3 +1,4 @@
+using System.Text;
 using AkkaKv.Api.Spelling;
 
 namespace AkkaKv.Node.Settings;
@@ -18,12 +19,10 @@ internal static class SecretFile
             return null;
         try
         {
-            using FileStream file = File.OpenRead(value.Text[Prefix.Length..]);
-            var bytes = new byte[BytesMax + 1];
-            int count = file.ReadAtLeast(bytes, bytes.Length, throwOnEndOfStream: false);
-            if (count > BytesMax || !StrictText.TryDecode(bytes.AsSpan(0, count), out string? text))
+            string text = SmallFile.Read(value.Text[Prefix.Length..], SmallFile.Text);
+            if (Encoding.UTF8.GetByteCount(text) > BytesMax)
                 return $"The file of {value.Name} must have at most {BytesMax} bytes of UTF-8 ({value.Origin}). Correct it.";
-            value = value with { Text = text.TrimStart('\uFEFF').TrimEnd('\r', '\n') };
+            value = value with { Text = text.TrimEnd('\r', '\n') };
             return null;
         }
         catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException or ArgumentException)

@@ -1,4 +1,5 @@
 using System.Collections;
+using System.Text;
 using System.Text.Json;
 using AkkaKv.Api.Spelling;
 
@@ -22,13 +23,7 @@ internal static class SettingsSources
     {
         try
         {
-            if (!StrictText.TryDecodeFile(SmallFile.Read(path, SmallFile.Bytes), out string? text, out int invalidAt))
-            {
-                errors.Add($"The file {path} must be {StrictText.Required}; its byte {invalidAt} is not. Save it as UTF-8.");
-                return [];
-            }
-
-            using var document = JsonDocument.Parse(text, JsonOptions);
+            using var document = JsonDocument.Parse(SmallFile.Read(path, SmallFile.Text), JsonOptions);
             var found = new List<SettingValue>();
             if (document.RootElement.ValueKind == JsonValueKind.Object)
                 Flatten(document.RootElement, "", new SettingOrigin(SettingSource.File, path), found);
@@ -40,6 +35,10 @@ internal static class SettingsSources
         {
             // Half of a surrogate pair, as in "\ud800", is an InvalidOperationException.
             errors.Add($"The file {path} must be JSON; {JsonErrorText.Of(malformed)}");
+        }
+        catch (IOException invalid) when (invalid.InnerException is DecoderFallbackException)
+        {
+            errors.Add($"The file {invalid.Message}");
         }
         catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException)
         {
