@@ -29,7 +29,7 @@ public sealed partial class OptionsTests : IDisposable
         options.Node.Name.ShouldBeNull();
         options.Node.DataDirectory.ShouldBe(Path.GetFullPath("data"));
         options.Store.Kind.ShouldBe(StoreKind.Log);
-        options.Store.Durability.ShouldBe(StoreDurability.Always);
+        options.Store.Durability.ShouldBe(Storage.Log.Durability.Always);
         options.Limits.ValueBytesMax.ShouldBe(16 << 20);
         options.Limits.SiblingsMax.ShouldBe(100);
         options.LogLevel.ShouldBe(LogLevel.Information);

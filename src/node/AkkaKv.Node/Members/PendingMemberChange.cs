@@ -24,9 +24,10 @@ internal sealed record MemberRules(MemberEventMode Mode, TimeSpan LeaveAfter, bo
     /// <summary>Whether a leave needs an operator's command, because Akka also removes a server that only restarts (ADR 81).</summary>
     public bool LeavesOnCommand => IsServer && Mode == MemberEventMode.Stage;
 
-    public static MemberRules OfServer(AkkaSettings akka) => new(akka.MemberEvents, akka.LeaveAfter, IsServer: true, akka.RaiseNTo);
+    public static MemberRules OfServer(AkkaSettings akka) => OfProgram(akka) with { IsServer = true };
 
-    public static MemberRules OfProgram(AkkaSettings akka) => new(akka.MemberEvents, akka.LeaveAfter, IsServer: false, akka.RaiseNTo);
+    public static MemberRules OfProgram(AkkaSettings akka) =>
+        new(akka.MemberEvents, TimeSpan.FromMilliseconds(akka.LeaveAfterMillis), IsServer: false, akka.RaiseNTo);
 }
 
 /// <summary>Decides which node makes the changes.</summary>

@@ -1,4 +1,3 @@
-using System.Globalization;
 using AkkaKv.Api.Pbm;
 
 namespace AkkaKv.Node.Settings;
@@ -52,7 +51,7 @@ internal sealed record AkkaSettings
     /// With <see cref="MemberEventMode.Commit"/>: how long a removed member must have been away before its leave is
     /// committed.
     /// </summary>
-    public required TimeSpan LeaveAfter { get; init; }
+    public required int LeaveAfterMillis { get; init; }
 
     /// <summary>With <see cref="MemberEventMode.Commit"/>: N rises with the number of members, up to this.</summary>
     public int RaiseNTo { get; init; } = 1;
@@ -112,28 +111,12 @@ internal sealed record AkkaSettings
     internal int CommandPortOfServer(int peerPort) =>
         CommandPort ?? (peerPort is >= FirstPeerPort and <= LastPeerPort ? PbmGreeting.DefaultPort + peerPort - FirstPeerPort : 0);
 
-    internal static AkkaSettings Of(IReadOnlyDictionary<string, SettingValue> values) => new()
-    {
-        System = values["Akka:System"].Text,
-        Seeds = values.TryGetValue("Akka:Seeds", out SettingValue? seeds)
-            ? seeds.Text.Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries)
-            : [],
-        Port = values.TryGetValue("Akka:Port", out SettingValue? port) ? int.Parse(port.Text, CultureInfo.InvariantCulture) : null,
-        Join = bool.Parse(values["Akka:Join"].Text),
-        Hocon = values.GetValueOrDefault("Akka:Hocon")?.Text,
-        Sharding = bool.Parse(values["Akka:Sharding"].Text),
-        ShardState = Enum.Parse<ShardStateStore>(values["Akka:ShardState"].Text, ignoreCase: true),
-        ShardDatabase = values.GetValueOrDefault("Akka:ShardDatabase")?.Text,
-        Hints = Enum.Parse<HintKeeping>(values["Akka:Hints"].Text, ignoreCase: true),
-        HintDatabase = values.GetValueOrDefault("Akka:HintDatabase")?.Text,
-        MemberEvents = Enum.Parse<MemberEventMode>(values["Akka:MemberEvents"].Text, ignoreCase: true),
-        LeaveAfter = TimeSpan.FromMilliseconds(long.Parse(values["Akka:LeaveAfterMillis"].Text, CultureInfo.InvariantCulture)),
-        RaiseNTo = int.Parse(values["Akka:RaiseNTo"].Text, CultureInfo.InvariantCulture),
-        ClusterClients = bool.Parse(values["Akka:ClusterClients"].Text),
-        CommandPort = values.TryGetValue("Akka:CommandPort", out var command)
-            ? int.Parse(command.Text, CultureInfo.InvariantCulture)
-            : null,
-    };
+    internal static AkkaSettings Of(IReadOnlyDictionary<string, SettingValue> values) =>
+        values.Bind<AkkaSettings>("Akka", except: "Seeds") with
+        {
+            Seeds = values.Get<string>("Akka:Seeds")
+                ?.Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries) ?? [],
+        };
 }
 
 /// <summary>The effect of an Akka cluster's member events on the topology.</summary>

@@ -47,38 +47,14 @@ internal static class IdSettings
     private static readonly string[] TicketSettings = ["Ids:TicketPrimary", "Ids:TicketStandby"];
 
     /// <summary>Makes the options from settings whose single values are valid.</summary>
-    public static IdOptions Of(IReadOnlyDictionary<string, SettingValue> values)
+    public static IdOptions Of(IReadOnlyDictionary<string, SettingValue> values) => values.Bind<IdOptions>("Ids") with
     {
-        string[] tickets = [.. TicketSettings.Where(values.ContainsKey).Select(name => values[name].Text)];
-        return new IdOptions
-        {
-            Worker = values.TryGetValue("Ids:Worker", out SettingValue? worker)
-                ? int.Parse(worker.Text, CultureInfo.InvariantCulture)
-                : null,
-            Layout = new SnowflakeLayout
-            {
-                TimeBits = Number("Ids:TimeBits"),
-                DatacenterBits = Number("Ids:DatacenterBits"),
-                MachineBits = Number("Ids:MachineBits"),
-                SequenceBits = Number("Ids:SequenceBits"),
-                EpochUnixMillis = Long("Ids:EpochMillis"),
-            },
-            Lease = TimeSpan.FromMinutes(Number("Ids:LeaseMinutes")),
-            ClientLeaseMillis = Number("Ids:ClientLeaseSeconds") * 1000,
-            SequenceStart = Number("Ids:SequenceStart"),
-            RollbackWaitMillisMax = Number("Ids:RollbackWaitMillis"),
-            MarkAheadMillis = Number("Ids:MarkAheadMillis"),
-            TicketNodes = [.. tickets.Select(name => new NodeId(name))],
-            TicketsFrom = Long("Ids:TicketsFrom"),
-            IncrementNodes = Number("Ids:IncrementNodes"),
-            IncrementIndex = Number("Ids:IncrementIndex"),
-            IncrementFrom = Long("Ids:IncrementFrom"),
-        };
-
-        int Number(string name) => int.Parse(values[name].Text, CultureInfo.InvariantCulture);
-
-        long Long(string name) => long.Parse(values[name].Text, CultureInfo.InvariantCulture);
-    }
+        Layout = values.Bind<SnowflakeLayout>("Ids") with { EpochUnixMillis = values.Get<long>("Ids:EpochMillis") },
+        Lease = TimeSpan.FromMinutes(values.Get<int>("Ids:LeaseMinutes")),
+        ClientLeaseMillis = values.Get<int>("Ids:ClientLeaseSeconds") * 1000,
+        RollbackWaitMillisMax = values.Get<int>("Ids:RollbackWaitMillis"),
+        TicketNodes = [.. TicketSettings.Where(values.ContainsKey).Select(name => new NodeId(values[name].Text))],
+    };
 
     /// <summary>Problems of settings that contradict each other.</summary>
     public static IEnumerable<string> Faults(IdOptions ids, IReadOnlyDictionary<string, SettingValue> values)

@@ -1,6 +1,7 @@
 using System.Net;
 using AkkaKv.Api;
 using AkkaKv.Node.Security;
+using AkkaKv.Storage.Log;
 using Microsoft.Extensions.Logging;
 
 namespace AkkaKv.Node.Settings;
@@ -166,12 +167,11 @@ internal enum StoreKind
     Memory,
 }
 
-/// <summary>The moment at which a write is acknowledged.</summary>
-internal enum StoreDurability
+/// <summary>What a memory store does at its limit.</summary>
+internal enum StoreEviction
 {
-    Always,
-    Interval,
     None,
+    Lru,
 }
 
 /// <summary>The store of a node.</summary>
@@ -179,7 +179,7 @@ internal sealed record StoreSettings
 {
     public required StoreKind Kind { get; init; }
 
-    public required StoreDurability Durability { get; init; }
+    public required Durability Durability { get; init; }
 
     public required int SyncIntervalMillis { get; init; }
 
@@ -191,8 +191,8 @@ internal sealed record StoreSettings
     /// <summary>The memory for keys, and in a memory store for values.</summary>
     public long MemoryBytesMax { get; init; } = NodeBudget.OfProcess.DataBytes;
 
-    /// <summary>At that limit a node with a memory store evicts from all ordinary buckets instead of refusing writes.</summary>
-    public bool Evicts { get; init; }
+    /// <summary>With LRU, a node with a memory store evicts from all ordinary buckets at that limit instead of refusing writes.</summary>
+    public StoreEviction Eviction { get; init; }
 
     /// <summary>False lets the log grow until the disk is nearly full.</summary>
     public required bool Compaction { get; init; }

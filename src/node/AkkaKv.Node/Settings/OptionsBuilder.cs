@@ -18,16 +18,8 @@ internal sealed class OptionsBuilder(IReadOnlyDictionary<string, SettingValue> v
     /// <summary>Makes the options, and adds errors for settings that contradict each other.</summary>
     public NodeSettings Build()
     {
-        var cluster = new ClusterOptions
+        ClusterOptions cluster = values.Bind<ClusterOptions>("Cluster", except: "Datacenters") with
         {
-            Name = values["Cluster:Name"].Text,
-            Partitions = Number("Cluster:Partitions"),
-            N = Number("Cluster:N"),
-            R = Number("Cluster:R"),
-            W = Number("Cluster:W"),
-            WithoutMajority = ChoiceOf(Optional("Cluster:WithoutMajority")),
-            ContextSecret = Optional(SettingsCatalog.ContextSecret),
-            FormatLevelMax = Optional("Cluster:FormatLevelMax") is null ? null : Number("Cluster:FormatLevelMax"),
             Members = pattern is null ? Members() : MembersOf(pattern),
         };
         var options = new NodeSettings
@@ -38,17 +30,12 @@ internal sealed class OptionsBuilder(IReadOnlyDictionary<string, SettingValue> v
             Store = Store(),
             Limits = Limits(),
             Upkeep = Upkeep(),
-            Metrics = new MetricsOptions
-            {
-                OtlpEndpoint = Optional("Metrics:OtlpEndpoint") is { } url ? new Uri(url) : null,
-                OtlpInterval = Millis("Metrics:OtlpIntervalMillis"),
-                OtlpTracesPerMillion = Optional("Metrics:OtlpTracesPerMillion") is null ? null : Number("Metrics:OtlpTracesPerMillion"),
-            },
+            Metrics = values.Bind<MetricsOptions>("Metrics"),
             Ids = IdSettings.Of(values),
             Akka = AkkaSettings.Of(values),
             Security = SecuritySettings.Of(values, cluster),
             Buckets = Buckets(),
-            LogLevel = Enum.Parse<LogLevel>(values["Log:Level"].Text, ignoreCase: true),
+            LogLevel = values.Get<LogLevel>("Log:Level"),
         };
         errors.AddRange(OptionsChecks.Of(options));
         errors.AddRange(DatacenterSettings.Faults(options));
@@ -66,22 +53,11 @@ internal sealed class OptionsBuilder(IReadOnlyDictionary<string, SettingValue> v
             .ThenBy(group => group.Key, StringComparer.Ordinal);
         foreach (var (index, parts) in inOrder)
         {
-            if (!parts.TryGetValue("Name", out var name) || !parts.TryGetValue("Endpoint", out var endpoint))
-            {
+            if (parts.ContainsKey("Name") && parts.ContainsKey("Endpoint"))
+                members.Add(values.Bind<MemberOptions>(SettingsCatalog.MembersPrefix + index));
+            else
                 errors.Add($"{SettingsCatalog.MembersPrefix}{index} must have a Name and an Endpoint; found "
                     + $"{string.Join(", ", parts.Keys)} ({parts.Values.First().Origin}).");
-                continue;
-            }
-
-            members.Add(new MemberOptions
-            {
-                Name = name.Text,
-                Endpoint = endpoint.Text,
-                Http = parts.GetValueOrDefault("Http")?.Text,
-                Zone = parts.GetValueOrDefault("Zone")?.Text ?? "",
-                Datacenter = parts.GetValueOrDefault("Datacenter")?.Text,
-                Weight = double.Parse(parts.GetValueOrDefault("Weight")?.Text ?? "1", CultureInfo.InvariantCulture),
-            });
         }
 
         return members;
@@ -115,30 +91,23 @@ internal sealed class OptionsBuilder(IReadOnlyDictionary<string, SettingValue> v
         var self = members.FirstOrDefault(member => member.Name == name);
         var redis = ClientListen("Node:RedisListen", "--redis-port");
         var sentinel = ClientListen("Node:SentinelListen", "--sentinel-port");
-        bool isCluster = bool.Parse(values["Node:RedisCluster"].Text);
+        bool isCluster = values.Get<bool>("Node:RedisCluster");
         string? neededBy = isCluster ? "Node:RedisCluster" : sentinel is null ? null : "Node:SentinelListen";
         DnsEndPoint? announced = self is null ? null : Announced(redis, self, neededBy);
         IReadOnlyList<Uri> founders = pattern?.FounderUrlsExcept(name) ?? [];
-        return new LocalNodeOptions
+        string[] addresses = ["Join", "HttpListen", "PeerListen", "RedisListen", "SentinelListen", "MemcachedListen"];
+        return values.Bind<LocalNodeOptions>("Node", except: addresses) with
         {
-            Name = name,
             DataDirectory = Path.GetFullPath(Optional("Node:DataDirectory") ?? (name is null ? "data" : Path.Combine("data", name))),
-            Loops = Number("Node:Loops"),
-            Bootstrap = bool.Parse(values["Node:Bootstrap"].Text),
             Join = Optional("Node:Join") is { } urls ? [.. SettingRule.AsUrls(urls).OfType<Uri>()] : IsFounder ? [] : founders,
             PossibleMembers = IsFounder ? [.. founders, .. pattern?.FollowerUrls() ?? []] : [],
-            Zone = values["Node:Zone"].Text,
-            LeaveOnStop = bool.Parse(values["Node:LeaveOnStop"].Text),
             HttpListen = self is null || isEmbedded
                 ? null
                 : Listen("Node:HttpListen", HostPort(self.Http), self.Http, $"the Http of member {name}"),
             RedisListen = redis,
-            CommandsNeedMajority = bool.Parse(values["Node:CommandsNeedMajority"].Text),
             RedisClusterEndpoint = isCluster ? announced : null,
             RedisEndpoint = announced,
-            RedisVersion = values["Node:RedisVersion"].Text,
             SentinelListen = sentinel,
-            SentinelNames = values["Node:SentinelNames"].Text,
             MemcachedListen = ClientListen("Node:MemcachedListen", "--memcached-port"),
             PeerListen = self is null
                 ? null
@@ -165,64 +134,53 @@ internal sealed class OptionsBuilder(IReadOnlyDictionary<string, SettingValue> v
         return null;
     }
 
-    private StoreSettings Store() => new()
+    private StoreSettings Store() => WithoutAuto().Bind<StoreSettings>("Store") with
     {
-        Kind = Enum.Parse<StoreKind>(values["Store:Kind"].Text, ignoreCase: true),
-        Durability = Enum.Parse<StoreDurability>(values["Store:Durability"].Text, ignoreCase: true),
-        SyncIntervalMillis = Number("Store:SyncIntervalMillis"),
-        SegmentBytes = Number("Store:SegmentBytes"),
-        BytesMax = Long("Store:BytesMax"),
-        MemoryBytesMax = LongOrAuto("Store:MemoryBytesMax"),
-        Evicts = string.Equals(values["Store:Eviction"].Text, "lru", StringComparison.OrdinalIgnoreCase),
-        Compaction = bool.Parse(values["Store:Compaction"].Text),
-        ScrubIntervalHours = Long("Store:ScrubIntervalHours"),
-        PurgeIntervalHours = Long("Store:PurgeIntervalHours"),
-        RepairDamaged = bool.Parse(values["Store:RepairDamaged"].Text),
         EncryptionKeyFile = Optional("Store:EncryptionKeyFile") is { } keyFile ? Path.GetFullPath(keyFile) : null,
     };
 
-    private LimitsOptions Limits() => new()
+    private LimitsOptions Limits() => WithoutAuto().Bind<LimitsOptions>("Limits") with { IsValueBytesAuto = IsValueBytesAuto };
+
+    private bool IsValueBytesAuto => values["Limits:ValueBytesMax"].Text == NodeBudget.Auto;
+
+    private int ValueBytesMax => IsValueBytesAuto ? NodeBudget.OfProcess.ValueBytesWithin(values) : values.Get<int>("Limits:ValueBytesMax");
+
+    private Dictionary<string, SettingValue> WithoutAuto() => values.Values.ToDictionary(
+        static value => value.Name,
+        value => value.Text == NodeBudget.Auto && SettingsCatalog.Find(value.Name)?.Definition.Default == NodeBudget.Auto
+            ? value with { Text = AutomaticValueOf(value.Name).ToString(CultureInfo.InvariantCulture) }
+            : value,
+        StringComparer.Ordinal);
+
+    private long AutomaticValueOf(string name) => name switch
     {
-        KeyBytesMax = Number("Limits:KeyBytesMax"),
-        ValueBytesMax = ValueBytesMax(),
-        IsValueBytesAuto = IsValueBytesAuto(),
-        SiblingsWarn = Number("Limits:SiblingsWarn"),
-        SiblingsMax = Number("Limits:SiblingsMax"),
-        RequestTimeoutMillis = Number("Limits:RequestTimeoutMillis"),
-        RequestsInFlightMax = (int)LongOrAuto("Limits:RequestsInFlightMax"),
-        RequestBytesInFlightMax = LongOrAuto("Limits:RequestBytesInFlightMax", ValueBytesMax()),
-        ResponseBytesInFlightMax = LongOrAuto("Limits:ResponseBytesInFlightMax"),
-        ConnectionsMax = (int)LongOrAuto("Limits:ConnectionsMax"),
-        RequestsPerLoopMax = Number("Limits:RequestsPerLoopMax"),
-        ScriptTimeoutMillis = Number("Limits:ScriptTimeoutMillis"),
+        "Limits:ValueBytesMax" => ValueBytesMax,
+        "Limits:RequestBytesInFlightMax" => Math.Max(ValueBytesMax, NodeBudget.OfProcess.Of(name)),
+        _ => NodeBudget.OfProcess.Of(name),
     };
 
-    private bool IsValueBytesAuto() => values["Limits:ValueBytesMax"].Text == NodeBudget.Auto;
-
-    private int ValueBytesMax() => IsValueBytesAuto() ? NodeBudget.OfProcess.ValueBytesWithin(values) : Number("Limits:ValueBytesMax");
-
     private UpkeepOptions Upkeep() =>
-        new(Membership(), Hints(), AntiEntropy(), Reaping(), bool.Parse(values["Tombstones:AllowShortGrace"].Text));
+        new(Membership(), Hints(), AntiEntropy(), Reaping(), values.Get<bool>("Tombstones:AllowShortGrace"));
 
     private MembershipOptions Membership() => UpkeepOptions.MembershipOf(
         Millis("Gossip:IntervalMillis"),
         Millis("Gossip:AcceptablePauseMillis"),
-        double.Parse(values["Gossip:PhiThreshold"].Text, CultureInfo.InvariantCulture));
+        values.Get<double>("Gossip:PhiThreshold"));
 
     private HintOptions Hints() => new()
     {
         BytesMax = AreHintsInDatabase && values["Hints:BytesMax"].Origin == SettingOrigin.Default
             ? NodeBudget.OfProcess.DatabaseHintBytes
-            : Long("Hints:BytesMax"),
+            : values.Get<long>("Hints:BytesMax"),
         Lifetime = Seconds("Hints:LifetimeSeconds") is { Ticks: > 0 } lifetime ? lifetime : null,
         SpreadMax = Millis("Hints:SpreadMillis"),
-        FarBytesPerSecondMax = Long(DatacenterSettings.RepairRateName),
+        FarBytesPerSecondMax = values.Get<long>(DatacenterSettings.RepairRateName),
     };
 
     private AntiEntropyOptions AntiEntropy() => new()
     {
         Interval = Seconds("AntiEntropy:IntervalSeconds"),
-        FarBytesPerSecondMax = Long(DatacenterSettings.RepairRateName),
+        FarBytesPerSecondMax = values.Get<long>(DatacenterSettings.RepairRateName),
         Window = Optional("AntiEntropy:Window") is { } text && SettingRule.AsWindow(text) is var (from, to) ? new(from, to) : null,
     };
 
@@ -242,22 +200,14 @@ internal sealed class OptionsBuilder(IReadOnlyDictionary<string, SettingValue> v
 
     private TimeSpan? SecondsIfSet(string name) => values[name].Origin == SettingOrigin.Default ? null : Seconds(name);
 
-    private Dictionary<string, BucketOptions> Buckets()
-    {
-        var buckets = new Dictionary<string, BucketOptions>(StringComparer.Ordinal);
-        foreach (var (bucket, parts) in Groups(SettingsCatalog.BucketsPrefix))
+    private Dictionary<string, BucketOptions> Buckets() => Groups(SettingsCatalog.BucketsPrefix).ToDictionary(
+        static bucket => bucket.Key,
+        bucket => new BucketOptions(Part(bucket.Value, "N"), Part(bucket.Value, "R"), Part(bucket.Value, "W"))
         {
-            bool lastWriteWins = parts.TryGetValue("LastWriteWins", out var value) && bool.Parse(value.Text);
-            buckets[bucket] = new BucketOptions(Part(parts, "N"), Part(parts, "R"), Part(parts, "W"), lastWriteWins)
-            {
-                WithoutMajority = ChoiceOf(parts.GetValueOrDefault("WithoutMajority")?.Text),
-            };
-        }
-
-        return buckets;
-    }
-
-    private static WithoutMajority? ChoiceOf(string? text) => text is null ? null : Enum.Parse<WithoutMajority>(text, ignoreCase: true);
+            LastWriteWins = values.Get<bool>($"{SettingsCatalog.BucketsPrefix}{bucket.Key}:LastWriteWins"),
+            WithoutMajority = values.Get<WithoutMajority?>($"{SettingsCatalog.BucketsPrefix}{bucket.Key}:WithoutMajority"),
+        },
+        StringComparer.Ordinal);
 
     // A name is the prefix, the name of its group, a colon and the name of the part.
     private Dictionary<string, Dictionary<string, SettingValue>> Groups(string prefix) => values.Values
@@ -276,16 +226,9 @@ internal sealed class OptionsBuilder(IReadOnlyDictionary<string, SettingValue> v
 
     private bool AreHintsInDatabase => !values["Akka:Hints"].Text.Equals("log", StringComparison.OrdinalIgnoreCase);
 
-    private int Number(string name) => int.Parse(values[name].Text, CultureInfo.InvariantCulture);
+    private TimeSpan Millis(string name) => TimeSpan.FromMilliseconds(values.Get<int>(name));
 
-    private long Long(string name) => long.Parse(values[name].Text, CultureInfo.InvariantCulture);
-
-    private long LongOrAuto(string name, long autoMin = 0) =>
-        values[name].Text == NodeBudget.Auto ? Math.Max(autoMin, NodeBudget.OfProcess.Of(name)) : Long(name);
-
-    private TimeSpan Millis(string name) => TimeSpan.FromMilliseconds(Number(name));
-
-    private TimeSpan Seconds(string name) => TimeSpan.FromSeconds(Number(name));
+    private TimeSpan Seconds(string name) => TimeSpan.FromSeconds(values.Get<int>(name));
 
     private string? Optional(string name) => values.TryGetValue(name, out var value) ? value.Text : null;
 }

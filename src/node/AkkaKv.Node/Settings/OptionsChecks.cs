@@ -103,7 +103,7 @@ internal static class OptionsChecks
 
     private static IEnumerable<string> Eviction(NodeSettings options)
     {
-        if (options.Store is { Evicts: true, Kind: not StoreKind.Memory })
+        if (options.Store is { Eviction: StoreEviction.Lru, Kind: not StoreKind.Memory })
             yield return "Store:Eviction lru needs Store:Kind memory; found log. Change one of them.";
     }
 

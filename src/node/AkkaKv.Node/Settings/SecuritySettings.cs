@@ -33,10 +33,10 @@ internal static class SecuritySettings
 
     public static SecurityOptions Of(IReadOnlyDictionary<string, SettingValue> values, ClusterOptions cluster) => new()
     {
-        Authentication = values.TryGetValue(Authentication, out var set) ? bool.Parse(set.Text) : TlsSettings.Of(values) is not null,
-        Insecure = bool.Parse(values[Insecure].Text),
+        Authentication = values.Get<bool?>(Authentication) ?? TlsSettings.Of(values) is not null,
+        Insecure = values.Get<bool>(Insecure),
         AdminPassword = values.GetValueOrDefault(AdminPassword)?.Text,
-        ResetAdmin = bool.Parse(values[ResetAdmin].Text),
+        ResetAdmin = values.Get<bool>(ResetAdmin),
         AllowedOrigins = Split(values.GetValueOrDefault(Origins)?.Text),
         AllowedHosts =
         [

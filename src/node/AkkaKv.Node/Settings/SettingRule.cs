@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Net;
 using System.Text.RegularExpressions;
+using AkkaKv.Node.Options;
 
 namespace AkkaKv.Node.Settings;
 
@@ -97,14 +98,10 @@ internal sealed partial record SettingRule(string Required, Func<string, bool> H
     }
 
     /// <summary>The two halves of host:port, or null.</summary>
-    public static (string Host, int Port)? Split(string text)
-    {
-        var colon = text.LastIndexOf(':');
-        if (colon <= 0 || !int.TryParse(text[(colon + 1)..], NumberStyles.None, CultureInfo.InvariantCulture, out var port))
-            return null;
-        var host = text[..colon].Trim('[', ']');
-        return port is > 0 and <= 65_535 && Uri.CheckHostName(host) != UriHostNameType.Unknown ? (host, port) : null;
-    }
+    public static (string Host, int Port)? Split(string text) =>
+        PeerEndpoint.TryParse(node: default, text) is { } parsed && Uri.CheckHostName(parsed.Host) != UriHostNameType.Unknown
+            ? (parsed.Host, parsed.Port)
+            : null;
 
     /// <summary>An http or https URL without a path, or null. It has no login, which logs and reports would show.</summary>
     public static Uri? AsUrl(string text) =>

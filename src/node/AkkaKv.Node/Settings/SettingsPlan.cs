@@ -16,7 +16,6 @@ using AkkaKv.Node.Stores;
 using AkkaKv.Serving.Budget;
 using AkkaKv.Storage;
 using AkkaKv.Storage.Encryption;
-using AkkaKv.Storage.Log;
 using AkkaKv.Wire.Handshake;
 
 namespace AkkaKv.Node.Settings;
@@ -41,7 +40,7 @@ internal static class SettingsPlan
             Cluster = settings.Cluster.Name,
             Time = TimeProvider.System,
             DrawId = static () => BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(8)),
-            Durability = (Durability)settings.Store.Durability,
+            Durability = settings.Store.Durability,
             SyncInterval = TimeSpan.FromMilliseconds(settings.Store.SyncIntervalMillis),
             SegmentBytes = settings.Store.SegmentBytes,
             PendingBytesMax = Math.Max(settings.Limits.ValueBytesMax * 2L, NodeBudget.OfProcess.StoreBytes),
@@ -79,7 +78,10 @@ internal static class SettingsPlan
 
     /// <summary>The other members that the settings list.</summary>
     public static IReadOnlyList<PeerEndpoint> PeersOf(NodeSettings settings) =>
-        [.. settings.Cluster.Members.Where(member => member.Name != settings.Node.Name).Select(PeerOf)];
+    [
+        .. settings.Cluster.Members.Where(member => member.Name != settings.Node.Name)
+            .Select(static member => PeerEndpoint.TryParse(new NodeId(member.Name), member.Endpoint)!),
+    ];
 
     /// <summary>How many callers may wait at once.</summary>
     public static int CallsMaxOf(NodeSettings settings) =>
@@ -195,7 +197,7 @@ internal static class SettingsPlan
         return new NodeOptions(self, topology, gateway, ReplicaOf(settings.Limits, settings.Node, loops, upkeep.Hints.FarBytesPerSecondMax))
         {
             ExpiryInterval = TimeSpan.FromSeconds(5),
-            Eviction = settings.Store.Evicts ? EvictionScope.AllBuckets : EvictionScope.Caches,
+            Eviction = settings.Store.Eviction == StoreEviction.Lru ? EvictionScope.AllBuckets : EvictionScope.Caches,
             TopologyOptions = new TopologyOptions
             {
                 FormatsMax = (FormatLevel?)cluster.FormatLevelMax ?? FormatLevels.Newest,
@@ -228,11 +230,4 @@ internal static class SettingsPlan
         },
         ObjectBytesMax = Math.Max((limits.ValueBytesMax * 2) + (64 << 10), NodeBudget.OfProcess.ObjectBytes),
     };
-
-    private static PeerEndpoint PeerOf(MemberOptions member)
-    {
-        int colon = member.Endpoint.LastIndexOf(':');
-        return new PeerEndpoint(
-            new NodeId(member.Name), member.Endpoint[..colon].Trim('[', ']'), int.Parse(member.Endpoint[(colon + 1)..]));
-    }
 }

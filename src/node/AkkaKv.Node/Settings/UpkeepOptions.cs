@@ -26,7 +26,9 @@ internal sealed record MetricsOptions
     /// <summary>An OpenTelemetry collector; null sends nothing.</summary>
     public Uri? OtlpEndpoint { get; init; }
 
-    public required TimeSpan OtlpInterval { get; init; }
+    public required int OtlpIntervalMillis { get; init; }
+
+    public TimeSpan OtlpInterval => TimeSpan.FromMilliseconds(OtlpIntervalMillis);
 
     /// <summary>The share of requests without a trace that begin one; null exports no traces at all.</summary>
     public int? OtlpTracesPerMillion { get; init; }
