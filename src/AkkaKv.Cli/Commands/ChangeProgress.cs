@@ -1,5 +1,4 @@
 using AkkaKv.Api;
-using AkkaKv.Cli.Output;
 using AkkaKv.Cli.Shell;
 using AkkaKv.Client.Reports;
 
@@ -12,10 +11,8 @@ namespace AkkaKv.Cli.Commands;
 internal sealed class ChangeProgress(Terminal terminal)
 {
     private static readonly TimeSpan PollPause = TimeSpan.FromMilliseconds(500);
-    private static readonly TimeSpan Every = TimeSpan.FromSeconds(5);
 
-    private string _shown = "";
-    private long? _last;
+    private readonly MemberProgress _display = new(terminal);
 
     /// <param name="begunEpoch">The epoch in which the change began. A node with an older one must not end the wait.</param>
     /// <param name="ask">Requests the status from any node of the cluster.</param>
@@ -29,7 +26,7 @@ internal sealed class ChangeProgress(Terminal terminal)
                 ClusterStatus? info = await AskAsync(ask, cancellation);
                 if (info is { Phase: TopologyPhase.Settled } && info.Epoch >= begunEpoch)
                 {
-                    End();
+                    _display.End();
                     terminal.OutText.WriteLine($"The change is done: {Shown.Count(info.Members.Count)} members, epoch {info.Epoch}.");
                     return ExitCode.Ok;
                 }
@@ -41,7 +38,7 @@ internal sealed class ChangeProgress(Terminal terminal)
         }
         catch (OperationCanceledException) when (cancellation.IsCancellationRequested)
         {
-            End();
+            _display.End();
             terminal.Error.WriteLine("akkakv: stopped waiting. The change continues in the cluster: see 'akkakv cluster status'");
             return ExitCode.Interrupted;
         }
@@ -92,7 +89,7 @@ internal sealed class ChangeProgress(Terminal terminal)
         KvResult<ClusterStatus> result = await ask(cancellation);
         if (result.Error is { IsAccessDenied: true } denied)
         {
-            End();
+            _display.End();
             throw new AkkaKvException(denied with { Detail = $"{denied.Detail} The change continues in the cluster." });
         }
 
@@ -101,23 +98,5 @@ internal sealed class ChangeProgress(Terminal terminal)
         return result.ValueOrDefault;
     }
 
-    private void Show(string line)
-    {
-        if (terminal.ErrorIsTerminal)
-        {
-            TextPrinter.ForError(terminal).ReplaceLine(line);
-            return;
-        }
-
-        if (line == _shown || (_last is { } last && terminal.Time.GetElapsedTime(last) < Every))
-            return;
-        (_shown, _last) = (line, terminal.Time.GetTimestamp());
-        terminal.Error.WriteLine(line);
-    }
-
-    private void End()
-    {
-        if (terminal.ErrorIsTerminal)
-            TextPrinter.ForError(terminal).ReplaceLine("");
-    }
+    private void Show(string line) => _display.Show([(Node: "", line, IsOver: false)]);
 }
