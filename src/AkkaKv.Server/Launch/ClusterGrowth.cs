@@ -33,7 +33,7 @@ internal sealed class ClusterGrowth(HttpClient http, IReadOnlyList<PlannedNode> 
         return outside.Length == 0 ? null : await CommitAsync(status, outside, cancellation);
     }
 
-    private async Task<string> CommitAsync(ChangesBody status, string[] outside, CancellationToken cancellation)
+    private async Task<string> CommitAsync(ClusterStatus status, string[] outside, CancellationToken cancellation)
     {
         if (status.Staged.Any(change => change.Kind != ChangeKind.Replicas && !outside.Contains(change.Node)))
             return "Other changes are staged too. Review them with 'akkakv cluster plan', and commit or unstage them.";

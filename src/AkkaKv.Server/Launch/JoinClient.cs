@@ -44,8 +44,8 @@ internal sealed class JoinClient(HttpClient http) : IClusterContact
         (await ChangesOfAsync(node, cancellation))?.ClusterId;
 
     /// <returns>Null when the node does not respond, or refuses.</returns>
-    public Task<ChangesBody?> ChangesOfAsync(Uri node, CancellationToken cancellation) =>
-        GetAsync(new Uri(node, "/cluster/changes"), PlainJson.Bodies.ChangesBody, cancellation);
+    public Task<ClusterStatus?> ChangesOfAsync(Uri node, CancellationToken cancellation) =>
+        GetAsync(new Uri(node, "/cluster/changes"), PlainJson.Bodies.ClusterStatus, cancellation);
 
     /// <inheritdoc/>
     public Task<RingInfo?> RingOfAsync(Uri node, CancellationToken cancellation) =>

@@ -55,59 +55,6 @@ internal sealed record JoinOrder
     public string? SecretFingerprint { get; init; }
 }
 
-/// <summary>The members and the progress of a change.</summary>
-internal sealed record ChangesBody(
-    long Epoch,
-    string ClusterId,
-    TopologyPhase Phase,
-    bool TakenBack,
-    int Partitions,
-    int N,
-    IReadOnlyList<ClusterMember> Members,
-    IReadOnlyList<ClusterMember>? Next,
-    IReadOnlyList<string> Gone,
-    IReadOnlyList<ClusterChange> Staged,
-    IReadOnlyList<MemberProgress> Progress,
-    string? NoMajority,
-    IReadOnlyList<WorkerInfo> Workers,
-    FormatStatus? Formats,
-    string Waiting)
-{
-    public int? NextN { get; init; }
-
-    public string? MajorityRule { get; init; }
-
-    public IReadOnlyList<string>? WeakenedGuarantees { get; init; }
-
-    public string? Datacenters { get; init; }
-
-    public string? DatacenterRisk { get; init; }
-
-    public static ChangesBody Of(ClusterStatus info) => new(
-        info.Epoch,
-        info.ClusterId,
-        info.Phase,
-        info.TakenBack,
-        info.Partitions,
-        info.N,
-        info.Members,
-        info.Next,
-        info.Gone,
-        info.Staged,
-        info.Progress,
-        info.NoMajority,
-        info.Workers,
-        info.Formats,
-        info.Waiting)
-    {
-        NextN = info.NextN,
-        MajorityRule = info.MajorityRule,
-        WeakenedGuarantees = info.WeakenedGuarantees,
-        Datacenters = info.Datacenters,
-        DatacenterRisk = info.DatacenterRisk,
-    };
-}
-
 /// <summary>A change that was accepted.</summary>
 internal sealed record OrderBody(bool Done, string Detail, long Epoch);
 

@@ -37,7 +37,7 @@ internal sealed class ChangeRoutes(Lazy<IAkkaKvNode> node)
     private async Task StatusAsync(HttpContext context)
     {
         KvResult<ClusterStatus> status = await node.Value.StatusAsync(context.RequestAborted);
-        await JsonReply.WriteAsync(context, status, ChangesBody.Of, PlainJson.Bodies.ChangesBody);
+        await JsonReply.WriteAsync(context, status, PlainJson.Bodies.ClusterStatus);
     }
 
     private Task StageAsync(HttpContext context, ChangeOrder order)

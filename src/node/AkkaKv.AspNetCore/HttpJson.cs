@@ -25,7 +25,7 @@ internal sealed record WelcomeBody(string Product, string Version, IReadOnlyList
 [JsonSerializable(typeof(RepairBody))]
 [JsonSerializable(typeof(TombstonesBody))]
 [JsonSerializable(typeof(ReportBody))]
-[JsonSerializable(typeof(ChangesBody))]
+[JsonSerializable(typeof(ClusterStatus))]
 [JsonSerializable(typeof(ChangePlanInfo))]
 [JsonSerializable(typeof(OrderBody))]
 [JsonSerializable(typeof(JoinBody))]

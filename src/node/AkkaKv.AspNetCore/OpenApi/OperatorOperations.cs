@@ -44,7 +44,8 @@ internal static class OperatorOperations
         api.Tag = "Members";
         api.Add("GET /cluster/members", "getMembers", "List the members with their health").Returns(Bodies.MembersBody).AndHead();
         api.Add("GET /cluster/ring", "getRing", "List the owners of all partitions").Returns(Bodies.RingInfo).AndHead();
-        api.Add("GET /cluster/changes", "getChanges", "Follow the changes of members").Returns(Bodies.ChangesBody).AndHead();
+        api.Add("GET /cluster/changes", "getChanges", "Follow the changes of members").Returns(200, "The request has succeeded.")
+            .As(Operation.Json, api.Schemas.ObjectOf(Bodies.ClusterStatus, "ChangesBody")).AndHead();
         api.Add("GET /cluster/plan", "getPlan", "Preview the staged changes").Returns(Bodies.ChangePlanInfo).Fails(409).AndHead();
         Change("POST /cluster/changes", "stageChange", "Stage a change").Takes(Bodies.ChangeOrder, """{"kind":"leave","node":"n4"}""")
             .Note($"`kind` is one of {string.Join(", ", EnumText.All<ChangeKind>())}.");

@@ -28,7 +28,7 @@ internal sealed class Schemas
 
     public JsonObject Of(JsonTypeInfo type) => type.Kind switch
     {
-        JsonTypeInfoKind.Object => ObjectOf(type),
+        JsonTypeInfoKind.Object => ObjectOf(type, type.Type.Name),
         JsonTypeInfoKind.Enumerable => ListOf(Of(type.ElementType!, type.Options)),
         JsonTypeInfoKind.Dictionary => new() { ["type"] = "object", ["additionalProperties"] = Of(type.ElementType!, type.Options) },
         _ when type.Type.IsEnum =>
@@ -38,11 +38,11 @@ internal sealed class Schemas
 
     private JsonObject Of(Type type, JsonSerializerOptions options) => Of(options.GetTypeInfo(Nullable.GetUnderlyingType(type) ?? type));
 
-    private JsonObject ObjectOf(JsonTypeInfo type)
+    public JsonObject ObjectOf(JsonTypeInfo type, string name)
     {
         (JsonObject properties, JsonArray required) = ([], []);
-        if (!Named.TryAdd(type.Type.Name, new JsonObject { ["type"] = "object", ["properties"] = properties, ["required"] = required }))
-            return Ref(type.Type.Name);
+        if (!Named.TryAdd(name, new JsonObject { ["type"] = "object", ["properties"] = properties, ["required"] = required }))
+            return Ref(name);
         foreach (JsonPropertyInfo property in type.Properties.Where(static property => property.Get is not null))
         {
             properties[property.Name] = Of(property.PropertyType, type.Options);
@@ -51,7 +51,7 @@ internal sealed class Schemas
                 required.Add((JsonNode)property.Name);
         }
 
-        return Ref(type.Type.Name);
+        return Ref(name);
     }
 
     private static JsonObject ScalarOf(Type type) => type.Name switch
