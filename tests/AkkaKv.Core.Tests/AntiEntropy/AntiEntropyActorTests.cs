@@ -1,3 +1,4 @@
+using AkkaKv.Api;
 using AkkaKv.Core.AntiEntropy;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Replica;
@@ -20,7 +21,7 @@ public sealed class AntiEntropyActorTests
         cluster.Set(3, old.Put(old.Seen, new Dot(2, 1), new ValueContent("new"u8.ToArray(), null, 0)), 2);
         cluster.Set(4, ExchangeWorld.SetOf(1, 9), 1);
         cluster.Set(4, ExchangeWorld.SetOf(2, 9), 2);
-        RepairProgress repair = cluster.Repaired(1);
+        RepairInfo repair = cluster.Repaired(1);
         for (int key = 0; key < 5; key++)
             cluster.Content(1, key).ShouldBe(cluster.Content(2, key));
         cluster.Content(1, 4).ShouldContain("-9, 0000000000000002-9");
@@ -131,10 +132,10 @@ public sealed class AntiEntropyActorTests
         cluster.World.Disconnect(cluster.Node(1), cluster.Node(2));
         cluster.StartRepair(1);
         cluster.World.Advance(TimeSpan.FromMinutes(1));
-        RepairProgress waiting = cluster.Repair(1)!;
+        RepairInfo waiting = cluster.Repair(1)!;
         waiting.FinishedAt.ShouldBeNull();
         waiting.PartitionsDone.ShouldBe(0);
-        waiting.WaitingFor.Text.ShouldBe("node-2 can't be reached.");
+        waiting.WaitingFor.ShouldBe("node-2 can't be reached.");
         cluster.Sent<TreeNodesRequest>().Count.ShouldBeGreaterThan(0);
         cluster.World.Trace.ShouldNotContain(entry => entry.Message is TreeNodesRequest && entry.To.Node == cluster.Node(2) && entry.From.Node == cluster.Node(1));
         cluster.Reconnect(1, 2);
@@ -157,11 +158,11 @@ public sealed class AntiEntropyActorTests
         cluster.World.Advance(TimeSpan.FromSeconds(21));
         cluster.World.Counted[Counter.ExchangesFailed].ShouldBe(1);
         cluster.Store(1).Keys().ShouldBe(100);
-        cluster.Repair(1)!.WaitingFor.Text.ShouldContain("node-2 has not responded");
+        cluster.Repair(1)!.WaitingFor.ShouldContain("node-2 has not responded");
         cluster.World.Loses = (_, _, _) => false;
         cluster.World.Advance(TimeSpan.FromMinutes(1));
         cluster.Store(1).Keys().ShouldBe(300);
-        RepairProgress repair = cluster.Repair(1)!;
+        RepairInfo repair = cluster.Repair(1)!;
         repair.FinishedAt.ShouldNotBeNull();
         repair.KeysMoved.ShouldBe(300);
     }
@@ -170,7 +171,7 @@ public sealed class AntiEntropyActorTests
     public void Two_operators_start_one_repair()
     {
         var cluster = new ExchangeWorld(ExchangeWorld.OnCommand);
-        RepairProgress first = cluster.StartRepair(1)!;
+        RepairInfo first = cluster.StartRepair(1)!;
         cluster.World.WallNow += TimeSpan.FromSeconds(1);
         cluster.StartRepair(1)!.StartedAt.ShouldBe(first.StartedAt);
         cluster.World.Advance(TimeSpan.FromMinutes(1));
@@ -221,7 +222,7 @@ public sealed class AntiEntropyActorTests
         };
         cluster.StartRepair(1);
         cluster.World.Advance(TimeSpan.FromSeconds(5));
-        cluster.Repair(1)!.WaitingFor.Text.ShouldContain("node-2 has Merkle trees of another size. Set the same number of leaves on all nodes.");
+        cluster.Repair(1)!.WaitingFor.ShouldContain("node-2 has Merkle trees of another size. Set the same number of leaves on all nodes.");
     }
 
     [Fact]

@@ -43,11 +43,11 @@ public sealed class ExchangeStepTests
         cluster.World.Loses = (from, to, message) => from.Node != to.Node && message.GetType() == lost;
         cluster.StartRepair(1);
         cluster.World.Advance(TimeSpan.FromSeconds(5));
-        ExchangeStatus exchange = cluster.Repair(1)!.Exchanges.ShouldHaveSingleItem();
+        ExchangeStatus exchange = cluster.State(1).Exchanges.ShouldHaveSingleItem();
         exchange.Step.ShouldBe(step);
         exchange.Peer.ShouldBe(cluster.Node(2));
         exchange.ToString().ShouldContain($"partition 0 with node-2: {step}");
-        cluster.State(1).Exchanges.ShouldBe([exchange]);
+        cluster.Repair(1)!.Exchanges.Select(static one => (one.Partition, one.Peer, one.Step)).ShouldBe([(0, "node-2", Api.EnumText.Of(step))]);
         cluster.World.Loses = (_, _, _) => false;
         cluster.World.Advance(TimeSpan.FromMinutes(2));
         cluster.Repair(1)!.Exchanges.ShouldBeEmpty();

@@ -1,3 +1,4 @@
+using AkkaKv.Api;
 using AkkaKv.Core.AntiEntropy;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Membership;
@@ -40,9 +41,9 @@ internal sealed class ExchangeWorld
             Store(node).Set(Key(key), SiblingSetCodec.Encode(set));
     }
 
-    public RepairProgress? StartRepair(int node) => Ask<RepairStatusResponse>(node, caller => new RepairStartRequest(caller)).Repair;
+    public RepairInfo? StartRepair(int node) => Ask<RepairStatusResponse>(node, caller => new RepairStartRequest(caller)).Repair;
 
-    public RepairProgress? Repair(int node) => Ask<RepairStatusResponse>(node, caller => new RepairStatusRequest(caller)).Repair;
+    public RepairInfo? Repair(int node) => Ask<RepairStatusResponse>(node, caller => new RepairStatusRequest(caller)).Repair;
 
     public AntiEntropyStatusResponse State(int node) => Ask<AntiEntropyStatusResponse>(node, caller => new AntiEntropyStatusRequest(caller));
 
@@ -53,12 +54,12 @@ internal sealed class ExchangeWorld
     }
 
     /// <summary>Lets time pass until the repair is over.</summary>
-    public RepairProgress Repaired(int node)
+    public RepairInfo Repaired(int node)
     {
         StartRepair(node);
         for (int i = 0; i < 600 && Repair(node)!.FinishedAt is null; i++)
             World.Advance(TimeSpan.FromSeconds(1));
-        Repair(node)!.FinishedAt.ShouldNotBeNull(Repair(node)!.WaitingFor.Text);
+        Repair(node)!.FinishedAt.ShouldNotBeNull(Repair(node)!.WaitingFor);
         return Repair(node)!;
     }
 

@@ -147,7 +147,7 @@ public sealed class ConfigurationTests(ITestOutputHelper output)
         leaving = ConfigurationSteps
             .Stage(leaving, new StagedChange(ChangeKind.Leave, new NodeId("node-1"), null, IsDead: true)).Configuration!;
         ChangePlan leave = ChangePlanning.Of(leaving, node => node.Name != "node-0").Plan!;
-        leave.Moves.ShouldAllBe(move => move.From != new NodeId("node-1"));
+        leave.Moves.ShouldAllBe(move => move.From != "node-1");
         leave.Warnings.Count.ShouldBe(2);
         leave.Warnings[0].Text.ShouldContain("2 members for 3 replicas");
         leave.Warnings[1].Text.ShouldContain("declare it dead");

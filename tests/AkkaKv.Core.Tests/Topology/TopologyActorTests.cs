@@ -60,7 +60,7 @@ public sealed class TopologyActorTests
         TopologyWorld world = Founded(3);
         Join(world, 4);
         TopologyPlanResponse plan = world.AskNow<TopologyPlanResponse>(Named(2), to => new TopologyPlanRequest(to));
-        plan.Plan!.Moves.ShouldAllBe(move => move.To == Named(4));
+        plan.Plan!.Moves.ShouldAllBe(move => move.To == Named(4).Name);
         world.Commit(Named(2)).IsDone.ShouldBeTrue();
         world.Until(() => world.IsSettled(4), "joined");
         world.History.Values.Select(configuration => configuration.Phase).Distinct().ShouldBe(

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Globalization;
 using System.Text;
+using AkkaKv.Api;
 using AkkaKv.Core.AntiEntropy;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Membership;
@@ -29,7 +30,7 @@ internal sealed class MeasuredCluster : IVirtualWorld
     private long _messages;
     private long _dataBytes;
     private long _missingBytes;
-    private RepairProgress? _progress;
+    private RepairInfo? _progress;
 
     private MeasuredCluster(RepairMeasurement what)
     {

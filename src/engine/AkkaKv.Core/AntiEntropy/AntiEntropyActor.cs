@@ -283,7 +283,7 @@ public sealed class AntiEntropyActor(AntiEntropyOptions options, TreeShape shape
         new(_repair?.Progress(
             _schedule,
             WaitingFor(context),
-            [.. _exchanges.Values.Where(exchange => exchange.State.IsInRepair).Select(exchange => exchange.Status)]));
+            [.. _exchanges.Values.Where(exchange => exchange.State.IsInRepair).Select(exchange => exchange.Status.InfoAt(context.Now))]));
 
     private void OnAsk(IActorContext context, AntiEntropyStatusRequest ask)
     {

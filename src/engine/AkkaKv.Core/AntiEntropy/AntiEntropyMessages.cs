@@ -1,3 +1,4 @@
+using AkkaKv.Api;
 using AkkaKv.Api.Reasons;
 using AkkaKv.Core.Kernel;
 
@@ -18,31 +19,7 @@ public sealed record RepairStartRequest(Address ReplyTo) : Message;
 public sealed record RepairStatusRequest(Address ReplyTo) : Message;
 
 /// <param name="Repair">Null when no repair was started since the node started.</param>
-public sealed record RepairStatusResponse(RepairProgress? Repair) : Message;
-
-/// <summary>A repair on command.</summary>
-/// <param name="StartedAt">The time by this node's wall clock.</param>
-/// <param name="FinishedAt">Null while it is under way.</param>
-/// <param name="PartitionsDone">Partitions that were compared with all of their other owners.</param>
-/// <param name="DifferingKeys">Keys found to differ.</param>
-/// <param name="KeysMoved">Objects that it moved, in either direction.</param>
-/// <param name="BytesMoved">Bytes of those objects.</param>
-/// <param name="DamagedKeys">Keys found whose record on this node is damaged and could not be replaced yet.</param>
-/// <param name="WaitingFor">What it waits for just now; none when it works or is done.</param>
-public sealed record RepairProgress(
-    DateTimeOffset StartedAt,
-    DateTimeOffset? FinishedAt,
-    int PartitionsDone,
-    int Partitions,
-    long DifferingKeys,
-    long KeysMoved,
-    long BytesMoved,
-    long DamagedKeys,
-    Reason WaitingFor)
-{
-    /// <summary>The exchanges of the repair that are under way.</summary>
-    public IReadOnlyList<ExchangeStatus> Exchanges { get; init; } = [];
-}
+public sealed record RepairStatusResponse(RepairInfo? Repair) : Message;
 
 /// <summary>Asks how far the replicas are compared. Answered by <see cref="AntiEntropyStatusResponse"/>.</summary>
 public sealed record AntiEntropyStatusRequest(Address ReplyTo) : Message;

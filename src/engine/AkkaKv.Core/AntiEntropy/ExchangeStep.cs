@@ -1,3 +1,4 @@
+using AkkaKv.Api;
 using AkkaKv.Api.Reasons;
 using AkkaKv.Core.Kernel;
 
@@ -48,6 +49,9 @@ public sealed record ExchangeStatus(int Partition, NodeId Peer, ExchangeStep Ste
 {
     /// <summary>The time of its begin, by <see cref="IActorContext.Now"/>.</summary>
     public TimeSpan StartedAt { get; init; }
+
+    internal ExchangeInfo InfoAt(TimeSpan now) =>
+        new(Partition, Peer.Name, EnumText.Of(Step), now - StartedAt, DifferingKeys, KeysMoved, WaitingFor.Text);
 
     public override string ToString() =>
         $"partition {Partition} with {Peer}: {Step}, {DifferingKeys} keys differ, {KeysMoved} objects moved"

@@ -1,3 +1,4 @@
+using AkkaKv.Api;
 using AkkaKv.Api.Reasons;
 
 namespace AkkaKv.Core.AntiEntropy;
@@ -22,7 +23,7 @@ internal sealed class RepairRun(DateTimeOffset startedAt)
         _bytesMoved += exchange.BytesMoved;
     }
 
-    public RepairProgress Progress(ExchangeSchedule schedule, Reason waitingFor, IReadOnlyList<ExchangeStatus> exchanges) => new(
+    public RepairInfo Progress(ExchangeSchedule schedule, Reason waitingFor, IReadOnlyList<ExchangeInfo> exchanges) => new(
         startedAt,
         FinishedAt,
         schedule.RepairDone,
@@ -31,7 +32,7 @@ internal sealed class RepairRun(DateTimeOffset startedAt)
         _keysMoved,
         _bytesMoved,
         _damaged,
-        FinishedAt is null ? waitingFor : Reason.None)
+        FinishedAt is null ? waitingFor.Text : "")
     {
         Exchanges = exchanges,
     };

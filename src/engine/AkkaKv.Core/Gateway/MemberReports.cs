@@ -28,27 +28,6 @@ internal static class MemberReports
         return reports;
     }
 
-    public static RepairInfo Of(RepairProgress repair) => new(
-        repair.StartedAt,
-        repair.FinishedAt,
-        repair.PartitionsDone,
-        repair.Partitions,
-        repair.DifferingKeys,
-        repair.KeysMoved,
-        repair.BytesMoved,
-        repair.DamagedKeys,
-        repair.WaitingFor.Text);
-
-    public static IReadOnlyList<ExchangeInfo> Of(IReadOnlyList<ExchangeStatus> exchanges, TimeSpan now) =>
-        [.. exchanges.Select(exchange => new ExchangeInfo(
-            exchange.Partition,
-            exchange.Peer.Name,
-            EnumText.Of(exchange.Step),
-            now - exchange.StartedAt,
-            exchange.DifferingKeys,
-            exchange.KeysMoved,
-            exchange.WaitingFor.Text))];
-
     private static MemberHealth HealthOf(MemberStatus status, PeerComparison? comparison, HintsInfo? waiting) => new(
         status.State,
         status.Phi,

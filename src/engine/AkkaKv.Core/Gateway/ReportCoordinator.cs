@@ -68,11 +68,9 @@ internal sealed class ReportCoordinator(ClusterView view, int partitions, Gatewa
             _reaping.Total(),
             new AntiEntropyInfo(_comparisons?.TreeBytes ?? 0, _comparisons?.Pause ?? TimeSpan.Zero, _comparisons?.WaitingFor.Text ?? "")
             {
-                Exchanges = MemberReports.Of(_comparisons?.Exchanges ?? [], context.Now),
+                Exchanges = [.. _comparisons?.Exchanges.Select(exchange => exchange.InfoAt(context.Now)) ?? []],
             },
-            _repair?.Repair is { } repair
-                ? MemberReports.Of(repair) with { Exchanges = MemberReports.Of(repair.Exchanges, context.Now) }
-                : null,
+            _repair?.Repair,
             _missing == 0);
         context.Send(request.ReplyTo, new GatewayReportResponse(report));
         context.CancelTimer(_timer);

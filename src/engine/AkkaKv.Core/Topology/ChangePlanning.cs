@@ -1,3 +1,4 @@
+using AkkaKv.Api;
 using AkkaKv.Api.Reasons;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Ring;
@@ -27,7 +28,7 @@ public static class ChangePlanning
                 configuration.Staged,
                 moved,
                 MinMoved(before, after),
-                [.. moves.Select(move => new PlannedMove(move.Key.From, move.Key.To, move.Value))],
+                [.. moves.Select(move => new MoveInfo(move.Key.From.Name, move.Key.To.Name, move.Value))],
                 LoadsOf(before),
                 LoadsOf(after),
                 warnings),
@@ -69,10 +70,10 @@ public static class ChangePlanning
         return moves;
     }
 
-    private static PlannedLoad[] LoadsOf(RingSnapshot ring)
+    private static LoadInfo[] LoadsOf(RingSnapshot ring)
     {
-        return [.. ring.MembersInOrder.Select(member => new PlannedLoad(
-            member.Node,
+        return [.. ring.MembersInOrder.Select(member => new LoadInfo(
+            member.Node.Name,
             member.Zone,
             member.Weight,
             ring.ReplicasOf(member.Node),

@@ -148,19 +148,7 @@ public sealed record ChangePlan(
     IReadOnlyList<StagedChange> Staged,
     int PartitionsMoved,
     int PartitionsMin,
-    IReadOnlyList<PlannedMove> Moves,
-    IReadOnlyList<PlannedLoad> Before,
-    IReadOnlyList<PlannedLoad> After,
+    IReadOnlyList<MoveInfo> Moves,
+    IReadOnlyList<LoadInfo> Before,
+    IReadOnlyList<LoadInfo> After,
     IReadOnlyList<Reason> Warnings);
-
-/// <param name="Partitions">
-/// The number of partition replicas that <paramref name="To"/> fetches, preferably from <paramref name="From"/>.
-/// </param>
-public sealed record PlannedMove(NodeId From, NodeId To, int Partitions);
-
-/// <param name="Share">Its replicas divided by the share of its weight; 1 is even.</param>
-public sealed record PlannedLoad(NodeId Node, string Zone, double Weight, int Replicas, double Share)
-{
-    /// <inheritdoc cref="RingMember.Datacenter"/>
-    public string? Datacenter { get; init; }
-}

@@ -63,9 +63,9 @@ internal static class TopologyText
         [.. plan.Staged.Select(Of)],
         plan.PartitionsMoved,
         plan.PartitionsMin,
-        [.. plan.Moves.Select(move => new MoveInfo(move.From.Name ?? "", move.To.Name, move.Partitions))],
-        [.. plan.Before.Select(Of)],
-        [.. plan.After.Select(Of)],
+        plan.Moves,
+        plan.Before,
+        plan.After,
         [.. plan.Warnings.Select(warning => warning.Text)]);
 
     /// <summary>The change as the actor takes it, or why it is not one.</summary>
@@ -157,9 +157,6 @@ internal static class TopologyText
             N = staged.ReplicaCount,
             Datacenters = staged.Datacenters?.ToString(),
         };
-
-    private static LoadInfo Of(PlannedLoad load) =>
-        new(load.Node.Name, load.Zone, load.Weight, load.Replicas, load.Share) { Datacenter = load.Datacenter };
 
     private static MemberProgress Of(TopologyPollResponse status) => new(
         status.From.Name,
