@@ -1,5 +1,3 @@
-using System.Buffers;
-using System.Text;
 using System.Text.Json;
 using AkkaKv.Cli.Shell;
 
@@ -26,9 +24,9 @@ internal sealed class JsonLinesReader(TextSource source, string keyField, int re
     {
         try
         {
-            return FindKey(text.Span, out string problem) is { } key
-                ? new LoadItem(number, key, text, text, null)
-                : LoadItem.Malformed(number, text, problem);
+            using var document = JsonDocument.Parse(text);
+            (string? key, string? problem) = KeyOf(document.RootElement);
+            return problem is null ? new LoadItem(number, key, text, text, null) : LoadItem.Malformed(number, text, problem);
         }
         catch (JsonException failure)
         {
@@ -40,52 +38,21 @@ internal sealed class JsonLinesReader(TextSource source, string keyField, int re
         }
     }
 
-    /// <summary>
-    /// Reads the whole line, to check that the text after the key is JSON too. Of a repeated name the last one
-    /// counts.
-    /// </summary>
-    private string? FindKey(ReadOnlySpan<byte> text, out string problem)
+    /// <summary>Of a repeated name the last one counts.</summary>
+    private (string? Key, string? Problem) KeyOf(JsonElement record)
     {
-        problem = $"it has no field '{keyField}'";
-        string? key = null;
-        var reader = new Utf8JsonReader(text);
-        reader.Read();
-        if (reader.TokenType != JsonTokenType.StartObject)
+        if (record.ValueKind != JsonValueKind.Object)
+            return (null, "it is not a JSON object");
+        if (!record.TryGetProperty(keyField, out JsonElement key))
         {
-            problem = "it is not a JSON object";
-            return null;
+            string? near = record.EnumerateObject().Select(static one => one.Name).LastOrDefault(name => CsvHeader.IsAlike(name, keyField));
+            string advice = near is null ? "" : $", but '{near}'. Names in JSON are exact: give that one as --key";
+            return (null, $"it has no field '{keyField}'{advice}");
         }
-        while (reader.Read() && reader.TokenType == JsonTokenType.PropertyName)
-        {
-            bool isKey = reader.ValueTextEquals(keyField);
-            if (!isKey && key is null && !reader.ValueIsEscaped && reader.GetString() is { } name && CsvHeader.IsAlike(name, keyField))
-                problem = $"it has no field '{keyField}', but '{name}'. Names in JSON are exact: give that one as --key";
-            reader.Read();
-            if (isKey)
-                key = KeyText(ref reader, ref problem);
-            reader.Skip();
-        }
-        while (reader.Read())
-        {
-        }
-        return key;
-    }
 
-    private string? KeyText(ref Utf8JsonReader reader, ref string problem)
-    {
-        switch (reader.TokenType)
-        {
-            case JsonTokenType.String when reader.GetString() is { Length: > 0 } text:
-                return text;
-            case JsonTokenType.String:
-                problem = $"its field '{keyField}' is empty, so it names no key";
-                return null;
-            case JsonTokenType.Number:
-                return Encoding.ASCII.GetString(reader.HasValueSequence ? reader.ValueSequence.ToArray() : reader.ValueSpan);
-            default:
-                problem = $"its field '{keyField}' is neither a string nor a number";
-                return null;
-        }
+        if (key.ValueKind is not (JsonValueKind.String or JsonValueKind.Number))
+            return (null, $"its field '{keyField}' is neither a string nor a number");
+        return key.ToString() is { Length: > 0 } text ? (text, null) : (null, $"its field '{keyField}' is empty, so it names no key");
     }
 
     private static string FirstSentence(string message)

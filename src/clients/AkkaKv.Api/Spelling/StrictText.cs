@@ -12,8 +12,6 @@ internal static class StrictText
     /// <summary>The requirement on such text, for error messages.</summary>
     public const string Required = "UTF-8";
 
-    private const char Replacement = '\uFFFD';
-
     // With the identifier, a reader keeps this encoding after a byte order mark. GetBytes never writes one.
     private static readonly UTF8Encoding Utf8 = new(encoderShouldEmitUTF8Identifier: true, throwOnInvalidBytes: true);
 
@@ -54,15 +52,11 @@ internal static class StrictText
     /// </summary>
     public static bool IsIntact(ReadOnlySpan<char> text)
     {
-        for (int at = 0; at < text.Length; at++)
+        // Half of a surrogate pair is enumerated as that character too.
+        foreach (Rune each in text.EnumerateRunes())
         {
-            if (text[at] == Replacement)
+            if (each == Rune.ReplacementChar)
                 return false;
-            if (!char.IsSurrogate(text[at]))
-                continue;
-            if (at + 1 == text.Length || !char.IsSurrogatePair(text[at], text[at + 1]))
-                return false;
-            at++;
         }
 
         return true;

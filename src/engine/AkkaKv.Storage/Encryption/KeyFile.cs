@@ -1,4 +1,5 @@
 using System.Text;
+using AkkaKv.Api.Spelling;
 using AkkaKv.Storage.Disk;
 
 namespace AkkaKv.Storage.Encryption;
@@ -8,7 +9,6 @@ public sealed class KeyFile(string path)
 {
     /// <summary>Enough for an archive of daily keys over ten years. Their ids fit a manifest.</summary>
     private const int KeysMax = 4096;
-    private const int BytesMax = 1 << 20;
 
     private static readonly string[] LineEnds = ["\r\n", "\n", "\r"];
 
@@ -72,14 +72,10 @@ public sealed class KeyFile(string path)
         try
         {
             using FileStream file = PrivateFiles.Open(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
-            if (file.CanSeek && file.Length <= BytesMax)
-            {
-                var bytes = new byte[file.Length];
-                file.ReadExactly(bytes);
 
-                // Comments may have any encoding. An invalid byte never becomes data, because a key with one is not base64.
-                return Encoding.UTF8.GetString(bytes).TrimStart('\uFEFF');
-            }
+            // As in a PEM file, comments may have any encoding. Other bytes never become data, because a key with one is not base64.
+            if (file.CanSeek && file.Length <= SmallFile.BytesMax)
+                return SmallFile.Pem(file);
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
