@@ -35,7 +35,7 @@ public sealed class MemberPatternTests
     {
         NodeSettings settings = Read([.. Shared, "--node=d"]).Options.ShouldNotBeNull();
 
-        settings.Cluster.Members.ShouldBe([new MemberOptions { Name = "d", Endpoint = "d.kv:7101", Http = "http://d.kv:7001" }]);
+        settings.Cluster.Members.ShouldBe([new Api.ClusterMember("d", "d.kv:7101", "http://d.kv:7001")]);
         settings.Node.Join.Select(url => url.Host).ShouldBe(["a.kv", "b.kv", "c.kv"]);
     }
 

@@ -19,7 +19,7 @@ internal static class AkkaSeeds
         if (settings.Akka.Seeds.Count > 0)
             return settings.Akka.Seeds;
         HashSet<string> moved = MovedOf(known);
-        MemberOptions[] listed = [.. settings.Cluster.Members.Where(own => own.Name == settings.Node.Name || !moved.Contains(own.Name))];
+        ClusterMember[] listed = [.. settings.Cluster.Members.Where(own => own.Name == settings.Node.Name || !moved.Contains(own.Name))];
         IEnumerable<(string Name, string Endpoint)> members = known is { ClusterId.Length: > 0 }
             ? known
                 .Everyone()

@@ -14,8 +14,8 @@ internal sealed class DamageRepair(NodeSettings settings, IClusterContact cluste
     public IReadOnlyList<Uri> Contacts { get; } =
     [
         .. settings.Node.Join,
-        .. settings.Cluster.Members.Where(member => member.Name != settings.Node.Name && member.Http is not null)
-            .Select(static member => new Uri(member.Http!)),
+        .. settings.Cluster.Members.Where(member => member.Name != settings.Node.Name && member.Http.Length > 0)
+            .Select(static member => new Uri(member.Http)),
     ];
 
     /// <param name="waits">Receives each new reason for the wait, as sentences.</param>

@@ -41,7 +41,7 @@ internal static class NodeActors
                 node.Self,
                 (node.Partitions, node.Loops.Count),
                 () => node.Ring,
-                new KvRequestHandler(api, settings.Cluster.Name, MemberOf(settings)))
+                new KvRequestHandler(api, settings.Cluster.Name, settings.Self ?? new ClusterMember(settings.Node.Name!)))
             : null;
         if (DrainSetup.IsIn(system))
             PrepareHandOver(system);
@@ -60,13 +60,9 @@ internal static class NodeActors
     /// <summary>Starts the gateway alone: before its node runs it answers "not ready".</summary>
     public static IActorRef StartGateway(ActorSystem system, IAkkaKvNode api, NodeSettings settings)
     {
-        (string cluster, ClusterMember self) = (settings.Cluster.Name, MemberOf(settings));
+        (string cluster, ClusterMember self) = (settings.Cluster.Name, settings.Self ?? new ClusterMember(settings.Node.Name!));
         return system.ActorOf(Props.Create(() => new AkkaKvGateway(api, cluster, self)), AkkaKvGateway.ActorName);
     }
-
-    private static ClusterMember MemberOf(NodeSettings settings) => settings.Self is { } self
-        ? new ClusterMember(self.Name, self.Endpoint, self.Http ?? "", self.Weight, self.Zone) { Datacenter = self.Datacenter }
-        : new ClusterMember(settings.Node.Name!);
 
     // Akka hands the shards over, so the region delivers the requests that it has buffered. Meanwhile the node must not start shards
     // again, nor stage leaves: a member that has left sees all others as removed.

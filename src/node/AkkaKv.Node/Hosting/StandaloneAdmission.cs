@@ -158,12 +158,8 @@ internal sealed class StandaloneAdmission(
         }
     }
 
-    private ClusterMember MemberOf(MemberOptions self) =>
-        new(self.Name, self.Endpoint, self.Http ?? "", self.Weight, self.Zone is "" ? Node.Zone : self.Zone)
-        {
-            StoreId = store.Identity.VoterId.ToString("x16"),
-            Datacenter = self.Datacenter,
-        };
+    private ClusterMember MemberOf(ClusterMember self) =>
+        self with { Zone = self.Zone is "" ? Node.Zone : self.Zone, StoreId = store.Identity.VoterId.ToString("x16") };
 
     // Logged once, with names and addresses: an outdated list does no harm, but the operator should know that it is not used.
     private void SayWhatDiffers(ClusterConfiguration stored)

@@ -1,5 +1,6 @@
 using System.Net;
 using Akka.Configuration;
+using AkkaKv.Api;
 using AkkaKv.Api.Spelling;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Node.Members;
@@ -67,7 +68,7 @@ internal static class StandaloneHocon
 
     private static Config Remote(NodeSettings settings, int port)
     {
-        MemberOptions self = settings.Self!;
+        ClusterMember self = settings.Self!;
         int colon = self.Endpoint.LastIndexOf(':');
         IPEndPoint listen = settings.Node.PeerListen!;
         long frame = (2L * settings.Limits.ValueBytesMax) + FrameBytesBeyondValues;

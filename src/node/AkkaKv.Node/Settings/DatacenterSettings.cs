@@ -52,7 +52,7 @@ internal static class DatacenterSettings
         }
 
         // A node that joins gets the layout from its cluster.
-        foreach (MemberOptions member in settings.Node.Join.Count > 0 || settings.Akka.Join ? [] : cluster.Members)
+        foreach (ClusterMember member in settings.Node.Join.Count > 0 || settings.Akka.Join ? [] : cluster.Members)
         {
             if (layout is null ? member.Datacenter is not null : layout.ReplicasOf(member.Datacenter) == 0)
             {

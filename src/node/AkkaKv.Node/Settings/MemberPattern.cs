@@ -1,4 +1,5 @@
 using System.Globalization;
+using AkkaKv.Api;
 
 namespace AkkaKv.Node.Settings;
 
@@ -44,15 +45,11 @@ internal sealed record MemberPattern(IReadOnlyList<string> Founders, string Endp
         return pattern.Founders.Append(self.Text).Select(pattern.MemberOf).SelectMany(FaultsOf).Take(1);
     }
 
-    public MemberOptions MemberOf(string name) => new()
-    {
-        Name = name,
-        Endpoint = Endpoint.Replace(Placeholder, name, StringComparison.Ordinal),
-        Http = Http.Replace(Placeholder, name, StringComparison.Ordinal),
-    };
+    public ClusterMember MemberOf(string name) =>
+        new(name, Endpoint.Replace(Placeholder, name, StringComparison.Ordinal), Http.Replace(Placeholder, name, StringComparison.Ordinal));
 
     public IReadOnlyList<Uri> FounderUrlsExcept(string? name) =>
-        [.. Founders.Where(founder => founder != name).Select(founder => new Uri(MemberOf(founder).Http!))];
+        [.. Founders.Where(founder => founder != name).Select(founder => new Uri(MemberOf(founder).Http))];
 
     /// <summary>The next pods of a StatefulSet, if the last founder's name ends in a number. Later ones exist only if these do.</summary>
     public IEnumerable<Uri> FollowerUrls()
@@ -60,16 +57,16 @@ internal sealed record MemberPattern(IReadOnlyList<string> Founders, string Endp
         string stem = Founders[^1].TrimEnd([.. "0123456789"]);
         return ushort.TryParse(Founders[^1].AsSpan(stem.Length), CultureInfo.InvariantCulture, out ushort last)
             ? Enumerable.Range(last + 1, FollowersAsked).Select(number => $"{stem}{number}").Except(Founders)
-                .Select(name => SettingRule.AsUrl(MemberOf(name).Http!)).OfType<Uri>()
+                .Select(name => SettingRule.AsUrl(MemberOf(name).Http)).OfType<Uri>()
             : [];
     }
 
-    private static IEnumerable<string> FaultsOf(MemberOptions member)
+    private static IEnumerable<string> FaultsOf(ClusterMember member)
     {
         if (!SettingRule.HostPort.Holds(member.Endpoint))
             yield return $"{EndpointName} must give {SettingRule.HostPort.Required}; found {member.Endpoint}. Correct it.";
-        if (!SettingRule.HttpUrl.Holds(member.Http!))
-            yield return $"{HttpName} must give {SettingRule.HttpUrl.Required}; found {UrlSecrets.Hide(member.Http!)}. Correct it.";
+        if (!SettingRule.HttpUrl.Holds(member.Http))
+            yield return $"{HttpName} must give {SettingRule.HttpUrl.Required}; found {UrlSecrets.Hide(member.Http)}. Correct it.";
     }
 
     private static SettingRule RuleOf(string example) =>

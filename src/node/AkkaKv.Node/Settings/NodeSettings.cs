@@ -49,7 +49,7 @@ internal sealed record NodeSettings
         Akka.Port ?? (Node.PeerListen is { Port: > 0 and <= 65_535 - AkkaPortOffset } listen ? listen.Port + AkkaPortOffset : 0);
 
     /// <summary>The member that this process is; null when <see cref="LocalNodeOptions.Name"/> is.</summary>
-    public MemberOptions? Self => Cluster.Members.FirstOrDefault(member => member.Name == Node.Name);
+    public ClusterMember? Self => Cluster.Members.FirstOrDefault(member => member.Name == Node.Name);
 }
 
 /// <summary>The settings that must be the same on all members of a cluster.</summary>
@@ -69,7 +69,7 @@ internal sealed record ClusterOptions
 
     public required int W { get; init; }
 
-    public required IReadOnlyList<MemberOptions> Members { get; init; }
+    public required IReadOnlyList<ClusterMember> Members { get; init; }
 
     /// <summary>The secret that seals the context tokens; null to derive it from the cluster's name.</summary>
     public string? ContextSecret { get; init; }
@@ -79,27 +79,6 @@ internal sealed record ClusterOptions
 
     /// <summary>Divides N among the datacenters of a new cluster; null for none.</summary>
     public DatacenterLayout? Datacenters { get; init; }
-}
-
-/// <summary>One member of the cluster.</summary>
-internal sealed record MemberOptions
-{
-    public required string Name { get; init; }
-
-    /// <summary>The address for other nodes, <c>host:port</c>.</summary>
-    public required string Endpoint { get; init; }
-
-    /// <summary>The URL for clients; null when only the member itself needs it.</summary>
-    public string? Http { get; init; }
-
-    /// <summary>Its failure zone; empty when there are none.</summary>
-    public string Zone { get; init; } = "";
-
-    /// <summary>Its datacenter; null for none.</summary>
-    public string? Datacenter { get; init; }
-
-    /// <summary>Its share of the data relative to the others.</summary>
-    public double Weight { get; init; } = 1;
 }
 
 /// <summary>The settings of this node alone.</summary>

@@ -45,16 +45,16 @@ internal sealed class OptionsBuilder(IReadOnlyDictionary<string, SettingValue> v
         return options;
     }
 
-    private List<MemberOptions> Members()
+    private List<ClusterMember> Members()
     {
-        var members = new List<MemberOptions>();
+        var members = new List<ClusterMember>();
         var inOrder = Groups(SettingsCatalog.MembersPrefix)
             .OrderBy(group => group.Key.Length)
             .ThenBy(group => group.Key, StringComparer.Ordinal);
         foreach (var (index, parts) in inOrder)
         {
             if (parts.ContainsKey("Name") && parts.ContainsKey("Endpoint"))
-                members.Add(values.Bind<MemberOptions>(SettingsCatalog.MembersPrefix + index));
+                members.Add(values.Bind<ClusterMember>(SettingsCatalog.MembersPrefix + index));
             else
                 errors.Add($"{SettingsCatalog.MembersPrefix}{index} must have a Name and an Endpoint; found "
                     + $"{string.Join(", ", parts.Keys)} ({parts.Values.First().Origin}).");
@@ -63,7 +63,7 @@ internal sealed class OptionsBuilder(IReadOnlyDictionary<string, SettingValue> v
         return members;
     }
 
-    private List<MemberOptions> MembersOf(MemberPattern names) =>
+    private List<ClusterMember> MembersOf(MemberPattern names) =>
         IsFounder ? [.. names.Founders.Select(names.MemberOf)] : [names.MemberOf(values["Node:Name"].Text)];
 
     private IPEndPoint? ClientListen(string setting, string launcherFlag)
@@ -75,7 +75,7 @@ internal sealed class OptionsBuilder(IReadOnlyDictionary<string, SettingValue> v
         return IPEndPoint.Parse(address);
     }
 
-    private DnsEndPoint? Announced(IPEndPoint? listen, MemberOptions self, string? neededBy)
+    private DnsEndPoint? Announced(IPEndPoint? listen, ClusterMember self, string? neededBy)
     {
         bool isWildcard = IPAddress.Any.Equals(listen?.Address) || IPAddress.IPv6Any.Equals(listen?.Address);
         if (listen is not null && (isWildcard ? HostPort(self.Http)?.Host : $"{listen.Address}") is { } host)
@@ -85,7 +85,7 @@ internal sealed class OptionsBuilder(IReadOnlyDictionary<string, SettingValue> v
         return null;
     }
 
-    private LocalNodeOptions Node(IReadOnlyList<MemberOptions> members)
+    private LocalNodeOptions Node(IReadOnlyList<ClusterMember> members)
     {
         var name = Optional("Node:Name");
         var self = members.FirstOrDefault(member => member.Name == name);
@@ -218,8 +218,8 @@ internal sealed class OptionsBuilder(IReadOnlyDictionary<string, SettingValue> v
     private static int? Part(Dictionary<string, SettingValue> parts, string name) =>
         parts.TryGetValue(name, out var value) ? Quorums.Parse(value.Text) : null;
 
-    private static (string Host, int Port)? HostPort(string? url) =>
-        url is not null && SettingRule.AsUrl(url) is { } parsed ? (parsed.Host.Trim('[', ']'), parsed.Port) : null;
+    private static (string Host, int Port)? HostPort(string url) =>
+        SettingRule.AsUrl(url) is { } parsed ? (parsed.Host.Trim('[', ']'), parsed.Port) : null;
 
     private bool IsFounder =>
         pattern is not null && Optional("Node:Join") is null && pattern.Founders.Contains(Optional("Node:Name"), StringComparer.Ordinal);

@@ -41,7 +41,7 @@ internal static class SecuritySettings
         AllowedHosts =
         [
             .. Split(values.GetValueOrDefault(Hosts)?.Text),
-            .. cluster.Members.Where(static member => member.Http is not null).Select(static member => new Uri(member.Http!).IdnHost),
+            .. cluster.Members.Where(static member => member.Http.Length > 0).Select(static member => new Uri(member.Http).IdnHost),
         ],
     };
 

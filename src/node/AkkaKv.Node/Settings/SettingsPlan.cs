@@ -71,8 +71,8 @@ internal static class SettingsPlan
             PurgeInterval = TimeSpan.FromHours(settings.Store.PurgeIntervalHours),
             TakesCommands = settings.Node.RedisListen is not null || settings.Node.MemcachedListen is not null,
             ServesHttps = settings.Tls is not null
-                && settings.Cluster.Members.Select(static member => member.Http).OfType<string>().DefaultIfEmpty("")
-                    .All(static url => url.StartsWith("https:", StringComparison.OrdinalIgnoreCase)),
+                && settings.Cluster.Members.Select(static member => member.Http).Where(static url => url.Length > 0)
+                    .DefaultIfEmpty("").All(static url => url.StartsWith("https:", StringComparison.OrdinalIgnoreCase)),
         };
     }
 
@@ -130,7 +130,7 @@ internal static class SettingsPlan
     {
         foreach (RingMember member in known.Everyone)
         {
-            MemberOptions? listed = settings.Cluster.Members.FirstOrDefault(candidate => candidate.Name == member.Node.Name);
+            ClusterMember? listed = settings.Cluster.Members.FirstOrDefault(candidate => candidate.Name == member.Node.Name);
             bool isSelf = member.Node.Name == settings.Node.Name;
             if (listed is null || member.Endpoint.Length == 0 || listed.Endpoint == member.Endpoint || !(isSelf || member.IsMoved))
                 continue;
@@ -168,7 +168,7 @@ internal static class SettingsPlan
         RingMember[] members = [.. cluster.Members.Select(member => new RingMember(new NodeId(member.Name), member.Weight, member.Zone)
         {
             Endpoint = member.Endpoint,
-            Http = member.Http ?? "",
+            Http = member.Http,
             Datacenter = member.Datacenter,
         })];
         var gateway = new GatewayOptions
@@ -185,7 +185,7 @@ internal static class SettingsPlan
             Timeout = TimeSpan.FromMilliseconds(settings.Limits.RequestTimeoutMillis),
             ContextSecret = SecretOf(cluster),
             IsSecretProvisional = cluster.ContextSecret is null,
-            Places = [.. cluster.Members.Select(member => new MemberPlace(new NodeId(member.Name), member.Endpoint, member.Http))],
+            Places = [.. members.Select(static one => new MemberPlace(one.Node, one.Endpoint, one.Http.Length > 0 ? one.Http : null))],
             RequestsMax = settings.Limits.RequestsPerLoopMax,
             Transactions = TransactionLimits.Of(NodeBudget.OfProcess.MemoryBytes, bytesMin: settings.Limits.RequestBytesInFlightMax / 4),
             Gateways = loops,

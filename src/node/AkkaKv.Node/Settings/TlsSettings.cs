@@ -42,8 +42,8 @@ internal sealed record TlsSettings(string Directory, string? PublicCertificate =
         // An embedded node's URL belongs to the web server of its program.
         if (isEmbedded)
             yield break;
-        var urls = options.Cluster.Members.Where(static member => member.Http is not null)
-            .Select(static member => (Setting: $"The Http of member {member.Name}", Url: new Uri(member.Http!)))
+        var urls = options.Cluster.Members.Where(static member => member.Http.Length > 0)
+            .Select(static member => (Setting: $"The Http of member {member.Name}", Url: new Uri(member.Http)))
             .Concat(options.Node.Join.Select(static url => (Setting: "Node:Join", Url: url)));
         foreach (var (setting, url) in urls)
         {
