@@ -33,15 +33,18 @@ internal sealed class ReplicaMerges(
         NodeId sender = merge.Source ?? merge.ReplyTo.Node;
         if (pages.Incoming.Resolve(context, work, change, merge.Object, sender) is not { } incoming)
             return;
-        bool replacesAll = incoming.Includes(staged);
-        change.KeepsRenewal = !replacesAll && PutRules.MissesRenewal(staged, incoming.Seen, context.ClusterNow.ToUnixTimeMilliseconds());
-        if (staged.Includes(incoming))
+        (bool includesAll, long now) = (incoming.Includes(staged), context.ClusterNow.ToUnixTimeMilliseconds());
+        change.KeepsRenewal = !includesAll && PutRules.MissesRenewal(staged, incoming.Seen, now);
+
+        // Each replica frees an expired value by itself. Once the clocks were set back it does not, and must take the marker of another.
+        if (staged.Includes(incoming) && !incoming.HasMarkerFor(staged, now))
         {
             clearing.Note(work.Key, merge);
             records.FinishWhenDurable(context, work, change);
             return;
         }
 
+        bool replacesAll = includesAll && !staged.HasMarkerFor(incoming, now);
         SiblingSet merged = replacesAll ? incoming : staged.Merge(incoming);
         if (merged.Seen.IsReadable)
             records.Write(context, work, merged, replacesAll ? merge.Object : SiblingSetCodec.Encode(merged), change);

@@ -121,6 +121,18 @@ public sealed class SiblingSet
             HasExpired(one) ? one with { Content = one.Content with { Payload = default, ContentType = null, IsTombstone = true } } : one;
     }
 
+    /// <summary>True when this set has the marker of a value that the other set shows at this wall-clock time.</summary>
+    internal bool HasMarkerFor(SiblingSet other, long nowMillis)
+    {
+        foreach (VersionedValue value in StoredPlain)
+        {
+            if (value.Content.IsTombstone && other.PlainWith(value.Dot) is { } same && same.Content.IsVisibleAt(nowMillis))
+                return true;
+        }
+
+        return false;
+    }
+
     /// <summary>True when a write that the vector does not cover has added more than tombstones.</summary>
     public bool AddsValueTo(VersionVector seen)
     {
