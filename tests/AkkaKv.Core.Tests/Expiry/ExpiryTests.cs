@@ -114,6 +114,31 @@ public sealed class ExpiryTests
     }
 
     [Fact]
+    public void A_read_repair_spreads_the_marker_of_a_value_that_the_clocks_have_not_passed()
+    {
+        _world.Run(Nodes[0], $"set k {Large} ex 500").ShouldBe("OK");
+        _world.Stores[Nodes[1]].Set(Stored, SiblingSetCodec.Encode(Held(Nodes[1]).WithExpiryMarkers(long.MaxValue)));
+
+        _world.Get(Nodes[0], OrderWorld.Key, new RequestOptions(R: 3)).Value.Found.ShouldBeFalse();
+
+        Nodes.Count(node => Held(node).VisibleAt(0) == 0).ShouldBe(3);
+    }
+
+    [Fact]
+    public void A_strong_key_expires_for_a_node_whose_clock_is_far_ahead()
+    {
+        Strong(StepKind.Put, "brief", Now.AddSeconds(20)).Error.ShouldBeNull();
+        Strong(StepKind.Put, "lasting", Now.AddMinutes(30)).Error.ShouldBeNull();
+        (_skews[0], _skews[1], _skews[2]) = (3600, 0, 0);
+        Pass(19);
+        Strong(StepKind.Get, "brief").Value.Steps[0].Version.ShouldNotBe(0);
+        _world.Advance(TimeSpan.FromMilliseconds(1600));
+
+        Strong(StepKind.Get, "brief").Value.Steps[0].Version.ShouldBe(0);
+        Strong(StepKind.Get, "lasting").Value.Steps[0].Version.ShouldNotBe(0);
+    }
+
+    [Fact]
     public void A_marker_does_not_hide_a_value_that_was_set_without_a_majority()
     {
         _world.Run(Nodes[0], "set k v ex 5").ShouldBe("OK");

@@ -139,7 +139,4 @@ public sealed record GatewayStrongRequest(StrongRequest Request, Address ReplyTo
 
     /// <summary>It comes from a node whose link to the primary is cut, and takes no second detour.</summary>
     internal bool IsPassedOn { get; init; }
-
-    /// <summary>A history reads a key once after its expiry, so the key must be absent even if this node's clock is outvoted.</summary>
-    internal bool IsForHistory { get; init; }
 }

@@ -69,6 +69,16 @@ internal sealed class RequestPlanner(GatewayOptions options)
         return ahead > Options.ClockAheadMax;
     }
 
+    /// <summary>This node's clock is far ahead of all others and has set the cluster's time, which no majority confirms.</summary>
+    /// <remarks>Otherwise any member would use the same time, so strong keys may expire by it.</remarks>
+    public bool IsClusterTimeAhead(IActorContext context)
+    {
+        if (!IsClockAhead(context, out _) || context.WallNow - context.ClusterNow > Options.ClockAheadMax)
+            return false;
+        long passed = context.Clock.PassedByMajority(context.WallNow, context.Now);
+        return context.ClusterNow.ToUnixTimeMilliseconds() - passed > Options.ClockAheadMax.TotalMilliseconds;
+    }
+
     public OrderPolicy PolicyOf(IKeyRequest request) => OrderPolicy.Of(Options, Ring, request.Key.Bucket, request.Options);
 
     /// <summary>Only the ring's owners vote, so a request with another N has no primary.</summary>

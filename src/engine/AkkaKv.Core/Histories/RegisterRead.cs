@@ -147,10 +147,7 @@ internal sealed class RegisterRead(StatePlan plan, HistoryView view, WatchQuery 
 
     private void Ask(IActorContext context, StrongStep[] steps, long objectBytesMax) => context.Send(
         view.GatewayOf(context, plan.Key),
-        new GatewayStrongRequest(new StrongRequest(query.Bucket!, steps) { ObjectBytesMax = objectBytesMax }, context.Self, plan.Key)
-        {
-            IsForHistory = true,
-        });
+        new GatewayStrongRequest(new StrongRequest(query.Bucket!, steps) { ObjectBytesMax = objectBytesMax }, context.Self, plan.Key));
 
     private void End(IActorContext context, IReadOnlyList<KeyEvent>? events)
     {
