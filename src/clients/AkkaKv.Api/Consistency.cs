@@ -8,6 +8,12 @@ public enum QuorumMode
 
     /// <summary>Only the key's owners.</summary>
     Strict = 1,
+
+    /// <summary>
+    /// As <see cref="Strict"/>, but a read takes a majority whatever R is, and returns a committed state, as the event of a history does.
+    /// No later such read or event has an older one. It cannot be <see cref="RequestOptions.WithoutValues"/>.
+    /// </summary>
+    Committed = 2,
 }
 
 /// <summary>How a write to an ordinary bucket relates to the other writes of its key. See docs/concepts/guarantees.md.</summary>

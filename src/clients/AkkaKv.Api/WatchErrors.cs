@@ -20,11 +20,14 @@ internal static class WatchErrors
         + "If the cluster was reset to an earlier state, leave the cursor out.",
         Retryable: true);
 
+    public static KvError CommittedWithoutValues() => new(
+        KvErrorCode.InvalidQuorum, "A committed read may have to store the values, so it needs them. Read them, or use a strict one.");
+
     public static KvError TooManyHistories(int most) => NodeErrors.AtLimit($"{most} watchers of buckets with a history");
 
     public static KvError NoClock(string node) => new(
         KvErrorCode.NotEnoughReplicas,
-        $"Node {node} does not hear a majority of the members, so it cannot tell which values have expired. Try again, or ask another.",
+        $"Node {node} knows too few clocks of the members, so it cannot tell which values have expired. Try again, or ask another.",
         Retryable: true);
 
     public static KvError NoLogs(IReadOnlyList<string> missing) => new(

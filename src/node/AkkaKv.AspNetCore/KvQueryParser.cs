@@ -98,9 +98,9 @@ internal static class KvQueryParser
 
     private static string? ReadMode(ReadOnlySpan<char> value, ref KvQuery query)
     {
-        if (value is not ("strict" or "sloppy"))
-            return "\"strict\" or \"sloppy\"";
-        query.Options = query.Options with { Mode = value is "strict" ? QuorumMode.Strict : QuorumMode.Sloppy };
+        if (value is not ("strict" or "sloppy" or "committed"))
+            return "\"strict\", \"sloppy\" or \"committed\"";
+        query.Options = query.Options with { Mode = Enum.Parse<QuorumMode>(value, ignoreCase: true) };
         return null;
     }
 

@@ -20,7 +20,7 @@ public sealed class SerializerPropertyTests : TestKit
         from n in Maybe(ArbMap.Default.GeneratorFor<int>())
         from r in Maybe(ArbMap.Default.GeneratorFor<int>())
         from w in Maybe(ArbMap.Default.GeneratorFor<int>())
-        from mode in Maybe(Gen.Elements(QuorumMode.Sloppy, QuorumMode.Strict))
+        from mode in Maybe(Gen.Elements(QuorumMode.Sloppy, QuorumMode.Strict, QuorumMode.Committed))
         from millis in Maybe(ArbMap.Default.GeneratorFor<int>())
         select new RequestOptions(n, r, w, mode, millis is { } value ? TimeSpan.FromMilliseconds(value) : null);
 

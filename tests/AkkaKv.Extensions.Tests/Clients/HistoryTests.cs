@@ -80,6 +80,29 @@ public sealed class HistoryTests(ClusterFixture cluster) : IDisposable
     }
 
     [Theory]
+    [MemberData(nameof(Clients))]
+    public async Task A_typed_copy_gets_a_large_value_that_changes_after_each_of_its_events(string way)
+    {
+        await ConfigureAsync(_name, Hour);
+        IBucket<string> writer = cluster.Client.Bucket<string>(_name);
+        int writes = 0;
+        await OverwriteAsync();
+        IBucket<string> bucket = InterruptedReads.Of(ClientOf(way), OverwriteAsync).Bucket<string>(_name);
+        List<int> lengths = [];
+
+        await foreach (BucketChanges<string> changes in bucket.FollowAsync(cancellationToken: _patience.Token))
+        {
+            lengths.AddRange(changes.Entries.Select(static entry => entry.Value!.Length));
+            if (writes > 3)
+                break;
+        }
+
+        lengths.ShouldBe([100_002, 100_003, 100_004]);
+
+        async Task OverwriteAsync() => await writer.PutAsync("large", new string('x', 100_000 + ++writes));
+    }
+
+    [Theory]
     [InlineData("")]
     [InlineData("strong:")]
     public async Task A_key_that_comes_and_goes_between_two_polls_has_an_event(string kind)

@@ -34,41 +34,17 @@ public static class BucketHistory
             query = query with { Cursor = cursor };
             KeyEventPage page = (await typed.Client.PollEventsAsync(query, cancellationToken).ConfigureAwait(false)).Value;
             List<Entry<T>> entries = [];
-            bool isBehind = page.IsBehind;
             foreach (KeyEvent one in page.Events.Where(static one => one.Key is not null))
-            {
-                if (await StateOfAsync(typed.Client, one, cancellationToken).ConfigureAwait(false) is { } state)
-                    entries.Add(typed.EntryOf(one.Key!, state));
-                else
-                    isBehind = true;
-            }
-
+                entries.Add(typed.EntryOf(one.Key!, await StateOfAsync(typed.Client, one, cancellationToken).ConfigureAwait(false)));
             bool isReset = cursor is null || page.Events.Any(static one => one.Kind is KeyEventKind.Lost or KeyEventKind.Emptied);
             TagListing[] listings = [.. page.Events.Select(static one => one.Listing).OfType<TagListing>()];
-            yield return new BucketChanges<T>(isReset, entries, listings, cursor = page.Cursor, isBehind);
+            yield return new BucketChanges<T>(isReset, entries, listings, cursor = page.Cursor, page.IsBehind);
         }
     }
 
-    /// <returns>Null for a large value that has changed since its event. That change may still be undone, and has its own event.</returns>
-    private static async ValueTask<EntrySnapshot?> StateOfAsync(IAkkaKvClient client, KeyEvent one, CancellationToken cancellation)
-    {
-        if (one.Siblings is { } values && values.All(static value => value.OmittedBytes == 0))
-            return new EntrySnapshot(values, one.Context, Quorum: null);
-        var strict = new RequestOptions(Mode: QuorumMode.Strict);
-        EntrySnapshot read = (await client.GetAsync(one.Key!, strict, cancellation).ConfigureAwait(false)).Value;
-        if (StrongNames.IsStrong(one.Key!.Bucket))
-            return read;
-
-        // A majority has the state of an event, so only the read of a majority is certain to be no older.
-        if (read.Quorum is { } quorum && quorum.Needed <= quorum.N / 2)
-            read = (await client.GetAsync(one.Key, strict with { R = (quorum.N / 2) + 1 }, cancellation).ConfigureAwait(false)).Value;
-
-        // An event with several omitted siblings has no context.
-        bool isSame = one.Context is null ? TagsOf(read.Siblings).SequenceEqual(TagsOf(one.Siblings ?? [])) : one.Context == read.Context;
-        return isSame ? read : null;
-    }
-
-    // The tag of a structured value depends on the replica that has served it.
-    private static IEnumerable<string> TagsOf(IEnumerable<Sibling> values) =>
-        values.Select(static value => value.ContentType == ContentTypes.Structured ? "" : value.Tag);
+    // An event only names a large value. A committed read finds that state or a later one, and no later event has an older one.
+    private static async ValueTask<EntrySnapshot> StateOfAsync(IAkkaKvClient client, KeyEvent one, CancellationToken cancellation) =>
+        one.Siblings is { } values && values.All(static value => value.OmittedBytes == 0)
+            ? new EntrySnapshot(values, one.Context, Quorum: null)
+            : (await client.GetAsync(one.Key!, new RequestOptions(Mode: QuorumMode.Committed), cancellation).ConfigureAwait(false)).Value;
 }

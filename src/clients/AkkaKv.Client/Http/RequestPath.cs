@@ -60,7 +60,7 @@ internal static class RequestPath
         Append(ref query, options.N is { } n ? $"n={n}" : null);
         Append(ref query, options.R is { } r ? $"r={Quorums.TextOf(r)}" : null);
         Append(ref query, options.W is { } w ? $"w={Quorums.TextOf(w)}" : null);
-        Append(ref query, options.Mode is { } mode ? $"quorum={(mode == QuorumMode.Strict ? "strict" : "sloppy")}" : null);
+        Append(ref query, options.Mode is { } mode ? $"quorum={EnumText.Of(mode)}" : null);
         Append(ref query, options.Timeout is { } timeout ? $"timeout={Milliseconds(timeout)}" : null);
         foreach (string? each in more)
             Append(ref query, each);

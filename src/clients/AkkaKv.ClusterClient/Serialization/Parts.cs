@@ -25,7 +25,7 @@ internal static class Parts
         options.HasN ? options.N : null,
         options.HasR ? options.R : null,
         options.HasW ? options.W : null,
-        options.HasStrict ? options.Strict ? QuorumMode.Strict : QuorumMode.Sloppy : null,
+        options.Committed ? QuorumMode.Committed : options.HasStrict ? options.Strict ? QuorumMode.Strict : QuorumMode.Sloppy : null,
         options.HasTimeoutMillis ? SpanOf(options.TimeoutMillis) : null)
     {
         Order = (WriteOrder)options.Order,

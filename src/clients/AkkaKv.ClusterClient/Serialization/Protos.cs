@@ -108,6 +108,7 @@ internal static partial class Protos
     public static V1.Options? UnlessDefault(RequestOptions options) => options == RequestOptions.Default ? null : Of(options);
 
     [MapProperty("Mode", "Strict")]
+    [MapPropertyFromSource("Committed", Use = nameof(IsCommitted))]
     [MapProperty("Timeout", "TimeoutMillis")]
     private static partial V1.Options Of(RequestOptions options);
 
@@ -152,7 +153,9 @@ internal static partial class Protos
 
     private static bool IsIndeterminate(KvOutcome outcome) => outcome == KvOutcome.Indeterminate;
 
-    private static bool IsStrict(QuorumMode mode) => mode == QuorumMode.Strict;
+    private static bool IsStrict(QuorumMode mode) => mode != QuorumMode.Sloppy;
+
+    private static bool IsCommitted(RequestOptions options) => options.Mode == QuorumMode.Committed;
 
     private static V1.WorkerRequest WorkerRequestOf(Guid holder, long millis) =>
         new() { Holder = Opaque(holder.ToByteArray(bigEndian: true)), Millis = millis };

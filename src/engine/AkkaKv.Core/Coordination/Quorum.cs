@@ -98,7 +98,7 @@ public static class QuorumRules
         (int r, int w) = cluster.For(replicas == cluster.N ? replicas : n);
         (r, w) = (request.R ?? Math.Min(bucket.R ?? r, n), request.W ?? Math.Min(bucket.W ?? w, n));
         (r, w) = (Quorum.CountOf(r, n), Quorum.CountOf(w, n));
-        return new Quorum(n, r, w, request.Mode == QuorumMode.Strict, request.Timeout ?? defaultTimeout)
+        return new Quorum(n, r, w, request.Mode is QuorumMode.Strict or QuorumMode.Committed, request.Timeout ?? defaultTimeout)
         {
             Defaults = named is null ? cluster : null,
             Named = new(sbyte.CreateSaturating(request.R ?? bucket.R ?? 0), sbyte.CreateSaturating(request.W ?? bucket.W ?? 0)),

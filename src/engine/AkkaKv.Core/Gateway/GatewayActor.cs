@@ -98,6 +98,13 @@ public sealed class GatewayActor : Actor
             return;
         }
 
+        // The first page of a snapshot decides its state.
+        if (get.Options is { Mode: QuorumMode.Committed, Part: not { Snapshot: not null } })
+        {
+            context.Send(new Address(context.Self.Node, ActorRole.History, 0), get with { Hashed = key });
+            return;
+        }
+
         RequestPlan plan = _planner.PlanOf(context, key, quorum, get.ReplyTo);
         if (get is { IsCommand: true, Options.Part: not { Snapshot: not null } }
             && _planner.PolicyOf(get).Reads == OrderNeed.Required)
@@ -122,9 +129,7 @@ public sealed class GatewayActor : Actor
         var all = new Quorum(Ring.ReplicaCount, Ring.ReplicaCount, Ring.ReplicaCount, Strict: true, request.Timeout ?? Options.Timeout);
         StoreKey key = strong.Hashed ?? StoreKey.Holding(request.Bucket, request.Steps[0].Key.Span);
         RequestPlan plan = _planner.PlanOf(context, key, all, strong.ReplyTo, strong.Ticket);
-        bool isOutvoted = strong.IsForHistory && context.WallNow - context.ClusterNow > Options.ClockAheadMax;
-        bool isClockAhead = _planner.IsClockAhead(context, out _) && !isOutvoted;
-        Adoption.Begin(context, new StrongCoordinator(plan, request, isClockAhead, Options.Lateness.Initial)
+        Adoption.Begin(context, new StrongCoordinator(plan, request, _planner.IsClusterTimeAhead(context), Options.Lateness.Initial)
         {
             UsesPrimary = Options.Votes, Operation = strong.Operation,
             IsPassedOn = strong.IsPassedOn,

@@ -68,10 +68,14 @@ internal sealed class CommittedRead(StatePlan plan, HistoryView view, int respon
         Whole,
     }
 
+    /// <summary>The options of a client's read, which gets a <see cref="GetResponse"/>; null for that of a page.</summary>
+    public RequestOptions? Asked { get; init; }
+
     private int Majority => HistoryView.MajorityOf(view.Ring!);
 
     // The quorums of a command count among the ring's owners, whatever the N of the bucket is.
-    private RequestOptions Options => new(R: Majority, Mode: QuorumMode.Strict) { IsCommand = true, IsForHistory = true };
+    private RequestOptions Options =>
+        new(R: Majority, Mode: QuorumMode.Strict, Timeout: Asked?.Timeout) { IsCommand = true, IsForHistory = true };
 
     public override void Start(IActorContext context)
     {
@@ -83,6 +87,7 @@ internal sealed class CommittedRead(StatePlan plan, HistoryView view, int respon
     {
         switch (message)
         {
+            case GetResponse { Result.IsSuccess: false } failed when Asked is not null: Respond(context, failed); break;
             case GetResponse { Result.Error: { } error }: OnReadFailed(context, error); break;
             case GetResponse read: OnRead(context, read.Result.Value, read.Found!); break;
             case ReplicaMergeResponse done when _stage == Stage.Storing: OnStored(context, done); break;
@@ -97,6 +102,7 @@ internal sealed class CommittedRead(StatePlan plan, HistoryView view, int respon
     {
         RequestOptions options = _extent switch
         {
+            _ when Asked is not null => Options with { ObjectBytesMax = Asked.ObjectBytesMax, Part = Asked.Part },
             Extent.Small => Options with { ObjectBytesMax = view.Options.ValueBytesMax },
             Extent.Summary => Options with { WithoutValues = true, Part = Outline },
             _ => Options with { Part = Outline },
@@ -197,6 +203,12 @@ internal sealed class CommittedRead(StatePlan plan, HistoryView view, int respon
 
     private void Deliver(IActorContext context)
     {
+        if (Asked is not null)
+        {
+            Respond(context, new GetResponse(_entry!));
+            return;
+        }
+
         Sibling[] values = [.. _entry!.Siblings.Where(value => !(value.ExpiresAt?.ToUnixTimeMilliseconds() <= plan.NowMillis))];
 
         // The merge of the replicas, and the JSON of a structured value, may be larger than any stored object.
@@ -205,11 +217,14 @@ internal sealed class CommittedRead(StatePlan plan, HistoryView view, int respon
         End(context, [StatePlan.EventOf(_name, values, _entry.Context)]);
     }
 
-    private void End(IActorContext context, KeyEvent[]? events)
+    private void End(IActorContext context, KeyEvent[]? events) =>
+        Respond(context, Asked is null ? new StateRead(plan.Ticket, events) : new GetResponse(OrderErrors.ReadUnconfirmed()));
+
+    private void Respond(IActorContext context, Message response)
     {
         if (_extent == Extent.Whole)
             view.WholeReads.Leave();
-        context.Send(plan.ReplyTo, new StateRead(plan.Ticket, events));
+        context.Send(plan.ReplyTo, response);
         context.Stop();
     }
 

@@ -1,4 +1,5 @@
 using AkkaKv.Api;
+using AkkaKv.Core.Coordination;
 using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Membership;
@@ -9,6 +10,7 @@ using AkkaKv.Core.Watching;
 namespace AkkaKv.Core.Histories;
 
 /// <summary>Starts the polls of buckets with a history, and reads this node's log for those of all members. See ADR 162.</summary>
+/// <remarks>It also starts each read with <see cref="QuorumMode.Committed"/>.</remarks>
 public sealed class HistoryActor(WatchOptions options, GatewayOptions gateway) : Actor
 {
     // Each poll asks every member about once a second, and each member reads its log for it.
@@ -34,6 +36,7 @@ public sealed class HistoryActor(WatchOptions options, GatewayOptions gateway) :
             case WatchRequest poll: OnPoll(context, poll); break;
             case WatchWaitEnded ended: OnAbandoned(context, ended); break;
             case PollEnded ended: OnEnded(ended); break;
+            case GatewayGetRequest get: ReadCommitted(context, get); break;
             case LogPartRequest request: ReadLog(context, request); break;
             case StoreLogResponse done: OnLogRead(context, done); break;
             case RingChanged changed: OnRing(context, changed.Ring); break;
@@ -78,6 +81,19 @@ public sealed class HistoryActor(WatchOptions options, GatewayOptions gateway) :
         _polls.Remove(ended.Poll.Ticket);
         if (ended.Cursor is not null)
             _sessions.Keep(ended.Poll.Query with { Cursor = ended.Cursor }, ended.Session);
+    }
+
+    private void ReadCommitted(IActorContext context, GatewayGetRequest get)
+    {
+        if (get.Options.WithoutValues || _view.Ring is null)
+        {
+            KvError error = _view.Ring is null ? OrderErrors.ReadUnconfirmed() : WatchErrors.CommittedWithoutValues();
+            context.Send(get.ReplyTo, new GetResponse(error));
+            return;
+        }
+
+        var plan = new StatePlan(get.Hashed!, NowMillis: 0, Ticket: 0, get.ReplyTo);
+        context.Spawn(ActorRole.Request, new CommittedRead(plan, _view, responsive: 0) { Asked = get.Options });
     }
 
     private void ReadLog(IActorContext context, LogPartRequest request)

@@ -77,7 +77,9 @@ internal static class Parameters
         "n" => Of(Number(1, 15), "The replicas of the key. The default is the bucket's, then the cluster's."),
         "r" => Of(QuorumOf("local"), "The replies that a read waits for; at most N."),
         "w" => Of(QuorumOf("local", "each"), "The acknowledgements that a write waits for; at most N."),
-        "quorum" => Of(OneOf(EnumText.All<QuorumMode>()), "With `strict`, only the key's owners count."),
+        "quorum" => Of(
+            OneOf(EnumText.All<QuorumMode>()),
+            "With `strict`, only the key's owners count. With `committed`, a read also returns a state that is never taken back."),
         "timeout" => Of(Duration(), "The request's timeout; at most `1m`."),
         "key" => Of(Text(), "Only this key. `+` is a plus sign, not a space."),
         "sibling" => Of(Text(), "The tag of the one value to return."),
