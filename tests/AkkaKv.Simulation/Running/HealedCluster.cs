@@ -42,7 +42,7 @@ internal sealed class HealedCluster(
         faults.Heal();
         Settle();
         AwaitConnections();
-        Require(world.RunUntil(IsQuiet, world.Now + (30 * Second)), "requests were still under way 30 s after healing");
+        Require(BecomesQuiet(30 * Second), "requests were still under way 30 s after healing");
         HealRecords();
         if (world.Excuses.Checks("runs, for agreement without reads", world.Shape.RepairsItself ? null : "anti-entropy is off"))
             WaitUntil(ReplicasAgree, "after healing all replicas of every key agree", "replicas still differed, without any read,");
@@ -60,7 +60,7 @@ internal sealed class HealedCluster(
             foreach (WorkloadKey key in plan.Keys)
             {
                 Final.Reads.Add(Ask(key, OperationKind.Get, null));
-                Require(world.RunUntil(IsQuiet, world.Now + (10 * Second)), "repairs were still under way after 10 s");
+                Require(BecomesQuiet(10 * Second), "repairs were still under way after 10 s");
             }
         }
 
@@ -186,6 +186,14 @@ internal sealed class HealedCluster(
     private PreferenceList OwnersOf(WorkloadKey key, int n) => world.Ring.OwnersOf(world.Ring.PartitionOf(key.Store), n);
 
     private bool AllUp() => world.Deployed.All(static node => node.IsUp);
+
+    private bool BecomesQuiet(long ticksMax)
+    {
+        world.AwaitsQuiet = true;
+        bool isQuiet = world.RunUntil(IsQuiet, world.Now + ticksMax);
+        world.AwaitsQuiet = false;
+        return isQuiet;
+    }
 
     private bool IsQuiet() =>
         network.UnderWay == 0 && world.Deployed.All(static node => node.Life is { Requests: 0, Store.IsIdle: true });

@@ -82,13 +82,7 @@ internal sealed class HistoryWorkload : IWorkload
             _world.Fail(CopyChecker.Equal, $"{difference}; the last poll: {consumer.LastPoll}");
     }
 
-    private string? Expired(Consumer consumer) => consumer.Query.Bucket == HistoryKeys.Strong && _world.Members.All(IsFarAhead)
-        ? null
-        : consumer.Copy.ExpiredBy(_world.Members.Min(static node => node.Clock.GetUtcNow()));
-
-    // Such a node lets no strong key expire. A sole member compares its clock with those of the nodes that wait to join.
-    private bool IsFarAhead(SimNode node) => node.Clock.GetUtcNow() - TimeSpan.FromMinutes(10)
-        > _world.Nodes.Where(one => one != node && one.Life is not null).Max(static one => (DateTimeOffset?)one.Clock.GetUtcNow());
+    private string? Expired(Consumer consumer) => consumer.Copy.ExpiredBy(_world.Members.Min(static node => node.Clock.GetUtcNow()));
 
     private string? Difference(Consumer consumer)
     {
@@ -140,6 +134,12 @@ internal sealed class HistoryWorkload : IWorkload
         consumer.IsStopped = !_isChecking && _world.Now >= consumer.StopsAt;
         if (consumer.IsStopped || _isChecked)
             return;
+        if (_world.AwaitsQuiet)
+        {
+            _world.After(Second / 10, () => Poll(consumer));
+            return;
+        }
+
         if (consumer.Node is null || !_world.Members.Contains(consumer.Node) || _random.Chance(0.15))
             consumer.Node = AnyMember();
         (SimNode node, long began) = (consumer.Node, _world.Now);

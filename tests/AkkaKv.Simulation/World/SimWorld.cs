@@ -82,6 +82,9 @@ internal sealed class SimWorld
     /// <summary>The worker numbers that operators give to data directories, where the members do not lease them.</summary>
     public AssignedWorkers Workers { get; } = new();
 
+    /// <summary>The checks wait until no request is under way. Clients that poll without an end begin no poll meanwhile.</summary>
+    public bool AwaitsQuiet { get; set; }
+
     /// <summary>Requests of operators and of id clients.</summary>
     public PendingCalls Calls { get; }
 
