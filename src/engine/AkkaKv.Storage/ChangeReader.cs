@@ -52,47 +52,53 @@ internal sealed class ChangeReader(OpenedLog log, LogPosition visible, StoreLogR
 
     private LogPart Read(byte[] buffer)
     {
-        (LogMark from, uint directory) = (request.From, (uint)log.Identity.StoreId | 1);
-        var present = new LogEnd(visible.Segment, visible.Offset, CheckOf(visible.Segment, visible.Offset));
-        if (from is { Directory: 0, IsAtEnd: true })
-            return new LogPart([], MarkAt(directory, present));
-        bool isRewound = from.Directory == directory && !Continues(from);
-        if (isRewound || from.Directory != directory)
-            from = new LogMark(directory, Next: default, present, IsAtEnd: false);
+        (LogMark asked, uint directory) = (request.From, (uint)log.Identity.StoreId | 1);
+        var present = new LogEnd(visible.Segment, visible.Offset);
+        var head = new LogHead(present, SessionEnds.IdOf(log.Session), CheckOf(present));
+        if (asked is { Directory: 0, IsAtEnd: true })
+            return new LogPart([], LogMark.At(directory, present, head));
+        bool isRewound = asked.Directory == directory && !Continues(asked.Head, head.Session);
+        if (isRewound || asked.Directory != directory)
+            asked = new LogMark(directory, Next: default, present, IsAtEnd: false, head);
+
+        // A compaction writes no record. So a reset may take back only a compacted file, and another one may get its number.
+        if (asked.Head.Session != head.Session && asked.Next.File != 0)
+            asked = asked with { Next = asked.Next with { Offset = 0 } };
+        if (request.KeysMax == 0)
+            return new LogPart([], asked with { Head = head }) { IsRewound = isRewound };
 
         // An end within a compacted file cannot be found again.
-        LogEnd end = from.IsAtEnd || SegmentOf(from.End.Segment) is null ? present : from.End;
+        LogEnd end = asked.IsAtEnd || SegmentOf(asked.End.Segment) is null ? present : asked.End;
         LogPlace? next = null;
-        foreach (LogFile file in _files.Where(file => file.Name.Last >= from.Next.Segment && file.Name.First <= end.Segment))
+        foreach (LogFile file in _files.Where(file => file.Name.Last >= asked.Next.Segment && file.Name.First <= end.Segment))
         {
-            bool isSame = (file.Name.First, NumberOf(file)) == (from.Next.Segment, from.Next.File);
+            bool isSame = (file.Name.First, NumberOf(file)) == (asked.Next.Segment, asked.Next.File);
             var records = new RecordReader(log.Identity.StoreId, buffer, file)
             {
                 End = file.Name.First == end.Segment ? end.Offset : file.Bytes,
             };
-            records.ContinueAt((uint)Math.Clamp(isSame ? from.Next.Offset : 0, SegmentHeader.Bytes, records.End));
+            records.ContinueAt((uint)Math.Clamp(isSame ? asked.Next.Offset : 0, SegmentHeader.Bytes, records.End));
             if ((next = Collect(records, file)) is not null)
                 break;
         }
 
-        LogMark mark = next is { } place ? new LogMark(directory, place, end, IsAtEnd: false) : MarkAt(directory, end);
+        LogMark mark = next is { } place ? new LogMark(directory, place, end, IsAtEnd: false, head) : LogMark.At(directory, end, head);
         return new LogPart(_keys, mark) { IsRewound = isRewound, HasDamage = _hasDamage };
     }
 
-    private static LogMark MarkAt(uint directory, LogEnd end) => new(directory, new(end.Segment, 0, end.Offset), end, IsAtEnd: true);
-
     private static uint NumberOf(LogFile file) => file.Name.IsCompacted ? file.Name.CompactedNumber : 0;
 
-    private bool Continues(LogMark mark) =>
-        new LogPosition(mark.End.Segment, mark.End.Offset) <= visible && mark.End.Offset >= CheckedBytes
-        && (SegmentOf(mark.End.Segment) is null || CheckOf(mark.End.Segment, mark.End.Offset) == mark.End.Check);
+    private bool Continues(LogHead seen, uint session) =>
+        (seen.Session == session ? visible : SessionEnds.Find(log.Facts, seen.Session)) is { } end
+        && new LogPosition(seen.End.Segment, seen.End.Offset) <= end && seen.End.Offset >= CheckedBytes
+        && (SegmentOf(seen.End.Segment) is null || CheckOf(seen.End) == seen.Check);
 
     private LogFile? SegmentOf(uint number) => _files.LastOrDefault(file => !file.Name.IsCompacted && file.Name.First == number);
 
-    private uint CheckOf(uint segment, uint offset)
+    private uint CheckOf(LogEnd end)
     {
         Span<byte> bytes = stackalloc byte[CheckedBytes];
-        return Crc32C.Of(bytes[..SegmentOf(segment)!.Content.ReadAt(offset - CheckedBytes, bytes)]);
+        return Crc32C.Of(bytes[..SegmentOf(end.Segment)!.Content.ReadAt(end.Offset - CheckedBytes, bytes)]);
     }
 
     /// <returns>The place at which the part is full; null at the end of the file.</returns>

@@ -133,7 +133,7 @@ internal sealed class LogOpening : IDisposable
         bool predatesVotes = !hasVoted && !_options.RenewWriter && FirstRelease.HasWrittenLast(_disk, _facts);
         var engine = new LogEngine(_disk, _options.SegmentBytes, segments, tail);
         var session = new SessionRecord(manifest.WriterId, _options.Time.GetUtcNow().ToUnixTimeMilliseconds(), _options.Durability);
-        engine.Append(RecordType.Opened, default, session.ToBytes());
+        BeginSession(engine, session);
         if (_options.RenewWriter)
             RenewVoter(engine);
         if (mayLackVotes || (hasVoted && renewedBecause is not null))
@@ -160,6 +160,14 @@ internal sealed class LogOpening : IDisposable
             SinceCrash = _options.Durability == Durability.Always ? sinceCrash : 0,
             Encryption = keys is null ? null : new StoreEncryption(_disk, manifest, keys, _options.Encryption!),
         };
+    }
+
+    // The end comes first, because a crash may keep only a part of these records.
+    private void BeginSession(LogEngine engine, SessionRecord session)
+    {
+        foreach ((string name, byte[] value) in _lastSession is { } last ? SessionEnds.Closing(_facts, last, engine.Tail) : [])
+            AppendFact(engine, name, value);
+        engine.Append(RecordType.Opened, default, session.ToBytes());
     }
 
     private ulong VoterIdOf(Manifest manifest) =>

@@ -72,7 +72,8 @@ public sealed class HistoryCursorTests
     [Fact]
     public void A_cursor_of_100_lagging_members_fits_into_a_request_line_and_no_damaged_one_is_taken()
     {
-        var mark = new LogMark(uint.MaxValue, new(10_000, 5000, 64 << 20), new(12_000, 64 << 20, uint.MaxValue), IsAtEnd: false);
+        var head = new LogHead(new(13_000, 64 << 20), uint.MaxValue, uint.MaxValue);
+        var mark = new LogMark(uint.MaxValue, new(10_000, 5000, 64 << 20), new(12_000, 64 << 20), IsAtEnd: false, head);
         HistoryCursor begun = HistoryCursor.Begin(ViewOf(members: 100), Bucket, All, Now);
         HistoryCursor cursor = begun with
         {
@@ -83,7 +84,7 @@ public sealed class HistoryCursorTests
 
         string text = CursorCodec.Encode(cursor);
 
-        text.Length.ShouldBeLessThan(5000);
+        text.Length.ShouldBeLessThan(6200);
         HistoryCursor read = CursorCodec.Decode(text).ShouldNotBeNull();
         read.Members.ShouldBe(cursor.Members);
         (read with { Members = cursor.Members }).ShouldBe(cursor);

@@ -17,6 +17,7 @@ public sealed class StoreDriver : IDisposable
     private StoreReadResponse? _read;
     private StoreScanResponse? _scan;
     private FactReadResponse? _fact;
+    private LogPart? _part;
     private ulong _ticket;
 
     public StoreDriver(FakeDisk disk, StoreOptions? options = null, int loops = 2)
@@ -275,6 +276,14 @@ public sealed class StoreDriver : IDisposable
         return found.Select(key => Encoding.ASCII.GetString(key.Name.Span)).ToList();
     }
 
+    public LogPart LogAfter(LogMark mark, int keysMax = 1000)
+    {
+        _part = null;
+        _ports[0].Submit(new StoreLogRequest(mark, static _ => true, keysMax, ++_ticket, Asker), Receive);
+        Complete();
+        return _part.ShouldNotBeNull();
+    }
+
     public void Dispose() => Store.Dispose();
 
     private int LoopOf(ulong hash) => (int)Math.BigMul(hash, (ulong)Loops, out _);
@@ -285,6 +294,9 @@ public sealed class StoreDriver : IDisposable
         {
             case StoreReadResponse read:
                 _read = read;
+                break;
+            case StoreLogResponse log:
+                _part = log.Part;
                 break;
             case StoreScanResponse scan:
                 _scan = scan;

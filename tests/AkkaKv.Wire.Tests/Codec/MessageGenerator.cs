@@ -344,7 +344,9 @@ internal sealed class MessageGenerator(ulong seed)
         Flip() ? Random.Next(16) : null,
         Maybe<IReadOnlyList<string>>(() => [.. Enumerable.Range(0, Random.Next(4)).Select(_ => Text(20))]));
 
-    private LogMark Mark() => new(Number32(), new(Number32(), Number32(), Number32()), new(Number32(), Number32(), Number32()), Flip());
+    private LogMark Mark() => new(Number32(), new(Number32(), Number32(), Number32()), End(), Flip(), new(End(), Number32(), Number32()));
+
+    private LogEnd End() => new(Number32(), Number32());
 
     private uint Number32() => (uint)Random.NextUInt64();
 }

@@ -6,7 +6,7 @@ using AkkaKv.Core.Versions;
 
 namespace AkkaKv.Core.Histories;
 
-/// <summary>A <see cref="HistoryCursor"/> as text. A member takes about 30 characters, and up to 50 while the watcher lags.</summary>
+/// <summary>A <see cref="HistoryCursor"/> as text. A member takes about 35 characters, and up to 60 while the watcher lags.</summary>
 /// <remarks>
 /// Layout: the version, the fields of the cursor, its members, and a checksum, because a damaged position would skip events silently.
 /// The times of a member are its distances before that of the cursor.
@@ -15,6 +15,10 @@ internal static class CursorCodec
 {
     // Version 1 is the cursor of the buffers.
     private const byte Version = 2;
+
+    // The flags of a member.
+    private const int IsAtEnd = 1;
+    private const int EndsAtHead = 2;
 
     public static string Encode(HistoryCursor cursor)
     {
@@ -69,10 +73,12 @@ internal static class CursorCodec
     {
         LogMark log = member.Log;
         output.UInt64(Join(member.Node, log.Directory));
-        output.UInt64(Join(log.End.Offset, log.End.Check));
-        output.VarInt(log.End.Segment);
+        output.UInt64(Join(log.Head.Session, log.Head.Check));
+        Write(ref output, log.Head.End);
         output.VarInt((ulong)Math.Max(0, issuedAt - member.ReadUntil));
-        output.Byte(log.IsAtEnd ? (byte)1 : (byte)0);
+        output.Byte((byte)((log.IsAtEnd ? IsAtEnd : 0) | (log.End == log.Head.End ? EndsAtHead : 0)));
+        if (log.End != log.Head.End)
+            Write(ref output, log.End);
         if (log.IsAtEnd)
             return;
         output.VarInt(log.Next.Segment);
@@ -81,16 +87,26 @@ internal static class CursorCodec
         output.VarInt((ulong)Math.Max(0, issuedAt - member.EndTakenAt));
     }
 
+    private static void Write(ref ByteWriter output, LogEnd end)
+    {
+        output.VarInt(end.Segment);
+        output.VarInt(end.Offset);
+    }
+
     private static MemberMark Read(ref ByteReader input, long issuedAt)
     {
         (uint node, uint directory) = Split(input.UInt64());
-        (uint offset, uint check) = Split(input.UInt64());
-        (var end, long readUntil) = (new LogEnd((uint)input.VarInt(), offset, check), issuedAt - Millis(ref input));
-        if (input.Byte() == 1)
-            return new(node, new LogMark(directory, new LogPlace(end.Segment, 0, end.Offset), end, IsAtEnd: true), readUntil, readUntil);
+        (uint session, uint check) = Split(input.UInt64());
+        var head = new LogHead(ReadEnd(ref input), session, check);
+        (long readUntil, byte flags) = (issuedAt - Millis(ref input), input.Byte());
+        LogEnd end = (flags & EndsAtHead) != 0 ? head.End : ReadEnd(ref input);
+        if ((flags & IsAtEnd) != 0)
+            return new(node, LogMark.At(directory, end, head), readUntil, readUntil);
         var next = new LogPlace((uint)input.VarInt(), (uint)input.VarInt(), (uint)input.VarInt());
-        return new(node, new LogMark(directory, next, end, IsAtEnd: false), readUntil, issuedAt - Millis(ref input));
+        return new(node, new LogMark(directory, next, end, IsAtEnd: false, head), readUntil, issuedAt - Millis(ref input));
     }
+
+    private static LogEnd ReadEnd(ref ByteReader input) => new((uint)input.VarInt(), (uint)input.VarInt());
 
     private static long Millis(ref ByteReader input) => (long)Math.Min(input.VarInt(), ValueContent.LastMillis);
 

@@ -61,7 +61,7 @@ internal sealed record HistoryCursor(
     /// <summary>A cursor that skips all logs at their first read.</summary>
     public static HistoryCursor Begin(HistoryView view, BucketEntry bucket, WatchedKeys keys, long now)
     {
-        var skips = new LogMark(Directory: 0, default, default, IsAtEnd: true);
+        var skips = new LogMark(Directory: 0, default, default, IsAtEnd: true, default);
         MemberMark[] members = [.. HistoryView.MembersOf(view.Ring!).Select(node => new MemberMark(HashOf(node.Name), skips, now, now))];
         return new(view.ClusterId, HashOf(keys), view.Ring!.Buckets.Epoch, view.LossRound, now, MillisOf(bucket), members);
     }
@@ -75,11 +75,13 @@ internal sealed record HistoryCursor(
     public long ReadUntil(RingSnapshot ring) =>
         Members.Select(static one => one.ReadUntil).Order().Take(HistoryView.MajorityOf(ring)).Last();
 
+    public bool IsLaterThan(long now) => IssuedAt - now > ClockBackMillisMax;
+
     /// <param name="bucket">Null for one without a history.</param>
     public CursorVerdict Judge(HistoryView view, BucketEntry? bucket, long now)
     {
         long history = bucket is null ? HistoryMillis : Math.Min(HistoryMillis, MillisOf(bucket));
-        bool isOld = now - IssuedAt > history || IssuedAt - now > ClockBackMillisMax || now - ReadUntil(view.Ring!) > 2 * history;
+        bool isOld = now - IssuedAt > history || IsLaterThan(now) || now - ReadUntil(view.Ring!) > 2 * history;
         if (Cluster != view.ClusterId || LossRound < view.LossRound || isOld || Rewinds >= HistoryView.MajorityOf(view.Ring!))
             return CursorVerdict.IsLost;
         if (Catalog > view.Ring!.Buckets.Epoch)

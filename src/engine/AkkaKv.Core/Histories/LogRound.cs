@@ -28,14 +28,22 @@ internal sealed class LogRound(HistoryCursor cursor, RingSnapshot ring, WatchSes
     /// <summary>For each member, the keys of its part that must be read.</summary>
     public IEnumerable<StoreKey>[] Wanted => [.. Enumerable.Range(0, _parts.Length).Select(at => Unread(at).Select(static one => one.Key))];
 
-    public void Ask(IActorContext context, HistoryView view, WatchedKeys keys)
+    /// <summary>The cursor with the present heads of the logs. One that has gone back keeps its mark for a later round.</summary>
+    public HistoryCursor Renewed => cursor with
+    {
+        Members = [.. cursor.Members.Select((mark, at) =>
+            _parts[at] is { IsRewound: false } part && part.Mark.Directory == mark.Log.Directory ? mark with { Log = part.Mark } : mark)],
+    };
+
+    /// <param name="onlyHeads">The logs name no keys.</param>
+    public void Ask(IActorContext context, HistoryView view, WatchedKeys keys, bool onlyHeads)
     {
         // The members share a page, and each key is in the logs of N of them. One that lags must be able to catch up.
         int share = 2 * view.Options.HistoryKeysMax * ring.OwnersPerPartition / _members.Length;
         _firstTicket = context.Random.NextUInt64() >> 1;
         foreach ((int at, NodeId node) in _members.Index().Where(one => view.Reachability!.IsReachable(one.Item)))
         {
-            (ulong ticket, int keysMax) = (_firstTicket + (ulong)at, Math.Clamp(share, 1, LogPartRequest.KeysMaxMost));
+            (ulong ticket, int keysMax) = (_firstTicket + (ulong)at, onlyHeads ? 0 : Math.Clamp(share, 1, LogPartRequest.KeysMaxMost));
             _awaited.Add(ticket);
             var request = new LogPartRequest(keys, cursor.Members[at].Log, keysMax, ring.Revision, ticket, context.Self);
             context.Send(new Address(node, ActorRole.History, 0), request);

@@ -42,6 +42,9 @@ internal sealed class PollCoordinator(WatchRequest poll, HistoryCursor? cursor, 
     {
         /// <summary>Takes the ends of the logs for a new cursor.</summary>
         Beginning,
+
+        /// <summary>Takes the heads of the logs before a listing, to notice a later reset that takes its states back.</summary>
+        AskingHeads,
         AskingLogs,
         Listing,
         Reading,
@@ -52,6 +55,8 @@ internal sealed class PollCoordinator(WatchRequest poll, HistoryCursor? cursor, 
 
     private BucketEntry? Bucket =>
         _query.Bucket is { } name && _ring.Buckets.Find(name) is { Settings.History: not null } entry ? entry : null;
+
+    private bool AwaitsLogs => _stage is Stage.Beginning or Stage.AskingHeads or Stage.AskingLogs;
 
     private WatchedKeys Watched => WatchedKeys.Of(_query);
 
@@ -67,8 +72,8 @@ internal sealed class PollCoordinator(WatchRequest poll, HistoryCursor? cursor, 
     {
         switch (message)
         {
-            case LogPartResponse done when _stage is Stage.Beginning or Stage.AskingLogs && _logs!.Take(done) && _logs.IsComplete:
-            case StageLate when _stage is Stage.Beginning or Stage.AskingLogs: OnLogs(context); break;
+            case LogPartResponse done when AwaitsLogs && _logs!.Take(done) && _logs.IsComplete:
+            case StageLate when AwaitsLogs: OnLogs(context); break;
             case ListingResponse listed when _stage == Stage.Listing: OnListed(context, listed.Result.ValueOrDefault); break;
             case ScanResponse when _stage == Stage.Listing: OnListed(context, part: null); break;
             case StageLate when _stage == Stage.Listing: End(context, NodeErrors.Busy(context.Self.Node.Name)); break;
@@ -82,6 +87,9 @@ internal sealed class PollCoordinator(WatchRequest poll, HistoryCursor? cursor, 
     }
 
     private static long NowOf(IActorContext context) => context.ClusterNow.ToUnixTimeMilliseconds();
+
+    // A minority of wrong clocks may be most of those that a node knows just after its start. That must not cost the cursor.
+    private bool DoubtsClock(IActorContext context) => context.Clock.AwaitsReadings && _cursor?.IsLaterThan(NowOf(context)) is true;
 
     private void BeginRound(IActorContext context)
     {
@@ -99,7 +107,7 @@ internal sealed class PollCoordinator(WatchRequest poll, HistoryCursor? cursor, 
             End(context, WatchErrors.NewerCursor());
         else if (Bucket is not { } bucket)
             LeaveToFeed(context);
-        else if (context.Clock.PassedByMajority(context.WallNow, context.Now) == 0)
+        else if (context.Clock.PassedByMajority(context.WallNow, context.Now) == 0 || DoubtsClock(context))
             End(context, WatchErrors.NoClock(context.Self.Node.Name));
         else if (_isLost || _cursor is null)
             BeginWatch(context, bucket);
@@ -140,14 +148,9 @@ internal sealed class PollCoordinator(WatchRequest poll, HistoryCursor? cursor, 
         {
             Read(context, [[StoreKey.Of(bucket.Name, rest.Tag.Span)]]);
         }
-        else if (_cursor.ListFrom is { } from)
-        {
-            _listing = new KeyListing(Watched, from, view.Options.HistoryKeysMax);
-            List(context);
-        }
         else
         {
-            AskLogs(context, Stage.AskingLogs);
+            AskLogs(context, _cursor.ListFrom is null ? Stage.AskingLogs : Stage.AskingHeads);
         }
     }
 
@@ -155,7 +158,7 @@ internal sealed class PollCoordinator(WatchRequest poll, HistoryCursor? cursor, 
     {
         Enter(context, stage, (view.Timeout / 2) + _ring.FarPatience);
         _logs = new LogRound(_cursor!, _ring, _session, NowOf(context));
-        _logs.Ask(context, view, Watched);
+        _logs.Ask(context, view, Watched, onlyHeads: stage == Stage.AskingHeads);
     }
 
     private void OnLogs(IActorContext context)
@@ -175,6 +178,12 @@ internal sealed class PollCoordinator(WatchRequest poll, HistoryCursor? cursor, 
             // The process may also have been paused since the round began, while deleted keys were reaped.
             _isLost = true;
             BeginRound(context);
+        }
+        else if (_stage == Stage.AskingHeads)
+        {
+            (_cursor, _logs, _roundBegan) = (_logs.Renewed, null, context.Now);
+            _listing = new KeyListing(Watched, _cursor.ListFrom!.Value, view.Options.HistoryKeysMax);
+            List(context);
         }
         else
         {

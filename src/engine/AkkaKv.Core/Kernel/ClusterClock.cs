@@ -42,6 +42,9 @@ public sealed class ClusterClock
     /// <summary>A member is unreachable, or has not told its time since it has returned.</summary>
     internal bool LacksMembers { get; init; }
 
+    /// <summary>A reachable member has not told its time yet, so the median may leap within seconds.</summary>
+    internal bool AwaitsReadings { get; init; }
+
     // The monotonic times between which the process has run without a pause.
     private (TimeSpan Since, TimeSpan Until) Awake { get; init; }
 
@@ -75,6 +78,7 @@ public sealed class ClusterClock
         new(this, previous.History.With([.. _reachable, ReadingOf(wall, now), ReadingOf(At(wall, now), now)], now))
         {
             LacksMembers = LacksMembers,
+            AwaitsReadings = AwaitsReadings,
             Awake = (now - previous.Awake.Until < PauseMin ? previous.Awake.Since : now, now),
         };
 

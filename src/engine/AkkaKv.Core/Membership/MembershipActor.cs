@@ -315,6 +315,7 @@ public sealed class MembershipActor : Actor
         SetClock(context, new ClusterClock(Readings(reachable: true), Readings(reachable: false), voters, context.Now)
         {
             LacksMembers = _opinions.Any(static opinion => opinion is { WasPushedReachable: false } or { IsClockCurrent: false }),
+            AwaitsReadings = _opinions.Any(static opinion => opinion is { WasPushedReachable: true, IsClockCurrent: false }),
         });
 
         IEnumerable<long> Readings(bool reachable) => _opinions

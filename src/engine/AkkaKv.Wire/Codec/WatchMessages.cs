@@ -30,7 +30,7 @@ internal static class WatchMessages
     [Checks]
     public static void Check(LogPartRequest request)
     {
-        Fields.Require(request.KeysMax is >= 1 and <= LogPartRequest.KeysMaxMost, "a part of a log has 1 to 2000 keys", request.KeysMax);
+        Fields.Require(request.KeysMax is >= 0 and <= LogPartRequest.KeysMaxMost, "a part of a log has 0 to 2000 keys", request.KeysMax);
         Fields.TextOf(request.Keys.Bucket, EntryKey.BucketCharsMax, "a bucket has at most 64 characters");
         Fields.Require(request.Keys.Prefix.Length <= EntryKey.StoredNameBytesMax, "a prefix fits a key", request.Keys.Prefix.Length);
     }
