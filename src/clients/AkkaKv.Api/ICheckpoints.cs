@@ -3,6 +3,9 @@ namespace AkkaKv.Api;
 /// <summary>Consistent copies of one node's store, for backups. The node serves requests meanwhile.</summary>
 public interface ICheckpoints
 {
+    /// <summary>The most bytes that one read returns.</summary>
+    internal const int PartBytesMax = 1 << 20;
+
     /// <summary>Opens a checkpoint with every write that the node has acknowledged.</summary>
     /// <remarks>Its files keep their disk space until it is closed, or until two minutes pass without a read.</remarks>
     ValueTask<KvResult<CheckpointInfo>> OpenCheckpointAsync(CancellationToken cancellationToken = default);
@@ -13,7 +16,21 @@ public interface ICheckpoints
 
     /// <summary>Closes a checkpoint and returns its description.</summary>
     ValueTask<KvResult<CheckpointInfo>> CloseCheckpointAsync(string id, CancellationToken cancellationToken = default);
+
+    /// <summary>The same read into the caller's buffer. A follower reads all that a cluster writes, so it allocates nothing.</summary>
+    internal async ValueTask<KvResult<PartRead>> ReadIntoAsync(
+        string id, string file, long offset, Memory<byte> into, CancellationToken stop)
+    {
+        if (!(await ReadCheckpointAsync(id, file, offset, stop).ConfigureAwait(false)).TryGetValue(out byte[]? part, out KvError? error))
+            return error;
+        int count = Math.Min(part.Length, into.Length);
+        part.AsMemory(0, count).CopyTo(into);
+        return new PartRead(count);
+    }
 }
+
+/// <summary>The start of the caller's buffer has so many bytes of a file.</summary>
+internal sealed record PartRead(int Bytes);
 
 /// <summary>An open checkpoint.</summary>
 /// <param name="Id">Its name in later calls.</param>

@@ -1,4 +1,6 @@
+using System.Buffers;
 using System.Globalization;
+using System.IO.Pipelines;
 using AkkaKv.Api;
 using AkkaKv.Api.Backups;
 using AkkaKv.Api.Security;
@@ -10,9 +12,6 @@ namespace AkkaKv.AspNetCore;
 internal sealed class BackupRoutes(Lazy<IAkkaKvNode> node)
 {
     private const string Checkpoints = "/cluster/checkpoints";
-
-    // A response has several reads of the node, which saves round trips.
-    private const int ResponseBytes = 1 << 20;
 
     private const long FollowerAuditMillis = 3_600_000;
 
@@ -118,24 +117,23 @@ internal sealed class BackupRoutes(Lazy<IAkkaKvNode> node)
     {
         long offset = long.Parse(Part(context, "offset"), CultureInfo.InvariantCulture);
         (string id, string file) = (Part(context, "id"), Part(context, "file"));
-        (var parts, int length) = (new List<byte[]>(), 0);
-        do
+        using IMemoryOwner<byte> rented = MemoryPool<byte>.Shared.Rent(ICheckpoints.PartBytesMax);
+        Memory<byte> buffer = rented.Memory[..ICheckpoints.PartBytesMax];
+        KvResult<PartRead> read = await node.Value.ReadIntoAsync(id, file, offset, buffer, context.RequestAborted);
+        if (!read.TryGetValue(out PartRead? part, out KvError? error))
         {
-            KvResult<byte[]> read = await node.Value.ReadCheckpointAsync(id, file, offset + length, context.RequestAborted);
-            if (!read.TryGetValue(out byte[]? part, out KvError? error))
-            {
-                await ProblemWriter.WriteAsync(context, Problems.Of(error));
-                return;
-            }
-
-            parts.Add(part);
-            length += part.Length;
+            await ProblemWriter.WriteAsync(context, Problems.Of(error));
+            return;
         }
-        while (parts[^1].Length > 0 && length < ResponseBytes);
 
-        (context.Response.ContentType, context.Response.ContentLength) = ("application/octet-stream", length);
-        foreach (byte[] part in parts)
-            await context.Response.Body.WriteAsync(part, context.RequestAborted);
+        (context.Response.ContentType, context.Response.ContentLength) = ("application/octet-stream", part.Bytes);
+        await context.Response.StartAsync(context.RequestAborted);
+
+        // The web server would otherwise divide the part into blocks of 4 KiB, and pin each of them for the socket.
+        PipeWriter body = context.Response.BodyWriter;
+        buffer[..part.Bytes].CopyTo(body.GetMemory(part.Bytes));
+        body.Advance(part.Bytes);
+        await body.FlushAsync(context.RequestAborted);
     }
 
     private static string Part(HttpContext context, string name) => (string)context.Request.RouteValues[name]!;

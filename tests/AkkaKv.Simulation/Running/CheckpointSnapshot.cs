@@ -14,7 +14,9 @@ internal sealed class CheckpointSnapshot
     {
         Node = node.ToString();
         Files = [.. checkpoint.Files()];
-        _contents = [.. Files.Select(file => checkpoint.Read(file.Name, 0, (int)file.Bytes)!)];
+        _contents = [.. Files.Select(file => ContentOf(file.Name, new byte[file.Bytes]))];
+
+        byte[] ContentOf(string name, byte[] buffer) => buffer[..checkpoint.Read(name, 0, buffer)!.Value];
     }
 
     public string Node { get; }

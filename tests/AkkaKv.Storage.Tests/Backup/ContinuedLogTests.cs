@@ -59,6 +59,20 @@ public class ContinuedLogTests
         }
     }
 
+    [Fact]
+    public async Task A_record_that_is_larger_than_the_buffer_of_the_follower_is_copied()
+    {
+        using var driver = new StoreDriver(new FakeDisk());
+        TailWriter writer = MakeBase(driver);
+        byte[] value = [.. Enumerable.Range(0, 5 << 20).Select(static at => (byte)(at % 251))];
+        driver.Write("k", value).ShouldBe(StoreOutcome.Done);
+
+        (await FollowAsync(driver, writer)).ShouldBeTrue();
+
+        using StoreDriver opened = Open(new ContinuedLog(_copy, _start, writer.End));
+        opened.Value("k").AsSpan().SequenceEqual(value).ShouldBeTrue();
+    }
+
     [Theory]
     [InlineData(9, true)]
     [InlineData(10, false)]
@@ -206,7 +220,7 @@ public class ContinuedLogTests
         checkpoint.ReleaseBefore(writer.End.Segment);
         return await writer.TryAppendAsync(
             new LogPosition(checkpoint.End.Segment, checkpoint.End.Offset),
-            (file, offset) => Task.FromResult(checkpoint.Read(file, offset, bytesMax: 4099) ?? []));
+            (file, offset, buffer) => Task.FromResult(checkpoint.Read(file, offset, buffer.Span[..4099]) ?? 0));
     }
 
     private static byte[] ContentOf(IStoreDisk disk, string name)

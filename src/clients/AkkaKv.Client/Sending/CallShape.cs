@@ -21,6 +21,9 @@ internal sealed record CallShape(
     /// <summary>The body; null for reads of one key. A delete has an empty one: see <see cref="HttpExchange"/>.</summary>
     public ReadOnlyMemory<byte>? Body { get; init; }
 
+    /// <summary>Receives the body of the response if that fits. Only for a call that is sent once.</summary>
+    public Memory<byte> ResponseBuffer { get; init; }
+
     public string? ContentType { get; init; }
 
     public WriteOrder Order { get; init; }

@@ -36,7 +36,8 @@ internal sealed class HttpExchange(AkkaKvClientOptions options, TimeProvider tim
             endpoint.Health.Answer();
             ReadOnlyMemory<byte> body = shape.Method == HttpMethod.Head || message.StatusCode == HttpStatusCode.NoContent
                 ? default
-                : await ResponseBody.ReadAsync(message.Content, options.ResponseBytesMax, ended).ConfigureAwait(false);
+                : await ResponseBody.ReadAsync(message.Content, options.ResponseBytesMax, shape.ResponseBuffer, ended)
+                    .ConfigureAwait(false);
             var received = new Received(endpoint.Url, message.StatusCode, message, body);
 
             // A healthy node also closes a connection on which it has left a body unread.

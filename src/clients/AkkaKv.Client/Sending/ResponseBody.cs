@@ -11,12 +11,13 @@ internal static class ResponseBody
     private static readonly byte[] BeyondEnd = new byte[1];
 
     /// <exception cref="IOException">The body is incomplete or too long.</exception>
-    public static async ValueTask<ReadOnlyMemory<byte>> ReadAsync(HttpContent content, long bytesMax, CancellationToken cancellation)
+    public static async ValueTask<ReadOnlyMemory<byte>> ReadAsync(
+        HttpContent content, long bytesMax, Memory<byte> buffer, CancellationToken cancellation)
     {
         Stream stream = await content.ReadAsStreamAsync(cancellation).ConfigureAwait(false);
         if (content.Headers.ContentLength is { } length)
         {
-            var body = new byte[Checked(length, bytesMax)];
+            Memory<byte> body = Checked(length, bytesMax) <= buffer.Length ? buffer[..(int)length] : new byte[length];
             await stream.ReadExactlyAsync(body, cancellation).ConfigureAwait(false);
 
             // The handler resets an HTTP/2 stream whose end was not read.

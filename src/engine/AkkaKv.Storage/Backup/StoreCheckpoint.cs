@@ -70,28 +70,32 @@ public sealed class StoreCheckpoint : IDisposable
         .Concat(_log.Select(file => (file.Name.ToString(), LengthOf(file), TagOf(file))));
 
     /// <summary>Reads a part of a file.</summary>
-    /// <returns>No bytes when only zeros follow; null when there is no such file.</returns>
+    /// <returns>The number of bytes: 0 when only zeros follow; null when there is no such file.</returns>
     /// <exception cref="IOException">The disk failed.</exception>
     /// <exception cref="ObjectDisposedException">The checkpoint was disposed before the read ended.</exception>
-    public byte[]? Read(string name, long offset, int bytesMax)
+    public int? Read(string name, long offset, Span<byte> buffer)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(offset);
         if (Array.Find(_small, small => small.Name == name).Content is { } content)
-            return [.. content.Skip((int)Math.Min(offset, content.Length)).Take(bytesMax)];
+            return CopyFrom(content, offset, buffer);
         if (!LogFileName.TryParse(name, out LogFileName wanted) || _log.FirstOrDefault(held => held.Name == wanted) is not { } file)
             return null;
         long end = file.Name.Id == _floor.Segment ? _floor.Offset : file.Bytes;
-        var bytes = new byte[Math.Clamp(end - offset, 0, bytesMax)];
-        file.Content.ReadAt(offset, bytes);
+        Span<byte> bytes = buffer[..(int)Math.Clamp(end - offset, 0, buffer.Length)];
+        bytes[file.Content.ReadAt(offset, bytes)..].Clear();
         if (offset < SegmentHeader.Bytes && LengthOf(file) < file.Bytes)
-        {
-            byte[] header = (file.Header with { SegmentBytes = LengthOf(file) }).ToBytes()[(int)offset..];
-            Array.Copy(header, bytes, Math.Min(header.Length, bytes.Length));
-        }
+            CopyFrom((file.Header with { SegmentBytes = LengthOf(file) }).ToBytes(), offset, bytes);
 
         // After the read, because a released file may shrink, and its missing end would look like zeros.
         ObjectDisposedException.ThrowIf(Volatile.Read(ref _isDisposed) == 1, this);
-        return bytes;
+        return bytes.Length;
+
+        static int CopyFrom(byte[] source, long offset, Span<byte> target)
+        {
+            int count = (int)Math.Clamp(source.Length - offset, 0, target.Length);
+            source.AsSpan((int)Math.Min(offset, source.Length), count).CopyTo(target);
+            return count;
+        }
     }
 
     public void Dispose()

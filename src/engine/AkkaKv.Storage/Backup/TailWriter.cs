@@ -1,4 +1,5 @@
-using System.Runtime.InteropServices;
+using System.Buffers;
+using AkkaKv.Api;
 using AkkaKv.Storage.Disk;
 using AkkaKv.Storage.Log;
 
@@ -13,6 +14,10 @@ internal sealed class TailWriter(IStoreDisk folder, LogPosition start, LogPositi
 {
     private const int ComparedBytes = 4096;
 
+    /// <summary>Reads a file of a checkpoint from an offset.</summary>
+    /// <returns>The number of bytes; 0 at its end, and without such a file.</returns>
+    public delegate Task<int> PartReader(string file, long offset, Memory<byte> buffer);
+
     /// <summary>All records before this position are verified and durable.</summary>
     public LogPosition End { get; private set; } = end;
 
@@ -20,10 +25,9 @@ internal sealed class TailWriter(IStoreDisk folder, LogPosition start, LogPositi
     public long BytesWritten { get; private set; }
 
     /// <summary>Copies the records up to the end of a checkpoint, and verifies their checksums.</summary>
-    /// <param name="read">Reads a file of the checkpoint from an offset. Returns no bytes at its end, and without such a file.</param>
     /// <returns>False when the checkpoint does not continue the copy: a segment was replaced, is damaged, or has other records.</returns>
     /// <exception cref="IOException">The disk of the backup failed.</exception>
-    public async Task<bool> TryAppendAsync(LogPosition floor, Func<string, long, Task<byte[]>> read)
+    public async Task<bool> TryAppendAsync(LogPosition floor, PartReader read)
     {
         var copy = new ContinuedLog(folder, start, End);
         if (floor < End || !await EndsAlikeAsync(copy, read))
@@ -52,30 +56,45 @@ internal sealed class TailWriter(IStoreDisk folder, LogPosition start, LogPositi
         return (bytes, false);
     }
 
+    private static byte[] Doubled(Memory<byte> buffer)
+    {
+        var larger = new byte[Math.Min(2L * buffer.Length, Array.MaxLength)];
+        buffer.CopyTo(larger);
+        return larger;
+    }
+
     // A directory that was reset to a snapshot has valid records at the same positions, but other ones.
-    private async Task<bool> EndsAlikeAsync(ContinuedLog copy, Func<string, long, Task<byte[]>> read)
+    private async Task<bool> EndsAlikeAsync(ContinuedLog copy, PartReader read)
     {
         string name = ContinuedLog.NameOf(End.Segment);
         var known = new byte[Math.Min(ComparedBytes, End.Offset - SegmentHeader.Bytes)];
         using (IStoreFile file = copy.Open(name))
             file.ReadAt(End.Offset - known.Length, known);
-        return (await read(name, End.Offset - known.Length)).AsSpan().StartsWith(known);
+        using IMemoryOwner<byte> part = MemoryPool<byte>.Shared.Rent(ICheckpoints.PartBytesMax);
+        int count = await read(name, End.Offset - known.Length, part.Memory);
+        return part.Memory.Span[..count].StartsWith(known);
     }
 
     /// <returns>The floor, or the start of the next segment; null when the valid records end before either.</returns>
-    private async Task<LogPosition?> CopySegmentAsync(LogPosition floor, uint seed, Func<string, long, Task<byte[]>> read)
+    private async Task<LogPosition?> CopySegmentAsync(LogPosition floor, uint seed, PartReader read)
     {
-        (LogPosition at, string name, var pending) = (End, ContinuedLog.NameOf(End.Segment), new List<byte>());
+        (LogPosition at, string name, int pending) = (End, ContinuedLog.NameOf(End.Segment), 0);
+        using IMemoryOwner<byte> rented = MemoryPool<byte>.Shared.Rent(2 * ICheckpoints.PartBytesMax);
+        Memory<byte> buffer = rented.Memory;
         string tailName = name + ContinuedLog.TailExtension;
         using IStoreFile tail = folder.Exists(tailName) ? folder.Open(tailName) : folder.Create(tailName);
         while (at < floor && at.Segment == End.Segment)
         {
-            if (await read(name, at.Offset + pending.Count) is not { Length: > 0 } part)
+            if (buffer.Length - pending < ICheckpoints.PartBytesMax)
+                buffer = Doubled(buffer);
+            if (await read(name, at.Offset + pending, buffer[pending..]) is not (> 0 and var count))
                 return null;
-            pending.AddRange(part);
-            (int bytes, bool isSealed) = Measure(CollectionsMarshal.AsSpan(pending), seed, at);
-            tail.WriteAt(at.Offset - ContinuedLog.TailOffsetOf(at.Segment, start), CollectionsMarshal.AsSpan(pending)[..bytes]);
-            pending.RemoveRange(0, bytes);
+            (int bytes, bool isSealed) = Measure(buffer.Span[..(pending + count)], seed, at);
+            tail.WriteAt(at.Offset - ContinuedLog.TailOffsetOf(at.Segment, start), buffer.Span[..bytes]);
+
+            // The start of a record waits for its rest.
+            pending += count - bytes;
+            buffer.Slice(bytes, pending).CopyTo(buffer);
             BytesWritten += bytes;
             at = isSealed ? new LogPosition(at.Segment + 1, SegmentHeader.Bytes) : at with { Offset = at.Offset + (uint)bytes };
         }

@@ -64,16 +64,29 @@ internal sealed class CheckpointService(INodeStore store, TimeProvider clock) : 
     public async ValueTask<KvResult<byte[]>> ReadCheckpointAsync(
         string id, string file, long offset, CancellationToken cancellationToken = default)
     {
+        var bytes = new byte[ReadBytesMax];
+        return (await ReadIntoAsync(id, file, offset, bytes, cancellationToken)).TryGetValue(out PartRead? part, out KvError? error)
+            ? part.Bytes == bytes.Length ? bytes : bytes[..part.Bytes]
+            : error;
+    }
+
+    ValueTask<KvResult<PartRead>> ICheckpoints.ReadIntoAsync(
+        string id, string file, long offset, Memory<byte> into, CancellationToken stop) =>
+        ReadIntoAsync(id, file, offset, into, stop);
+
+    public async ValueTask<KvResult<PartRead>> ReadIntoAsync(
+        string id, string file, long offset, Memory<byte> into, CancellationToken stop)
+    {
         if (!_open.TryGetValue(id, out OpenCheckpoint? open))
             return Unknown();
         try
         {
             open.Expiry.Change(IdleMax, Timeout.InfiniteTimeSpan);
             // The caller may be a thread that serves sockets, which must not wait for the disk.
-            if (await Task.Run(() => open.Files.Read(file, offset, ReadBytesMax), cancellationToken) is not { } bytes)
+            if (await Task.Run(() => open.Files.Read(file, offset, into.Span), stop) is not { } count)
                 return Unknown();
-            open.MarkRead(file, bytes.Length == 0 ? long.MaxValue : offset + bytes.Length, clock.GetUtcNow());
-            return bytes;
+            open.MarkRead(file, count == 0 ? long.MaxValue : offset + count, clock.GetUtcNow());
+            return new PartRead(count);
         }
         catch (ObjectDisposedException)
         {

@@ -281,6 +281,10 @@ internal abstract class NodeService : IAkkaKvNode, IBucketCounter, IFloorAdmin
         string id, string file, long offset, CancellationToken cancellationToken = default) =>
         _checkpoints.ReadCheckpointAsync(id, file, offset, cancellationToken);
 
+    ValueTask<KvResult<PartRead>> ICheckpoints.ReadIntoAsync(
+        string id, string file, long offset, Memory<byte> into, CancellationToken stop) =>
+        _checkpoints.ReadIntoAsync(id, file, offset, into, stop);
+
     /// <inheritdoc/>
     public ValueTask<KvResult<CheckpointInfo>> CloseCheckpointAsync(string id, CancellationToken cancellationToken = default) =>
         _checkpoints.CloseCheckpointAsync(id, cancellationToken);

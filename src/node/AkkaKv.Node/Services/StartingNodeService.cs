@@ -181,6 +181,10 @@ internal sealed class StartingNodeService
     public ValueTask<KvResult<byte[]>> ReadCheckpointAsync(string id, string file, long offset, CancellationToken cancellationToken) =>
         inner?.ReadCheckpointAsync(id, file, offset, cancellationToken) ?? new(NotReady());
 
+    ValueTask<KvResult<PartRead>> ICheckpoints.ReadIntoAsync(
+        string id, string file, long offset, Memory<byte> into, CancellationToken stop) =>
+        (inner as ICheckpoints)?.ReadIntoAsync(id, file, offset, into, stop) ?? new(NotReady());
+
     public ValueTask<KvResult<CheckpointInfo>> CloseCheckpointAsync(string id, CancellationToken cancellationToken) =>
         inner?.CloseCheckpointAsync(id, cancellationToken) ?? new(NotReady());
 

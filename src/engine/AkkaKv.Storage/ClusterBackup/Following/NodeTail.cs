@@ -40,7 +40,7 @@ internal sealed class NodeTail(LogEnd inBase, TailWriter writer, long bytesCopie
     /// <param name="relayed">The slower way through another node.</param>
     /// <returns>Why the instant must do without this node; null when the copy has reached the cut.</returns>
     /// <exception cref="IOException">The disk of the backup failed.</exception>
-    public async Task<string?> CopyAsync(BackupReceipt cut, ICheckpoints? direct, RelayedCheckpoints relayed, CancellationToken stop)
+    public async Task<string?> CopyAsync(BackupReceipt cut, ICheckpoints? direct, ICheckpoints relayed, CancellationToken stop)
     {
         CheckpointInfo checkpoint = cut.Checkpoints.Single(one => one.Node == Name);
         LogEnd log = cut.Logs!.Single(one => one.Node == Name);
@@ -60,23 +60,23 @@ internal sealed class NodeTail(LogEnd inBase, TailWriter writer, long bytesCopie
             return failure.Error.Detail;
         }
 
-        async Task<byte[]> ReadAsync(string file, long offset)
+        async Task<int> ReadAsync(string file, long offset, Memory<byte> buffer)
         {
             if (!checkpoint.Files.Any(one => one.Name == file))
-                return [];
-            byte[]? part = direct is null || _isRelayed
+                return 0;
+            PartRead? part = direct is null || _isRelayed
                 ? null
-                : (await direct.ReadCheckpointAsync(checkpoint.Id, file, offset, stop)).ValueOrDefault;
+                : (await direct.ReadIntoAsync(checkpoint.Id, file, offset, buffer, stop)).ValueOrDefault;
             _hasUrlWorked |= part is not null;
             if (part is null)
             {
-                part = (await relayed.ReadCheckpointAsync(checkpoint.Id, file, offset, stop)).Value;
+                part = (await relayed.ReadIntoAsync(checkpoint.Id, file, offset, buffer, stop)).Value;
 
                 // The node works, so its URL is at fault. The next reads do not wait for it again.
                 _isRelayed = true;
             }
 
-            return part;
+            return part.Bytes;
         }
     }
 }
