@@ -14,6 +14,10 @@ internal sealed class TailWriter(IStoreDisk folder, LogPosition start, LogPositi
 {
     private const int ComparedBytes = 4096;
 
+    // Each slice is synced and leaves the page cache, so the next one gets the same memory. A node on this machine keeps its cache, and
+    // its own syncs wait for no more than a slice.
+    private const int SliceBytes = 4 << 20;
+
     /// <summary>Reads a file of a checkpoint from an offset.</summary>
     /// <returns>The number of bytes; 0 at its end, and without such a file.</returns>
     public delegate Task<int> PartReader(string file, long offset, Memory<byte> buffer);
@@ -56,6 +60,12 @@ internal sealed class TailWriter(IStoreDisk folder, LogPosition start, LogPositi
         return (bytes, false);
     }
 
+    private static void Flush(IStoreFile tail)
+    {
+        tail.Sync();
+        tail.DropCache();
+    }
+
     private static byte[] Doubled(Memory<byte> buffer)
     {
         var larger = new byte[Math.Min(2L * buffer.Length, Array.MaxLength)];
@@ -95,11 +105,13 @@ internal sealed class TailWriter(IStoreDisk folder, LogPosition start, LogPositi
             // The start of a record waits for its rest.
             pending += count - bytes;
             buffer.Slice(bytes, pending).CopyTo(buffer);
+            if ((BytesWritten + bytes) / SliceBytes > BytesWritten / SliceBytes)
+                Flush(tail);
             BytesWritten += bytes;
             at = isSealed ? new LogPosition(at.Segment + 1, SegmentHeader.Bytes) : at with { Offset = at.Offset + (uint)bytes };
         }
 
-        tail.Sync();
+        Flush(tail);
 
         // Also for a file that exists: the process that created it may have ended before this step.
         folder.SyncDirectory();

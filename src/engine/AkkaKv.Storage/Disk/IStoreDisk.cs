@@ -66,6 +66,11 @@ public interface IStoreFile : IDisposable
     /// <summary>Returns only when the length and all earlier writes will survive a power failure.</summary>
     void Sync();
 
+    /// <summary>Lets the system free its cache of the synced bytes, because they will not be read soon.</summary>
+    void DropCache()
+    {
+    }
+
     /// <summary>Extends the file by space that reads as zeros, without writing them.</summary>
     /// <returns>False when that is not possible; write the zeros then.</returns>
     bool TryAllocate(long offset, long bytes) => false;

@@ -221,6 +221,9 @@ internal sealed class LocalFile(string path, SafeFileHandle handle) : IStoreFile
     public void Sync() => SystemCalls.Current.SyncData(handle, path);
 
     /// <inheritdoc/>
+    public void DropCache() => SystemCalls.Current.DropCache(handle);
+
+    /// <inheritdoc/>
     public bool TryAllocate(long offset, long bytes) => SystemCalls.Current.TryAllocate(handle, offset, bytes);
 
     /// <inheritdoc/>

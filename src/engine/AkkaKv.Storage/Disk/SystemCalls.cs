@@ -37,6 +37,11 @@ internal abstract class SystemCalls
     /// <inheritdoc cref="IStoreFile.TryAllocate"/>
     public virtual bool TryAllocate(SafeFileHandle file, long offset, long bytes) => false;
 
+    /// <inheritdoc cref="IStoreFile.DropCache"/>
+    public virtual void DropCache(SafeFileHandle file)
+    {
+    }
+
     /// <summary>Fills the buffer if all its bytes are in the page cache.</summary>
     /// <returns>Null when the system or the file system has no such read.</returns>
     public virtual bool? TryReadCached(SafeFileHandle file, long offset, Span<byte> buffer) => null;

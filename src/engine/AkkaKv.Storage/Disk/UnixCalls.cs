@@ -88,6 +88,14 @@ internal sealed partial class UnixCalls : SystemCalls
     public override bool TryAllocate(SafeFileHandle file, long offset, long bytes) =>
         IsLinux64 && fallocate(file, mode: 0, offset, bytes) == 0;
 
+    // It is only advice, so a failure does not matter.
+    public override void DropCache(SafeFileHandle file)
+    {
+        const int DontNeed = 4;
+        if (IsLinux64)
+            _ = posix_fadvise(file, offset: 0, bytes: 0, DontNeed);
+    }
+
     public override unsafe bool? TryReadCached(SafeFileHandle file, long offset, Span<byte> buffer)
     {
         const int NoWait = 8;
@@ -201,6 +209,10 @@ internal sealed partial class UnixCalls : SystemCalls
     [LibraryImport("libc")]
     [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
     private static partial int ftruncate(SafeFileHandle file, long length);
+
+    [LibraryImport("libc")]
+    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
+    private static partial int posix_fadvise(SafeFileHandle file, long offset, long bytes, int advice);
 
     [LibraryImport("libc", StringMarshalling = StringMarshalling.Utf8)]
     [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
