@@ -58,7 +58,7 @@ public sealed class FollowTests : IDisposable
         await Wait.UntilAsync("a write succeeds without the member", async () => await cluster.RedisAsync("SET k short") == "+OK +OK ");
         DateTimeOffset without = await follower.NextInstantAsync();
 
-        follower.Text.ShouldContain(", without n2");
+        await Wait.UntilAsync("the missing member is reported", () => follower.Text.Contains(", without n2", StringComparison.Ordinal));
         (await cluster.Api.RestoreAsync(Backups, new RestoreOptions { At = whole })).At.ShouldBe(whole);
         (await cluster.RedisAsync("STRLEN k")).ShouldBe(":200000 +OK ");
         await cluster.Api.RestoreAsync(Backups, new RestoreOptions { At = without });
