@@ -130,11 +130,15 @@ internal sealed partial class ZonedTimeConverter : JsonConverter<DateTimeOffset>
             : null;
 
     public override DateTimeOffset Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
-        (reader.TokenType == JsonTokenType.String ? Parse(reader.GetString()!) : null)
+        (reader.TokenType == JsonTokenType.String ? ReadExported(ref reader) ?? Parse(reader.GetString()!) : null)
             ?? throw new JsonException("A time must be a string with its zone, as in \"2030-01-31T12:00:00Z\".");
 
     public override void Write(Utf8JsonWriter writer, DateTimeOffset value, JsonSerializerOptions options) =>
         writer.WriteStringValue(value);
+
+    // The library reads the times of an export many times faster, but it also takes those without a zone.
+    private static DateTimeOffset? ReadExported(ref Utf8JsonReader reader) =>
+        reader.ValueSpan.EndsWith("+00:00"u8) && reader.TryGetDateTimeOffset(out DateTimeOffset instant) ? instant : null;
 
     [GeneratedRegex(
         @"^ *(?<day>\d{4}-\d\d-\d\d)[Tt ](?<time>\d\d:\d\d(:\d\d(\.\d+)?)?) ?([Zz]|UTC|GMT|(?<offset>[+-]\d\d(:?\d\d)?)) *\z",

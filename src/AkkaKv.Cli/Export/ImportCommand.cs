@@ -1,4 +1,5 @@
 using System.CommandLine;
+using AkkaKv.Api;
 using AkkaKv.Backup;
 using AkkaKv.Backup.Clusters;
 using AkkaKv.Backup.Entries;
@@ -49,7 +50,7 @@ internal sealed class ImportCommand(Terminal terminal, ConnectionFlags connectio
             AppendOnlyFiles.RefuseLog(path);
 
         // Unlike an export, a snapshot has no key twice.
-        var present = rdb?.Check() > RestoreRun.ScanKeysMin ? await PresentKeys.ScanAsync(client, bucket: null, cancellation) : null;
+        var present = await PresentAsync(client, rdb?.Check(), repeated: [], cancellation);
         string? resume = parse.GetValue(_flags.Resume);
         var journals = new ImportFence(cluster, progress, cancellation)
         {
@@ -57,7 +58,9 @@ internal sealed class ImportCommand(Terminal terminal, ConnectionFlags connectio
         };
         if (!isRdb && file is { CanSeek: true })
         {
-            await CheckAsync(check, ReaderOf(static _ => { }), journals, cancellation);
+            var repeated = new RepeatedKeys(file.Length);
+            await CheckAsync(check, ReaderOf(static _ => { }), journals, repeated, cancellation);
+            present = journals.IsDryRun ? null : await PresentAsync(client, check.Keys, repeated.Keys, cancellation);
             file.Position = 0;
         }
 
@@ -80,6 +83,13 @@ internal sealed class ImportCommand(Terminal terminal, ConnectionFlags connectio
         void OnFrame(ExportFrame frame) => TakeAsync(frame, numbers, progress, cancellation).GetAwaiter().GetResult();
     }
 
+    /// <returns>The keys that may have a value when their entry is written; null for all.</returns>
+    private static async Task<IReadOnlySet<EntryKey>?> PresentAsync(
+        AkkaKvClient client, long? entries, IEnumerable<EntryKey>? repeated, CancellationToken cancellation) =>
+        entries > RestoreRun.ScanKeysMin && repeated is not null
+            ? (await PresentKeys.ScanAsync(client, bucket: null, cancellation))?.Concat(repeated).ToHashSet()
+            : null;
+
     private static async Task TakeAsync(ExportFrame frame, NumberRestore numbers, ProgressLine progress, CancellationToken cancellation)
     {
         if (frame.End is { Failed: > 0 and var failed })
@@ -94,11 +104,12 @@ internal sealed class ImportCommand(Terminal terminal, ConnectionFlags connectio
     }
 
     // A faulty export changes nothing, because its first keys alone are no state of the cluster. Other lines count one by one.
-    private async Task CheckAsync(EntryCheck check, ExportReader reader, ImportFence journals, CancellationToken cancellation)
+    private async Task CheckAsync(
+        EntryCheck check, ExportReader reader, ImportFence journals, RepeatedKeys repeated, CancellationToken cancellation)
     {
         try
         {
-            await check.RunAsync(journals.Note(reader.Entries()), cancellation);
+            await check.RunAsync(journals.Note(reader.Entries()).Select(repeated.Note), cancellation);
         }
         catch (UsageException invalid) when (reader.IsWithinExport)
         {

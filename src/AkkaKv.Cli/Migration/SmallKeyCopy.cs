@@ -1,6 +1,7 @@
 using AkkaKv.Api;
 using AkkaKv.Commands.Protocol;
 using AkkaKv.Commands.Rdb;
+using AkkaKv.Commands.Values;
 
 namespace AkkaKv.Cli.Migration;
 
@@ -91,6 +92,12 @@ internal sealed class SmallKeyCopy(MigrationSides sides, LargeKeyCopy large)
                 if (replies[(2 * at) + 1] is { IsError: true } refusal)
                     throw new RedisException(refusal.Text);
                 long? end = replies[(2 * at) + 1].Number is > 0 and var millis ? millis : null;
+                if (end == dump.ExpiresAt && DumpCommands.HaveSameBody(dump.Value.Bytes, replies[2 * at].Bytes))
+                {
+                    sides.Note(dump.Key, failure: null);
+                    continue;
+                }
+
                 var wanted = ValueDigest.Of(MigrationSides.ValueOf(dump.Value, dump.ExpiresAt), now);
                 var found = ValueDigest.Of(MigrationSides.ValueOf(replies[2 * at], end), now);
                 if (sides.AreEqual(wanted, found))

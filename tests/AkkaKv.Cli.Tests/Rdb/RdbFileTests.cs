@@ -20,6 +20,16 @@ public sealed class RdbFileTests
 
     public static TheoryData<string> Servers => ["redis-5.0", "redis-6.2", "redis-8.8", "valkey-9.1"];
 
+    [Fact]
+    public void The_checksum_is_that_of_Redis_wherever_its_input_is_divided()
+    {
+        byte[] bytes = FileOf("redis-8.8")[..^8];
+
+        Crc64.Of("123456789"u8).ShouldBe(0xE9C6_D914_C4B8_D9CAUL);
+        for (int at = 0; at < 20; at++)
+            Crc64.Of(bytes.AsSpan(at), Crc64.Of(bytes.AsSpan(0, at))).ShouldBe(BitConverter.ToUInt64(FileOf("redis-8.8").AsSpan(^8)));
+    }
+
     [Theory]
     [MemberData(nameof(Servers))]
     public void All_encodings_of_a_value_read_alike(string server)

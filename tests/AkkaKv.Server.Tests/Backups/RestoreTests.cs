@@ -174,6 +174,24 @@ public sealed class RestoreTests(ITestOutputHelper output) : IDisposable
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.Ci)]
+    public async Task An_import_reads_only_the_keys_that_the_cluster_has_or_that_its_file_repeats()
+    {
+        const int Keys = 40 * Batch.KeysMax;
+        await using LocalCluster cluster = await LocalCluster.StartAsync();
+        (await cluster.Node.PutAsync(EntryKey.FromText("default", "3000"), new PutRequest("old"u8.ToArray()))).Error.ShouldBeNull();
+        string lines = string.Join('\n', Enumerable.Range(0, Keys).Append(77).Select(static (key, at) =>
+            $$"""{"bucket":"default","key":"{{key}}","siblings":[{"value":"{{at}}{{new string(' ', 1000)}}"}]}"""));
+
+        await CountAsync(cluster, "import", _files.Write("all.jsonl", lines));
+
+        cluster.Requests.Count(static path => path == "/batch/get").ShouldBe(3, "the batches with 77, 3000, and 77 again");
+        cluster.Requests.Count(static path => path.StartsWith("/kv/", StringComparison.Ordinal)).ShouldBe(1, "for the quorum");
+        (await TextAsync(cluster, EntryKey.FromText("default", "77"))).ShouldStartWith($"{Keys} ");
+        (await TextAsync(cluster, EntryKey.FromText("default", "3000"))).ShouldStartWith("3000 ");
+    }
+
+    [Fact]
     public async Task Lower_limits_hide_no_key_from_an_export_and_fail_no_batch()
     {
         await using LocalCluster cluster = await LocalCluster.StartAsync();

@@ -1,3 +1,5 @@
+using AkkaKv.Core.Kernel;
+
 namespace AkkaKv.Storage.Backlog;
 
 /// <summary>Some blocks of sorted entries in a <see cref="BacklogFile"/>. It is never changed.</summary>
@@ -24,11 +26,11 @@ internal readonly record struct BacklogChunk(ulong FirstHash, ulong LastHash, in
     {
         ulong[] filter = new ulong[1 + (hashes.Count / KeysPerWord)];
         foreach (ulong hash in hashes)
-            filter[WordOf(hash, filter)] |= BitsOf(hash);
+            BloomFilter.Add(filter, hash);
         return filter;
     }
 
-    public bool MayHave(ulong hash) => Filter is null || (Filter[WordOf(hash, Filter)] & BitsOf(hash)) == BitsOf(hash);
+    public bool MayHave(ulong hash) => Filter is null || BloomFilter.MayHave(Filter, hash);
 
     /// <summary>Where a hash lies within the chunk's range, in 256ths.</summary>
     public byte ShareOf(ulong hash) => (byte)Math.Min(byte.MaxValue, 256 * ((hash - FirstHash) / (LastHash - FirstHash + 1.0)));
@@ -41,10 +43,4 @@ internal readonly record struct BacklogChunk(ulong FirstHash, ulong LastHash, in
             (first, last) = ((byte)rest < share ? last + 1 : first, last + 1);
         return (first, last);
     }
-
-    // The hashes of a chunk share their upper bits.
-    private static int WordOf(ulong hash, ulong[] filter) => ((ushort)(hash >> 24) * filter.Length) >> 16;
-
-    private static ulong BitsOf(ulong hash) =>
-        (1UL << (int)hash) | (1UL << (int)(hash >> 6)) | (1UL << (int)(hash >> 12)) | (1UL << (int)(hash >> 18));
 }

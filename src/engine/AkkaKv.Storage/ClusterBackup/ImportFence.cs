@@ -1,9 +1,7 @@
-using System.Text;
 using AkkaKv.Api;
 using AkkaKv.Api.Backups;
 using AkkaKv.Backup.Clusters;
 using AkkaKv.Backup.Entries;
-using AkkaKv.Core.Kernel;
 
 namespace AkkaKv.Backup;
 
@@ -32,7 +30,7 @@ internal sealed class ImportFence(IBackupCluster cluster, ProgressLine progress,
         foreach (KeyValues entry in entries.Where(entry => _journals.Admits(entry.Key)))
         {
             if (!Replaces && StrongNames.IsStrong(entry.Key.Bucket))
-                _noted.Add(HashOf(entry.Key));
+                _noted.Add(RepeatedKeys.HashOf(entry.Key));
             yield return entry;
         }
     }
@@ -56,14 +54,12 @@ internal sealed class ImportFence(IBackupCluster cluster, ProgressLine progress,
     /// <inheritdoc cref="JournalFence.OpenAsync"/>
     public Task OpenAsync(bool isWhole) => IsDryRun ? Task.CompletedTask : _journals.OpenAsync(isWhole, cancellation);
 
-    private static ulong HashOf(EntryKey key) => StableHash.Of(key.Name.Span, StableHash.Of(Encoding.UTF8.GetBytes(key.Bucket)));
-
     private async Task PrepareAsync(IEntrySink sink)
     {
         IReadOnlyList<FoundJournal> found = await _journals.FindAsync(cancellation);
         if (!Replaces)
         {
-            Func<EntryKey, bool> has = key => _noted.Contains(HashOf(key));
+            Func<EntryKey, bool> has = key => _noted.Contains(RepeatedKeys.HashOf(key));
             await (IsDryRun
                 ? _journals.LeaveOutMixedAsync(found, has, "--replace-journals", cancellation)
                 : _journals.CloseUnmixedAsync(found, has, "--replace-journals", cancellation));

@@ -31,6 +31,10 @@ internal static class DumpCommands
         return new RdbValueReader(input, BinaryPrimitives.ReadUInt16LittleEndian(payload.AsSpan(^FooterBytes))).Read((RdbType)input.Byte());
     }
 
+    /// <summary>True when two payloads differ at most in their footers. Other payloads may have the same value too.</summary>
+    public static bool HaveSameBody(ReadOnlySpan<byte> left, ReadOnlySpan<byte> right) =>
+        left.Length > FooterBytes && left.Length == right.Length && left[..^FooterBytes].SequenceEqual(right[..^FooterBytes]);
+
     /// <summary>The reply of DUMP.</summary>
     public static Reply PayloadOf(RdbValue value)
     {

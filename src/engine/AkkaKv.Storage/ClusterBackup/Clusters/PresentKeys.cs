@@ -6,7 +6,7 @@ namespace AkkaKv.Backup.Clusters;
 /// <summary>Finds the keys of a cluster that has few. A restore reads the contexts of only these, which halves its requests.</summary>
 internal static class PresentKeys
 {
-    private const int KeysMax = 32 << 10;
+    public const int KeysMax = 32 << 10;
 
     // Most of a scan of few keys is waiting, so some ranges of hashes are scanned at once.
     private const int RangeBits = 2;

@@ -17,7 +17,7 @@ internal sealed class EntryWriter(IBackupCluster cluster, EntryCheck check, Prog
     private long _failed;
     private long _expired;
 
-    /// <summary>All keys that a scan has found in the cluster; null without one. No entry may be repeated then.</summary>
+    /// <summary>All keys that a scan has found in the cluster, and those that the entries repeat; null when they are unknown.</summary>
     public IReadOnlySet<EntryKey>? Present { get; init; }
 
     public long Written => Interlocked.Read(ref _written);
