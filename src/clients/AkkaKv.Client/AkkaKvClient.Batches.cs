@@ -58,6 +58,7 @@ public sealed partial class AkkaKvClient
     private KeyOperation<BatchPut, WriteReceipt> UpdateOperation() => PutOperation() with
     {
         Name = "update",
+        RunsAtFirstOwner = true,
         BatchShapeOf = (_, options) => BatchShape("put", options),
     };
 

@@ -54,9 +54,22 @@ public sealed class OwnerGroupTests
     }
 
     [Fact]
+    public void An_update_goes_to_the_first_owner_that_has_not_failed()
+    {
+        NodeEndpoint[][] owners = Learn(3);
+        _ring.Listed[0].Fail();
+
+        var groups = Group(takesFirstOwner: true);
+
+        groups.SelectMany(group => group.Calls).ShouldBe(_calls, ignoreOrder: true);
+        groups.ShouldAllBe(group => group.Calls.All(call => owners[call % Nodes][call % Nodes == 0 ? 1 : 0] == group.Endpoint));
+    }
+
+    [Fact]
     public void Without_the_ring_all_calls_are_one_batch() => Group().ShouldHaveSingleItem().Calls.ShouldBe(_calls);
 
-    private List<(NodeEndpoint Endpoint, List<int> Calls)> Group() => _ring.GroupByOwner(_calls, static call => (ulong)call << 61);
+    private List<(NodeEndpoint Endpoint, List<int> Calls)> Group(bool takesFirstOwner = false) =>
+        _ring.GroupByOwner(_calls, static call => (ulong)call << 61, takesFirstOwner);
 
     private NodeEndpoint[][] Learn(int n)
     {

@@ -83,7 +83,7 @@ internal sealed class CallCombiner<TCall, TResult>(
 
     private async Task SendToOwnersAsync(List<QueuedCall<TResult>> calls)
     {
-        var groups = sender.Endpoints.GroupByOwner(calls, static call => KeyRouting.HashOf(call.Key));
+        var groups = sender.Endpoints.GroupByOwner(calls, static call => KeyRouting.HashOf(call.Key), operation.RunsAtFirstOwner);
         await Task.WhenAll(groups.ConvertAll(group => SendBatchAsync(group.Endpoint, group.Calls))).ConfigureAwait(false);
     }
 

@@ -17,4 +17,8 @@ internal sealed record KeyOperation<TCall, TResult>(
     Func<Received, TResult> Read,
     Func<string, RequestOptions, CallShape> BatchShapeOf,
     Func<TCall, RequestOptions, byte[]?> EntryOf,
-    Func<JsonElement, TResult> ReadEntry);
+    Func<JsonElement, TResult> ReadEntry)
+{
+    /// <summary>Any other node would forward each key of a batch to its first owner, in two round trips.</summary>
+    public bool RunsAtFirstOwner { get; init; }
+}

@@ -45,7 +45,10 @@ internal sealed class EndpointRing(AkkaKvClientOptions options, TimeProvider tim
         .Select(step => Listed[(affinity + step) % Listed.Length]).FirstOrDefault(static one => one is { IsSuspect: false, IsFar: false });
 
     /// <summary>Divides calls among few owners of their keys. A call without a usable owner joins the first group.</summary>
-    public List<(NodeEndpoint Endpoint, List<T> Calls)> GroupByOwner<T>(List<T> calls, Func<T, ulong?> hashOf)
+    /// <param name="calls">In their order.</param>
+    /// <param name="hashOf">That of a call's key; null for an invalid key.</param>
+    /// <param name="takesFirstOwner">Only the first owner that is not suspect is usable.</param>
+    public List<(NodeEndpoint Endpoint, List<T> Calls)> GroupByOwner<T>(List<T> calls, Func<T, ulong?> hashOf, bool takesFirstOwner)
     {
         if (Routes is not { Owners: var byPartition })
             return [(Next(), calls)];
@@ -57,6 +60,8 @@ internal sealed class EndpointRing(AkkaKvClientOptions options, TimeProvider tim
 
         List<T> GroupOf(NodeEndpoint[] owners)
         {
+            if (takesFirstOwner && Array.Find(owners, static one => !one.IsSuspect) is { } first)
+                owners = [first];
             foreach ((NodeEndpoint endpoint, List<T> group) in groups)
             {
                 if (Array.IndexOf(owners, endpoint) >= 0)
