@@ -63,7 +63,7 @@ internal sealed class ClientEnd(IActorRef gateway, int frameBytesMax) : LinkEnd(
 
     private void Begin(LinkCall call)
     {
-        if (Encode(call.Request, out string manifest, out byte[] bytes) is { } error)
+        if (Encode(call.Request, out string manifest, out ArraySegment<byte> bytes) is { } error)
         {
             call.TrySetResult(new KvFailure(error, manifest, KvUnknown.NewestVersion));
             return;

@@ -60,8 +60,8 @@ internal sealed class GatewayEnd(ILinkHost host, IActorRef client, int frameByte
     // A read can be repeated when there is memory again. The result of a write cannot, so it leaves beside the budget.
     private void Respond(long call, IKvMessage response)
     {
-        KvError? error = Encode(response, out string manifest, out byte[] bytes);
-        KvResult<IDisposable> held = error is null && IsLarge(bytes.Length) ? host.HoldResponse(bytes.Length) : default;
+        KvError? error = Encode(response, out string manifest, out ArraySegment<byte> bytes);
+        KvResult<IDisposable> held = error is null && IsLarge(bytes.Count) ? host.HoldResponse(bytes.Count) : default;
         if (error is not null)
             Refuse(call, response is KvGetResponse ? error : error with { Outcome = KvOutcome.Indeterminate });
         else if (response is KvGetResponse or KvKeysResponse && held.Error is { } busy)

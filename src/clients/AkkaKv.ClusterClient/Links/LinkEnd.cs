@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Runtime.Serialization;
 using Akka.Actor;
 using AkkaKv.Api;
@@ -20,6 +21,9 @@ internal abstract class LinkEnd(IActorRef peer, int peerBytesMax) : UntypedActor
     private const int WindowPieces = 16;
     private const int PiecesPerReceipt = 4;
 
+    // A few large arrays cause a full collection, so they are reused. The pool rounds lengths up, and must not keep the largest.
+    private const int PooledBytesMax = 4 << 20;
+
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
 
     private readonly KvSerializer _serializer = new((ExtendedActorSystem)Context.System);
@@ -27,6 +31,7 @@ internal abstract class LinkEnd(IActorRef peer, int peerBytesMax) : UntypedActor
     private readonly int _frameBytesMax = Math.Min(FrameSize.Of(Context.System), Math.Max(peerBytesMax, FrameSize.Min));
     private readonly Dictionary<long, Transfer> _outgoing = [];
     private readonly Dictionary<long, Transfer> _incoming = [];
+    private Func<int, byte[]>? _allocate;
     private List<FramePart> _parts = [];
     private int _partBytes;
     private bool _isFlushDue;
@@ -56,12 +61,12 @@ internal abstract class LinkEnd(IActorRef peer, int peerBytesMax) : UntypedActor
 
     /// <summary>Makes the bytes of a message for <see cref="Send"/>.</summary>
     /// <returns>Why it cannot be sent; null when it can.</returns>
-    protected KvError? Encode(IKvMessage message, out string manifest, out byte[] bytes)
+    protected KvError? Encode(IKvMessage message, out string manifest, out ArraySegment<byte> bytes)
     {
-        (manifest, bytes) = (_serializer.Manifest(message), []);
+        (manifest, bytes) = (_serializer.Manifest(message), default);
         try
         {
-            bytes = _serializer.ToBinary(message);
+            bytes = KvSerializer.Write(message, _allocate ??= length => IsLarge(length) ? Rent(length) : new byte[length]);
             return null;
         }
         catch (SerializationException tooLarge)
@@ -74,15 +79,15 @@ internal abstract class LinkEnd(IActorRef peer, int peerBytesMax) : UntypedActor
     protected bool IsLarge(int bytes) => bytes > _frameBytesMax - PartOverheadBytes;
 
     /// <summary>Sends the message of a call. The reservation is disposed when all its pieces have arrived, or are given up.</summary>
-    protected void Send(long call, string manifest, byte[] bytes, IDisposable? reservation = null)
+    protected void Send(long call, string manifest, ArraySegment<byte> bytes, IDisposable? reservation = null)
     {
-        if (IsLarge(bytes.Length))
+        if (IsLarge(bytes.Count))
         {
             SendPieces(call, Begin(_outgoing, call, new Transfer(manifest, bytes, reservation)));
             return;
         }
 
-        Add(new FramePart(call, manifest, bytes.Length, Offset: 0, bytes));
+        Add(new FramePart(call, manifest, bytes.Count, Offset: 0, bytes));
         reservation?.Dispose();
     }
 
@@ -122,6 +127,15 @@ internal abstract class LinkEnd(IActorRef peer, int peerBytesMax) : UntypedActor
             transfer.Reservation?.Dispose();
     }
 
+    private static byte[] Rent(int length) =>
+        length <= PooledBytesMax ? ArrayPool<byte>.Shared.Rent(length) : GC.AllocateUninitializedArray<byte>(length);
+
+    private static void Return(Transfer transfer)
+    {
+        if (transfer.Bytes.Count <= PooledBytesMax)
+            ArrayPool<byte>.Shared.Return(transfer.Bytes.Array!);
+    }
+
     private void End(Dictionary<long, Transfer> transfers, long call)
     {
         if (!transfers.Remove(call, out Transfer? ended))
@@ -135,7 +149,7 @@ internal abstract class LinkEnd(IActorRef peer, int peerBytesMax) : UntypedActor
         if (part.Manifest.Length == 0)
             OnReceipt(part.Call, part.Offset);
         else if (part.Bytes.Length == part.Length)
-            Deliver(part.Call, part.Manifest, part.Bytes.ToArray());
+            Deliver(part.Call, part.Manifest, part.Bytes.Span);
         else
             OnPiece(part);
     }
@@ -145,17 +159,22 @@ internal abstract class LinkEnd(IActorRef peer, int peerBytesMax) : UntypedActor
         if (!_outgoing.TryGetValue(call, out Transfer? transfer))
             return;
         transfer.Arrived = Math.Clamp(offset, transfer.Arrived, transfer.Sent);
-        if (transfer.Arrived == transfer.Bytes.Length)
-            End(_outgoing, call);
-        else
+        if (transfer.Arrived < transfer.Bytes.Count)
+        {
             SendPieces(call, transfer);
+            return;
+        }
+
+        // The array of a message that is given up is not reused, because queued frames may still refer to it.
+        End(_outgoing, call);
+        Return(transfer);
     }
 
     private void OnPiece(FramePart piece)
     {
         if (piece is { Offset: 0, Length: > 0 and <= KvMessageKinds.LargeBytesMax }
             && Admits(piece.Call, piece.Length, out IDisposable? reservation))
-            Begin(_incoming, piece.Call, new Transfer(piece.Manifest, GC.AllocateUninitializedArray<byte>(piece.Length), reservation));
+            Begin(_incoming, piece.Call, new Transfer(piece.Manifest, new(Rent(piece.Length), 0, piece.Length), reservation));
         if (!_incoming.TryGetValue(piece.Call, out Transfer? transfer) || piece.Offset != transfer.Arrived
             || !piece.Bytes.TryCopyTo(transfer.Bytes.AsMemory(piece.Offset)))
         {
@@ -164,22 +183,23 @@ internal abstract class LinkEnd(IActorRef peer, int peerBytesMax) : UntypedActor
         }
 
         transfer.Arrived += piece.Bytes.Length;
-        bool isWhole = transfer.Arrived == transfer.Bytes.Length;
+        bool isWhole = transfer.Arrived == transfer.Bytes.Count;
         if (isWhole || ++transfer.Pieces % PiecesPerReceipt == 0)
             Add(new FramePart(piece.Call, Manifest: "", Length: 0, transfer.Arrived, Bytes: default));
         if (!isWhole)
             return;
         End(_incoming, piece.Call);
         Deliver(piece.Call, transfer.Manifest, transfer.Bytes);
+        Return(transfer);
     }
 
     // Malformed bytes count as a message of another release, so that their call ends at once and the other parts are still read.
-    private void Deliver(long call, string manifest, byte[] bytes)
+    private void Deliver(long call, string manifest, ReadOnlySpan<byte> bytes)
     {
         IKvMessage message;
         try
         {
-            message = (IKvMessage)_serializer.FromBinary(bytes, manifest);
+            message = KvSerializer.Read(bytes, manifest);
         }
         catch (SerializationException)
         {
@@ -209,10 +229,10 @@ internal abstract class LinkEnd(IActorRef peer, int peerBytesMax) : UntypedActor
     private void SendPieces(long call, Transfer transfer)
     {
         int pieceBytes = _frameBytesMax - PartOverheadBytes;
-        while (transfer.Sent < transfer.Bytes.Length && transfer.Sent - transfer.Arrived < WindowPieces * pieceBytes)
+        while (transfer.Sent < transfer.Bytes.Count && transfer.Sent - transfer.Arrived < WindowPieces * pieceBytes)
         {
-            Memory<byte> piece = transfer.Bytes.AsMemory(transfer.Sent, Math.Min(pieceBytes, transfer.Bytes.Length - transfer.Sent));
-            Add(new FramePart(call, transfer.Manifest, transfer.Bytes.Length, transfer.Sent, piece));
+            Memory<byte> piece = transfer.Bytes.AsMemory(transfer.Sent, Math.Min(pieceBytes, transfer.Bytes.Count - transfer.Sent));
+            Add(new FramePart(call, transfer.Manifest, transfer.Bytes.Count, transfer.Sent, piece));
             transfer.Sent += piece.Length;
         }
     }
@@ -237,7 +257,7 @@ internal abstract class LinkEnd(IActorRef peer, int peerBytesMax) : UntypedActor
     }
 
     /// <summary>A message that travels in pieces.</summary>
-    private sealed record Transfer(string Manifest, byte[] Bytes, IDisposable? Reservation)
+    private sealed record Transfer(string Manifest, ArraySegment<byte> Bytes, IDisposable? Reservation)
     {
         public int Sent { get; set; }
 

@@ -25,18 +25,7 @@ internal sealed class KvSerializer(ExtendedActorSystem system) : SerializerWithS
     /// <inheritdoc/>
     /// <exception cref="ArgumentException">The object is no message to or from the gateway.</exception>
     /// <exception cref="SerializationException">The message is larger than a receiver accepts.</exception>
-    public override byte[] ToBinary(object obj)
-    {
-        if (obj is KvUnknown unknown)
-            return unknown.Bytes.ToArray();
-        KvMessageKind kind = KindOf(obj);
-        var envelope = new V1.Envelope { Version = KvUnknown.NewestVersion };
-        kind.Write((IKvMessage)obj, envelope);
-        if (obj is IKvCorrelated { CorrelationId: { } id })
-            envelope.CorrelationId = id;
-        RequireSize(kind, envelope.CalculateSize());
-        return envelope.ToByteArray();
-    }
+    public override byte[] ToBinary(object obj) => Write(obj, static length => new byte[length]).Array!;
 
     /// <inheritdoc/>
     /// <returns>The message, or <see cref="KvUnknown"/> for one of a newer release.</returns>
@@ -44,6 +33,34 @@ internal sealed class KvSerializer(ExtendedActorSystem system) : SerializerWithS
     public override object FromBinary(byte[] bytes, string manifest)
     {
         ArgumentNullException.ThrowIfNull(bytes);
+        return Read(bytes, manifest);
+    }
+
+    /// <summary>Like <see cref="ToBinary"/>, into the start of an array of at least the requested length.</summary>
+    public static ArraySegment<byte> Write(object message, Func<int, byte[]> allocate)
+    {
+        if (message is KvUnknown { Bytes: var given })
+        {
+            var copy = new ArraySegment<byte>(allocate(given.Length), 0, given.Length);
+            given.CopyTo(copy);
+            return copy;
+        }
+
+        KvMessageKind kind = KindOf(message);
+        var envelope = new V1.Envelope { Version = KvUnknown.NewestVersion };
+        kind.Write((IKvMessage)message, envelope);
+        if (message is IKvCorrelated { CorrelationId: { } id })
+            envelope.CorrelationId = id;
+        int length = envelope.CalculateSize();
+        RequireSize(kind, length);
+        var bytes = new ArraySegment<byte>(allocate(length), 0, length);
+        envelope.WriteTo(bytes.AsSpan());
+        return bytes;
+    }
+
+    /// <summary>Like <see cref="FromBinary"/>. The message does not refer to the bytes.</summary>
+    public static IKvMessage Read(ReadOnlySpan<byte> bytes, string manifest)
+    {
         KvMessageKind? kind = KvMessageKinds.ByManifest(manifest);
         if (kind is not null)
             RequireSize(kind, bytes.Length);
@@ -52,11 +69,11 @@ internal sealed class KvSerializer(ExtendedActorSystem system) : SerializerWithS
 
         int version = EnvelopeScan.VersionOf(bytes);
         if (kind is null || version > KvUnknown.NewestVersion)
-            return new KvUnknown(manifest, version, bytes);
-        return Read(kind, bytes) ?? new KvUnknown(manifest, version, bytes);
+            return new KvUnknown(manifest, version, bytes.ToArray());
+        return Read(kind, bytes) ?? new KvUnknown(manifest, version, bytes.ToArray());
     }
 
-    private static IKvMessage? Read(KvMessageKind kind, byte[] bytes)
+    private static IKvMessage? Read(KvMessageKind kind, ReadOnlySpan<byte> bytes)
     {
         int fields = EnvelopeScan.BodyFieldsOf(bytes, (int)kind.Body);
         if (fields > kind.FieldsMax)
