@@ -20,11 +20,17 @@ internal sealed record CacheItem(ReadOnlyMemory<byte> Bytes, uint Flags, ulong C
     public StoredValue Stored => new(Bytes, $"{ContentType};f={Flags};c={Cas};x={(IsStale ? 1 : 0)};z={(IsClaimed ? 1 : 0)}", ExpiresAt);
 
     /// <summary>A value that was written by HTTP has no flags, and its hash is its version.</summary>
-    public static CacheItem Of(StoredValue value) =>
-        value.ContentType?.Split(';', '=') is [ContentType, "f", var flagsText, "c", var casText, "x", var stale, "z", var claimed]
-        && uint.TryParse(flagsText, out uint flags) && ulong.TryParse(casText, out ulong cas)
-            ? new(value.Bytes, flags, cas, value.ExpiresAt) { IsStale = stale == "1", IsClaimed = claimed == "1" }
-            : new(value.Bytes, 0, HashOf(value.Bytes), value.ExpiresAt);
+    public static CacheItem Of(StoredValue value)
+    {
+        // The last range takes any further parts.
+        Span<Range> parts = stackalloc Range[10];
+        ReadOnlySpan<char> type = value.ContentType;
+        return type.SplitAny(parts, ";=") == 9 && type[parts[0]] is ContentType
+            && type[parts[1]] is "f" && type[parts[3]] is "c" && type[parts[5]] is "x" && type[parts[7]] is "z"
+            && uint.TryParse(type[parts[2]], out uint flags) && ulong.TryParse(type[parts[4]], out ulong cas)
+                ? new(value.Bytes, flags, cas, value.ExpiresAt) { IsStale = type[parts[6]] is "1", IsClaimed = type[parts[8]] is "1" }
+                : new(value.Bytes, 0, HashOf(value.Bytes), value.ExpiresAt);
+    }
 
     /// <summary>The content type of an item, with the hash of a new value as its version; null for any other content type.</summary>
     public static string? Reversioned(string? contentType, ReadOnlyMemory<byte> bytes) =>
