@@ -11,26 +11,27 @@ internal sealed record WriteRequest(Stopwatch Watch, TimeSpan Duration, bool IsT
 /// <summary>Answers each request with the number of events that it has recovered and written. A number asks for one PersistAll.</summary>
 internal sealed class WriterActor : ReceivePersistentActor
 {
-    private static readonly byte[] Event = new byte[100];
     private static readonly string[] Tags = ["tag"];
 
+    private readonly byte[] _event;
     private int _events;
 
-    public WriterActor(string id, string journal)
+    public WriterActor(string id, string journal, byte[] payload)
     {
+        _event = payload;
         (PersistenceId, JournalPluginId, SnapshotPluginId) = (id, journal, "akka.persistence.no-snapshot-store");
         Recover<byte[]>(_ => _events++);
         Command<WriteRequest>(Write);
         Command<int>(count =>
         {
-            PersistAll(Enumerable.Repeat(Event, count), _ => _events++);
+            PersistAll(Enumerable.Repeat(_event, count), _ => _events++);
             DeferAsync(count, _ => Sender.Tell(_events));
         });
     }
 
     public override string PersistenceId { get; }
 
-    private void Write(WriteRequest request) => Persist<object>(request.IsTagged ? new Tagged(Event, Tags) : Event, _ =>
+    private void Write(WriteRequest request) => Persist<object>(request.IsTagged ? new Tagged(_event, Tags) : _event, _ =>
     {
         _events++;
         if (request.Watch.Elapsed < request.Duration)

@@ -1,52 +1,94 @@
 #!/usr/bin/env python3
-"""Measures each operation of the .NET API through Akka's cluster client and through HTTP, in turns, on three nodes.
+"""Measures each operation of IAkkaKvClient through each interface, in turns. Build the solution first.
 
-    dotnet build AkkaKv.sln -c Release && python3 bench/compare/interfaces.py
-
-The worst ratio comes first; each is the median of the rounds' ratios. The exit code is 1 if one is below 0.5.
+HTTP, gRPC and the cluster client use three servers. The messages of actors and the embedded client use three nodes in their own process.
+The seed draws the names, the values and the order of the keys. The worst ratio comes first; each is the median of the rounds' ratios.
+A generated gRPC client sends one request for each call, so its counterpart is the HTTP client with CombineCalls = false.
+The exit code is 1 if an interface has less than half the rate of its counterpart.
 """
 
 import argparse
 import asyncio
-import os
+import itertools
+import random
 import statistics
 import sys
 
-sys.path.append(os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "soak"))
-from client_process import ClientProcess, add_arguments, three_nodes
+from servers import BUILT_SERVER, ROOT, Cluster, print_head, print_row, scratch_directory
+
+sys.path.append(f"{ROOT}/bench/soak")
+from client_process import ClientProcess
 
 RATIO_MIN = 0.5
-AKKA_PORT_OFFSET = 200
+# Of puts and gets, while the runtime compiles the code that all operations share.
+FIRST_WARM_UPS = 7
+# Beyond the first node's port for HTTP.
+AKKA_PORT_OFFSET = 110
+TITLES = {"http": "HTTP", "uncombined": "HTTP, not combined", "grpc": "gRPC", "cluster": "cluster client", "messages": "messages",
+          "embedded": "embedded"}
+COUNTERPARTS = {"grpc": "uncombined", "cluster": "http", "messages": "http", "embedded": "http"}
 
-# Each read follows the write that makes its keys.
-OPERATIONS = ["put", "get", "put-100-keys", "get-100-keys", "put-1-MB", "get-1-MB", "increment", "strong-put", "strong-get",
-              "list", "count", "ids"]
+# A watch comes last, because the nodes then log each write for minutes.
+OPERATIONS = ["put", "get", "head", "replace", "put-delete", "put-100-keys", "get-100-keys", "put-delete-100-keys",
+              "put-1-MB", "get-1-MB", "head-1-MB", "update-100-fields", "increment", "strong-put", "strong-get", "execute-2-steps",
+              "execute-100-steps", "list-10-keys", "list-1000-keys", "count", "id", "1000-ids", "decode-id", "list-buckets", "get-bucket",
+              "configure-bucket", "put-empty-bucket", "watch-put"]
+
+Rounds = dict[str, list[float]]
 
 
-async def measure(options: argparse.Namespace, operation: str, clients: list[ClientProcess]) -> tuple[float, str]:
-    """Returns the ratio of the second client to the first, and the row of the table."""
-    for client in clients:
-        await client.run(operation, options.warmup_millis)
-    rounds = [[(await client.run(operation, options.millis))["rate"] for client in clients] for _ in range(options.rounds)]
-    ratio = statistics.median(akka / http for http, akka in rounds)
-    rates = [f"{statistics.median(own):,.0f}" for own in zip(*rounds, strict=True)]
-    return ratio, f"| {operation} | {' | '.join(rates)} | {ratio:.2f} |"
+def ratio_of(rates: list[float], others: list[float]) -> float:
+    return statistics.median(rate / other for rate, other in zip(rates, others, strict=True))
 
 
-async def compare(options: argparse.Namespace) -> int:
-    async with three_nodes(options) as cluster:
-        contact = f"akka.tcp://akkakv@{cluster[0].host}:{cluster[0].port + AKKA_PORT_OFFSET}"
-        clients = [ClientProcess(options, "operations", way, cluster) for way in ("1.1", contact)]
-        rows = sorted([await measure(options, operation, clients) for operation in options.operations])
-    print("| operation | HTTP, calls/s | cluster client, calls/s | ratio |\n|---|---:|---:|---:|", *(row for _, row in rows), sep="\n")
-    return int(rows[0][0] < RATIO_MIN)
+def worst_of(rounds: Rounds) -> float:
+    return min((ratio_of(rounds[name], rounds[other]) for name, other in COUNTERPARTS.items() if {name, other} <= rounds.keys()), default=1)
+
+
+async def measure(options: argparse.Namespace, loads: dict[str, tuple[ClientProcess, str]]) -> Rounds:
+    """Each load is a client and its command. An operation that its interface lacks is left out."""
+    rounds: Rounds = {name: [] for name, (client, command) in loads.items() if (await client.run(command, options.warm_up_millis))["rate"]}
+    for _ in range(options.rounds):
+        for name, rates in rounds.items():
+            client, command = loads[name]
+            rates.append((await client.run(command, options.millis))["rate"])
+    return rounds
+
+
+async def compare(options: argparse.Namespace, cluster: Cluster) -> dict[str, Rounds]:
+    contact = f"akka.tcp://akkakv@127.0.0.1:{cluster.http.ports[0] + AKKA_PORT_OFFSET}"
+    arguments, results = ["operations", str(options.seed), ",".join(cluster.http.endpoints), contact], {}
+    with ClientProcess(ROOT, arguments) as outside, ClientProcess(ROOT, arguments) as inside:
+        clients = {name: inside if name in ("messages", "embedded") else outside for name in ["http", *options.beside]}
+        for _, operation, (name, client) in itertools.product(range(FIRST_WARM_UPS), ("put", "get"), clients.items()):
+            await client.run(f"{name}:{operation}", options.warm_up_millis)
+        for operation in options.only:
+            results[operation] = await measure(options, {name: (client, f"{name}:{operation}") for name, client in clients.items()})
+            if operation == "increment":
+                both = await measure(options, {name: (outside, f"http:{name}") for name in ("put", "increment")})
+                print(f"An increment ÷ a put, over HTTP: {ratio_of(both['increment'], both['put']):.2f}", flush=True)
+    return results
+
+
+def main() -> int:
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("only", nargs="*", default=OPERATIONS, help=f"some of {', '.join(OPERATIONS)}; default: all")
+    parser.add_argument("--beside", nargs="*", choices=list(TITLES)[1:], default=list(TITLES)[1:], help="the interfaces beside HTTP")
+    parser.add_argument("--server", default=BUILT_SERVER)
+    parser.add_argument("--seed", type=int, default=random.randrange(10**6))
+    parser.add_argument("--rounds", type=int, default=3)
+    parser.add_argument("--millis", type=int, default=1000, help="of a round")
+    parser.add_argument("--warm-up-millis", type=int, default=2500, help="for each interface and operation")
+    options = parser.parse_args()
+    print(f"Seed: {options.seed}", flush=True)
+    with scratch_directory() as data, Cluster(options.server, f"{data}/akkakv") as cluster:
+        results = asyncio.run(compare(options, cluster))
+    print_head("Operation", "HTTP, calls/s", *(f"{TITLES[name]} ÷ HTTP" for name in options.beside))
+    for operation, rounds in sorted(results.items(), key=lambda row: worst_of(row[1])):
+        ratios: list[float | str] = [ratio_of(rounds[name], rounds["http"]) if name in rounds else "absent" for name in options.beside]
+        print_row(operation, statistics.median(rounds["http"]), *ratios)
+    return int(min(map(worst_of, results.values())) < RATIO_MIN)
 
 
 if __name__ == "__main__":
-    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    add_arguments(parser, port=18431)
-    parser.add_argument("operations", nargs="*", default=OPERATIONS)
-    parser.add_argument("--rounds", type=int, default=3)
-    parser.add_argument("--millis", type=int, default=1000, help="the duration of one measurement")
-    parser.add_argument("--warmup-millis", type=int, default=2500, help="for each client and operation")
-    sys.exit(asyncio.run(compare(parser.parse_args())))
+    sys.exit(main())

@@ -2,7 +2,7 @@
 # Builds AkkaKv, and measures it beside other systems on this machine. --help shows the options of each form.
 # Everything listens on 127.0.0.1, on free ports, with its data in a temporary directory, and is stopped at the end.
 #   bench/compare/run.sh [--parts set get] [--base OTHER/AkkaKv.Server.dll]     the ratios of docs/reference/performance.md
-#   bench/compare/run.sh all                                                    each command and operation, the worst of each table first
+#   bench/compare/run.sh all [SEED]                                             each command and operation, the worst of each table first
 #   bench/compare/run.sh sweep --connections 1,50,256 --value-bytes 100,16384   every combination, also on Garnet and memcached
 #   bench/compare/run.sh commands GET HSET                                      any script of this folder by its name, with its options
 set -euo pipefail
@@ -18,11 +18,11 @@ if [ "${1:-}" = sweep ]; then
 fi
 if [ "${1:-}" = all ]; then
   # interfaces.py exits with 1 at a low ratio, which must not hide the later tables.
-  status=0
+  status=0 seed=${2:-$RANDOM}
   for script in commands memcached interfaces whole_store; do
-    python3 "$here/$script.py" || status=1
+    python3 "$here/$script.py" --seed "$seed" || status=1
   done
-  dotnet run -c Release --project "$root/bench/AkkaKv.Persistence.Benchmarks"
+  dotnet run -c Release --project "$root/bench/AkkaKv.Persistence.Benchmarks" -- 3 1.5 "$seed" || status=1
   exit "$status"
 fi
 if [ -f "$here/${1:-}.py" ]; then

@@ -7,6 +7,7 @@
 Writers use the first node and watchers the second. A missing event or a loss voids the run. Standard library only.
 """
 
+import asyncio
 import http.client
 import itertools
 import json
@@ -14,9 +15,16 @@ import os
 import resource
 import socket
 import statistics
+import sys
 import time
 
-import many_keys
+import compare
+from listings import BATCH_KEYS
+from servers import ROOT
+from transactions import processor_seconds
+
+sys.path.append(f"{ROOT}/bench/soak")
+from nodes import three_nodes
 
 WATCHERS = 10_000
 WRITES = 300
@@ -80,18 +88,21 @@ def delays(nodes, connection):
 
 def write_cost(nodes, connection):
     """Microseconds of the nodes' processors for one write."""
-    before, began = many_keys.processor_seconds(nodes), time.monotonic()
+    body = json.dumps([{"bucket": "b", "key": f"key-{number}"} for number in range(BATCH_KEYS)]).encode()
+    before, began = sum(processor_seconds(node.process.pid) for node in nodes), time.monotonic()
     for batches in itertools.count(1):
-        many_keys.send_batch(connection, "delete", range(many_keys.BATCH_KEYS_MAX))
-        many_keys.body_of(connection)
+        connection.request("POST", "/batch/delete?timeout=20s", body, {"Content-Type": "application/json"})
+        response = connection.getresponse()
+        if b'"error"' in (text := response.read()) or response.status != 200:
+            raise SystemExit(f"The measurement is void: {response.status} {text[:300]}")
         if time.monotonic() - began > 2:
-            return 1e6 * (many_keys.processor_seconds(nodes) - before) / (batches * many_keys.BATCH_KEYS_MAX)
+            return 1e6 * (sum(processor_seconds(node.process.pid) for node in nodes) - before) / (batches * BATCH_KEYS)
 
 
-def main():
+async def main():
     resource.setrlimit(resource.RLIMIT_NOFILE, (resource.getrlimit(resource.RLIMIT_NOFILE)[1],) * 2)
     os.environ["AKKAKV__Limits__ConnectionsMax"] = str(WATCHERS * 3 // 2)
-    with many_keys.three_nodes() as nodes:
+    async with three_nodes(ROOT, compare.free_ports(320)) as nodes:
         connection = http.client.HTTPConnection("127.0.0.1", nodes[0].port, timeout=PATIENCE_SECONDS)
         # A log outlives its watchers by minutes, so the two cannot take turns. The first rounds let the runtime compile the paths.
         unwatched = [write_cost(nodes, connection) for _ in range(3 * ROUNDS)][-ROUNDS:]
@@ -103,4 +114,4 @@ def main():
 
 
 if __name__ == "__main__":
-    main()
+    asyncio.run(main())

@@ -14,7 +14,8 @@ import os
 import signal
 import time
 
-from client_process import VERSIONS, ClientProcess, add_arguments, three_nodes
+import nodes
+from client_process import ClientProcess
 
 WORKERS = 8
 GROWTH_MAX = {"descriptors": 24, "timers": 16, "heap": 8 << 20, "resident": 128 << 20}
@@ -73,8 +74,9 @@ async def cycle(options, number, cluster, clients):
 
 
 async def soak(options):
-    async with three_nodes(options) as cluster:
-        clients = [ClientProcess(options, "soak", version, cluster) for version in VERSIONS]
+    async with nodes.three_nodes(options.root, options.port) as cluster:
+        urls = ",".join(f"http://{node.host}:{node.port}" for node in cluster)
+        clients = [ClientProcess(options.root, ["soak", version, urls], f"HTTP/{version}") for version in ("1.1", "2")]
         usages, began = [], time.monotonic()
         while time.monotonic() - began < 60 * options.minutes or len(usages) <= len(clients):
             print(f"cycle {len(usages) + 1} at {time.monotonic() - began:.0f} s", flush=True)
@@ -91,7 +93,8 @@ async def soak(options):
 
 if __name__ == "__main__":
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    add_arguments(parser, port=18401)
+    parser.add_argument("--root", default=nodes.CHECKOUT, help="a checkout with a Release build")
+    parser.add_argument("--port", type=int, default=18401, help="the first node's HTTP port")
     parser.add_argument("--minutes", type=float, default=10, help="a run has at least three cycles")
     parser.add_argument("--rate", type=int, default=50, help="the most calls a second of each client's workers")
     parser.add_argument("--sleep-rate", type=int, help="the same while a node sleeps; above 8000 the workers do not pause")

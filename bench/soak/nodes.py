@@ -1,11 +1,14 @@
 """Three node processes, and the faults that end or pause them."""
 
 import asyncio
+import contextlib
 import json
 import os
 import random
+import shutil
 import signal
 import subprocess
+import tempfile
 import time
 import urllib.error
 import urllib.request
@@ -104,3 +107,20 @@ def stop_all(nodes):
                 node.process.wait(STOP_SECONDS)
             except subprocess.TimeoutExpired:
                 os.killpg(node.process.pid, signal.SIGKILL)
+
+
+@contextlib.asynccontextmanager
+async def three_nodes(root, port):
+    """Keeps the data and the logs after a failure."""
+    data = tempfile.mkdtemp(prefix="akkakv-client-")
+    print(f"The nodes' logs are in {data}.", flush=True)
+    cluster = [Node(number, f"{root}/src/AkkaKv.Server/bin/Release/net10.0/AkkaKv.Server.dll", data, port) for number in range(3)]
+    try:
+        for node in cluster:
+            node.start()
+        for node in cluster:
+            await node.wait_ready()
+        yield cluster
+    finally:
+        stop_all(cluster)
+    shutil.rmtree(data)
