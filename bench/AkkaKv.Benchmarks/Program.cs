@@ -8,12 +8,9 @@ switch (args)
     case ["store-space"]: StoreSpace.Run(); return;
     case ["store-opening", ..]: StoreOpening.Run(keys: Number(1, 5_000_000), objectBytes: Number(2, 100)); return;
     case ["store-engines", ..]: new StoreComparison(keys: Number(1, 500_000), valueBytes: Number(2, 1024)).Run(Number(3, 3)); return;
-    case [StoreMemory.Command]: StoreMemory.Run(); return;
-    case [StoreMemory.Command, string directory]: StoreMemory.PrintRow(directory); return;
 }
 
-// Short jobs by default: the whole suite takes minutes and shows changes. `-- --filter '*' --job medium` gives reliable
-// figures.
+// Short jobs by default: they show changes. `-- --filter '*' --job medium` gives reliable figures.
 string[] filtered = args.Length > 0 ? args : ["--filter", "*"];
 string[] chosen = filtered.Contains("--job") || filtered.Contains("--list") ? filtered : [.. filtered, "--job", "short"];
 BenchmarkSwitcher.FromAssembly(typeof(Program).Assembly).Run(chosen);

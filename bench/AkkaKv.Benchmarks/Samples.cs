@@ -1,5 +1,4 @@
 using AkkaKv.Core.Kernel;
-using AkkaKv.Core.Versions;
 
 namespace AkkaKv.Benchmarks;
 
@@ -14,10 +13,4 @@ internal static class Samples
         new Random(1).NextBytes(bytes);
         return bytes;
     }
-
-    public static ValueContent Content(int bytes) => new(Bytes(bytes), "application/octet-stream", 1_700_000_000_000);
-
-    /// <summary>An object with one value, written by the given writer.</summary>
-    public static SiblingSet Written(ulong actor, ulong counter, int bytes) =>
-        SiblingSet.Empty.Put(VersionVector.Empty, new Dot(actor, counter), Content(bytes));
 }
