@@ -79,7 +79,9 @@ internal interface ICommandTransaction : IDisposable
     /// <param name="last">Writes, as for <see cref="TryDefer"/>. With them it may be the only call, and another node may run it.</param>
     /// <param name="result">That of a forwarded program, in case this node dies after the commit.</param>
     /// <param name="hasEffects">Such a program must not run twice, even if it writes nothing.</param>
-    ValueTask<KvError?> CommitAsync(IReadOnlyList<CommandStep> last, ReadOnlyMemory<byte> result, bool hasEffects);
+    /// <returns>As <see cref="BeginAsync"/>.</returns>
+    ValueTask<(ReadOnlyMemory<byte>? Result, KvError? Error)> CommitAsync(
+        IReadOnlyList<CommandStep> last, ReadOnlyMemory<byte> result, bool hasEffects);
 
     /// <summary>Takes a place among the blocked clients of some keys.</summary>
     /// <param name="waited">The earlier waits of the client, which decide that place.</param>

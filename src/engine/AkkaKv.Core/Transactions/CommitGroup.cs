@@ -26,6 +26,9 @@ internal sealed class CommitGroup
     private TimeSpan _beganAt;
     private TimeSpan _turnAt;
 
+    // Blind writes that begin with their commit take their turns without the workspace, and without a key.
+    private bool _hasLent;
+
     public CommitGroup(
         Address self, List<GroupMember> members, Workspace workspace, GroupQueues queues, KeyCalls calls, DecisionRecords records)
     {
@@ -87,7 +90,7 @@ internal sealed class CommitGroup
         TransactionRequest request = member.Request!;
         switch (request.Action)
         {
-            case TransactionAction.Begin when Turns == 1 && _workspace.WantsCopies: TakeDeclared(context); break;
+            case TransactionAction.Begin when !_hasLent && _workspace.WantsCopies: TakeDeclared(context); break;
             case TransactionAction.Begin: Lend(context, []); break;
             case TransactionAction.Run: RunSteps(context, request.Steps); break;
             case TransactionAction.Commit: EndTurn(context, request.Steps); break;
@@ -167,8 +170,9 @@ internal sealed class CommitGroup
     private void Lend(IActorContext context, IReadOnlyList<ReadOnlyMemory<byte>> replies)
     {
         // The wait for the first keys is no part of any turn.
-        if (Turns == 1 && Current.Request!.IsFirst)
+        if (!_hasLent)
             _beganAt = _turnAt = context.Now;
+        _hasLent = true;
         Current.Respond(context, new TransactionResponse(Error: null) { Replies = replies, Workspace = _workspace });
     }
 

@@ -67,10 +67,12 @@ internal sealed class NodeTransaction(
         RepliesOf(await AskAsync(RequestOf(TransactionAction.Execute, StepsOf(steps)), CancellationToken.None));
 
     [AsyncMethodBuilder(typeof(ReusingTaskBuilder<>))]
-    public async ValueTask<KvError?> CommitAsync(IReadOnlyList<CommandStep> last, ReadOnlyMemory<byte> result, bool hasEffects)
+    public async ValueTask<(ReadOnlyMemory<byte>? Result, KvError? Error)> CommitAsync(
+        IReadOnlyList<CommandStep> last, ReadOnlyMemory<byte> result, bool hasEffects)
     {
         TransactionRequest commit = RequestOf(TransactionAction.Commit, StepsOf(last)) with { Result = result, HasEffects = hasEffects };
-        return (await AskAsync(commit, CancellationToken.None)).Error;
+        TransactionResponse response = await AskAsync(commit, CancellationToken.None);
+        return (response.Result, response.Error);
     }
 
     public async ValueTask<KvError?> BlockAsync(IReadOnlyList<CommandStep> steps, TimeSpan waited, CancellationToken cancellation) =>

@@ -65,19 +65,18 @@ internal sealed class StrongTransaction(INodeRuntime runtime, GatewayCalls gatew
 
     private async ValueTask<(ReadOnlyMemory<byte> Result, KvError? Error)> AttemptAsync(AttemptOptions options)
     {
-        ReadOnlyMemory<byte> committed = default;
         options = options with { Keys = parts.Registers, IsBlind = true, ReportsVersions = true };
-        using var transaction = new NodeTransaction(runtime, gateways, options, done => committed = done.Result.GetValueOrDefault());
+        using var transaction = new NodeTransaction(runtime, gateways, options, ended: static _ => { });
         (ReadOnlyMemory<byte>? ofOtherNode, KvError? error) = options.MayShare ? await transaction.BeginAsync() : default;
         if (ofOtherNode is { } result)
             return (result, null);
         if (error is not null || !(await RunStepsAsync(transaction)).TryGetValue(out _pending, out error))
             return (default, error);
         ReadOnlyMemory<byte> forOrigin = options.Origin is null ? default : RegisterCodec.Encode(_pending);
-        error = forOrigin.Length > AttemptOptions.ProgramBytesMax
-            ? TransactionErrors.MustRunAlone
-            : await transaction.CommitAsync([], forOrigin, hasEffects: false);
-        return (committed, error);
+        if (forOrigin.Length > AttemptOptions.ProgramBytesMax)
+            return (default, TransactionErrors.MustRunAlone);
+        (ReadOnlyMemory<byte>? committed, error) = await transaction.CommitAsync([], forOrigin, hasEffects: false);
+        return (committed.GetValueOrDefault(), error);
     }
 
     private async ValueTask<KvResult<StrongResult>> RunStepsAsync(NodeTransaction transaction)

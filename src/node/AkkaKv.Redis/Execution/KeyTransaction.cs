@@ -186,14 +186,17 @@ internal sealed class KeyTransaction(ICommandTransaction core, AttemptOptions op
     {
         if (_large is not null)
             await _large.SealAsync(Used);
-        if (_hasBegun && await core.CommitAsync([], Result.Bytes, hasEffects: Effects.Count > 0) is { } error)
+        if (_hasBegun && await core.CommitAsync([], Result.Bytes, hasEffects: Effects.Count > 0) is (_, { } error))
             throw RedisException.Of(error);
     }
 
     /// <summary>Commits writes whose replies are not needed. It is the only call of an attempt that may share its commit.</summary>
     [AsyncMethodBuilder(typeof(ReusingTaskBuilder<>))]
-    public async ValueTask<Reply> WriteAsync(KeyStep[] writes) =>
-        await core.CommitAsync(Admit(writes), Reply.Ok.Bytes, hasEffects: false) is { } error ? throw RedisException.Of(error) : Reply.Ok;
+    public async ValueTask<Reply> WriteAsync(KeyStep[] writes)
+    {
+        (ReadOnlyMemory<byte>? ofOtherNode, KvError? error) = await core.CommitAsync(Admit(writes), Reply.Ok.Bytes, hasEffects: false);
+        return error is null ? new Reply(ofOtherNode ?? Reply.Ok.Bytes) : throw RedisException.Of(error);
+    }
 
     /// <summary>Aborts it, unless it has committed.</summary>
     public void Dispose() => core.Dispose();
