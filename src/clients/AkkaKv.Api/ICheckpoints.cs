@@ -16,12 +16,25 @@ public interface ICheckpoints
 
     /// <summary>Closes a checkpoint and returns its description.</summary>
     ValueTask<KvResult<CheckpointInfo>> CloseCheckpointAsync(string id, CancellationToken cancellationToken = default);
+}
 
-    /// <summary>The same read into the caller's buffer. A follower reads all that a cluster writes, so it allocates nothing.</summary>
-    internal async ValueTask<KvResult<PartRead>> ReadIntoAsync(
-        string id, string file, long offset, Memory<byte> into, CancellationToken stop)
+/// <summary>Checkpoints that read into the caller's buffer. A follower reads all that a cluster writes, so it allocates nothing.</summary>
+/// <remarks>An internal member of <see cref="ICheckpoints"/> would keep proxies from implementing that interface.</remarks>
+internal interface ICheckpointBuffers
+{
+    ValueTask<KvResult<PartRead>> ReadIntoAsync(string id, string file, long offset, Memory<byte> into, CancellationToken stop);
+}
+
+internal static class CheckpointReads
+{
+    /// <summary>As <see cref="ICheckpoints.ReadCheckpointAsync"/>, into the caller's buffer.</summary>
+    public static async ValueTask<KvResult<PartRead>> ReadIntoAsync(
+        this ICheckpoints source, string id, string file, long offset, Memory<byte> into, CancellationToken stop)
     {
-        if (!(await ReadCheckpointAsync(id, file, offset, stop).ConfigureAwait(false)).TryGetValue(out byte[]? part, out KvError? error))
+        if (source is ICheckpointBuffers buffers)
+            return await buffers.ReadIntoAsync(id, file, offset, into, stop).ConfigureAwait(false);
+        KvResult<byte[]> read = await source.ReadCheckpointAsync(id, file, offset, stop).ConfigureAwait(false);
+        if (!read.TryGetValue(out byte[]? part, out KvError? error))
             return error;
         int count = Math.Min(part.Length, into.Length);
         part.AsMemory(0, count).CopyTo(into);

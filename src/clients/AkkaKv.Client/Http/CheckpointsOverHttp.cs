@@ -5,7 +5,7 @@ using AkkaKv.Client.Sending;
 namespace AkkaKv.Client.Http;
 
 /// <summary>The checkpoints of one node over HTTP. Each call is sent once.</summary>
-internal sealed class CheckpointsOverHttp(RequestSender sender, Uri endpoint, TimeSpan attemptTimeout) : ICheckpoints
+internal sealed class CheckpointsOverHttp(RequestSender sender, Uri endpoint, TimeSpan attemptTimeout) : ICheckpoints, ICheckpointBuffers
 {
     private static readonly HttpStatusCode[] Ok = [HttpStatusCode.OK];
 
@@ -17,7 +17,7 @@ internal sealed class CheckpointsOverHttp(RequestSender sender, Uri endpoint, Ti
             await SendAsync(HttpMethod.Get, PathOf(id, file, offset), cancellationToken).ConfigureAwait(false),
             static received => received.Body.ToArray());
 
-    async ValueTask<KvResult<PartRead>> ICheckpoints.ReadIntoAsync(
+    async ValueTask<KvResult<PartRead>> ICheckpointBuffers.ReadIntoAsync(
         string id, string file, long offset, Memory<byte> into, CancellationToken stop) => AnswerReader.Read(
             await SendAsync(HttpMethod.Get, PathOf(id, file, offset), stop, into).ConfigureAwait(false),
             received =>

@@ -7,7 +7,7 @@ using AkkaKv.Storage.Backup;
 namespace AkkaKv.Node.Services;
 
 /// <summary>The open checkpoints of a node. One that is not read expires, so that an interrupted backup holds no disk space.</summary>
-internal sealed class CheckpointService(INodeStore store, TimeProvider clock) : ICheckpoints
+internal sealed class CheckpointService(INodeStore store, TimeProvider clock) : ICheckpoints, ICheckpointBuffers
 {
     private const int CheckpointsMax = 4;
 
@@ -69,10 +69,6 @@ internal sealed class CheckpointService(INodeStore store, TimeProvider clock) : 
             ? part.Bytes == bytes.Length ? bytes : bytes[..part.Bytes]
             : error;
     }
-
-    ValueTask<KvResult<PartRead>> ICheckpoints.ReadIntoAsync(
-        string id, string file, long offset, Memory<byte> into, CancellationToken stop) =>
-        ReadIntoAsync(id, file, offset, into, stop);
 
     public async ValueTask<KvResult<PartRead>> ReadIntoAsync(
         string id, string file, long offset, Memory<byte> into, CancellationToken stop)

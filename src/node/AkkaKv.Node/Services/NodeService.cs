@@ -20,7 +20,7 @@ using AkkaKv.Storage;
 namespace AkkaKv.Node.Services;
 
 /// <summary>The API of a node in this process. Derived classes start and stop the node.</summary>
-internal abstract class NodeService : IAkkaKvNode, IBucketCounter, IFloorAdmin
+internal abstract class NodeService : IAkkaKvNode, IBucketCounter, IFloorAdmin, ICheckpointBuffers
 {
     private static readonly TimeSpan RingWait = TimeSpan.FromSeconds(10);
 
@@ -281,7 +281,7 @@ internal abstract class NodeService : IAkkaKvNode, IBucketCounter, IFloorAdmin
         string id, string file, long offset, CancellationToken cancellationToken = default) =>
         _checkpoints.ReadCheckpointAsync(id, file, offset, cancellationToken);
 
-    ValueTask<KvResult<PartRead>> ICheckpoints.ReadIntoAsync(
+    ValueTask<KvResult<PartRead>> ICheckpointBuffers.ReadIntoAsync(
         string id, string file, long offset, Memory<byte> into, CancellationToken stop) =>
         _checkpoints.ReadIntoAsync(id, file, offset, into, stop);
 

@@ -11,7 +11,7 @@ namespace AkkaKv.Node.Services;
 /// after it has closed.
 /// </summary>
 internal sealed class StartingNodeService
-    : IAkkaKvNode, IBucketCounter, IFloorAdmin, IBackupRelay, IPurger, IObservedNode, ILocalNode, IIdService
+    : IAkkaKvNode, IBucketCounter, IFloorAdmin, IBackupRelay, IPurger, IObservedNode, ILocalNode, IIdService, ICheckpointBuffers
 {
     private volatile string node = "this node";
     private volatile KvLimits limits = new();
@@ -181,9 +181,9 @@ internal sealed class StartingNodeService
     public ValueTask<KvResult<byte[]>> ReadCheckpointAsync(string id, string file, long offset, CancellationToken cancellationToken) =>
         inner?.ReadCheckpointAsync(id, file, offset, cancellationToken) ?? new(NotReady());
 
-    ValueTask<KvResult<PartRead>> ICheckpoints.ReadIntoAsync(
+    ValueTask<KvResult<PartRead>> ICheckpointBuffers.ReadIntoAsync(
         string id, string file, long offset, Memory<byte> into, CancellationToken stop) =>
-        (inner as ICheckpoints)?.ReadIntoAsync(id, file, offset, into, stop) ?? new(NotReady());
+        inner?.ReadIntoAsync(id, file, offset, into, stop) ?? new(NotReady());
 
     public ValueTask<KvResult<CheckpointInfo>> CloseCheckpointAsync(string id, CancellationToken cancellationToken) =>
         inner?.CloseCheckpointAsync(id, cancellationToken) ?? new(NotReady());
