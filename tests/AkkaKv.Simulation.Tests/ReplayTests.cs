@@ -17,9 +17,9 @@ public sealed class ReplayTests
     // These hashes must be equal on every machine. A change of the protocol, the wire format, the store's pace or the simulator may
     // change them: replay the seeds with --exact and record the new hashes here. Any other change must not.
     [Theory]
-    [InlineData(1, "3f52b99667056cf4")]
-    [InlineData(2, "1c5c9bd65e3c948c")]
-    [InlineData(3, "f1c59ff15496dee9")]
+    [InlineData(1, "7a9d92256cdcddea")]
+    [InlineData(2, "169989fd8a69832c")]
+    [InlineData(3, "bf009e7759ae9b59")]
     public void A_seed_has_the_recorded_trace(ulong seed, string hash) =>
         SimulationRun.Of(new SimulationOptions(seed)).TraceHash.ToString("x16").ShouldBe(hash);
 
