@@ -30,7 +30,7 @@ install_powershell() {
 install_test_tools() {
   install_from_debian strace faketime openssl ip:iproute2 redis-server redis-benchmark:redis-tools memcached \
     memccapable:libmemcached-tools /usr/lib/python3/dist-packages/redis/__init__.py:python3-redis chromium tmux zsh fish \
-    php:php-cli /usr/share/doc/php-memcached/copyright:php-memcached /usr/share/doc/ruby-dalli/copyright:ruby-dalli \
+    php:php-cli /usr/share/doc/php-memcached/copyright:php-memcached ruby /usr/share/doc/ruby-dalli/copyright:ruby-dalli \
     /usr/lib/python3/dist-packages/pylibmc/__init__.py:python3-pylibmc &&
     install_postgresql &&
     install_powershell &&
