@@ -124,7 +124,10 @@ internal sealed class StoreReader(
         if (Find(request.Key, request.Space, mayWait: fetched is not null) is not { } read)
             return new StoreReadResponse(request.Ticket, StoreOutcome.Done, default);
         long objectBytes = backend.ObjectBytesOf(read);
-        if (request.Refuses(objectBytes))
+
+        // A patch changes the size, which only a read then shows. A large object is not read for that, and is refused by its record.
+        bool isMeasuredByRead = objectBytes <= ObjectCache.SmallBytesMax && read.IsObjectInMemory && index.Patches.Has(read.Number);
+        if (!isMeasuredByRead && request.Refuses(objectBytes))
             return StoreReadResponse.TooLarge(request.Ticket, objectBytes);
         if (objectBytes > ObjectCache.SmallBytesMax && fetched is null && !(read.IsObjectInMemory && index.LargeCache.Has(read.Number))
             && TryPostpone(request, objectBytes))
@@ -132,7 +135,12 @@ internal sealed class StoreReader(
         try
         {
             if (backend.Read(read with { Fetched = fetched }, out ReadOnlyMemory<byte> stored) is { } outcome)
-                return new StoreReadResponse(request.Ticket, outcome, stored);
+            {
+                return request.Refuses(stored.Length)
+                    ? StoreReadResponse.TooLarge(request.Ticket, stored.Length)
+                    : new StoreReadResponse(request.Ticket, outcome, stored);
+            }
+
             Fetch(request, read);
             return null;
         }
