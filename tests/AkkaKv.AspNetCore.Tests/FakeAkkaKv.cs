@@ -233,3 +233,17 @@ internal sealed class FakeAkkaKv : IAkkaKvNode
     private static CausalContext ContextOf(List<Sibling> all) =>
         new(Encoding.ASCII.GetBytes(string.Join(',', all.Select(sibling => sibling.Tag))));
 }
+
+/// <summary>Fails every call.</summary>
+internal sealed class RefusingBucketAdmin(KvError error) : IBucketAdmin
+{
+    public ValueTask<KvResult<IReadOnlyList<BucketInfo>>> ListAsync(CancellationToken cancellationToken) => new(error);
+
+    public ValueTask<KvResult<BucketInfo>> GetAsync(string bucket, CancellationToken cancellationToken) => new(error);
+
+    public ValueTask<KvResult<BucketReceipt>> ConfigureAsync(
+        string bucket, BucketSettings? settings, CancellationToken cancellationToken) => new(error);
+
+    public ValueTask<KvResult<BucketReceipt>> EmptyAsync(string bucket, RequestOptions? options, CancellationToken cancellationToken) =>
+        new(error);
+}

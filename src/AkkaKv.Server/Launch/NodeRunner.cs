@@ -47,15 +47,15 @@ internal sealed class NodeRunner(NodeSettings options, NodeHostFactory factory, 
     /// <returns>The exit code.</returns>
     public async Task<int> RunAsync(Task parentGone)
     {
-        var service = new StartingNodeService();
-        service.Configure(options.Node.Name!, SettingsPlan.LimitsOf(options), SettingsPlan.FactsOf(options));
+        var service = new InProcessNode();
+        service.Lifecycle.Configure(options.Node.Name!, SettingsPlan.LimitsOf(options), SettingsPlan.FactsOf(options));
         using var signals = new StopSignals();
         try
         {
             if (NodeBudget.OfProcess.Refusal is { } refusal)
                 throw new NodeStartException(ExitCodes.BadConfiguration, refusal);
             await using NodeSecurity security = OpenSecurity(service);
-            service.Access = security.Access;
+            service.Lifecycle.Access = security.Access;
             PrepareDirectory();
             using var metrics = new NodeMetrics(service, options.Node.Name!, TimeProvider.System);
             SecurityMetrics.Add(metrics.Meter, security, TimeProvider.System);
@@ -68,7 +68,7 @@ internal sealed class NodeRunner(NodeSettings options, NodeHostFactory factory, 
                     new OtlpTarget(collector, options.Metrics.OtlpInterval, options.Node.Name!, options.Metrics.OtlpTracesPerMillion),
                     TimeProvider.System)
                 : null;
-            app.Lifetime.ApplicationStopping.Register(service.Close);
+            app.Lifetime.ApplicationStopping.Register(service.Lifecycle.Close);
             return await RunHostAsync(app, service, security, signals, parentGone);
         }
         catch (NodeStartException refused)
@@ -91,13 +91,13 @@ internal sealed class NodeRunner(NodeSettings options, NodeHostFactory factory, 
     }
 
     private async Task<int> RunHostAsync(
-        WebApplication app, StartingNodeService service, NodeSecurity security, StopSignals signals, Task parentGone)
+        WebApplication app, InProcessNode service, NodeSecurity security, StopSignals signals, Task parentGone)
     {
         var stopping = app.Lifetime.ApplicationStopping;
         Action<NodeEvent> log = LogOf(app);
         log(NodeOpening.BudgetOf(options));
         var host = factory(options, service, security, log);
-        service.StartsWith(() => host.Waiting);
+        service.Lifecycle.StartsWith(() => host.Waiting);
         Task ending = EndWhenAskedAsync(signals, parentGone, app, service, log);
         Task zoning = Task.CompletedTask;
         try
@@ -107,9 +107,9 @@ internal sealed class NodeRunner(NodeSettings options, NodeHostFactory factory, 
             if (ClientPorts().Any())
                 _redis.Open(host.Node, host.Peers, app.Services, TimeProvider.System);
             _peers = host.Peers;
-            service.Open(host.Node);
+            service.Lifecycle.Open(host.Node);
             if (stopping.IsCancellationRequested)
-                service.Close();
+                service.Lifecycle.Close();
             else if (_systemd is not null)
                 await _systemd.NotifyReadyAsync();
             var self = new ClusterMember(options.Node.Name!, Zone: options.Node.Zone);
@@ -117,7 +117,7 @@ internal sealed class NodeRunner(NodeSettings options, NodeHostFactory factory, 
             Task shutdown = app.WaitForShutdownAsync(CancellationToken.None);
             if (await Task.WhenAny(shutdown, host.Failed) == shutdown)
                 return ExitCodes.Ok;
-            service.Close();
+            service.Lifecycle.Close();
 
             // The node has logged the reason. It must not continue, because the fault could spread.
             return ExitCodes.Failed;
@@ -137,7 +137,7 @@ internal sealed class NodeRunner(NodeSettings options, NodeHostFactory factory, 
     }
 
     private async Task EndWhenAskedAsync(
-        StopSignals signals, Task parentGone, WebApplication app, StartingNodeService service, Action<NodeEvent> log)
+        StopSignals signals, Task parentGone, WebApplication app, InProcessNode service, Action<NodeEvent> log)
     {
         var stopping = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         await using var registration = app.Lifetime.ApplicationStopping.Register(() => stopping.TrySetResult());
@@ -148,11 +148,11 @@ internal sealed class NodeRunner(NodeSettings options, NodeHostFactory factory, 
         try
         {
             await _redis.MoveClientsAsync(atOnce.Token);
-            if (signals.First.IsCompleted && options.Node.LeaveOnStop && service.IsOpen)
+            if (signals.First.IsCompleted && options.Node.LeaveOnStop && service.Lifecycle.IsOpen)
                 await LeaveAsync(service, log, atOnce.Token);
-            if (service.IsOpen && !stopping.Task.IsCompleted)
+            if (service.Lifecycle.IsOpen && !stopping.Task.IsCompleted)
             {
-                service.AnnounceStop();
+                service.Lifecycle.AnnounceStop();
                 await ForwardDrain.DeclineAsync(_peers, untilIdle: false, atOnce.Token);
                 await _redis.HandOverAsync().WaitAsync(atOnce.Token);
                 await app.Services.GetRequiredService<ConnectionDrain>().DrainAsync(atOnce.Token);
@@ -167,7 +167,7 @@ internal sealed class NodeRunner(NodeSettings options, NodeHostFactory factory, 
         app.Lifetime.StopApplication();
     }
 
-    private async Task LeaveAsync(StartingNodeService service, Action<NodeEvent> log, CancellationToken cancellation)
+    private async Task LeaveAsync(InProcessNode service, Action<NodeEvent> log, CancellationToken cancellation)
     {
         try
         {

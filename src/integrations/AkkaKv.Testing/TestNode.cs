@@ -15,6 +15,7 @@ public sealed class TestNode
     private readonly KvNodePlan _plan;
     private readonly NodeStore _store;
     private readonly ConcurrentDictionary<NodeId, KvNode> _links = new();
+    private readonly NodeLifecycle _lifecycle;
     private volatile KvNode _current;
     private long _sentMessages;
     private long _sentBytes;
@@ -24,7 +25,8 @@ public sealed class TestNode
         _plan = plan with { Runtime = plan.Runtime with { Transport = Send } };
         _store = NodeStore.Open(plan.Node).Around(memory => new KeptStore(memory, plan.Node.Loops));
         _current = Open();
-        Client = new InProcessClient(() => Current, () => !IsRunning) { Deadline = deadline };
+        _lifecycle = NodeLifecycle.Of(_current);
+        Client = InProcessNode.ClientOf(_lifecycle, deadline);
     }
 
     /// <summary><c>node-1</c>, <c>node-2</c> and so on.</summary>
@@ -52,7 +54,7 @@ public sealed class TestNode
     /// <summary>All that the node has sent to its peers.</summary>
     internal (long Messages, long Bytes) Sent => (Interlocked.Read(ref _sentMessages), Interlocked.Read(ref _sentBytes));
 
-    internal void Reopen() => _current = Open();
+    internal void Reopen() => _lifecycle.Open(_current = Open());
 
     /// <returns>Whether the link has changed.</returns>
     internal bool SetLink(KvNode peer, bool isOpen) => isOpen ? _links.TryAdd(peer.Self, peer) : _links.TryRemove(peer.Self, out _);

@@ -12,7 +12,7 @@ public sealed class TestStore : IAsyncDisposable, IDisposable
     private static readonly TimeSpan SettleMax = TimeSpan.FromSeconds(30);
 
     private readonly TestNode[] _nodes;
-    private volatile TestNode _contact;
+    private readonly NodeLifecycle _contact;
     private int _cuts;
     private bool _isDisposed;
 
@@ -20,8 +20,8 @@ public sealed class TestStore : IAsyncDisposable, IDisposable
     {
         Settings = TestPlans.SettingsOf(options);
         _nodes = [.. TestPlans.Of(Settings, options).Select(plan => new TestNode(plan, options.Deadline))];
-        _contact = _nodes[0];
-        Client = new InProcessClient(() => Contact.Current, () => !Contact.IsRunning) { Deadline = options.Deadline };
+        _contact = NodeLifecycle.Of(_nodes[0].Current);
+        Client = InProcessNode.ClientOf(_contact, options.Deadline);
     }
 
     /// <summary>A client that uses the first of the running nodes that reach the most others.</summary>
@@ -32,8 +32,6 @@ public sealed class TestStore : IAsyncDisposable, IDisposable
 
     /// <summary>Those of the first node.</summary>
     internal NodeSettings Settings { get; }
-
-    private TestNode Contact => _contact;
 
     /// <summary>Starts an empty cluster, and completes when it serves.</summary>
     /// <exception cref="Node.Hosting.AkkaKvConfigurationException">A setting is invalid.</exception>
@@ -128,7 +126,8 @@ public sealed class TestStore : IAsyncDisposable, IDisposable
         }
 
         reports.ForEach(static report => report());
-        _contact = running.MaxBy(static node => node.Links) ?? _contact;
+        if (running.MaxBy(static node => node.Links) is { } best)
+            _contact.Open(best.Current);
     }
 
     private async Task SettleAsync()

@@ -24,7 +24,7 @@ public sealed class ServerPackageTests : IDisposable
             ("Akka:Port", $"{ports[0]}"),
             ("Akka:Seeds", $"127.0.0.1:{ports[0]}"),
             ("Cluster:Members:0:Endpoint", $"127.0.0.1:{ports[1]}")).Settings;
-        await using var host = new StandaloneNodeHost(settings, new StartingNodeService(), SoloNode.SecurityOf(settings), _directory.Write);
+        await using var host = new StandaloneNodeHost(settings, new InProcessNode(), SoloNode.SecurityOf(settings), _directory.Write);
         await host.StartAsync(CancellationToken.None);
 
         HintLocation.ReadFrom(_directory.Path).ShouldNotBeNull().Kind.ShouldBe("sqlite");

@@ -31,7 +31,7 @@ internal static class SoloNode
             store => Task.FromResult((store.Configuration, false)));
     }
 
-    public static NodeSecurity SecurityOf(NodeSettings settings) => NodeOpening.OpenSecurity(settings, new StartingNodeService());
+    public static NodeSecurity SecurityOf(NodeSettings settings) => NodeOpening.OpenSecurity(settings, new InProcessNode());
 
     /// <summary>Writes a key as soon as the node serves.</summary>
     public static async Task PutAsync(IKeyValueStore store, string value)

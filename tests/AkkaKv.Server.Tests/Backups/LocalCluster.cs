@@ -39,7 +39,7 @@ internal sealed class LocalCluster(FormatLevel formats) : IAsyncDisposable
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
 
     private readonly ScratchDirectory _data = new();
-    private readonly List<(StartingNodeService Facade, RedisFacade Redis, WebApplication App)> _servers = [];
+    private readonly List<(InProcessNode Facade, RedisFacade Redis, WebApplication App)> _servers = [];
     private QuorumDefaults? _quorum;
     private TimeProvider _clock = TimeProvider.System;
     private int _urls = int.MaxValue;
@@ -173,7 +173,7 @@ internal sealed class LocalCluster(FormatLevel formats) : IAsyncDisposable
             foreach (KvNode peer in Nodes.Where(peer => peer != node))
                 node.SetPeerEndpoint(peer.Self, "127.0.0.1", peer.Bind().Port);
             node.Start();
-            server.Facade.Open(node);
+            server.Facade.Lifecycle.Open(node);
             server.Redis.Open(node, node.Peers, server.App.Services, _clock);
         }
 
@@ -193,7 +193,7 @@ internal sealed class LocalCluster(FormatLevel formats) : IAsyncDisposable
 
     private async Task ListenAsync(KvLimits limits, string? authority)
     {
-        (var facade, var redis, var any) = (new StartingNodeService(), new RedisFacade(), new IPEndPoint(IPAddress.Loopback, 0));
+        (var facade, var redis, var any) = (new InProcessNode(), new RedisFacade(), new IPEndPoint(IPAddress.Loopback, 0));
         if (authority is not null)
         {
             var access = new AccessOptions
@@ -202,10 +202,10 @@ internal sealed class LocalCluster(FormatLevel formats) : IAsyncDisposable
                 Certificates = new NodeCertificates(new NodeCertificateOptions(authority, "node-1"), TimeProvider.System),
                 ClusterId = async () => (await facade.StatusAsync(default)).ValueOrDefault?.ClusterId,
             };
-            facade.Access = new AccessControl(access, facade, TimeProvider.System);
+            facade.Lifecycle.Access = new AccessControl(access, facade, TimeProvider.System);
         }
 
-        facade.Configure("node", limits, new ClusterFacts("test", "fingerprint", 1, 1));
+        facade.Lifecycle.Configure("node", limits, new ClusterFacts("test", "fingerprint", 1, 1));
         var options = new HttpFacadeOptions
         {
             Listen = any,

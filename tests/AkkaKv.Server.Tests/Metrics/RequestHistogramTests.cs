@@ -41,7 +41,7 @@ public sealed class RequestHistogramTests
         await cluster.Http.SendAsync(new(HttpMethod.Post, "/strong") { Headers = { { "Origin", "http://other.example" } } });
         await cluster.SendAsync("redis", "SET k v", "GET k", "GET none", "LPUSH k v", "INVENTED");
         await cluster.SendAsync("memcached", "set k 0 0 1 noreply", "v", "get k none", "invented");
-        await new InProcessClient(cluster.Nodes[0]).DeleteAsync(Key, null, null, default);
+        await InProcessNode.ClientOf(cluster.Nodes[0]).DeleteAsync(Key, null, null, default);
         gateway.TryAnswer(new KvGet(Key), ActorRefs.Nobody, ActorRefs.Nobody);
         gateway.TryAnswer(new KvPut(new EntryKey("carts", new byte[16_385]), Put), ActorRefs.Nobody, ActorRefs.Nobody);
 
@@ -68,7 +68,7 @@ public sealed class RequestHistogramTests
         using MeterProvider meters =
             Sdk.CreateMeterProviderBuilder().AddAkkaKvInstrumentation().AddReader(new BaseExportingMetricReader(exporter)).Build();
 
-        await new InProcessClient(cluster.Nodes[0]).GetAsync(Key, null, default);
+        await InProcessNode.ClientOf(cluster.Nodes[0]).GetAsync(Key, null, default);
         await client.PutAsync(Key, Put);
         await Assert.ThrowsAnyAsync<OperationCanceledException>(async () => await client.GetAsync(Key, null, new(canceled: true)));
         meters.ForceFlush();

@@ -55,7 +55,7 @@ public sealed class SecuritySettingsTests : IDisposable
     {
         (var clock, var log) = (new FakeTimeProvider(), new ConcurrentQueue<NodeEvent>());
         SecurityPlan plan = SecuritySettings.PlanOf(Read("--Node:HttpListen=0.0.0.0:9", "--insecure").Options!);
-        await using (var security = new NodeSecurity(plan, new StartingNodeService(), clock))
+        await using (var security = new NodeSecurity(plan, new InProcessNode(), clock))
         {
             security.Start(log.Enqueue);
             clock.Advance(TimeSpan.FromMinutes(90));
@@ -110,7 +110,7 @@ public sealed class SecuritySettingsTests : IDisposable
     private string? RefusalOf(params string[] flags)
     {
         NodeSettings settings = Read(flags).Options.ShouldNotBeNull();
-        return Record.Exception(() => NodeOpening.OpenSecurity(settings, new StartingNodeService()))
+        return Record.Exception(() => NodeOpening.OpenSecurity(settings, new InProcessNode()))
             ?.ShouldBeOfType<AkkaKvConfigurationException>().Message;
     }
 

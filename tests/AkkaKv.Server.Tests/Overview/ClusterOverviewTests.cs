@@ -41,7 +41,7 @@ public sealed class ClusterOverviewTests : IAsyncLifetime
         byte[] read = (await B.ReadCheckpointAsync(checkpoint.Id, checkpoint.Files[0].Name, 0)).Value;
 
         ClusterOverview seen = await UntilAsync(
-            one => one is { Operations: [_], HotKeys: [_] }, () => new InProcessClient(B).GetAsync(Key, null, default).AsTask());
+            one => one is { Operations: [_], HotKeys: [_] }, () => InProcessNode.ClientOf(B).GetAsync(Key, null, default).AsTask());
 
         (seen.Operations[0].Protocol, seen.Operations[0].Operation, seen.HotKeys[0].Key).ShouldBe(("in-process", "get", ".."));
         seen.LargeKeys.ShouldHaveSingleItem().Bytes.ShouldBe(5000);

@@ -231,7 +231,7 @@ public sealed class GrpcTests(ServedNode node)
         using var watch = health.Watch(new() { Service = "akkakv.v1.KeyValue" });
         (await watch.ResponseStream.ReadAllAsync().FirstAsync()).Status.ShouldBe(ServingStatus.Serving);
 
-        facade.Close();
+        facade.Lifecycle.Close();
 
         (await health.CheckAsync(new())).Status.ShouldBe(ServingStatus.NotServing);
         (await watch.ResponseStream.ReadAllAsync().FirstAsync()).Status.ShouldBe(ServingStatus.NotServing);

@@ -73,7 +73,7 @@ public sealed class HttpSemanticsTests(ServedNode served)
     {
         var facade = served.Facade();
         await using RoutesServer server = await RoutesServer.StartAsync(facade);
-        facade.Close();
+        facade.Lifecycle.Close();
         (await server.Http.GetAsync("/watch/b")).StatusCode.ShouldBe(HttpStatusCode.ServiceUnavailable);
         server.Http.DefaultRequestHeaders.Accept.ParseAdd("text/event-stream");
 

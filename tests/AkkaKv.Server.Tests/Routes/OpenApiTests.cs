@@ -93,7 +93,7 @@ public sealed class OpenApiTests(ServedNode node)
         await ExpectAsync(200, "abort");
         long now = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
         await ExpectAsync(200, "leaseWorker", body: $$"""{"holder":"{{Guid.NewGuid()}}","nowMillis":{{now}}}""");
-        facade.Close();
+        facade.Lifecycle.Close();
         await ExpectAsync(503, "ready");
         await ExpectAsync(503, "put");
         await ExpectAsync(503, "getOverview");

@@ -26,7 +26,7 @@ public sealed class ServedNode : IAsyncLifetime
         }).Settings;
         settings = settings with { Node = settings.Node with { PeerListen = new IPEndPoint(IPAddress.Loopback, 0) } };
         Node = await NodeOpening.OpenAsync(
-            settings, NodeOpening.OpenSecurity(settings, new StartingNodeService()), persistence: null, _ => { }, isInProgram: true,
+            settings, NodeOpening.OpenSecurity(settings, new InProcessNode()), persistence: null, _ => { }, isInProgram: true,
             store => Task.FromResult((store.Configuration, false)));
         Node.Start();
         await Wait.UntilAsync("the node issues ids", async () => (await Node.Ids.NextAsync(IdScheme.Snowflake)).IsSuccess);
@@ -41,11 +41,11 @@ public sealed class ServedNode : IAsyncLifetime
     }
 
     /// <summary>The node as the server sees it, with its own budgets.</summary>
-    internal StartingNodeService Facade(IAccessControl? access = null, KvLimits? limits = null)
+    internal InProcessNode Facade(IAccessControl? access = null, KvLimits? limits = null)
     {
-        var service = new StartingNodeService { Access = access };
-        service.Configure("solo", limits ?? Node.Limits, new ClusterFacts("solo", "fingerprint", 1, 1));
-        service.Open(Node);
+        var service = new InProcessNode(new NodeLifecycle { Access = access });
+        service.Lifecycle.Configure("solo", limits ?? Node.Limits, new ClusterFacts("solo", "fingerprint", 1, 1));
+        service.Lifecycle.Open(Node);
         return service;
     }
 }

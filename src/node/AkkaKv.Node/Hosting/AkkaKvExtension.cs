@@ -29,7 +29,7 @@ public sealed class AkkaKvExtension : IExtension
     private static readonly TimeSpan OpeningWaitMax = TimeSpan.FromSeconds(10);
 
     private readonly ExtendedActorSystem _system;
-    private readonly StartingNodeService _api = new();
+    private readonly InProcessNode _api = new();
     private readonly TaskCompletionSource _started = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly CancellationTokenSource _stopping = new();
     private readonly Lock _startOrStop = new();
@@ -37,7 +37,7 @@ public sealed class AkkaKvExtension : IExtension
     private NodeSecurity? _security;
     private int _isStarted;
 
-    internal AkkaKvExtension(ExtendedActorSystem system) => (_system, Client) = (system, new InProcessClient(_api));
+    internal AkkaKvExtension(ExtendedActorSystem system) => (_system, Client) = (system, InProcessNode.ClientOf(_api));
 
     /// <summary>The client for the program's own calls. They wait up to 10 s while the node starts or is busy.</summary>
     public IAkkaKvClient Client { get; }
@@ -59,6 +59,8 @@ public sealed class AkkaKvExtension : IExtension
 
     /// <summary>The certificates of Akka.Remote, or else those of the node; null without TLS.</summary>
     internal NodeTls? Tls => AkkaKvTlsSetup.Of(_system)?.Started ?? _security?.Tls;
+
+    private NodeLifecycle Lifecycle => _api.Lifecycle;
 
     /// <summary>The one of an actor system.</summary>
     public static AkkaKvExtension Of(ActorSystem system)
@@ -90,7 +92,7 @@ public sealed class AkkaKvExtension : IExtension
     }
 
     /// <summary>Reports "not ready" from now on, so that clients turn to other nodes. Requests are still served.</summary>
-    internal void AnnounceStop() => _api.AnnounceStop();
+    internal void AnnounceStop() => Lifecycle.AnnounceStop();
 
     /// <summary>Serves another node, which its owner starts and stops, through the API and the gateway.</summary>
     internal void Use(StandInNode node)
@@ -116,23 +118,23 @@ public sealed class AkkaKvExtension : IExtension
         options = WithPersistence(options);
         Action<NodeEvent> log = options.Log ?? Write;
         _security = OpenSecurity(options.Settings);
-        _api.Access = _security.Access;
+        Lifecycle.Access = _security.Access;
         log(NodeOpening.BudgetOf(options.Settings));
         _security.Start(log);
-        _api.Configure(options.Settings.Node.Name!, SettingsPlan.LimitsOf(options.Settings), SettingsPlan.FactsOf(options.Settings));
+        Lifecycle.Configure(options.Settings.Node.Name!, SettingsPlan.LimitsOf(options.Settings), SettingsPlan.FactsOf(options.Settings));
         var metrics = new NodeMetrics(_api, options.Settings.Node.Name!, TimeProvider.System);
         SecurityMetrics.Add(metrics.Meter, _security, TimeProvider.System);
         _system.RegisterOnTermination(metrics.Dispose);
         Gateway = NodeActors.StartGateway(_system, _api, options.Settings);
         var target = new CommandTarget(_api, _security.Tls, () => _system, TimeProvider.System) { Backups = () => Node?.Backups ?? [] };
         CommandHost.Start(options.Settings.Akka.CommandPort ?? 0, target, log)?.StopWith(_system);
-        var admission = new ProgramAdmission(_system, options.Settings, log, reason => _api.StartsWith(() => reason));
+        var admission = new ProgramAdmission(_system, options.Settings, log, reason => Lifecycle.StartsWith(() => reason));
         admission.StartAnswering();
         Task<KvNode> OpenAsync() => NodeOpening.OpenAsync(
             options.Settings,
             _security,
             options.Persistence,
-            NodeOpening.WithProgress(log, progress => _api.StartsWith(() => progress)),
+            NodeOpening.WithProgress(log, progress => Lifecycle.StartsWith(() => progress)),
             isInProgram: true,
             store => AdmitAsync(options, store, admission));
         _opening = OpenAsync();
@@ -176,7 +178,7 @@ public sealed class AkkaKvExtension : IExtension
             Region = await NodeActors.StartAsync(
                 _system, node, _api, options.Settings, MemberRules.OfProgram(options.Settings.Akka), log, Gateway) ?? ActorRefs.Nobody;
             await node.KnowsRingAsync();
-            _api.Open(node);
+            Lifecycle.Open(node);
             _started.TrySetResult();
         }
         catch (OperationCanceledException stopped) when (_stopping.IsCancellationRequested)
@@ -187,7 +189,7 @@ public sealed class AkkaKvExtension : IExtension
         catch (Exception cause)
 #pragma warning restore CA1031
         {
-            _api.FailStart(cause.Message);
+            Lifecycle.FailStart(cause.Message);
             log(new NodeEvent(NodeEventId.Failed, NodeEventLevel.Error, $"AkkaKv cannot start: {cause.Message}"));
             _started.TrySetException(cause);
         }
@@ -201,7 +203,7 @@ public sealed class AkkaKvExtension : IExtension
             KvNode node = await _opening!;
             node.Member.Attach(RequestGate.Of(_api));
             UnlessStopping(node.Start);
-            if (!await node.NeedsReopeningAsync(reason => _api.StartsWith(() => reason), _stopping.Token))
+            if (!await node.NeedsReopeningAsync(reason => Lifecycle.StartsWith(() => reason), _stopping.Token))
                 return node;
             UnlessStopping(() => _opening = ReopenAsync(node));
         }
@@ -225,7 +227,7 @@ public sealed class AkkaKvExtension : IExtension
     private async Task<(ClusterConfiguration? Configuration, bool IsJoining)> AdmitAsync(
         AkkaKvOptions options, NodeStore store, ProgramAdmission admission)
     {
-        _api.StartsWith(static () => "");
+        Lifecycle.StartsWith(static () => "");
         NodeSettings settings = options.Settings;
         if (settings.IsSingle && store.Configuration is { } grown && grown.Everyone.Skip(1).Any())
             throw new AkkaKvConfigurationException([$"{settings.Node.DataDirectory} belongs to a cluster of several nodes, which a single "
@@ -241,7 +243,7 @@ public sealed class AkkaKvExtension : IExtension
 
     private async Task<Akka.Done> StopAsync()
     {
-        _api.Close();
+        Lifecycle.Close();
         lock (_startOrStop)
             _stopping.Cancel();
         if (Node is { Stopped.IsCompleted: false } running && (DrainSetup.IsIn(_system) || running.HasBeenPrimary))

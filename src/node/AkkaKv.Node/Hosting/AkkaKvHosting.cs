@@ -37,7 +37,7 @@ public static class AkkaKvHosting
         return services
             .AddSingleton(static provider =>
                 (provider.GetService<SingleNode>()?.Extension ?? AkkaKvExtension.Of(provider.GetRequiredService<ActorSystem>())).Api)
-            .AddSingleton<IAkkaKvClient>(static provider => new InProcessClient(provider.GetRequiredService<IAkkaKvNode>()))
+            .AddSingleton<IAkkaKvClient>(static provider => InProcessNode.ClientOf(provider.GetRequiredService<IAkkaKvNode>()))
             .AddSingleton<IKeyValueStore>(static provider => provider.GetRequiredService<IAkkaKvClient>())
             .AddSingleton<IStrongStore>(static provider => provider.GetRequiredService<IAkkaKvClient>())
             .AddSingleton<IKeyLister>(static provider => provider.GetRequiredService<IAkkaKvClient>())

@@ -8,10 +8,10 @@ namespace AkkaKv.Node.Hosting;
 internal sealed record StandInNode(IAkkaKvNode Node, NodeSettings Settings)
 {
     /// <summary>Opens a program's API on the node. The routes of HTTP serve only an API that knows its cluster.</summary>
-    public IAkkaKvNode Open(StartingNodeService api)
+    public IAkkaKvNode Open(InProcessNode api)
     {
-        api.Configure(Settings.Node.Name!, Node.Limits, SettingsPlan.FactsOf(Settings));
-        api.Open(Node);
+        api.Lifecycle.Configure(Settings.Node.Name!, Node.Limits, SettingsPlan.FactsOf(Settings));
+        api.Lifecycle.Open(Node);
         return api;
     }
 }

@@ -4,7 +4,7 @@ using AkkaKv.Node.Services;
 
 namespace AkkaKv.Node.Tests.Node;
 
-public sealed class InProcessClientTests
+public sealed class ClientCallsTests
 {
     private static readonly KvError Busy = NodeErrors.Busy("node-1");
     private static readonly KvError Unknown = NodeErrors.NoResponse("It timed out.", isRead: false);
@@ -23,11 +23,27 @@ public sealed class InProcessClientTests
     public async Task The_timeout_of_a_call_ends_its_wait() =>
         (await RunAsync(Write with { Timeout = TimeSpan.FromMilliseconds(1) }, Busy, Refused)).ShouldBe((Busy, 1));
 
+    [Fact]
+    public async Task A_client_waits_for_a_starting_node_while_a_protocol_is_refused()
+    {
+        IAkkaKvNode node = DispatchProxy.Create<IAkkaKvNode, FailingNode>();
+        ((FailingNode)node).Errors = new([Refused]);
+        var api = new InProcessNode();
+
+        ValueTask<KvResult<StrongResult>> waiting = InProcessNode.ClientOf(api).ExecuteAsync(Write, default);
+        (await api.ExecuteAsync(Write, default)).Error!.Code.ShouldBe(KvErrorCode.NotReady);
+        api.Lifecycle.Open(node);
+
+        (await waiting).Error.ShouldBe(Refused);
+    }
+
     private static async Task<(KvError? Error, int Attempts)> RunAsync(StrongRequest request, params KvError[] errors)
     {
-        IAkkaKvClient node = DispatchProxy.Create<IAkkaKvClient, FailingNode>();
+        IAkkaKvNode node = DispatchProxy.Create<IAkkaKvNode, FailingNode>();
         Queue<KvError> left = ((FailingNode)node).Errors = new(errors);
-        KvResult<StrongResult> result = await new InProcessClient(() => node, () => false).ExecuteAsync(request, default);
+        var api = new InProcessNode();
+        api.Lifecycle.Open(node);
+        KvResult<StrongResult> result = await InProcessNode.ClientOf(api).ExecuteAsync(request, default);
         return (result.Error, errors.Length - left.Count);
     }
 
