@@ -3,6 +3,7 @@ using System.Text;
 using System.Text.Json;
 using AkkaKv.Api;
 using AkkaKv.AspNetCore;
+using AkkaKv.Serving.Writes;
 using Microsoft.AspNetCore.WebUtilities;
 
 namespace AkkaKv.AspNetCore.Tests;

@@ -13,9 +13,6 @@ internal sealed class CheckedWrite(EntryKey key, CausalContext? own, RequestOpti
     /// <summary>The condition holds only for values that the writer knows.</summary>
     public required bool NamesValues { get; init; }
 
-    /// <summary>The values for which the condition has failed; else null.</summary>
-    public IReadOnlyList<Sibling>? Mismatch { get; private set; }
-
     /// <param name="read">Reads the key in this mode. A fallback could lack the key, and so fail a condition that holds.</param>
     /// <param name="write">Writes with this context, as <see cref="WriteOrder.IfUnchanged"/>.</param>
     public async ValueTask<KvResult<WriteReceipt>> RunAsync(
@@ -28,10 +25,7 @@ internal sealed class CheckedWrite(EntryKey key, CausalContext? own, RequestOpti
             if (!(await read(QuorumMode.Strict).ConfigureAwait(false)).TryGetValue(out EntrySnapshot? entry, out KvError? error))
                 return error;
             if (!Holds(entry.Siblings))
-            {
-                Mismatch = entry.Siblings;
                 return RequestErrors.PreconditionFailed(entry.Siblings);
-            }
 
             // The writer's context is out of date, and nothing else permits it to replace the values that it has not read.
             if (attempt > 1 && own is not null && entry.Found && !NamesValues && asked.Order != WriteOrder.Replace)

@@ -2,12 +2,13 @@ using AkkaKv.Api;
 using AkkaKv.Api.Security;
 using AkkaKv.AspNetCore.Connections;
 using AkkaKv.Serving.Budget;
+using AkkaKv.Serving.Writes;
 
 namespace AkkaKv.AspNetCore;
 
 /// <summary>Requests below <c>/batch/</c>. A batch uses the same limits as the single requests that it replaces.</summary>
 internal sealed class KvBatches(
-    IAkkaKvNode store, BodyReader bodies, RequestGate gate, WriteWindow window, RefusalPace refusals, TimeProvider clock)
+    IAkkaKvNode store, BodyReader bodies, RequestGate gate, EntryWrites entries, RefusalPace refusals, TimeProvider clock)
 {
     // They apply to one key, or to a body that is stored.
     private static readonly string[] RefusedHeaders =
@@ -16,7 +17,7 @@ internal sealed class KvBatches(
         "Content-Range",
     ];
 
-    private readonly StrongRequests strong = new(store, gate, window, clock);
+    private readonly StrongRequests strong = new(entries, gate, clock);
 
     public async Task AnswerAsync(HttpContext context, KvTargetKind kind)
     {
@@ -42,7 +43,7 @@ internal sealed class KvBatches(
 
     private async Task<ProblemDocument?> ReadAndRunAsync(HttpContext context, KvTargetKind kind, RequestOptions options)
     {
-        if (kind == KvTargetKind.BatchPut && window.IsClosedFor(context.Request.ContentLength ?? 0))
+        if (kind == KvTargetKind.BatchPut && entries.Window.IsClosedFor(context.Request.ContentLength ?? 0))
             return Problems.Of(gate.Shed(WriteWindow.Limit));
         (byte[] body, long reserved, ProblemDocument? problem) = await bodies.ReadAsync(context);
         try
@@ -117,7 +118,7 @@ internal sealed class KvBatches(
     public async ValueTask<IReadOnlyList<KvResult<WriteReceipt>>> PutAsync(
         BatchPut[] puts, int bytes, RequestOptions options, CancellationToken cancellation)
     {
-        if (!window.TryEnter(bytes, out long began))
+        if (!entries.Window.TryEnter(bytes, out long began))
             return Batch.Refused<WriteReceipt>(puts.Length, gate.Shed(WriteWindow.Limit));
         IReadOnlyList<KvResult<WriteReceipt>> writes = [];
         try
@@ -126,7 +127,7 @@ internal sealed class KvBatches(
         }
         finally
         {
-            window.Leave(bytes, began, isDone: !writes.Any(static write => WriteWindow.ShowsOverload(write.Error)));
+            entries.Window.Leave(bytes, began, isDone: !writes.Any(static write => WriteWindow.ShowsOverload(write.Error)));
         }
     }
 

@@ -4,6 +4,7 @@ using AkkaKv.Api.Telemetry;
 using AkkaKv.Listeners.Connections;
 using AkkaKv.Serving.Budget;
 using AkkaKv.Serving.Metrics;
+using AkkaKv.Serving.Writes;
 using Microsoft.AspNetCore.Http.Features;
 
 namespace AkkaKv.AspNetCore;
@@ -33,15 +34,15 @@ internal sealed partial class KvEndpoint
         reads = new KvReads(node, node, gate.Responses, clock);
         refusals = new RefusalPace(gate, clock);
         BodyReader bodies = Bodies = new BodyReader(gate, bodyTimeout, clock);
-        var window = new WriteWindow(node, clock);
-        writes = new KvWrites(node, bodies, gate, window, refusals, clock);
-        batches = new KvBatches(node, bodies, gate, window, refusals, clock);
+        Writes = new EntryWrites(node, gate, clock);
+        writes = new KvWrites(Writes, bodies, gate, refusals, clock);
+        batches = new KvBatches(node, bodies, gate, Writes, refusals, clock);
         this.log = log;
     }
 
     public BodyReader Bodies { get; }
 
-    public KvWrites Writes => writes;
+    public EntryWrites Writes { get; }
 
     public KvBatches Batches => batches;
 

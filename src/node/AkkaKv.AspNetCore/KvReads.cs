@@ -4,6 +4,7 @@ using AkkaKv.Api.Structures;
 using AkkaKv.AspNetCore.Connections;
 using AkkaKv.Serving;
 using AkkaKv.Serving.Budget;
+using AkkaKv.Serving.Writes;
 
 namespace AkkaKv.AspNetCore;
 
@@ -105,7 +106,7 @@ internal sealed class KvReads(IKeyValueStore store, INodeDiagnostics diagnostics
         }
 
         SetHeaders(context.Response, entry);
-        await (entry.Found && WriteCondition.RefusalOfRead(context.Request.Headers, entry.Siblings) is { } refusal
+        await (entry.Found && ConditionHeaders.RefusalOfRead(context.Request.Headers, entry.Siblings) is { } refusal
             ? ProblemWriter.WriteAsync(context, refusal)
             : SiblingsWriter.WritePageAsync(context, entry, withValues: !options.WithoutValues));
     }
@@ -144,7 +145,7 @@ internal sealed class KvReads(IKeyValueStore store, INodeDiagnostics diagnostics
 
     private Task WriteValueAsync(HttpContext context, Sibling sibling, ValueSnapshot? streamed)
     {
-        if (context.Request.Headers is { IfMatch.Count: > 0 } headers && WriteCondition.RefusalOfRead(headers, [sibling]) is { } refusal)
+        if (context.Request.Headers is { IfMatch.Count: > 0 } headers && ConditionHeaders.RefusalOfRead(headers, [sibling]) is { } refusal)
             return ProblemWriter.WriteAsync(context, refusal);
         var response = context.Response;
         var etag = EntityTags.Of(sibling.Tag);
@@ -153,7 +154,7 @@ internal sealed class KvReads(IKeyValueStore store, INodeDiagnostics diagnostics
             response.Headers[KvHeaders.WrittenAt] = InstantText.Format(written);
         if (sibling.ExpiresAt is { } expiry)
             response.Headers[KvHeaders.Expires] = InstantText.Format(expiry);
-        if (EntityTags.Matches(context.Request.Headers.IfNoneMatch, etag))
+        if (ConditionHeaders.IsCached(context.Request.Headers.IfNoneMatch, etag))
             return NotModified(response);
         if (sibling.ContentType is null)
             response.Headers[KvHeaders.Untyped] = "true";
@@ -186,12 +187,12 @@ internal sealed class KvReads(IKeyValueStore store, INodeDiagnostics diagnostics
 
     private static Task WriteSiblingsAsync(HttpContext context, EntrySnapshot entry, ValueSnapshot? streamed)
     {
-        if (WriteCondition.RefusalOfRead(context.Request.Headers, entry.Siblings) is { } refusal)
+        if (ConditionHeaders.RefusalOfRead(context.Request.Headers, entry.Siblings) is { } refusal)
             return ProblemWriter.WriteAsync(context, refusal);
         bool isJson = SiblingsWriter.PrefersJson(context.Request.Headers.Accept);
         var etag = isJson ? EntityTags.OfJson(entry.Siblings) : EntityTags.Of(entry.Siblings);
         (context.Response.Headers.ETag, context.Response.Headers.Vary) = (etag, "Accept");
-        if (EntityTags.Matches(context.Request.Headers.IfNoneMatch, etag))
+        if (ConditionHeaders.IsCached(context.Request.Headers.IfNoneMatch, etag))
             return NotModified(context.Response);
         context.Response.StatusCode = StatusCodes.Status300MultipleChoices;
         return SiblingsWriter.WriteAsync(context, entry, etag, isJson, streamed);

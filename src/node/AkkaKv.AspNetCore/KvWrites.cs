@@ -4,21 +4,17 @@ using AkkaKv.Api.Structures;
 using AkkaKv.AspNetCore.Connections;
 using AkkaKv.Serving;
 using AkkaKv.Serving.Budget;
+using AkkaKv.Serving.Writes;
 using Microsoft.Extensions.Primitives;
 
 namespace AkkaKv.AspNetCore;
 
 /// <summary>PUT, POST and DELETE of an entry.</summary>
-internal sealed class KvWrites(
-    IAkkaKvNode store, BodyReader bodies, RequestGate gate, WriteWindow window, RefusalPace refusals, TimeProvider clock)
+internal sealed class KvWrites(EntryWrites writes, BodyReader bodies, RequestGate gate, RefusalPace refusals, TimeProvider clock)
 {
     private const string Never = "never";
 
-    private readonly LargeReads reads = new(store, gate.Responses);
-
-    public WriteWindow Window => window;
-
-    public StrongRequests Strong { get; } = new(store, gate, window, clock);
+    private readonly StrongRequests strong = new(writes, gate, clock);
 
     [AsyncMethodBuilder(typeof(ReusingTaskBuilder))]
     public async ValueTask PutAsync(HttpContext context, EntryKey key, KvQuery query)
@@ -33,7 +29,7 @@ internal sealed class KvWrites(
             return;
         }
 
-        if (window.IsClosedFor(context.Request.ContentLength ?? 0))
+        if (writes.Window.IsClosedFor(context.Request.ContentLength ?? 0))
         {
             await RefuseLargeAsync(context);
             refusals.Apply(context);
@@ -50,18 +46,12 @@ internal sealed class KvWrites(
 
         try
         {
-            bool isStrong = StrongNames.IsStrong(key.Bucket);
-
             var put = new PutRequest(body.Bytes, context.Request.ContentType, seen, expiry, query.LastWriteWins) { WrittenAt = writtenAt };
             if (!StructuredBodies.Adapt(context.Request, query, put).TryGetValue(out PutRequest? adapted, out KvError? malformed)
                 || !Update.AddId(adapted, key, context.Request.Headers[KvHeaders.Id]).TryGetValue(out adapted, out malformed))
                 await ProblemWriter.WriteAsync(context, Problems.Of(malformed));
-            else if (isStrong)
-                await Strong.WriteAsync(context, key, adapted, seen, condition, query.Options);
-            else if (condition is not null)
-                await WriteIfAsync(context, key, adapted, condition.WriteOf(key, seen, query.Options), query.Options);
             else
-                await AnswerAsync(context, await StoreAsync(key, adapted, query.Options, TokenOf(context, adapted)), tagged: true);
+                await WriteAsync(context, new EntryWrite(key, adapted, seen, condition), query.Options);
             refusals.Apply(context, body.Bytes.Length);
         }
         finally
@@ -73,74 +63,44 @@ internal sealed class KvWrites(
     public async Task DeleteAsync(HttpContext context, EntryKey key, KvQuery query)
     {
         if (ReadHeaders(context.Request.Headers, query, out var seen, out _, out var condition) is { } problem)
-        {
             await ProblemWriter.WriteAsync(context, problem);
-            return;
-        }
-
-        if (StrongNames.IsStrong(key.Bucket))
-        {
-            await Strong.WriteAsync(context, key, put: null, seen, condition, query.Options);
-            return;
-        }
-
-        if (context.Request.Headers.ContainsKey(KvHeaders.Id))
+        else if (context.Request.Headers.ContainsKey(KvHeaders.Id) && !StrongNames.IsStrong(key.Bucket))
             await ProblemWriter.WriteAsync(context, Problems.Of(RequestId.NotKept));
-        else if (condition is not null)
-            await WriteIfAsync(context, key, put: null, condition.WriteOf(key, seen, query.Options), query.Options);
         else
-            await AnswerAsync(context, await store.DeleteAsync(key, seen, query.Options, context.RequestAborted), tagged: false);
+            await WriteAsync(context, new EntryWrite(key, Put: null, seen, condition), query.Options);
     }
 
-    private async Task WriteIfAsync(HttpContext context, EntryKey key, PutRequest? put, CheckedWrite write, RequestOptions options)
+    [AsyncMethodBuilder(typeof(ReusingTaskBuilder))]
+    private async ValueTask WriteAsync(HttpContext context, EntryWrite write, RequestOptions options)
     {
-        RequestOptions ifUnchanged = options with { Order = WriteOrder.IfUnchanged };
-        KvResult<WriteReceipt> result = await write.RunAsync(
-            mode => reads.SummaryAsync(key, options with { Mode = mode }, StreamBudget.TokenOfLargeWork(context)),
-            seen => put is null
-                ? store.DeleteAsync(key, seen, ifUnchanged, context.RequestAborted)
-                : StoreAsync(key, put with { Context = seen }, ifUnchanged, TokenOf(context, put)));
-        if (write.Mismatch is { } found)
-        {
-            context.Response.Headers[KvHeaders.Siblings] = QuorumText.OfCount(found.Count);
-            if (found.Count > 0)
-                context.Response.Headers.ETag = EntityTags.Of(found);
-        }
-
-        await AnswerAsync(context, result, tagged: put is not null);
+        if (StrongNames.IsStrong(write.Key.Bucket))
+            await strong.WriteAsync(context, write, options);
+        else
+            await AnswerAsync(context, await writes.WriteAsync(write, options, TokenOf(context, write)), tagged: write.Put is not null);
     }
 
-    /// <summary>Writes a value within the window of large writes.</summary>
-    public ValueTask<KvResult<WriteReceipt>> StoreAsync(EntryKey key, PutRequest put, RequestOptions options, CancellationToken ended) =>
-        put.Value.Length <= WriteWindow.LargeBytes ? store.PutAsync(key, put, options, ended) : StoreLargeAsync(key, put, options, ended);
-
-    private async ValueTask<KvResult<WriteReceipt>> StoreLargeAsync(
-        EntryKey key, PutRequest put, RequestOptions options, CancellationToken ended)
-    {
-        if (!window.TryEnter(put.Value.Length, out long began))
-            return gate.Shed(WriteWindow.Limit);
-
-        // A client that disconnects does not show that the node is slow.
-        KvResult<WriteReceipt> result = default;
-        try
-        {
-            return result = await store.PutAsync(key, put, options, ended);
-        }
-        finally
-        {
-            window.Leave(put.Value.Length, began, isDone: !WriteWindow.ShowsOverload(result.Error));
-        }
-    }
-
-    private static CancellationToken TokenOf(HttpContext context, PutRequest put) =>
-        put.Value.Length <= RequestGate.SmallBodyBytes ? context.RequestAborted : StreamBudget.TokenOfLargeWork(context);
+    // The read of a condition may load a large value.
+    private static CancellationToken TokenOf(HttpContext context, EntryWrite write) =>
+        write.Condition is not null || write.Put?.Value.Length > RequestGate.SmallBodyBytes
+            ? StreamBudget.TokenOfLargeWork(context)
+            : context.RequestAborted;
 
     private Task RefuseLargeAsync(HttpContext context) => ProblemWriter.WriteAsync(context, Problems.Of(gate.Shed(WriteWindow.Limit)));
+
+    /// <summary>After a failed condition the response also has the headers of the values that were found.</summary>
+    public static ProblemDocument ProblemOf(HttpContext context, KvError error)
+    {
+        if (error.Tags is { } found)
+            context.Response.Headers[KvHeaders.Siblings] = QuorumText.OfCount(found.Count);
+        if (error.Tags is { Count: > 0 })
+            context.Response.Headers.ETag = EntityTags.Of(error.Tags);
+        return Problems.Of(error);
+    }
 
     public static Task AnswerAsync(HttpContext context, KvResult<WriteReceipt> result, bool tagged)
     {
         if (!result.TryGetValue(out WriteReceipt? receipt, out KvError? error))
-            return ProblemWriter.WriteAsync(context, Problems.Of(error));
+            return ProblemWriter.WriteAsync(context, ProblemOf(context, error));
         var response = context.Response;
         var headers = response.Headers;
         response.StatusCode = StatusCodes.Status204NoContent;
@@ -167,7 +127,7 @@ internal sealed class KvWrites(
     {
         (expiry, condition) = (null, null);
         return ReadContext(headers, out seen)
-            ?? WriteCondition.Read(headers, out condition)
+            ?? ConditionHeaders.Read(headers, out condition)
             ?? CheckHeaders(headers)
             ?? ReadExpiry(headers, query.TimeToLive, out expiry);
     }

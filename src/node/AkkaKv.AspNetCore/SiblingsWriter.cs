@@ -4,6 +4,7 @@ using System.Text;
 using System.Text.Json;
 using AkkaKv.Api;
 using AkkaKv.Api.Structures;
+using AkkaKv.Serving.Writes;
 using Microsoft.Extensions.Primitives;
 using Microsoft.Net.Http.Headers;
 

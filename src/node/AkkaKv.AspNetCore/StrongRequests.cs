@@ -1,18 +1,16 @@
-using System.Globalization;
 using System.Text.Json;
 using AkkaKv.Api;
 using AkkaKv.Api.Security;
 using AkkaKv.Api.Strong;
 using AkkaKv.Serving;
 using AkkaKv.Serving.Budget;
+using AkkaKv.Serving.Writes;
 
 namespace AkkaKv.AspNetCore;
 
 /// <summary><c>POST /strong</c>, and the writes below <c>/kv/</c> to a strong bucket.</summary>
-internal sealed class StrongRequests(IStrongStore store, RequestGate gate, WriteWindow window, TimeProvider clock)
+internal sealed class StrongRequests(EntryWrites writes, RequestGate gate, TimeProvider clock)
 {
-    private const int ConditionTriesMax = 8;
-
     // The value, its text in UTF-16, and its JSON.
     private const int ResultCopies = 4;
 
@@ -35,16 +33,13 @@ internal sealed class StrongRequests(IStrongStore store, RequestGate gate, Write
         }
     }
 
-    /// <summary>Writes the key, or deletes it when there is no put.</summary>
-    public async Task WriteAsync(
-        HttpContext context, EntryKey key, PutRequest? put, CausalContext? seen, WriteCondition? condition, RequestOptions options)
+    public async Task WriteAsync(HttpContext context, EntryWrite write, RequestOptions options)
     {
         string? id = context.Request.Headers[KvHeaders.Id];
-        if (!StrongKeys.RequestOf(key, StrongKeys.StepOf(key, put), seen, options).TryGetValue(out var request, out KvError? error)
-            || !(await WriteIfAsync(request with { Id = id ?? request.Id }, condition)).TryGetValue(out StrongResult? result, out error))
+        if (!(await writes.WriteStrongAsync(write, id, options)).TryGetValue(out StrongResult? result, out KvError? error))
             await ProblemWriter.WriteAsync(context, Problems.Of(error));
         else if (result.Succeeded)
-            await KvWrites.AnswerAsync(context, StrongKeys.ReceiptOf(key, result.Steps[0]), tagged: true);
+            await KvWrites.AnswerAsync(context, StrongKeys.ReceiptOf(write.Key, result.Steps[0]), tagged: true);
         else
             await ProblemWriter.WriteAsync(context, ConflictOf(context, result.Steps[0]));
     }
@@ -64,44 +59,9 @@ internal sealed class StrongRequests(IStrongStore store, RequestGate gate, Write
 
     private static ProblemDocument ConflictOf(HttpContext context, StepResult current)
     {
-        Sibling[] values = StrongKeys.ValuesOf(current);
-        context.Response.Headers[KvHeaders.Siblings] = QuorumText.OfCount(values.Length);
-        if (values.Length > 0)
-            context.Response.Headers.ETag = EntityTags.Of(values);
         StepResult shown = current.Value.Length <= ResponseBudget.SmallBytes ? current : new StepResult(current.Version);
-        return Problems.Of(RequestErrors.PreconditionFailed(values)) with { Current = StepResultBody.Of(shown) };
-    }
-
-    private static long? VersionOf(WriteCondition condition) => condition switch
-    {
-        { IfMatch: null, IfNoneMatch: [{ Tag.Value: "*" }] } => 0,
-        { IfMatch: [{ IsWeak: false, Tag.Value: ['"', .., '"'] tag }], IfNoneMatch: null }
-            when long.TryParse(tag.AsSpan()[1..^1], NumberStyles.None, CultureInfo.InvariantCulture, out long version) => version,
-        _ => null,
-    };
-
-    public async Task<KvResult<StrongResult>> WriteIfAsync(StrongRequest request, WriteCondition? condition)
-    {
-        if (condition is null)
-            return await ExecuteAsync(request);
-        StrongStep step = request.Steps[0];
-        if (VersionOf(condition) is { } version && (step.IfVersion ?? version) == version)
-            return await ExecuteAsync(request with { Steps = [step with { IfVersion = version }] });
-        if (request.Id is not null || step.IfVersion is not null)
-            return StrongErrors.Condition();
-
-        // The condition allows several versions, so the write names the one that was read.
-        KvResult<StrongResult> result = await ExecuteAsync(request with { Steps = [new StrongStep(StepKind.Get, step.Key)] });
-        for (int tries = 0; result.ValueOrDefault is { Steps: [var current] } found && (tries == 0 || !found.Succeeded); tries++)
-        {
-            if (!condition.HoldsFor(StrongKeys.ValuesOf(current)))
-                return found with { Succeeded = false };
-            result = tries < ConditionTriesMax
-                ? await ExecuteAsync(request with { Steps = [step with { IfVersion = current.Version }] })
-                : StrongErrors.Contended();
-        }
-
-        return result;
+        return KvWrites.ProblemOf(context, RequestErrors.PreconditionFailed(StrongKeys.ValuesOf(current)))
+            with { Current = StepResultBody.Of(shown) };
     }
 
     private async Task<ProblemDocument?> RunAsync(HttpContext context, StrongRequest request)
@@ -111,11 +71,12 @@ internal sealed class StrongRequests(IStrongStore store, RequestGate gate, Write
         if (request.WaitTime > TimeSpan.Zero)
             HttpMetrics.LeaveOut(context);
         using ResponseLease lease = gate.Responses.Open(hasPlace: true);
-        KvResult<StrongResult> outcome = await ExecuteAsync(request with { ObjectBytesMax = ResponseBudget.SmallBytes });
+        KvResult<StrongResult> outcome = await writes.ExecuteAsync(request with { ObjectBytesMax = ResponseBudget.SmallBytes });
         if (outcome.Error is { Code: KvErrorCode.ObjectTooLarge } large)
         {
+            StrongRequest atOnce = request.WaitingAtMost(default);
             outcome = await gate.Responses.LoadAsync(
-                lease, large.ObjectBytes, ResultCopies, request.Timeout, () => ExecuteAsync(request.WaitingAtMost(default)), default);
+                lease, large.ObjectBytes, ResultCopies, request.Timeout, () => writes.ExecuteAsync(atOnce), default);
         }
 
         if (!outcome.TryGetValue(out StrongResult? result, out KvError? error))
@@ -133,22 +94,5 @@ internal sealed class StrongRequests(IStrongStore store, RequestGate gate, Write
         int status = result.Succeeded ? StatusCodes.Status200OK : StatusCodes.Status412PreconditionFailed;
         await JsonReply.WriteAsync(context, status, StrongResultBody.Of(result), StrongJson.Plain.StrongResultBody);
         return null;
-    }
-
-    // The request keeps its place and its memory until it ends, also when its client has left.
-    private async ValueTask<KvResult<StrongResult>> ExecuteAsync(StrongRequest request)
-    {
-        int bytes = request.Steps.Sum(static step => step.Value.Length);
-        if (!window.TryEnter(bytes, out long began))
-            return gate.Shed(WriteWindow.Limit);
-        KvResult<StrongResult> result = default;
-        try
-        {
-            return result = await store.ExecuteAsync(request, CancellationToken.None);
-        }
-        finally
-        {
-            window.Leave(bytes, began, isDone: !WriteWindow.ShowsOverload(result.Error));
-        }
     }
 }

@@ -3,6 +3,7 @@ using AkkaKv.Api.Security;
 using AkkaKv.Api.Structures;
 using AkkaKv.AspNetCore;
 using AkkaKv.Serving.Budget;
+using AkkaKv.Serving.Writes;
 using Google.Protobuf;
 using Grpc.Core;
 
@@ -56,16 +57,16 @@ internal sealed class KeyValueService : V1.KeyValue.KeyValueBase
         call.IsUpdate = request.ContentType == ContentTypes.Update;
         BatchPut put = Requests.PutOf(request, call.Shared.Clock.GetUtcNow() + call.Gate.ClockCorrection);
         CallErrors.ThrowIf(KvBatches.AuthorizePut(call.Http, put));
-        var write = new KeyWrite(put.Key, put.Put, put.Put.Context, Requests.ConditionOf(request.Condition));
-        return write.RunAsync(request.IdempotencyKey, request.Options, context);
+        var write = new EntryWrite(put.Key, put.Put, put.Put.Context, Requests.ConditionOf(request.Condition));
+        return WriteCalls.RunAsync(write, request.IdempotencyKey, request.Options, context);
     }
 
     public override Task<V1.WriteResponse> Delete(V1.DeleteRequest request, ServerCallContext context)
     {
         BatchDelete delete = Requests.DeleteOf(request);
         CallErrors.ThrowIf(KvBatches.AuthorizeDelete(context.GetHttpContext(), delete));
-        var write = new KeyWrite(delete.Key, Put: null, delete.Context, Requests.ConditionOf(request.Condition));
-        return write.RunAsync(request.IdempotencyKey, request.Options, context);
+        var write = new EntryWrite(delete.Key, Put: null, delete.Context, Requests.ConditionOf(request.Condition));
+        return WriteCalls.RunAsync(write, request.IdempotencyKey, request.Options, context);
     }
 
     public override async Task<V1.BatchGetResponse> BatchGet(V1.BatchGetRequest request, ServerCallContext context)

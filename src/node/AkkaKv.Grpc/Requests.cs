@@ -1,6 +1,7 @@
 using AkkaKv.Api;
 using AkkaKv.Api.Spelling;
 using AkkaKv.AspNetCore;
+using AkkaKv.Serving.Writes;
 using Google.Protobuf;
 using Google.Protobuf.WellKnownTypes;
 using Grpc.Core;
@@ -52,9 +53,9 @@ internal static class Requests
     public static WriteCondition? ConditionOf(V1.Condition? condition) => condition switch
     {
         null => null,
-        { HasExists: true, Exists: true } => new([EntityTagHeaderValue.Any], IfNoneMatch: null),
-        { HasExists: true } => new(IfMatch: null, [EntityTagHeaderValue.Any]),
-        { Tag.Length: > 0 } when EntityTagHeaderValue.TryParse(EntityTags.Of(condition.Tag), out var tag) => new([tag], IfNoneMatch: null),
+        { HasExists: true, Exists: true } => new([WriteCondition.Any], NoneOf: null),
+        { HasExists: true } => new(OneOf: null, [WriteCondition.Any]),
+        { Tag.Length: > 0 } when EntityTagHeaderValue.TryParse(EntityTags.Of(condition.Tag), out var tag) => new([$"{tag}"], NoneOf: null),
         _ => throw Invalid("A condition must have \"exists\", or the tag of an earlier response."),
     };
 

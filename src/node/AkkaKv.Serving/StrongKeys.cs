@@ -37,8 +37,11 @@ internal static class StrongKeys
         if (!RequestOf(key, StepOf(key, put), context, options).TryGetValue(out StrongRequest? request, out KvError? error)
             || !(await store.ExecuteAsync(request, cancellation).ConfigureAwait(false)).TryGetValue(out StrongResult? result, out error))
             return error;
-        return result.Succeeded ? ReceiptOf(key, result.Steps[0]) : RequestErrors.PreconditionFailed(ValuesOf(result.Steps[0]));
+        return OutcomeOf(key, result);
     }
+
+    public static KvResult<WriteReceipt> OutcomeOf(EntryKey key, StrongResult write) =>
+        write.Succeeded ? ReceiptOf(key, write.Steps[0]) : RequestErrors.PreconditionFailed(ValuesOf(write.Steps[0]));
 
     /// <summary>A put, or a delete for null.</summary>
     public static StrongStep StepOf(EntryKey key, PutRequest? put) => put is null
