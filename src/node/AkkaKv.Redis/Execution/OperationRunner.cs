@@ -43,13 +43,15 @@ internal sealed class OperationRunner(KeyStore store, ICommandStore commands, Re
         {
             foreach (KeyOperation next in operations)
             {
-                if (window.Count == 0 && pipeline.TryAdd(next))
+                if (!pipeline.IsEmpty && pipeline.TryAdd(next))
                     continue;
                 await pipeline.FinishAsync();
-                if (pipeline.CanBeginWith(next.Writes, next.Key.Bucket, next.Options))
+                if (pipeline.TryAdd(next))
+                {
                     await FinishAsync(window, take);
-                if (window.Count == 0 && pipeline.TryAdd(next))
                     continue;
+                }
+
                 if (window.Count == WindowMax || gate.IsCrowded || DependsOnAny(next, window))
                     await FinishAsync(window, take);
                 ResponseLease lease = gate.Responses.Open(hasPlace: true);

@@ -24,13 +24,10 @@ internal sealed class Pipeline(
 
     public bool IsEmpty => _added.Count == 0;
 
-    public bool CanBeginWith(bool writes, string bucket, RequestOptions options) =>
-        !StrongNames.IsStrong(bucket) && (writes || commands.OrdersReads(bucket, options));
-
     /// <returns>False when the earlier commands must finish first, or this one cannot be a part of a run.</returns>
     public bool TryAdd(Request request, KeyCommand command, string bucket, RequestOptions options, RespVersion resp)
     {
-        if (IsEmpty && CanBeginWith(command.Writes, bucket, options))
+        if (IsEmpty && !StrongNames.IsStrong(bucket) && (command.Writes || commands.OrdersReads(bucket, options)))
             _settings = (bucket, options, resp);
         else if (_added.Count is 0 or CommandsMax || _settings != (bucket, options, resp))
             return false;
