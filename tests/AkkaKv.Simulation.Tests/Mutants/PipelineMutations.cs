@@ -25,6 +25,13 @@ internal static class PipelineMutants
             Shape = static shape => shape with { Formats = FormatScenario.Newest, Replicas = 3, IsLong = true },
         }) { Ordered = true, Changes = Occurrence.Never },
         Of("lets followers pass a command that waits", PipelineChecker.InOrder, () => new LetsFollowersPass()),
+        new("pipelines: answers from its own pages whatever the other owners have", PipelineChecker.Whole,
+            Mutant.Changing(ActorRole.Runs, () => new BelievesOwnPages()) with { Shape = static shape => shape with { LoopsMax = 1 } })
+        {
+            Ordered = true,
+            Changes = Occurrence.Never,
+            Scenario = static run => run with { Pages = true },
+        },
         AfterCrash("reuses a dot", "a dot names exactly one value", () => new IgnoresCrashes(reusesCounters: true)),
         AfterCrash("keeps its early writer id", DotChecker.Remembers, () => new IgnoresCrashes(reusesCounters: false)),
     ];
@@ -82,6 +89,27 @@ internal sealed class LetsFollowersPass : Mutation
         context.StartTimer(TimeSpan.FromMilliseconds(30), new BatchRequest([first], Reserves: false));
         return new BatchRequest(requests[1..], Reserves: false);
     }
+}
+
+/// <summary>The other owners seem to have the reader's version of each paged value.</summary>
+internal sealed class BelievesOwnPages : Mutation
+{
+    private readonly Dictionary<ulong, ulong?[]> _ownVersions = [];
+
+    public override Message? Out(IActorContext context, Address to, Message message)
+    {
+        if (message is CopiesRequest request)
+            _ownVersions[request.Ticket] = Array.ConvertAll(request.Keys, query => PagedVersionOf(context.Store, query.Key));
+        return message;
+    }
+
+    public override Message? In(IActorContext context, Message message) =>
+        message is CopiesResponse response && _ownVersions.Remove(response.Ticket, out ulong?[]? versions)
+            ? response with { Copies = [.. response.Copies.Zip(versions, static (copy, own) => copy with { Version = own ?? copy.Version })] }
+            : message;
+
+    private static ulong? PagedVersionOf(IStoreReader store, StoreKey key) =>
+        store.TryRead(key, out ReadOnlyMemory<byte> stored) && ObjectHead.NeedsPages(stored) ? store.VersionOf(key) : null;
 }
 
 /// <summary>Its writes leave before their sync under one writer id, whatever happens to the process.</summary>

@@ -10,11 +10,13 @@ using AkkaKv.Simulation.World;
 namespace AkkaKv.Simulation.Running;
 
 /// <summary>Clients that send pipelines of appends and reads to a few keys, at the same moments.</summary>
+/// <remarks>With tiny pages the keys are lists, which do not travel. So an owner runs its reads on its own copy.</remarks>
 internal sealed class PipelineWorkload
 {
     private const int Keys = 3;
     private const int Bursts = 5;
     private const int CommandsMax = 4;
+    private const int ElementDigits = 40;
     private const long PatienceTicks = 3 * TimeSpan.TicksPerSecond;
 
     private readonly SimWorld _world;
@@ -88,7 +90,13 @@ internal sealed class PipelineWorkload
 
     private RunCommand CommandOf(PipelineStep step)
     {
-        string line = step.Writes ? $"append p{step.Key} {step.Number}," : $"get p{step.Key}";
+        string line = (_world.Shape.HasTinyPages, step.Writes) switch
+        {
+            (false, true) => $"append p{step.Key} {step.Number},",
+            (false, false) => $"get p{step.Key}",
+            (true, true) => $"rpush p{step.Key} {$"{step.Number},".PadLeft(ElementDigits, '0')}",
+            (true, false) => $"lrange p{step.Key} 0 -1",
+        };
         return new(_keys[step.Key], new CommandOperation([.. line.Split(' ').Select(Encoding.ASCII.GetBytes)], IsResp3: false));
     }
 
@@ -99,7 +107,7 @@ internal sealed class PipelineWorkload
         step.IsRefused = !result.IsSuccess && result.Error is null or { Outcome: KvOutcome.NotAttempted };
         if (result.IsSuccess && !step.Writes)
         {
-            string log = Encoding.ASCII.GetString(result.Value.Reply.Span).Split("\r\n")[1];
+            string log = string.Concat(Encoding.ASCII.GetString(result.Value.Reply.Span).Split("\r\n").Where(static line => line.EndsWith(',')));
             step.Found = [.. log.Split(',', StringSplitOptions.RemoveEmptyEntries).Select(int.Parse)];
         }
     }
