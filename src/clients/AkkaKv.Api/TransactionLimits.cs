@@ -10,6 +10,12 @@ internal sealed record TransactionLimits(int Keys, int Commands, long Bytes)
     /// <summary>A larger transaction runs in rounds, each of which keeps an event loop for some milliseconds.</summary>
     public const int RoundCommandsMax = 4096;
 
+    /// <summary>Transactions share a commit up to this number of keys, because their copies must fit into one response.</summary>
+    public const int SharedKeysMax = 256;
+
+    /// <summary>A write up to this size may wait at its coordinator, and travel with the commit.</summary>
+    public const int DeferredBytesMax = 32 << 10;
+
     // The heap of a container with 4 GiB. The limits end there, because a commit goes through all keys within one turn of an event loop.
     private const long MemoryBytesMax = 3L << 30;
 

@@ -7,9 +7,6 @@ namespace AkkaKv.Core.Transactions;
 /// <summary>Forms the groups of an event loop. Transactions that need a key of a running group wait for it, and form the next.</summary>
 internal sealed class GroupQueues(KeyCalls calls, DecisionRecords records)
 {
-    /// <summary>A group takes no further member at this number of declared keys, because their copies must fit into one response.</summary>
-    public const int KeysMax = 256;
-
     private const int MembersMax = RegisterSteps.RequestsMax;
 
     // A group that was cut short has taken keys for members that did not run. So the next one is smaller, but has at least this size.
@@ -118,7 +115,7 @@ internal sealed class GroupQueues(KeyCalls calls, DecisionRecords records)
             DefersWrites = first.MayShare,
         };
         int count = 0;
-        while (count < Math.Min(waiting.Count, membersMax) && workspace.KeyCount < KeysMax)
+        while (count < Math.Min(waiting.Count, membersMax) && workspace.KeyCount < TransactionLimits.SharedKeysMax)
             workspace.Declare(waiting[count++].Attempt, isShared: waiting.Count > 2);
         var group = new CommitGroup(context.Self, waiting[..count], workspace, this, calls, records) { Followers = waiting[count..] };
         foreach (EntryKey key in waiting[0].JoinsOthers ? workspace.Keys : [])

@@ -16,7 +16,6 @@ namespace AkkaKv.Core.Transactions;
 public sealed class Workspace
 {
     private const int UnsentCommandsMax = 256;
-    private const int UnsentCommandBytesMax = 32 << 10;
 
     // Past this no further part begins.
     private const int SharedBytesMax = 256 << 10;
@@ -103,7 +102,7 @@ public sealed class Workspace
     /// <returns>False when the caller must run them. A copy can show that a write changes nothing, which saves its intent.</returns>
     public bool TryDefer(IReadOnlyList<TransactionStep> steps)
     {
-        if (!DefersWrites || _keys.Count - _taken > 2 * GroupQueues.KeysMax || RunOnCopies(steps))
+        if (!DefersWrites || _keys.Count - _taken > 2 * TransactionLimits.SharedKeysMax || RunOnCopies(steps))
             return false;
         for (int at = 0; at < steps.Count; at++)
         {
@@ -228,7 +227,7 @@ public sealed class Workspace
     private static bool RunsAlike(CommandOperation command) =>
         command is { Command: not null, Request.Name: not ("spop" or "memory" or "hscan" or "sscan" or "zscan") };
 
-    private bool MayWait(WorkspaceKey? key, TransactionStep step) => step.Command!.Bytes <= UnsentCommandBytesMax
+    private bool MayWait(WorkspaceKey? key, TransactionStep step) => step.Command!.Bytes <= TransactionLimits.DeferredBytesMax
         && key is not { Unsent.Count: >= UnsentCommandsMax } && _writtenBytes <= WrittenBytesMax;
 
     private bool RunOnCopies(IReadOnlyList<TransactionStep> steps)

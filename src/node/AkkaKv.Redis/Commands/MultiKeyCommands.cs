@@ -9,10 +9,6 @@ namespace AkkaKv.Redis.Commands;
 /// <summary>Commands with several keys. Each is a transaction, or a part of the running one.</summary>
 internal static class MultiKeyCommands
 {
-    // The core takes so much of an MSET in one request, as it would defer it for a script.
-    private const int HandedKeysMax = 256;
-    private const int HandedBytesMax = 32 << 10;
-
     private static readonly Reply SameObject = Reply.Error("ERR source and destination objects are the same");
 
     public static NodeCommand[] All =>
@@ -31,7 +27,8 @@ internal static class MultiKeyCommands
         EntryKey[] keys = [.. command.KeysOf(request).Select(client.KeyOf)];
         if (keys.Length == 1 || (PopCommands.IsMove(request) && keys[0] == keys[1]))
             return client.Node.Router.RunAsync(client.OperationOf(command.Attempts?.Invoke(request).Single() ?? request));
-        bool isBlind = request.Name == "mset", isSmall = keys.Length <= HandedKeysMax && request.Bytes <= HandedBytesMax;
+        bool isBlind = request.Name == "mset";
+        bool isSmall = keys.Length <= TransactionLimits.SharedKeysMax && request.Bytes <= TransactionLimits.DeferredBytesMax;
         return new Attempts(client, keys)
         {
             OnlyReads = !command.Writes,
