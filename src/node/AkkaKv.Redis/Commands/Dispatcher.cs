@@ -186,10 +186,7 @@ internal sealed class Dispatcher(RedisClient client)
                 return TransactionCommands.Queue(client, command, request);
             if (client.IsOnlySubscriber && !ChannelCommands.IsForSubscribers(request))
                 return Reply.Error($"ERR Can't execute '{request.Name}': only (P)(UN)SUBSCRIBE / PING / QUIT / RESET are allowed now");
-            // The others may take long or wait for a lock, and this may be an event loop or the thread that polls all sockets.
-            if (request.Name is not ("ping" or "select" or "multi" or "exec")
-                && request is not { Name: "mget" or "exists", Count: <= SnapshotReads.InlineKeysMax }
-                && request is not { Name: "eval" or "evalsha" or "mset", Bytes: <= ResponseBudget.SmallBytes })
+            if (!MayRunInline(command, request))
                 await Task.Yield();
             // Confirmations go directly to the output, and earlier replies must not wait with a blocked command.
             client.IsBlocked = command is KeyCommand { TimeoutIndex: not 0 } or NodeCommand { MayWait: true };
@@ -212,6 +209,16 @@ internal sealed class Dispatcher(RedisClient client)
             return error.Reply;
         }
     }
+
+    // The others may take long or wait for a lock, and this may be an event loop or the thread that polls all sockets.
+    // A small write or script only begins a transaction here, and its executor runs it on an event loop anyway.
+    private static bool MayRunInline(Command command, Request request) => request.Name switch
+    {
+        "ping" or "select" or "multi" or "exec" => true,
+        "mget" or "exists" => request.Count <= SnapshotReads.InlineKeysMax,
+        "eval" or "evalsha" => request.Bytes <= ResponseBudget.SmallBytes,
+        _ => command is KeyCommand { Writes: true } && request.Bytes <= ResponseBudget.SmallBytes,
+    };
 
     private void RefuseDiscarded(Request request)
     {
