@@ -34,6 +34,7 @@ public sealed class MutantTests(ITestOutputHelper output)
         ["ordered: a new primary skips its read"] = 48,
         ["ordered: a new primary takes a missed key for new"] = 29,
         ["pipelines: keeps its early writer id after a crash"] = 4,
+        ["pipelines: answers from its own pages whatever the other owners have"] = 48,
         ["waits for no replica but its own"] = 46,
         ["uses a worker number before its lease"] = 43,
         ["datacenters: reaps a tombstone during a cut"] = 43,
