@@ -21,6 +21,8 @@ REQUESTS_MIN = 96
 # A node optimizes a method after some thousand calls, so a slow command gets a longer warm-up.
 WARM_REQUESTS = 30_000
 WARM_UPS_MAX = 4
+# Of SET and GET, while the runtime compiles the code that all commands share. Otherwise the first rows would pay for that.
+FIRST_WARM_UPS = 4
 # More than all rounds move to the other list.
 SOURCE_ELEMENTS = 500_000
 
@@ -136,13 +138,14 @@ def main() -> None:
     parser.add_argument("--server", default=BUILT_SERVER)
     parser.add_argument("--seed", type=int, default=random.randrange(10**6))
     parser.add_argument("--rounds", type=int, default=3)
-    parser.add_argument("--seconds", type=float, default=1, help="of a round")
+    parser.add_argument("--seconds", type=float, default=0.5, help="of a round")
     parser.add_argument("--warm-up", type=float, default=3, help="seconds for each workload, while the nodes compile")
     options = parser.parse_args()
     print(f"Seed: {options.seed}", flush=True)
     inputs = Inputs(options.seed)
     load = list(inputs.commands())
-    chosen = {name: command for name, command in inputs.workloads().items() if name.startswith(tuple(options.only or [""]))}
+    workloads = inputs.workloads()
+    chosen = {name: command for name, command in workloads.items() if name.startswith(tuple(options.only or [""]))}
     used = {part for command in chosen.values() for part in command}
     load = [command for command in load if command[0] == "mset" or command[1] in used]
     with scratch_directory() as data:
@@ -153,6 +156,8 @@ def main() -> None:
                     with Redis(system.ports[0]) as client:
                         for command in load:
                             client(*command)
+                for name in FIRST_WARM_UPS * ["SET", "GET"]:
+                    requests_for(cluster.resp, workloads[name], options.warm_up, options.seconds)
                 rows = sorted((row_of(cluster.resp, redis, command, options), name) for name, command in chosen.items())
         finally:
             redis.stop()

@@ -77,8 +77,8 @@ def main() -> int:
     parser.add_argument("--server", default=BUILT_SERVER)
     parser.add_argument("--seed", type=int, default=random.randrange(10**6))
     parser.add_argument("--rounds", type=int, default=3)
-    parser.add_argument("--millis", type=int, default=1000, help="of a round")
-    parser.add_argument("--warm-up-millis", type=int, default=2500, help="for each interface and operation")
+    parser.add_argument("--millis", type=int, default=400, help="of a round")
+    parser.add_argument("--warm-up-millis", type=int, default=1200, help="for each interface and operation")
     options = parser.parse_args()
     print(f"Seed: {options.seed}", flush=True)
     with scratch_directory() as data, Cluster(options.server, f"{data}/akkakv") as cluster:

@@ -42,8 +42,8 @@ def main() -> None:
     parser.add_argument("--server", default=BUILT_SERVER)
     parser.add_argument("--seed", type=int, default=random.randrange(10**6))
     parser.add_argument("--rounds", type=int, default=3)
-    parser.add_argument("--millis", type=int, default=1000, help="of a round")
-    parser.add_argument("--warm-up-millis", type=int, default=2500, help="for each system and command")
+    parser.add_argument("--millis", type=int, default=400, help="of a round")
+    parser.add_argument("--warm-up-millis", type=int, default=1200, help="for each system and command")
     options = parser.parse_args()
     print(f"Seed: {options.seed}", flush=True)
     with scratch_directory() as data, contextlib.ExitStack() as running:
