@@ -65,6 +65,17 @@ public sealed class LinkTests : TestKit
     }
 
     [Fact]
+    public async Task Eight_pieces_share_a_receipt()
+    {
+        Begin(new byte[20 * FrameBytes]);
+
+        await CarryAsync();
+
+        // The request and its echo have 21 pieces each.
+        _frames.SelectMany(frame => frame.Parts).Count(part => part.Manifest.Length == 0).ShouldBe(2 * 3);
+    }
+
+    [Fact]
     public async Task A_request_that_has_lost_a_piece_never_runs_and_frees_its_memory()
     {
         LinkCall lost = Begin(new byte[1_000_000]);

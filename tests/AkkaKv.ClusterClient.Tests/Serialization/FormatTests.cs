@@ -97,6 +97,21 @@ public sealed class FormatTests : TestKit
     }
 
     [Fact]
+    public void Reading_a_frame_does_not_copy_its_piece()
+    {
+        byte[] piece = new byte[60_000];
+        new Random(1).NextBytes(piece);
+        byte[] bytes = Serializer.ToBinary(new KvFrame([new(-1, "get1r", 1_000_000, 120_000, piece)], 70_000));
+        long before = GC.GetAllocatedBytesForCurrentThread();
+
+        var frame = (KvFrame)Serializer.FromBinary(bytes, "frame1");
+
+        (GC.GetAllocatedBytesForCurrentThread() - before).ShouldBeLessThan(piece.Length / 4);
+        (frame.Parts.Single() with { Bytes = default }).ShouldBe(new FramePart(-1, "get1r", 1_000_000, 120_000, default));
+        frame.Parts[0].Bytes.ToArray().ShouldBe(piece);
+    }
+
+    [Fact]
     public void A_known_request_in_a_newer_version_is_unknown_and_gets_a_failure()
     {
         byte[] bytes = Serializer.ToBinary(new KvGet("b", "k"));
@@ -138,6 +153,8 @@ public sealed class FormatTests : TestKit
     [InlineData("get1", "08")]
     [InlineData("get1", "08ffffffffffffffffffff01")]
     [InlineData("get1", "0801")]
+    [InlineData("frame1", "0801")]
+    [InlineData("frame1", "0801ca01040a022a05")]
     [InlineData("get1", "08015200")]
     [InlineData("get1", "08015a00")]
     [InlineData("get1", "080152ff")]

@@ -19,7 +19,9 @@ internal abstract class LinkEnd(IActorRef peer, int peerBytesMax) : UntypedActor
 
     // Akka.Remote queues without a bound, so only these pieces of a message travel without a receipt.
     private const int WindowPieces = 16;
-    private const int PiecesPerReceipt = 4;
+
+    // A receipt is a message of Akka.Remote too, and wakes several threads at both ends.
+    private const int PiecesPerReceipt = WindowPieces / 2;
 
     // A few large arrays cause a full collection, so they are reused. The pool rounds lengths up, and must not keep the largest.
     private const int PooledBytesMax = 4 << 20;
@@ -149,7 +151,7 @@ internal abstract class LinkEnd(IActorRef peer, int peerBytesMax) : UntypedActor
         if (part.Manifest.Length == 0)
             OnReceipt(part.Call, part.Offset);
         else if (part.Bytes.Length == part.Length)
-            Deliver(part.Call, part.Manifest, part.Bytes.Span);
+            Deliver(part.Call, part.Manifest, part.Bytes);
         else
             OnPiece(part);
     }
@@ -194,7 +196,7 @@ internal abstract class LinkEnd(IActorRef peer, int peerBytesMax) : UntypedActor
     }
 
     // Malformed bytes count as a message of another release, so that their call ends at once and the other parts are still read.
-    private void Deliver(long call, string manifest, ReadOnlySpan<byte> bytes)
+    private void Deliver(long call, string manifest, ReadOnlyMemory<byte> bytes)
     {
         IKvMessage message;
         try

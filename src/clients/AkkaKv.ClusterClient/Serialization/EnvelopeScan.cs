@@ -1,4 +1,6 @@
 using System.Runtime.Serialization;
+using System.Text;
+using AkkaKv.ClusterClient.Messages;
 
 namespace AkkaKv.ClusterClient.Serialization;
 
@@ -48,6 +50,50 @@ internal static class EnvelopeScan
         }
 
         return fields;
+    }
+
+    /// <summary>Reads a frame whose parts refer to its bytes. The generated parser would copy each piece of a large value.</summary>
+    /// <exception cref="SerializationException">The bytes are no protobuf message, or have no frame.</exception>
+    public static KvFrame FrameOf(ReadOnlyMemory<byte> envelope)
+    {
+        (List<FramePart>? parts, int frameBytesMax) = (null, 0);
+        for (ReadOnlySpan<byte> rest = envelope.Span; rest.Length > 0;)
+        {
+            if (Next(ref rest) is not { Number: V1.Envelope.FrameFieldNumber, Type: LengthType, Content: var frame })
+                continue;
+            for (parts ??= []; frame.Length > 0;)
+            {
+                Field field = Next(ref frame);
+                if (field is { Number: V1.Frame.PartsFieldNumber, Type: LengthType })
+                    parts.Add(PartOf(envelope, field.Content));
+                else if (field is { Number: V1.Frame.FrameBytesMaxFieldNumber, Type: VarintType })
+                    frameBytesMax = (int)field.Varint;
+            }
+        }
+
+        return new KvFrame(parts ?? throw new SerializationException("A message frame1 must contain Frame; found none."), frameBytesMax);
+    }
+
+    private static FramePart PartOf(ReadOnlyMemory<byte> envelope, ReadOnlySpan<byte> part)
+    {
+        (long call, string manifest, int length, int offset, ReadOnlyMemory<byte> bytes) = (0, "", 0, 0, default);
+        while (part.Length > 0)
+        {
+            Field field = Next(ref part);
+            switch (field.Number, field.Type)
+            {
+                case (V1.FramePart.CallFieldNumber, VarintType): call = (long)field.Varint; break;
+                case (V1.FramePart.ManifestFieldNumber, LengthType): manifest = Encoding.UTF8.GetString(field.Content); break;
+                case (V1.FramePart.LengthFieldNumber, VarintType): length = (int)field.Varint; break;
+                case (V1.FramePart.OffsetFieldNumber, VarintType): offset = (int)field.Varint; break;
+                case (V1.FramePart.BytesFieldNumber, LengthType):
+                    bytes = envelope.Span.Overlaps(field.Content, out int start) ? envelope.Slice(start, field.Content.Length) : default;
+                    break;
+                default: break; // A field of a newer release.
+            }
+        }
+
+        return new FramePart(call, manifest, length, offset, bytes);
     }
 
     private static Field Next(ref ReadOnlySpan<byte> bytes)

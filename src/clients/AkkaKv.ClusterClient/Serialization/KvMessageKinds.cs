@@ -12,7 +12,9 @@ namespace AkkaKv.ClusterClient.Serialization;
 /// <param name="BytesMax">The largest message.</param>
 /// <param name="FieldsMax">The most fields; a repeated field counts each time.</param>
 /// <param name="Write">Sets the body of an envelope.</param>
-/// <param name="Read">Reads the body of an envelope; null when a part of it is of a newer release.</param>
+/// <param name="Read">
+/// Reads the body of an envelope, and gives null when a part of it is of a newer release. A frame has none, because it is read in place.
+/// </param>
 internal sealed record KvMessageKind(
     string Manifest,
     Type Type,
@@ -20,7 +22,7 @@ internal sealed record KvMessageKind(
     int BytesMax,
     int FieldsMax,
     Action<IKvMessage, V1.Envelope> Write,
-    Func<V1.Envelope, IKvMessage?> Read);
+    Func<V1.Envelope, IKvMessage?>? Read);
 
 /// <summary>All kinds of messages. The manifest of a response ends with <see cref="KvUnknown.ResponseSuffix"/>.</summary>
 internal static class KvMessageKinds
@@ -59,7 +61,7 @@ internal static class KvMessageKinds
         Of<KvSubscribe, V1.Watch>("subscribe1", Body.Subscribe, one => Protos.Of(one.Query), watch => new(Requests.QueryOf(watch))),
         Of<KvUnsubscribe, V1.Watch>("unsubscribe1", Body.Unsubscribe, one => Protos.Of(one.Query), watch => new(Requests.QueryOf(watch))),
         Of<KvLinkRequest, V1.LinkRequest>("link1", Body.LinkRequest, _ => new(), _ => new()),
-        Of<KvFrame, V1.Frame>("frame1", Body.Frame, Protos.Of, Requests.Read, FrameBytesMax, FieldsMax + KvFrame.PartsMax),
+        Of<KvFrame, V1.Frame>("frame1", Body.Frame, Protos.Of, read: null, FrameBytesMax, FieldsMax + KvFrame.PartsMax),
         Of<KvBucketRequest, V1.BucketRequest>("bucket1", Body.BucketRequest, BucketBodies.Of, BucketBodies.Read),
         Of<KvCountKeys, V1.ListRequest>(
             "count1", Body.CountRequest, count => Protos.Of(new KvListKeys(count.Query)), list => new(Requests.Read(list).Query)),
@@ -114,7 +116,7 @@ internal static class KvMessageKinds
     }
 
     private static KvMessageKind Of<T, TBody>(
-        string manifest, Body body, Func<T, TBody> write, Func<TBody, T?> read, int bytesMax = SmallBytesMax, int fieldsMax = FieldsMax)
+        string manifest, Body body, Func<T, TBody> write, Func<TBody, T?>? read, int bytesMax = SmallBytesMax, int fieldsMax = FieldsMax)
         where T : class, IKvMessage
     {
         IFieldAccessor field = V1.Envelope.Descriptor.FindFieldByNumber((int)body).Accessor;
@@ -125,6 +127,6 @@ internal static class KvMessageKinds
             bytesMax,
             fieldsMax,
             (message, envelope) => field.SetValue(envelope, write((T)message)),
-            envelope => read((TBody)field.GetValue(envelope)));
+            read is null ? null : envelope => read((TBody)field.GetValue(envelope)));
     }
 }

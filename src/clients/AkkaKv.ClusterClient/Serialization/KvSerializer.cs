@@ -25,7 +25,7 @@ internal sealed class KvSerializer(ExtendedActorSystem system) : SerializerWithS
     /// <inheritdoc/>
     /// <exception cref="ArgumentException">The object is no message to or from the gateway.</exception>
     /// <exception cref="SerializationException">The message is larger than a receiver accepts.</exception>
-    public override byte[] ToBinary(object obj) => Write(obj, static length => new byte[length]).Array!;
+    public override byte[] ToBinary(object obj) => Write(obj, static length => GC.AllocateUninitializedArray<byte>(length)).Array!;
 
     /// <inheritdoc/>
     /// <returns>The message, or <see cref="KvUnknown"/> for one of a newer release.</returns>
@@ -58,8 +58,8 @@ internal sealed class KvSerializer(ExtendedActorSystem system) : SerializerWithS
         return bytes;
     }
 
-    /// <summary>Like <see cref="FromBinary"/>. The message does not refer to the bytes.</summary>
-    public static IKvMessage Read(ReadOnlySpan<byte> bytes, string manifest)
+    /// <summary>Like <see cref="FromBinary"/>. Only a <see cref="KvFrame"/> refers to the bytes.</summary>
+    public static IKvMessage Read(ReadOnlyMemory<byte> bytes, string manifest)
     {
         KvMessageKind? kind = KvMessageKinds.ByManifest(manifest);
         if (kind is not null)
@@ -67,21 +67,23 @@ internal sealed class KvSerializer(ExtendedActorSystem system) : SerializerWithS
         else if (!KvMessageKinds.IsManifest(manifest))
             throw new SerializationException($"A message to AkkaKv's gateway must have a manifest like get1; found \"{manifest}\".");
 
-        int version = EnvelopeScan.VersionOf(bytes);
+        int version = EnvelopeScan.VersionOf(bytes.Span);
         if (kind is null || version > KvUnknown.NewestVersion)
             return new KvUnknown(manifest, version, bytes.ToArray());
         return Read(kind, bytes) ?? new KvUnknown(manifest, version, bytes.ToArray());
     }
 
-    private static IKvMessage? Read(KvMessageKind kind, ReadOnlySpan<byte> bytes)
+    private static IKvMessage? Read(KvMessageKind kind, ReadOnlyMemory<byte> bytes)
     {
-        int fields = EnvelopeScan.BodyFieldsOf(bytes, (int)kind.Body);
+        int fields = EnvelopeScan.BodyFieldsOf(bytes.Span, (int)kind.Body);
         if (fields > kind.FieldsMax)
             throw new SerializationException($"A message {kind.Manifest} must have at most {kind.FieldsMax} fields; found {fields}.");
+        if (kind.Read is null)
+            return EnvelopeScan.FrameOf(bytes);
         V1.Envelope envelope;
         try
         {
-            envelope = V1.Envelope.Parser.ParseFrom(bytes);
+            envelope = V1.Envelope.Parser.ParseFrom(bytes.Span);
         }
         catch (InvalidProtocolBufferException cause)
         {

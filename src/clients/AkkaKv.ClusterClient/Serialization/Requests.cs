@@ -68,10 +68,6 @@ internal static class Requests
     public static KvPollEvents Read(V1.Watch poll) =>
         new(QueryOf(poll)) { ResultBytesMax = poll.HasResultBytesMax ? poll.ResultBytesMax : null };
 
-    public static KvFrame Read(V1.Frame frame) => new(
-        [.. frame.Parts.Select(static part => new FramePart(part.Call, part.Manifest, part.Length, part.Offset, part.Bytes.Memory))],
-        frame.FrameBytesMax);
-
     public static KvDecodeId Read(V1.DecodeRequest decode) => new(decode.Id);
 
     public static KvLeaseWorker ReadLease(V1.WorkerRequest lease) => new(HolderOf(lease), lease.Millis);
