@@ -43,6 +43,35 @@ public sealed class LargeValueReadTests
     }
 
     [Fact]
+    public void Sampled_reads_of_a_paged_value_repair_only_an_owner_that_is_behind()
+    {
+        TestWorld world = OrderWorld.Of(nodes: 3);
+        NodeId[] owners = world.CandidatesOf(OrderWorld.Key);
+        world.RunAll(owners[0], $"sadd k {string.Join(' ', Fields)}");
+        world.Advance(TimeSpan.FromMilliseconds(100));
+        RepairsOfReads().ShouldBe(0);
+
+        world.Loses = (_, to, message) => to.Node == owners[2] && message is (AcceptsRequest or OrderVoteRequest or ReplicaMergeRequest);
+        world.RunAll(owners[0], "sadd k new").ShouldBe(["1"]);
+        world.Loses = (_, _, _) => false;
+        world.RunAll(owners[2], "sismember k new").ShouldBe(["1"]);
+        RepairsOfReads().ShouldBe(1);
+
+        long RepairsOfReads()
+        {
+            world.Trace.Clear();
+            for (int read = 0; read < 60; read++)
+            {
+                world.RunAll(owners[read % 3], "sismember k f7").ShouldBe(["1"]);
+                world.Advance(TimeSpan.FromMilliseconds(10));
+            }
+
+            world.Trace.ShouldContain(one => one.Message is ReplicaViewRequest);
+            return world.Counted.GetValueOrDefault(Counter.ReadRepairs);
+        }
+    }
+
+    [Fact]
     public void A_large_value_expires_together_with_a_small_one_of_the_same_run()
     {
         TestWorld world = WithHash(loops: 1);

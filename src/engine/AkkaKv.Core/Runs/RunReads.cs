@@ -1,4 +1,6 @@
 using AkkaKv.Api;
+using AkkaKv.Api.Structures;
+using AkkaKv.Commands.Protocol;
 using AkkaKv.Commands.Values;
 using AkkaKv.Core.Coordination;
 using AkkaKv.Core.Gateway;
@@ -324,12 +326,17 @@ internal sealed class RunReads(RouteTable routes, LoopPartitions partitions, Gat
     // A quorum read of all owners repairs those that are behind.
     private void Repair(IActorContext context, Run run, int index)
     {
-        StoreKey key = run.Steps[index].Key;
+        (StoreKey key, ReadOnlyMemory<byte> stored) = (run.Steps[index].Key, run.Steps[index].Object);
         var all = new RequestOptions(R: routes.OwnersOf(context, run.Steps[index].Route!.Partition).Length)
         {
             ObjectBytesMax = CommandOperation.ReadBytesMax,
             WithoutContext = true,
             ForCommands = true,
+
+            // Read whole, a paged value would arrive without its pages. No owner's head includes that form, so all would be repaired.
+            Part = ObjectHead.NeedsPages(stored) && ObjectHead.TryDecode(stored, out ObjectHead head) && head.IsPaged && !head.KeepsPayload
+                ? new PartQuery { Command = new(Request.Of("type", key.Name.ToArray()).Parts, false, options.Limits.ValueBytesMax, 0) }
+                : null,
         };
         _repairsAt = context.Now + SamplePause;
         context.Send(context.Self with { Role = ActorRole.Gateway }, new GatewayGetRequest(new(key.Bucket, key.Name), all, context.Self));
