@@ -1,3 +1,4 @@
+using System.Buffers.Binary;
 using AkkaKv.Core.Versions;
 
 namespace AkkaKv.Core.Structures;
@@ -35,31 +36,58 @@ internal sealed class FlatChildren
 
         // Names mostly have few lengths, and the next one is often in the same run. So an insertion beats a heap.
         int at = _first;
-        for (; at + 1 < _runs.Length && _runs[at + 1].Name.SequenceCompareTo(moved.Name) < 0; at++)
+        for (; at + 1 < _runs.Length && _runs[at + 1].IsBefore(moved); at++)
             _runs[at] = _runs[at + 1];
         if (at > _first)
             _runs[at] = moved;
     }
 
-    private sealed class RunCursor(DotView entries, (int Start, int Bytes) name)
+    private sealed class RunCursor
     {
-        private ArraySegment<VersionedValue> _page = entries.PageFrom(0);
+        private readonly DotView _entries;
+        private readonly (int Start, int Bytes) _name;
+        private ArraySegment<VersionedValue> _page;
         private int _pageStart;
         private int _at;
 
+        // The first eight bytes of the name, padded with zeros. They decide most comparisons.
+        private ulong _head;
+
+        public RunCursor(DotView entries, (int Start, int Bytes) name)
+        {
+            (_entries, _name, _page) = (entries, name, entries.PageFrom(0));
+            _head = HeadOf(Name);
+        }
+
         public VersionedValue Entry => _page[_at];
 
-        public ReadOnlySpan<byte> Name => Entry.Path.Span.Slice(name.Start, name.Bytes);
+        public ReadOnlySpan<byte> Name => Entry.Path.Span.Slice(_name.Start, _name.Bytes);
 
-        public int SlotBytes => name.Start + name.Bytes;
+        public int SlotBytes => _name.Start + _name.Bytes;
+
+        public bool IsBefore(RunCursor other) => _head != other._head ? _head < other._head : Name.SequenceCompareTo(other.Name) < 0;
 
         public bool TryAdvance()
         {
-            if (++_at < _page.Count)
-                return true;
-            _pageStart += _page.Count;
-            (_page, _at) = (entries.PageFrom(_pageStart), 0);
-            return _page.Count > 0;
+            if (++_at == _page.Count)
+            {
+                _pageStart += _page.Count;
+                (_page, _at) = (_entries.PageFrom(_pageStart), 0);
+                if (_page.Count == 0)
+                    return false;
+            }
+
+            _head = HeadOf(Name);
+            return true;
+        }
+
+        private static ulong HeadOf(ReadOnlySpan<byte> name)
+        {
+            if (BinaryPrimitives.TryReadUInt64BigEndian(name, out ulong head))
+                return head;
+            for (int at = 0; at < name.Length; at++)
+                head |= (ulong)name[at] << (56 - (8 * at));
+            return head;
         }
     }
 }

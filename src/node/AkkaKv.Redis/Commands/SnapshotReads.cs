@@ -14,6 +14,9 @@ internal static class SnapshotReads
     /// <summary>So many keys take too little time to leave an event loop for them.</summary>
     public const int InlineKeysMax = 64;
 
+    // Combining sets of this size takes about as long as listing them, which an event loop has just done.
+    private const int InlineListedBytesMax = 64 << 10;
+
     // The places of the gate bound the memory of the values, each of which is small.
     private const int KeysPerPlace = 16;
 
@@ -42,7 +45,8 @@ internal static class SnapshotReads
         Reply[]? dumps = await TryReadAsync(client, reads, resp: default);
         if (dumps is null || Array.Exists(dumps, static dump => dump.IsNull))
             return Reply.None;
-        await Task.Yield();
+        if (!areSets || dumps.Sum(static listed => (long)listed.Bytes.Length) > InlineListedBytesMax)
+            await Task.Yield();
         var states = new Dictionary<byte[], KeyState>(BytesComparer.Instance);
         foreach ((byte[] name, Reply dump) in names.Zip(dumps))
         {
@@ -53,14 +57,8 @@ internal static class SnapshotReads
         return command.Apply(name => states[name], request);
     }
 
-    private static StoredValue? SetOf(Reply listed)
-    {
-        (var members, var present) = (new Member[listed.Number], new Item([]));
-        ReadOnlySpan<byte> rest = listed.Rest.Bytes.Span;
-        foreach (ref Member member in members.AsSpan())
-            member = Reply.TryTakeBulk(ref rest, out var name) ? new(name.ToArray(), present) : throw RedisException.OtherRelease;
-        return StoredValue.Of(new Collection(CollectionType.Set, new ArraySource(members, isByName: true)), expiresAt: null);
-    }
+    private static StoredValue? SetOf(Reply listed) =>
+        StoredValue.Of(new Collection(CollectionType.Set, new ListedSet(listed)), expiresAt: null);
 
     private static async ValueTask<Reply[]?> TryReadAsync(RedisClient client, Request[] requests, RespVersion resp)
     {

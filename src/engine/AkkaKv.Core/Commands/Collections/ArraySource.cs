@@ -4,8 +4,7 @@ namespace AkkaKv.Commands.Collections;
 
 /// <summary>A collection that was read whole. Each order is sorted at its first use.</summary>
 /// <param name="members">With different names, or the elements of a list.</param>
-/// <param name="isByName">They are in the order of their names.</param>
-internal sealed class ArraySource(Member[] members, bool isByName = false) : ICollectionSource
+internal sealed class ArraySource(Member[] members) : ICollectionSource
 {
     private readonly Sorted?[] _orders = new Sorted?[(int)MemberOrder.Stored + 1];
     private Dictionary<byte[], Item>? _byName;
@@ -20,11 +19,12 @@ internal sealed class ArraySource(Member[] members, bool isByName = false) : ICo
 
     public Item? Find(byte[] name) => (_byName ??= Index()).GetValueOrDefault(name);
 
+    public bool Contains(ReadOnlySpan<byte> name) => (_byName ??= Index()).GetAlternateLookup<ReadOnlySpan<byte>>().ContainsKey(name);
+
     public int RankOf(MemberOrder order, byte[] key) =>
         Array.BinarySearch(In(order).Keys, key, BytesComparer.Instance) is var at && at < 0 ? ~at : at;
 
-    public IEnumerable<Member> From(MemberOrder order, int rank) =>
-        new ArraySegment<Member>(isByName && order == MemberOrder.Name ? members : In(order).Members)[Math.Min(rank, Count)..];
+    public IEnumerable<Member> From(MemberOrder order, int rank) => new ArraySegment<Member>(In(order).Members)[Math.Min(rank, Count)..];
 
     private static long BytesOf(Member[] members)
     {

@@ -25,7 +25,7 @@ internal static class BinaryText
     public static byte[] Decode(ReadOnlySpan<byte> utf8) => Unescaped(utf8) ?? utf8.ToArray();
 
     /// <summary>As <see cref="Decode(ReadOnlySpan{byte})"/>, without a copy of text.</summary>
-    public static ReadOnlySpan<byte> View(ReadOnlySpan<byte> utf8) => Unescaped(utf8) ?? utf8;
+    public static ReadOnlySpan<byte> View(ReadOnlySpan<byte> utf8) => utf8.StartsWith(Prefix) ? Unescaped(utf8) ?? utf8 : utf8;
 
     public static byte[] EncodeToUtf8(byte[] bytes) => IsText(bytes) ? bytes : Escaped(bytes);
 
@@ -35,6 +35,10 @@ internal static class BinaryText
     /// <summary>True for printable ASCII that is its own encoding, as most names and values are.</summary>
     public static bool IsPrintable(ReadOnlySpan<byte> bytes) =>
         !bytes.ContainsAnyExceptInRange((byte)' ', (byte)'~') && !bytes.StartsWith(Prefix);
+
+    /// <summary>True when each part of these bytes between two ASCII characters is its own encoding.</summary>
+    public static bool HasOnlyText(ReadOnlySpan<byte> bytes) =>
+        Utf8.IsValid(bytes) && !bytes.ContainsAny(Controls) && bytes.IndexOf(Prefix) < 0;
 
     private static bool IsText(byte[] bytes) => Utf8.IsValid(bytes) && !bytes.AsSpan().ContainsAny(Controls) && Unescaped(bytes) is null;
 

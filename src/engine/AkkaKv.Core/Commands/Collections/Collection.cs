@@ -63,6 +63,8 @@ internal sealed class Collection(CollectionType type, ICollectionSource source)
 
     public Item? this[byte[] name] => Edits.TryGetValue(name, out MemberEdit? edit) ? edit.Item : source.Find(name);
 
+    public bool Contains(ReadOnlySpan<byte> name) => Edits.IsEmpty ? source.Contains(name) : this[name.ToArray()] is not null;
+
     /// <summary>The number of members before this name.</summary>
     public int RankOf(byte[] name) => ByName.RankOf(BinaryText.EncodeToUtf8(name));
 

@@ -17,6 +17,8 @@ internal interface ICollectionSource
     /// <returns>The same instance for the same name; null for an absent one.</returns>
     Item? Find(byte[] name);
 
+    bool Contains(ReadOnlySpan<byte> name) => Find(name.ToArray()) is not null;
+
     /// <summary>The number of members whose <see cref="SortKey"/> is below this one.</summary>
     int RankOf(MemberOrder order, byte[] key);
 

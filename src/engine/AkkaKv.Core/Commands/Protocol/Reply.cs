@@ -1,4 +1,3 @@
-using System.Buffers.Text;
 using System.Globalization;
 using System.Text;
 using AkkaKv.Api.Spelling;
@@ -105,12 +104,15 @@ internal readonly struct Reply(ReadOnlyMemory<byte> bytes)
     /// <returns>Its number; −1 for another line.</returns>
     private static int TakeLine(scoped ref ReadOnlySpan<byte> rest, char type)
     {
-        if (rest is not [var first, >= (byte)'0' and <= (byte)'9', ..] || first != type
-            || !Utf8Parser.TryParse(rest[1..], out int number, out int digits)
-            || rest[(digits + 1)..] is not [(byte)'\r', (byte)'\n', ..])
+        if (rest is not [var first, >= (byte)'0' and <= (byte)'9', ..] || first != type)
             return -1;
-        rest = rest[(digits + 3)..];
-        return number;
+        (long number, int end) = (0, 1);
+        for (; end < rest.Length && char.IsAsciiDigit((char)rest[end]) && number <= int.MaxValue; end++)
+            number = (10 * number) + (rest[end] - '0');
+        if (number > int.MaxValue || rest[end..] is not [(byte)'\r', (byte)'\n', ..])
+            return -1;
+        rest = rest[(end + 2)..];
+        return (int)number;
     }
 
     private static int LengthOf(IReadOnlyList<Reply> replies)

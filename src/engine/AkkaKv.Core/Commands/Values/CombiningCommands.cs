@@ -6,6 +6,9 @@ namespace AkkaKv.Commands.Values;
 /// <summary>The union, the intersection and the difference of sets and sorted sets. A member of a set has the score 1.</summary>
 internal static class CombiningCommands
 {
+    // A count with a limit tests so many members at a time.
+    private const int FilteredMin = 128;
+
     public static KeyCommand[] All =>
     [
         .. FormsOf("union"), .. FormsOf("inter"), .. FormsOf("diff"),
@@ -24,13 +27,12 @@ internal static class CombiningCommands
     /// <summary>The result. For parts of the sources that span the same names, it is that part of the result.</summary>
     public static IEnumerable<Scored> MembersOf(KeyLookup keys, Request request)
     {
-        if (LimitOf(request) is { } limit)
-            return Combine(request, SetsOf(keys, request, request.Counted(1))).Take(limit);
-        int first = Stores(request) ? 2 : 1;
-        if (TypeOf(request) == CollectionType.Set)
-            return Combine(request, SetsOf(keys, request, request.Parts[first..]));
-        Collection[] sets = SetsOf(keys, request, request.Counted(first));
-        return Combine(request, sets, Options.Parse(request, first + 1 + sets.Length, sets.Length));
+        (Collection[] sets, Options? options) = SourcesOf(keys, request);
+        List<Scored> members = [];
+        Combine(request, sets, (name, _) => Add(name.ToArray()));
+        return members;
+
+        void Add(byte[] name) => members.Add(new Scored(name, options?.ScoreOf(name, sets) ?? 0));
     }
 
     /// <summary>The highest reply of a command that only counts; null for the others.</summary>
@@ -64,12 +66,35 @@ internal static class CombiningCommands
         KeyCommand.Write($"z{name}store", -4, Store, keys: (1, 1, 1)) with { KeyCountIndex = 2 },
     ];
 
-    private static Reply Show(KeyLookup keys, Request request) => MembersOf(keys, request) is var members && LimitOf(request) is null
-        ? ReplyOf(keys(request[TypeOf(request) == CollectionType.Set ? 1 : 2]), request, members)
-        : members.Count();
+    private static Reply Show(KeyLookup keys, Request request)
+    {
+        if (LimitOf(request) is not null)
+            return Combine(request, SourcesOf(keys, request).Sets, static (_, _) => { });
+        if (TypeOf(request) != CollectionType.Set)
+            return ReplyOf(keys(request[2]), request, MembersOf(keys, request));
+        (KeyState source, var output) = (keys(request[1]), new RespWriter(capacity: 256));
+        int count = Combine(request, SourcesOf(keys, request).Sets, (name, _) =>
+        {
+            output.Bulk(name);
+            source.RequireReplySize(output.Length);
+        });
+        return Reply.Join([Reply.Header(source.Resp.IsThree ? '~' : '*', count), new Reply(output.Written)]);
+    }
 
     private static Reply Store(KeyLookup keys, Request request) =>
         SortedSetCommands.Replace(keys(request[1]), TypeOf(request), MembersOf(keys, request));
+
+    /// <returns>Options only for a result with scores.</returns>
+    private static (Collection[] Sets, Options? Options) SourcesOf(KeyLookup keys, Request request)
+    {
+        if (LimitOf(request) is not null)
+            return (SetsOf(keys, request, request.Counted(1)), null);
+        int first = Stores(request) ? 2 : 1;
+        if (TypeOf(request) == CollectionType.Set)
+            return (SetsOf(keys, request, request.Parts[first..]), null);
+        Collection[] sets = SetsOf(keys, request, request.Counted(first));
+        return (sets, Options.Parse(request, first + 1 + sets.Length, sets.Length));
+    }
 
     private static Collection[] SetsOf(KeyLookup keys, Request request, byte[][] names) =>
     [
@@ -77,28 +102,37 @@ internal static class CombiningCommands
             key, key.As(key.Value?.Collection?.Type == CollectionType.Set ? CollectionType.Set : TypeOf(request)))),
     ];
 
-    // In the order of the names.
-    private static IEnumerable<Scored> Combine(Request request, Collection[] sets, Options? options = null)
+    /// <summary>Visits the result in the order of the names.</summary>
+    /// <returns>The number of its members.</returns>
+    private static int Combine(Request request, Collection[] sets, MemberVisitor take)
     {
-        IEnumerable<byte[]> names = request.Name[1] switch
-        {
-            'u' => sets.SelectMany(static set => set.Names).Distinct(BytesComparer.Instance).Order(BytesComparer.Instance),
-            'i' => Filter([.. sets.OrderBy(static set => set.Count)], isInOthers: true),
-            _ => Filter(sets, isInOthers: false),
-        };
-        return names.Select(name => new Scored(name, options?.ScoreOf(name, sets) ?? 0));
+        if (request.Name[1] == 'i')
+            return Filter([.. sets.OrderBy(static set => set.Count)], isInOthers: true, LimitOf(request) ?? int.MaxValue, take);
+        if (request.Name[1] == 'd')
+            return Filter(sets, isInOthers: false, int.MaxValue, take);
+
+        byte[][] names = [.. sets.SelectMany(static set => set.Names).Distinct(BytesComparer.Instance).Order(BytesComparer.Instance)];
+        Array.ForEach(names, name => take(name, default));
+        return names.Length;
     }
 
     // The names of the first set that are in all others, or in none.
-    private static IEnumerable<byte[]> Filter(Collection[] sets, bool isInOthers)
+    private static int Filter(Collection[] sets, bool isInOthers, int limit, MemberVisitor take)
     {
-        foreach ((byte[] name, _) in sets[0].All)
+        int found = 0;
+        for (int start = 0, count; start < sets[0].Count && found < limit; start += count)
+            sets[0].Visit(start, count = Math.Min(sets[0].Count - start, Math.Max(limit, FilteredMin)), Test);
+        return found;
+
+        void Test(ReadOnlySpan<byte> name, ReadOnlySpan<byte> value)
         {
             int next = 1;
-            while (next < sets.Length && sets[next][name] is not null == isInOthers)
+            while (next < sets.Length && sets[next].Contains(name) == isInOthers)
                 next++;
-            if (next == sets.Length)
-                yield return name;
+            if (next < sets.Length || found == limit)
+                return;
+            found++;
+            take(name, value);
         }
     }
 
@@ -126,10 +160,20 @@ internal static class CombiningCommands
             return options;
         }
 
-        public double ScoreOf(byte[] name, Collection[] sets) => sets.Zip(Weights).Where(one => one.First[name] is not null)
-            .Select(one => Defined(one.Second * (one.First.Type == CollectionType.Set ? 1 : one.First[name]!.Score)))
-            .Aggregate((left, right) =>
-                Aggregate switch { "min" => Math.Min(left, right), "max" => Math.Max(left, right), _ => Defined(left + right) });
+        public double ScoreOf(byte[] name, Collection[] sets)
+        {
+            double? all = null;
+            for (int at = 0; at < sets.Length; at++)
+            {
+                if (sets[at][name] is not { } item)
+                    continue;
+                double score = Defined(Weights[at] * (sets[at].Type == CollectionType.Set ? 1 : item.Score));
+                all = all is not { } left ? score
+                    : Aggregate switch { "min" => Math.Min(left, score), "max" => Math.Max(left, score), _ => Defined(left + score) };
+            }
+
+            return all!.Value;
+        }
 
         private static double Defined(double score) => double.IsNaN(score) ? 0 : score;
     }
