@@ -102,9 +102,8 @@ internal sealed class ListingTally(IndexPart?[] parts, Func<string, int> ownersO
     }
 
     // By key, and then by rank. Owners mostly list the same keys in this order, so that taking them in turn needs no sort.
-    private List<Claim> ClaimsOf(Func<StoreKey, bool> isCovered, Comparison<StoreKey> order)
+    private List<Claim> ClaimsOf(List<Answer> answers, Func<StoreKey, bool> isCovered, Comparison<StoreKey> order)
     {
-        List<(IReadOnlyList<IndexedKey> Keys, uint Ranks)> answers = DistinctAnswers();
         int longest = parts.Max(static part => part?.Keys.Count) ?? 0;
         (List<Claim> claims, bool isSorted) = (new(longest * answers.Count), true);
         for (int at = 0; at < longest; at++)
@@ -127,25 +126,45 @@ internal sealed class ListingTally(IndexPart?[] parts, Func<string, int> ownersO
     }
 
     // Owners that have confirmed an answer share it.
-    private List<(IReadOnlyList<IndexedKey> Keys, uint Ranks)> DistinctAnswers()
+    private List<Answer> DistinctAnswers()
     {
-        List<(IReadOnlyList<IndexedKey> Keys, uint Ranks)> answers = [];
+        List<Answer> answers = [];
         for (int rank = 0; rank < parts.Length; rank++)
         {
             if (parts[rank] is not { Keys: var keys })
                 continue;
             if (answers.FindIndex(one => ReferenceEquals(one.Keys, keys)) is >= 0 and var same)
-                answers[same] = (keys, answers[same].Ranks | (1u << rank));
+                answers[same] = new(keys, answers[same].Ranks | (1u << rank));
             else
-                answers.Add((keys, 1u << rank));
+                answers.Add(new(keys, 1u << rank));
         }
 
         return answers;
     }
 
-    private List<IndexedKey> Compare(Func<StoreKey, bool> isCovered, Comparison<StoreKey> order)
+    // Usually all owners have confirmed one answer, from which the comparison would remove nothing.
+    private bool IsAgreed(Answer answer, Func<StoreKey, bool> isCovered, Comparison<StoreKey> order)
     {
-        List<Claim> claims = ClaimsOf(isCovered, order);
+        (string bucket, StoreKey? before) = (answer.Keys is [var first, ..] ? first.Key.StoredBucket : "", null);
+        for (int at = 0; at < answer.Keys.Count; at++)
+        {
+            (StoreKey key, Presence presence, _, _, _) = answer.Keys[at];
+            if (presence == Presence.Hidden || !key.IsIn(bucket) || !isCovered(key) || (before is not null && order(before, key) >= 0))
+                return false;
+            before = key;
+        }
+
+        return before is null || BitOperations.PopCount(answer.Ranks & RanksOf(bucket)) >= Math.Max(1, NeededFor(bucket));
+    }
+
+    private uint RanksOf(string bucket) => (uint)((1L << Math.Min(ownersOf(bucket), parts.Length)) - 1);
+
+    private IReadOnlyList<IndexedKey> Compare(Func<StoreKey, bool> isCovered, Comparison<StoreKey> order)
+    {
+        List<Answer> answers = DistinctAnswers();
+        if (answers is [var only] && IsAgreed(only, isCovered, order))
+            return only.Keys;
+        List<Claim> claims = ClaimsOf(answers, isCovered, order);
         (List<IndexedKey> keys, string bucket, uint owners, int needed) = (new(claims.Count), "", 0, 0);
         for (int at = 0; at < claims.Count;)
         {
@@ -153,7 +172,7 @@ internal sealed class ListingTally(IndexPart?[] parts, Func<string, int> ownersO
             if (!first.Key.IsIn(bucket))
             {
                 bucket = first.Key.StoredBucket;
-                (owners, needed) = ((uint)((1L << Math.Min(ownersOf(bucket), parts.Length)) - 1), NeededFor(bucket));
+                (owners, needed) = (RanksOf(bucket), NeededFor(bucket));
             }
 
             for (; at < claims.Count && claims[at] is var (other, ranks) && other.Key.Equals(first.Key); at++)
@@ -168,6 +187,9 @@ internal sealed class ListingTally(IndexPart?[] parts, Func<string, int> ownersO
 
         return keys;
     }
+
+    /// <param name="Ranks">One bit for each owner that has given or confirmed it.</param>
+    private readonly record struct Answer(IReadOnlyList<IndexedKey> Keys, uint Ranks);
 
     /// <param name="Ranks">One bit for each owner that lists the key in this state.</param>
     private readonly record struct Claim(IndexedKey Key, uint Ranks);

@@ -37,8 +37,8 @@ internal sealed class IndexSearch(KeyIndex index, IndexEntries entries, KeyOrder
             _ => Sums(from, before),
         };
         return part.IsKnown ? part
-            : _unexamined.Count == 0 ? part with { Keys = _found.ConvertAll(Describe) }
-            : new IndexPart(_unexamined.ConvertAll(Describe), HasMore: true) { IsUnexamined = true };
+            : _unexamined.Count == 0 ? part with { Keys = Describe(_found) }
+            : new IndexPart(Describe(_unexamined), HasMore: true) { IsUnexamined = true };
     }
 
     // The first bytes after all that begin with these. A key begins with a length, which is less than 255.
@@ -83,8 +83,16 @@ internal sealed class IndexSearch(KeyIndex index, IndexEntries entries, KeyOrder
     private bool Confirms(KnownKeys known, byte[] from, byte[] before)
     {
         (uint end, List<HashedNumber> all, KeySum sum) = ((uint)(known.LastHash >> 32), [], default);
-        if (Collect(end, int.MaxValue, from, before, all) != end)
+        if (order.IsPartition(firstHash, known.LastHash) && query is { WithDeleted: false, WithoutGrouped: false })
+        {
+            foreach (LeafRun run in Runs(from, before))
+                sum = sum.Plus(SumOf(run));
+        }
+        else if (Collect(end, int.MaxValue, from, before, all) != end)
+        {
             return false;
+        }
+
         foreach (HashedNumber one in all)
             sum = sum.Plus(entries.SumOf(one.Number, StateOf(one.Number)));
         return sum.Digest == known.Digest;
@@ -144,7 +152,7 @@ internal sealed class IndexSearch(KeyIndex index, IndexEntries entries, KeyOrder
                 return new IndexPart([], HasMore: true) { Buckets = buckets };
             ReadOnlySpan<byte> key = entries.KeyOf(leaf.Numbers[start]), head = key[..(1 + key[0])];
             byte[] end = After(head) is var next && next.AsSpan().SequenceCompareTo(before) < 0 ? next : before;
-            KeySum sum = Runs(from, end).TakeWhile(_ => !MustExamine).Aggregate(default(KeySum), (all, run) => all.Plus(SumOf(run)));
+            KeySum sum = Runs(from, end).TakeWhile(_ => !MustExamine).Aggregate(default(KeySum), (all, run) => all.Plus(Count(run)));
             if (sum.Listed > 0 || query.WithDeleted)
                 buckets.Add(new BucketSum(Encoding.ASCII.GetString(head[1..]), sum));
             from = end;
@@ -156,15 +164,16 @@ internal sealed class IndexSearch(KeyIndex index, IndexEntries entries, KeyOrder
     private KeySum SumOf(LeafRun run)
     {
         (OrderLeaf leaf, int start, int end) = run;
-        if (2 * (end - start) > leaf.Count && (query.WithDeleted || leaf.IsCurrentAt(entries, query.NowMillis)))
-        {
-            KeySum rest = leaf.Sum.Plus(SumOf(leaf.Numbers[..start]), -1).Plus(SumOf(leaf.Numbers[end..]), -1);
-            if (rest.Unsure == 0 || query.WithDeleted)
-                return rest;
-        }
+        return 2 * (end - start) > leaf.Count && (query.WithDeleted || leaf.IsCurrentAt(entries, query.NowMillis))
+            ? leaf.Sum.Plus(SumOf(leaf.Numbers[..start]), -1).Plus(SumOf(leaf.Numbers[end..]), -1)
+            : SumOf(leaf.Numbers[start..end]);
+    }
 
-        KeySum sum = SumOf(leaf.Numbers[start..end]);
-        foreach (int number in sum.Unsure > 0 && !query.WithDeleted ? leaf.Numbers[start..end] : [])
+    /// <summary>Sums a run up, and takes its unsure keys.</summary>
+    private KeySum Count(LeafRun run)
+    {
+        KeySum sum = SumOf(run);
+        foreach (int number in sum.Unsure > 0 && !query.WithDeleted ? run.Leaf.Numbers[run.Start..run.End] : [])
         {
             Presence presence = StateOf(number).Presence;
             if (presence == Presence.Unexamined || (presence == Presence.Unsure && _found.Count < query.Limit))
@@ -226,11 +235,25 @@ internal sealed class IndexSearch(KeyIndex index, IndexEntries entries, KeyOrder
 
     private IndexState StateOf(int number) => entries.StateOf(number).At(query.NowMillis);
 
-    private IndexedKey Describe(int number)
+    // The keys of an answer share one array.
+    private IndexedKey[] Describe(List<int> numbers)
     {
-        IndexState state = StateOf(number);
-        long bytes = entries[number].RecordBytes + state.PageBytes;
-        return new IndexedKey(index.KeyOf(number), state.Presence, state.Version, bytes, state.ExpiresAtMillis != 0);
+        int length = 0;
+        foreach (int number in numbers)
+            length += entries[number].KeyBytes;
+        Memory<byte> free = new byte[length];
+        var keys = new IndexedKey[numbers.Count];
+        for (int at = 0; at < keys.Length; at++)
+        {
+            ref IndexEntry entry = ref entries[numbers[at]];
+            (IndexState state, Memory<byte> key) = (StateOf(numbers[at]), free[..entry.KeyBytes]);
+            entries.KeyOf(entry).CopyTo(key.Span);
+            free = free[key.Length..];
+            long bytes = entry.RecordBytes + state.PageBytes;
+            keys[at] = new IndexedKey(StoreKey.OfStored(key), state.Presence, state.Version, bytes, state.ExpiresAtMillis != 0);
+        }
+
+        return keys;
     }
 
     private readonly record struct LeafRun(OrderLeaf Leaf, int Start, int End);

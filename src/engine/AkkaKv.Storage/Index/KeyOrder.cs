@@ -41,6 +41,10 @@ internal sealed class KeyOrder(IndexEntries entries, int partitions)
 
     public ulong LastHashOf(ulong hash) => Token.LastOf(new Token(hash).PartitionIn(partitions), partitions).Value;
 
+    /// <summary>Whether these are the first and the last hash of one partition.</summary>
+    public bool IsPartition(ulong first, ulong last) =>
+        first == Token.FirstOf(new Token(first).PartitionIn(partitions), partitions).Value && last == LastHashOf(first);
+
     /// <summary>The leaves of the partition with this hash.</summary>
     public List<OrderLeaf> LeavesOf(ulong hash) => _partitions[new Token(hash).PartitionIn(partitions)] ??= [];
 

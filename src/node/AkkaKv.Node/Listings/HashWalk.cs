@@ -14,7 +14,8 @@ internal sealed class HashWalk(IndexCalls calls, string? bucket, ulong first, Ac
     private const int SpareKeys = 16;
     private const int GrowthMax = 16;
 
-    private readonly KeyResolver _resolver = new(calls, Skipping);
+    // A cursor is a hash, so keys with the same hash are visited together.
+    private readonly List<LiveKey> _sameHash = [];
     private long _visited;
 
     /// <summary>Null at the end of the hashes.</summary>
@@ -58,34 +59,32 @@ internal sealed class HashWalk(IndexCalls calls, string? bucket, ulong first, Ac
     /// <returns>False to stop.</returns>
     private async Task<bool> VisitAsync(Listing listing)
     {
-        // A cursor is a hash, so keys with the same hash are visited together.
-        List<LiveKey> sameHash = [];
         IReadOnlyList<IndexedKey> keys = listing.Keys;
-        await using var unsure = _resolver.ResolveAsync([.. keys.Where(static key => !key.HasValue)]).GetAsyncEnumerator();
+        var resolver = new KeyResolver(calls, keys, Skipping);
         for (int at = 0; at < keys.Count; at++)
         {
-            IndexedKey key = keys[at];
-            bool isRead = !key.HasValue && await unsure.MoveNextAsync();
-            if (isRead)
-                sameHash.AddRange(unsure.Current.Live);
-            else if (_resolver.LiveOf(key) is { } sure)
-                sameHash.Add(sure);
+            bool isLate = await resolver.ResolveNextAsync(_sameHash);
             ulong? next = at + 1 < keys.Count ? keys[at + 1].Key.Hash : listing.NextHash;
-            if (next == key.Key.Hash)
+            if (next == keys[at].Key.Hash)
                 continue;
-            foreach (LiveKey one in sameHash)
-            {
-                visit(one);
-                _visited += EntryKey.WeightOf(one.Key.Name.Length);
-            }
-
-            Cursor = next;
-            sameHash.Clear();
-            if (_visited >= KeysMax || (IsTimed && isRead && unsure.Current.IsLate))
+            VisitUpTo(next);
+            if (_visited >= KeysMax || (IsTimed && isLate))
                 return false;
         }
 
         Cursor = listing.NextHash;
         return true;
+    }
+
+    private void VisitUpTo(ulong? next)
+    {
+        foreach (LiveKey one in _sameHash)
+        {
+            visit(one);
+            _visited += EntryKey.WeightOf(one.Key.Name.Length);
+        }
+
+        Cursor = next;
+        _sameHash.Clear();
     }
 }

@@ -79,17 +79,13 @@ internal sealed class KeyCounting(ListingSource source, KeyQuery? query, Cancell
     {
         // The partitions share the rounds of reads.
         IndexedKey[] keys = [.. partitions.TakeWhile(static answer => answer.IsSuccess).SelectMany(static answer => answer.Value.Keys)];
-        await using var resolved = new KeyResolver(_calls, static _ => "").ResolveAsync(keys).GetAsyncEnumerator(cancellation);
+        var resolver = new KeyResolver(_calls, keys, static _ => "");
         long began = source.Clock.GetTimestamp();
         foreach (Listing sums in partitions.Select(static answer => answer.Value))
         {
             (ulong first, List<LiveKey> live, bool areReadsLate) = (_cursor!.Value, [], false);
-            for (int left = sums.Keys.Count; left > 0 && await resolved.MoveNextAsync(); left--)
-            {
-                live.AddRange(resolved.Current.Live);
-                areReadsLate |= resolved.Current.IsLate;
-            }
-
+            for (int left = sums.Keys.Count; left > 0; left--)
+                areReadsLate |= await resolver.ResolveNextAsync(live);
             live.ForEach(Add);
             foreach ((string bucket, KeySum sum) in sums.Buckets)
                 Add(bucket, sum.Keys, sum.Bytes, sum.Expiring);

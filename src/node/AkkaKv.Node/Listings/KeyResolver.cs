@@ -8,51 +8,55 @@ namespace AkkaKv.Node.Listings;
 internal readonly record struct LiveKey(EntryKey Key, long Bytes, bool Expires);
 
 /// <summary>Turns the keys of the indexes into those that have a value. Only the unsure ones are read, without their values.</summary>
+/// <param name="keys">They are resolved in turn.</param>
 /// <param name="skipping">The advice for a key that cannot be read.</param>
-internal sealed class KeyResolver(IndexCalls calls, Func<StoreKey, string> skipping)
+internal sealed class KeyResolver(IndexCalls calls, IReadOnlyList<IndexedKey> keys, Func<StoreKey, string> skipping)
 {
     private static readonly RequestOptions Strict = LargeReads.SmallSummary(new(Mode: QuorumMode.Strict) { WithoutContext = true });
 
     private readonly IAkkaKvClient _store = calls.Source.Store;
+    private readonly long _began = calls.Source.Clock.GetTimestamp();
+    private Queue<KvResult<LiveKey[]>>? _reads;
+    private int _next;
 
-    /// <returns>For each key in turn: its position, its live keys, and whether the reads have used up their time.</returns>
-    public async IAsyncEnumerable<(int At, LiveKey[] Live, bool IsLate)> ResolveAsync(IReadOnlyList<IndexedKey> keys)
+    /// <summary>Adds the live keys of the next key of the indexes.</summary>
+    /// <returns>Whether the reads have used up their time.</returns>
+    public ValueTask<bool> ResolveNextAsync(List<LiveKey> live)
     {
-        long began = calls.Source.Clock.GetTimestamp();
-        var reads = new Queue<KvResult<LiveKey[]>>();
-        for (int at = 0; at < keys.Count; at++)
+        IndexedKey one = keys[_next++];
+        if (!one.HasValue)
+            return ResolveUnsureAsync(one, live);
+        if (LiveOf(one) is { } sure)
+            live.Add(sure);
+        return new(false);
+    }
+
+    private async ValueTask<bool> ResolveUnsureAsync(IndexedKey one, List<LiveKey> live)
+    {
+        if (_reads is not { Count: > 0 })
         {
-            IndexedKey one = keys[at];
-            if (one.HasValue)
-            {
-                yield return (at, LiveOf(one, exists: true), false);
-                continue;
-            }
-
-            if (reads.Count == 0)
-            {
-                var next = keys.Skip(at).Where(static key => !key.HasValue).Take(Math.Min(calls.Width, calls.Query.Limit));
-                reads = new(await Task.WhenAll(next.Select(key => ReadAsync(key, isLarge: false))));
-                await Task.Yield();
-            }
-
-            // Large objects are read one at a time, so that a listing does not take the memory of all responses.
-            KvResult<LiveKey[]> read = reads.Dequeue();
-            bool isLarge = read.Error is { Code: KvErrorCode.ObjectTooLarge };
-            read = isLarge ? await ReadAsync(one, isLarge) : read;
-            if (read.Error is { } error)
-            {
-                string advice = error.Retryable ? "" : skipping(one.Key);
-                throw new AkkaKvException(error with { Detail = $"The listing cannot read {KeyOf(one)}. {error.Detail}{advice}" });
-            }
-
-            yield return (at, read.Value, (isLarge || reads.Count == 0) && calls.IsLateSince(began));
+            var next = keys.Skip(_next - 1).Where(static key => !key.HasValue).Take(Math.Min(calls.Width, calls.Query.Limit));
+            _reads = new(await Task.WhenAll(next.Select(key => ReadAsync(key, isLarge: false))));
+            await Task.Yield();
         }
+
+        // Large objects are read one at a time, so that a listing does not take the memory of all responses.
+        KvResult<LiveKey[]> read = _reads.Dequeue();
+        bool isLarge = read.Error is { Code: KvErrorCode.ObjectTooLarge };
+        read = isLarge ? await ReadAsync(one, isLarge) : read;
+        if (read.Error is { } error)
+        {
+            string advice = error.Retryable ? "" : skipping(one.Key);
+            throw new AkkaKvException(error with { Detail = $"The listing cannot read {KeyOf(one)}. {error.Detail}{advice}" });
+        }
+
+        live.AddRange(read.Value);
+        return (isLarge || _reads.Count == 0) && calls.IsLateSince(_began);
     }
 
     /// <summary>A key that has a value; null if it is outside the query's range.</summary>
-    public LiveKey? LiveOf(IndexedKey one) =>
-        calls.Query.Includes(one.Key.Name.Span) ? new LiveKey(KeyOf(one), one.Bytes, one.Expires) : null;
+    private LiveKey? LiveOf(IndexedKey one) =>
+        KeyOf(one) is var key && calls.Query.Includes(key.Name.Span) ? new LiveKey(key, one.Bytes, one.Expires) : null;
 
     private EntryKey KeyOf(IndexedKey one) => new(calls.Query.Bucket is "" ? one.Key.Bucket : calls.Query.Bucket, one.Key.Name);
 

@@ -12,7 +12,6 @@ internal sealed class SortedPage
 {
     private readonly IndexCalls _calls;
     private readonly KeyQuery _query;
-    private readonly KeyResolver _resolver;
 
     // One more than the limit, which shows that another page follows.
     private readonly SortedSet<EntryKey> _first;
@@ -21,7 +20,6 @@ internal sealed class SortedPage
     {
         (_calls, _query) = (calls, calls.Query);
         IndexQuery order = calls.OrderedRange;
-        _resolver = new(calls, key => $" To leave this key out, continue with the cursor {ListCursor.Of(PageOf([], BoundAfter(key)))}.");
         _first = new(Comparer<EntryKey>.Create((left, right) => order.Compare(left.Name.Span, right.Name.Span)));
     }
 
@@ -48,14 +46,16 @@ internal sealed class SortedPage
     /// <returns>The number of names that it has handled; at least one if there are any.</returns>
     private async Task<int> KeepInOrderAsync(IReadOnlyList<IndexedKey> names)
     {
-        (int done, int found) = (0, 0);
+        (int done, int found, List<LiveKey> live) = (0, 0, []);
+        var resolver = new KeyResolver(_calls, names, Skipping);
         try
         {
-            await foreach ((int at, LiveKey[] live, bool isLate) in _resolver.ResolveAsync(names))
+            for (; done < names.Count; live.Clear())
             {
-                EntryKey[] keys = [.. live.Select(static one => one.Key).Where(key => key.Name.Span.StartsWith(names[at].Key.Name.Span))];
+                (ReadOnlyMemory<byte> name, bool isLate) = (names[done].Key.Name, await resolver.ResolveNextAsync(live));
+                EntryKey[] keys = [.. live.Select(static one => one.Key).Where(key => key.Name.Span.StartsWith(name.Span))];
                 Array.ForEach(keys, Keep);
-                (done, found) = (at + 1, found + keys.Sum(static key => EntryKey.WeightOf(key.Name.Length)));
+                (done, found) = (done + 1, found + keys.Sum(static key => EntryKey.WeightOf(key.Name.Length)));
                 if (found >= _query.Limit || isLate)
                     break;
             }
@@ -76,13 +76,21 @@ internal sealed class SortedPage
             if (await _calls.FirstByNameAsync(range, KeyQuery.LimitMax) is not { IsUnavailable: false } some)
                 return false;
             IndexedKey[] registers = [.. some.Keys.Where(one => IsRegister(one.Key.Name.Span))];
-            await foreach ((_, LiveKey[] live, _) in new KeyResolver(_calls, static _ => "").ResolveAsync(registers))
-                Array.ForEach(live, one => Keep(one.Key));
+            (var resolver, List<LiveKey> live) = (new KeyResolver(_calls, registers, static _ => ""), []);
+            for (int left = registers.Length; left > 0; left--, live.Clear())
+            {
+                await resolver.ResolveNextAsync(live);
+                live.ForEach(one => Keep(one.Key));
+            }
+
             range = some.LastName is { } last ? range with { From = (byte[])[.. last, 0] } : null;
         }
 
         return true;
     }
+
+    private string Skipping(StoreKey key) =>
+        $" To leave this key out, continue with the cursor {ListCursor.Of(PageOf([], BoundAfter(key)))}.";
 
     private void Keep(EntryKey key)
     {

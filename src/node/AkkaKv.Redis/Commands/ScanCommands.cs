@@ -45,24 +45,23 @@ internal static class ScanCommands
             }
         }
 
-        using var found = new ReplyList(client.Node.Gate);
+        using var found = new NameList(client.Node.Gate);
         ulong next = 0;
-        Dictionary<byte[], string> used = await TypesOfUsedAsync(client, pattern);
-        foreach (byte[] name in used.Keys.Where(name => cursor == 0 && Fits(used[name])))
-            found.Add(Reply.Bulk(name));
+        Dictionary<EntryKey, string> used = await TypesOfUsedAsync(client, pattern);
+        found.Add([.. used.Keys.Where(key => cursor == 0 && Fits(used[key]))]);
         KeyQuery query = QueryOf(client, pattern, cursor << CursorShift, (int)Math.Clamp(count, CountMin, KeyQuery.LimitMax));
         await foreach (KeyList page in PagesAsync(client, query))
         {
-            byte[][] names = NamesOf(client, page.Keys, pattern);
-            byte[][] others = await OfTypeAsync(client, Array.FindAll(names, name => !used.ContainsKey(name)), type);
-            foreach (byte[] name in others.Concat(names.Where(name => cursor > 0 && used.TryGetValue(name, out string? own) && Fits(own))))
-                found.Add(Reply.Bulk(name));
+            EntryKey[] keys = Shown(client, page.Keys, pattern);
+            found.Add(await OfTypeAsync(client, Unused(keys, used), type));
+            if (cursor > 0 && used.Count > 0)
+                found.Add(Array.FindAll(keys, key => used.TryGetValue(key, out string? own) && Fits(own)));
             next = (page.NextCursor ?? 0) >> CursorShift;
             if ((count -= page.Keys.Count) <= 0 && next > cursor)
                 break;
         }
 
-        return Reply.Array($"{next}", Reply.Array(found.Items));
+        return found.ToReply(Reply.Header('*', 2), $"{next}");
 
         bool Fits(string own) => own != "none" && (type ?? own) == own;
     }
@@ -83,23 +82,29 @@ internal static class ScanCommands
 
     private static async ValueTask<Reply> KeysInTurnAsync(RedisClient client, Request request)
     {
-        using var found = new ReplyList(client.Node.Gate);
-        Dictionary<byte[], string> used = await TypesOfUsedAsync(client, request[1]);
-        IAsyncEnumerable<byte[]> others = PagesAsync(client, QueryOf(client, request[1]))
-            .SelectMany(page => NamesOf(client, page.Keys, request[1]).Where(name => !used.ContainsKey(name)));
-        await foreach (byte[] name in others.Concat(used.Keys.Where(name => used[name] != "none").ToAsyncEnumerable()))
-            found.Add(Reply.Bulk(name));
-        return Reply.Array(found.Items);
+        using var found = new NameList(client.Node.Gate);
+        Dictionary<EntryKey, string> used = await TypesOfUsedAsync(client, request[1]);
+        await foreach (KeyList page in PagesAsync(client, QueryOf(client, request[1])))
+            found.Add(Unused(Shown(client, page.Keys, request[1]), used));
+        found.Add(Existing(used));
+        return found.ToReply();
     }
 
     // A listing comes from the index, which does not have the writes of the running transaction.
-    private static async ValueTask<Dictionary<byte[], string>> TypesOfUsedAsync(RedisClient client, byte[]? pattern)
+    private static async ValueTask<Dictionary<EntryKey, string>> TypesOfUsedAsync(RedisClient client, byte[]? pattern)
     {
-        byte[][] names = NamesOf(client, client.Running?.Used.Where(key => key.Bucket == client.Bucket) ?? [], pattern);
-        KeyStep[] steps = [.. names.Select(name => new KeyStep(client.KeyOf(name), Request.Of("type", name)))];
+        EntryKey[] keys = Shown(client, client.Running?.Used.Where(key => key.Bucket == client.Bucket) ?? [], pattern);
+        KeyStep[] steps = Array.ConvertAll(keys, static key => new KeyStep(key, TypeRequestOf(key)));
         Reply[] types = steps is [] ? [] : await client.Running!.RunAsync(steps);
-        return names.Zip(types.Select(static type => type.Text)).ToDictionary(BytesComparer.Instance);
+        return keys.Zip(types.Select(static type => type.Text)).ToDictionary();
     }
+
+    private static Request TypeRequestOf(EntryKey key) => Request.Of("type", key.Name.ToArray());
+
+    private static EntryKey[] Existing(Dictionary<EntryKey, string> used) => [.. used.Keys.Where(key => used[key] != "none")];
+
+    private static EntryKey[] Unused(EntryKey[] keys, Dictionary<EntryKey, string> used) =>
+        used.Count == 0 ? keys : Array.FindAll(keys, key => !used.ContainsKey(key));
 
     private static async ValueTask<Reply> CountAsync(RedisClient client, Request request)
     {
@@ -111,19 +116,18 @@ internal static class ScanCommands
         if (client.Login.Allows(Permissions.Read, query.Bucket, []))
             return count + Unless(await node.Api.CountKeysAsync(query)).Counted;
         await foreach (KeyList page in PagesAsync(client, query))
-            count += NamesOf(client, page.Keys).Length;
+            count += Shown(client, page.Keys).Length;
         return count;
     }
 
     private static async ValueTask<Reply> RandomKeyAsync(RedisClient client, Request request)
     {
         KeyQuery query = QueryOf(client, pattern: null, (ulong)Random.Shared.NextInt64() << 1, RandomKeys);
-        Dictionary<byte[], string> used = await TypesOfUsedAsync(client, pattern: null);
-        byte[][] own = [.. used.Keys.Where(name => used[name] != "none")];
+        Dictionary<EntryKey, string> used = await TypesOfUsedAsync(client, pattern: null);
         await foreach (KeyList page in PagesAsync(client, query).Concat(PagesAsync(client, query with { Cursor = 0 })))
         {
-            if (NamesOf(client, page.Keys).Where(name => !used.ContainsKey(name)).Concat(own).ToArray() is { Length: > 0 } names)
-                return Reply.Bulk(names[Random.Shared.Next(names.Length)]);
+            if ((EntryKey[])[.. Unused(Shown(client, page.Keys), used), .. Existing(used)] is { Length: > 0 } keys)
+                return Reply.Bulk(keys[Random.Shared.Next(keys.Length)].Name);
         }
 
         return client.Resp.Null;
@@ -136,7 +140,7 @@ internal static class ScanCommands
             Prefix = Glob.PrefixOf(pattern),
             Cursor = cursor,
             Limit = limit,
-            Exists = async key => await OfTypeAsync(client, [key.Name.ToArray()], "none") is [],
+            Exists = async key => await OfTypeAsync(client, [key], "none") is [],
         };
 
     private static async IAsyncEnumerable<KeyList> PagesAsync(RedisClient client, KeyQuery first)
@@ -158,38 +162,40 @@ internal static class ScanCommands
             ? throw new RedisException($"TRYAGAIN Keys may be missing, because {string.Join(", ", owners)} did not respond.")
             : RedisException.Unless(result);
 
-    private static byte[][] NamesOf(RedisClient client, IEnumerable<EntryKey> keys, byte[]? pattern = null)
+    /// <summary>The keys of the client's bucket that it may read, and that match.</summary>
+    private static EntryKey[] Shown(RedisClient client, IEnumerable<EntryKey> keys, byte[]? pattern = null)
     {
-        IEnumerable<EntryKey> readable = keys.Where(key => client.Login.Allows(Permissions.Read, key.Bucket, key.Name.Span));
-        return [.. Glob.Filter(pattern, readable.Select(static key => key.Name.ToArray()))];
+        if (client.Login.IsRequired)
+            keys = keys.Where(key => client.Login.Allows(Permissions.Read, key.Bucket, key.Name.Span));
+        return Glob.Filter(pattern, keys, static key => key.Name).ToArray();
     }
 
     /// <param name="type">Null for any, which takes no reads.</param>
-    private static async Task<byte[][]> OfTypeAsync(RedisClient client, byte[][] names, string? type)
+    private static async Task<EntryKey[]> OfTypeAsync(RedisClient client, EntryKey[] keys, string? type)
     {
         if (type is null)
-            return names;
+            return keys;
         if (client.Running is not null && !StrongNames.IsStrong(client.Bucket))
-            return [.. names.Zip(await CommittedTypesAsync(client, names)).Where(one => one.Second == type).Select(one => one.First)];
+            return [.. keys.Zip(await CommittedTypesAsync(client, keys)).Where(one => one.Second == type).Select(one => one.First)];
         RequestOptions options = client.Options with { WithoutValues = true };
         IReadOnlyList<Reply> types = await client.Node.Router.CollectAsync(
-            names.Select(name => client.OperationOf(Request.Of("type", name)) with { Options = options }));
-        return [.. names.Where((_, index) => types[index].Text == type)];
+            keys.Select(key => client.OperationOf(TypeRequestOf(key)) with { Options = options }));
+        return [.. keys.Where((_, index) => types[index].Text == type)];
     }
 
     // A command would wait for the holds of its own transaction. A plain read passes them, and waits only for intents.
-    private static async Task<List<string>> CommittedTypesAsync(RedisClient client, byte[][] names)
+    private static async Task<List<string>> CommittedTypesAsync(RedisClient client, EntryKey[] keys)
     {
         List<string> types = [];
-        foreach (byte[][] some in names.Chunk(ReadsAtOnce))
+        foreach (EntryKey[] some in keys.Chunk(ReadsAtOnce))
             types.AddRange(await Task.WhenAll(some.Select(ReadAsync)).ConfigureAwait(ConfigureAwaitOptions.ForceYielding));
         return types;
 
-        async Task<string> ReadAsync(byte[] name)
+        async Task<string> ReadAsync(EntryKey key)
         {
-            var type = new CommandQuery(Request.Of("type", name).Parts, false, client.Node.Api.Limits.ValueBytesMax, 0);
+            var type = new CommandQuery(TypeRequestOf(key).Parts, false, client.Node.Api.Limits.ValueBytesMax, 0);
             var options = new RequestOptions(Mode: QuorumMode.Strict) { WithoutContext = true, Part = new PartQuery { Command = type } };
-            return Unless(await client.Node.Api.GetAsync(client.KeyOf(name), options)).Part?.Effect is { } effect
+            return Unless(await client.Node.Api.GetAsync(key, options)).Part?.Effect is { } effect
                 ? new Reply(effect.Reply).UnlessError().Text
                 : throw RedisException.Of(OrderErrors.ReadUnconfirmed());
         }

@@ -19,17 +19,13 @@ internal static class Glob
         return TryMatch(pattern, text, ref stepsLeft) ?? throw TooManySteps();
     }
 
-    /// <summary>The names that match, in a time that is linear in their size.</summary>
-    /// <param name="pattern">Null for all names.</param>
+    /// <summary>The items whose names match, in a time that is linear in their size.</summary>
+    /// <param name="pattern">Null for all items.</param>
     /// <exception cref="RedisException">The pattern is too long, or takes too many steps.</exception>
-    public static IEnumerable<byte[]> Filter(byte[]? pattern, IEnumerable<byte[]> names)
+    public static IEnumerable<T> Filter<T>(byte[]? pattern, IEnumerable<T> items, Func<T, ReadOnlyMemory<byte>> nameOf)
     {
         long stepsLeft = ExtraSteps;
-        foreach (byte[] name in names)
-        {
-            if (pattern is null || (TryMatch(pattern, name, ref stepsLeft) ?? throw TooManySteps()))
-                yield return name;
-        }
+        return pattern is null ? items : items.Where(item => TryMatch(pattern, nameOf(item).Span, ref stepsLeft) ?? throw TooManySteps());
     }
 
     /// <summary>The bytes with which all matching names begin.</summary>

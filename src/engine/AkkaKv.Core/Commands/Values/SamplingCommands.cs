@@ -50,8 +50,8 @@ internal static class SamplingCommands
         (List<Member> page, ulong next) = collection.Count <= Collection.SmallCountMax && collection.Bytes <= key.PageBytesMax
             ? ([.. type == CollectionType.SortedSet ? collection.ByScore.Range(0, collection.Count) : collection.All], 0)
             : ScanCursor.Read(collection.AsStored, cursor, count);
-        HashSet<byte[]> matching = [.. Glob.Filter(pattern, page.Select(static member => member.Name))];
-        return Reply.Array(next.ToString(CultureInfo.InvariantCulture), key.BoundedArray(page.Where(one => matching.Contains(one.Name))
+        Member[] matching = [.. Glob.Filter(pattern, page, static member => member.Name)];
+        return Reply.Array(next.ToString(CultureInfo.InvariantCulture), key.BoundedArray(matching
             .SelectMany(one => hasValues ? new[] { Reply.Bulk(one.Name), ValueOf(type, one.Item, default) } : [Reply.Bulk(one.Name)])));
     }
 
