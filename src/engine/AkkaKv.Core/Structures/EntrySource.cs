@@ -52,8 +52,7 @@ internal sealed class EntrySource(CollectionType type, DotView container, long b
     public IEnumerable<Member> From(MemberOrder order, int rank) => order switch
     {
         MemberOrder.Name => NamedFrom(rank),
-        MemberOrder.Score => ByScore.KeysFrom(rank).Select(static one => new Member(
-            one.Key[SortKey.ScoreBytes..].ToArray(), new Item([]) { Score = one.Payload.IsEmpty ? SortKey.ScoreOf(one.Key.Span) : -0.0 })),
+        MemberOrder.Score => ScoredFrom(rank),
         _ => _stored.From(rank).Select(MemberOf),
     };
 
@@ -79,6 +78,12 @@ internal sealed class EntrySource(CollectionType type, DotView container, long b
         }
 
         return true;
+    }
+
+    private IEnumerable<Member> ScoredFrom(int rank)
+    {
+        foreach ((ReadOnlyMemory<byte> key, ReadOnlyMemory<byte> payload) in ByScore.KeysFrom(rank))
+            yield return new(key[SortKey.ScoreBytes..].ToArray(), new([]) { Score = payload.IsEmpty ? SortKey.ScoreOf(key.Span) : -0.0 });
     }
 
     // Pops that wait together read neighbours. From the second one on they share a search.

@@ -32,6 +32,12 @@ internal sealed class IndexOrder(
         KeysFrom(rank).Select(one => new Element(one.Key, container[nameOf(one.Key, one.Payload).Span]));
 
     /// <summary>Reads the index alone.</summary>
-    public IEnumerable<(ReadOnlyMemory<byte> Key, ReadOnlyMemory<byte> Payload)> KeysFrom(int rank) =>
-        _keys.From(rank).Select(key => (key.Path[_keys.Path.Length..], key.Content.Payload));
+    public IEnumerable<(ReadOnlyMemory<byte> Key, ReadOnlyMemory<byte> Payload)> KeysFrom(int rank)
+    {
+        for (ArraySegment<VersionedValue> page; rank < Count; rank += page.Count)
+        {
+            foreach (VersionedValue key in page = _keys.PageFrom(rank))
+                yield return (key.Path[_keys.Path.Length..], key.Content.Payload);
+        }
+    }
 }

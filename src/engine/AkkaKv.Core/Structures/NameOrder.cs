@@ -70,26 +70,41 @@ internal sealed class NameOrder : IChildOrder
         }
     }
 
-    // For each run, the number of its elements before a rank. The middle of the widest undecided range narrows all ranges.
+    // For each run, the number of its elements before a rank. A pivot in the widest undecided range narrows all ranges.
+    // The runs of a list hardly overlap. So every second pivot is a guess: the last one, moved by its distance from the rank.
     private int[] Split(int rank)
     {
         int moved = _movedAway?.Count ?? 0;
         (int[] low, int[] high, int[] below) = (new int[_runs.Count], new int[_runs.Count], new int[_runs.Count]);
         for (int at = 0; at < _runs.Count; at++)
             (low[at], high[at]) = (Math.Max(0, _runs[at].Count - (Count + moved - rank)), Math.Min(_runs[at].Count, rank + moved));
-        while (Enumerable.Range(0, _runs.Count).MaxBy(at => high[at] - low[at]) is var widest && low[widest] < high[widest])
+        for ((int Run, int At) guess = (-1, 0); WidestOf(low, high) is >= 0 and var widest;)
         {
-            int middle = (low[widest] + high[widest]) / 2;
-            Element pivot = _runs[widest].From(middle).First();
+            bool guesses = guess.Run >= 0 && low[guess.Run] <= guess.At && guess.At < high[guess.Run];
+            (int run, int place) = guesses ? guess : (widest, (low[widest] + high[widest]) / 2);
+            Element pivot = _runs[run].From(place).First();
             for (int at = 0; at < _runs.Count; at++)
-                below[at] = at == widest ? middle : _runs[at].RankOf(pivot.Key.Span);
-            bool isBefore = below.Sum() - (_movedAway?.RankOf(pivot.Key.Span) ?? 0) + (HasMovedAway(_runs[widest], pivot) ? 0 : 1) <= rank;
-            below[widest] += isBefore ? 1 : 0;
+                below[at] = at == run ? place : _runs[at].RankOf(pivot.Key.Span);
+            (int missing, bool isAway) = (rank - below.Sum() + (_movedAway?.RankOf(pivot.Key.Span) ?? 0), HasMovedAway(_runs[run], pivot));
+            if (missing == 0 && !isAway)
+                return below;
+            bool isBefore = missing >= 0;
+            guess = (guesses ? -1 : run, place + missing);
+            below[run] += isBefore ? 1 : 0;
             for (int at = 0; at < _runs.Count; at++)
                 (isBefore ? low : high)[at] = Math.Clamp(below[at], low[at], high[at]);
         }
 
         return low;
+    }
+
+    /// <returns>−1 when all ranges are empty.</returns>
+    private static int WidestOf(int[] low, int[] high)
+    {
+        (int widest, int width) = (-1, 0);
+        for (int at = 0; at < low.Length; at++)
+            (widest, width) = high[at] - low[at] > width ? (at, high[at] - low[at]) : (widest, width);
+        return widest;
     }
 
     private bool HasMovedAway(IChildOrder run, Element element) =>

@@ -18,6 +18,9 @@ internal sealed class EntryTree(EntryNode root, IPageSource? source, EntryTree? 
     // The latest version before this one whose index is known, until this one's is.
     private EntryTree? _indexed;
 
+    // The last range with most of the entries that was summed up. Each command on a sorted set or a stream needs that of its members.
+    private WideSummary? _wide;
+
     private interface ISearch
     {
         ReadOnlySpan<byte> Wanted { get; }
@@ -117,9 +120,13 @@ internal sealed class EntryTree(EntryNode root, IPageSource? source, EntryTree? 
 
     public RangeSummary Summarize(int start, int end)
     {
+        if (_wide is { } known && known.Range == new RankRange(start, end))
+            return known.Summary;
         RangeSummary summary = default;
         if (start < end)
             Accumulate(root, start, end, isFound: null, ref summary);
+        if (IsPaged && end - start > Count / 2)
+            _wide = new WideSummary(new RankRange(start, end), summary.Detached());
         return summary;
     }
 
@@ -287,6 +294,8 @@ internal sealed class EntryTree(EntryNode root, IPageSource? source, EntryTree? 
             return found is null;
         }
     }
+
+    private sealed record WideSummary(RankRange Range, RangeSummary Summary);
 
     private readonly ref struct NameSearch(ReadOnlySpan<byte> wanted, Dot wantedDot, bool orEqual) : ISearch
     {

@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using System.Numerics;
+using System.Runtime.Intrinsics;
 
 namespace AkkaKv.Commands.Collections;
 
@@ -16,6 +17,9 @@ internal sealed class HyperLogLog
     private const int RegisterBits = 6;
     private const int HeaderBytes = 16;
     private const int DenseBytes = Registers * RegisterBits / 8;
+
+    // The dense bytes of as many registers as a vector has.
+    private const int VectorBytes = 16 * RegisterBits / 8;
     private const int SparseBytesMax = 3000;
     private const int SparseRankMax = 32;
 
@@ -118,11 +122,15 @@ internal sealed class HyperLogLog
     {
         if (bytes.Length != DenseBytes)
             return false;
-        for (Span<byte> ranks = _ranks; bytes is [var low, var middle, var high, ..]; bytes = bytes[3..], ranks = ranks[4..])
+        var groupBytes = Vector128.Create((byte)0, 1, 2, 2, 3, 4, 5, 5, 6, 7, 8, 8, 9, 10, 11, 11);
+        Span<byte> last = stackalloc byte[Vector128<byte>.Count];
+        bytes[^VectorBytes..].CopyTo(last);
+        for (Span<byte> ranks = _ranks; !ranks.IsEmpty; bytes = bytes[VectorBytes..], ranks = ranks[Vector128<byte>.Count..])
         {
-            int group = low | (middle << 8) | (high << 16);
-            int spread = (group & 0x3F) | ((group << 2) & 0x3F00) | ((group << 4) & 0x3F_0000) | ((group << 6) & 0x3F00_0000);
-            BinaryPrimitives.WriteInt32LittleEndian(ranks, spread);
+            Vector128<byte> packed = Vector128.Create(bytes.Length > VectorBytes ? bytes : last);
+            Vector128<int> group = Vector128.Shuffle(packed, groupBytes).AsInt32();
+            Vector128<int> low = (group & Vector128.Create(0x3F)) | ((group << 2) & Vector128.Create(0x3F00));
+            (low | ((group << 4) & Vector128.Create(0x3F_0000)) | ((group << 6) & Vector128.Create(0x3F00_0000))).AsByte().CopyTo(ranks);
         }
 
         return _isDense = true;

@@ -106,8 +106,9 @@ internal sealed class Sequence
             if (skipped < count)
             {
                 int taken = Math.Min(wanted, count - skipped);
-                foreach (Member member in (added?.Skip(start + skipped) ?? _source.From(_order, start + skipped)).Take(taken))
-                    yield return member;
+                using IEnumerator<Member> members = (added?.Skip(start + skipped) ?? _source.From(_order, start + skipped)).GetEnumerator();
+                for (int left = taken; left > 0 && members.MoveNext(); left--)
+                    yield return members.Current;
                 wanted -= taken;
             }
 

@@ -42,10 +42,9 @@ internal static class BitCommands
         for (int at = start / 8; at * 8 < end; at++)
         {
             count += BitOperations.PopCount(bytes[at] & MaskOf(at, start, end));
-            ReadOnlySpan<ulong> blocks = MemoryMarshal.Cast<byte, ulong>(WholeBytesAfter(at, bytes, end));
-            foreach (ulong block in blocks)
-                count += BitOperations.PopCount(block);
-            at += blocks.Length * sizeof(ulong);
+            ReadOnlySpan<ulong> words = MemoryMarshal.Cast<byte, ulong>(WholeBytesAfter(at, bytes, end));
+            count += BitCount.Of(words);
+            at += words.Length * sizeof(ulong);
         }
 
         return count;

@@ -9,9 +9,14 @@ internal sealed record GeoArea(GeoPoint Middle, double ReachAcross, double Reach
     // In degrees: more than a cell of the grid, and than any rounding.
     private const double Margin = 1e-5;
 
+    private double DegreesUp => (ReachUp / (GeoPoint.EarthRadiusMeters * GeoPoint.RadiansPerDegree)) + Margin;
+
     /// <returns>Null for a place outside.</returns>
     public double? MetersTo(GeoPoint place)
     {
+        // No way is shorter than that along a meridian, which takes no trigonometry.
+        if (Math.Abs(place.Latitude - Middle.Latitude) > DegreesUp)
+            return null;
         (GeoPoint corner, double meters) = (place with { Longitude = Middle.Longitude }, Middle.MetersTo(place));
         return (IsBox ? Middle.MetersTo(corner) <= ReachUp && place.MetersTo(corner) <= ReachAcross : meters <= ReachUp) ? meters : null;
     }
@@ -19,7 +24,7 @@ internal sealed record GeoArea(GeoPoint Middle, double ReachAcross, double Reach
     /// <summary>Ascending ranges of scores, each without its end, that have all places of the area.</summary>
     public IEnumerable<(long Start, long End)> Cells()
     {
-        double up = (ReachUp / GeoPoint.EarthRadiusMeters / GeoPoint.RadiansPerDegree) + Margin, max = GeoPoint.LatitudeMax;
+        double up = DegreesUp, max = GeoPoint.LatitudeMax;
         (double south, double north) = (Math.Max(-max, Middle.Latitude - up), Math.Min(max, Middle.Latitude + up));
 
         // A meter has the most degrees at the latitude that is nearest to a pole.

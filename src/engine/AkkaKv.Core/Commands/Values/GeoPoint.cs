@@ -42,13 +42,7 @@ internal readonly record struct GeoPoint(double Longitude, double Latitude)
     /// <summary>The column or the row of an angle. The eastern and the northern edge have one of their own, past the grid.</summary>
     public static long IndexOf(double degrees, double max) => (long)((degrees + max) / (2 * max) * GridSize);
 
-    public static long Interleave(long column, long row)
-    {
-        long bits = 0;
-        for (int at = 0; at <= GridBits; at++)
-            bits |= ((((column >> at) & 1) << 1) | ((row >> at) & 1)) << (2 * at);
-        return bits;
-    }
+    public static long Interleave(long column, long row) => (Spread(column) << 1) | Spread(row);
 
     /// <summary>The haversine formula.</summary>
     public double MetersTo(GeoPoint other)
@@ -72,11 +66,24 @@ internal readonly record struct GeoPoint(double Longitude, double Latitude)
     private static double MiddleOf(long index, double max) =>
         Math.Min(max, ((index / GridSize * (2 * max)) - max + (((index + 1) / GridSize * (2 * max)) - max)) / 2);
 
+    // Source of both: "Interleave bits by Binary Magic Numbers" in Anderson's Bit Twiddling Hacks.
+    private static long Spread(long bits)
+    {
+        bits &= (2L << GridBits) - 1;
+        bits = (bits | (bits << 16)) & 0x0000_FFFF_0000_FFFF;
+        bits = (bits | (bits << 8)) & 0x00FF_00FF_00FF_00FF;
+        bits = (bits | (bits << 4)) & 0x0F0F_0F0F_0F0F_0F0F;
+        bits = (bits | (bits << 2)) & 0x3333_3333_3333_3333;
+        return (bits | (bits << 1)) & 0x5555_5555_5555_5555;
+    }
+
     private static long EvenBits(long bits)
     {
-        long index = 0;
-        for (int at = 0; at < 32; at++)
-            index |= ((bits >> (2 * at)) & 1) << at;
-        return index;
+        bits &= 0x5555_5555_5555_5555;
+        bits = (bits | (bits >> 1)) & 0x3333_3333_3333_3333;
+        bits = (bits | (bits >> 2)) & 0x0F0F_0F0F_0F0F_0F0F;
+        bits = (bits | (bits >> 4)) & 0x00FF_00FF_00FF_00FF;
+        bits = (bits | (bits >> 8)) & 0x0000_FFFF_0000_FFFF;
+        return (bits | (bits >> 16)) & 0xFFFF_FFFF;
     }
 }

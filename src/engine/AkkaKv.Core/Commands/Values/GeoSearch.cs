@@ -124,22 +124,28 @@ internal sealed class GeoSearch
         (int skipped, int taken) = Walk.PartOf(_source, _places, count);
         if (!TakesAny && taken > ExaminedMax)
             throw RedisException.TooMuchWork($"a search may have {ExaminedMax} places in and near its area. Use a smaller one, or ANY.");
-        return BestOf(
-            from member in Walk.Ending(_source, MembersOf(cells, skipped).Take(taken), isCut: taken < count)
-            let meters = _area.MetersTo(GeoPoint.Of(member.Item.Score))
-            where meters is not null
-            select new FoundPlace(new Scored(member.Name, member.Item.Score), meters.Value / _unitMeters));
+        return BestOf(Within(Walk.Ending(_source, MembersOf(cells, skipped, taken), isCut: taken < count)));
 
         int RankOf(long score) => _places.ByScore.RankOf(SortKey.Of(score, []));
     }
 
-    private IEnumerable<Member> MembersOf((int Start, int End)[] cells, int skipped)
+    private IEnumerable<FoundPlace> Within(IEnumerable<Member> members)
+    {
+        foreach ((byte[] name, Item item) in members)
+        {
+            if (_area.MetersTo(GeoPoint.Of(item.Score)) is { } meters)
+                yield return new FoundPlace(new Scored(name, item.Score), meters / _unitMeters);
+        }
+    }
+
+    private IEnumerable<Member> MembersOf((int Start, int End)[] cells, int skipped, int wanted)
     {
         foreach ((int start, int end) in cells)
         {
-            foreach (Member member in _places.ByScore.Range(start + skipped, end - start - skipped))
+            int taken = Math.Clamp(end - start - skipped, 0, wanted);
+            foreach (Member member in _places.ByScore.Range(start + skipped, taken))
                 yield return member;
-            skipped = Math.Max(0, skipped - (end - start));
+            (skipped, wanted) = (Math.Max(0, skipped - (end - start)), wanted - taken);
         }
     }
 
