@@ -34,7 +34,7 @@ install_test_tools() {
     /usr/lib/python3/dist-packages/pylibmc/__init__.py:python3-pylibmc &&
     install_postgresql &&
     install_powershell &&
-    install_from_npm ioredis@6 redis@6 redlock@5.0.0-beta.2 playwright-core@1.64.1 axe-core@4.14.1
+    install_from_npm ioredis@6 redis@6 redlock@5.0.0-beta.2 playwright-core@1.66.1 axe-core@4.14.2
 }
 
 # Job queues and other programs that were written for Redis. Only the tier Full runs them.

@@ -2,7 +2,7 @@
 # Processor time of three nodes without clients, before and while node-1 streams its overview. It takes about a minute.
 # Usage: bench/dashboard-cost.sh [AkkaKv.Server.dll] [seconds of each half]. Needs Linux and curl.
 set -eu
-server=${1:-src/AkkaKv.Server/bin/Release/net10.0/AkkaKv.Server.dll}
+server=${1:-src/AkkaKv.Server/bin/Release/net11.0/AkkaKv.Server.dll}
 seconds=${2:-16}
 data=$(mktemp -d)
 trap 'kill $(jobs -p); wait; rm -r "$data"' EXIT

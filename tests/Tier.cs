@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+
 namespace AkkaKv.Tests;
 
 /// <summary>
@@ -31,7 +33,8 @@ internal enum Systems
 [AttributeUsage(AttributeTargets.Method)]
 internal sealed class FactExceptAttribute : FactAttribute
 {
-    public FactExceptAttribute(Systems systems, string reason) => Skip = SkipOf(systems, reason);
+    public FactExceptAttribute(Systems systems, string reason, [CallerFilePath] string? file = null, [CallerLineNumber] int line = -1)
+        : base(file, line) => Skip = SkipOf(systems, reason);
 
     public static string? SkipOf(Systems systems, string reason)
     {
@@ -44,5 +47,6 @@ internal sealed class FactExceptAttribute : FactAttribute
 [AttributeUsage(AttributeTargets.Method)]
 internal sealed class TheoryExceptAttribute : TheoryAttribute
 {
-    public TheoryExceptAttribute(Systems systems, string reason) => Skip = FactExceptAttribute.SkipOf(systems, reason);
+    public TheoryExceptAttribute(Systems systems, string reason, [CallerFilePath] string? file = null, [CallerLineNumber] int line = -1)
+        : base(file, line) => Skip = FactExceptAttribute.SkipOf(systems, reason);
 }

@@ -24,7 +24,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-dotnet@v4
         with:
-          dotnet-version: 10.0.x
+          dotnet-version: 11.0.x
       - run: eng/release
       - run: sudo apt-get update && sudo apt-get install -y redis-tools
       - run: .ci/archives linux powershell

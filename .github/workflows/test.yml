@@ -24,7 +24,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-dotnet@v4
         with:
-          dotnet-version: 10.0.x
+          dotnet-version: 11.0.x
       - if: runner.os == 'Linux'
         run: .ci/run build quick-tests packages fresh-seeds
       # The scripts of .ci need the tools of GNU.

@@ -46,5 +46,5 @@ try
 }
 finally
 {
-    await Task.WhenAll(plain.DisposeAsync(), synced.DisposeAsync(), cluster.DisposeAsync());
+    await Task.WhenAll(plain.DisposeAsync().AsTask(), synced.DisposeAsync().AsTask(), cluster.DisposeAsync().AsTask());
 }

@@ -53,7 +53,7 @@ def start(root, name, data, speaks_redis):
         system = compare.System("akkakv", [f"http://127.0.0.1:{port + node}" for node in range(3)], ["--r", "2", "--w", "2"])
     system.build = name
     system.start(
-        ["dotnet", f"{root}/src/AkkaKv.Server/bin/Release/net10.0/AkkaKv.Server.dll", "--http-port", str(port), "--peer-port", str(port + 100),
+        ["dotnet", f"{root}/src/AkkaKv.Server/bin/Release/net11.0/AkkaKv.Server.dll", "--http-port", str(port), "--peer-port", str(port + 100),
          "--data", f"{data}/{name}", "--Store:Durability=always", *(["--redis-port", str(port + 5)] if speaks_redis else [])],
         f"{data}/{name}.log")
     return system

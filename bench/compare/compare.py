@@ -98,7 +98,7 @@ def start_akkakv(options, name, directory, settings=()):
     port = free_ports(120)
     system = System("redis", [f"redis://127.0.0.1:{port + 5 + node}" for node in range(3)], ["--w", "1"], name)
     system.start(
-        ["dotnet", f"{options.root}/src/AkkaKv.Server/bin/Release/net10.0/AkkaKv.Server.dll", "--http-port", str(port),
+        ["dotnet", f"{options.root}/src/AkkaKv.Server/bin/Release/net11.0/AkkaKv.Server.dll", "--http-port", str(port),
          "--redis-port", str(port + 5), "--peer-port", str(port + 10), "--data", directory,
          f"--Store:Durability={'always' if name == 'akkakv' else 'interval'}", *settings],
         f"{directory}.log")
@@ -182,7 +182,7 @@ def versions_of(names):
 
 def run_load(options, system, reads, connections, seconds, warmup, preload, data=SMALL, flags=()):
     """One run of the generator; its report, with the steal of its whole time. None when it measured nothing."""
-    arguments = ["dotnet", f"{options.root}/src/AkkaKv.Cli/bin/Release/net10.0/akkakv.dll", "bench", "--target", system.target, *system.flags]
+    arguments = ["dotnet", f"{options.root}/src/AkkaKv.Cli/bin/Release/net11.0/akkakv.dll", "bench", "--target", system.target, *system.flags]
     for endpoint in system.endpoints:
         arguments += ["-e", endpoint]
     arguments += ["--value-size", str(data.value_bytes), "--keys", str(data.keys), "--connections", str(connections), "--read-share", str(reads),

@@ -226,7 +226,7 @@ def print_young(options: argparse.Namespace, data: str) -> None:
 def run_program(name: str, *arguments: object) -> None:
     print(flush=True)
     project = f"AkkaKv.{name}.Benchmarks"
-    program = f"{ROOT}/bench/{project}/bin/Release/net10.0/{project}.dll"
+    program = f"{ROOT}/bench/{project}/bin/Release/net11.0/{project}.dll"
     subprocess.run(["dotnet", program, *map(str, arguments)], check=True, timeout=600)
 
 

@@ -32,7 +32,7 @@ CONNECTIONS, PATIENCE_SECONDS, UNAVAILABLE = 50, 90, 5
 
 def akkakv(options, *arguments):
     """The output of a command, which is repeated while the cluster starts."""
-    command = ["dotnet", f"{options.root}/src/AkkaKv.Cli/bin/Release/net10.0/akkakv.dll", *arguments]
+    command = ["dotnet", f"{options.root}/src/AkkaKv.Cli/bin/Release/net11.0/akkakv.dll", *arguments]
     until = time.monotonic() + PATIENCE_SECONDS
     while (ended := subprocess.run(command, capture_output=True, text=True)).returncode == UNAVAILABLE and time.monotonic() < until:
         time.sleep(0.5)

@@ -13,7 +13,7 @@ from typing import Any
 import compare
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-BUILT_SERVER = f"{ROOT}/src/AkkaKv.Server/bin/Release/net10.0/AkkaKv.Server.dll"
+BUILT_SERVER = f"{ROOT}/src/AkkaKv.Server/bin/Release/net11.0/AkkaKv.Server.dll"
 READY_SECONDS = 90
 
 

@@ -151,7 +151,7 @@ def print_gaps(ours, etcd, nodes):
 
 
 def main(data):
-    port, server = compare.free_ports(320), f"{OPTIONS.root}/src/AkkaKv.Server/bin/Release/net10.0/AkkaKv.Server.dll"
+    port, server = compare.free_ports(320), f"{OPTIONS.root}/src/AkkaKv.Server/bin/Release/net11.0/AkkaKv.Server.dll"
     nodes = [node_processes.Node(number, server, data, port) for number in range(3)]
     ours = compare.System("akkakv", [f"http://127.0.0.1:{node.port}" for node in nodes], ["--bucket", BUCKET])
     [etcd] = compare.start_etcd(OPTIONS, "etcd", f"{data}/etcd")

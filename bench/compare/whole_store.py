@@ -18,7 +18,7 @@ import listings
 from servers import BUILT_SERVER, ROOT, Cluster, Redis, print_head, print_row, scratch_directory
 from transactions import encode
 
-BUILT_CLI = f"{ROOT}/src/AkkaKv.Cli/bin/Release/net10.0/akkakv.dll"
+BUILT_CLI = f"{ROOT}/src/AkkaKv.Cli/bin/Release/net11.0/akkakv.dll"
 READERS = ["export", "export-rdb", "backup", "repair"]
 WRITERS = ["import", "import-rdb", "restore", "migrate"]
 IDLE_SECONDS = 1

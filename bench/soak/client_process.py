@@ -15,7 +15,7 @@ class ClientProcess(contextlib.AbstractContextManager["ClientProcess"]):
 
     def __init__(self, root: str, arguments: list[str], name: str = "the client") -> None:
         self.name = name
-        program = f"{root}/bench/AkkaKv.Client.Benchmarks/bin/Release/net10.0/AkkaKv.Client.Benchmarks.dll"
+        program = f"{root}/bench/AkkaKv.Client.Benchmarks/bin/Release/net11.0/AkkaKv.Client.Benchmarks.dll"
         self.process = subprocess.Popen(["dotnet", program, *arguments], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
 
     def __exit__(self, *_: object) -> None:

@@ -26,7 +26,7 @@ from collections.abc import Callable
 
 import nodes
 
-SERVER = f"{nodes.CHECKOUT}/src/AkkaKv.Server/bin/Release/net10.0/AkkaKv.Server.dll"
+SERVER = f"{nodes.CHECKOUT}/src/AkkaKv.Server/bin/Release/net11.0/AkkaKv.Server.dll"
 REDIS_OFFSET = 300
 CUT_GROUP = 54321
 PIPELINE = 25

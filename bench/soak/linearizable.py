@@ -31,7 +31,7 @@ import nodes as node_processes
 sys.path.append(os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "compare"))
 import compare  # noqa: E402
 
-SERVER, SIMULATOR = (f"{node_processes.CHECKOUT}/{path}/bin/Release/net10.0/{path.split('/')[1]}.dll" for path in ("src/AkkaKv.Server", "tests/AkkaKv.Simulation"))
+SERVER, SIMULATOR = (f"{node_processes.CHECKOUT}/{path}/bin/Release/net11.0/{path.split('/')[1]}.dll" for path in ("src/AkkaKv.Server", "tests/AkkaKv.Simulation"))
 BUCKET, REDIS_PORT_OFFSET = "strong:db16", 10
 LEASE_NANOS = 1_000_000_000
 TIMEOUT_SECONDS = 3

@@ -114,7 +114,7 @@ async def three_nodes(root, port):
     """Keeps the data and the logs after a failure."""
     data = tempfile.mkdtemp(prefix="akkakv-client-")
     print(f"The nodes' logs are in {data}.", flush=True)
-    cluster = [Node(number, f"{root}/src/AkkaKv.Server/bin/Release/net10.0/AkkaKv.Server.dll", data, port) for number in range(3)]
+    cluster = [Node(number, f"{root}/src/AkkaKv.Server/bin/Release/net11.0/AkkaKv.Server.dll", data, port) for number in range(3)]
     try:
         for node in cluster:
             node.start()

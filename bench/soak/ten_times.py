@@ -29,7 +29,7 @@ from collections.abc import Iterator
 import dead_keys
 import nodes
 
-CLI = f"{nodes.CHECKOUT}/src/AkkaKv.Cli/bin/Release/net10.0/akkakv.dll"
+CLI = f"{nodes.CHECKOUT}/src/AkkaKv.Cli/bin/Release/net11.0/akkakv.dll"
 FACTOR, TIME_FACTOR_MAX, KEY_BYTES_MAX = 10, 12, 100
 PIPELINE, WRITERS, ATTEMPTS_MAX, SAMPLED_KEYS = 250, 6, 20, 1000
 TASK_SECONDS_MAX = 7200

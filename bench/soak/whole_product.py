@@ -54,7 +54,7 @@ def parse() -> tuple[argparse.Namespace, list[str]]:
         ("cli", "src/AkkaKv.Cli", "akkakv"),
         ("actors", "bench/AkkaKv.Soak.Actors", "AkkaKv.Soak.Actors"),
     ]:
-        parser.add_argument(f"--{name}", type=existing, default=f"{CHECKOUT}/{project}/bin/Release/net10.0/{assembly}.dll")
+        parser.add_argument(f"--{name}", type=existing, default=f"{CHECKOUT}/{project}/bin/Release/net11.0/{assembly}.dll")
     options, settings = parser.parse_known_args()
     if unknown := [setting for setting in settings if ":" not in setting]:
         parser.error(f"{unknown[0]} is neither an option nor a setting of the nodes")

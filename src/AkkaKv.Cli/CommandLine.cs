@@ -37,7 +37,7 @@ internal static class CommandLine
         }
         catch (OperationCanceledException) when (cancellation.IsCancellationRequested)
         {
-            await terminal.Error.WriteLineAsync("akkakv: interrupted; a write that was under way may or may not have taken effect");
+            await terminal.Error.PrintLineAsync("akkakv: interrupted; a write that was under way may or may not have taken effect");
             return ExitCode.Interrupted;
         }
     }

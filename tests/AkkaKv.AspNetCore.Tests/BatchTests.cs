@@ -160,6 +160,6 @@ public sealed class BatchTests
         using HttpResponseMessage response = await PostAsync(server, target, Encoding.UTF8.GetBytes(body));
         string text = await response.Content.ReadAsStringAsync();
         ((int)response.StatusCode).ShouldBe(200, text);
-        return JsonDocument.Parse(text).RootElement;
+        return JsonElement.Parse(text);
     }
 }

@@ -9,7 +9,7 @@ using Microsoft.AspNetCore.Connections;
 
 namespace AkkaKv.AspNetCore.Tests;
 
-public sealed class ClientConnectionTests : IAsyncLifetime, IDisposable
+public sealed class ClientConnectionTests : IAsyncLifetime
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
 
@@ -90,12 +90,11 @@ public sealed class ClientConnectionTests : IAsyncLifetime, IDisposable
         got.ShouldAllBe(one => one == 7);
     }
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public Task DisposeAsync() => _connection.DisposeAsync().AsTask().WaitAsync(Patience);
-
-    public void Dispose()
+    public async ValueTask DisposeAsync()
     {
+        await _connection.DisposeAsync().AsTask().WaitAsync(Patience);
         _client.Dispose();
         _poller.Dispose();
     }

@@ -69,7 +69,7 @@ public class ClusterRouteTests
         };
         var answer = await server.GetAsync("/ready");
         answer.StatusCode.ShouldBe(HttpStatusCode.ServiceUnavailable);
-        JsonElement body = JsonDocument.Parse(await answer.Content.ReadAsStringAsync()).RootElement;
+        JsonElement body = JsonElement.Parse(await answer.Content.ReadAsStringAsync());
         body.GetProperty("reasons")[0].GetString().ShouldBe("The disk failed.");
         body.GetProperty("warnings")[0].GetString().ShouldBe("The clock is wrong.");
     }
@@ -80,7 +80,7 @@ public class ClusterRouteTests
         await using var server = await TestServer.StartAsync();
         (await (await server.GetAsync("/")).Content.ReadAsStringAsync()).ShouldContain($"{server.Url}kv/demo/greeting");
         var json = await server.GetAsync("/", ("Accept", "application/json"));
-        JsonDocument.Parse(await json.Content.ReadAsStringAsync()).RootElement.GetProperty("product").GetString().ShouldBe("AkkaKv");
+        JsonElement.Parse(await json.Content.ReadAsStringAsync()).GetProperty("product").GetString().ShouldBe("AkkaKv");
         (await server.SendAsync("HEAD", "/", null)).StatusCode.ShouldBe(HttpStatusCode.OK);
     }
 
@@ -89,6 +89,6 @@ public class ClusterRouteTests
         var answer = await server.GetAsync(path);
         answer.StatusCode.ShouldBe(HttpStatusCode.OK);
         answer.Content.Headers.ContentType!.MediaType.ShouldBe("application/json");
-        return JsonDocument.Parse(await answer.Content.ReadAsStringAsync()).RootElement;
+        return JsonElement.Parse(await answer.Content.ReadAsStringAsync());
     }
 }

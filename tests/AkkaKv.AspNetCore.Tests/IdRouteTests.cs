@@ -19,7 +19,7 @@ public class IdRouteTests
 
         ((int)answer.StatusCode).ShouldBe(200);
         answer.Header("Cache-Control").ShouldBe("no-store");
-        var body = JsonDocument.Parse(await answer.Content.ReadAsStringAsync()).RootElement;
+        var body = JsonElement.Parse(await answer.Content.ReadAsStringAsync());
         body.GetProperty("count").GetInt32().ShouldBe(count);
         body.GetProperty("scheme").GetString().ShouldBe(path.Split('/', '?')[2]);
         body.GetProperty("ids").EnumerateArray().Select(id => id.GetString()).Distinct().Count().ShouldBe(count);

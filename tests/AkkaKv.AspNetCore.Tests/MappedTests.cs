@@ -231,7 +231,7 @@ public class MappedTests
     private static async Task<JsonElement> BodyAsync(HttpResponseMessage answer)
     {
         answer.StatusCode.ShouldBe(HttpStatusCode.OK);
-        return JsonDocument.Parse(await answer.Content.ReadAsStringAsync()).RootElement;
+        return JsonElement.Parse(await answer.Content.ReadAsStringAsync());
     }
 
     private sealed class TokenHandler(

@@ -64,7 +64,7 @@ public class RefusalTests
     public void Every_code_has_a_status_here()
     {
         foreach (var code in Enum.GetValues<KvErrorCode>())
-            Statuses.ShouldContain(row => (KvErrorCode)row[0] == code, code.ToString());
+            Statuses.ShouldContain(row => row.Data.Item1 == code, code.ToString());
     }
 
     [Theory]

@@ -52,7 +52,7 @@ public class ReportRouteTests
     {
         await using var server = await ServerOf(NodeReport.Nothing);
 
-        var body = JsonDocument.Parse(await server.Client.GetStringAsync(path)).RootElement;
+        var body = JsonElement.Parse(await server.Client.GetStringAsync(path));
 
         body.GetProperty("isComplete").GetBoolean().ShouldBeFalse();
         if (path == "/cluster/repair")
@@ -73,7 +73,7 @@ public class ReportRouteTests
             Counters = counters,
         });
 
-        var body = JsonDocument.Parse(await server.Client.GetStringAsync("/cluster/report")).RootElement;
+        var body = JsonElement.Parse(await server.Client.GetStringAsync("/cluster/report"));
 
         body.GetProperty("antiEntropy").GetProperty("pause").GetString().ShouldBe("2ms");
         body.GetProperty("antiEntropy").GetProperty("waitingFor").GetString().ShouldBe("node-3 is away");
@@ -90,11 +90,11 @@ public class ReportRouteTests
         await using var server = await ServerOf(NodeReport.Nothing with { IsComplete = true });
         server.Node.Repair = () => Repair(finished: false);
 
-        var none = JsonDocument.Parse(await server.Client.GetStringAsync("/cluster/repair")).RootElement;
+        var none = JsonElement.Parse(await server.Client.GetStringAsync("/cluster/repair"));
         var first = await StartAsync(server);
         var second = await StartAsync(server);
         server.Node.Report = server.Node.Report with { Repair = Repair(finished: true) };
-        var done = JsonDocument.Parse(await server.Client.GetStringAsync("/cluster/repair")).RootElement;
+        var done = JsonElement.Parse(await server.Client.GetStringAsync("/cluster/repair"));
         var third = await StartAsync(server);
 
         none.GetProperty("state").GetString().ShouldBe("none");
@@ -143,6 +143,6 @@ public class ReportRouteTests
     {
         var answer = await server.SendAsync("POST", "/cluster/repair", null);
         answer.StatusCode.ShouldBe(HttpStatusCode.Accepted);
-        return JsonDocument.Parse(await answer.Content.ReadAsStringAsync()).RootElement;
+        return JsonElement.Parse(await answer.Content.ReadAsStringAsync());
     }
 }

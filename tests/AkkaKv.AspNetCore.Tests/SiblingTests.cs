@@ -41,7 +41,7 @@ public class SiblingTests
         await using var server = await ConflictAsync();
         var get = await server.GetAsync("/kv/b/k", ("Accept", "application/json"));
         get.StatusCode.ShouldBe(HttpStatusCode.MultipleChoices);
-        var root = JsonDocument.Parse(await get.Content.ReadAsStringAsync()).RootElement;
+        var root = JsonElement.Parse(await get.Content.ReadAsStringAsync());
         root.GetProperty("context").GetString().ShouldBe(get.Header("X-AkkaKv-Context"));
         var siblings = root.GetProperty("siblings").EnumerateArray().ToArray();
         siblings.Select(one => one.GetProperty("tag").GetString()).ShouldBe(["a:1", "a:2"]);

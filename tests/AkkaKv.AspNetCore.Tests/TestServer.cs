@@ -134,7 +134,7 @@ internal static class Answers
     {
         ((int)answer.StatusCode).ShouldBe(status);
         answer.Content.Headers.ContentType!.MediaType.ShouldBe("application/problem+json");
-        var problem = JsonDocument.Parse(await answer.Content.ReadAsStringAsync()).RootElement;
+        var problem = JsonElement.Parse(await answer.Content.ReadAsStringAsync());
         problem.GetProperty("type").GetString().ShouldBe("urn:akkakv:problem:" + slug);
         problem.GetProperty("status").GetInt32().ShouldBe(status);
         problem.GetProperty("title").GetString().ShouldNotBeNullOrEmpty();

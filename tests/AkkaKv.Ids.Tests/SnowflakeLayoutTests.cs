@@ -1,5 +1,3 @@
-using Xunit.Abstractions;
-
 namespace AkkaKv.Ids.Tests;
 
 public sealed class SnowflakeLayoutTests(ITestOutputHelper output)

@@ -1,4 +1,4 @@
 // Two classes at a time: their tests start clusters and database servers, but mostly wait for the timeouts of databases that are down.
-[assembly: CollectionBehavior(CollectionBehavior.CollectionPerClass, MaxParallelThreads = 2)]
+[assembly: Xunit.v3.Parallelization(MaxThreads = 2)]
 
-[assembly: AssemblyTrait(Tier.Name, Tier.Ci)]
+[assembly: Trait(Tier.Name, Tier.Ci)]

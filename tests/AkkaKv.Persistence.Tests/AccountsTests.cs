@@ -1,8 +1,8 @@
 using System.Collections.Concurrent;
+using System.Runtime.CompilerServices;
 using Accounts;
 using AkkaKv.Cluster.Tests.Faults.Networks;
 using AkkaKv.Cluster.Tests.Processes;
-using Xunit.Abstractions;
 
 namespace AkkaKv.Persistence.Tests;
 
@@ -178,7 +178,8 @@ public sealed class AccountsTests(ITestOutputHelper output)
     [AttributeUsage(AttributeTargets.Method)]
     private sealed class ReleasedAccountsFactAttribute : FactAttribute
     {
-        public ReleasedAccountsFactAttribute() =>
+        public ReleasedAccountsFactAttribute([CallerFilePath] string? file = null, [CallerLineNumber] int line = -1)
+            : base(file, line) =>
             Skip = Program is null ? "needs the sample of the last release; run .ci/compat journal" : new NamespaceFactAttribute().Skip;
 
         public static string? Program => Environment.GetEnvironmentVariable("AKKAKV_PREVIOUS_ACCOUNTS");

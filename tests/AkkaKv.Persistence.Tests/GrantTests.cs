@@ -17,7 +17,7 @@ namespace AkkaKv.Persistence.Tests;
 
 /// <summary>A journal on a real node with logins.</summary>
 [Trait(Tier.Name, Tier.Ci)]
-public sealed class GrantTests : IAsyncLifetime, IDisposable
+public sealed class GrantTests : IAsyncLifetime
 {
     private const string Password = "correct-horse-battery";
 
@@ -69,20 +69,19 @@ public sealed class GrantTests : IAsyncLifetime, IDisposable
         keys.ShouldNotContain("parts/");
     }
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         _app = NodeProgram.Build(_data.Path, FreePorts.TakeRow(1), _ => { }, ("Security:Authentication", "true"), ("Security:AdminPassword", Password));
         _app.MapAkkaKv();
         await _app.StartAsync();
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await _app.StopAsync();
         await _app.DisposeAsync();
+        _data.Dispose();
     }
-
-    public void Dispose() => _data.Dispose();
 
     private async Task<AkkaKvClient> ConnectAsync(string permissions)
     {

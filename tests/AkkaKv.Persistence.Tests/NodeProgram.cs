@@ -12,7 +12,7 @@ using Microsoft.Extensions.Logging;
 namespace AkkaKv.Persistence.Tests;
 
 /// <summary>A web program with one real node.</summary>
-public sealed class NodeProgram : IAsyncLifetime, IDisposable
+public sealed class NodeProgram : IAsyncLifetime
 {
     private readonly TempDirectory _data = new();
     private WebApplication _app = null!;
@@ -38,7 +38,7 @@ public sealed class NodeProgram : IAsyncLifetime, IDisposable
         return builder.Build();
     }
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         _app = Build(_data.Path, FreePorts.TakeRow(1), _ => { });
         _app.MapAkkaKv();
@@ -47,12 +47,11 @@ public sealed class NodeProgram : IAsyncLifetime, IDisposable
         Http = AkkaKvClient.Connect(new Uri(_app.Urls.Single()));
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         Http?.Dispose();
         await _app.StopAsync();
         await _app.DisposeAsync();
+        _data.Dispose();
     }
-
-    public void Dispose() => _data.Dispose();
 }

@@ -43,9 +43,9 @@ public sealed class TestStoreProjectionTests(TestStoreProjectionTests.Store stor
     {
         public TestStore Nodes { get; private set; } = null!;
 
-        public async Task InitializeAsync() => Nodes = await TestStore.StartAsync(new() { Nodes = 3 });
+        public async ValueTask InitializeAsync() => Nodes = await TestStore.StartAsync(new() { Nodes = 3 });
 
-        public async Task DisposeAsync() => await Nodes.DisposeAsync();
+        public async ValueTask DisposeAsync() => await Nodes.DisposeAsync();
     }
 }
 
@@ -150,9 +150,9 @@ public abstract class ProjectionTests : IAsyncLifetime
         _failures.ShouldBeEmpty();
     }
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await Task.WhenAll(_running.Select(projection => projection.StopAsync(default)));
         _running.ForEach(projection => projection.Dispose());

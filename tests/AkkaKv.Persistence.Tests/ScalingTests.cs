@@ -15,7 +15,7 @@ namespace AkkaKv.Persistence.Tests;
 /// <summary>A sharded program whose processes come and go without an operator.</summary>
 [Trait(Tier.Name, Tier.Ci)]
 [Collection(nameof(AccountsTests))]
-public sealed class ScalingTests : IAsyncLifetime, IDisposable
+public sealed class ScalingTests : IAsyncLifetime
 {
     private const string QuickCluster = """
         akka.coordinated-shutdown.run-by-actor-system-terminate = off
@@ -75,18 +75,20 @@ public sealed class ScalingTests : IAsyncLifetime, IDisposable
         later.Length.ShouldBeLessThan(10, string.Join('\n', later));
     }
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public Task DisposeAsync() => Task.WhenAll(_hosts.Select(async (host, number) =>
+    public async ValueTask DisposeAsync()
     {
-        ActorSystem system = SystemOf(number);
-        if (!system.WhenTerminated.IsCompleted && AkkaKvExtension.Of(system).Node is { } node)
-            await node.DisposeAsync();
-        await system.Terminate();
-        host.Dispose();
-    }));
-
-    public void Dispose() => _data.Dispose();
+        await Task.WhenAll(_hosts.Select(async (host, number) =>
+        {
+            ActorSystem system = SystemOf(number);
+            if (!system.WhenTerminated.IsCompleted && AkkaKvExtension.Of(system).Node is { } node)
+                await node.DisposeAsync();
+            await system.Terminate();
+            host.Dispose();
+        }));
+        _data.Dispose();
+    }
 
     private ActorSystem SystemOf(int number) => _hosts[number].Services.GetRequiredService<ActorSystem>();
 

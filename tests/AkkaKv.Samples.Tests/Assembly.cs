@@ -1,2 +1,2 @@
 // These tests start Aspire, clusters and whole programs.
-[assembly: AssemblyTrait(Tier.Name, Tier.Full)]
+[assembly: Trait(Tier.Name, Tier.Full)]

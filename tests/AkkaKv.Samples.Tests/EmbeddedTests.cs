@@ -16,7 +16,7 @@ using Microsoft.Extensions.DependencyInjection;
 namespace AkkaKv.Samples.Tests;
 
 /// <summary>Runs samples/Embedded as one program and as two, and samples/ClusterClient against it.</summary>
-public sealed class EmbeddedTests : IAsyncLifetime, IDisposable
+public sealed class EmbeddedTests : IAsyncLifetime
 {
     // Generous: a machine under load may stall for seconds.
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(90);
@@ -27,17 +27,13 @@ public sealed class EmbeddedTests : IAsyncLifetime, IDisposable
     private readonly HttpClient _http = new();
     private readonly List<WebApplication> _programs = [];
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         foreach (WebApplication program in _programs)
             await program.DisposeAsync();
         Directory.Delete(_directory, recursive: true);
-    }
-
-    public void Dispose()
-    {
         _http.Dispose();
         _over.Dispose();
     }

@@ -3,12 +3,11 @@ using System.Globalization;
 using System.Runtime.InteropServices;
 using AkkaKv.Architecture.Tests;
 using AkkaKv.Cluster.Tests.Processes;
-using Xunit.Abstractions;
 
 namespace AkkaKv.Samples.Tests;
 
 /// <summary>Real processes of samples/Growing and of the server, whose founder loses its disk.</summary>
-public sealed class GrowingTests(ITestOutputHelper output) : IAsyncLifetime, IDisposable
+public sealed class GrowingTests(ITestOutputHelper output) : IAsyncLifetime
 {
     private const int Pages = 40;
 
@@ -74,19 +73,16 @@ public sealed class GrowingTests(ITestOutputHelper output) : IAsyncLifetime, IDi
         launcher.Text.ShouldContain("Start with --nodes 2");
     }
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         foreach (ChildProcess process in _started)
         {
             output.WriteLine(process.Text);
             await process.DisposeAsync();
         }
-    }
 
-    public void Dispose()
-    {
         _http.Dispose();
         _directory.Dispose();
     }

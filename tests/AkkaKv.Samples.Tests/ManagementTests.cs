@@ -21,7 +21,7 @@ using AkkaCluster = Akka.Cluster.Cluster;
 namespace AkkaKv.Samples.Tests;
 
 /// <summary>Programs with AkkaKv.Management in this process. RollingUpdateTests cover the Kubernetes API.</summary>
-public sealed partial class ManagementTests : IAsyncLifetime, IDisposable
+public sealed partial class ManagementTests : IAsyncLifetime
 {
     // The adapter "trttl" can cut the network.
     private const string Hocon = """
@@ -42,19 +42,16 @@ public sealed partial class ManagementTests : IAsyncLifetime, IDisposable
     private readonly HttpClient _http = new();
     private readonly List<IHost> _programs = [];
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         foreach (IHost program in _programs.AsEnumerable().Reverse())
         {
             await program.StopAsync();
             program.Dispose();
         }
-    }
 
-    public void Dispose()
-    {
         _http.Dispose();
         _work.Dispose();
     }

@@ -3,13 +3,12 @@ using System.Net.Http.Json;
 using System.Runtime.InteropServices;
 using AkkaKv.Cluster.Tests.Processes;
 using Orders;
-using Xunit.Abstractions;
 
 namespace AkkaKv.Samples.Tests;
 
 /// <summary>Three processes of samples/Orders.</summary>
 [Collection(nameof(SharedCluster))]
-public sealed class OrdersTests(SharedCluster cluster, ITestOutputHelper output) : IAsyncLifetime, IDisposable
+public sealed class OrdersTests(SharedCluster cluster, ITestOutputHelper output) : IAsyncLifetime
 {
     private readonly string _run = $"{Guid.NewGuid():N}"[..8];
     private readonly int[] _ports = FreePorts.Take(3);
@@ -76,11 +75,13 @@ public sealed class OrdersTests(SharedCluster cluster, ITestOutputHelper output)
         Task<Sales?> SalesAsync(int item) => GetAsync<Sales>(0, $"/sales/{_run}{item}");
     }
 
-    public Task InitializeAsync() => Task.WhenAll(All.Select(StartAsync));
+    public async ValueTask InitializeAsync() => await Task.WhenAll(All.Select(StartAsync));
 
-    public Task DisposeAsync() => Task.WhenAll(_processes.OfType<ChildProcess>().Select(process => process.DisposeAsync().AsTask()));
-
-    public void Dispose() => _http.Dispose();
+    public async ValueTask DisposeAsync()
+    {
+        await Task.WhenAll(_processes.OfType<ChildProcess>().Select(process => process.DisposeAsync().AsTask()));
+        _http.Dispose();
+    }
 
     private Task StartAsync(int process)
     {

@@ -9,7 +9,7 @@ using TempDirectory = AkkaKv.Cluster.Tests.Processes.TempDirectory;
 namespace AkkaKv.Samples.Tests;
 
 /// <summary>The three nodes and the shop of samples/AppHost. Tests host the other samples in their own process.</summary>
-public sealed class SharedCluster : IAsyncLifetime, IDisposable
+public sealed class SharedCluster : IAsyncLifetime
 {
     private const string Metrics = "/opentelemetry.proto.collector.metrics.v1.MetricsService/Export";
     private const string Traces = "/opentelemetry.proto.collector.trace.v1.TraceService/Export";
@@ -28,7 +28,7 @@ public sealed class SharedCluster : IAsyncLifetime, IDisposable
     /// <summary>Takes the place of Aspire's dashboard.</summary>
     internal Collector Dashboard { get; private set; } = null!;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         Dashboard = await Collector.StartAsync(HttpProtocols.Http2, Telemetry);
         var builder = await SampleApp.CreateAsync($"--Data={_data.Path}");
@@ -46,14 +46,13 @@ public sealed class SharedCluster : IAsyncLifetime, IDisposable
         Urls = (await App.GetConnectionStringAsync("kv"))!;
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         Client?.Dispose();
         await (App?.DisposeAsync() ?? default);
         await Dashboard.DisposeAsync();
+        _data.Dispose();
     }
-
-    public void Dispose() => _data.Dispose();
 
     internal SampleHost<T> Host<T>(params (string Name, string Value)[] settings)
         where T : class => new(

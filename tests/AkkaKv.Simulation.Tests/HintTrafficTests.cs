@@ -5,7 +5,6 @@ using AkkaKv.Core.Replica;
 using AkkaKv.Simulation.Running;
 using AkkaKv.Simulation.Tests.Mutants;
 using AkkaKv.Simulation.World;
-using Xunit.Abstractions;
 
 namespace AkkaKv.Simulation.Tests;
 

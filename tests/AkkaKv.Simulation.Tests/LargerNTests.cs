@@ -8,7 +8,6 @@ using AkkaKv.Simulation.Checkers;
 using AkkaKv.Simulation.Running;
 using AkkaKv.Simulation.Tests.Mutants;
 using AkkaKv.Simulation.World;
-using Xunit.Abstractions;
 
 namespace AkkaKv.Simulation.Tests;
 

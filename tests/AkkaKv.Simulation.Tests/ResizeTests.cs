@@ -3,7 +3,6 @@ using AkkaKv.Core.Ring;
 using AkkaKv.Simulation.Running;
 using AkkaKv.Simulation.Tests.Mutants;
 using AkkaKv.Simulation.World;
-using Xunit.Abstractions;
 
 namespace AkkaKv.Simulation.Tests;
 

@@ -2,7 +2,6 @@ using System.Globalization;
 using AkkaKv.Simulation.Running;
 using AkkaKv.Simulation.Tests.Mutants;
 using AkkaKv.Simulation.World;
-using Xunit.Abstractions;
 
 namespace AkkaKv.Simulation.Tests;
 

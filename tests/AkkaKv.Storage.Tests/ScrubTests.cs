@@ -2,7 +2,6 @@ using AkkaKv.Core.Kernel;
 using AkkaKv.Storage.Disk;
 using AkkaKv.Storage.Log;
 using AkkaKv.Storage.Tests.Faults;
-using Xunit.Abstractions;
 
 namespace AkkaKv.Storage.Tests;
 

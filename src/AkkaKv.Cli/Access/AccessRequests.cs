@@ -58,7 +58,7 @@ internal sealed class AccessRequests(Terminal terminal, ConnectionFlags connecti
         if (connection.IsJson(parse))
             JsonText.Print(terminal, user);
         else
-            await terminal.OutText.WriteLineAsync($"{user.Name}: {string.Join(' ', user.Grants.DefaultIfEmpty("no permissions"))}");
+            await terminal.OutText.PrintLineAsync($"{user.Name}: {string.Join(' ', user.Grants.DefaultIfEmpty("no permissions"))}");
         return ExitCode.Ok;
     }
 

@@ -43,7 +43,7 @@ internal sealed class LoginCommand(Terminal terminal, ConnectionFlags connection
         Print(parse, file, user, created?.Token?.ExpiresAt);
         if (isFirst)
         {
-            await terminal.Error.WriteLineAsync("akkakv: the one-time token is used up, and this login will expire. Set a password now: "
+            await terminal.Error.PrintLineAsync("akkakv: the one-time token is used up, and this login will expire. Set a password now: "
                 + $"'akkakv user set {user} --password --profile {file.Name}'");
         }
 

@@ -42,7 +42,7 @@ internal sealed class LogoutCommand(Terminal terminal, ConnectionFlags connectio
         ProfileFile file = connection.ProfileOf(parse);
         if (!File.Exists(file.Location))
         {
-            await terminal.Error.WriteLineAsync($"akkakv: there is no profile '{file.Name}'. Check --profile");
+            await terminal.Error.PrintLineAsync($"akkakv: there is no profile '{file.Name}'. Check --profile");
             return ExitCode.NotFound;
         }
 
@@ -52,7 +52,7 @@ internal sealed class LogoutCommand(Terminal terminal, ConnectionFlags connectio
         if (connection.IsJson(parse))
             JsonText.Print(terminal, new { profile = file.Name, revoked });
         else
-            await terminal.OutText.WriteLineAsync($"Deleted the profile '{file.Name}'. {effect}");
+            await terminal.OutText.PrintLineAsync($"Deleted the profile '{file.Name}'. {effect}");
         return ExitCode.Ok;
     }
 

@@ -32,7 +32,7 @@ internal sealed class BackupFollowCommand(Terminal terminal, ConnectionFlags con
         catch (OperationCanceledException) when (cancellation.IsCancellationRequested)
         {
             // A signal is the normal end of a service.
-            await terminal.Error.WriteLineAsync("stopped");
+            await terminal.Error.PrintLineAsync("stopped");
         }
 
         return ExitCode.Ok;

@@ -53,7 +53,7 @@ internal sealed class RestoreCommand(Terminal terminal, ConnectionFlags connecti
         if (connection.IsJson(parse))
             JsonText.Print(terminal, done);
         else
-            await terminal.OutText.WriteLineAsync($"{keys}; {others}");
+            await terminal.OutText.PrintLineAsync($"{keys}; {others}");
         return done.Failed == 0 ? ExitCode.Ok : ExitCode.LoadIncomplete;
     }
 }

@@ -82,14 +82,14 @@ internal sealed class BenchCommand(Terminal terminal, ConnectionFlags connection
         string faults = string.Join("; ", report.VoidBecause.DefaultIfEmpty("no response arrived in time"));
         if (report.Reads.Count + report.Writes.Count == 0)
         {
-            await terminal.Error.WriteLineAsync(
+            await terminal.Error.PrintLineAsync(
                 $"akkakv: nothing was measured: {faults}. Check that {options.Target} runs at {string.Join(", ", options.Endpoints)}");
             return ExitCode.Unavailable;
         }
 
         if (!report.IsVoid)
             return ExitCode.Ok;
-        await terminal.Error.WriteLineAsync($"akkakv: this measurement is invalid: {faults}");
+        await terminal.Error.PrintLineAsync($"akkakv: this measurement is invalid: {faults}");
         return ExitCode.MeasurementVoid;
     }
 

@@ -23,7 +23,7 @@ internal sealed class CountCommand(Terminal terminal, ConnectionFlags connection
         if (connection.IsJson(parse))
             JsonText.Print(terminal, new { keys = count.Estimate, isExact, counted = count.Counted });
         else
-            await terminal.OutText.WriteLineAsync(isExact ? $"{count.Counted}" : $"about {count.Estimate}");
+            await terminal.OutText.PrintLineAsync(isExact ? $"{count.Counted}" : $"about {count.Estimate}");
         return ExitCode.Ok;
 
         bool IsEnough(KeyCount soFar)

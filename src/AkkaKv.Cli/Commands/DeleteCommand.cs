@@ -30,7 +30,7 @@ internal sealed class DeleteCommand(Terminal terminal, ConnectionFlags connectio
             EntrySummary head = (await client.HeadAsync(key, options, cancellation)).Value;
             if (!head.Found)
             {
-                await terminal.Error.WriteLineAsync($"akkakv: {key} was not found, so there is nothing to delete");
+                await terminal.Error.PrintLineAsync($"akkakv: {key} was not found, so there is nothing to delete");
                 return ExitCode.NotFound;
             }
 

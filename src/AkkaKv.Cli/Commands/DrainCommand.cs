@@ -20,7 +20,7 @@ internal sealed class DrainCommand(Terminal terminal, ConnectionFlags connection
         if (connection.IsJson(parse))
             JsonText.Print(terminal, receipt);
         else
-            await terminal.OutText.WriteLineAsync(receipt.Detail);
+            await terminal.OutText.PrintLineAsync(receipt.Detail);
         return ExitCode.Ok;
     }
 }

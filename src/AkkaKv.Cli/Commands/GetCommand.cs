@@ -73,7 +73,7 @@ internal sealed class GetCommand(Terminal terminal, ConnectionFlags connection)
             return await WriteAsync(value.ReadJsonAsync(cancellation), cancellation);
         if (!value.Entry.Found)
             return NotFound(key, value.Entry);
-        await terminal.Error.WriteLineAsync($"akkakv: {key} has no structured value at '{parse.GetValue(_path)}'");
+        await terminal.Error.PrintLineAsync($"akkakv: {key} has no structured value at '{parse.GetValue(_path)}'");
         return ExitCode.NotFound;
     }
 
@@ -82,7 +82,7 @@ internal sealed class GetCommand(Terminal terminal, ConnectionFlags connection)
         if (entry.Siblings.Count > 1 && !AreAlike(entry.Siblings))
             return Conflict(key, entry);
         if (entry.Siblings.Count > 1)
-            await terminal.Error.WriteLineAsync(
+            await terminal.Error.PrintLineAsync(
                 $"akkakv: {key} has {entry.Siblings.Count} siblings with the same bytes. Any write with the context merges them");
         return await WriteValueAsync(entry.Siblings[0], cancellation);
     }
@@ -91,7 +91,7 @@ internal sealed class GetCommand(Terminal terminal, ConnectionFlags connection)
     {
         if (entry.Siblings.FirstOrDefault(each => each.Tag == tag) is not { } sibling)
         {
-            await terminal.Error.WriteLineAsync(
+            await terminal.Error.PrintLineAsync(
                 $"akkakv: {key} has no sibling '{tag}'; it has: {string.Join(", ", entry.Siblings.Select(each => each.Tag))}");
             return ExitCode.NotFound;
         }

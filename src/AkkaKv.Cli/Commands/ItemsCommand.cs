@@ -41,9 +41,9 @@ internal sealed class ItemsCommand(Terminal terminal, ConnectionFlags connection
         if (connection.IsJson(parse))
             PrintJson(part);
         else if (missing is not null)
-            await terminal.Error.WriteLineAsync($"akkakv: {key} has no {missing}");
+            await terminal.Error.PrintLineAsync($"akkakv: {key} has no {missing}");
         else if (query.Limit == 0)
-            await terminal.OutText.WriteLineAsync($"{part.Count}");
+            await terminal.OutText.PrintLineAsync($"{part.Count}");
         else
             PrintTable(part);
         return missing is null ? ExitCode.Ok : ExitCode.NotFound;

@@ -42,7 +42,7 @@ internal sealed class KeysCommand(Terminal terminal, ConnectionFlags connection)
         finally
         {
             if (cursor is not null)
-                await terminal.Error.WriteLineAsync($"akkakv: the list is incomplete. Continue with --cursor {cursor}");
+                await terminal.Error.PrintLineAsync($"akkakv: the list is incomplete. Continue with --cursor {cursor}");
         }
 
         return ExitCode.Ok;

@@ -60,7 +60,7 @@ internal sealed class LockCommand(Terminal terminal, ConnectionFlags connection)
             .LockAsync(parse.GetRequiredValue(_name), options, cancellation);
         if (result.Error is { } error)
         {
-            await terminal.Error.WriteLineAsync($"akkakv: the program was not started. {error.Detail}");
+            await terminal.Error.PrintLineAsync($"akkakv: the program was not started. {error.Detail}");
             return error.Code == KvErrorCode.PreconditionFailed ? ExitCode.Conflict
                 : error.IsAccessDenied ? ExitCode.AccessDenied
                 : error.Retryable || error.Code == KvErrorCode.NotReady ? ExitCode.Unavailable : ExitCode.Refused;
@@ -69,11 +69,11 @@ internal sealed class LockCommand(Terminal terminal, ConnectionFlags connection)
         await using HeldLock held = result.Value;
         int? code = await RunProgramAsync(parse, held, cancellation);
         if (code is null && held.RenewalError is { IsAccessDenied: true } denied)
-            await terminal.Error.WriteLineAsync($"akkakv: the lease's renewal was refused, so the program was stopped. {denied.Detail}");
+            await terminal.Error.PrintLineAsync($"akkakv: the lease's renewal was refused, so the program was stopped. {denied.Detail}");
         else if (code is null)
-            await terminal.Error.WriteLineAsync("akkakv: the lease was not renewed in time, so the program was stopped. Check its work.");
+            await terminal.Error.PrintLineAsync("akkakv: the lease was not renewed in time, so the program was stopped. Check its work.");
         else if (await held.ReleaseAsync() is { } unreleased)
-            await terminal.Error.WriteLineAsync($"akkakv: the lock may be held until its lease ends. {unreleased.Detail}");
+            await terminal.Error.PrintLineAsync($"akkakv: the lock may be held until its lease ends. {unreleased.Detail}");
         return code ?? ExitCode.LockLost;
     }
 
@@ -82,7 +82,7 @@ internal sealed class LockCommand(Terminal terminal, ConnectionFlags connection)
     {
         IReadOnlyList<string> hidden = parse.GetValue(_passCredentials) ? [] : SecurityFlags.LoginVariables;
         if (!ChildProgram.HasWatchdog)
-            await terminal.Error.WriteLineAsync("akkakv: there is no /bin/sh, so the program continues if this command is killed.");
+            await terminal.Error.PrintLineAsync("akkakv: there is no /bin/sh, so the program continues if this command is killed.");
         using var program = new ChildProgram(parse.GetRequiredValue(_program), TokenVariable, $"{held.FencingToken}", hidden);
         Task<int> exit = program.WaitAsync(terminal.Time, interrupted, held.Lost);
         await ((Task)exit).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

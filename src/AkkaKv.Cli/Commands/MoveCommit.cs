@@ -37,7 +37,7 @@ internal static class MoveCommit
             if (status.Staged.FirstOrDefault(change => change.Node == move.Node) is not { Kind: ChangeKind.Leave or ChangeKind.Move } old)
                 return result;
             if ((await admin.UnstageAsync(move.Node, cancellation)).Error is null)
-                await notes.WriteLineAsync($"Removed the staged {EnumText.Of(old.Kind)} of {move.Node}.");
+                await notes.PrintLineAsync($"Removed the staged {EnumText.Of(old.Kind)} of {move.Node}.");
         }
     }
 }

@@ -37,7 +37,7 @@ internal sealed class WatchCommand(Terminal terminal, ConnectionFlags connection
                 if (one.Kind != KeyEventKind.Progress)
                     await PrintAsync(one, connection.IsJson(parse), cancellation);
                 else if (StateOf(one) != state)
-                    await terminal.Error.WriteLineAsync(state = StateOf(one));
+                    await terminal.Error.PrintLineAsync(state = StateOf(one));
                 cursor = one.Cursor;
                 if (one.Key is not null && --left == 0)
                     break;
@@ -46,7 +46,7 @@ internal sealed class WatchCommand(Terminal terminal, ConnectionFlags connection
         finally
         {
             if (cursor is not null)
-                await terminal.Error.WriteLineAsync($"akkakv: continue with --cursor {cursor}");
+                await terminal.Error.PrintLineAsync($"akkakv: continue with --cursor {cursor}");
         }
 
         return ExitCode.Ok;

@@ -58,7 +58,7 @@ internal sealed class CompletionCommands(Terminal terminal, ConnectionFlags conn
             root, terminal.Variable(LineVariable) ?? throw new UsageException("only shells run this. See 'akkakv completion --help'"));
         if (PlaceholderOf(cursor.ValueOf).Split('|').Any(static name => name is "FILE" or "DIR" or "PROGRAM"))
         {
-            await terminal.OutText.WriteAsync(":files\n");
+            await terminal.OutText.PrintAsync(":files\n");
             return;
         }
 
@@ -68,7 +68,7 @@ internal sealed class CompletionCommands(Terminal terminal, ConnectionFlags conn
         foreach ((string text, string description) in candidates)
         {
             if (text.StartsWith(cursor.Word, StringComparison.Ordinal) && IsPlain(text))
-                await terminal.OutText.WriteAsync($"{cursor.Prefix}{text}\t{FirstSentence(description)}\n");
+                await terminal.OutText.PrintAsync($"{cursor.Prefix}{text}\t{FirstSentence(description)}\n");
         }
     }
 

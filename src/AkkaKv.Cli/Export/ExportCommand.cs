@@ -77,7 +77,7 @@ internal sealed class ExportCommand(Terminal terminal, ConnectionFlags connectio
         if (file is not null && connection.IsJson(parse))
             JsonText.Print(terminal, new { writer.Keys, writer.Failed, instant });
         else
-            await (file is null ? terminal.Error : terminal.OutText).WriteLineAsync(writer.Summary);
+            await (file is null ? terminal.Error : terminal.OutText).PrintLineAsync(writer.Summary);
         return writer.Failed == 0 ? ExitCode.Ok : ExitCode.LoadIncomplete;
     }
 

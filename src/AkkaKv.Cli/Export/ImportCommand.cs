@@ -74,7 +74,7 @@ internal sealed class ImportCommand(Terminal terminal, ConnectionFlags connectio
         if (connection.IsJson(parse))
             JsonText.Print(terminal, new { sink.Written, failed, sink.Expired });
         else
-            await terminal.OutText.WriteLineAsync(_flags.SummaryOf(parse, "imported", sink.Written, failed, sink.Expired));
+            await terminal.OutText.PrintLineAsync(_flags.SummaryOf(parse, "imported", sink.Written, failed, sink.Expired));
         return failed == 0 && rdb is not { HasLeftData: true } ? ExitCode.Ok : ExitCode.LoadIncomplete;
 
         ExportReader ReaderOf(Action<ExportFrame> onFrame) => new(TextSource.Open(input, encoding, cancellation), onFrame);
@@ -117,7 +117,7 @@ internal sealed class ImportCommand(Terminal terminal, ConnectionFlags connectio
         }
         catch (UsageException invalid) when (check.Keys > 0 && !journals.Replaces)
         {
-            await terminal.Error.WriteLineAsync($"warning: the import will stop early: {invalid.Message}");
+            await terminal.Error.PrintLineAsync($"warning: the import will stop early: {invalid.Message}");
         }
     }
 }

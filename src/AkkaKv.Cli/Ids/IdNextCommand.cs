@@ -25,7 +25,7 @@ internal sealed class IdNextCommand(Terminal terminal, ConnectionFlags connectio
         using var client = connection.Connect(parse);
         IdBatch batch = (await client.Ids.NextAsync(scheme, count, cancellation)).Value;
         if (batch.Warning is { } warning)
-            await terminal.Error.WriteLineAsync($"akkakv: {warning}");
+            await terminal.Error.PrintLineAsync($"akkakv: {warning}");
         if (connection.IsJson(parse))
         {
             JsonText.Print(terminal, new { scheme, ids = batch.Ids });

@@ -62,7 +62,7 @@ internal sealed class RefreshLoop(Terminal terminal, RefreshOptions options, Fun
             }
         }
 
-        await terminal.Error.WriteAsync(frame.ToString());
+        await terminal.Error.PrintAsync(frame.ToString());
         return code;
     }
 }

@@ -31,7 +31,7 @@ internal sealed class TopCommand(Terminal terminal, ConnectionFlags connection)
             if (!(await client.OverviewAsync(end)).TryGetValue(out ClusterOverview? overview, out KvError? error))
                 return new ErrorPrinter(screen, options.IsJson).Print(error);
             if (options.IsJson)
-                await screen.OutText.WriteLineAsync(JsonText.LineOf(overview));
+                await screen.OutText.PrintLineAsync(JsonText.LineOf(overview));
             else
                 new OverviewPrinter(screen).Print(overview);
             return ExitCode.Ok;

@@ -27,7 +27,7 @@ internal sealed class LoadProgress(Terminal terminal, LoadCounts counts, Func<lo
                 if (terminal.ErrorIsTerminal)
                     TextPrinter.ForError(terminal).ReplaceLine(Line());
                 else
-                    await terminal.Error.WriteLineAsync(Line());
+                    await terminal.Error.PrintLineAsync(Line());
             }
         }
         catch (OperationCanceledException) when (end.IsCancellationRequested)

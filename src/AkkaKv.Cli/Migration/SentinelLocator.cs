@@ -30,7 +30,7 @@ internal sealed class SentinelLocator(SourceServers servers, Uri[] sentinels, st
                 break;
         }
 
-        await Task.WhenAny(Task.WhenAll(asked), Task.Delay(Patience, time));
+        await Task.WhenAll((Task[])asked).WaitAsync(Patience, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         RespValue[] views = await Task.WhenAll(asked.Where(static one => one.IsCompletedSuccessfully));
         if (!IsMajority(views.Length))
         {

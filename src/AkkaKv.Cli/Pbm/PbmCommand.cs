@@ -93,7 +93,7 @@ internal sealed class PbmCommand(Terminal terminal, ConnectionFlags connection)
     private async Task<int> PromptAsync(PbmSession session, CancellationToken cancellation)
     {
         if (session.IsInteractive)
-            await terminal.Error.WriteLineAsync("'help' lists the commands, and 'exit' ends.");
+            await terminal.Error.PrintLineAsync("'help' lists the commands, and 'exit' ends.");
         while (await session.ReadLineAsync($"[{session.Host}] pbm> ", cancellation) is { } line and not ("exit" or "quit"))
         {
             int code = await RunLineAsync(session, line, cancellation);
@@ -116,7 +116,7 @@ internal sealed class PbmCommand(Terminal terminal, ConnectionFlags connection)
         var root = new RootCommand { Tree(_ => session) };
         var (parse, errors) = ArgumentParser.Parse(root, [Name, .. CommandLineParser.SplitCommandLine(line)]);
         foreach (string error in errors)
-            await terminal.Error.WriteLineAsync($"akkakv: {error}");
+            await terminal.Error.PrintLineAsync($"akkakv: {error}");
         return errors.Count > 0 ? ExitCode.Usage : await parse.InvokeAsync(terminal.Invocation(), cancellation);
     }
 }

@@ -20,7 +20,7 @@ internal sealed class PbmSession(Terminal terminal, PbmClient client, bool isJso
             PbmResponse last = await client.SendAsync(verb, request, Print, cancellation);
             while (last.End == PbmEnd.Unconfirmed && IsInteractive)
             {
-                await terminal.Error.WriteLineAsync(last.Text);
+                await terminal.Error.PrintLineAsync(last.Text);
                 if (await ReadLineAsync("Type yes to continue: ", cancellation) != PbmRequest.Yes)
                     return Finish(last with { Text = "The change was not confirmed." });
                 last = await client.SendAsync(verb, request with { Confirm = last.Confirm }, Print, cancellation);
@@ -31,7 +31,7 @@ internal sealed class PbmSession(Terminal terminal, PbmClient client, bool isJso
         catch (OperationCanceledException) when (cancellation.IsCancellationRequested)
         {
             if (verb.ChangesMembers)
-                await terminal.Error.WriteLineAsync("akkakv: stopped waiting. A change that has begun continues");
+                await terminal.Error.PrintLineAsync("akkakv: stopped waiting. A change that has begun continues");
             return ExitCode.Interrupted;
         }
     }
@@ -40,7 +40,7 @@ internal sealed class PbmSession(Terminal terminal, PbmClient client, bool isJso
     public async Task<string?> ReadLineAsync(string prompt, CancellationToken cancellation)
     {
         if (IsInteractive)
-            await terminal.Error.WriteAsync(prompt);
+            await terminal.Error.PrintAsync(prompt);
         try
         {
             // A read of standard input cannot be cancelled.

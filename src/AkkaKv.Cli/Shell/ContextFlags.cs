@@ -54,7 +54,7 @@ internal sealed class ContextFlags
         if (context is not null)
             await File.WriteAllTextAsync(file, context + "\n", Encoding.ASCII, cancellation);
         else
-            await terminal.Error.WriteLineAsync(
+            await terminal.Error.PrintLineAsync(
                 $"akkakv: {file} was not written, because the response has no context: the key was never written, or it holds values that "
                 + "were not read.");
     }
@@ -68,7 +68,7 @@ internal sealed class ContextFlags
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
-            await terminal.Error.WriteLineAsync($"akkakv: the key was changed, but --context-out was not written: {failure.Message}");
+            await terminal.Error.PrintLineAsync($"akkakv: the key was changed, but --context-out was not written: {failure.Message}");
         }
     }
 

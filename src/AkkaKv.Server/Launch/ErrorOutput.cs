@@ -10,6 +10,6 @@ internal static class ErrorOutput
     {
         // On another thread, because the console's writer blocks its caller.
         Task writing = Task.Run(() => errors.WriteLine(text));
-        await Task.WhenAny(writing, Task.Delay(WriteMax));
+        await writing.WaitAsync(WriteMax).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 }

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.Diagnostics.CodeAnalysis;
 using System.Text;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Replica;
@@ -187,6 +188,7 @@ internal sealed class Committer(LogEngine engine, StoreOptions options, ulong do
         SlowCommits++;
     }
 
+    [SuppressMessage("Design", "CA1517", Justification = "The loop writes the results into the span.")]
     private void Append(Span<StagedOperation> operations)
     {
         foreach (ref StagedOperation operation in operations)

@@ -1,4 +1,3 @@
-using System.Diagnostics.Metrics;
 using AkkaKv.Api.Telemetry;
 using OpenTelemetry.Metrics;
 using OpenTelemetry.Trace;
@@ -19,11 +18,6 @@ public static class AkkaKvInstrumentation
     public static MeterProviderBuilder AddAkkaKvInstrumentation(this MeterProviderBuilder builder)
     {
         ArgumentNullException.ThrowIfNull(builder);
-
-        // On .NET 8 a histogram cannot suggest its boundaries, and the default ones are for milliseconds.
-        return builder.AddMeter(TelemetryNames.ClientSource, TelemetryNames.NodeSource).AddView(static instrument =>
-            instrument is Histogram<double> { Meter.Name: TelemetryNames.ClientSource, Advice: null }
-                ? new ExplicitBucketHistogramConfiguration { Boundaries = [.. DurationHistogram.BoundarySeconds] }
-                : null);
+        return builder.AddMeter(TelemetryNames.ClientSource, TelemetryNames.NodeSource);
     }
 }

@@ -13,10 +13,10 @@ public sealed class PublicApiTests
 {
     private const string UpdateVariable = "AKKAKV_UPDATE_API";
 
-    private static readonly Type[] PublicTypes = [.. Libraries().Cast<string>().SelectMany(PublicTypesOf)];
+    private static readonly Type[] PublicTypes = [.. Libraries().Select(row => row.Data).SelectMany(PublicTypesOf)];
     private static readonly HashSet<Type> Documented = DocumentedTypes.Among(PublicTypes, ManualIdentifiers.Read());
 
-    public static TheoryData<string> Libraries() => [.. SourceTree.Projects().Cast<string>().Where(IsLibraryForUsers)];
+    public static TheoryData<string> Libraries() => [.. SourceTree.Projects().Select(row => row.Data).Where(IsLibraryForUsers)];
 
     [Theory]
     [MemberData(nameof(Libraries))]

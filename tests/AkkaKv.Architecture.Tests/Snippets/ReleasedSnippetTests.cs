@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+
 namespace AkkaKv.Architecture.Tests.Snippets;
 
 /// <summary>Compiles the manual of the last release against this build. <c>.ci/compat</c> provides the pages, and runs the programs.</summary>
@@ -24,6 +26,7 @@ public sealed class ReleasedSnippetTests
 
     private sealed class ManualFactAttribute : FactAttribute
     {
-        public ManualFactAttribute() => Skip = Manual.Length > 0 ? null : "needs the manual of the last release; run .ci/compat samples";
+        public ManualFactAttribute([CallerFilePath] string? file = null, [CallerLineNumber] int line = -1)
+            : base(file, line) => Skip = Manual.Length > 0 ? null : "needs the manual of the last release; run .ci/compat samples";
     }
 }

@@ -27,7 +27,7 @@ public sealed class IdCommandTests
 
         asked!.Path.ShouldBe("/ids/uuid-v7");
         asked.Query.ShouldContain("count=1");
-        JsonDocument.Parse(run.Out).RootElement.GetProperty("ids")[0].GetString().ShouldBe("0199");
+        JsonElement.Parse(run.Out).GetProperty("ids")[0].GetString().ShouldBe("0199");
     }
 
     [Theory]
@@ -81,7 +81,7 @@ public sealed class IdCommandTests
     {
         var run = await CliRun.RunAsync(["id", "decode", "9223372036854775807", "--time-bits", "41", "-o", "json"]);
 
-        JsonElement body = JsonDocument.Parse(run.Out).RootElement;
+        JsonElement body = JsonElement.Parse(run.Out);
         body.GetProperty("id").GetString().ShouldBe("9223372036854775807");
         body.GetProperty("datacenter").GetInt32().ShouldBe(31);
         body.GetProperty("sequence").GetInt32().ShouldBe(4_095);
@@ -103,7 +103,7 @@ public sealed class IdCommandTests
     {
         var run = await CliRun.RunAsync(["id", "compare", "--for", "1ms", "-o", "json"]);
 
-        JsonElement[] ways = [.. JsonDocument.Parse(run.Out).RootElement.GetProperty("ways").EnumerateArray()];
+        JsonElement[] ways = [.. JsonElement.Parse(run.Out).GetProperty("ways").EnumerateArray()];
         ways.Select(way => way.GetProperty("name").GetString()).ShouldBe(["snowflake", "uuid-v4", "uuid-v7", "ticket", "increment"]);
         ways.ShouldAllBe(way => way.GetProperty("perSecond").GetDouble() > 0);
     }

@@ -118,7 +118,7 @@ public sealed class LoadCommandTests : IDisposable
         summary.RootElement.GetProperty("acknowledged").GetInt64().ShouldBe(2);
         summary.RootElement.GetProperty("failed").GetInt64().ShouldBe(1);
         summary.RootElement.GetProperty("malformed").GetInt64().ShouldBe(2);
-        var failed = File.ReadAllLines(file + ".failed.jsonl").Select(line => JsonDocument.Parse(line).RootElement).OrderBy(each => each.GetProperty("line").GetInt64()).ToList();
+        var failed = File.ReadAllLines(file + ".failed.jsonl").Select(line => JsonElement.Parse(line)).OrderBy(each => each.GetProperty("line").GetInt64()).ToList();
         failed.Select(each => each.GetProperty("line").GetInt64()).ShouldBe([2L, 3L, 4L]);
         failed[0].GetProperty("record").GetString().ShouldBe("nonsense");
         failed[1].GetProperty("reason").GetString().ShouldNotBeNull().ShouldStartWith("value-too-large");

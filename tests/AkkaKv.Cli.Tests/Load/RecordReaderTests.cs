@@ -173,7 +173,7 @@ public sealed class RecordReaderTests
 
             var items = Csv(file);
 
-            items.Select(each => System.Text.Json.JsonDocument.Parse(each.Value).RootElement.GetProperty("x").GetString())
+            items.Select(each => System.Text.Json.JsonElement.Parse(each.Value.Span).GetProperty("x").GetString())
                 .ShouldBe(rows.Select(row => row[1]), $"seed {seed}, round {round}");
         }
     }

@@ -78,7 +78,7 @@ public sealed class RdbFileTests
             Should.Throw<RdbException>(() => Read(damaged), $"seed {seed}");
             (GC.GetAllocatedBytesForCurrentThread() - before).ShouldBeLessThan(AllocatedBytesMax, $"seed {seed}");
         }
-    });
+    }, TestContext.Current.CancellationToken);
 
     [Fact(Timeout = TimeoutMillis)]
     public Task A_damaged_payload_with_a_right_checksum_restores_a_whole_value_or_changes_nothing() => Task.Run(() =>
@@ -106,7 +106,7 @@ public sealed class RdbFileTests
             new RdbValueWriter(new(bytes), RdbVersion.Redis74).Write(value is RdbValue.Items items ? items with { Members = [.. items.Members] } : value, null);
             return bytes.ToArray();
         }
-    });
+    }, TestContext.Current.CancellationToken);
 
     [Fact]
     public void Cut_joined_and_padded_input_is_read_whole_or_its_rest_is_named()

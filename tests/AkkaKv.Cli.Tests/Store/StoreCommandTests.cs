@@ -59,7 +59,7 @@ public class StoreCommandTests
         directory.Flip("manifest", 30);
         CliRun run = await CliRun.RunAsync(["store", "check", directory.Path, "-o", "json"]);
         run.Code.ShouldBe(10);
-        JsonElement[] damage = [.. JsonDocument.Parse(run.Out).RootElement.GetProperty("damage").EnumerateArray()];
+        JsonElement[] damage = [.. JsonElement.Parse(run.Out).GetProperty("damage").EnumerateArray()];
         damage.Select(place => Path.GetFileName(place.GetProperty("path").GetString()))
             .ShouldBe(["manifest", Segment, Segment, "segment-0000000002.log"]);
         damage[1].GetProperty("offset").GetInt64().ShouldBeInRange(260, 500);
@@ -88,7 +88,7 @@ public class StoreCommandTests
         using StoreDirectory directory = StoreDirectory.Stopped();
         CliRun run = await CliRun.RunAsync(["store", "stats", directory.Path, "-o", "json"]);
         run.Code.ShouldBe(0);
-        JsonElement[] files = [.. JsonDocument.Parse(run.Out).RootElement.GetProperty("files").EnumerateArray()];
+        JsonElement[] files = [.. JsonElement.Parse(run.Out).GetProperty("files").EnumerateArray()];
         files[0].GetProperty("file").GetString().ShouldBe(Segment);
         files.Sum(file => file.GetProperty("keys").GetInt64()).ShouldBe(29);
 
@@ -105,7 +105,7 @@ public class StoreCommandTests
         CliRun run = await CliRun.RunAsync(["store", "dump", directory.Path]);
         run.Code.ShouldBe(0);
         string[] lines = run.Out.Split('\n', StringSplitOptions.RemoveEmptyEntries);
-        JsonElement[] records = [.. lines.Select(line => JsonDocument.Parse(line).RootElement)];
+        JsonElement[] records = [.. lines.Select(line => JsonElement.Parse(line))];
         records[0].GetProperty("type").GetString().ShouldBe("opened");
         JsonElement[] first = [.. records.Where(record => record.GetProperty("key").GetString() == "key-0")];
         first.Select(record => record.GetProperty("object").GetBytesFromBase64().Length).ShouldBe([200, 3]);

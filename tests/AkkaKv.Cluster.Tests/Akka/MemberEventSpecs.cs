@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using AkkaKv.Cluster.Tests.Faults.Loads;
 using AkkaKv.Cluster.Tests.Processes;
-using Xunit.Abstractions;
 
 namespace AkkaKv.Cluster.Tests.Akka;
 

@@ -4,7 +4,6 @@ using AkkaKv.Cluster.Tests.Faults.Loads;
 using AkkaKv.Cluster.Tests.Faults.Networks;
 using AkkaKv.Cluster.Tests.Http;
 using AkkaKv.Cluster.Tests.Processes;
-using Xunit.Abstractions;
 
 namespace AkkaKv.Cluster.Tests.Akka;
 

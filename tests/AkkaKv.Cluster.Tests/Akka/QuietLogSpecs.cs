@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using AkkaKv.Cluster.Tests.Processes;
-using Xunit.Abstractions;
 
 namespace AkkaKv.Cluster.Tests.Akka;
 

@@ -4,7 +4,6 @@ using AkkaKv.Api;
 using AkkaKv.Cluster.Tests.Http;
 using AkkaKv.Cluster.Tests.Processes;
 using AkkaKv.ClusterClient.Messages;
-using Xunit.Abstractions;
 
 namespace AkkaKv.Cluster.Tests.Akka;
 

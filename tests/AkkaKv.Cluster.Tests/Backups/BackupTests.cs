@@ -7,7 +7,6 @@ using AkkaKv.Cluster.Tests.Http;
 using AkkaKv.Cluster.Tests.Processes;
 using AkkaKv.Cluster.Tests.Refusals;
 using AkkaKv.Fakes;
-using Xunit.Abstractions;
 
 namespace AkkaKv.Cluster.Tests.Backups;
 

@@ -2,7 +2,6 @@ using System.Text.Json;
 using AkkaKv.Cluster.Tests.Processes;
 using AkkaKv.Cluster.Tests.Security;
 using AkkaKv.Cluster.Tests.Strong;
-using Xunit.Abstractions;
 
 namespace AkkaKv.Cluster.Tests.Backups;
 

@@ -3,7 +3,6 @@ using AkkaKv.Cluster.Tests.Processes;
 using AkkaKv.Cluster.Tests.Redis;
 using AkkaKv.Cluster.Tests.Strong;
 using AkkaKv.Fakes;
-using Xunit.Abstractions;
 
 namespace AkkaKv.Cluster.Tests.Backups;
 

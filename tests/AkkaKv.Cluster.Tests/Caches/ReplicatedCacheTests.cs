@@ -3,7 +3,6 @@ using AkkaKv.Cluster.Tests.Faults.Networks;
 using AkkaKv.Cluster.Tests.Moving;
 using AkkaKv.Cluster.Tests.Processes;
 using AkkaKv.Cluster.Tests.Redis;
-using Xunit.Abstractions;
 
 namespace AkkaKv.Cluster.Tests.Caches;
 

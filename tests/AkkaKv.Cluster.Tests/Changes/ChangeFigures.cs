@@ -1,5 +1,4 @@
 using AkkaKv.Api;
-using Xunit.Abstractions;
 
 namespace AkkaKv.Cluster.Tests.Changes;
 

@@ -4,7 +4,6 @@ using AkkaKv.Api;
 using AkkaKv.Cluster.Tests.Http;
 using AkkaKv.Cluster.Tests.Loading;
 using AkkaKv.Cluster.Tests.Processes;
-using Xunit.Abstractions;
 
 namespace AkkaKv.Cluster.Tests.Changes;
 

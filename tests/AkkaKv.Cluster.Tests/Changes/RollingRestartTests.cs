@@ -1,6 +1,5 @@
 using AkkaKv.Api;
 using AkkaKv.Cluster.Tests.Processes;
-using Xunit.Abstractions;
 
 namespace AkkaKv.Cluster.Tests.Changes;
 

@@ -3,7 +3,6 @@ using System.Globalization;
 using System.Net.Sockets;
 using AkkaKv.Cluster.Tests.Http;
 using AkkaKv.Cluster.Tests.Processes;
-using Xunit.Abstractions;
 
 namespace AkkaKv.Cluster.Tests.Changes;
 
@@ -12,7 +11,7 @@ namespace AkkaKv.Cluster.Tests.Changes;
 /// The clients use the program's own routes, and never repeat a failed request.
 /// </summary>
 [Trait(Tier.Name, Tier.Full)]
-public sealed class RollingUpdateTests(ITestOutputHelper output) : IAsyncLifetime, IDisposable
+public sealed class RollingUpdateTests(ITestOutputHelper output) : IAsyncLifetime
 {
     private const int Pods = 3;
     private const int Clients = 9;
@@ -25,17 +24,16 @@ public sealed class RollingUpdateTests(ITestOutputHelper output) : IAsyncLifetim
     private volatile bool _isOver;
     private int _connections;
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         _isOver = true;
         foreach (NodeProcess pod in _cluster.All)
             output.WriteLine($"=== {pod.Name} ===\n{pod.Text}");
         await _cluster.DisposeAsync();
+        _probes.Dispose();
     }
-
-    public void Dispose() => _probes.Dispose();
 
     [Fact]
     public async Task Pods_find_each_other_and_a_rolling_update_loses_no_request()

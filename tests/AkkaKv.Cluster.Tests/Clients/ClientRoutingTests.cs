@@ -6,7 +6,6 @@ using AkkaKv.Client.Options;
 using AkkaKv.Client.Sending;
 using AkkaKv.Cluster.Tests.Processes;
 using AkkaKv.Cluster.Tests.Security;
-using Xunit.Abstractions;
 
 namespace AkkaKv.Cluster.Tests.Clients;
 

@@ -3,7 +3,6 @@ using System.Net.NetworkInformation;
 using AkkaKv.Api;
 using AkkaKv.Client.Options;
 using AkkaKv.Cluster.Tests.Processes;
-using Xunit.Abstractions;
 
 namespace AkkaKv.Cluster.Tests.Clients;
 

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
+using System.Runtime.CompilerServices;
 using AkkaKv.Cluster.Tests.Processes;
 
 namespace AkkaKv.Cluster.Tests.Clocks;
@@ -65,5 +66,6 @@ internal sealed class Faketime
 [AttributeUsage(AttributeTargets.Method)]
 internal sealed class FaketimeFactAttribute : FactAttribute
 {
-    public FaketimeFactAttribute() => Skip = Faketime.Missing;
+    public FaketimeFactAttribute([CallerFilePath] string? file = null, [CallerLineNumber] int line = -1)
+        : base(file, line) => Skip = Faketime.Missing;
 }

@@ -1,6 +1,5 @@
 using AkkaKv.Cluster.Tests.Processes;
 using AkkaKv.Cluster.Tests.Redis;
-using Xunit.Abstractions;
 
 namespace AkkaKv.Cluster.Tests.Dashboard;
 

@@ -10,7 +10,6 @@ using AkkaKv.Core.Replica;
 using AkkaKv.Node.Tests.Support;
 using AkkaKv.Wire.Codec;
 using AkkaKv.Wire.Handshake;
-using Xunit.Abstractions;
 
 namespace AkkaKv.Cluster.Tests.Faults;
 

@@ -3,7 +3,6 @@ using AkkaKv.Cluster.Tests.Faults.Loads;
 using AkkaKv.Cluster.Tests.Http;
 using AkkaKv.Cluster.Tests.Processes;
 using AkkaKv.Cluster.Tests.Syncing;
-using Xunit.Abstractions;
 
 namespace AkkaKv.Cluster.Tests.Faults;
 

@@ -2,7 +2,6 @@ using AkkaKv.Cluster.Tests.Faults.Loads;
 using AkkaKv.Cluster.Tests.Faults.Networks;
 using AkkaKv.Cluster.Tests.Http;
 using AkkaKv.Cluster.Tests.Processes;
-using Xunit.Abstractions;
 
 namespace AkkaKv.Cluster.Tests.Faults;
 

@@ -3,7 +3,6 @@ using System.Net.Sockets;
 using System.Text;
 using AkkaKv.Cluster.Tests.Http;
 using AkkaKv.Cluster.Tests.Processes;
-using Xunit.Abstractions;
 
 namespace AkkaKv.Cluster.Tests.Faults;
 

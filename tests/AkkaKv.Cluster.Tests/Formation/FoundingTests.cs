@@ -9,7 +9,6 @@ using AkkaKv.Cluster.Tests.Processes;
 using AkkaKv.Cluster.Tests.Redis;
 using AkkaKv.Cluster.Tests.Strong;
 using AkkaKv.Tests;
-using Xunit.Abstractions;
 
 namespace AkkaKv.Cluster.Tests.Formation;
 

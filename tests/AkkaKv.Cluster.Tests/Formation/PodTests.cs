@@ -2,7 +2,6 @@ using System.Text.Json;
 using AkkaKv.Cluster.Tests.Http;
 using AkkaKv.Cluster.Tests.Processes;
 using AkkaKv.Cluster.Tests.Redis;
-using Xunit.Abstractions;
 
 namespace AkkaKv.Cluster.Tests.Formation;
 

@@ -111,7 +111,7 @@ internal sealed record KvAnswer(int Status, byte[] Body, string? ContentType, st
 {
     public string Text => Encoding.UTF8.GetString(Body);
 
-    public JsonElement Json => JsonDocument.Parse(Body).RootElement;
+    public JsonElement Json => JsonElement.Parse(Body);
 
     /// <summary>The live values of a read: none, one or several.</summary>
     public IReadOnlyList<byte[]> Values => Status switch

@@ -7,7 +7,6 @@ using AkkaKv.Client.Options;
 using AkkaKv.Cluster.Tests.Moving;
 using AkkaKv.Cluster.Tests.Processes;
 using AkkaKv.Cluster.Tests.Redis;
-using Xunit.Abstractions;
 
 namespace AkkaKv.Cluster.Tests.Keys;
 

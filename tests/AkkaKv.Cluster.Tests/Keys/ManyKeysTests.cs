@@ -1,7 +1,6 @@
 using AkkaKv.Api;
 using AkkaKv.Client;
 using AkkaKv.Cluster.Tests.Processes;
-using Xunit.Abstractions;
 
 namespace AkkaKv.Cluster.Tests.Keys;
 

@@ -2,7 +2,6 @@ using System.Text;
 using AkkaKv.Api;
 using AkkaKv.Cluster.Tests.Http;
 using AkkaKv.Cluster.Tests.Processes;
-using Xunit.Abstractions;
 
 namespace AkkaKv.Cluster.Tests.Keys;
 

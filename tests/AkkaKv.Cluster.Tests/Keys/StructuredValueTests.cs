@@ -8,7 +8,6 @@ using AkkaKv.Client;
 using AkkaKv.Client.Options;
 using AkkaKv.Cluster.Tests.Faults.Networks;
 using AkkaKv.Cluster.Tests.Processes;
-using Xunit.Abstractions;
 
 namespace AkkaKv.Cluster.Tests.Keys;
 

@@ -5,7 +5,6 @@ using AkkaKv.Client;
 using AkkaKv.Client.Options;
 using AkkaKv.Cluster.Tests.Http;
 using AkkaKv.Cluster.Tests.Processes;
-using Xunit.Abstractions;
 
 namespace AkkaKv.Cluster.Tests.Keys;
 

@@ -1,7 +1,6 @@
 using AkkaKv.Cluster.Tests.Http;
 using AkkaKv.Cluster.Tests.Processes;
 using AkkaKv.Tests;
-using Xunit.Abstractions;
 
 namespace AkkaKv.Cluster.Tests.Launching;
 

@@ -1,5 +1,4 @@
 using AkkaKv.Cluster.Tests.Redis;
-using Xunit.Abstractions;
 
 namespace AkkaKv.Cluster.Tests.Launching;
 

@@ -4,7 +4,6 @@ using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using AkkaKv.Cluster.Tests.Processes;
-using Xunit.Abstractions;
 
 namespace AkkaKv.Cluster.Tests.Launching;
 

@@ -3,7 +3,6 @@ using System.Diagnostics;
 using System.Text.Json;
 using AkkaKv.Cluster.Tests.Http;
 using AkkaKv.Cluster.Tests.Processes;
-using Xunit.Abstractions;
 
 namespace AkkaKv.Cluster.Tests.Loading;
 
@@ -117,7 +116,7 @@ public sealed class LoadTests(ITestOutputHelper output)
         int first = Array.FindIndex(lines, line => line.StartsWith('{'));
         first.ShouldBeGreaterThanOrEqualTo(0, text);
         int last = Array.FindIndex(lines, first, line => line.TrimEnd().EndsWith('}'));
-        return JsonDocument.Parse(string.Join('\n', lines[first..(last + 1)].Where(line => !line.StartsWith('[')))).RootElement;
+        return JsonElement.Parse(string.Join('\n', lines[first..(last + 1)].Where(line => !line.StartsWith('['))));
     }
 
     private void Print(Stopwatch watch, string what, int count) =>

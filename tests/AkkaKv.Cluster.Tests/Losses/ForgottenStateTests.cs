@@ -7,7 +7,6 @@ using AkkaKv.Cluster.Tests.Changes;
 using AkkaKv.Cluster.Tests.Http;
 using AkkaKv.Cluster.Tests.Processes;
 using AkkaKv.Cluster.Tests.Strong;
-using Xunit.Abstractions;
 
 namespace AkkaKv.Cluster.Tests.Losses;
 

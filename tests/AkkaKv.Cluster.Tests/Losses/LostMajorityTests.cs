@@ -6,7 +6,6 @@ using AkkaKv.Client;
 using AkkaKv.Cluster.Tests.Http;
 using AkkaKv.Cluster.Tests.Processes;
 using AkkaKv.Cluster.Tests.Strong;
-using Xunit.Abstractions;
 
 namespace AkkaKv.Cluster.Tests.Losses;
 

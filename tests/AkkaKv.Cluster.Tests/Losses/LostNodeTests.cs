@@ -2,7 +2,6 @@ using System.Globalization;
 using AkkaKv.Cluster.Tests.Faults;
 using AkkaKv.Cluster.Tests.Http;
 using AkkaKv.Cluster.Tests.Processes;
-using Xunit.Abstractions;
 
 namespace AkkaKv.Cluster.Tests.Losses;
 

@@ -2,7 +2,6 @@ using System.Diagnostics;
 using AkkaKv.Cluster.Tests.Processes;
 using AkkaKv.Cluster.Tests.Redis;
 using StackExchange.Redis;
-using Xunit.Abstractions;
 
 namespace AkkaKv.Cluster.Tests.Moving;
 

@@ -2,7 +2,6 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using AkkaKv.Cluster.Tests.Processes;
 using AkkaKv.Cluster.Tests.Redis;
-using Xunit.Abstractions;
 
 namespace AkkaKv.Cluster.Tests.Moving;
 

@@ -1,7 +1,6 @@
 using AkkaKv.Cli.Tests.Shell;
 using AkkaKv.Cluster.Tests.Akka;
 using AkkaKv.Cluster.Tests.Processes;
-using Xunit.Abstractions;
 
 namespace AkkaKv.Cluster.Tests.Pbm;
 

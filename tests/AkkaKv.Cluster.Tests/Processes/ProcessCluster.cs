@@ -1,7 +1,6 @@
 using System.Text.Json;
 using AkkaKv.Cluster.Tests.Http;
 using AkkaKv.Cluster.Tests.Security;
-using Xunit.Abstractions;
 
 namespace AkkaKv.Cluster.Tests.Processes;
 

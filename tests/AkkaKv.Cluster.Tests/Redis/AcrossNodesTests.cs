@@ -1,6 +1,5 @@
 using AkkaKv.Cluster.Tests.Processes;
 using AkkaKv.Cluster.Tests.Strong;
-using Xunit.Abstractions;
 
 namespace AkkaKv.Cluster.Tests.Redis;
 

@@ -1,5 +1,4 @@
 using AkkaKv.Cluster.Tests.Processes;
-using Xunit.Abstractions;
 
 namespace AkkaKv.Cluster.Tests.Redis;
 
@@ -84,7 +83,7 @@ public sealed class SmallHeapCluster : IAsyncLifetime
 
     internal ProcessCluster Cluster { get; private set; } = null!;
 
-    public async Task InitializeAsync() => Cluster = await ProcessCluster.StartAsync(Shape);
+    public async ValueTask InitializeAsync() => Cluster = await ProcessCluster.StartAsync(Shape);
 
-    public async Task DisposeAsync() => await Cluster.DisposeAsync();
+    public async ValueTask DisposeAsync() => await Cluster.DisposeAsync();
 }

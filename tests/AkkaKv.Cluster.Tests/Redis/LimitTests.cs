@@ -5,7 +5,6 @@ using AkkaKv.Api.Structures;
 using AkkaKv.Client;
 using AkkaKv.Cluster.Tests.Moving;
 using AkkaKv.Cluster.Tests.Processes;
-using Xunit.Abstractions;
 using static AkkaKv.Cluster.Tests.Redis.RawClient;
 
 namespace AkkaKv.Cluster.Tests.Redis;

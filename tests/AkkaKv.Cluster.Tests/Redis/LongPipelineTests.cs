@@ -3,7 +3,6 @@ using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
 using AkkaKv.Cluster.Tests.Processes;
 using AkkaKv.Cluster.Tests.Security;
-using Xunit.Abstractions;
 
 namespace AkkaKv.Cluster.Tests.Redis;
 

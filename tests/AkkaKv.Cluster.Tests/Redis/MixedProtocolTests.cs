@@ -5,7 +5,6 @@ using AkkaKv.Api;
 using AkkaKv.Api.Structures;
 using AkkaKv.Client;
 using AkkaKv.Cluster.Tests.Processes;
-using Xunit.Abstractions;
 
 namespace AkkaKv.Cluster.Tests.Redis;
 

@@ -2,7 +2,6 @@ using System.Globalization;
 using AkkaKv.Cluster.Tests.Clocks;
 using AkkaKv.Cluster.Tests.Faults.Networks;
 using AkkaKv.Cluster.Tests.Processes;
-using Xunit.Abstractions;
 
 namespace AkkaKv.Cluster.Tests.Redis;
 

@@ -5,7 +5,6 @@ using AkkaKv.Cluster.Tests.Processes;
 using Hangfire.Redis.StackExchange;
 using RedisRateLimiting;
 using StackExchange.Redis;
-using Xunit.Abstractions;
 
 namespace AkkaKv.Cluster.Tests.Redis;
 

@@ -3,7 +3,6 @@ using AkkaKv.Cluster.Tests.Faults.Networks;
 using AkkaKv.Cluster.Tests.Http;
 using AkkaKv.Cluster.Tests.Processes;
 using AkkaKv.Cluster.Tests.Strong;
-using Xunit.Abstractions;
 
 namespace AkkaKv.Cluster.Tests.Redis;
 

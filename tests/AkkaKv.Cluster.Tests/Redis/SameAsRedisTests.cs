@@ -1,6 +1,5 @@
 using System.Text.RegularExpressions;
 using AkkaKv.Cluster.Tests.Processes;
-using Xunit.Abstractions;
 
 namespace AkkaKv.Cluster.Tests.Redis;
 

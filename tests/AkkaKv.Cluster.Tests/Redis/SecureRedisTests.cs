@@ -2,7 +2,6 @@ using System.Text.Json.Nodes;
 using AkkaKv.Cluster.Tests.Processes;
 using AkkaKv.Cluster.Tests.Security;
 using StackExchange.Redis;
-using Xunit.Abstractions;
 
 namespace AkkaKv.Cluster.Tests.Redis;
 

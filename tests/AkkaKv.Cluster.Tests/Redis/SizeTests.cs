@@ -1,5 +1,4 @@
 using AkkaKv.Cluster.Tests.Processes;
-using Xunit.Abstractions;
 using static AkkaKv.Cluster.Tests.Redis.RawClient;
 
 namespace AkkaKv.Cluster.Tests.Redis;
@@ -157,7 +156,7 @@ public sealed class DefaultSizeCluster : IAsyncLifetime
 {
     internal ProcessCluster Cluster { get; private set; } = null!;
 
-    public async Task InitializeAsync() => Cluster = await ProcessCluster.StartAsync(RedisCluster.Shape with { Settings = [] });
+    public async ValueTask InitializeAsync() => Cluster = await ProcessCluster.StartAsync(RedisCluster.Shape with { Settings = [] });
 
-    public async Task DisposeAsync() => await Cluster.DisposeAsync();
+    public async ValueTask DisposeAsync() => await Cluster.DisposeAsync();
 }

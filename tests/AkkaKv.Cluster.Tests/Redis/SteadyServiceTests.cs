@@ -2,7 +2,6 @@ using System.Collections.Concurrent;
 using AkkaKv.Cluster.Tests.Processes;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Ring;
-using Xunit.Abstractions;
 
 namespace AkkaKv.Cluster.Tests.Redis;
 

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using AkkaKv.Cluster.Tests.Faults;
 
 namespace AkkaKv.Cluster.Tests.Redis;
@@ -6,6 +7,7 @@ namespace AkkaKv.Cluster.Tests.Redis;
 [AttributeUsage(AttributeTargets.Method)]
 internal sealed class ToolFactAttribute : FactAttribute
 {
-    public ToolFactAttribute(string probe) =>
+    public ToolFactAttribute(string probe, [CallerFilePath] string? file = null, [CallerLineNumber] int line = -1)
+        : base(file, line) =>
         Skip = SystemTools.WhyNot("a program is missing; .ci/run installs it", () => SystemTools.Run("sh", "-c", $"({probe}) >/dev/null"));
 }

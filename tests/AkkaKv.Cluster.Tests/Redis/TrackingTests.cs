@@ -1,5 +1,4 @@
 using AkkaKv.Cluster.Tests.Processes;
-using Xunit.Abstractions;
 
 namespace AkkaKv.Cluster.Tests.Redis;
 

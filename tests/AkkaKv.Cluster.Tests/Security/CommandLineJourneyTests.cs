@@ -3,7 +3,6 @@ using Akka.Actor;
 using Akka.Coordination;
 using AkkaKv.Cluster.Tests.Processes;
 using AkkaKv.Coordination;
-using Xunit.Abstractions;
 
 namespace AkkaKv.Cluster.Tests.Security;
 

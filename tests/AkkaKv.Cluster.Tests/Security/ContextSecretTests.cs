@@ -6,7 +6,6 @@ using AkkaKv.Cluster.Tests.Redis;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Topology;
 using AkkaKv.Core.Versions;
-using Xunit.Abstractions;
 
 namespace AkkaKv.Cluster.Tests.Security;
 

@@ -8,7 +8,6 @@ using AkkaKv.Cluster.Tests.Processes;
 using AkkaKv.ClusterClient;
 using AkkaKv.Node.Remoting;
 using AkkaKv.Security.Certificates;
-using Xunit.Abstractions;
 
 namespace AkkaKv.Cluster.Tests.Security;
 

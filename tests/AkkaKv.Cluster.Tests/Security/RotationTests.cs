@@ -4,7 +4,6 @@ using AkkaKv.Client;
 using AkkaKv.Client.Options;
 using AkkaKv.Cluster.Tests.Processes;
 using AkkaKv.Security.Certificates;
-using Xunit.Abstractions;
 
 namespace AkkaKv.Cluster.Tests.Security;
 

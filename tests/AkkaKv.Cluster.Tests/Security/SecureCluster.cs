@@ -31,7 +31,7 @@ internal static class SecureCluster
         using HttpResponseMessage response = await http.PostAsync(new Uri(cluster.Nodes[0].Url, "/security"), body);
         string text = await response.Content.ReadAsStringAsync();
         response.IsSuccessStatusCode.ShouldBeTrue(text);
-        return JsonDocument.Parse(text).RootElement;
+        return JsonElement.Parse(text);
     }
 
     /// <summary>Presents the certificate of admin. It reads the files for each connection, and keeps none for long.</summary>

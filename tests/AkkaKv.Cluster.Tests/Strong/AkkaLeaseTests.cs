@@ -10,7 +10,6 @@ using AkkaKv.Api.Strong;
 using AkkaKv.Client;
 using AkkaKv.Cluster.Tests.Processes;
 using AkkaKv.Coordination;
-using Xunit.Abstractions;
 using AkkaCluster = Akka.Cluster.Cluster;
 
 namespace AkkaKv.Cluster.Tests.Strong;

@@ -6,7 +6,6 @@ using AkkaKv.Cluster.Tests.Processes;
 using AkkaKv.Locks;
 using Medallion.Threading;
 using Microsoft.Extensions.Logging.Abstractions;
-using Xunit.Abstractions;
 
 namespace AkkaKv.Cluster.Tests.Strong;
 

@@ -10,7 +10,6 @@ using AkkaKv.Cluster.Tests.Processes;
 using AkkaKv.Cluster.Tests.Redis;
 using Medallion.Threading.Redis;
 using StackExchange.Redis;
-using Xunit.Abstractions;
 
 namespace AkkaKv.Cluster.Tests.Strong;
 

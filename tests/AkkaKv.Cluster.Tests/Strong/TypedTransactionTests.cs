@@ -3,7 +3,6 @@ using AkkaKv.Api;
 using AkkaKv.Api.Buckets;
 using AkkaKv.Client;
 using AkkaKv.Cluster.Tests.Processes;
-using Xunit.Abstractions;
 
 namespace AkkaKv.Cluster.Tests.Strong;
 

@@ -1,7 +1,6 @@
 using AkkaKv.Cluster.Tests.Faults;
 using AkkaKv.Cluster.Tests.Http;
 using AkkaKv.Cluster.Tests.Processes;
-using Xunit.Abstractions;
 
 namespace AkkaKv.Cluster.Tests.Syncing;
 

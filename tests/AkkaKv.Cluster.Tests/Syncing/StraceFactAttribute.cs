@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Runtime.CompilerServices;
 
 namespace AkkaKv.Cluster.Tests.Syncing;
 
@@ -8,7 +9,8 @@ internal sealed class StraceFactAttribute : FactAttribute
 {
     private static readonly Lazy<string?> Reason = new(Probe);
 
-    public StraceFactAttribute() => Skip = Reason.Value;
+    public StraceFactAttribute([CallerFilePath] string? file = null, [CallerLineNumber] int line = -1)
+        : base(file, line) => Skip = Reason.Value;
 
     private static string? Probe()
     {

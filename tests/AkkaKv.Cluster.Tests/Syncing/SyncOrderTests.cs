@@ -1,6 +1,5 @@
 using AkkaKv.Cluster.Tests.Http;
 using AkkaKv.Cluster.Tests.Processes;
-using Xunit.Abstractions;
 
 namespace AkkaKv.Cluster.Tests.Syncing;
 

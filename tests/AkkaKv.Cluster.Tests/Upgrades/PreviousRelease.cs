@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using AkkaKv.Cluster.Tests.Processes;
 using AkkaKv.Cluster.Tests.Redis;
 
@@ -40,11 +41,13 @@ internal static class PreviousRelease
 [AttributeUsage(AttributeTargets.Method)]
 internal sealed class UpgradeFactAttribute : FactAttribute
 {
-    public UpgradeFactAttribute() => Skip = PreviousRelease.SkipReason;
+    public UpgradeFactAttribute([CallerFilePath] string? file = null, [CallerLineNumber] int line = -1)
+        : base(file, line) => Skip = PreviousRelease.SkipReason;
 }
 
 [AttributeUsage(AttributeTargets.Method)]
 internal sealed class UpgradeTheoryAttribute : TheoryAttribute
 {
-    public UpgradeTheoryAttribute() => Skip = PreviousRelease.SkipReason;
+    public UpgradeTheoryAttribute([CallerFilePath] string? file = null, [CallerLineNumber] int line = -1)
+        : base(file, line) => Skip = PreviousRelease.SkipReason;
 }

@@ -6,7 +6,6 @@ using AkkaKv.Cli.Tests.Shell;
 using AkkaKv.Cluster.Tests.Processes;
 using AkkaKv.Cluster.Tests.Redis;
 using AkkaKv.Tests.Shared;
-using Xunit.Abstractions;
 
 namespace AkkaKv.Cluster.Tests.Upgrades;
 

@@ -6,7 +6,6 @@ using AkkaKv.Cluster.Tests.Processes;
 using AkkaKv.Cluster.Tests.Redis;
 using AkkaKv.Cluster.Tests.Strong;
 using AkkaKv.Core.Ring;
-using Xunit.Abstractions;
 
 namespace AkkaKv.Cluster.Tests.Upgrades;
 

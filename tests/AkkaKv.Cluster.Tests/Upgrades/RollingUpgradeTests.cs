@@ -8,7 +8,6 @@ using AkkaKv.Cluster.Tests.Redis;
 using AkkaKv.Cluster.Tests.Security;
 using AkkaKv.Cluster.Tests.Strong;
 using AkkaKv.Core.Ring;
-using Xunit.Abstractions;
 
 namespace AkkaKv.Cluster.Tests.Upgrades;
 

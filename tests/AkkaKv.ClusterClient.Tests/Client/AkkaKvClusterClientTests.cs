@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using Akka.Actor;
 using Akka.Configuration;
-using Akka.TestKit.Xunit2;
+using Akka.TestKit.Xunit;
 using AkkaKv.Api;
 using AkkaKv.ClusterClient.Messages;
 using AkkaKv.ClusterClient.Options;
@@ -10,7 +10,7 @@ namespace AkkaKv.ClusterClient.Tests.Client;
 
 /// <summary>The client against gateways in actor systems of their own.</summary>
 [Trait(Tier.Name, Tier.Full)]
-public sealed class AkkaKvClusterClientTests() : TestKit(Settings), IAsyncLifetime
+public sealed class AkkaKvClusterClientTests() : TestKit(Settings)
 {
     private static readonly EntryKey Key = EntryKey.FromText("b", "k");
     private static readonly QuorumReport Quorum = new(3, 2, 2, true, "node-1");
@@ -29,13 +29,12 @@ public sealed class AkkaKvClusterClientTests() : TestKit(Settings), IAsyncLifeti
         }
         """).WithFallback(AkkaKvClusterClient.Config);
 
-    public Task InitializeAsync() => Task.CompletedTask;
-
-    public async Task DisposeAsync()
+    public override async ValueTask DisposeAsync()
     {
         _clients.ForEach(client => client.Dispose());
         if (_cluster is not null)
             await _cluster.DisposeAsync();
+        await base.DisposeAsync();
     }
 
     [Fact]

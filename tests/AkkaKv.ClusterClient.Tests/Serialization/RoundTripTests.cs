@@ -1,6 +1,6 @@
 using Akka.Actor;
 using Akka.Configuration;
-using Akka.TestKit.Xunit2;
+using Akka.TestKit.Xunit;
 using AkkaKv.Api;
 using AkkaKv.ClusterClient.Messages;
 using AkkaKv.ClusterClient.Serialization;

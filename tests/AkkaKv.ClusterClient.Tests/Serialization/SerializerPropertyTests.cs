@@ -1,6 +1,6 @@
 using System.Runtime.Serialization;
 using Akka.Actor;
-using Akka.TestKit.Xunit2;
+using Akka.TestKit.Xunit;
 using AkkaKv.Api;
 using AkkaKv.ClusterClient.Messages;
 using AkkaKv.ClusterClient.Serialization;

@@ -1,6 +1,5 @@
 using AkkaKv.Core.Agreement;
 using AkkaKv.Core.Kernel;
-using Xunit.Abstractions;
 
 namespace AkkaKv.Core.Tests.Agreement;
 

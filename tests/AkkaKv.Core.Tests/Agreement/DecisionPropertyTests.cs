@@ -1,5 +1,3 @@
-using Xunit.Abstractions;
-
 namespace AkkaKv.Core.Tests.Agreement;
 
 /// <summary>

@@ -1,7 +1,6 @@
 using AkkaKv.Core.Ids;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Ids;
-using Xunit.Abstractions;
 
 namespace AkkaKv.Core.Tests.Ids;
 

@@ -8,7 +8,6 @@ using AkkaKv.Core.Replica;
 using AkkaKv.Core.Ring;
 using AkkaKv.Core.Tests.Harness;
 using AkkaKv.Core.Tests.Transactions;
-using Xunit.Abstractions;
 
 namespace AkkaKv.Core.Tests.Ordering;
 

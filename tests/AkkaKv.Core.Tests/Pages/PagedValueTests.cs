@@ -10,7 +10,6 @@ using AkkaKv.Core.Ring;
 using AkkaKv.Core.Tests.Harness;
 using AkkaKv.Core.Tests.Ordering;
 using AkkaKv.Core.Versions;
-using Xunit.Abstractions;
 
 namespace AkkaKv.Core.Tests.Pages;
 

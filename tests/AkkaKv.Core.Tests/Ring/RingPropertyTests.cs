@@ -2,7 +2,6 @@ using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Ring;
 using FsCheck;
 using FsCheck.Fluent;
-using Xunit.Abstractions;
 
 namespace AkkaKv.Core.Tests.Ring;
 

@@ -3,7 +3,6 @@ using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Tests.Harness;
 using AkkaKv.Core.Tests.Ordering;
 using AkkaKv.Wire.Codec;
-using Xunit.Abstractions;
 
 namespace AkkaKv.Core.Tests.Runs;
 

@@ -1,6 +1,5 @@
 using AkkaKv.Commands.Values;
 using AkkaKv.Core.Versions;
-using Xunit.Abstractions;
 
 namespace AkkaKv.Core.Tests.Structures;
 

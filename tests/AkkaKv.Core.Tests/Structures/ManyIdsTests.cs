@@ -1,7 +1,6 @@
 using System.Text.Json.Nodes;
 using AkkaKv.Api.Structures;
 using AkkaKv.Core.Versions;
-using Xunit.Abstractions;
 
 namespace AkkaKv.Core.Tests.Structures;
 

@@ -2,7 +2,6 @@ using AkkaKv.Api;
 using AkkaKv.Api.Structures;
 using AkkaKv.Commands.Collections;
 using AkkaKv.Core.Versions;
-using Xunit.Abstractions;
 
 namespace AkkaKv.Core.Tests.Structures;
 

@@ -3,7 +3,6 @@ using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Ring;
 using AkkaKv.Core.Tests.Ring;
 using AkkaKv.Core.Topology;
-using Xunit.Abstractions;
 
 namespace AkkaKv.Core.Tests.Topology;
 

@@ -2,7 +2,6 @@ using AkkaKv.Api;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Ring;
 using AkkaKv.Core.Topology;
-using Xunit.Abstractions;
 using static AkkaKv.Core.Tests.Topology.TopologyWorld;
 
 namespace AkkaKv.Core.Tests.Topology;

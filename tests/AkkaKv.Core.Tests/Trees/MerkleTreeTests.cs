@@ -1,7 +1,6 @@
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Trees;
 using AkkaKv.Core.Versions;
-using Xunit.Abstractions;
 
 namespace AkkaKv.Core.Tests.Trees;
 

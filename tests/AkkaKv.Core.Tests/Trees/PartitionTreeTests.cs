@@ -3,7 +3,6 @@ using AkkaKv.Core.Replica;
 using AkkaKv.Core.Tests.Harness;
 using AkkaKv.Core.Trees;
 using AkkaKv.Core.Versions;
-using Xunit.Abstractions;
 
 namespace AkkaKv.Core.Tests.Trees;
 

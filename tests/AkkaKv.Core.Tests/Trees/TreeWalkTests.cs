@@ -1,7 +1,6 @@
 using AkkaKv.Core.AntiEntropy;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Trees;
-using Xunit.Abstractions;
 
 namespace AkkaKv.Core.Tests.Trees;
 

@@ -1,6 +1,5 @@
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Versions;
-using Xunit.Abstractions;
 
 namespace AkkaKv.Core.Tests.Versions;
 

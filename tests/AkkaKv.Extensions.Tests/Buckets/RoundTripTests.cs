@@ -8,7 +8,6 @@ using System.Text.Json.Serialization;
 using AkkaKv.Api;
 using AkkaKv.Api.Buckets;
 using AkkaKv.Api.TypedJson;
-using Xunit.Abstractions;
 
 namespace AkkaKv.Extensions.Tests.Buckets;
 

@@ -1,6 +1,7 @@
 using System.Reflection;
 using AkkaKv.Cluster.Tests.Faults;
 using Xunit.Sdk;
+using Xunit.v3;
 
 namespace AkkaKv.Extensions.Tests.Conformance;
 
@@ -12,18 +13,23 @@ public enum Backend
 }
 
 [AttributeUsage(AttributeTargets.Method)]
-internal sealed class OnRedisAttribute : DataAttribute
+internal sealed class OnRedisAttribute : BackendsAttribute
 {
     private static readonly string? Missing =
         SystemTools.WhyNot("redis-server is missing; .ci/run installs it", () => SystemTools.Run("sh", "-c", "redis-server -v >/dev/null"));
 
-    public OnRedisAttribute() => Skip = Missing;
-
-    public override IEnumerable<object[]> GetData(MethodInfo testMethod) => [[Backend.Redis]];
+    public OnRedisAttribute()
+        : base(Backend.Redis) => Skip = Missing;
 }
 
 [AttributeUsage(AttributeTargets.Method)]
-internal sealed class OnAkkaKvAttribute : DataAttribute
+internal sealed class OnAkkaKvAttribute() : BackendsAttribute(Backend.Client, Backend.Embedded);
+
+[AttributeUsage(AttributeTargets.Method)]
+internal abstract class BackendsAttribute(params Backend[] backends) : DataAttribute
 {
-    public override IEnumerable<object[]> GetData(MethodInfo testMethod) => [[Backend.Client], [Backend.Embedded]];
+    public override ValueTask<IReadOnlyCollection<ITheoryDataRow>> GetData(MethodInfo testMethod, DisposalTracker disposalTracker) =>
+        new([.. backends.Select(backend => ConvertDataRow(new object[] { backend }))]);
+
+    public override bool SupportsDiscoveryEnumeration() => true;
 }

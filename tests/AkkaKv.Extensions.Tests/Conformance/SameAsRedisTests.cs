@@ -204,9 +204,9 @@ public sealed class SameAsRedisTests(ClusterFixture cluster, RedisServer redis) 
         failures.ShouldAllBe(failure => failure is Api.AkkaKvException || failure is RedisException || failure is RedisTimeoutException);
     }
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public Task DisposeAsync() => Task.WhenAll(_shops.Select(static shop => shop.DisposeAsync().AsTask()));
+    public async ValueTask DisposeAsync() => await Task.WhenAll(_shops.Select(static shop => shop.DisposeAsync().AsTask()));
 
     // HybridCache may write to its second level in the background.
     private Task StoredAsync(string key) =>

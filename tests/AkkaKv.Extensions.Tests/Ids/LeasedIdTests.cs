@@ -15,13 +15,13 @@ namespace AkkaKv.Extensions.Tests.Ids;
 [Collection(nameof(ClusterFixture))]
 public sealed class LeasedIdTests(ClusterFixture cluster) : IAsyncLifetime
 {
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         foreach (IAkkaKvNode node in cluster.Nodes)
             await Wait.UntilAsync("the node makes ids", async () => (await node.Ids.NextAsync(IdScheme.Snowflake)).IsSuccess);
     }
 
-    public Task DisposeAsync() => Task.CompletedTask;
+    public ValueTask DisposeAsync() => ValueTask.CompletedTask;
 
     [Fact]
     public async Task Two_hundred_generators_and_the_nodes_never_make_the_same_id()

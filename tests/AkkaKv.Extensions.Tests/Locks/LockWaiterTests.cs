@@ -17,7 +17,7 @@ public sealed class LockWaiterTests(ClusterFixture cluster) : IStrongStore, IAsy
     private bool _isEmbedded;
     private bool _refusesWaits;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         var wait = new StrongRequest(StrongBuckets.Locks, [new(StepKind.Inspect, "free"u8.ToArray()) { WaitTime = TimeSpan.FromSeconds(1) }]);
         foreach (IAkkaKvNode node in cluster.Nodes)
@@ -25,7 +25,7 @@ public sealed class LockWaiterTests(ClusterFixture cluster) : IStrongStore, IAsy
         _held = (await cluster.Client.StrongBucket(StrongBuckets.Locks).LockAsync(_name)).Value;
     }
 
-    public Task DisposeAsync() => _held.ReleaseAsync();
+    public async ValueTask DisposeAsync() => await _held.ReleaseAsync();
 
     [Theory]
     [InlineData(true)]

@@ -53,7 +53,7 @@ public sealed class ClusterFixture : IAsyncLifetime
 
     public IAkkaKvClient ClientOf(bool isEmbedded) => isEmbedded ? Embedded : Client;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         // Synchronous interfaces such as IXmlRepository block threads of the pool that the nodes need too.
         ThreadPool.SetMinThreads(32, 32);
@@ -80,7 +80,7 @@ public sealed class ClusterFixture : IAsyncLifetime
         InMemory = await TestStore.StartAsync(new() { Deadline = Wait.Long, Settings = { ["Limits:RequestTimeoutMillis"] = "30000" } });
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         Client?.Dispose();
         InMemory?.Dispose();

@@ -23,9 +23,9 @@ public sealed class RedisServer : IAsyncLifetime
         return $"127.0.0.1:{_port},connectTimeout=60000,syncTimeout=60000";
     }
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         if (_process is not null)
             await _process.DisposeAsync();

@@ -38,9 +38,9 @@ public abstract class TlsContract : IAsyncLifetime
 
     private protected TestTrust B { get; }
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await Task.WhenAll(_endpoints.Select(endpoint => endpoint.DisposeAsync().AsTask()));
         _owned.ForEach(each => each.Dispose());

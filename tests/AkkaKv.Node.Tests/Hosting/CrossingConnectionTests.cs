@@ -15,7 +15,7 @@ namespace AkkaKv.Node.Tests.Hosting;
 /// without closing it, and the restarted server reads only the connection that arrived last.
 /// </summary>
 [Trait(Tier.Name, Tier.Full)]
-public sealed class CrossingConnectionTests : IAsyncLifetime, IDisposable
+public sealed class CrossingConnectionTests : IAsyncLifetime
 {
     private readonly CancellationTokenSource _deadline = new(TimeSpan.FromMinutes(1));
 
@@ -28,16 +28,12 @@ public sealed class CrossingConnectionTests : IAsyncLifetime, IDisposable
         akkakv.node.name = a
         """)).Settings, port: 0, isFounder: false);
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await Task.WhenAll(_systems.Select(system => system.Terminate()));
         await _deadline.CancelAsync();
-    }
-
-    public void Dispose()
-    {
         foreach (Socket socket in _sockets)
             socket.Dispose();
         _address.Dispose();

@@ -32,9 +32,9 @@ public sealed class ProgramClusterTests : IAsyncLifetime
     private readonly string _directory = Directory.CreateTempSubdirectory("akkakv-program-").FullName;
     private readonly List<ProgramNode> _programs = [];
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         foreach (ProgramNode program in _programs)
             await program.DisposeAsync();

@@ -1,7 +1,7 @@
 using System.Reflection;
 using Akka.Actor;
 using Akka.Event;
-using Akka.TestKit.Xunit2;
+using Akka.TestKit.Xunit;
 using AkkaKv.Node.Members;
 
 namespace AkkaKv.Node.Tests.Hosting;

@@ -13,9 +13,9 @@ public sealed class ComposedCallTests : IAsyncLifetime
 
     private IKeyValueStore Store => _node;
 
-    public Task InitializeAsync() => OpenNode.WaitReadyAsync(_node);
+    public async ValueTask InitializeAsync() => await OpenNode.WaitReadyAsync(_node);
 
-    public Task DisposeAsync() => _node.DisposeAsync().AsTask();
+    public ValueTask DisposeAsync() => _node.DisposeAsync();
 
     [Fact]
     public async Task An_invalid_key_fails_alone()

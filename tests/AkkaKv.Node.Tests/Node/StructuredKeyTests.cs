@@ -14,9 +14,9 @@ public sealed class StructuredKeyTests : IAsyncLifetime
 
     private Bucket Bucket => _node.Bucket("b");
 
-    public Task InitializeAsync() => OpenNode.WaitReadyAsync(_node);
+    public async ValueTask InitializeAsync() => await OpenNode.WaitReadyAsync(_node);
 
-    public Task DisposeAsync() => _node.DisposeAsync().AsTask();
+    public ValueTask DisposeAsync() => _node.DisposeAsync();
 
     [Fact]
     public async Task Concurrent_increments_each_get_another_value()

@@ -4,7 +4,6 @@ using AkkaKv.Node.Peers;
 using AkkaKv.Node.Runtime;
 using AkkaKv.Node.Tests.Support;
 using AkkaKv.Wire.Codec;
-using Xunit.Abstractions;
 
 namespace AkkaKv.Node.Tests.Peers;
 

@@ -12,12 +12,12 @@ public sealed class LimitedTransportTests : IAsyncLifetime
     private readonly List<ActorSystem> _systems = [];
     private readonly List<Socket> _strangers = [];
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         _strangers.ForEach(stranger => stranger.Dispose());
-        return Task.WhenAll(_systems.Select(system => system.Terminate()));
+        await Task.WhenAll(_systems.Select(system => system.Terminate()));
     }
 
     [Theory]

@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 using Akka.Actor;
-using Akka.TestKit.Xunit2;
+using Akka.TestKit.Xunit;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Ring;
 using AkkaKv.Node.Sharding;

@@ -5,7 +5,6 @@ using AkkaKv.Persistence.Cells;
 using AkkaKv.Persistence.Layouts;
 using AkkaKv.Persistence.Storage;
 using AkkaKv.Testing;
-using Xunit.Abstractions;
 using static AkkaKv.Persistence.Tests.Layouts.JournalRig;
 using static AkkaKv.Persistence.Tests.Storage.FakeStore;
 

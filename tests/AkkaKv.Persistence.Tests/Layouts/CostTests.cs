@@ -9,7 +9,6 @@ using AkkaKv.Persistence.Storage;
 using AkkaKv.Testing;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
-using Xunit.Abstractions;
 using static AkkaKv.Persistence.Tests.Layouts.JournalRig;
 using static AkkaKv.Persistence.Tests.Storage.FakeStore;
 

@@ -26,16 +26,9 @@ public sealed class HandOffTests
     [Trait(Tier.Name, Tier.Full)]
     public async Task Ten_thousand_hand_offs_keep_their_order_between_an_embedded_node_and_a_client_over_HTTP()
     {
-        using var node = new NodeProgram();
+        await using var node = new NodeProgram();
         await node.InitializeAsync();
-        try
-        {
-            await HandOffAsync(node.Embedded, node.Http, 10_000);
-        }
-        finally
-        {
-            await node.DisposeAsync();
-        }
+        await HandOffAsync(node.Embedded, node.Http, 10_000);
     }
 
     private static async Task OnThreeNodesAsync(int handOffs)

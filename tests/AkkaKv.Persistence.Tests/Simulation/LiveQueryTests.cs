@@ -1,7 +1,6 @@
 using AkkaKv.Persistence.Storage;
 using AkkaKv.Persistence.Tests.Simulation.Clients;
 using AkkaKv.Persistence.Tests.Simulation.World;
-using Xunit.Abstractions;
 
 namespace AkkaKv.Persistence.Tests.Simulation;
 

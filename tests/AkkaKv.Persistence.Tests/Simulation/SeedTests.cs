@@ -1,6 +1,5 @@
 using System.Globalization;
 using AkkaKv.Persistence.Tests.Simulation.Clients;
-using Xunit.Abstractions;
 
 namespace AkkaKv.Persistence.Tests.Simulation;
 

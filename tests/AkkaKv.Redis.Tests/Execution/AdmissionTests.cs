@@ -22,7 +22,7 @@ public sealed class AdmissionTests : StoreTest
 
     private RedisNode _primary = null!;
 
-    public override async Task InitializeAsync()
+    public override async ValueTask InitializeAsync()
     {
         await base.InitializeAsync();
         KvLimits limits = Store.Node.Limits with { RequestsInFlightMax = Places, ResponseBytesInFlightMax = 2 << 20 };

@@ -10,7 +10,7 @@ public sealed class PublishPipelineTests : StoreTest
     private TestNode _other = null!;
     private Link _link = null!;
 
-    public override async Task InitializeAsync()
+    public override async ValueTask InitializeAsync()
     {
         await base.InitializeAsync();
         _link = new Link(Store.Peers.Commands) { Other = new Link(Store.Peers.Commands) };

@@ -12,7 +12,7 @@ public abstract class SecurityTest : StoreTest
 
     private protected TestNode Node { get; private set; } = null!;
 
-    public override async Task InitializeAsync()
+    public override async ValueTask InitializeAsync()
     {
         await base.InitializeAsync();
         Users = await TestAccess.StartAsync();
@@ -21,7 +21,7 @@ public abstract class SecurityTest : StoreTest
         Node = new TestNode(Store).Open(Users.Access);
     }
 
-    public override Task DisposeAsync()
+    public override ValueTask DisposeAsync()
     {
         Users.Dispose();
         return base.DisposeAsync();

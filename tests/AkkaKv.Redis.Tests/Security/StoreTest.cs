@@ -5,9 +5,9 @@ public abstract class StoreTest : IAsyncLifetime
 {
     private protected ObservedStore Store { get; private set; } = null!;
 
-    public virtual async Task InitializeAsync() => Store = await ObservedStore.StartAsync();
+    public virtual async ValueTask InitializeAsync() => Store = await ObservedStore.StartAsync();
 
-    public virtual Task DisposeAsync() => Store.DisposeAsync().AsTask();
+    public virtual ValueTask DisposeAsync() => Store.DisposeAsync();
 
     private protected TestNode OpenWithoutLogins() => new TestNode(Store).Open(access: null);
 }

@@ -7,16 +7,18 @@ using AkkaKv.Cluster.Tests.Processes;
 namespace AkkaKv.Server.Tests.Backups;
 
 /// <summary>An export is whole, and an import notices when its file is not.</summary>
-public sealed class ExportTests : IAsyncLifetime, IDisposable
+public sealed class ExportTests : IAsyncLifetime
 {
     private readonly ScratchDirectory _files = new();
     private LocalCluster _cluster = null!;
 
-    public async Task InitializeAsync() => _cluster = await LocalCluster.StartAsync();
+    public async ValueTask InitializeAsync() => _cluster = await LocalCluster.StartAsync();
 
-    public async Task DisposeAsync() => await _cluster.DisposeAsync();
-
-    public void Dispose() => _files.Dispose();
+    public async ValueTask DisposeAsync()
+    {
+        await _cluster.DisposeAsync();
+        _files.Dispose();
+    }
 
     [Theory]
     [InlineData("--instant")]

@@ -13,7 +13,7 @@ namespace AkkaKv.Server.Tests.Backups;
 
 /// <summary>Imports and restores beside running persistent actors.</summary>
 [Trait(Tier.Name, Tier.Ci)]
-public sealed class JournalTests : IAsyncLifetime, IDisposable
+public sealed class JournalTests : IAsyncLifetime
 {
     private const string Marker = ".akkakv-journal/";
 
@@ -134,15 +134,14 @@ public sealed class JournalTests : IAsyncLifetime, IDisposable
         MarkedValues.FoundIn(_files.File("backups"), ["event", "other"]).ShouldBe(["other"]);
     }
 
-    public async Task InitializeAsync() => _cluster = await LocalCluster.StartAsync();
+    public async ValueTask InitializeAsync() => _cluster = await LocalCluster.StartAsync();
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await Task.WhenAll(_systems.Select(system => system.Terminate()));
         await _cluster.DisposeAsync();
+        _files.Dispose();
     }
-
-    public void Dispose() => _files.Dispose();
 
     private static Task<string> PersistAsync(IActorRef actor, string text) => actor.Ask<string>(text, Wait.Long);
 

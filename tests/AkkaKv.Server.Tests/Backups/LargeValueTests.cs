@@ -4,7 +4,6 @@ using System.Text.Json;
 using AkkaKv.Api;
 using AkkaKv.Cli.Tests.Shell;
 using AkkaKv.Core.Ring;
-using Xunit.Abstractions;
 using static AkkaKv.Server.Tests.Backups.LocalCluster;
 
 namespace AkkaKv.Server.Tests.Backups;

@@ -6,7 +6,6 @@ using AkkaKv.Cli.Tests.Shell;
 using AkkaKv.Cluster.Tests.Processes;
 using AkkaKv.Core.Ring;
 using AkkaKv.Tests.Shared;
-using Xunit.Abstractions;
 
 namespace AkkaKv.Server.Tests.Backups;
 

@@ -7,7 +7,6 @@ using AkkaKv.Core.Versions;
 using AkkaKv.Grpc.V1;
 using AkkaKv.Server.Tests.Routes;
 using Grpc.Net.Client;
-using Xunit.Abstractions;
 using PutRequest = AkkaKv.Api.PutRequest;
 
 namespace AkkaKv.Server.Tests.Backups;

@@ -58,7 +58,7 @@ public sealed class WeakQuorumTests
         await using LocalCluster cluster = await StartAsync(FormatLevels.Newest);
         await cluster.StopLastAsync();
         await cluster.StopLastAsync();
-        await Cluster.Tests.Processes.Wait.UntilAsync("the node is alone", () => !cluster.Node.Peers.ReachablePeers.Any());
+        await Cluster.Tests.Processes.Wait.UntilAsync("the node is alone", () => cluster.Node.Peers.ReachablePeers.Count == 0);
 
         (await cluster.RedisAsync("select 2", "set a 1", "incr n", "rpush l x", "set b 1", "del b")).ShouldBe("+OK +OK :1 :1 +OK :1 +OK ");
         string[] refused = ["append a x", "set c 1 nx", "lpop l", "mset a 2 b 2", "del a n", "rename a b", "eval \"redis.call('del', 'a')\" 0"];

@@ -27,14 +27,14 @@ public sealed class TraceTests : IAsyncLifetime
     private AkkaKvClient _client = null!;
     private TracerProvider _traces = null!;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         _cluster = await ObservedCluster.StartAsync();
         _client = _cluster.Connect();
         Listen();
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         _traces.Dispose();
         _client.Dispose();

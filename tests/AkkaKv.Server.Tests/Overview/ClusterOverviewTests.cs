@@ -25,9 +25,9 @@ public sealed class ClusterOverviewTests : IAsyncLifetime
 
     private KvNode B => _cluster.Nodes[1];
 
-    public async Task InitializeAsync() => _client = (_cluster = await ObservedCluster.StartAsync()).Connect();
+    public async ValueTask InitializeAsync() => _client = (_cluster = await ObservedCluster.StartAsync()).Connect();
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         _client.Dispose();
         await _cluster.DisposeAsync();

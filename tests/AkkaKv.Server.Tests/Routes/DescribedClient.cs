@@ -71,8 +71,9 @@ internal sealed class DescribedClient
     {
         JsonNode whole = schema.DeepClone();
         whole["$defs"] = _schemas.DeepClone();
-        EvaluationResults result = JsonSchema.FromText(whole.ToJsonString()).Evaluate(value, new() { OutputFormat = OutputFormat.List });
+        EvaluationResults result = JsonSchema.FromText(whole.ToJsonString(), new() { Dialect = Dialect.Draft202012, SchemaRegistry = new() })
+            .Evaluate(JsonSerializer.SerializeToElement(value), new() { OutputFormat = OutputFormat.List });
         if (!result.IsValid)
-            Assert.Fail($"{id}: {value.ToJsonString()}\n{JsonSerializer.Serialize(result.Details.Where(detail => detail.HasErrors))}");
+            Assert.Fail($"{id}: {value.ToJsonString()}\n{JsonSerializer.Serialize(result.Details?.Where(one => one.Errors is not null))}");
     }
 }

@@ -15,7 +15,7 @@ public sealed class ServedNode : IAsyncLifetime
 
     internal KvNode Node { get; private set; } = null!;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         NodeSettings settings = AkkaKvOptions.Of(new Dictionary<string, string>
         {
@@ -34,7 +34,7 @@ public sealed class ServedNode : IAsyncLifetime
             "the node votes", async () => (await Node.GetAsync(EntryKey.FromText("strong:b", "k"), null, default)).IsSuccess);
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await Node.DisposeAsync();
         _data.Delete(recursive: true);

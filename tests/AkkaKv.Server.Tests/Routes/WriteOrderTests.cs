@@ -26,13 +26,13 @@ public sealed class WriteOrderTests : IAsyncLifetime
     // One over HTTP, and one in the process of another node.
     private IAkkaKvClient[] Clients => [_client, _cluster.Nodes[1]];
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         _cluster = await ObservedCluster.StartOrderingAsync();
         _client = _cluster.Connect();
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         _client.Dispose();
         await _cluster.DisposeAsync();

@@ -1,7 +1,6 @@
 using System.Text;
 using AkkaKv.Api;
 using AkkaKv.Api.Spelling;
-using Xunit.Abstractions;
 
 namespace AkkaKv.Server.Tests.Spelling;
 

@@ -1,5 +1,4 @@
 using AkkaKv.Core.Kernel;
-using Xunit.Abstractions;
 
 namespace AkkaKv.Storage.Tests.Faults;
 

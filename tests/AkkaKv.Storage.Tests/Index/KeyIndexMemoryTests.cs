@@ -2,7 +2,6 @@ using System.Buffers.Binary;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Storage.Index;
 using AkkaKv.Storage.Log;
-using Xunit.Abstractions;
 
 namespace AkkaKv.Storage.Tests.Index;
 

@@ -28,7 +28,6 @@ using AkkaKv.Core.Versions;
 using AkkaKv.Core.Watching;
 using AkkaKv.Ids;
 using AkkaKv.Wire.Codec;
-using Xunit.Abstractions;
 
 namespace AkkaKv.Wire.Tests.Codec;
 

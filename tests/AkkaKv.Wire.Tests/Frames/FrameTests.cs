@@ -1,6 +1,5 @@
 using AkkaKv.Core.Kernel;
 using AkkaKv.Wire.Frames;
-using Xunit.Abstractions;
 
 namespace AkkaKv.Wire.Tests.Frames;
 

@@ -42,7 +42,7 @@ internal static class VisibleText
         while (!bytes.IsEmpty)
         {
             if (Rune.DecodeFromUtf8(bytes, out Rune rune, out int length) == System.Buffers.OperationStatus.Done)
-                shown.Append(rune.ToString());
+                shown.Append(rune);
             else
                 Append(shown, bytes[..length]);
             bytes = bytes[length..];

@@ -83,11 +83,7 @@ internal sealed record TlsFiles(string? Authorities, string? Certificate)
 
         // Windows cannot use a key that is only in memory for TLS.
         if (OperatingSystem.IsWindows())
-#if NET9_0_OR_GREATER
             certificate = X509CertificateLoader.LoadPkcs12(certificate.Export(X509ContentType.Pkcs12), null);
-#else
-            certificate = new X509Certificate2(certificate.Export(X509ContentType.Pkcs12));
-#endif
         return SslStreamCertificateContext.Create(certificate, chain, offline: true);
     }
 }

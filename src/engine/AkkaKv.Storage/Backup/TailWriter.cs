@@ -66,7 +66,7 @@ internal sealed class TailWriter(IStoreDisk folder, LogPosition start, LogPositi
         tail.DropCache();
     }
 
-    private static byte[] Doubled(Memory<byte> buffer)
+    private static byte[] Doubled(ReadOnlyMemory<byte> buffer)
     {
         var larger = new byte[Math.Min(2L * buffer.Length, Array.MaxLength)];
         buffer.CopyTo(larger);

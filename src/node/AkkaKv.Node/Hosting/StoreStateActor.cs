@@ -19,8 +19,13 @@ internal sealed class StoreStateActor(string cluster, string node, Func<StoreSta
             Task<string> answer = actor.Ask<string>(Question, timeout, CancellationToken.None);
 
             // Akka drops a message for a process that is not up yet, and for some seconds after a failed connection.
-            while (await Task.WhenAny(answer, Task.Delay(RepeatPause)) != answer)
-                actor.Tell(cluster, asker);
+            while (!answer.IsCompleted)
+            {
+                await ((Task)answer).WaitAsync(RepeatPause).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                if (!answer.IsCompleted)
+                    actor.Tell(cluster, asker);
+            }
+
             return (await answer).Split(' ') is [var first, var name, ..] && Enum.TryParse(first, out StoreState known)
                 ? new StoreAnswer(name, known)
                 : new StoreAnswer(other.ToString(), StoreState.MayExist);

@@ -31,7 +31,7 @@ internal sealed class KeyspaceCounts(IBucketCounter? counter, TimeProvider clock
         {
             if (_count is null || (_count.IsCompleted && clock.GetElapsedTime(_startedAt) > AgeMax))
                 (_startedAt, _count) = (clock.GetTimestamp(), CountAsync());
-            return _count.IsCompleted ? _count : Task.WhenAny(_count, Task.Delay(WaitMax, clock));
+            return _count.IsCompleted ? _count : Task.WhenAny(_count.WaitAsync(WaitMax, clock));
         }
     }
 }

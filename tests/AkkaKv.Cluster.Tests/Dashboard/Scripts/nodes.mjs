@@ -10,9 +10,9 @@ import { parseArgs } from 'node:util';
 export const { values: options } = parseArgs({
   options: {
     dotnet: { type: 'string', default: 'dotnet' },
-    server: { type: 'string', default: 'src/AkkaKv.Server/bin/Release/net10.0/AkkaKv.Server.dll' },
-    cli: { type: 'string', default: 'src/AkkaKv.Cli/bin/Release/net10.0/akkakv.dll' },
-    program: { type: 'string', default: 'samples/Embedded/bin/Release/net10.0/Embedded.dll' },
+    server: { type: 'string', default: 'src/AkkaKv.Server/bin/Release/net11.0/AkkaKv.Server.dll' },
+    cli: { type: 'string', default: 'src/AkkaKv.Cli/bin/Release/net11.0/akkakv.dll' },
+    program: { type: 'string', default: 'samples/Embedded/bin/Release/net11.0/Embedded.dll' },
     // The first of ten free ports: five for HTTP, then five for peers.
     port: { type: 'string', default: '8001' },
     record: { type: 'string', default: 'artifacts/dashboard' },

@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+
 namespace AkkaKv.Cluster.Tests.Faults.Disks;
 
 /// <summary>
@@ -9,5 +11,6 @@ internal sealed class TmpfsFactAttribute : FactAttribute
     private static readonly Lazy<string?> Reason = new(() => SystemTools.WhyNot(
         "a tmpfs cannot be mounted here (that takes root)", static () => new Tmpfs(1 << 20).Dispose()));
 
-    public TmpfsFactAttribute() => Skip = Reason.Value;
+    public TmpfsFactAttribute([CallerFilePath] string? file = null, [CallerLineNumber] int line = -1)
+        : base(file, line) => Skip = Reason.Value;
 }

@@ -1,5 +1,3 @@
-using Xunit.Abstractions;
-
 namespace AkkaKv.Cluster.Tests.Faults.Loads;
 
 /// <summary>The time of a fault, relative to the start of the load.</summary>
