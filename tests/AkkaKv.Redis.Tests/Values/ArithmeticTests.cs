@@ -31,6 +31,19 @@ public sealed class ArithmeticTests
     }
 
     [Fact]
+    public void A_dense_sketch_covers_exactly_the_elements_that_would_not_change_it()
+    {
+        var sketch = new HyperLogLog();
+        for (int number = 0; number < 20_000; number++)
+            sketch.Add(BitConverter.GetBytes(number));
+        byte[] dense = sketch.Encode();
+
+        foreach (byte[] element in Enumerable.Range(19_000, 4000).Select(BitConverter.GetBytes))
+            HyperLogLog.Covers(dense, [new byte[4], element]).ShouldBe(!HyperLogLog.Decode(dense)!.Add(element));
+        HyperLogLog.Covers(dense.AsSpan(..^1), []).ShouldBeFalse();
+    }
+
+    [Fact]
     public void A_score_has_the_bits_of_its_column_and_its_row_in_turn()
     {
         var random = new Random(1);

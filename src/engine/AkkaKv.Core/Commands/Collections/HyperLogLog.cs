@@ -42,11 +42,27 @@ internal sealed class HyperLogLog
         };
     }
 
+    /// <summary>True if the bytes are a dense sketch that none of the elements would change. Reads only their registers.</summary>
+    public static bool Covers(ReadOnlySpan<byte> bytes, ReadOnlySpan<byte[]> elements)
+    {
+        if (bytes.Length != HeaderBytes + DenseBytes || !bytes.StartsWith("HYLL\0"u8))
+            return false;
+        foreach (byte[] element in elements)
+        {
+            (int index, int rank) = RegisterOf(element);
+            ReadOnlySpan<byte> group = bytes[(HeaderBytes + (index / 4 * 3))..];
+            if (rank > (((group[0] | (group[1] << 8) | (group[2] << 16)) >> (index % 4 * RegisterBits)) & 0x3F))
+                return false;
+        }
+
+        return true;
+    }
+
     /// <returns>True when a register has grown.</returns>
     public bool Add(ReadOnlySpan<byte> element)
     {
-        ulong hash = Murmur64A(element);
-        return Raise((int)(hash % Registers), BitOperations.TrailingZeroCount((hash >> IndexBits) | (1UL << RankBits)) + 1);
+        (int index, int rank) = RegisterOf(element);
+        return Raise(index, rank);
     }
 
     public HyperLogLog Join(HyperLogLog other)
@@ -76,6 +92,12 @@ internal sealed class HyperLogLog
     {
         List<byte>? sparse = _isDense ? null : Sparse();
         return [.. "HYLL"u8, sparse is null ? (byte)0 : (byte)1, .. new byte[10], 0x80, .. sparse?.ToArray() ?? Dense()];
+    }
+
+    private static (int Index, int Rank) RegisterOf(ReadOnlySpan<byte> element)
+    {
+        ulong hash = Murmur64A(element);
+        return ((int)(hash % Registers), BitOperations.TrailingZeroCount((hash >> IndexBits) | (1UL << RankBits)) + 1);
     }
 
     private static double Sigma(double x)

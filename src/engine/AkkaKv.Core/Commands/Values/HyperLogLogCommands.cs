@@ -22,6 +22,8 @@ internal static class HyperLogLogCommands
 
     private static Reply Add(KeyState key, Request request)
     {
+        if (key.Value is not null && HyperLogLog.Covers(key.String.Span, request.Parts.AsSpan(2)))
+            return 0;
         HyperLogLog sketch = SketchOf(key);
         bool isChanged = key.Value is null;
         foreach (byte[] element in request.Parts.AsSpan(2))
