@@ -1,12 +1,11 @@
-// usage: dotnet PROGRAM.dll [ARGUMENT...], or dotnet test TESTS.dll SKIPS.txt [PATTERN]
+// usage: dotnet PROGRAM.dll [ARGUMENT...]
 using System.Reflection;
 using System.Runtime.InteropServices;
 using System.Runtime.Loader;
-using TestHost;
 
-if (args is ["test", var tests, var skips, .. var pattern])
-    Environment.Exit(await new QuickTests(File.ReadAllLines(skips)).RunAsync(Load(tests), pattern.FirstOrDefault("")));
-return Load(args[0]).EntryPoint!.Invoke(null, [args[1..]]) as int? ?? 0;
+Assembly program = Load(args[0]);
+Assembly.SetEntryAssembly(program);
+return program.EntryPoint!.Invoke(null, [args[1..]]) as int? ?? 0;
 
 static Assembly Load(string file)
 {
