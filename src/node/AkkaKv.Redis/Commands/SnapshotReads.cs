@@ -14,7 +14,8 @@ internal static class SnapshotReads
     /// <summary>So many keys take too little time to leave an event loop for them.</summary>
     public const int InlineKeysMax = 64;
 
-    // Combining sets of this size takes about as long as listing them, which an event loop has just done.
+    // Combining sets of this size takes about as long as listing them, which an event loop has just done. A key that
+    // is named several times is listed once, but combined each time.
     private const int InlineListedBytesMax = 64 << 10;
 
     // The places of the gate bound the memory of the values, each of which is small.
@@ -45,7 +46,8 @@ internal static class SnapshotReads
         Reply[]? dumps = await TryReadAsync(client, reads, resp: default);
         if (dumps is null || Array.Exists(dumps, static dump => dump.IsNull))
             return Reply.None;
-        if (!areSets || dumps.Sum(static listed => (long)listed.Bytes.Length) > InlineListedBytesMax)
+        bool repeatsKey = command.KeysOf(request).Count() > names.Length;
+        if (!areSets || repeatsKey || dumps.Sum(static listed => (long)listed.Bytes.Length) > InlineListedBytesMax)
             await Task.Yield();
         var states = new Dictionary<byte[], KeyState>(BytesComparer.Instance);
         foreach ((byte[] name, Reply dump) in names.Zip(dumps))
