@@ -48,6 +48,7 @@ public sealed class OtlpExportTests
             (await cluster.Http.PutAsync("/kv/unsampled/secret", new StringContent("v"))).EnsureSuccessStatusCode();
             cluster.Http.DefaultRequestHeaders.Add("traceparent", $"00-{Convert.ToHexStringLower("a client's trace"u8)}-{1:x16}-01");
             (await cluster.Http.PutAsync("/kv/carts/secret", new StringContent("v"))).EnsureSuccessStatusCode();
+            (await cluster.Http.GetAsync("/kv/carts?key=secret")).EnsureSuccessStatusCode();
         }
 
         string body = (await received.Task.WaitAsync(Patience)).Body;

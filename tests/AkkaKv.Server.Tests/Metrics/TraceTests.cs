@@ -238,9 +238,11 @@ public sealed class TraceTests : IAsyncLifetime
     private string PathOf(Activity? span) => span switch
     {
         null => "(missing)",
-        { ParentId: null } => span.DisplayName,
-        _ => $"{PathOf(_spans.FirstOrDefault(parent => parent.Id == span.ParentId))} > {span.DisplayName}",
+        { ParentId: null } => NameOf(span),
+        _ => $"{PathOf(_spans.FirstOrDefault(parent => parent.SpanId == span.ParentSpanId))} > {NameOf(span)}",
     };
+
+    private static string NameOf(Activity span) => span.OperationName == WebServer ? WebServer : span.DisplayName;
 
     private sealed class Recorder(ConcurrentQueue<Activity> spans) : BaseProcessor<Activity>
     {
