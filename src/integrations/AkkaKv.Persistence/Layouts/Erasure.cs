@@ -44,7 +44,7 @@ internal sealed class Erasure(MultiLogStore store, SnapshotStorage snapshots, Ca
         if (await ids.FirstOrDefaultAsync(Matches, cancellation) is { Offset: var from })
         {
             await Bucket.Scheduler.ForEachAsync(
-                TagsAsync().Append(StreamNames.All), stream => store.Remover.EraseAsync(stream, from, Matches), cancellation);
+                QueryStreamsAsync(), stream => store.Remover.EraseAsync(stream, from, Matches), cancellation);
             await store.Remover.EraseAsync(StreamNames.Earlier, from < store.Indexer.FirstOffset ? 0 : from, Matches);
             await store.Remover.EraseAsync(StreamNames.Ids, from, Matches);
         }
@@ -56,10 +56,18 @@ internal sealed class Erasure(MultiLogStore store, SnapshotStorage snapshots, Ca
     }
 
     // The actor's own events do not name all its tags, because some may have been deleted.
-    private IAsyncEnumerable<string> TagsAsync() => _lister
-        .AllKeysAsync(new KeyQuery(Bucket.Name) { Prefix = Encoding.ASCII.GetBytes(StreamNames.Tags) }, cancellation)
-        .Where(static key => key.Name.Span.Count((byte)'/') == 1)
-        .Select(static key => Encoding.ASCII.GetString(key.Name.Span));
+    private async IAsyncEnumerable<string> QueryStreamsAsync()
+    {
+        var tags = new KeyQuery(Bucket.Name) { Prefix = Encoding.ASCII.GetBytes(StreamNames.Tags) };
+        await foreach (EntryKey key in _lister.AllKeysAsync(tags, cancellation))
+        {
+            if (key.Name.Span.Count((byte)'/') == 1)
+                yield return Encoding.ASCII.GetString(key.Name.Span);
+        }
+
+        // AsyncEnumerable.Append would continue on the thread pool, and so leave the journal's scheduler.
+        yield return StreamNames.All;
+    }
 
     private async Task MarkAsync(string stream)
     {
