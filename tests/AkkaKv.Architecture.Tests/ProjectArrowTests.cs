@@ -104,8 +104,7 @@ public sealed class ProjectArrowTests
     [InlineData("AkkaKv.Core")]
     [InlineData("AkkaKv.Ids")]
     [InlineData("AkkaKv.Storage")]
-    [InlineData("AkkaKv.Client",
-        "Microsoft.Extensions.Configuration.Abstractions", "Microsoft.Extensions.DependencyInjection.Abstractions")]
+    [InlineData("AkkaKv.Client")]
     public void Pure_projects_take_no_package_but_the_listed_abstractions(string name, params string[] abstractions)
     {
         var project = SourceTree.ProjectFileOf(name);

@@ -22,6 +22,7 @@ public class ConnectionLimitTests
         await using var server = await TestServer.StartAsync(options => options with { ConnectionsMax = 2 }, clock: clock);
         using Socket silent = await AskAsync(server);
         using Socket used = await AskAsync(server);
+        await server.UntilPlacesAreFreeAsync();
         clock.Advance(TimeSpan.FromSeconds(20));
         await AskAsync(used);
 

@@ -1,4 +1,5 @@
 using AkkaKv.Api;
+using AkkaKv.Cli.Shell;
 
 namespace AkkaKv.Cli.Commands;
 

@@ -59,8 +59,8 @@ internal sealed partial class KvEndpoint
 
     public void Leave(OpenConnection? connection)
     {
-        gate.Leave();
         connection?.EndRequest();
+        gate.Leave();
     }
 
     /// <summary>Middleware: answers requests below <c>/kv/</c> of the root and passes the others on.</summary>

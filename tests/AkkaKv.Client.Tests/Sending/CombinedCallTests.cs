@@ -51,8 +51,9 @@ public sealed class CombinedCallTests
 
         (asked, recorded).ShouldBe((HangingCalls + Calls, Calls / 40));
         node.Requests.Count(request => request.Method == "PUT").ShouldBeInRange(recorded, refuses ? asked : Calls / 2);
-        node.Requests.Where(request => request.Method == "POST").Select(request => request.Header("traceparent"))
-            .ShouldAllBe(header => header != null && header.EndsWith("-00", StringComparison.Ordinal));
+        node.Requests.Where(request => request.Method == "POST")
+            .Select(request => ActivityContext.Parse(request.Header("traceparent")!, traceState: null).TraceFlags)
+            .ShouldAllBe(flags => !flags.HasFlag(ActivityTraceFlags.Recorded));
     }
 
     [Fact]

@@ -73,6 +73,8 @@ public sealed class ScriptRunnerTests
     {
         _runner = new(new(), new SteppingClock(_runner.Options.InlineTimeMax / 20));
 
+        // The previous test may have ended on a script's thread, where this one would then begin.
+        await Task.Yield();
         (await RunAsync($"local first = redis.call('ping').ok {work} return {{first == '{ScriptThread}', redis.call('ping')}}"))
             .ShouldBe($"*2 $-1 +{ScriptThread}");
     }

@@ -107,7 +107,8 @@ internal sealed class PipelineWorkload
         step.IsRefused = !result.IsSuccess && result.Error is null or { Outcome: KvOutcome.NotAttempted };
         if (result.IsSuccess && !step.Writes)
         {
-            string log = string.Concat(Encoding.ASCII.GetString(result.Value.Reply.Span).Split("\r\n").Where(static line => line.EndsWith(',')));
+            string[] lines = Encoding.ASCII.GetString(result.Value.Reply.Span).Split("\r\n");
+            string log = string.Concat(lines.Where(static line => line.EndsWith(',')));
             step.Found = [.. log.Split(',', StringSplitOptions.RemoveEmptyEntries).Select(int.Parse)];
         }
     }

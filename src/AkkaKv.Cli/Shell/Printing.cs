@@ -1,4 +1,4 @@
-namespace AkkaKv.Cli;
+namespace AkkaKv.Cli.Shell;
 
 /// <summary>Writes text without a cancellation, because an interrupted command must still say what it did and how to continue.</summary>
 internal static class Printing
