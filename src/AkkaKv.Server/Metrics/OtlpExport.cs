@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using AkkaKv.Api.Telemetry;
 using AkkaKv.Node.Metrics;
 using OpenTelemetry;
@@ -57,12 +56,11 @@ internal sealed class OtlpExport : IAsyncDisposable
         _stop.Dispose();
     }
 
-    // The span of the web server connects the client's span with the node's.
+    // The span of the web server connects the client's span with the node's. ClientTraces has removed its URL.
     private static TracerProvider TracesTo(Uri collector, ResourceBuilder resource, double share) => Sdk.CreateTracerProviderBuilder()
         .SetResourceBuilder(resource)
         .SetSampler(new ParentBasedSampler(new TraceIdRatioBasedSampler(share)))
         .AddSource("Microsoft.AspNetCore", TelemetryNames.NodeSource)
-        .AddProcessor(new UrlRemover())
         .AddProcessor(new BatchActivityExportProcessor(new OtlpTraceExporter(OptionsOf(collector, "/v1/traces"))))
         .Build();
 
@@ -97,11 +95,5 @@ internal sealed class OtlpExport : IAsyncDisposable
         {
             // The export was stopped.
         }
-    }
-
-    /// <summary>The web server records the URL of a request in its span, and that names a key.</summary>
-    private sealed class UrlRemover : BaseProcessor<Activity>
-    {
-        public override void OnEnd(Activity data) => data.SetTag("url.path", value: null).SetTag("url.query", value: null);
     }
 }

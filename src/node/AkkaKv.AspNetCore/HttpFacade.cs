@@ -57,10 +57,10 @@ internal static partial class HttpFacade
         var app = builder.Build();
         RouteServices shared = RouteServices.Of(app.Services);
         (KvEndpoint entries, RequestGuard guard) = (shared.Entries.Value, shared.Guard.Value);
+        app.Use(ClientTraces.Track);
         app.Use(drain.Track);
         app.Use(RequestTracking.Track);
         app.Use(new StreamBudget(node).Track);
-        app.Use(ClientTraces.Track);
         if (node.Access is AccessControl { Options.AllowedOrigins: { Count: > 0 } origins })
             app.UseCors(cors => cors.WithOrigins([.. origins]).AllowAnyMethod().AllowAnyHeader().WithExposedHeaders("*"));
         app.Use(next => context => entries.InvokeAsync(context, guard, next));

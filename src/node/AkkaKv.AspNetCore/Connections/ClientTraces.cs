@@ -2,8 +2,8 @@ using System.Diagnostics;
 
 namespace AkkaKv.AspNetCore.Connections;
 
-/// <summary>Keeps the client's trace for exemplars, on a node that exports no spans.</summary>
-/// <remarks>The web server would do that while its log is on, but with an activity and a log scope for every request.</remarks>
+/// <summary>Removes the URL, which names a key, from the web server's span. Without a span, keeps the trace for exemplars.</summary>
+/// <remarks>The web server would keep it while its log is on, but with an activity and a log scope for every request.</remarks>
 internal static class ClientTraces
 {
     /// <summary>The category of that log.</summary>
@@ -11,7 +11,13 @@ internal static class ClientTraces
 
     /// <summary>Middleware.</summary>
     public static RequestDelegate Track(RequestDelegate next) => context =>
-        context.Request.Headers.TraceParent is [{ } parent] && Activity.Current is null ? ServeAsync(context, parent, next) : next(context);
+    {
+        if (Activity.Current is { } span)
+            span.SetTag("url.path", value: null).SetTag("url.query", value: null);
+        else if (context.Request.Headers.TraceParent is [{ } parent])
+            return ServeAsync(context, parent, next);
+        return next(context);
+    };
 
     private static async Task ServeAsync(HttpContext context, string parent, RequestDelegate next)
     {
