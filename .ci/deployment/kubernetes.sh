@@ -79,9 +79,10 @@ a_fourth_pod_joins_with_the_same_manifest() {
   pod_has_the_key 3
 }
 
+# Pods 1 and 2 are alone in their zones and own every key, so only pod 3 can keep hints for pod 0.
 leave_hints() {
   as_admin -X PUT --data 1 "$(pod_url 1)/kv/hinted/[1-20]?lww=true"
-  scrape_has akkakv_hint_oldest_age_seconds "$(pod_url 1)"
+  scrape_has akkakv_hint_oldest_age_seconds "$(pod_url 3)"
 }
 
 a_founder_returns_at_a_new_address_without_its_volume() {
