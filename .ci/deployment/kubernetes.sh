@@ -82,7 +82,7 @@ a_fourth_pod_joins_with_the_same_manifest() {
 # Pods 1 and 2 are alone in their zones and own every key, so only pod 3 can keep hints for pod 0.
 leave_hints() {
   as_admin -X PUT --data 1 "$(pod_url 1)/kv/hinted/[1-20]?lww=true"
-  scrape_has akkakv_hint_oldest_age_seconds "$(pod_url 3)"
+  scrape_has akkakv_request_duration_seconds_bucket "$(pod_url 1)" && scrape_has akkakv_hint_oldest_age_seconds "$(pod_url 3)"
 }
 
 a_founder_returns_at_a_new_address_without_its_volume() {
@@ -100,7 +100,7 @@ a_founder_returns_at_a_new_address_without_its_volume() {
 
 pods_of_the_dev_overlay_need_no_secrets() {
   rm -r volumes/*
-  for n in 0 1; do start_pod dev $n; done
+  for n in 0 1 2; do start_pod dev $n; done
   for kind in startup liveness readiness; do eventually probe 0 $kind; done
   eventually request -X PUT --data red --connect-to ::akkakv-0: http://akkakv.akkakv.svc:7001/kv/b/colour
   for name in akkakv.akkakv akkakv.akkakv.svc.cluster.local akkakv-0.akkakv-nodes.akkakv.svc.cluster.local; do
