@@ -6,7 +6,8 @@ namespace AkkaKv.Architecture.Tests.PublicApi;
 internal static partial class ManualIdentifiers
 {
     // These pages are for contributors, or name what a release has removed.
-    private static readonly string[] OtherPages = ["docs/adr/", "docs/internals/", "docs/operating/upgrades.md"];
+    private static readonly string[] OtherPages =
+        ["docs/adr/", "docs/internals/", "docs/operating/upgrades.md", "docs/operating/earlier-releases.md"];
 
     private static readonly string[] PageFolders = ["docs", "eng", "samples"];
 
