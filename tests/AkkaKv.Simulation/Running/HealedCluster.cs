@@ -54,6 +54,7 @@ internal sealed class HealedCluster(
             WaitForClearing();
         if (world.Shape is { RepairsItself: true, WaitsForReaping: true })
             WaitUntil(NothingDeadIsLeft, "deleted keys are reaped in the end", "tombstones were still held");
+        AwaitSpace();
         for (int round = 0; round < 2; round++)
         {
             Final.Reads.Clear();
@@ -105,6 +106,14 @@ internal sealed class HealedCluster(
         WaitUntil(() => world.Damaged.FirstLeft(keys) is null, DamagedRecordsHeal, "a damaged record was not replaced");
         WaitUntil(() => !world.Deployed.Any(DamagedRecords.HasRemovableDamage), DamageIsRemoved, "a damaged file was not replaced");
     }
+
+    // A store notices free space at its next measurement. Until then it refuses the repair of a read, and nothing else repairs the
+    // further owners of a larger N.
+    private void AwaitSpace() => Require(
+        world.RunUntil(() => world.Deployed.All(HasSpace), world.Now + (10 * Second)),
+        "a store still refused writes 10 s after its disk had space again");
+
+    private static bool HasSpace(SimNode node) => node.Life?.Store.Log.Status.Disk?.Shortage is null;
 
     private void Settle()
     {
