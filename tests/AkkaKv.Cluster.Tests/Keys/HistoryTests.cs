@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Text;
 using AkkaKv.Api;
 using AkkaKv.Api.Buckets;
@@ -54,26 +53,25 @@ public sealed class HistoryTests(ITestOutputHelper output)
             output.WriteLine($"events: {string.Join(", ", copies.Select(static copy => copy.Events))}");
         });
 
+    // The large catch-up has more keys than the 32,768 that a session remembers, and the logs have several files.
     [Fact]
     public Task A_catch_up_sends_each_change_once_and_no_unchanged_key() =>
-        ProcessCluster.RunAsync(output, new ClusterShape { Settings = [] }, async cluster =>
+        ProcessCluster.RunAsync(output, new ClusterShape(), async cluster =>
         {
+            const int Unchanged = 20_000;
             using AkkaKvClient client = ClientOf(cluster.Nodes);
             await cluster.Nodes[0].WaitFoundedAsync();
             await ConfigureAsync(client, "b", TimeSpan.FromHours(1));
-            await PutAsync(client, "b", first: 0, count: 1_000_000, valueBytes: 50);
+            await PutAsync(client, "b", first: 0, count: Unchanged, valueBytes: 50);
             var copy = new Copy("b", fromStart: false);
             await copy.CatchUpAsync(client);
 
-            foreach (int changes in new[] { 1000, 1000, 200_000, 200_000 })
+            foreach (int changes in new[] { 1000, 50_000, 1000 })
             {
-                (var watch, int before) = (Stopwatch.StartNew(), copy.Events);
-                await PutAsync(client, "b", first: 1_000_000 + before, changes, valueBytes: 50);
-                TimeSpan written = watch.Elapsed;
+                int before = copy.Events;
+                await PutAsync(client, "b", first: Unchanged + before, changes, valueBytes: 50);
                 await copy.CatchUpAsync(client);
-                TimeSpan read = watch.Elapsed - written;
 
-                output.WriteLine($"{changes} changes: written in {written.TotalSeconds:0.000} s, read in {read.TotalSeconds:0.000} s");
                 (copy.Events - before).ShouldBe(changes);
             }
         });
