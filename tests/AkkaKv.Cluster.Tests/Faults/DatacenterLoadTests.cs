@@ -17,11 +17,13 @@ public sealed class DatacenterLoadTests(ITestOutputHelper output)
 
     private static readonly TimeSpan OneWay = TimeSpan.FromMilliseconds(40);
 
+    // Akka notices a cut after about 5 s. Its resolver downs one side 20 s later, or all members after another 15 s.
+    // AKKAKV_CUT_SECONDS=300 also outlasts the timeouts of Akka.Remote, which are two and three minutes.
     private static readonly TimeSpan Cut = TimeSpan.FromSeconds(
-        int.Parse(Environment.GetEnvironmentVariable("AKKAKV_CUT_SECONDS") ?? "300", CultureInfo.InvariantCulture));
+        int.Parse(Environment.GetEnvironmentVariable("AKKAKV_CUT_SECONDS") ?? "45", CultureInfo.InvariantCulture));
 
     [NamespaceFact]
-    public Task Servers_on_both_sides_of_a_cut_of_five_minutes_take_writes_and_lose_none() => CutAsync(mesh => new()
+    public Task Servers_on_both_sides_of_a_long_cut_take_writes_and_lose_none() => CutAsync(mesh => new()
     {
         Settings = [.. Small, "--Cluster:Datacenters=east=3,west=2"],
         MemberFor = (viewer, member) =>
@@ -34,7 +36,7 @@ public sealed class DatacenterLoadTests(ITestOutputHelper output)
     });
 
     [NamespaceFact]
-    public Task Programs_on_both_sides_of_a_cut_of_five_minutes_are_not_downed() => CutAsync(_ => new()
+    public Task Programs_on_both_sides_of_a_long_cut_are_not_downed() => CutAsync(_ => new()
     {
         ProgramArguments = (node, all) =>
         [
