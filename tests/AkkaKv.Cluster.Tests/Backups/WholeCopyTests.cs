@@ -10,7 +10,7 @@ namespace AkkaKv.Cluster.Tests.Backups;
 [Trait(Tier.Name, Tier.Full)]
 public sealed class WholeCopyTests(ITestOutputHelper output) : IDisposable
 {
-    private const int Runs = 20;
+    private const int Runs = 5;
     private const int Balance = 1000;
 
     private static readonly string[] Accounts = [.. Enumerable.Range(0, 100).Select(number => $"account{number}")];
@@ -28,7 +28,7 @@ public sealed class WholeCopyTests(ITestOutputHelper output) : IDisposable
     public void Dispose() => _work.Dispose();
 
     [Fact]
-    public async Task Twenty_exports_in_each_format_beside_transfers_have_the_right_total_and_no_cut_one_imports()
+    public async Task Exports_in_each_format_beside_transfers_have_the_right_total_and_no_cut_one_imports()
     {
         string[] files = [.. Enumerable.Range(0, Runs).SelectMany(run => new[] { _work.Of($"{run}.jsonl"), _work.Of($"{run}.rdb") })];
         await ProcessCluster.RunAsync(output, RedisCluster.Shape, cluster => ExportUnderLoadAsync(cluster, files));

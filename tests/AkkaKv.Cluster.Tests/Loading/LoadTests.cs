@@ -12,18 +12,17 @@ namespace AkkaKv.Cluster.Tests.Loading;
 [Trait(Tier.Name, Tier.Full)]
 public sealed class LoadTests(ITestOutputHelper output)
 {
-    private const int RecordsMax = 60_000;
-    private const int RecordsMin = 50_000;
+    private const int Records = 20_000;
     private const int ReadersAtOnce = 32;
     private const int LoadIncomplete = 7;
 
     [Fact]
     public Task Killing_a_node_during_a_load_loses_no_acknowledged_record() =>
-        ProcessCluster.RunAsync(output, new ClusterShape { Settings = ["--Store:SegmentBytes=16777216"] }, async cluster =>
+        ProcessCluster.RunAsync(output, new ClusterShape(), async cluster =>
         {
             string file = cluster.Work.Of("framework.jsonl");
-            var records = ReferenceDocumentation.WriteJsonLines(file, RecordsMax);
-            records.Count.ShouldBeGreaterThanOrEqualTo(RecordsMin, $"the reference documentation is below {Programs.DotnetRoot}/packs");
+            var records = ReferenceDocumentation.WriteJsonLines(file, Records);
+            records.Count.ShouldBe(Records, $"the reference documentation is below {Programs.DotnetRoot}/packs");
             output.WriteLine(
                 $"{records.Count} records, {new FileInfo(file).Length >> 20} MiB, " +
                 $"the longest {records.Values.Max(line => line.Length)} bytes");

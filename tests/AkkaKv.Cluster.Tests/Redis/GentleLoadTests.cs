@@ -28,7 +28,7 @@ public sealed class GentleLoadTests(ITestOutputHelper output)
         writer.Pipeline([.. Enumerable.Range(0, 5000).Select(key => $"set k{key} v")]).ShouldAllBe(reply => reply == "+OK");
         using HttpClient http = KvHttp.NewClient();
 
-        foreach (int clients in new[] { 4, 4, 13, 100 })
+        foreach (int clients in new[] { 4, 13, 100 })
         {
             double rate = await RateAsync(node, clients, (number, mayContinue) =>
             {

@@ -39,18 +39,27 @@ public sealed class PipelineOrderTests(ITestOutputHelper output)
     public Task Pipelined_commands_stay_within_their_allocations() => RunAsync(nodes: 3, loops: 1, cluster =>
     {
         RawClient[] clients = [.. cluster.Nodes.Select(node => new RawClient(node.ClientPort()))];
-        (long set, long get) = (BytesOf("set", new string('x', 100)), BytesOf("get"));
-        (long hset, long incr) = (BytesOf("hset", "field", new string('x', 100)), BytesOf("incr"));
+        const long SetMax = 2_500, GetMax = 850, UpdateMax = 10_000;
+        (long set, long get) = (BytesOf(SetMax, "set", new string('x', 100)), BytesOf(GetMax, "get"));
+        (long hset, long incr) = (BytesOf(UpdateMax, "hset", "field", new string('x', 100)), BytesOf(UpdateMax, "incr"));
 
         output.WriteLine($"bytes allocated by three nodes: {set} for a SET, {get} for a GET, {hset} for an HSET, {incr} for an INCR");
-        set.ShouldBeLessThan(2_500);
-        get.ShouldBeLessThan(850);
-        hset.ShouldBeLessThan(10_000);
-        incr.ShouldBeLessThan(10_000);
+        set.ShouldBeLessThan(SetMax);
+        get.ShouldBeLessThan(GetMax);
+        hset.ShouldBeLessThan(UpdateMax);
+        incr.ShouldBeLessThan(UpdateMax);
         Array.ForEach(clients, client => client.Dispose());
 
         // The least of many rounds has optimized code, no election, and the fewest allocations of other work.
-        long BytesOf(string name, params string[] arguments) => Enumerable.Range(0, 100).Min(_ =>
+        long BytesOf(long bound, string name, params string[] arguments)
+        {
+            long least = long.MaxValue;
+            for (int round = 0; round < 100 && least >= bound; round++)
+                least = Math.Min(least, BytesOfRound(name, arguments));
+            return least;
+        }
+
+        long BytesOfRound(string name, string[] arguments)
         {
             const int Pipelines = 30;
             string prefix = name is "set" or "get" ? "key" : name;
@@ -59,7 +68,7 @@ public sealed class PipelineOrderTests(ITestOutputHelper output)
             for (int at = 0; at < Pipelines; at++)
                 clients[at % clients.Length].Pipeline(commands).Count(reply => reply.Contains('-')).ShouldBe(0);
             return (clients.Sum(Allocated) - before) / (Pipelines * commands.Length);
-        });
+        }
     });
 
     private static string Resp(string[] parts) => $"*{parts.Length}{string.Concat(parts.Select(part => $"\r\n${part.Length}\r\n{part}"))}";
