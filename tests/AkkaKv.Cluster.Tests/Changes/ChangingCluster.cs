@@ -28,6 +28,9 @@ internal sealed class ChangingCluster : IAsyncDisposable
 
     public TempDirectory Work { get; } = new();
 
+    /// <summary>Further flags of every server.</summary>
+    public IReadOnlyList<string> Settings { get; init; } = [];
+
     /// <summary>Every node, started or not.</summary>
     public IReadOnlyList<NodeProcess> All { get; }
 
@@ -37,7 +40,9 @@ internal sealed class ChangingCluster : IAsyncDisposable
         NodeProcess[] first = [.. All.Take(members)];
         foreach (NodeProcess node in first)
         {
-            node.Arguments = _isEmbedded ? ProgramArguments(node, first) : [.. first.SelectMany(member => new[] { "--member", member.Member })];
+            node.Arguments = _isEmbedded
+                ? ProgramArguments(node, first)
+                : [.. first.SelectMany(member => new[] { "--member", member.Member }), .. Settings];
             node.Start();
         }
 
@@ -51,8 +56,12 @@ internal sealed class ChangingCluster : IAsyncDisposable
     /// <summary>Starts a node that requests to join, and waits until the join is staged.</summary>
     public async Task JoinAsync(NodeProcess node, NodeProcess at)
     {
-        node.Arguments = ["--member", node.Member, "--join", at.Url.ToString()];
+        node.Arguments = ["--member", node.Member, "--join", at.Url.ToString(), .. Settings];
         node.Start();
+
+        // Polling with the command would start a process for each attempt.
+        await Wait.UntilAsync($"{at.Name} knows {node.Name}",
+            async () => (await at.Http.GetAsync("/cluster/changes")).Text.Contains(node.Name, StringComparison.Ordinal));
         await Wait.UntilAsync($"{node.Name} is staged",
             async () => (await CommandAsync(at, "cluster", "status")).Text.Contains(node.Name, StringComparison.Ordinal));
     }

@@ -8,25 +8,43 @@ using AkkaKv.Cluster.Tests.Processes;
 namespace AkkaKv.Cluster.Tests.Changes;
 
 /// <summary>
-/// A cluster grows from three to six nodes and shrinks to four under a constant load: no acknowledged write is lost,
-/// and clients see no errors other than retryable ones. AKKAKV_CHANGE_KEYS (default 20,000) and AKKAKV_CHANGE_CLIENTS
-/// (default 50) set the size.
+/// A cluster grows and shrinks under a constant load: no acknowledged write is lost, and clients see no errors other than
+/// retryable ones. AKKAKV_CHANGE_KEYS (default 20,000) and AKKAKV_CHANGE_CLIENTS (default 50) set the size of the larger test.
 /// </summary>
 public sealed class GrowAndShrinkTests(ITestOutputHelper output)
 {
     private const string Records = "framework";
 
-    private static readonly int KeysWanted = Setting("AKKAKV_CHANGE_KEYS", 20_000);
-    private static readonly int Clients = Setting("AKKAKV_CHANGE_CLIENTS", 50);
+    // Each client writes and reads twice between two changes.
+    private const int CallsOfEachClient = 4;
+
+    private sealed record Scenario(int Nodes, string[] Leaving, int Keys, int Clients, TimeSpan Pause, string[] Settings);
+
+    [Fact]
+    public Task Growing_from_three_to_four_nodes_and_back_loses_no_acknowledged_write() => RunAsync(new Scenario(
+        Nodes: 4,
+        Leaving: ["node-1"],
+        Keys: 500,
+        Clients: 8,
+        Pause: TimeSpan.FromMilliseconds(100),
+        Settings: ["--Store:SegmentBytes=4194304", "--Cluster:Partitions=16"]));
 
     [Fact]
     [Trait(Tier.Name, Tier.Full)]
-    public async Task Growing_from_three_to_six_nodes_and_shrinking_to_four_loses_no_acknowledged_write()
+    public Task Growing_from_three_to_six_nodes_and_shrinking_to_four_loses_no_acknowledged_write() => RunAsync(new Scenario(
+        Nodes: 6,
+        Leaving: ["node-1", "node-5"],
+        Keys: Setting("AKKAKV_CHANGE_KEYS", 20_000),
+        Clients: Setting("AKKAKV_CHANGE_CLIENTS", 50),
+        Pause: TimeSpan.FromMilliseconds(500),
+        Settings: []));
+
+    private async Task RunAsync(Scenario scenario)
     {
-        await using var cluster = new ChangingCluster(output, nodes: 6);
+        await using var cluster = new ChangingCluster(output, scenario.Nodes) { Settings = scenario.Settings };
         try
         {
-            await ChangeUnderLoadAsync(cluster);
+            await ChangeUnderLoadAsync(cluster, scenario);
         }
         catch (Exception failure)
         {
@@ -36,13 +54,13 @@ public sealed class GrowAndShrinkTests(ITestOutputHelper output)
         }
     }
 
-    private async Task ChangeUnderLoadAsync(ChangingCluster cluster)
+    private async Task ChangeUnderLoadAsync(ChangingCluster cluster, Scenario scenario)
     {
         await cluster.StartAsync(members: 3);
         Uri[] nodes = [.. cluster.All.Select(node => node.Url)];
-        Dictionary<string, byte[]> records = await LoadAsync(cluster);
+        Dictionary<string, byte[]> records = await LoadAsync(cluster, scenario.Keys);
         await using PacedClients clients =
-            await PacedClients.StartAsync(nodes, Clients, TimeSpan.FromMilliseconds(500), new RequestOptions(Mode: QuorumMode.Strict));
+            await PacedClients.StartAsync(nodes, scenario.Clients, scenario.Pause, new RequestOptions(Mode: QuorumMode.Strict));
         var spans = new List<(string During, TimeSpan From, TimeSpan To)>();
         async Task During(string what, Func<Task> act)
         {
@@ -51,18 +69,19 @@ public sealed class GrowAndShrinkTests(ITestOutputHelper output)
             spans.Add((what, from, clients.Now));
         }
 
-        await During("before", () => RunForAsync(clients, TimeSpan.FromSeconds(10)));
+        int calls = CallsOfEachClient * scenario.Clients, staying = scenario.Nodes - scenario.Leaving.Length;
+        await During("before", () => WaitForCallsAsync(clients, 2 * calls));
         foreach (NodeProcess joiner in cluster.All.Skip(3))
             await cluster.JoinAsync(joiner, cluster.All[0]);
-        await During("3 to 6 nodes", () => cluster.CommitAsync(cluster.All[1]));
-        await During("six nodes", () => RunForAsync(clients, TimeSpan.FromSeconds(5)));
-        await cluster.CommandAsync(cluster.All[5], "cluster", "leave", "node-1");
-        await cluster.CommandAsync(cluster.All[4], "cluster", "leave", "node-5");
-        await During("6 to 4 nodes", () => cluster.CommitAsync(cluster.All[3]));
-        await During("four nodes", () => RunForAsync(clients, TimeSpan.FromSeconds(5)));
+        await During($"3 to {scenario.Nodes} nodes", () => cluster.CommitAsync(cluster.All[1]));
+        await During($"{scenario.Nodes} nodes", () => WaitForCallsAsync(clients, calls));
+        foreach ((string name, NodeProcess at) in scenario.Leaving.Zip(cluster.All.Reverse()))
+            await cluster.CommandAsync(at, "cluster", "leave", name);
+        await During($"{scenario.Nodes} to {staying} nodes", () => cluster.CommitAsync(cluster.All[3]));
+        await During($"{staying} nodes", () => WaitForCallsAsync(clients, calls));
 
         await clients.EndAndCheckAsync();
-        Print(clients, spans);
+        Print(scenario, clients, spans);
         clients.Wrong.Take(20).ShouldBeEmpty();
         clients.Done.Where(call => call.Error is not null && !ChangeFigures.IsToBeRetried(call)).Take(20)
             .ShouldBeEmpty("every failed request can be retried");
@@ -72,18 +91,18 @@ public sealed class GrowAndShrinkTests(ITestOutputHelper output)
     /// <summary>
     /// Loads the test data, repeated under different prefixes until there are as many keys as required.
     /// </summary>
-    private async Task<Dictionary<string, byte[]>> LoadAsync(ChangingCluster cluster)
+    private async Task<Dictionary<string, byte[]>> LoadAsync(ChangingCluster cluster, int keys)
     {
         string once = cluster.Work.Of("once.jsonl");
-        Dictionary<string, byte[]> real = ReferenceDocumentation.WriteJsonLines(once, Math.Min(KeysWanted, 60_000) + 1);
+        Dictionary<string, byte[]> real = ReferenceDocumentation.WriteJsonLines(once, Math.Min(keys, 60_000) + 1);
         real.Remove(ReferenceDocumentation.NameTooLong);
-        var records = new Dictionary<string, byte[]>(KeysWanted, StringComparer.Ordinal);
+        var records = new Dictionary<string, byte[]>(keys, StringComparer.Ordinal);
         string file = cluster.Work.Of("records.jsonl");
         await using (var lines = File.Create(file))
         {
-            for (int round = 0; records.Count < KeysWanted; round++)
+            for (int round = 0; records.Count < keys; round++)
             {
-                foreach (var (name, line) in real.Take(KeysWanted - records.Count))
+                foreach (var (name, line) in real.Take(keys - records.Count))
                     await WriteAsync(lines, records, $"{round}/{name}", line);
             }
         }
@@ -123,16 +142,16 @@ public sealed class GrowAndShrinkTests(ITestOutputHelper output)
         wrong.Take(20).ShouldBeEmpty($"{wrong.Count} of {records.Count} acknowledged records are missing or different");
     }
 
-    private static Task RunForAsync(PacedClients clients, TimeSpan duration)
+    private static Task WaitForCallsAsync(PacedClients clients, int calls)
     {
-        TimeSpan end = clients.Now + duration;
-        return Wait.UntilAsync($"the load runs for {duration.TotalSeconds:0} s", () => clients.Now >= end);
+        int goal = clients.Done.Count + calls;
+        return Wait.UntilAsync($"the clients make {calls} calls", () => clients.Done.Count >= goal);
     }
 
-    private void Print(PacedClients clients, IReadOnlyList<(string During, TimeSpan From, TimeSpan To)> spans)
+    private void Print(Scenario scenario, PacedClients clients, IReadOnlyList<(string During, TimeSpan From, TimeSpan To)> spans)
     {
         output.WriteLine(
-            $"{KeysWanted} keys, {Clients} clients, strict R = W = 2 of N = 3; {clients.Retries} attempts were retried by the client");
+            $"{scenario.Keys} keys, {scenario.Clients} clients, strict R = W = 2 of N = 3; the client retried {clients.Retries} attempts");
         output.WriteLine(ChangeFigures.Header);
         double? before = null;
         foreach (var (during, from, to) in spans)
