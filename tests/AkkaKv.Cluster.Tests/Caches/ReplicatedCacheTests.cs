@@ -11,12 +11,23 @@ public sealed class ReplicatedCacheTests(ITestOutputHelper output)
 {
     private const long Size = 10_000_000;
 
-    [Theory]
-    [InlineData("log", true)]
-    [InlineData("log", false)]
-    [InlineData("memory", true)]
-    [InlineData("memory", false)]
-    public async Task A_cache_takes_ten_times_its_size_while_a_node_is_away_and_returns(string store, bool kills)
+    [Fact]
+    public Task A_cache_on_disk_takes_ten_times_its_size_while_a_node_is_killed_and_returns() =>
+        WriteTenTimesItsSizeAsync("log", kills: true);
+
+    [Fact]
+    public Task A_cache_on_disk_takes_ten_times_its_size_while_a_node_is_cut_off_and_returns() =>
+        WriteTenTimesItsSizeAsync("log", kills: false);
+
+    [Fact]
+    public Task A_cache_in_memory_takes_ten_times_its_size_while_a_node_is_killed_and_returns() =>
+        WriteTenTimesItsSizeAsync("memory", kills: true);
+
+    [Fact]
+    public Task A_cache_in_memory_takes_ten_times_its_size_while_a_node_is_cut_off_and_returns() =>
+        WriteTenTimesItsSizeAsync("memory", kills: false);
+
+    private async Task WriteTenTimesItsSizeAsync(string store, bool kills)
     {
         await using var mesh = new PeerMesh();
         ClusterShape shape = CacheCluster.ShapeOf($"--Store:Kind={store}");

@@ -11,10 +11,15 @@ public sealed class FullMemoryTests(ITestOutputHelper output)
     private static readonly ParallelOptions Clients = new() { MaxDegreeOfParallelism = 48 };
     private static readonly TimeSpan Soon = TimeSpan.FromSeconds(20);
 
-    [Theory]
-    [InlineData("log", 1000, 1)]
-    [InlineData("memory", 10, 10_000)]
-    public Task Nodes_with_a_heap_of_128_MiB_refuse_writes_until_keys_are_deleted(string kind, int keyBytes, int valueBytes) =>
+    [Fact]
+    public Task Nodes_with_a_heap_of_128_MiB_full_of_names_refuse_writes_until_keys_are_deleted() =>
+        FillAndDeleteAsync("log", keyBytes: 1000, valueBytes: 1);
+
+    [Fact]
+    public Task Nodes_with_a_heap_of_128_MiB_full_of_values_refuse_writes_until_keys_are_deleted() =>
+        FillAndDeleteAsync("memory", keyBytes: 10, valueBytes: 10_000);
+
+    private Task FillAndDeleteAsync(string kind, int keyBytes, int valueBytes) =>
         ProcessCluster.RunAsync(output, ShapeOf(3, $"--Store:Kind={kind}"), async cluster =>
         {
             (KvHttp http, string value, int keys) = (cluster.Nodes[0].Http, new string('v', valueBytes), 0);

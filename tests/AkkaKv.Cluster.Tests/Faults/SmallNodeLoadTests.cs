@@ -18,10 +18,13 @@ public sealed class SmallNodeLoadTests(ITestOutputHelper output)
     private KvHttp _other = null!;
 
     // With 256 files the connections run out first, with 1,024 the memory.
-    [Theory]
-    [InlineData(256)]
-    [InlineData(1024)]
-    public Task Stalled_clients_reports_and_large_writes_keep_no_other_client_out(int openFiles) =>
+    [Fact]
+    public Task Stalled_clients_reports_and_large_writes_keep_no_other_client_out_with_256_files() => StallAndWriteAsync(openFiles: 256);
+
+    [Fact]
+    public Task Stalled_clients_reports_and_large_writes_keep_no_other_client_out_with_1024_files() => StallAndWriteAsync(openFiles: 1024);
+
+    private Task StallAndWriteAsync(int openFiles) =>
         ProcessCluster.RunAsync(output, SmallNodeTests.ShapeOf(openFiles), async cluster =>
         {
             NodeProcess node = cluster.Nodes[0];
@@ -39,10 +42,15 @@ public sealed class SmallNodeLoadTests(ITestOutputHelper output)
             await Wait.UntilAsync("the large value is read", async () => (await _other.GetAsync(Large)).Body.Length == ValueBytes);
         });
 
-    [Theory]
-    [InlineData(256)]
-    [InlineData(1024)]
-    public Task Large_writes_of_one_key_without_a_context_and_its_readers_keep_no_other_client_out(int openFiles) =>
+    [Fact]
+    public Task Large_writes_of_one_key_without_a_context_and_its_readers_keep_no_other_client_out_with_256_files() =>
+        CrowdOneKeyAsync(openFiles: 256);
+
+    [Fact]
+    public Task Large_writes_of_one_key_without_a_context_and_its_readers_keep_no_other_client_out_with_1024_files() =>
+        CrowdOneKeyAsync(openFiles: 1024);
+
+    private Task CrowdOneKeyAsync(int openFiles) =>
         ProcessCluster.RunAsync(output, SmallNodeTests.ShapeOf(openFiles), async cluster =>
         {
             NodeProcess node = cluster.Nodes[0];

@@ -49,11 +49,16 @@ public sealed class GentleLoadTests(ITestOutputHelper output)
         _errors.ShouldBeEmpty();
     });
 
-    [Theory]
-    [InlineData("redis")]
-    [InlineData("memcached")]
-    [InlineData("http")]
-    public Task A_hundred_readers_of_a_large_value_get_about_the_rate_of_four(string protocol) => ProcessCluster.RunAsync(output, Shape, async cluster =>
+    [Fact]
+    public Task A_hundred_Redis_readers_of_a_large_value_get_about_the_rate_of_four() => CompareRatesAsync("redis");
+
+    [Fact]
+    public Task A_hundred_memcached_readers_of_a_large_value_get_about_the_rate_of_four() => CompareRatesAsync("memcached");
+
+    [Fact]
+    public Task A_hundred_HTTP_readers_of_a_large_value_get_about_the_rate_of_four() => CompareRatesAsync("http");
+
+    private Task CompareRatesAsync(string protocol) => ProcessCluster.RunAsync(output, Shape, async cluster =>
     {
         Store(cluster.Nodes[0], keys: 1, bytes: 10_000_000);
 

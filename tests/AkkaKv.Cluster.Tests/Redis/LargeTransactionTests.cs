@@ -53,10 +53,13 @@ public sealed class LargeTransactionTests(ITestOutputHelper output)
         return Task.CompletedTask;
     });
 
-    [Theory]
-    [InlineData(1)]
-    [InlineData(200_000)]
-    public Task A_million_commands_run_however_they_are_spread(int keys) => RunAsync(HeapOf4GiB, (_, client) =>
+    [Fact]
+    public Task A_million_commands_run_on_one_key() => RunMillionCommandsAsync(keys: 1);
+
+    [Fact]
+    public Task A_million_commands_run_on_200000_keys() => RunMillionCommandsAsync(keys: 200_000);
+
+    private Task RunMillionCommandsAsync(int keys) => RunAsync(HeapOf4GiB, (_, client) =>
     {
         Exec(client, Enumerable.Range(0, 1_000_000).Select(at => $"rpush k{at % keys} {at:d56}")).ShouldEndWith($" :{1_000_000 / keys}");
 
@@ -78,17 +81,23 @@ public sealed class LargeTransactionTests(ITestOutputHelper output)
     });
 
     [Fact]
-    public Task A_MULTI_of_200000_SETs_is_whole_or_absent_after_a_kill() => RunAsync(HeapOf4GiB, async (cluster, first) =>
+    public Task A_MULTI_of_200000_SETs_is_whole_or_absent_after_a_kill_of_its_coordinator_or_of_all_nodes() =>
+        KillDuringMultiAsync([[0], [0, 1, 2]]);
+
+    [Fact]
+    public Task A_MULTI_of_200000_SETs_is_whole_or_absent_after_a_kill_of_another_node() => KillDuringMultiAsync([[1], [2]]);
+
+    /// <param name="kills">The indexes of the nodes that each round kills. Node 0 coordinates, and any node may be the primary.</param>
+    private Task KillDuringMultiAsync(int[][] kills) => RunAsync(HeapOf4GiB, async (cluster, first) =>
     {
         (int seed, string[] keys) = (Random.Shared.Next(), KeysOf("k", 200_000));
         var random = new Random(seed);
         Exec(first, keys.Select(key => $"set {key} 0")).ShouldBe(Repeated("+OK", keys.Length));
         (long whole, string before) = (await CommitsAsync(), "$0");
 
-        for (int round = 1; round <= 4; round++)
+        for (int round = 1; round <= kills.Length; round++)
         {
-            // The first three kill the coordinator or another node, one of which is the primary.
-            NodeProcess[] victims = round == 4 ? [.. cluster.Nodes] : [cluster.Nodes[round - 1]];
+            NodeProcess[] victims = [.. kills[round - 1].Select(index => cluster.Nodes[index])];
             (long start, long commits) = (await CommitsAsync(), random.NextInt64(whole));
             output.WriteLine($"seed {seed}, round {round}: the kill comes after {commits} of about {whole} commits of a store");
             using RawClient client = Connect(cluster, 0);

@@ -9,11 +9,16 @@ public sealed class PipelineOrderTests(ITestOutputHelper output)
     private const int Rounds = 1000;
     private const int Pairs = 20;
 
-    [Theory]
-    [InlineData(3, 1, 0)]
-    [InlineData(5, 2, 0)]
-    [InlineData(5, 2, 16)]
-    public Task The_writes_of_a_connection_become_visible_in_their_order(int nodes, int loops, int database) => RunAsync(nodes, loops, cluster =>
+    [Fact]
+    public Task The_writes_of_a_connection_become_visible_in_their_order() => CheckOrderAsync(nodes: 3, loops: 1, database: 0);
+
+    [Fact]
+    public Task The_order_holds_on_five_nodes_with_two_loops() => CheckOrderAsync(nodes: 5, loops: 2, database: 0);
+
+    [Fact]
+    public Task The_order_holds_in_a_strong_database() => CheckOrderAsync(nodes: 5, loops: 2, database: 16);
+
+    private Task CheckOrderAsync(int nodes, int loops, int database) => RunAsync(nodes, loops, cluster =>
     {
         RawClient[] clients = [.. cluster.Nodes.Select(node => new RawClient(node.ClientPort()))];
         Array.ForEach(clients, client => client.Ask($"select {database}"));
