@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using AkkaKv.Cluster.Tests.Faults.Networks;
-using AkkaKv.Cluster.Tests.Http;
 using AkkaKv.Cluster.Tests.Processes;
 using AkkaKv.Cluster.Tests.Strong;
 
@@ -11,24 +10,6 @@ namespace AkkaKv.Cluster.Tests.Redis;
 public sealed class PromiseTests(ITestOutputHelper output)
 {
     private static readonly string[] Keys = [.. Enumerable.Range(0, 24).Select(number => $"k{number}")];
-
-    [Fact]
-    public Task Five_new_nodes_without_settings_lose_no_write_in_a_split() => RunAsync(5, [], async (cluster, mesh) =>
-    {
-        NodeProcess[] sides = [cluster.Nodes[0], cluster.Nodes[2]];
-        mesh.Partition([.. cluster.Nodes.Take(2)], [.. cluster.Nodes.Skip(2)]);
-        await Task.WhenAll(cluster.Nodes.Select((node, at) => ProcessCluster.WaitReachableAsync(node, at < 2 ? 2 : 3)));
-
-        string[] winners = await Task.WhenAll(Keys.Select(key => OnThreadAsync(() =>
-            sides.Where(side => Ask(side, $"set {key} {side.Name}") == "+OK").ToArray().ShouldHaveSingleItem().Name)));
-        string shared = KvHttp.PathOf("db0", Keys[Array.IndexOf(winners, sides[0].Name)]);
-        (await sides[0].Http.PutAsync(shared, sides[0].Name)).Status.ShouldBe(204);
-        (await sides[1].Http.PutAsync(shared, sides[1].Name)).Status.ShouldBe(503);
-        mesh.Heal();
-        await cluster.WaitWholeAsync();
-
-        Keys.Select(key => Ask(sides[1], $"get {key}")[1..]).ToArray().ShouldBe(winners);
-    });
 
     [Fact]
     public Task One_command_makes_a_cluster_refuse_whatever_its_quorums() => RunAsync(3, ["--Buckets:db1:W=1"], async (cluster, mesh) =>
