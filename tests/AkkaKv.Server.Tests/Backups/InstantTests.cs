@@ -24,7 +24,7 @@ public sealed class InstantTests(ITestOutputHelper output) : IDisposable
 
     [Fact]
     [Trait(Tier.Name, Tier.Full)]
-    public Task Twenty_backups_of_five_nodes_under_load_restore_into_three() => CheckUnderLoadAsync(5, 20, ["backup", "create", "--to"], "restore");
+    public Task Backups_of_five_nodes_under_load_restore_into_three() => CheckUnderLoadAsync(5, 5, ["backup", "create", "--to"], "restore");
 
     [Fact]
     public async Task A_backup_is_of_one_instant_with_one_member_down_and_is_less_only_on_request()

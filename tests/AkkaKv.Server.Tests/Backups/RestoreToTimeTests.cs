@@ -24,11 +24,15 @@ public sealed class RestoreToTimeTests(ITestOutputHelper output) : IDisposable
 
     public void Dispose() => _files.Dispose();
 
+    [Fact]
+    public Task Twenty_restores_have_the_right_total_the_earlier_transfers_and_no_later_one() =>
+        RestoreAsync("10s", waits: 2, lagSeconds: 15);
+
+    [Fact]
+    public Task The_same_holds_for_a_follower_with_a_short_interval() => RestoreAsync("500ms", waits: 8, lagSeconds: 5);
+
     /// <param name="lagSeconds">A restore outside a gap has every write that was acknowledged this long before its time.</param>
-    [Theory]
-    [InlineData("10s", 2, 15)]
-    [InlineData("500ms", 8, 5)]
-    public async Task Twenty_restores_have_the_right_total_the_earlier_transfers_and_no_later_one(string interval, int waits, int lagSeconds)
+    private async Task RestoreAsync(string interval, int waits, int lagSeconds)
     {
         (int seed, string backups) = (Random.Shared.Next(), _files.File("backups"));
         output.WriteLine($"seed {seed}");
