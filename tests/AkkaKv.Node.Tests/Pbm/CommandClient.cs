@@ -37,14 +37,19 @@ internal sealed class CommandClient : IDisposable
 
     public ValueTask SendAsync(byte[] bytes) => _stream.WriteAsync(bytes, _limit.Token);
 
+    /// <summary>The lines that the command has printed so far.</summary>
+    public List<string> Printed { get; } = [];
+
     /// <exception cref="IOException">The host has closed the connection.</exception>
     public async Task<PbmResponse> ReadEndAsync()
     {
         var lines = new PbmLines(_stream);
         while (true)
         {
-            if (await lines.ReadAsync<PbmResponse>(_limit.Token) is { End: not null } last)
-                return last;
+            PbmResponse response = await lines.ReadAsync<PbmResponse>(_limit.Token);
+            if (response.End is not null)
+                return response;
+            Printed.Add(response.Text!);
         }
     }
 

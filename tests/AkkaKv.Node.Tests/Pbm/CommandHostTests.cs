@@ -187,6 +187,7 @@ public sealed class CommandHostTests : IDisposable
         var target = new CommandTarget(node, tls, () => throw new CommandException(PbmEnd.NotFound, "No system."), _clock)
         {
             Backups = () => [],
+            Loops = () => [],
         };
         return CommandHost.Start(_port, target, _ => { }).ShouldNotBeNull();
     }

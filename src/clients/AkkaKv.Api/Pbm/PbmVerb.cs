@@ -15,7 +15,7 @@ internal sealed record PbmOption(string Name, string Description, bool IsRequire
 
     public static PbmOption Entity { get; } = new("id", "The entity's id.", IsRequired: true);
 
-    public static PbmOption Start { get; } = new("start", "The path of the first actor. Default: /user.");
+    public static PbmOption Start { get; } = new("start", "The path of the first actor. Default: /user and the store's own.");
 
     public static PbmOption Depth { get; } = new("depth", "The number of levels below the first actor. Default: 4.");
 
@@ -45,7 +45,7 @@ internal sealed record PbmVerb(string Name, Permissions Needs, string Descriptio
         new("cluster-sharding entities", Permissions.Operator, "Lists the entities of a type on this member.", PbmOption.Region),
         new("cluster-sharding where", Permissions.Operator, "Finds an entity without starting it.", PbmOption.Entity, PbmOption.Region),
         new("actor system", Permissions.Operator, "Shows the actor system's address, version and uptime."),
-        new("actor hierarchy", Permissions.Operator, "Lists actors.", PbmOption.Start, PbmOption.Depth),
+        new("actor hierarchy", Permissions.Operator, "Lists Akka's actors and the store's own.", PbmOption.Start, PbmOption.Depth),
         new($"{Store} status", Permissions.Operator, "Shows this node's health and its view of the store's members."),
         new($"{Store} ring", Permissions.Operator, "Shows each member's partitions."),
         new($"{Store} where", Permissions.Read, "Shows a key's partition, owners and fallbacks.", PbmOption.Key, PbmOption.Bucket),

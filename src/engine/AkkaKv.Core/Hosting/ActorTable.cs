@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using AkkaKv.Core.Kernel;
 
 namespace AkkaKv.Core.Hosting;
@@ -20,6 +21,8 @@ public sealed class ActorTable(NodeId node, int loop, ActorNumbers numbers, Time
 
     // Most messages go to a partition or to an event loop. These cells are also here, by role and number.
     private readonly ActorCell?[]?[] _small = new ActorCell?[]?[256];
+
+    private readonly Dictionary<Type, (int Running, long Started)> _census = [];
 
     /// <summary>The event loop that this table serves, from 0.</summary>
     public int Loop { get; } = loop;
@@ -45,6 +48,9 @@ public sealed class ActorTable(NodeId node, int loop, ActorNumbers numbers, Time
     /// <summary>The message that the running handler got; null between handlers.</summary>
     public Message? CurrentMessage { get; private set; }
 
+    /// <summary>The actors of each type, now and since the start, in no order. For operators only.</summary>
+    public IReadOnlyDictionary<Type, (int Running, long Started)> Census => _census;
+
     internal SharedObjects Shared => field ??= new SharedObjects(Host.Store);
 
     internal IActorHost Host { get; } = host;
@@ -58,6 +64,8 @@ public sealed class ActorTable(NodeId node, int loop, ActorNumbers numbers, Time
         Dictionary<ulong, ActorCell> cells = _cells[(byte)address.Role] ??= [];
         var cell = new ActorCell(this, address, actor, Operation);
         Invariant.Require(cells.TryAdd(address.Number, cell), "an address names one actor at a time", address);
+        ref (int Running, long Started) count = ref CollectionsMarshal.GetValueRefOrAddDefault(_census, actor.GetType(), out _);
+        count = (count.Running + 1, count.Started + 1);
         if (address.Number >= SmallNumbers)
             return cell;
         ref ActorCell?[]? small = ref _small[(byte)address.Role];
@@ -113,7 +121,8 @@ public sealed class ActorTable(NodeId node, int loop, ActorNumbers numbers, Time
     public void Remove(ActorCell cell)
     {
         Timers.CancelAllOf(cell);
-        _cells[(byte)cell.Self.Role]!.Remove(cell.Self.Number);
+        if (_cells[(byte)cell.Self.Role]!.Remove(cell.Self.Number))
+            CollectionsMarshal.GetValueRefOrNullRef(_census, cell.Actor.GetType()).Running--;
         if (cell.Self.Number < SmallNumbers)
             _small[(byte)cell.Self.Role]![cell.Self.Number] = null;
     }

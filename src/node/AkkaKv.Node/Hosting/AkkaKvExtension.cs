@@ -126,7 +126,11 @@ public sealed class AkkaKvExtension : IExtension
         SecurityMetrics.Add(metrics.Meter, _security, TimeProvider.System);
         _system.RegisterOnTermination(metrics.Dispose);
         Gateway = NodeActors.StartGateway(_system, _api, options.Settings);
-        var target = new CommandTarget(_api, _security.Tls, () => _system, TimeProvider.System) { Backups = () => Node?.Backups ?? [] };
+        var target = new CommandTarget(_api, _security.Tls, () => _system, TimeProvider.System)
+        {
+            Backups = () => Node?.Backups ?? [],
+            Loops = () => Node?.Loops ?? [],
+        };
         CommandHost.Start(options.Settings.Akka.CommandPort ?? 0, target, log)?.StopWith(_system);
         var admission = new ProgramAdmission(_system, options.Settings, log, reason => Lifecycle.StartsWith(() => reason));
         admission.StartAnswering();

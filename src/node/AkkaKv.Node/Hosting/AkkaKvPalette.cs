@@ -37,7 +37,11 @@ public sealed class AkkaKvPalette() : CommandPaletteHandler(Definitions)
         var request = new PbmRequest(
             verb.Name, command.Arguments.ToDictionary(given => NameOf(given.Item1), given => given.Item2, StringComparer.Ordinal));
         var node = AkkaKvExtension.Of(system);
-        var target = new CommandTarget(node.Api, Tls: null, () => system, TimeProvider.System) { Backups = () => node.Node?.Backups ?? [] };
+        var target = new CommandTarget(node.Api, Tls: null, () => system, TimeProvider.System)
+        {
+            Backups = () => node.Node?.Backups ?? [],
+            Loops = () => node.Node?.Loops ?? [],
+        };
         var caller = new CommandCaller(node.Api.Access, certificate: null);
         var output = Channel.CreateUnbounded<string>();
         var call = new CommandCall(target, request, output.Writer, detail => caller.Audit(verb, detail), CancellationToken.None);

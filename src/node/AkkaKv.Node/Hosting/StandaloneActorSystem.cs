@@ -60,6 +60,7 @@ internal sealed class StandaloneActorSystem : IAsyncDisposable
         var target = new CommandTarget(api, node.Tls, () => standalone._system, TimeProvider.System)
         {
             Backups = () => node.Backups,
+            Loops = () => node.Loops,
             Rejoin = seed => standalone._rejoin.TrySetResult(seed),
             StagesLeaves = MemberRules.OfServer(settings.Akka).LeavesOnCommand,
         };

@@ -113,6 +113,14 @@ internal sealed class EventLoop : IActorHost
     /// <returns>False when the loop has ended or is about to: run it elsewhere.</returns>
     public bool TryExecute(IRunnable mailbox) => Inbox.PostPastBound(new Delivery(mailbox));
 
+    /// <summary>A copy of <see cref="ActorTable.Census"/>; from any thread. Never completes once the loop has ended.</summary>
+    public Task<Dictionary<Type, (int Running, long Started)>> CensusAsync()
+    {
+        var census = new TaskCompletionSource<Dictionary<Type, (int, long)>>(TaskCreationOptions.RunContinuationsAsynchronously);
+        TryExecute(new ActionRunnable(() => census.SetResult(new(_actors.Census))));
+        return census.Task;
+    }
+
     public void Send(Address to, Message message)
     {
         if (_tracer.IsActive)

@@ -1,12 +1,15 @@
 using System.Globalization;
 using Akka.Actor;
 using AkkaKv.Api.Pbm;
+using AkkaKv.Core.Coordination;
 
 namespace AkkaKv.Node.Pbm;
 
-/// <summary>The commands that show the actor system. They send no message, so a blocked actor does not delay them.</summary>
+/// <summary>The commands that show the actors. They send no message to Akka's, so a blocked one does not delay their list.</summary>
 internal static class ActorCommands
 {
+    private static readonly TimeSpan LoopTimeout = TimeSpan.FromSeconds(10);
+
     public static Task SystemAsync(CommandCall call)
     {
         ExtendedActorSystem system = call.Target.RunningSystem;
@@ -14,7 +17,7 @@ internal static class ActorCommands
         return call.WriteAsync($@"{system.Provider.DefaultAddress} | Akka.NET {version} | up {system.Uptime:d\.hh\:mm\:ss}");
     }
 
-    public static Task HierarchyAsync(CommandCall call)
+    public static async Task HierarchyAsync(CommandCall call)
     {
         (string start, string levels) = (call[PbmOption.Start] ?? "/user", call[PbmOption.Depth] ?? "4");
         if (!byte.TryParse(levels, NumberStyles.None, CultureInfo.InvariantCulture, out byte depth))
@@ -26,7 +29,24 @@ internal static class ActorCommands
                 ?? throw new CommandException(PbmEnd.NotFound, $"There is no actor {start}. List the actors with --start /.");
         }
 
-        return call.ListAsync(PathsFrom(actor, depth), "actors");
+        await call.ListAsync(PathsFrom(actor, depth), "actors");
+        if (call[PbmOption.Start] is null && call.Target.Loops().Count > 0)
+            await ListLoopActorsAsync(call);
+    }
+
+    // By type, because a node has some actors for each partition.
+    private static async Task ListLoopActorsAsync(CommandCall call)
+    {
+        var asking = Task.WhenAll(call.Target.Loops().Select(static loop => loop.CensusAsync()));
+        if (await Task.WhenAny(asking, Task.Delay(LoopTimeout, call.Target.Clock, call.Cancellation)) != asking)
+            throw new CommandException(PbmEnd.Unavailable, "An event loop did not respond. Check 'akkakv pbm akkakv status', and retry.");
+
+        // A quorum coordinator ends with its requests. It is listed with zeros before the first request.
+        IEnumerable<string> lines = (await asking).SelectMany(static census => census).Append(new(typeof(QuorumCoordinator), default))
+            .GroupBy(static count => count.Key.Name, static count => count.Value, StringComparer.Ordinal)
+            .Select(static type => $"{type.Key} | {type.Sum(one => one.Running)} running | {type.Sum(one => one.Started)} started");
+        await call.WriteAsync("The store's own actors run on the node's event loops, without Akka's mailboxes:");
+        await call.ListAsync(lines.Order(StringComparer.Ordinal), "types");
     }
 
     private static IEnumerable<string> PathsFrom(IActorRef actor, int depth) => (depth == 0 ? [] : ChildrenOf(actor))

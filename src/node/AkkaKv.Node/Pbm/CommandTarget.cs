@@ -4,6 +4,7 @@ using AkkaKv.Api;
 using AkkaKv.Api.Overview;
 using AkkaKv.Api.Pbm;
 using AkkaKv.Node.Connections;
+using AkkaKv.Node.Loops;
 
 namespace AkkaKv.Node.Pbm;
 
@@ -13,6 +14,9 @@ namespace AkkaKv.Node.Pbm;
 internal sealed record CommandTarget(IAkkaKvNode Node, NodeTls? Tls, Func<ActorSystem> System, TimeProvider Clock)
 {
     public required Func<IReadOnlyList<BackupProgress>> Backups { get; init; }
+
+    /// <summary>Empty until the store has opened.</summary>
+    public required Func<IReadOnlyList<EventLoop>> Loops { get; init; }
 
     /// <summary>
     /// Lets a server that has left start a new actor system. That joins at the task's address, or for null at the server's seeds.
