@@ -4,12 +4,6 @@ using AkkaKv.Cluster.Tests.Processes;
 
 namespace AkkaKv.Cluster.Tests.Abuse;
 
-/// <summary>A context, and the values that the client read with it.</summary>
-internal sealed record SeenContext(string? Token, IReadOnlySet<string> Values)
-{
-    public static SeenContext Nothing { get; } = new(null, new HashSet<string>());
-}
-
 /// <summary>
 /// One of many clients on the same few keys, through any node: writes without a context, with a new one, with an old
 /// one, with the context of its own last write; deletes; and checks each read against the ledger.

@@ -14,6 +14,12 @@ internal enum WriteOutcome
     NotAttempted,
 }
 
+/// <summary>A context, and the values that the client read with it.</summary>
+internal sealed record SeenContext(string? Token, IReadOnlySet<string> Values)
+{
+    public static SeenContext Nothing { get; } = new(null, new HashSet<string>());
+}
+
 /// <summary>A write as its client knows it. Each value is written once, so a value identifies its write.</summary>
 /// <param name="Covers">The values that the client read with the context that it sends.</param>
 internal sealed record LedgerWrite(string Key, string Value, bool IsDelete, IReadOnlySet<string> Covers)

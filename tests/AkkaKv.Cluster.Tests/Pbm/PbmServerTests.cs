@@ -1,5 +1,4 @@
 using AkkaKv.Cli.Tests.Shell;
-using AkkaKv.Cluster.Tests.Akka;
 using AkkaKv.Cluster.Tests.Processes;
 
 namespace AkkaKv.Cluster.Tests.Pbm;
@@ -8,12 +7,20 @@ namespace AkkaKv.Cluster.Tests.Pbm;
 [Trait(Tier.Name, Tier.Full)]
 public sealed class PbmServerTests(ITestOutputHelper output)
 {
+    private const int Partitions = 64;
+
+    private static readonly string NoDowning = Path.Combine(AppContext.BaseDirectory, "Pbm", "no-downing.conf");
+
     private readonly Dictionary<NodeProcess, PbmTool> _tools = [];
 
     [Fact]
     public Task An_operator_inspects_and_changes_the_Akka_cluster_of_servers() => ProcessCluster.RunAsync(
         output,
-        AkkaShape.Of(3, AkkaShape.NoDowning) with { Prepare = AddCommandPort },
+        new ClusterShape
+        {
+            Settings = ["--Store:SegmentBytes=33554432", $"--Cluster:Partitions={Partitions}", "--Akka:Hocon", NoDowning],
+            Prepare = AddCommandPort,
+        },
         async cluster =>
         {
             PbmTool pbm = _tools[cluster.Nodes[0]];
@@ -40,8 +47,8 @@ public sealed class PbmServerTests(ITestOutputHelper output)
         await pbm.ExpectAsync("cluster status -a node-2", $"^{AddressOf(cluster.Nodes[1])} ");
         await pbm.WaitForAsync("cluster leader", $"^{AddressOf(cluster.Nodes.MinBy(node => node.AkkaPort)!)}$");
         await pbm.ExpectAsync("actor system", $@"^{own} \| Akka.NET 1\.\d+\.\d+ \| up 0\.00:\d\d:\d\d$");
-        await pbm.ExpectAsync("actor hierarchy", "\n/user/akkakv-gateway\n");
-        await pbm.WaitForAsync("cluster-sharding shards", $@"^(\d+ \| akka\S+ \| 1 entities\n)+Count: {AkkaShape.Partitions} shards$");
+        await pbm.ExpectAsync("actor hierarchy", @"(?s)\n/user/akkakv-gateway\n.*\nReplicaActor \| 64 running");
+        await pbm.WaitForAsync("cluster-sharding shards", $@"^(\d+ \| akka\S+ \| 1 entities\n)+Count: {Partitions} shards$");
         await pbm.WaitForAsync("cluster-sharding regions", @"^(akkakv-replica \| \S+ \| (\d+) shards \| \2 entities\n)+Count: 3 regions$");
         await pbm.WaitForAsync("cluster-sharding entities", @"^((\d+) \| shard \2\n)+Count: \d+ entities$");
     }

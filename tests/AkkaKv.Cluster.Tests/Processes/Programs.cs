@@ -5,12 +5,12 @@ namespace AkkaKv.Cluster.Tests.Processes;
 /// <summary>The paths of the programs under test; the project references place them beside the tests.</summary>
 internal static class Programs
 {
-    public static string Server { get; } = Beside("AkkaKv.Server.dll");
+    public static string Server => Beside("AkkaKv.Server.dll");
 
-    public static string CommandLineTool { get; } = Beside("akkakv.dll");
+    public static string CommandLineTool => Beside("akkakv.dll");
 
     /// <summary>samples/Embedded: a web program with a node.</summary>
-    public static string Embedded { get; } = Beside("Embedded.dll");
+    public static string Embedded => Beside("Embedded.dll");
 
     /// <summary>The directory of the running .NET installation, which contains shared/ and packs/.</summary>
     public static string DotnetRoot { get; } = Path.GetFullPath(Path.Combine(RuntimeEnvironment.GetRuntimeDirectory(), "..", "..", ".."));

@@ -1,7 +1,7 @@
 using System.Text.RegularExpressions;
 using AkkaKv.Cluster.Tests.Processes;
 
-namespace AkkaKv.Cluster.Tests.Akka;
+namespace AkkaKv.MultiNode.Tests.Servers;
 
 /// <summary>Finds the lines of a server's output that an operator must look at.</summary>
 internal static partial class LogWarnings
@@ -17,7 +17,7 @@ internal static partial class LogWarnings
         && !line.Contains(Question, StringComparison.Ordinal) && !line.Contains(LateHeartbeat, StringComparison.Ordinal))];
 
     /// <summary>
-    /// The dead letters, with <see cref="AkkaShape.EveryWarning"/>. Those of the observer's question are left out: a shard may stop
+    /// The dead letters, if the HOCON logs them. Those of the observer's question are left out: a shard may stop
     /// while it is asked, and an answer may come too late.
     /// </summary>
     public static IReadOnlyList<string> DeadLetters(string text) =>
@@ -28,6 +28,10 @@ internal static partial class LogWarnings
     /// and their own timers still write to them.
     /// </summary>
     public static bool IsForAkkaKv(string line) => ForAkkaKv().IsMatch(line);
+
+    /// <summary>The lines in which a server reports that its member was removed from the Akka cluster.</summary>
+    public static IReadOnlyList<string> Removals(string text) =>
+        [.. text.Split('\n').Where(line => line.Contains(" warning 1403 ", StringComparison.Ordinal))];
 
     /// <summary>Every line of each node that one of the readers finds.</summary>
     public static IReadOnlyList<string> In(IEnumerable<NodeProcess> nodes, Func<string, IReadOnlyList<string>> reader) =>

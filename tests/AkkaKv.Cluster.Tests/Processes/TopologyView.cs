@@ -1,7 +1,6 @@
 using System.Text.Json;
-using AkkaKv.Cluster.Tests.Processes;
 
-namespace AkkaKv.Cluster.Tests.Akka;
+namespace AkkaKv.Cluster.Tests.Processes;
 
 /// <summary>The members and the staged changes of AkkaKv's topology, as one server reports them.</summary>
 internal sealed class TopologyView(JsonElement report)

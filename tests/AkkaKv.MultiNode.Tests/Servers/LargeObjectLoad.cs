@@ -3,7 +3,7 @@ using System.Diagnostics;
 using AkkaKv.Cluster.Tests.Http;
 using AkkaKv.Cluster.Tests.Processes;
 
-namespace AkkaKv.Cluster.Tests.Akka;
+namespace AkkaKv.MultiNode.Tests.Servers;
 
 /// <summary>
 /// Writes objects of one to three values of 16 MiB, the largest that the settings allow, as fast as the servers take them, and reads each
