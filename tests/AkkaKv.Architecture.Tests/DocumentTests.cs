@@ -107,6 +107,35 @@ public sealed partial class DocumentTests
     public void The_readme_says_what_a_newcomer_needs_and_waits_for(string statement) => TextOf("README.md").ShouldMatch(statement);
 
     [Fact]
+    public void The_readme_has_fewer_than_900_words() =>
+        TextOf("README.md").Split([' ', '\n'], StringSplitOptions.RemoveEmptyEntries).Length.ShouldBeLessThan(900);
+
+    [Fact]
+    public void The_figures_of_the_readme_are_those_of_the_performance_page()
+    {
+        string performance = TextOf("docs/reference/performance.md");
+        string[] figures = [.. Regex.Matches(TextOf("README.md"), @"(?<=\*\*)[\d.,]+(?=\*\*)").Select(figure => figure.Value)];
+
+        figures.ShouldNotBeEmpty();
+        figures.Where(figure => !Regex.IsMatch(performance, $@"(?<![\d.,]){Regex.Escape(figure)}(?![.,]?\d)")).ShouldBeEmpty();
+    }
+
+    [Theory]
+    [InlineData("RingManagerActor")]
+    [InlineData("QuorumCoordinator")]
+    [InlineData("MembershipActor")]
+    [InlineData("HintActor")]
+    [InlineData("AntiEntropyActor")]
+    [InlineData("IdActor")]
+    [InlineData("AkkaKvRegion")]
+    public void The_readme_and_the_overview_name_the_main_actors(string actor)
+    {
+        SourceTree.CSharpFiles("src").ShouldContain(file => TextOf(file).Contains($"class {actor}"));
+        TextOf("README.md").ShouldContain($"`{actor}`");
+        TextOf("docs/internals/architecture.md").ShouldContain($"`{actor}`");
+    }
+
+    [Fact]
     public void The_tour_says_when_to_stop_a_node_that_leaves() =>
         TextOf("docs/start/tour.md").ShouldMatch(@"(?s)cluster leave node-4.*Then stop it");
 
