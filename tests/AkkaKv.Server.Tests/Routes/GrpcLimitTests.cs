@@ -102,7 +102,10 @@ public sealed class GrpcLimitTests(ServedNode node)
         using (ResponseLease all = gate.Responses.Open())
         {
             all.TryHold(gate.Limits.ResponseBytesInFlightMax).ShouldBeTrue();
-            await RefusedAsync(server.Kv.GetAsync(get), StatusCode.ResourceExhausted, "busy");
+
+            // A read waits for memory until its timeout.
+            var options = new V1.Options { Timeout = new() { Seconds = 2 } };
+            await RefusedAsync(server.Kv.GetAsync(new() { Key = get.Key, Options = options }), StatusCode.ResourceExhausted, "busy");
         }
 
         (await server.Kv.GetAsync(get)).Siblings.Single().Value.Length.ShouldBe(ValueBytesMax);
