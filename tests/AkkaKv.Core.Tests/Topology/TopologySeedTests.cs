@@ -13,6 +13,7 @@ namespace AkkaKv.Core.Tests.Topology;
 public sealed class TopologySeedTests(ITestOutputHelper output)
 {
     [Fact]
+    [Trait(Tier.Name, Tier.Ci)]
     public void Under_random_faults_there_is_one_history_of_configurations_and_it_advances()
     {
         // TOPOLOGY_SEED replays one seed.

@@ -22,6 +22,7 @@ public sealed class FewWorkersTests : IDisposable
     public void Dispose() => _data.Delete(recursive: true);
 
     [Fact]
+    [Trait(Tier.Name, Tier.Ci)]
     public async Task A_stopping_host_releases_its_number_and_other_leases_survive_a_restart()
     {
         var holder = Guid.NewGuid();

@@ -63,6 +63,7 @@ public sealed class LeasedIdTests(ClusterFixture cluster) : IAsyncLifetime
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.Ci)]
     public async Task Ids_continue_without_the_cluster_until_the_lease_ends()
     {
         (ShiftedClock clock, FaultyLeases leases) = (new(TimeSpan.Zero), new(cluster.Embedded.Ids));
