@@ -63,7 +63,6 @@ public sealed class BackupTests(ITestOutputHelper output) : IDisposable
     }
 
     [Fact]
-    [Trait(Tier.Name, Tier.Full)]
     public Task A_backup_and_an_export_undo_later_writes_in_the_same_cluster() => ProcessCluster.RunAsync(output, Small, async cluster =>
     {
         KvHttp http = cluster.Nodes[0].Http;

@@ -13,7 +13,6 @@ public sealed class ShiftedClockTests(ITestOutputHelper output)
     private static readonly long[] BacksMillis = [10, 1_000, 3_600_000];
 
     [FaketimeFact]
-    [Trait(Tier.Name, Tier.Full)]
     public Task A_clock_set_back_on_a_running_node_repeats_no_id() =>
         RunAsync(static (_, clock, back) =>
         {

@@ -3,7 +3,6 @@ using AkkaKv.Cluster.Tests.Redis;
 
 namespace AkkaKv.Cluster.Tests.Clocks;
 
-[Trait(Tier.Name, Tier.Full)]
 public sealed class SkewedExpiryTests(ITestOutputHelper output)
 {
     [FaketimeFact]

@@ -48,7 +48,6 @@ public sealed class AvailabilityTests(ITestOutputHelper output)
     });
 
     [Fact]
-    [Trait(Tier.Name, Tier.Full)]
     public Task A_node_paused_for_long_returns_and_agrees() =>
         ProcessCluster.RunAsync(output, FiveNodes with { HasQuickHints = true }, async cluster =>
     {

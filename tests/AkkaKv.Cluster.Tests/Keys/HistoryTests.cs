@@ -10,7 +10,6 @@ using AkkaKv.Cluster.Tests.Redis;
 namespace AkkaKv.Cluster.Tests.Keys;
 
 /// <summary>Watches of buckets with a history, on real nodes.</summary>
-[Trait(Tier.Name, Tier.Full)]
 public sealed class HistoryTests(ITestOutputHelper output)
 {
     private const string Database = "db0";
@@ -27,6 +26,7 @@ public sealed class HistoryTests(ITestOutputHelper output)
     };
 
     [Fact]
+    [Trait(Tier.Name, Tier.Full)]
     public Task A_stopped_consumer_resumes_after_restarts_a_lost_disk_new_owners_compaction_and_reaping() =>
         ProcessCluster.RunAsync(output, FiveNodes, async cluster =>
         {
@@ -55,6 +55,7 @@ public sealed class HistoryTests(ITestOutputHelper output)
 
     // The large catch-up has more keys than the 32,768 that a session remembers, and the logs have several files.
     [Fact]
+    [Trait(Tier.Name, Tier.Full)]
     public Task A_catch_up_sends_each_change_once_and_no_unchanged_key() =>
         ProcessCluster.RunAsync(output, new ClusterShape(), async cluster =>
         {

@@ -11,7 +11,6 @@ using AkkaKv.Cluster.Tests.Strong;
 namespace AkkaKv.Cluster.Tests.Losses;
 
 /// <summary>The members remember what a lost or reset disk forgets.</summary>
-[Trait(Tier.Name, Tier.Full)]
 public sealed class ForgottenStateTests(ITestOutputHelper output)
 {
     private const string Ticket = "ticket";
@@ -26,6 +25,7 @@ public sealed class ForgottenStateTests(ITestOutputHelper output)
     private readonly HashSet<(string Scheme, long Id)> _issued = [];
 
     [Fact]
+    [Trait(Tier.Name, Tier.Full)]
     public Task Tickets_and_increments_do_not_repeat_after_a_lost_directory() => ProcessCluster.RunAsync(output, Shape, async cluster =>
     {
         NodeProcess node = cluster.Nodes[0];
@@ -48,6 +48,7 @@ public sealed class ForgottenStateTests(ITestOutputHelper output)
     });
 
     [Fact]
+    [Trait(Tier.Name, Tier.Full)]
     public Task A_node_with_another_n_refuses_until_all_have_it() => ProcessCluster.RunAsync(output, Shape, async cluster =>
     {
         foreach (NodeProcess node in cluster.Nodes)
@@ -70,6 +71,7 @@ public sealed class ForgottenStateTests(ITestOutputHelper output)
     });
 
     [Fact]
+    [Trait(Tier.Name, Tier.Full)]
     public Task A_new_n_and_a_new_standby_need_no_first_number() => ProcessCluster.RunAsync(output, WithN(3), async cluster =>
     {
         await TakeAsync(cluster.Nodes[0], Ticket);
@@ -89,6 +91,7 @@ public sealed class ForgottenStateTests(ITestOutputHelper output)
     });
 
     [Fact]
+    [Trait(Tier.Name, Tier.Full)]
     public Task A_disk_that_is_reset_is_set_aside_and_refilled_each_time() => ProcessCluster.RunAsync(output, WithQuickReaping(), async cluster =>
     {
         NodeProcess node = cluster.Nodes[0];
@@ -120,6 +123,7 @@ public sealed class ForgottenStateTests(ITestOutputHelper output)
     });
 
     [Fact]
+    [Trait(Tier.Name, Tier.Full)]
     public Task A_program_with_a_node_replaces_its_snapshot_while_it_starts() => ProcessCluster.RunAsync(
         output, new ClusterShape { ProgramArguments = (node, all) => ChangingCluster.ProgramArguments(node, [.. all]) }, async cluster =>
     {
@@ -136,6 +140,7 @@ public sealed class ForgottenStateTests(ITestOutputHelper output)
     });
 
     [Fact]
+    [Trait(Tier.Name, Tier.Full)]
     public Task Five_snapshots_that_are_seconds_apart_make_a_cluster() => ProcessCluster.RunAsync(output, Shape with { Nodes = 5 }, async cluster =>
     {
         using AkkaKvClient client = await cluster.ConnectVotersAsync();
