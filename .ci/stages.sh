@@ -1,11 +1,13 @@
 # What each stage of .ci/run and .ci/full does.
 source .ci/runner.sh
 source .ci/tools.sh
+source .ci/rotation.sh
 
 # With CI=true the analyzers run too, and their warnings are errors.
 export CI=true DOTNET_NOLOGO=1 DOTNET_CLI_TELEMETRY_OPTOUT=1
 
-ci_stages=(lint build dependencies quick-tests packages compat ci-tests fresh-seeds)
+common_stages=(lint build dependencies quick-tests packages compat ci-tests)
+ci_stages=("${common_stages[@]}" rotation fresh-seeds)
 extra_stages=(full-compat site introductions deploy full-tests fixed-seeds wine-tests release archives)
 declare -A simulators=()
 
@@ -20,10 +22,12 @@ run_stage() {
     compat) install_from_debian curl && run_checks .ci/compat api upgrade ;;
     full-compat) install_from_debian curl ip:iproute2 && run_checks .ci/compat samples journal ;;
     ci-tests) run_tier Ci ;;
+    rotation) install_test_tools && install_redis_programs && rotate_through_full_tier ;;
     site) run_checks check_site ;;
     introductions) install_from_debian curl redis-cli:redis-tools && run_checks .ci/introductions ;;
     deploy) install_from_debian jq socat openssl ip:iproute2 systemd-analyze:systemd && run_checks .ci/deploy ;;
-    full-tests) install_redis_programs && run_tier Full ;;
+    # The cuts between datacenters then outlast every timeout of Akka.Remote.
+    full-tests) install_redis_programs && AKKAKV_CUT_SECONDS=${AKKAKV_CUT_SECONDS:-300} run_tier Full ;;
     wine-tests) install_wine && run_checks .ci/wine-tests ;;
     release) install_from_debian zip python3 && eng/release && run_checks echo "PASSED the files of a release are made" ;;
     archives)
@@ -33,6 +37,8 @@ run_stage() {
   esac
 }
 
+number_of_commit() { echo $((16#$(git rev-parse HEAD | cut -c 1-8))); }
+
 check_site() {
   eng/site >&2 && grep -q 'docs/operating/runbook.html' artifacts/site/index.json &&
     echo "PASSED the site of the documentation has a search index and no broken link"
@@ -40,7 +46,7 @@ check_site() {
 
 # The tests with clusters of processes need the machine, so they come last, beside those of the databases, which mostly wait for timeouts.
 run_tier() {
-  local others last=(tests/AkkaKv.{Cluster,Persistence.Sql}.Tests) status=0
+  local others last=(tests/AkkaKv.{Cluster,Persistence.Sql,MultiNode}.Tests) status=0
   install_test_tools || return
   start_idle_simulators
   mapfile -t others < <(dotnet sln AkkaKv.sln list | grep -o '^tests/.*\.Tests/' | grep -vFf <(printf '%s\n' "${last[@]}"))
@@ -52,7 +58,7 @@ run_tier() {
 start_simulator() {
   local first=1 minutes=10
   [ -z "${simulators[$1]:-}" ] || return 0
-  if [ "$1" = fresh-seeds ]; then first=$((16#$(git rev-parse HEAD | cut -c 1-8))) minutes=1; fi
+  if [ "$1" = fresh-seeds ]; then first=$(number_of_commit) minutes=1; fi
   echo "The simulator begins with seed $first; its progress is in $results/$1.log."
   timeout 65m "${@:2}" dotnet run -c Release --no-build --project tests/AkkaKv.Simulation -- \
     --first "$first" --processor-minutes "${AKKAKV_SIMULATION_MINUTES:-$minutes}" --minutes 60 >"$results/$1.log" 2>&1 &
