@@ -17,13 +17,6 @@ internal static class EnglishScan
         "CHANGELOG.md",
     ];
 
-    /// <summary>The folder whose allowance a file counts against: at most three levels deep, or the file itself at the root.</summary>
-    public static string FolderOf(string path)
-    {
-        string[] parts = path.Split('/');
-        return string.Join('/', parts.Take(Math.Clamp(parts.Length - 1, 1, 3)));
-    }
-
     /// <summary>Each banned word of a file as "file:line: 'word'; write …". Line 0 is the file's name.</summary>
     public static IEnumerable<string> BannedWordsOf(string path) =>
         BannedWordsIn([Path.GetFileNameWithoutExtension(path)]).Select(found => Finding(path, 0, found.Rule))
