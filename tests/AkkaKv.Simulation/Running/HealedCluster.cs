@@ -55,7 +55,7 @@ internal sealed class HealedCluster(
         if (world.Shape is { RepairsItself: true, WaitsForReaping: true })
             WaitUntil(NothingDeadIsLeft, "deleted keys are reaped in the end", "tombstones were still held");
         AwaitSpace();
-        for (int round = 0; round < 2; round++)
+        for (int round = 0; round < 2 || (round < TriesMax && MayHaveRefusedRepairs()); round++)
         {
             Final.Reads.Clear();
             foreach (WorkloadKey key in plan.Keys)
@@ -112,6 +112,9 @@ internal sealed class HealedCluster(
     private void AwaitSpace() => Require(
         world.RunUntil(() => world.Deployed.All(HasSpace), world.Now + (10 * Second)),
         "a store still refused writes 10 s after its disk had space again");
+
+    // The other workloads can still fill a tiny queue, which then refuses the repair of a read. Without comparisons nothing repeats it.
+    private bool MayHaveRefusedRepairs() => world.Shape is { IsCrowded: true, RepairsItself: false } && !ReplicasAgree();
 
     private static bool HasSpace(SimNode node) => node.Life?.Store.Log.Status.Disk?.Shortage is null;
 
