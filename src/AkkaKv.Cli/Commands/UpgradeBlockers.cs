@@ -10,12 +10,12 @@ internal static class UpgradeBlockers
     private const int ReplicasMin = 3;
 
     /// <summary>The newest format level of the last release. This release runs beside that one only at this level.</summary>
-    private const int LastReleaseLevel = 4;
+    public const int LastReleaseLevel = 5;
 
-    /// <summary>A node of this release would refuse to start beside the answering node.</summary>
+    /// <summary>A node of this release would refuse to start beside one of an earlier release.</summary>
     public static IEnumerable<string> OfFormats(FormatStatus formats)
     {
-        if (formats is { Newest: null or <= LastReleaseLevel, Level: < LastReleaseLevel })
+        if (formats.Level < LastReleaseLevel)
         {
             yield return $"The cluster is at format level {formats.Level}, so it cannot be upgraded node by node. "
                 + $"Reach level {LastReleaseLevel} with the last release first, or stop all members and then upgrade them.";

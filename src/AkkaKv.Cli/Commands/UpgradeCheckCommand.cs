@@ -10,11 +10,6 @@ namespace AkkaKv.Cli.Commands;
 /// <summary><c>akkakv cluster upgrade-check</c>: the members' versions, and whether a node may be stopped or rolled back.</summary>
 internal sealed class UpgradeCheckCommand(Terminal terminal, ConnectionFlags connection)
 {
-    // FormatLevels.Newest of the core, which this project does not reference. The test of the rolling upgrade fails if they differ.
-    private const int NewestLevel = 5;
-
-    private const string OlderNode = "The node that answered runs an older release.";
-
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(500);
 
     private readonly Option<bool> _wait = new("--wait") { Description = "Repeats the check until it passes, and shows what it waits for." };
@@ -50,7 +45,7 @@ internal sealed class UpgradeCheckCommand(Terminal terminal, ConnectionFlags con
     {
         string rollback = formats.CanRollBack ? "still possible" : "no longer possible";
         yield return $"Format level {formats.Level}: a rollback is {rollback}. {formats.Waiting}".TrimEnd();
-        if (formats.CanRollBack)
+        if (formats.CanRollBack && formats.Level < formats.Newest)
             yield return $"That ends when all members are upgraded, unless one of them has Cluster:FormatLevelMax={formats.Level}.";
     }
 
@@ -79,15 +74,16 @@ internal sealed class UpgradeCheckCommand(Terminal terminal, ConnectionFlags con
             return error;
         NodeAnswer[] answers = await MemberInquiry.AllAsync(client, members, cancellation);
         FormatStatus formats = FormatsOf(cluster);
-        string[] blockers = [.. UpgradeBlockers.OfFormats(formats), .. UpgradeBlockers.Of(cluster, answers, terminal.Time.GetUtcNow())];
+        IEnumerable<string> ofLevel = cluster.ClusterId.Length > 0 ? UpgradeBlockers.OfFormats(formats) : [];
+        string[] blockers = [.. ofLevel, .. UpgradeBlockers.Of(cluster, answers, terminal.Time.GetUtcNow())];
         return new Findings(answers, blockers, formats);
     }
 
-    // An older node speaks of a rollback to the release before its own. That it runs shows that the rollback to its own is possible.
+    // A node of the last release reports on a rollback to the release before its own. The first release reports no level.
     private static FormatStatus FormatsOf(ClusterStatus cluster) => cluster.Formats switch
     {
-        null => new(Level: 1, Required: 1, CanRollBack: true, OlderNode),
-        { Newest: null or < NewestLevel, CanRollBack: false } older => older with { CanRollBack = true, Waiting = OlderNode },
+        null => new(Level: 1, Required: 1, CanRollBack: false, ""),
+        { Level: UpgradeBlockers.LastReleaseLevel, Newest: UpgradeBlockers.LastReleaseLevel } same => same with { CanRollBack = true },
         { } formats => formats,
     };
 

@@ -67,7 +67,7 @@ public sealed record WorkerInfo(int Worker, string Node, DateTimeOffset? From, D
 /// <summary>The format level of a cluster, which rises once all members allow it.</summary>
 /// <param name="Level">The level that the members write.</param>
 /// <param name="Required">The level that a program must read to be a member; above <paramref name="Level"/> while that rises.</param>
-/// <param name="CanRollBack">Whether a release that lacks the answering node's newest level can still run in the cluster.</param>
+/// <param name="CanRollBack">Whether the release before that of the answering node can still run in the cluster.</param>
 /// <param name="Waiting">Why the level does not rise; empty when it is the newest, or about to rise.</param>
 public sealed record FormatStatus(int Level, int Required, bool CanRollBack, string Waiting)
 {

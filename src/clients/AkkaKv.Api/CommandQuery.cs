@@ -5,11 +5,7 @@ namespace AkkaKv.Api;
 /// <param name="IsResp3">The protocol of its reply.</param>
 /// <param name="ValueBytesMax">The limit of a plain value, and of an update.</param>
 /// <param name="Seed">For the members that it draws.</param>
-internal sealed record CommandQuery(byte[][] Parts, bool IsResp3, int ValueBytesMax, ulong Seed)
-{
-    /// <summary>Its sender, of the previous release, also needs a write that does not merge. It would take none for a delete.</summary>
-    public bool HasTurn { get; init; }
-}
+internal sealed record CommandQuery(byte[][] Parts, bool IsResp3, int ValueBytesMax, ulong Seed);
 
 /// <summary>The result of a <see cref="CommandQuery"/>.</summary>
 /// <param name="Reply">The bytes for the client.</param>

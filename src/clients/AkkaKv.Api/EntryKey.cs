@@ -19,7 +19,7 @@ public sealed record EntryKey(string Bucket, ReadOnlyMemory<byte> Name)
     /// <summary>The largest value of Limits:KeyBytesMax.</summary>
     internal const int StoredNameBytesMax = 16 << 10;
 
-    /// <summary>The longest name that the format level 4 has. That level has no empty name either.</summary>
+    /// <summary>A longer name counts as several keys in a batch, and is shortened by a hash in paths and listings.</summary>
     internal const int ShortNameBytesMax = 1024;
 
     /// <summary>Makes a key from text; the name is its UTF-8 bytes.</summary>

@@ -21,9 +21,6 @@ public sealed record StrongRequest(string Bucket, IReadOnlyList<StrongStep> Step
     /// <summary>The largest number of steps.</summary>
     public const int StepsMax = 1000;
 
-    /// <summary>The largest number of steps that the previous release reads.</summary>
-    internal const int StepsMaxOfLevel4 = 128;
-
     /// <summary>The longest id, and the longest name of a lock's owner. Both are visible ASCII.</summary>
     public const int NameCharsMax = 128;
 

@@ -105,6 +105,7 @@ public enum KvOutcome
 }
 
 /// <summary>Tells apart failures that share a code, where a node or a tool must treat them differently.</summary>
+/// <remarks>The names are a part of the protocols. The previous release matches the errors' sentences, so keep those too.</remarks>
 internal enum KvErrorCause : byte
 {
     Other,
@@ -148,8 +149,14 @@ public sealed record KvError(
     /// <summary>The client's endpoint does not know the route. Such an error has the code of an invalid request.</summary>
     internal bool LacksRoute { get; init; }
 
-    /// <summary>No protocol carries it, so the reader of a message restores it by <see cref="ErrorCauses"/>.</summary>
     internal KvErrorCause Cause { get; init; }
+
+    /// <summary>The <see cref="Cause"/> as the protocols carry it; null for none. An unknown name is no cause.</summary>
+    internal string? CauseName
+    {
+        get => Cause == KvErrorCause.Other ? null : EnumText.Of(Cause);
+        init => Cause = EnumText.TryParse(value, out KvErrorCause known) ? known : KvErrorCause.Other;
+    }
 
     /// <summary>True when only other credentials or grants can help.</summary>
     internal bool IsAccessDenied => Code is KvErrorCode.Unauthenticated or KvErrorCode.Forbidden;

@@ -39,10 +39,6 @@ internal static class NodeErrors
     public static KvError NoFiles(string node) => new(
         KvErrorCode.NoCheckpoint, $"{node} keeps its data in memory, so it has no files to back up. Use 'akkakv export --key-by-key'.");
 
-    /// <summary>Members of the previous release may be running, which keep no segments for a follower.</summary>
-    internal static KvError CannotFollowYet() => RequestErrors.ChangeRefused(
-        "A continuous backup needs format level 5. Finish the upgrade of all members, and use 'akkakv backup create' until then.");
-
     /// <summary>The disk failed to read a file of a checkpoint.</summary>
     public static KvError FileUnreadable(string node, string file, string reason) => new(
         KvErrorCode.DataCorrupt, $"{node} cannot read {file}: {reason}. Run 'akkakv repair --node {node}', and check its disk.");

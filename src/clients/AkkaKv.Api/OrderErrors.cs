@@ -15,17 +15,6 @@ internal static class OrderErrors
         "Too few owners of the key can vote, so this request cannot be ordered. Nothing was changed. Retry when they are back.",
         Retryable: true);
 
-    public static KvError NoMajorityBeforeUpgrade() => new(
-        KvErrorCode.NotEnoughReplicas,
-        "Too few owners of the key can vote, and at format level 4 a member of the previous release could undo this command. Nothing was "
-            + "changed. Retry when they are back, and finish the upgrade or choose the rule 'refuse'.",
-        Retryable: true);
-
-    public static KvError OwnNBeforeUpgrade(string bucket) => new(
-        KvErrorCode.InvalidQuorum,
-        $"The bucket {bucket} has its own N, so at format level 4 a member of the previous release could undo this command. Nothing was "
-            + "changed. Finish the upgrade, or choose the rule 'refuse' ('akkakv cluster without-majority refuse').");
-
     public static KvError OtherN(int n) => new(
         KvErrorCode.InvalidQuorum,
         $"This write must be ordered, so its N must be that of its bucket; found {n}. Nothing was changed. Leave N out.");

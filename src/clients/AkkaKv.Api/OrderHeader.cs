@@ -4,7 +4,4 @@ namespace AkkaKv.Api;
 internal static class OrderHeader
 {
     public const string Name = "X-AkkaKv-Order";
-
-    /// <summary>No key has this ETag. The client of the last release adds it to a replacing write, as If-None-Match.</summary>
-    public const string NoTag = "\"none\"";
 }

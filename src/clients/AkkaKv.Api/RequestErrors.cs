@@ -24,12 +24,6 @@ internal static class RequestErrors
     /// <summary>A URL ends before its key.</summary>
     internal static KvError KeyMissing() => new(KvErrorCode.InvalidKey, "The path has no key. For the empty key, add \"?key=\".");
 
-    /// <summary>A member of the previous release could not read the key.</summary>
-    internal static KvError KeyBeforeUpgrade(int found) => new(
-        KvErrorCode.InvalidKey,
-        $"Below the format level 5 a key must have 1 to {EntryKey.ShortNameBytesMax} bytes; found {found}. "
-        + "Finish the upgrade; 'akkakv status' shows the level.");
-
     /// <summary>The value is too large.</summary>
     /// <param name="found">Its bytes; null when reading stopped at the limit.</param>
     /// <param name="max">The limit.</param>
@@ -93,10 +87,6 @@ internal static class RequestErrors
     /// <summary>A sorted listing has the cursor of an unsorted one.</summary>
     internal static KvError SortedCursor() => new(
         KvErrorCode.InvalidMetadata, "A sorted listing has no Cursor. Continue it with KeyQuery.After, which narrows the range.");
-
-    /// <summary>A member of the previous release would answer with its first keys.</summary>
-    internal static KvError DescendingTooEarly() => new(
-        KvErrorCode.NotReady, "A descending listing needs the format level 5. Upgrade all members, and check \"akkakv status\".");
 
     /// <summary>N is out of its range.</summary>
     public static KvError ReplicaCount(int found, int max) => Quorum($"N must be from 1 to {max}; found {found}.");

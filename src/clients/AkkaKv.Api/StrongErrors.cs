@@ -10,10 +10,6 @@ internal static class StrongErrors
 
     public static KvError OtherTag(int step) => Invalid($"Step {step} is about another register than the first.");
 
-    public static KvError BeforeUpgrade() => Invalid(
-        $"Typed transactions, check, decrement, several buckets and more than {StrongRequest.StepsMaxOfLevel4} steps need format level 5. "
-        + "Nothing was changed. Finish the upgrade; 'akkakv status' shows the level.");
-
     public static KvError NotWhole() =>
         new(KvErrorCode.UpdateFailed, "A decrement needs a key whose whole value is a counter or a whole number. Nothing was changed.");
 

@@ -43,10 +43,6 @@ internal static class TransactionErrors
         KvErrorCode.ValueTooLarge,
         $"The changes or the replies of a transaction must have at most {bytesMax} bytes for one key. Nothing was changed.");
 
-    public static KvError TooMuchWork() => new(
-        KvErrorCode.ValueTooLarge,
-        "the commands of a transaction may go through 256 MiB of one key until the cluster has format level 5. Nothing was changed.");
-
     public static KvError Refused(string reason) =>
         new(KvErrorCode.ValueTooLarge, $"A key has refused a change of the transaction, so nothing was changed: {reason}");
 

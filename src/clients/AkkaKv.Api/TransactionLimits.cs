@@ -4,7 +4,7 @@ namespace AkkaKv.Api;
 /// <remarks>The bytes are those of its commands, with the memory of each argument and key beside its own bytes.</remarks>
 internal sealed record TransactionLimits(int Keys, int Commands, long Bytes)
 {
-    /// <summary>The most keys that one decision record lists. A larger commit needs parts, and so format level 5.</summary>
+    /// <summary>The most keys that one decision record lists. A larger commit needs parts.</summary>
     public const int ListedKeysMax = 10_000;
 
     /// <summary>A larger transaction runs in rounds, each of which keeps an event loop for some milliseconds.</summary>
@@ -23,12 +23,6 @@ internal sealed record TransactionLimits(int Keys, int Commands, long Bytes)
 
     public static TransactionLimits Largest { get; } = Of(MemoryBytesMax, bytesMin: 0);
 
-    /// <summary>The format level is the reason for <see cref="Keys"/>.</summary>
-    public bool AwaitsUpgrade { get; private init; }
-
-    /// <summary>The limits below format level 5.</summary>
-    public TransactionLimits WithoutParts() => Keys > ListedKeysMax ? this with { Keys = ListedKeysMax, AwaitsUpgrade = true } : this;
-
     /// <param name="memoryBytes">The memory that the garbage collector may use.</param>
     /// <param name="bytesMin">A setting may allow larger requests than the memory suggests.</param>
     public static TransactionLimits Of(long memoryBytes, long bytesMin)
@@ -40,7 +34,7 @@ internal sealed record TransactionLimits(int Keys, int Commands, long Bytes)
             Bytes: Math.Max(bytes / 12, bytesMin));
     }
 
-    public KvError TooManyKeys() => Exceeded($"{Keys} keys", AwaitsUpgrade ? "until the cluster has format level 5" : "on this node");
+    public KvError TooManyKeys() => Exceeded($"{Keys} keys", "on this node");
 
     public KvError TooManyCommands() => Exceeded($"{Commands} commands", "on this node");
 

@@ -23,6 +23,9 @@ internal sealed record ProblemDocument
     /// <summary>Whether the same request may succeed a moment later.</summary>
     public bool Retryable { get; init; }
 
+    /// <summary>Tells apart problems that share a type; null for most.</summary>
+    public string? Cause { get; init; }
+
     /// <summary>Replies needed, where a quorum failed.</summary>
     public int? Needed { get; init; }
 

@@ -16,6 +16,7 @@ internal static class Problems
         Detail = error.Detail,
         Outcome = EnumText.Of(error.Outcome),
         Retryable = error.Retryable,
+        Cause = error.CauseName,
         Needed = error.Needed,
         Got = error.Got,
         Nodes = error.Nodes,

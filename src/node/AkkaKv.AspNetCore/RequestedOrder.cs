@@ -1,5 +1,4 @@
 using AkkaKv.Api;
-using Microsoft.Net.Http.Headers;
 
 namespace AkkaKv.AspNetCore;
 
@@ -13,10 +12,6 @@ internal static class RequestedOrder
         if (!EnumText.TryParse(values.ToString(), out WriteOrder order))
             return Problems.InvalidHeader(OrderHeader.Name, values.ToString(), $"one of {string.Join(", ", EnumText.All<WriteOrder>())}");
         query.Options = query.Options with { Order = order };
-
-        // This condition always holds, so it needs no read.
-        if (order == WriteOrder.Replace && headers.IfNoneMatch == OrderHeader.NoTag)
-            headers.Remove(HeaderNames.IfNoneMatch);
         return null;
     }
 }

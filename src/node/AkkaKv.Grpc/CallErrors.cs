@@ -76,6 +76,7 @@ internal static class CallErrors
             Detail = string.Concat(problem.Detail.EnumerateRunes().Take(DetailCharsMax)),
             Indeterminate = problem.Outcome != EnumText.Of(KvOutcome.NotAttempted),
             Retryable = problem.Retryable,
+            Cause = problem.Cause ?? "",
             Nodes = { problem.Nodes ?? [] },
             Tags = { problem.Tags ?? [] },
         };

@@ -8,7 +8,7 @@ namespace AkkaKv.Cli.Tests.Commands;
 /// <summary>One fake responds for three healthy members. A test replaces a part of its responses.</summary>
 public sealed class UpgradeCheckTests : IDisposable
 {
-    private const string Formats = "{'level':4,'required':4,'canRollBack':false,'waiting':'','newest':4}";
+    private const string Formats = "{'level':5,'required':5,'canRollBack':false,'waiting':'','newest':5}";
 
     private readonly FakeNode _node;
     private Func<FakeRequest, string, FakeAnswer> _answer = static (_, json) => Json(json);
@@ -31,10 +31,9 @@ public sealed class UpgradeCheckTests : IDisposable
     }
 
     [Theory]
-    [InlineData("{'level':4,'required':4,'canRollBack':false,'waiting':'','newest':4}", true, "4: a rollback is still possible. The node")]
-    [InlineData("{'level':4,'required':4,'canRollBack':true,'waiting':'Held.','newest':5}", true, "4: a rollback is still possible. Held.")]
-    [InlineData("{'level':3,'required':3,'canRollBack':false,'waiting':'','newest':5}", false, "3: a rollback is no longer possible.")]
-    [InlineData("{'level':5,'required':5,'canRollBack':false,'waiting':'','newest':5}", false, "5: a rollback is no longer possible.")]
+    [InlineData(Formats, true, "5: a rollback is still possible.")]
+    [InlineData("{'level':5,'required':5,'canRollBack':true,'waiting':'Held.','newest':6}", true, "Cluster:FormatLevelMax=5")]
+    [InlineData("{'level':6,'required':6,'canRollBack':false,'waiting':'','newest':6}", false, "6: a rollback is no longer possible.")]
     public async Task The_check_says_whether_a_rollback_is_possible(string formats, bool canRollBack, string expected)
     {
         Replace(Formats, formats);
@@ -49,7 +48,7 @@ public sealed class UpgradeCheckTests : IDisposable
 
     [Theory]
     [InlineData(Formats, "null", "at format level 1, so it cannot be upgraded node by node")]
-    [InlineData("'level':4", "'level':3", "at format level 3, so it cannot be upgraded node by node")]
+    [InlineData("'level':5", "'level':4", "at format level 4, so it cannot be upgraded node by node")]
     [InlineData("settled", "write-new", "have not settled")]
     [InlineData("'clusterId':'c'", "'clusterId':''", "have not settled")]
     [InlineData("'n':3", "'n':3,'noMajority':'Two are lost.'", "The cluster has no majority. Two are lost.")]

@@ -20,6 +20,20 @@ public sealed class ProblemReaderTests
         }
     }
 
+    [Theory]
+    [InlineData("expired", "expired")]
+    [InlineData("of-a-later-release", null)]
+    public async Task A_problem_has_its_cause_in_a_field_and_not_in_its_text(string sent, string? read)
+    {
+        string json = $$"""{"type":"urn:akkakv:problem:invalid-metadata","detail":"An expiry must lie in the future","cause":"{{sent}}"}""";
+        using var node = new FakeNode(_ => FakeAnswer.Json(400, json));
+        using var client = new AkkaKvClient(new AkkaKvClientOptions { Endpoints = [node.Url] }, new ShortTime(), new Random(1));
+
+        var put = await client.PutAsync(EntryKey.FromText("b", "k"), new PutRequest("v"u8.ToArray()), RequestOptions.Default, CancellationToken.None);
+
+        put.Error!.CauseName.ShouldBe(read);
+    }
+
     [Fact]
     public async Task Too_many_writers_has_the_slug_of_earlier_releases()
     {

@@ -115,28 +115,6 @@ public sealed class KeySizeTests(ITestOutputHelper output, DefaultSizeCluster no
 
     [Fact]
     [Trait(Tier.Name, Tier.Full)]
-    public Task Below_level_5_every_way_refuses_what_the_previous_release_lacks() =>
-        ProcessCluster.RunAsync(output, RedisCluster.Shape with { Settings = ["--Cluster:FormatLevelMax=4"] }, async cluster =>
-    {
-        using var client = new RawClient(cluster.Nodes[0].ClientPort());
-        foreach ((int database, string key) in new[] { (0, ""), (0, new string('k', 1025)), (16, new string('k', 1025)) })
-        {
-            string[][] ways =
-            [
-                ["set a 1", Resp("set", key, "v")], [Resp("mget", "a", key)], [Resp("mset", "a", "2", key, "v")],
-                ["multi", "incr a", Resp("sadd", key, "v"), "exec"], [Resp("eval", "return redis.call('incr',KEYS[1])", "1", key)],
-            ];
-            client.Ask($"select {database}");
-            Array.ForEach(ways, way => client.Pipeline(way)[^1].ShouldContain("format level 5"));
-            client.Pipeline("get a", Resp("keys", new string('k', 2000) + "*")).ShouldBe(["$1", "*0"]);
-        }
-
-        client.Pipeline("select 0", $"setbit bits {8 << 24} 1")[1].ShouldContain("at most 16777216 bytes");
-        (await cluster.Nodes[0].Http.PutAsync("/kv/b?key=", "v")).Status.ShouldBe(400);
-    });
-
-    [Fact]
-    [Trait(Tier.Name, Tier.Full)]
     public Task The_names_pass_hints_restarts_backups_and_exports() =>
         ProcessCluster.RunAsync(output, RedisCluster.Shape with { HasQuickHints = true }, async cluster =>
     {

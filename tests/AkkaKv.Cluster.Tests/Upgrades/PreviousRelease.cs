@@ -44,10 +44,3 @@ internal sealed class UpgradeFactAttribute : FactAttribute
     public UpgradeFactAttribute([CallerFilePath] string? file = null, [CallerLineNumber] int line = -1)
         : base(file, line) => Skip = PreviousRelease.SkipReason;
 }
-
-[AttributeUsage(AttributeTargets.Method)]
-internal sealed class UpgradeTheoryAttribute : TheoryAttribute
-{
-    public UpgradeTheoryAttribute([CallerFilePath] string? file = null, [CallerLineNumber] int line = -1)
-        : base(file, line) => Skip = PreviousRelease.SkipReason;
-}

@@ -15,16 +15,15 @@ namespace AkkaKv.Cluster.Tests.Upgrades;
 public sealed class RollingUpgradeTests(ITestOutputHelper output)
 {
     private const string HoldFlag = "--Cluster:FormatLevelMax=";
-    private const int DirectoryUnusable = 4;
+    private const int HeldLevel = 4;
 
-    // The previous release runs the commands of these two databases in turns, past their primaries.
     private static readonly string[] WeakDatabases = ["--Buckets:db1:W=1", "--Buckets:db2:N=2", "--Buckets:db2:WithoutMajority=accept"];
 
     // The rollback makes the previous release open files of this one, with worker numbers that are reserved for clients.
     private static readonly Step[] Steps =
     [
-        new(0, Programs.Server), new(1, Programs.Server), new(2, Programs.Server, HoldsFormats: true),
-        new(0, PreviousRelease.Server), new(0, Programs.Server), new(2, Programs.Server, CanRollBack: false),
+        new(0, Programs.Server), new(1, Programs.Server), new(2, Programs.Server),
+        new(0, PreviousRelease.Server), new(0, Programs.Server),
     ];
 
     [UpgradeFact]
@@ -33,7 +32,7 @@ public sealed class RollingUpgradeTests(ITestOutputHelper output)
         {
             using AkkaKvClient client = cluster.Connect(cluster.Nodes);
             (var data, var ids) = (new UpgradeData(cluster), new UpgradeIds(cluster, client));
-            await WaitUntilSafeAsync(cluster, canRollBack: true);
+            await WaitUntilSafeAsync(cluster);
             await data.WriteAndCheckAsync();
             await ids.TakeFromMembersAsync();
             await using PacedClients load = await PacedClients.StartAsync(
@@ -45,17 +44,16 @@ public sealed class RollingUpgradeTests(ITestOutputHelper output)
             foreach (Step step in Steps)
             {
                 await ReplaceAsync(cluster.Nodes[step.Node], step);
-                await WaitUntilSafeAsync(cluster, step.CanRollBack);
+                await WaitUntilSafeAsync(cluster);
                 await data.WriteAndCheckAsync();
                 await UpgradeCalls.CheckAsync(cluster);
                 await ids.LeaseAndRenewAsync();
                 await ids.TakeFromMembersAsync();
             }
 
-            // New nodes may have refused these commands until the level rose. Now every node must serve them.
             await Task.WhenAll(oneAcknowledgement.WaitForRoundAsync(), ownN.WaitForRoundAsync());
-            output.WriteLine($"W = 1: {await oneAcknowledgement.EndAndCheckAsync(servedPercent: 0)}");
-            output.WriteLine($"N = 2: {await ownN.EndAndCheckAsync(servedPercent: 0)}");
+            output.WriteLine($"W = 1: {await oneAcknowledgement.EndAndCheckAsync(servedPercent: 50)}");
+            output.WriteLine($"N = 2: {await ownN.EndAndCheckAsync(servedPercent: 50)}");
             output.WriteLine($"Redis: {await redis.EndAndCheckAsync(servedPercent: 90)}");
             output.WriteLine($"Payments: {await payments.EndAndCheckAsync()}");
             await load.EndAndCheckAsync();
@@ -64,12 +62,11 @@ public sealed class RollingUpgradeTests(ITestOutputHelper output)
             load.Done.Where(call => call.Error is not null).Take(20).ShouldBeEmpty();
             foreach (NodeProcess node in cluster.Nodes)
                 node.Text.ShouldNotMatch(@"(warning|error) (1002|1003|1008|1105|1107) ", "no file or message was refused");
-            await CheckNoWayBackAsync(cluster);
-            await data.WriteAndCheckAsync();
+            await CheckPreviousToolAsync(cluster);
         });
 
     [UpgradeFact]
-    public Task Contexts_are_valid_at_both_releases_and_after_the_cluster_has_its_secret() =>
+    public Task Contexts_are_valid_at_both_releases() =>
         ProcessCluster.RunAsync(output, PreviousRelease.Shape(), async cluster =>
         {
             (NodeProcess first, NodeProcess last) = (cluster.Nodes[0], cluster.Nodes[2]);
@@ -85,7 +82,6 @@ public sealed class RollingUpgradeTests(ITestOutputHelper output)
                 await cluster.WaitWholeAsync();
             }
 
-            await Wait.UntilAsync("contexts have a new seal", async () => (await first.Http.GetAsync("/kv/b/held")).Context is { } now && now != held);
             await ReplaceAsync(last, first, "after all");
             (await first.Http.PutAsync("/kv/b/held", "new", held)).Status.ShouldBe(204);
             (await last.Http.GetAsync("/kv/b/held")).Texts.ShouldBe(["new"]);
@@ -129,16 +125,14 @@ public sealed class RollingUpgradeTests(ITestOutputHelper output)
             }
         });
 
-    [UpgradeTheory]
-    [InlineData(1)]
-    [InlineData(3)]
-    public Task Beside_members_that_are_held_at_a_lower_level_a_node_stops_and_changes_nothing(int level) =>
-        ProcessCluster.RunAsync(output, PreviousRelease.Shape(HoldFlag + level), async cluster =>
+    [UpgradeFact]
+    public Task Beside_members_that_are_held_at_a_lower_level_a_node_stops_and_changes_nothing() =>
+        ProcessCluster.RunAsync(output, PreviousRelease.Shape(HoldFlag + HeldLevel), async cluster =>
         {
             NodeProcess node = cluster.Nodes[2];
             await node.WaitFoundedAsync();
             using var client = AkkaKvClient.Connect(node.Url);
-            await WaitForLevelAsync(client, level);
+            await WaitForLevelAsync(client, HeldLevel);
             (await node.Http.PutAsync("/kv/plain/k?w=3&quorum=strict", "kept")).Status.ShouldBe(204);
             (await node.TerminateAsync()).ShouldBe(0);
             string[] files = DirectoryDigest.Of(node);
@@ -147,7 +141,7 @@ public sealed class RollingUpgradeTests(ITestOutputHelper output)
             await Should.ThrowAsync<NodeEndedException>(node.RestartAsync);
 
             DirectoryDigest.Of(node).ShouldBe(files);
-            node.Life.Text.ShouldMatch("(?is)node-[12].*stop all members.*level 4");
+            node.Life.Text.ShouldMatch("(?is)node-[12].*stop all members.*level 5");
 
             // The first of the two ways that the message names.
             await Task.WhenAll(cluster.Nodes.Take(2).Select(other => other.TerminateAsync()));
@@ -159,6 +153,7 @@ public sealed class RollingUpgradeTests(ITestOutputHelper output)
 
             await cluster.WaitWholeAsync();
             (await node.Http.GetAsync("/kv/plain/k?r=3&quorum=strict")).Texts.ShouldBe(["kept"]);
+            await WaitForLevelAsync(client, (int)FormatLevels.Newest);
         });
 
     [UpgradeFact]
@@ -188,28 +183,27 @@ public sealed class RollingUpgradeTests(ITestOutputHelper output)
             }
         });
 
-    private static void Configure(NodeProcess node, string server, bool holdsFormats = false)
+    private static void Configure(NodeProcess node, string server)
     {
-        string[] hold = holdsFormats ? [HoldFlag + (int)FormatLevels.Previous] : [];
         node.Server = server;
-        node.Arguments = [.. hold, .. node.Arguments.Where(flag => !flag.StartsWith(HoldFlag, StringComparison.Ordinal))];
+        node.Arguments = [.. node.Arguments.Where(flag => !flag.StartsWith(HoldFlag, StringComparison.Ordinal))];
     }
 
     private static Task WaitForLevelAsync(AkkaKvClient client, int level) => Wait.UntilAsync(
         $"the format level is {level}", async () => (await client.Admin.StatusAsync()).ValueOrDefault?.Formats?.Level == level);
 
     // Waits as an operator does before the next node.
-    private static async Task WaitUntilSafeAsync(ProcessCluster cluster, bool canRollBack)
+    private static async Task WaitUntilSafeAsync(ProcessCluster cluster)
     {
         foreach (NodeProcess node in cluster.Nodes)
         {
             using AkkaKvClient client = cluster.Connect(node);
-            await WaitForLevelAsync(client, (int)(canRollBack ? FormatLevels.Previous : FormatLevels.Newest));
+            await WaitForLevelAsync(client, (int)FormatLevels.Previous);
         }
 
         string report = await cluster.RunToolAsync(0, ["cluster", "upgrade-check", "--wait", .. cluster.ToolLogin()]);
 
-        report.ShouldContain(canRollBack ? "a rollback is still possible" : "a rollback is no longer possible");
+        report.ShouldContain("a rollback is still possible");
         foreach (NodeProcess node in cluster.Nodes)
         {
             JsonElement version = (await node.Http.GetAsync("/")).Json.GetProperty("version");
@@ -217,16 +211,9 @@ public sealed class RollingUpgradeTests(ITestOutputHelper output)
         }
     }
 
-    // The previous server refuses the directory at the new level. Its command line keeps working.
-    private async Task CheckNoWayBackAsync(ProcessCluster cluster)
+    private static async Task CheckPreviousToolAsync(ProcessCluster cluster)
     {
         NodeProcess node = cluster.Nodes[0];
-        var refusal = await Should.ThrowAsync<NodeEndedException>(() => ReplaceAsync(node, new(0, PreviousRelease.Server)));
-        refusal.ExitCode.ShouldBe(DirectoryUnusable, refusal.Message);
-        node.Server = Programs.Server;
-        await node.RestartAsync();
-        await cluster.WaitWholeAsync();
-
         (int exitCode, string text) = await ChildProcess.RunAsync(
             [Programs.Dotnet, PreviousRelease.Tool, "cluster", "status", "-e", $"{node.Url}", .. cluster.ToolLogin()], cluster.Work.Path);
         exitCode.ShouldBe(0, text);
@@ -236,9 +223,9 @@ public sealed class RollingUpgradeTests(ITestOutputHelper output)
     {
         output.WriteLine($"{DateTimeOffset.UtcNow:T} {step}");
         (await node.TerminateAsync()).ShouldBe(0);
-        Configure(node, step.Server, step.HoldsFormats);
+        Configure(node, step.Server);
         await node.RestartAsync();
     }
 
-    private sealed record Step(int Node, string Server, bool HoldsFormats = false, bool CanRollBack = true);
+    private sealed record Step(int Node, string Server);
 }

@@ -129,7 +129,6 @@ internal sealed class UpgradeRedisLoad : IAsyncDisposable
     {
         "+OK" or [':', ..] => Outcome.Acknowledged,
         "-TRYAGAIN" or "-BUSY" => Outcome.Refused,
-        "-ERR" when reply.Contains("the previous release could undo this command", StringComparison.Ordinal) => Outcome.Refused,
         "-INDETERMINATE" => Outcome.Unknown,
         _ => throw new InvalidOperationException($"A write during the upgrade got the reply {reply}"),
     };

@@ -28,6 +28,18 @@ public sealed class RoundTripTests() : TestKit(Settings)
     }
 
     [Theory]
+    [InlineData("expired", "expired")]
+    [InlineData("of-a-later-release", null)]
+    [InlineData("", null)]
+    public void An_error_keeps_a_known_cause(string sent, string? read)
+    {
+        V1.Error error = Protos.Of(new KvError(KvErrorCode.InvalidMetadata, "any text") { CauseName = sent });
+
+        error.Cause.ShouldBe(read ?? "");
+        Parts.FromProto(new V1.Error(error) { Cause = sent })!.CauseName.ShouldBe(read);
+    }
+
+    [Theory]
     [InlineData(WriteOrder.Concurrent)]
     [InlineData(WriteOrder.Replace)]
     [InlineData(WriteOrder.IfUnchanged)]

@@ -131,52 +131,17 @@ public sealed class MajorityRuleTests
     }
 
     [Theory]
-    [InlineData(MajorityRule.None, 2, false)]
-    [InlineData(MajorityRule.Accept, 2, false)]
-    [InlineData(MajorityRule.Default, 1, false)]
-    [InlineData(MajorityRule.Default, 5, false)]
-    [InlineData(MajorityRule.Default, 2, true)]
-    [InlineData(MajorityRule.Refuse, 5, true)]
-    public void At_level_4_an_own_N_is_written_only_if_the_previous_release_orders_it(MajorityRule rule, int n, bool isOrdered)
+    [InlineData(MajorityRule.None, 2)]
+    [InlineData(MajorityRule.Accept, 2)]
+    [InlineData(MajorityRule.Default, 1)]
+    [InlineData(MajorityRule.Default, 5)]
+    [InlineData(MajorityRule.Refuse, 5)]
+    public void An_own_N_is_ordered_before_the_level_has_risen(MajorityRule rule, int n)
     {
         TestWorld world = Found(Unset, rule, new(N: n), formats: FormatLevel.PromptReaping);
-        (NodeId node, var programs) = (world.Nodes[0], new TestPrograms(world));
 
-        world.Wait<GatewayOperationResponse>(world.Start(node, CommandOf("set k a"))).Result.Error
-            .ShouldBe(isOrdered ? null : OrderErrors.OwnNBeforeUpgrade("db0"));
-        AttemptTransaction(world, programs, node).ShouldBe(isOrdered ? "OK,OK" : null);
-        world.Get(node, Key).Value.Siblings.Count.ShouldBe(isOrdered ? 1 : 0);
-
-        world.Adopt(world.Topology with { Epoch = 3, Formats = FormatLevels.Newest });
-        AttemptTransaction(world, programs, node).ShouldBe("OK,OK");
-    }
-
-    [Theory]
-    [InlineData(1, true)]
-    [InlineData(2, false)]
-    public void At_level_4_a_setting_that_would_take_turns_needs_a_majority(int w, bool needsMajority)
-    {
-        TestWorld world = Found(Unset with { CommandsNeedMajority = needsMajority }, MajorityRule.Default, new(W: w), formats: FormatLevel.PromptReaping);
-        NodeId[] owners = world.OwnersOf(Key);
-        world.Split(owners[0], world.Nodes.Except(owners).First());
-
-        world.Run(owners[1], "set k a").ShouldBe("OK");
-        world.Wait<GatewayOperationResponse>(world.Start(owners[0], CommandOf("set k b"))).Result.Error
-            .ShouldBe(OrderErrors.NoMajorityBeforeUpgrade());
-    }
-
-    [Theory]
-    [InlineData(TurnVerb.Wait)]
-    [InlineData(TurnVerb.Try)]
-    [InlineData(TurnVerb.Renew)]
-    public void The_previous_release_gets_no_turn_and_is_not_sent_to_another_owner(TurnVerb verb)
-    {
-        TestWorld world = Found(Unset, MajorityRule.Accept, new(N: 2), formats: FormatLevel.PromptReaping);
-        (NodeId owner, var sentAt) = (world.OwnersOf(Key)[0], TimeSpan.FromSeconds(7));
-
-        ulong call = world.Ask(owner, to => new TurnRequest(StoreKey.Of(Key.Bucket, Key.Name.Span), verb, sentAt, to) { HasOtherOwner = true });
-
-        world.Wait<TurnResponse>(call).ShouldBe(new TurnResponse(owner, IsGranted: false, sentAt) { IsStopping = false });
+        world.Run(world.Nodes[0], "set k a").ShouldBe("OK");
+        AttemptTransaction(world, new TestPrograms(world), world.Nodes[0]).ShouldBe("OK,OK");
     }
 
     [Fact]

@@ -173,18 +173,16 @@ public sealed class RemovalTests
         ValuesOf(node).ShouldBe(["unread", "new"], ignoreOrder: true);
     }
 
-    [Theory]
-    [InlineData(FormatLevels.Previous, false)]
-    [InlineData(FormatLevels.Newest, true)]
-    public void A_prolonged_value_names_its_first_write_only_when_all_members_read_that(FormatLevel formats, bool hasOrigin)
+    [Fact]
+    public void A_prolonged_value_names_its_first_write()
     {
-        _world = Of(nodes: 3, formats: formats);
+        _world = Of(nodes: 3);
         _world.Put(_world.Nodes[0], Plain, "v");
 
         Prolong(_world.Nodes[0]);
 
         SiblingSetCodec.TryDecode(_world.Trace.Select(sent => sent.Message).OfType<ReplicaMergeRequest>().Last().Object, out SiblingSet sent).ShouldBeTrue();
-        (sent.Plain[0].Content.IsRenewed, sent.Plain[0].Content is RenewedContent).ShouldBe((true, hasOrigin));
+        (sent.Plain[0].Content.IsRenewed, sent.Plain[0].Content is RenewedContent).ShouldBe((true, true));
     }
 
     [Theory]

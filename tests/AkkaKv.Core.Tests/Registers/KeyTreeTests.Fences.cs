@@ -19,7 +19,7 @@ public sealed partial class KeyTreeTests
     {
         RegisterContent content = RegisterContent.Empty;
         StrongStep put = Put("new") with { FencingToken = 6 }, delete = Step(StepKind.Delete), late = Put("late") with { FencingToken = 5 };
-        RunAtLevel5(ref content, 1, end switch
+        Run(ref content, 1, end switch
         {
             "deleted" => [late, delete with { FencingToken = 6 }],
             "deleted without a token" => [put, delete],
@@ -28,10 +28,10 @@ public sealed partial class KeyTreeTests
         });
 
         content.ToValue(Owner.Start).ExpiresAtMillis.ShouldBeInRange(Owner.Start + TimeSpan.MillisecondsPerDay, Owner.Start + TimeSpan.MillisecondsPerDay + 15);
-        RunAtLevel5(ref content, VersionsPerDay, [late]);
+        Run(ref content, VersionsPerDay, [late]);
         content.Names.ShouldBeEmpty();
 
-        RunAtLevel5(ref content, 3 * VersionsPerDay, [Step(StepKind.Get)]);
+        Run(ref content, 3 * VersionsPerDay, [Step(StepKind.Get)]);
         content.ToValue(Owner.Start).IsTombstone.ShouldBeTrue();
     }
 
@@ -39,24 +39,12 @@ public sealed partial class KeyTreeTests
     public void A_key_that_returns_without_a_token_has_that_of_its_earlier_life()
     {
         RegisterContent content = RegisterContent.Empty;
-        RunAtLevel5(ref content, 1, [Put("first") with { FencingToken = 6 }, Step(StepKind.Delete)]);
-        RunAtLevel5(ref content, 2, [Put("second")]);
-
-        RunAtLevel5(ref content, 3 * VersionsPerDay, [Put("late") with { FencingToken = 5 }]);
-
-        RunAtLevel5(ref content, 3 * VersionsPerDay, [Step(StepKind.Get)]).ShouldStartWith("2 second");
-        RunAtLevel5(ref content, 3 * VersionsPerDay, [Put("third") with { FencingToken = 6 }, Step(StepKind.Get)]).ShouldContain("third");
-    }
-
-    [Fact]
-    public void Below_level_5_a_deleted_key_leaves_nothing_as_on_a_member_that_knows_no_such_token()
-    {
-        RegisterContent content = RegisterContent.Empty;
-
         Run(ref content, 1, [Put("first") with { FencingToken = 6 }, Step(StepKind.Delete)]);
+        Run(ref content, 2, [Put("second")]);
 
-        content.ToValue(Owner.Start).IsTombstone.ShouldBeTrue();
+        Run(ref content, 3 * VersionsPerDay, [Put("late") with { FencingToken = 5 }]);
+
+        Run(ref content, 3 * VersionsPerDay, [Step(StepKind.Get)]).ShouldStartWith("2 second");
+        Run(ref content, 3 * VersionsPerDay, [Put("third") with { FencingToken = 6 }, Step(StepKind.Get)]).ShouldContain("third");
     }
-
-    private static string RunAtLevel5(ref RegisterContent content, long version, StrongStep[] steps) => Run(ref content, version, steps, usesNewFormats: true);
 }

@@ -103,12 +103,11 @@ public sealed partial class KeyTreeTests
         new RegisterState(1, (ulong)version, content.ToValue(Owner.Start)) { Entries = content.Tree.Entries }.ToSet();
 
     // Every content passes through the codec.
-    private static string Run(ref RegisterContent content, long version, StrongStep[] steps, string? command = null, bool usesNewFormats = false)
+    private static string Run(ref RegisterContent content, long version, StrongStep[] steps, string? command = null)
     {
         var call = new RegisterRequest(StoreKey.Of(Bucket, "{t}"u8), new(Bucket, steps), Owner.Start + (10 * version), false, 0, default)
         {
             Operation = command is null ? null : OrderWorld.CommandOf(command),
-            UsesNewFormats = usesNewFormats,
         };
         var locks = new LockRules(_ => default);
         (RegisterChange change, RegisterCommands commands) = (new(content, call, version, locks, 1 << 20), new(content, [call], version, locks, 1 << 20));

@@ -72,12 +72,10 @@ public sealed class RecordedIdTests
         _world.Read(1).ShouldBe("");
     }
 
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public void Ids_move_to_the_tree_only_from_level_5_on(bool usesNewFormats)
+    [Fact]
+    public void Ids_move_to_the_tree_and_add_no_key()
     {
-        var call = (RegisterRequest)_world.Trace.Last(static one => one.Message is RegisterRequest).Message with { UsesNewFormats = usesNewFormats };
+        var call = (RegisterRequest)_world.Trace.Last(static one => one.Message is RegisterRequest).Message;
         RegisterContent content = RegisterContent.Empty with
         {
             Ids = [.. Enumerable.Range(0, 300).Select(id => new RecordedId($"{id}", (ulong)id, call.NowMillis, new byte[id % 3]))],
@@ -85,7 +83,7 @@ public sealed class RecordedIdTests
 
         RegisterContent after = RecordedIds.Move(content, call, recent: default, new(OrderBallot.Writer, 1));
 
-        (after.Tree.IsEmpty, after.Tree.HasKeys).ShouldBe((!usesNewFormats, false));
+        (after.Tree.IsEmpty, after.Tree.HasKeys).ShouldBe((false, false));
         content.Ids.ShouldAllBe(id => after.IdOf(id.Id)!.StepsHash == id.StepsHash && after.IdOf(id.Id)!.Result.Length == id.Result.Length);
     }
 

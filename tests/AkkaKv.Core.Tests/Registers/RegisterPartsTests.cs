@@ -32,17 +32,6 @@ public sealed class RegisterPartsTests
     }
 
     [Fact]
-    public void What_the_previous_release_cannot_read_needs_the_newest_level()
-    {
-        StrongStep[] many = [.. Enumerable.Repeat(Put("1"), 129)];
-        StrongStep[][] all = [[Check], [Decrement], [Put("1"), Put("2") with { Bucket = "strong:other" }], many];
-
-        all.ShouldAllBe(steps => StrongChecks.CheckLevel(new(Bucket, steps), FormatLevels.Previous) == StrongErrors.BeforeUpgrade());
-        all.ShouldAllBe(steps => StrongChecks.CheckLevel(new(Bucket, steps), FormatLevels.Newest) == null);
-        StrongChecks.CheckLevel(new(Bucket, many[1..]), FormatLevels.Previous).ShouldBeNull();
-    }
-
-    [Fact]
     public void A_register_that_is_only_checked_records_no_success_and_cannot_fail_a_repetition()
     {
         var parts = new RegisterParts(new(Bucket, [Decrement, Check]) { Id = "id" });

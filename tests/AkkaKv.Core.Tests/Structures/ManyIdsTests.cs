@@ -4,7 +4,7 @@ using AkkaKv.Core.Versions;
 
 namespace AkkaKv.Core.Tests.Structures;
 
-/// <summary>From the format level 5 on, a key remembers millions of ids, and a write reads few of them.</summary>
+/// <summary>A key remembers millions of ids, and a write reads few of them.</summary>
 public sealed class ManyIdsTests(ITestOutputHelper output)
 {
     [Fact]
@@ -35,7 +35,7 @@ public sealed class ManyIdsTests(ITestOutputHelper output)
         }
 
         static Owner[] OwnersOf(Func<ulong, bool> isNew) => [.. new ulong[] { 1, 2, 3 }.Select(writer =>
-            new Owner(writer) { BytesMax = 16 << 10, Adjust = write => write with { UsesNewFormats = isNew(writer) } })];
+            new Owner(writer) { BytesMax = 16 << 10, Adjust = write => write with { IndexesIncrements = isNew(writer), IdBytesMax = isNew(writer) ? write.IdBytesMax : 8 << 10 } })];
 
         static Update UpdateOf(Random random, int id) => random.Next(12) == 0 ? new Update().Reset("/n")
             : id % 5 == 0 ? new Update { Id = $"{id}" }.Push("/l", JsonNode.Parse("""{"$counter":5}"""))

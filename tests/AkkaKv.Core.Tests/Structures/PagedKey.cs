@@ -62,7 +62,6 @@ internal sealed class PagedKey(PageShape shape, ulong writer = OrderBallot.Write
         WriteEffect effect = new StructuredWrite(content, read ?? Set.Seen, false, new Dot(writer, ++_counter), Now)
         {
             Changes = changes,
-            UsesNewFormats = true,
             SizeMax = SizeMax,
         }.ApplyTo(Set);
         Set = effect.Set.IsPaged || effect.Set.Entries.Bytes <= shape.InlineBytesMax ? effect.Set : effect.Set.With(effect.Set.Entries.CopyTo(Pages));

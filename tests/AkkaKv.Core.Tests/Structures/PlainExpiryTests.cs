@@ -45,7 +45,7 @@ public sealed class PlainExpiryTests
     {
         VersionVector read = _a.Set.Seen;
         _a.Write(new PutRequest("new"u8.ToArray(), "text/plain"), read);
-        ValueContent written = _a.Set.Values[0].Content;
+        (ValueContent written, Dot origin) = (_a.Set.Values[0].Content, _a.Set.Values[0].Dot);
         _a.Now += 1000;
 
         _a.Write(Expire, read).Refusal.ShouldBeNull();
@@ -53,6 +53,6 @@ public sealed class PlainExpiryTests
         Owner.Sync(_a, _b);
         ValueContent changed = _b.Set.Plain.ToArray().ShouldHaveSingleItem().Content;
         Owner.Text(changed.Payload).ShouldBe("new");
-        changed.ShouldBe(written with { Payload = changed.Payload, ExpiresAtMillis = _a.Now + 60_000, IsRenewed = true });
+        changed.ShouldBe(new RenewedContent(written with { Payload = changed.Payload, ExpiresAtMillis = _a.Now + 60_000, IsRenewed = true }, origin));
     }
 }

@@ -96,10 +96,10 @@ public sealed class ProportionalCostTests(ITestOutputHelper output)
         VersionedValue[] entries = [.. Enumerable.Range(100, 512)
             .Select(name => new VersionedValue(new Dot(1, 1), content) { Path = map[Owner.Bytes($"{name}")][Part.Register].Path })];
         var set = new SiblingSet(VersionVector.Of(new Dot(1, 1)), entries);
-        var key = new PagedKey(PageShape.Default) { Set = set, SizeMax = StructureLimits.SizeMaxOfLevel4 };
+        var key = new PagedKey(PageShape.Default) { Set = set, SizeMax = new(4_000_000, 512 << 20) };
 
         new PagedKey(PageShape.Default) { Set = set }.Update("{'op':'set','path':'/a','value':1}").ShouldBeNull();
-        key.Update("{'op':'set','path':'/a','value':1}")!.Detail.ShouldContain("4000000 entries of 536870912 bytes below the format level 5");
+        key.Update("{'op':'set','path':'/a','value':1}")!.Detail.ShouldContain("4000000 entries of 536870912 bytes");
         key.Update("{'op':'copy','from':'','path':'/a'}")!.Code.ShouldBe(KvErrorCode.ValueTooLarge);
         key.Send("hdel k 100", "hset k a 1", "hlen k").ShouldBe(["1", "1", "512"]);
     }

@@ -268,7 +268,7 @@ public sealed class StructuredWriteTests
     [Fact]
     public void Ids_have_a_limit_of_their_own_and_do_not_block_a_full_queue()
     {
-        var small = new Owner(1) { BytesMax = 1000 };
+        var small = new Owner(1) { BytesMax = 1000, Adjust = write => write with { IdBytesMax = 500 } };
         small.Run(new Update().Push("", new string('a', 900)));
         small.Run(new Update { Id = "pop" }.Pop(""));
         while (small.Write(new Update { Id = $"{small.Set.Count}" }.Push("", 1).Pop("").ToPut(), null).Refusal is null)

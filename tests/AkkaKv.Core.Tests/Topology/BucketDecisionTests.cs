@@ -186,14 +186,12 @@ public sealed class BucketDecisionTests
     }
 
     [Fact]
-    public void Only_an_ordinary_bucket_evicts_and_only_at_the_newest_level()
+    public void Only_an_ordinary_bucket_evicts()
     {
         var cache = new BucketEdit(["b"], Empties: false, new BucketSettings { EvictAboveBytes = 1 });
-        ClusterConfiguration previous = Current with { Formats = Current.Formats with { Active = FormatLevels.Previous } };
 
         ConfigurationCodec.TryDecode(ConfigurationCodec.Encode(After(Current, cache)), out ClusterConfiguration? read).ShouldBeTrue();
         read!.Buckets.Find("b")!.Settings.ShouldBe(cache.Settings);
-        BucketRules.Change(previous, cache, 1, 0).Problem.Text.ShouldContain("only at format level 5");
         BucketRules.Change(Current, cache with { Buckets = ["strong:b"] }, 1, 0).Configuration.ShouldBeNull();
     }
 
@@ -212,13 +210,11 @@ public sealed class BucketDecisionTests
     }
 
     [Fact]
-    public void A_history_needs_the_newest_level_and_begins_again_after_a_gap()
+    public void A_history_begins_again_after_a_gap()
     {
-        ClusterConfiguration previous = Current with { Formats = Current.Formats with { Active = FormatLevels.Previous } };
         ClusterConfiguration on = After(Current, Hours(5)), longer = After(on, Hours(9)), cut = After(longer, Hours(1));
         ClusterConfiguration again = After(cut, Hours(9)), renewed = After(After(again, new(["b"], Empties: false)), Hours(9));
 
-        BucketRules.Change(previous, Hours(5), 1, 0).Problem.Text.ShouldContain("only at format level 5");
         new[] { on, longer, cut, again, renewed }.Select(static one => one.Buckets.Find("b")!.HistorySince)
             .ShouldBe([on.Epoch, on.Epoch, on.Epoch, cut.Epoch, renewed.Epoch]);
 

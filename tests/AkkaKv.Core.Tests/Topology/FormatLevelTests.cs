@@ -19,7 +19,7 @@ public sealed class FormatLevelTests
         world.Advance(new TopologyOptions().PollInterval * 0.9);
 
         world.Alive.Select(world.RingOf).ShouldAllBe(ring => ring.Formats == FormatLevels.Newest && ring.Epoch == 2 && ring.OwnersEpoch == 1);
-        world.Wanted.Values.ShouldAllBe(wanted => !wanted.AdmitsPreviousRelease);
+        world.Wanted.Values.ShouldAllBe(wanted => wanted.AdmitsPreviousRelease);
     }
 
     [Fact]
@@ -35,13 +35,13 @@ public sealed class FormatLevelTests
     }
 
     [Fact]
-    public void The_level_of_the_previous_release_rises_with_the_last_member_and_keeps_the_owners()
+    public void The_level_4_rises_with_the_last_member_and_keeps_the_owners()
     {
-        TopologyWorld world = Founded(FormatLevels.Previous);
+        TopologyWorld world = Founded(FormatLevel.PromptReaping);
 
         Upgrade(world, 1, 2);
 
-        world.History.Values.Last().Formats.Required.ShouldBe(FormatLevels.Previous);
+        world.History.Values.Last().Formats.Required.ShouldBe(FormatLevel.PromptReaping);
         world.View(Named(2)).FormatsWaiting.Text.ShouldBe("node-3 allows only level 4 (an older release, or Cluster:FormatLevelMax).");
         Upgrade(world, 3);
         world.Alive.Select(world.RingOf).ShouldAllBe(ring => ring.Formats == FormatLevels.Newest && ring.OwnersEpoch == 1);
@@ -50,7 +50,8 @@ public sealed class FormatLevelTests
     [Theory]
     [InlineData(FormatLevel.Baseline, false)]
     [InlineData(FormatLevel.ParallelCommits, false)]
-    [InlineData(FormatLevel.PromptReaping, true)]
+    [InlineData(FormatLevel.PromptReaping, false)]
+    [InlineData(FormatLevel.OneProtocol, true)]
     public void The_previous_release_may_connect_only_at_its_own_level(FormatLevel level, bool isAdmitted) =>
         Founded(level).Wanted.Values.ShouldAllBe(wanted => wanted.AdmitsPreviousRelease == isAdmitted);
 

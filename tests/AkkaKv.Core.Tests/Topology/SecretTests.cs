@@ -21,9 +21,9 @@ public sealed class SecretTests
     }
 
     [Fact]
-    public void An_upgraded_cluster_gets_its_secret_only_after_the_previous_release_is_gone()
+    public void An_upgraded_cluster_gets_its_secret_when_its_level_has_risen()
     {
-        TopologyWorld world = Founded(FormatLevels.Previous);
+        TopologyWorld world = Founded(FormatLevel.PromptReaping);
         foreach (int node in (int[])[1, 2, 3])
         {
             world.History.Values.ShouldAllBe(known => known.Secret == null);
@@ -47,7 +47,7 @@ public sealed class SecretTests
             ConfigurationRules.WhyNotAdopt(last, changed).ShouldNotBeNull();
         }
 
-        ConfigurationRules.Problems(Founded(FormatLevels.Previous).History[2] with { Secret = last.Secret }).ShouldHaveSingleItem();
+        ConfigurationRules.Problems(Founded(FormatLevel.PromptReaping).History[2] with { Secret = last.Secret }).ShouldHaveSingleItem();
     }
 
     [Fact]

@@ -15,7 +15,7 @@ public sealed class LargeCommitTests
 {
     private static readonly string[] Keys = ["a", "b", "c", "d", "e"];
 
-    private TestWorld _world = WorldOf(FormatLevels.Newest);
+    private TestWorld _world = WorldOf();
     private string _bucket = "db0";
     private ulong _attempts;
 
@@ -39,18 +39,6 @@ public sealed class LargeCommitTests
         Records.Count.ShouldBe(4);
         Records.Values.OfType<DecisionRecord>().Select(static left => (left.IsCommitted, left.Parts, left.Keys.Count)).ShouldBe([(true, 3, 0)]);
         Begin().Commit(Each("get")).ShouldBe("1,1,1,1,1");
-    }
-
-    [Fact]
-    public void Below_format_level_5_a_commit_has_no_parts_and_at_most_10000_keys()
-    {
-        _world = WorldOf(FormatLevels.Previous);
-
-        Begin().Commit(Each("incr"));
-
-        Records.Values.ShouldHaveSingleItem().ShouldNotBeNull().Keys.Count.ShouldBe(5);
-        Begin().Start(TransactionAction.Run, Many(10_001)).Error.ShouldNotBeNull().Detail
-            .ShouldContain("10000 keys until the cluster has format level 5");
     }
 
     [Theory]
@@ -124,7 +112,7 @@ public sealed class LargeCommitTests
     [Fact]
     public void A_primary_bounds_the_holds_of_large_transactions_and_still_serves_small_ones()
     {
-        _world = WorldOf(FormatLevels.Newest, keysMax: 400);
+        _world = WorldOf(keysMax: 400);
         Begin().Run(Many(400, "x"));
         Begin().Run(Many(400, "y"));
 
@@ -133,17 +121,14 @@ public sealed class LargeCommitTests
         Begin().Commit(Each("incr")).ShouldBe("1,1,1,1,1");
     }
 
-    [Theory]
-    [InlineData(FormatLevels.Newest, "900000")]
-    [InlineData(FormatLevels.Previous, nameof(KvErrorCode.ValueTooLarge))]
-    public void Commands_that_would_keep_a_primary_too_long_run_in_several_steps(FormatLevel formats, string reply)
+    [Fact]
+    public void Commands_that_would_keep_a_primary_too_long_run_in_several_steps()
     {
-        _world = WorldOf(formats);
         Begin().Execute($"set a {new string('@', 900_000)}");
 
         string[] replies = Begin().Run([.. Enumerable.Repeat("bitcount a", 400)]).Split(',');
 
-        replies.ShouldBe(Enumerable.Repeat(reply, formats == FormatLevels.Newest ? 400 : 1));
+        replies.ShouldBe(Enumerable.Repeat("900000", 400));
     }
 
     [Theory]
@@ -158,7 +143,7 @@ public sealed class LargeCommitTests
         Convert.ToHexString(record.Encode().Span).ShouldBe(hex);
     }
 
-    private static TestWorld WorldOf(FormatLevel formats, int? keysMax = null) => OrderWorld.Of(3, formats: formats, gateway: new GatewayOptions
+    private static TestWorld WorldOf(int? keysMax = null) => OrderWorld.Of(3, gateway: new GatewayOptions
     {
         ContextSecret = "test"u8.ToArray(),
         Places = [],

@@ -253,7 +253,7 @@ public sealed class ParallelCommitTests
         _programs.Delays = (_, _, message) => VerbOf(message) == TransactionVerb.DecideCommit;
         _programs.Run(Other, "incr k;append b x").ShouldBe("2,100001");
 
-        // The previous release does not ask the primary for every delete.
+        // An unordered delete passes the primary.
         ulong delete = _world.Ask(Primary, to => new GatewayDeleteRequest(EntryKey.FromText("db0", "b"), null, OrderWorld.Unordered with { W = 1 }, to));
         _world.Wait<PutResponse>(delete).Result.Error.ShouldBeNull();
         Resume();

@@ -77,18 +77,4 @@ public sealed class TransactionTests(ClusterFixture cluster)
             return clientThrows ? throw new IOException() : new KvError(KvErrorCode.QuorumNotReached, "No reply.", KvOutcome.Indeterminate, true);
         }
     }
-
-    [Fact]
-    public async Task What_the_previous_release_cannot_read_is_refused_until_the_upgrade_has_ended()
-    {
-        await using TestStore store = await TestStore.StartAsync(new() { Settings = { ["Cluster:FormatLevelMax"] = "4" } });
-        (IBucket<int> here, IBucket<int> there) = (store.Client.Bucket<int>("strong:here"), store.Client.Bucket<int>("strong:there"));
-        await here.PutAsync("key", 5);
-
-        Task moving = store.Client.TransactAsync(async transaction => transaction.Put(there, "key", await transaction.GetAsync(here, "key")));
-
-        (await Should.ThrowAsync<AkkaKvRequestException>(moving)).Message.ShouldContain("format level 5");
-        (await store.Client.StrongBucket(here.Name).DecrementAsync("key")).Error!.Detail.ShouldContain("format level 5");
-        (await here.GetAsync("key"), await there.GetAsync("key")).ShouldBe((5, 0));
-    }
 }

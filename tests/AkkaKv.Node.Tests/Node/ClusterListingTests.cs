@@ -76,16 +76,6 @@ public sealed class ClusterListingTests
     }
 
     [Fact]
-    public async Task A_descending_listing_is_refused_while_the_previous_release_may_be_a_member()
-    {
-        await using TestStore store = await TestStore.StartAsync(new() { Settings = { ["Cluster:FormatLevelMax"] = "4" } });
-        await PutAsync(store.Client, "strong:b", ["a{t}", "b", "{t}c"]);
-
-        (await store.Client.ListKeysAsync(new KeyQuery("b") { Descending = true })).Error.ShouldNotBeNull().Detail.ShouldContain("level 5");
-        (await store.Client.ListKeysAsync(new KeyQuery("strong:b") { Sorted = true })).Value.Keys.Select(key => key.NameText).ShouldBe(["a{t}", "b", "{t}c"]);
-    }
-
-    [Fact]
     public async Task An_owner_that_has_missed_writes_and_deletes_changes_no_listing_or_count()
     {
         await using TestStore store = await TestStore.StartAsync();

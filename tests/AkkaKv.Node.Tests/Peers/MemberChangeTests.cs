@@ -143,12 +143,12 @@ public sealed class MemberChangeTests
     {
         await using var node = new TestNode("a", ["b"]);
         node.Runtime.Start();
-        Hello old = RawPeer.HelloFrom("b", "a", MessageClass.Data) with { ProtocolMin = 9, ProtocolMax = 9 };
+        Hello old = RawPeer.HelloFrom("b", "a", MessageClass.Data) with { ProtocolMin = 10, ProtocolMax = 10 };
 
         var (socket, answer) = await RawPeer.DialAsync(node.Runtime.BoundTo!, old);
 
         answer.Refusal.ShouldBeNull();
-        (answer.Hello with { Class = default, Process = 0 }).ShouldBe(new Hello(9, 10, "test", "a", "b", 64, default));
+        (answer.Hello with { Class = default, Process = 0 }).ShouldBe(new Hello(10, 11, "test", "a", "b", 64, default));
         socket.Dispose();
     }
 

@@ -215,15 +215,11 @@ public sealed class FollowTests : IDisposable
     }
 
     [Fact]
-    public async Task A_cluster_that_may_have_members_of_the_last_release_is_refused_as_are_invalid_options()
+    public async Task Invalid_options_are_refused()
     {
-        await using LocalCluster cluster = await LocalCluster.StartAsync(formats: (FormatLevel)4);
+        await using LocalCluster cluster = await LocalCluster.StartAsync();
         string[] follow = ["backup", "follow", "--to", Backups];
 
-        await using (var follower = new RunningFollower(cluster.Api, Backups))
-            await Wait.UntilAsync("the follower waits", () => follower.Text.Contains("needs format level 5", StringComparison.Ordinal));
-        var keep = new BackupOrder(BackupAction.Keep, ["n0"], "follower");
-        (await ((IBackupRelay)cluster.Node).SendAsync(keep, default)).Error!.Code.ShouldBe(KvErrorCode.ChangeRefused);
         (await cluster.TryAsync([.. follow, "--interval", "2m"])).Error.ShouldContain("--interval must be from 100ms to 1m; found 2m");
         (await cluster.TryAsync([.. follow, "--keep-for", "1s"])).Error.ShouldContain("--keep-for must be at least the interval");
         await cluster.Api.BackupAsync(Backups);

@@ -32,7 +32,7 @@ using Microsoft.Extensions.DependencyInjection;
 namespace AkkaKv.Server.Tests.Backups;
 
 /// <summary>Real nodes on disks in this process, each with all client protocols.</summary>
-internal sealed class LocalCluster(FormatLevel formats) : IAsyncDisposable
+internal sealed class LocalCluster : IAsyncDisposable
 {
     private const int PartitionsMin = 4;
 
@@ -68,26 +68,25 @@ internal sealed class LocalCluster(FormatLevel formats) : IAsyncDisposable
     public bool OmitsRetryAfter { get; set; }
 
     /// <param name="authority">The directory of the certificates, for a cluster with logins.</param>
-    public static async Task<LocalCluster> StartAsync(
-        int nodes = 1, string? authority = null, FormatLevel formats = FormatLevels.Newest, QuorumDefaults? quorum = null)
+    public static async Task<LocalCluster> StartAsync(int nodes = 1, string? authority = null, QuorumDefaults? quorum = null)
     {
-        var cluster = new LocalCluster(formats) { _quorum = quorum };
+        var cluster = new LocalCluster { _quorum = quorum };
         await cluster.OpenAsync(nodes, new KvLimits(), authority);
         return cluster;
     }
 
     /// <summary>Three nodes with settings of buckets.</summary>
-    public static async Task<LocalCluster> StartAsync(FormatLevel formats, Dictionary<string, BucketDefaults> buckets)
+    public static async Task<LocalCluster> StartAsync(Dictionary<string, BucketDefaults> buckets)
     {
-        var cluster = new LocalCluster(formats) { _buckets = buckets };
+        var cluster = new LocalCluster { _buckets = buckets };
         await cluster.OpenAsync(nodes: 3, new KvLimits(), authority: null);
         return cluster;
     }
 
     /// <summary>The nodes read this clock, and their timers keep real time.</summary>
-    public static async Task<LocalCluster> StartAsync(int nodes, TimeProvider clock, FormatLevel formats = FormatLevels.Newest)
+    public static async Task<LocalCluster> StartAsync(int nodes, TimeProvider clock)
     {
-        var cluster = new LocalCluster(formats) { _clock = clock };
+        var cluster = new LocalCluster { _clock = clock };
         await cluster.OpenAsync(nodes, new KvLimits(), authority: null);
         return cluster;
     }
@@ -95,7 +94,7 @@ internal sealed class LocalCluster(FormatLevel formats) : IAsyncDisposable
     /// <summary>Only the first member has a URL, as in a cluster of programs that has grown.</summary>
     public static async Task<LocalCluster> StartEmbeddedAsync(int nodes)
     {
-        var cluster = new LocalCluster(FormatLevels.Newest) { _urls = 1 };
+        var cluster = new LocalCluster { _urls = 1 };
         await cluster.OpenAsync(nodes, new KvLimits(), authority: null);
         return cluster;
     }
@@ -182,7 +181,7 @@ internal sealed class LocalCluster(FormatLevel formats) : IAsyncDisposable
         {
             await Wait.UntilAsync(
                 "the node votes at its format level",
-                async () => (await node.StatusAsync()).ValueOrDefault?.Formats?.Level == (int)formats
+                async () => (await node.StatusAsync()).ValueOrDefault?.Formats?.Level == (int)FormatLevels.Newest
                     && (await node.HealthAsync()).Value.Ready && (await node.GetManyAsync(probes)).All(read => read.IsSuccess),
                 Patience);
         }
@@ -230,7 +229,7 @@ internal sealed class LocalCluster(FormatLevel formats) : IAsyncDisposable
         var actors = new NodeOptions(self, new RingTopology(1, partitions, replicas, members), gateway, new ReplicaOptions())
         {
             Votes = true,
-            TopologyOptions = new() { FormatsMax = formats },
+            TopologyOptions = new(),
             Ids = new IdOptions { TicketNodes = [members[^1].Node], IncrementNodes = members.Length, IncrementIndex = index },
         };
         var store = new StoreOptions

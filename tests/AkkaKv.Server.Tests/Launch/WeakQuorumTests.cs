@@ -1,6 +1,5 @@
 using AkkaKv.Api;
 using AkkaKv.Core.Coordination;
-using AkkaKv.Core.Ring;
 using AkkaKv.Server.Tests.Backups;
 
 namespace AkkaKv.Server.Tests.Launch;
@@ -27,7 +26,7 @@ public sealed class WeakQuorumTests
     [Fact]
     public async Task With_any_N_and_W_the_replies_are_the_same()
     {
-        await using LocalCluster cluster = await StartAsync(FormatLevels.Newest);
+        await using LocalCluster cluster = await StartAsync();
         string usual = await cluster.RedisAsync(Program);
 
         for (int database = 1; database <= 4; database++)
@@ -42,7 +41,7 @@ public sealed class WeakQuorumTests
     [Fact]
     public async Task A_WATCH_in_a_database_with_its_own_N_guards_a_MULTI_in_another()
     {
-        await using LocalCluster cluster = await StartAsync(FormatLevels.Newest);
+        await using LocalCluster cluster = await StartAsync();
 
         foreach ((int watched, int written) in new[] { (1, 0), (0, 1), (3, 0) })
         {
@@ -55,7 +54,7 @@ public sealed class WeakQuorumTests
     [Fact]
     public async Task With_a_W_of_1_a_lone_node_runs_only_sets_deletes_and_commands_that_merge()
     {
-        await using LocalCluster cluster = await StartAsync(FormatLevels.Newest);
+        await using LocalCluster cluster = await StartAsync();
         await cluster.StopLastAsync();
         await cluster.StopLastAsync();
         await Cluster.Tests.Processes.Wait.UntilAsync("the node is alone", () => cluster.Node.Peers.ReachablePeers.Count == 0);
@@ -70,7 +69,7 @@ public sealed class WeakQuorumTests
     [Fact]
     public async Task Commands_transactions_and_scripts_of_all_nodes_exclude_each_other()
     {
-        await using LocalCluster cluster = await StartAsync(FormatLevels.Newest);
+        await using LocalCluster cluster = await StartAsync();
         string[] round =
         [
             "incr a", "multi", "incr b", "incr a", "exec", "rpush jobs j",
@@ -88,29 +87,16 @@ public sealed class WeakQuorumTests
     [Fact]
     public async Task A_transaction_spans_databases_with_different_N()
     {
-        await using LocalCluster cluster = await StartAsync(FormatLevels.Newest);
+        await using LocalCluster cluster = await StartAsync();
 
         (await cluster.RedisAsync("set k 1", "move k 1", "exists k", "select 1", "move k 0")).ShouldBe("+OK :1 :0 +OK :1 +OK ");
         (await cluster.RedisAsync("multi", "incr k", "select 1", "incr k", "exec")).ShouldEndWith("*3 :2 +OK :1 +OK ");
         (await cluster.RedisAsync("select 1", Script(then: 0), "get k", "select 0", "get k")).ShouldBe("+OK $-1 $1 2 +OK $1 3 +OK ");
     }
 
-    [Fact]
-    public async Task At_level_4_a_database_whose_own_N_accepts_is_only_read()
-    {
-        await using LocalCluster cluster = await StartAsync(FormatLevel.PromptReaping);
-
-        foreach (string write in (string[])["set k 1", "append k 1", "mset k 1 j 2", Script(then: 0)])
-            (await cluster.RedisAsync("select 1", write)).ShouldContain("Finish the upgrade, or choose the rule 'refuse'", Case.Sensitive);
-        (await cluster.RedisAsync(Script(then: 1))).ShouldContain("Finish the upgrade");
-
-        (await cluster.RedisAsync("get k", "select 1", "get k", "select 3", "append k 1", "select 2", "mset a 1 b 2"))
-            .ShouldBe("$-1 +OK $-1 +OK :1 +OK +OK +OK ");
-    }
-
     private static string Script(int then) => $"eval \"redis.call('incr', 'k') redis.call('select', {then}) redis.call('incr', 'k')\" 0";
 
-    private static Task<LocalCluster> StartAsync(FormatLevel level) => LocalCluster.StartAsync(level, new Dictionary<string, BucketDefaults>
+    private static Task<LocalCluster> StartAsync() => LocalCluster.StartAsync(new Dictionary<string, BucketDefaults>
     {
         ["db0"] = new() { WithoutMajority = WithoutMajority.Refuse },
         ["db1"] = new(N: 2) { WithoutMajority = WithoutMajority.Accept },

@@ -60,7 +60,7 @@ public sealed partial class OptionsTests : IDisposable
 
     [Fact]
     public void A_format_level_below_4_cannot_be_held() =>
-        Read("--Cluster:FormatLevelMax=3").Errors.ShouldHaveSingleItem().ShouldContain("Cluster:FormatLevelMax");
+        Read("--Cluster:FormatLevelMax=4").Errors.ShouldHaveSingleItem().ShouldContain("Cluster:FormatLevelMax");
 
     [Theory]
     [InlineData("--Clustr:N=3", "Unknown setting Clustr:N (flag --Clustr:N). Did you mean Cluster:N?")]

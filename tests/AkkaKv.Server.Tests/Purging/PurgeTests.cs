@@ -204,20 +204,6 @@ public sealed class PurgeTests : IDisposable
     }
 
     [Fact]
-    public async Task At_the_format_level_4_a_purge_sends_no_cleanup_and_names_the_keys_that_need_one()
-    {
-        await using var cluster = await LocalCluster.StartAsync(nodes: 1, _clock, FormatLevel.OneProtocol - 1);
-        await RedisAsync(cluster, $"set plain {Of("plain")}", "del plain", $"hset hash gone {Of("expiredfield")} kept 1", "hexpire hash 60 fields 1 gone");
-        await cluster.RestartAsync(meanwhile: () => _clock.Advance(TimeSpan.FromMinutes(2)));
-
-        CliRun run = await cluster.TryAsync("purge", "-o", "json");
-
-        run.Code.ShouldBe(Incomplete);
-        run.Out.ShouldContain("1 key, such as one in the bucket db0");
-        FoundIn(cluster.DataDirectory, ["plain", "expiredfield"]).ShouldBe(["expiredfield"]);
-    }
-
-    [Fact]
     public async Task A_purge_is_audited_with_its_user_or_as_a_call_of_the_program()
     {
         using TestAccess authority = await TestAccess.StartAsync();

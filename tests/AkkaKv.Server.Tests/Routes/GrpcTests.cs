@@ -221,6 +221,14 @@ public sealed class GrpcTests(ServedNode node)
     }
 
     [Fact]
+    public void An_error_has_the_cause_of_its_problem()
+    {
+        var expired = AspNetCore.Problems.Of(Api.RequestErrors.Expired(DateTimeOffset.UnixEpoch, DateTimeOffset.UnixEpoch));
+
+        (expired.Cause, AkkaKv.Grpc.CallErrors.MessageOf(expired).Cause).ShouldBe(("expired", "expired"));
+    }
+
+    [Fact]
     public async Task Health_follows_the_readiness_of_the_node()
     {
         var facade = node.Facade();

@@ -2,6 +2,7 @@ using AkkaKv.Api;
 using AkkaKv.Core.Coordination;
 using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Operations;
 using AkkaKv.Core.Ordering;
 using AkkaKv.Core.Registers;
 using AkkaKv.Core.Replica;
@@ -54,20 +55,27 @@ internal static class OrderMutants
 /// <summary>Takes the APPEND of a client with a W of 1 for a command that merges.</summary>
 internal sealed class AppendsWithoutMajority : Mutation
 {
-    private bool _isAppend;
+    private CommandQuery? _append;
 
+    // An owner returns no write for such a command, so it runs here on the whole value.
     public override Message? Out(IActorContext context, Address to, Message message)
     {
-        if (message is not GatewayGetRequest { Key.NameText: "weak", Options: { W: 1, Part: { Command: { } command } part } } get)
+        if (message is not GatewayGetRequest { Key.NameText: "weak", Options: { W: 1, Part.Command: { } command } } get)
             return message;
-        _isAppend = true;
-        return get with { Options = get.Options with { Part = part with { Command = command with { HasTurn = true } } } };
+        _append = command;
+        return get with { Options = get.Options with { Part = null, ForCommands = true } };
     }
 
-    public override Message? In(IActorContext context, Message message) =>
-        _isAppend && message is GetResponse { Result.ValueOrDefault: { Part: { Effect: { } effect } part } entry } read
-            ? read with { Result = entry with { Part = part with { Effect = effect with { Merges = true } } } }
-            : message;
+    public override Message? In(IActorContext context, Message message)
+    {
+        if (_append is null || message is not GetResponse { Result.ValueOrDefault: { } entry } read)
+            return message;
+        var run = new CommandRun(entry.Siblings, context.ClusterNow.ToUnixTimeMilliseconds(), _append.ValueBytesMax, new(_append.Seed));
+        run.Run(new CommandOperation(_append.Parts, _append.IsResp3));
+        PutRequest? put = run.IsChanged ? run.ToPut(wasWritten: entry.Context is not null) : null;
+        var effect = new CommandEffect(run.ResultOf(0, OperationResult.Nothing).Reply, Merges: true, run.IsChanged, put, 0);
+        return read with { Result = entry with { Part = ValuePart.Absent with { Effect = effect } } };
+    }
 }
 
 /// <summary>Votes for a deposed primary, and does not tell it of the later term.</summary>

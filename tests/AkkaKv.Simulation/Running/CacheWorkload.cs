@@ -49,7 +49,7 @@ internal sealed class CacheWorkload(SimWorld world, long durationTicks) : IWorkl
                        from number in Enumerable.Range(0, Keys)
                        select (EntryKey.FromText(bucket, $"k{number}"), new EvictionChecker(world, $"{bucket}/k{number}")));
 
-        // A change is refused below the newest format level, and may fail under faults.
+        // A change may fail under faults.
         for (int round = 0; round < 3; round++)
             _steps.Later(round * durationTicks / 3, Configure);
         for (int request = 0; request < Requests; request++)

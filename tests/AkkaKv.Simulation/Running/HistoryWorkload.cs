@@ -117,7 +117,7 @@ internal sealed class HistoryWorkload : IWorkload
         return new Consumer(query, new CopyChecker(_world, query));
     }
 
-    // The change is refused below the newest format level, and may fail under faults.
+    // The change may fail under faults.
     private void Configure() =>
         Edit(new BucketEdit([HistoryKeys.Ordinary, HistoryKeys.Strong], Empties: false, new BucketSettings { History = _history }));
 

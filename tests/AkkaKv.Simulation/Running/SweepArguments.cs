@@ -41,7 +41,7 @@ internal sealed class SweepArguments
     private readonly Option<FormatScenario?> _formats = CheckedOption.Of<FormatScenario?>(
         "--formats",
         "WHICH",
-        "The format level: the newest, held at the previous, or a rise under faults from the previous or from 1.",
+        "The format level: the newest, held at 4, or a rise under faults from 4 (previous) or from 1 (upgrade).",
         "newest, held, previous or upgrade",
         text => NameOf<FormatScenario>(text));
 

@@ -22,8 +22,6 @@ internal sealed class StrongRequests(SimWorld world, RandomSource random)
             world.Calls.Ask(node, first, to => new GatewayStrongRequest(request, to), PatienceTicks, reply =>
                 done((reply as RegisterResponse)?.Result ?? default));
         }
-        else if (StrongChecks.CheckLevel(request, world.Ring.Formats) is { } refusal)
-            done(refusal);
         else
             Transact(node, new Address(node.Id, ActorRole.Transactions, node.Life?.GatewayOf(first).Number ?? 0), new(request), done);
     }

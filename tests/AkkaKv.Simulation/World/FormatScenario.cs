@@ -6,7 +6,7 @@ public enum FormatScenario
     /// <summary>The newest level, from the founding on.</summary>
     Newest,
 
-    /// <summary>The level of the previous release throughout.</summary>
+    /// <summary>The label 4 throughout, as in a cluster whose dead member keeps the level from rising.</summary>
     Held,
 
     /// <summary>That level at first. Under faults, each node restarts with the newest level; some go back for a while.</summary>

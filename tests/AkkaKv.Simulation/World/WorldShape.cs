@@ -106,7 +106,7 @@ internal sealed record WorldShape
     {
         FormatScenario.Newest => FormatLevels.Newest,
         FormatScenario.Upgrade => FormatLevel.Baseline,
-        _ => FormatLevels.Previous,
+        _ => FormatLevel.PromptReaping,
     };
 
     /// <summary>The level that all processes allow in the end.</summary>

@@ -142,8 +142,6 @@ internal sealed class MessageGenerator(ulong seed)
         g => new ConsentRequest(g.Random.NextUInt64(), g.Random.NextUInt64(), new DecisionId(g.Random.NextUInt64(), g.Random.NextUInt64()), g.Bytes(300), g.Reply()) { HasWideQuorum = g.Flip() },
         g => new StepsRequest([.. new[] { g.Transaction(), g.Transaction() }.SelectMany(step => Enumerable.Repeat(step, 1 + g.Random.Next(2))).Select(step => new OrderRequest(new(Sender, new("b")), g.Key(), step, 2, g.Term(), new TimeSpan(g.Epoch()), g.Random.NextUInt64()))], g.Reply()),
         g => new StepsResponse([new(g.Random.NextUInt64(), Result: null), new(g.Random.NextUInt64(), (KvResult<OperationResult>)new OperationResult(g.Bytes(30)))], new TimeSpan(g.Epoch())),
-        g => new TurnRequest(g.Key(), (TurnVerb)g.Random.Next(4), new TimeSpan(g.Random.Next(1 << 30)), g.Reply()) { HasOtherOwner = g.Flip() },
-        g => new TurnResponse(g.Reply().Node, g.Flip(), new TimeSpan(g.Random.Next(1 << 30))) { IsStopping = g.Flip() },
         g => new ConsentResponse(g.Random.NextUInt64(), g.Random.NextUInt64(), g.Flip()),
         g => new HoldNotice(g.Holder(), g.Key(), (HoldEvent)g.Random.Next(3), g.Random.Next(9)),
         g => new AcceptsRequest([.. Enumerable.Range(0, 1 + g.Random.Next(3)).Select(_ => new Accept(g.Key(), g.Bytes(300), g.Random.NextUInt64(), (uint)g.Term(), g.Random.NextUInt64()))], g.Epoch(), g.Reply()),

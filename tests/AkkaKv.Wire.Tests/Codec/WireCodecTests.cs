@@ -163,7 +163,7 @@ public sealed class WireCodecTests(ITestOutputHelper output)
         ];
         errors.Select(error => error.Cause).ShouldBe(Enum.GetValues<KvErrorCause>(), ignoreOrder: true);
 
-        errors.Select(error => GatewayMessages.FromProto(GatewayMessages.ToProto(error)).Cause).ShouldBe(errors.Select(error => error.Cause));
+        errors.Select(error => GatewayMessages.FromProto(GatewayMessages.ToProto(error with { Detail = "" })).Cause).ShouldBe(errors.Select(error => error.Cause));
     }
 
     [Fact]

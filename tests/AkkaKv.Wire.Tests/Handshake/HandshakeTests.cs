@@ -86,23 +86,26 @@ public sealed class HandshakeTests
     {
         var a = new Hello(1, 2, "c", "a", "b", 256, MessageClass.Bulk, 0xCD);
         a.RefusalOf(FromB).ShouldNotBeNull().ShouldContain("wrong cluster: a belongs to cluster 'c' with the id 00000000000000cd");
-        (a with { ClusterId = 0, ProtocolMax = 10 }).RefusalOf(FromB with { ProtocolMin = 9, ProtocolMax = 9 }).ShouldBeNull();
+        (a with { ClusterId = 0, ProtocolMax = 11 }).RefusalOf(FromB with { ProtocolMin = 10, ProtocolMax = 10 }).ShouldBeNull();
         a.RefusalOf(FromB with { ClusterId = 0 }).ShouldBeNull();
         a.RefusalOf(FromB with { ClusterId = 0xCD }).ShouldBeNull();
     }
 
     [Theory]
-    [InlineData(true, 0xAB, 9, null)]
-    [InlineData(true, 0xAB, 1, null)]
-    [InlineData(false, 0xAB, 9, "Upgrade the older node")]
-    [InlineData(false, 0xAB, 1, "Upgrade the older node")]
-    [InlineData(true, 0, 9, null)]
-    [InlineData(true, 0, 1, "Stop all members")]
-    public void The_previous_release_is_welcome_only_at_level_4(bool isAdmitted, ulong clusterId, int otherMin, string? refusal)
+    [InlineData(true, 0xAB, 10, 10, 0xAB, null)]
+    [InlineData(true, 0xAB, 9, 10, 0, null)]
+    [InlineData(true, 0xAB, 9, 9, 0xAB, "Upgrade the older node")]
+    [InlineData(false, 0xAB, 9, 10, 0xAB, "Upgrade the older node")]
+    [InlineData(false, 0xAB, 10, 10, 0xAB, "Upgrade the older node")]
+    [InlineData(true, 0, 10, 10, 0xAB, null)]
+    [InlineData(true, 0, 9, 10, 0, null)]
+    [InlineData(true, 0, 9, 10, 0xAB, "Stop all members")]
+    [InlineData(true, 0, 9, 9, 0, "Stop all members")]
+    public void The_previous_release_is_welcome_only_at_level_5(bool isAdmitted, ulong id, int otherMin, int otherMax, ulong otherId, string? refusal)
     {
-        var a = new Hello(Hello.ProtocolMinOf(isAdmitted), Hello.ProtocolVersion, "c", "a", "b", 256, MessageClass.Bulk, clusterId);
+        var a = new Hello(Hello.ProtocolMinOf(isAdmitted), Hello.ProtocolVersion, "c", "a", "b", 256, MessageClass.Bulk, id);
 
-        string? said = a.RefusalOf(FromB with { ProtocolMin = otherMin, ProtocolMax = 9, ClusterId = 0xAB });
+        string? said = a.RefusalOf(FromB with { ProtocolMin = otherMin, ProtocolMax = otherMax, ClusterId = otherId });
 
         (said ?? "welcome").ShouldContain(refusal ?? "welcome");
     }

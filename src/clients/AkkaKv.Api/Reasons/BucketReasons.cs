@@ -11,12 +11,6 @@ internal static class BucketReasons
 
     public static Reason TooManyEmptied(long max) => new($"At most {max} different buckets can be emptied in one step.");
 
-    public static Reason EvictionBeforeUpgrade() =>
-        new($"A bucket can evict only at format level 5. Upgrade all members; 'akkakv cluster upgrade-check' shows the level.");
-
-    public static Reason HistoryBeforeUpgrade() =>
-        new($"A bucket can have a history only at format level 5. Upgrade all members; 'akkakv cluster upgrade-check' shows the level.");
-
     public static Reason Silent(IReadOnlyList<string> nodes) => new($"Too many members do not respond: {nodes}. Nothing was changed.");
 
     public static Reason Unconfirmed(IReadOnlyList<string> nodes) =>

@@ -3,9 +3,6 @@ namespace AkkaKv.Api.Structures;
 /// <summary>A query and its result as bytes, for the messages between nodes and those of Akka. Readers ignore appended fields.</summary>
 internal static class PartCodec
 {
-    private const int Resp3Flag = 1;
-    private const int TurnFlag = 2;
-
     public static byte[] Encode(PartQuery query) => Write(writer =>
     {
         foreach (string? text in (string?[])[query.Path, query.Cursor, query.Member, query.From, query.To, query.Snapshot])
@@ -109,7 +106,7 @@ internal static class PartCodec
         if (command is null)
             return;
         Array.ForEach(command.Parts, part => WriteBytes(writer, part));
-        writer.Write((byte)((command.IsResp3 ? Resp3Flag : 0) | (command.HasTurn ? TurnFlag : 0)));
+        writer.Write(command.IsResp3);
         writer.Write(command.ValueBytesMax);
         writer.Write(command.Seed);
     }
@@ -119,10 +116,7 @@ internal static class PartCodec
         var parts = new List<byte[]>();
         for (int left = reader.Read7BitEncodedInt(); left > 0; left--)
             parts.Add(ReadBytes(reader, all).ToArray());
-        if (parts.Count == 0)
-            return null;
-        byte flags = reader.ReadByte();
-        return new([.. parts], (flags & Resp3Flag) != 0, reader.ReadInt32(), reader.ReadUInt64()) { HasTurn = (flags & TurnFlag) != 0 };
+        return parts.Count == 0 ? null : new([.. parts], reader.ReadBoolean(), reader.ReadInt32(), reader.ReadUInt64());
     }
 
     private static void WriteEffect(BinaryWriter writer, CommandEffect? effect)

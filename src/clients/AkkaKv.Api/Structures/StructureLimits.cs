@@ -3,7 +3,7 @@ namespace AkkaKv.Api.Structures;
 /// <summary>The limits of a structured value. Sizes include the metadata of each entry.</summary>
 internal static class StructureLimits
 {
-    /// <summary>The ids and results that a key remembers from the format level 5 on: some four million.</summary>
+    /// <summary>The ids and results that a key remembers: some four million.</summary>
     public const int IdBytesMax = 256 << 20;
 
     /// <summary>A member, or the name of a field, in the client's bytes.</summary>
@@ -14,15 +14,11 @@ internal static class StructureLimits
 
     /// <summary>Ranks have 31 bits, and must also hold the bookkeeping of a value and the result of a merge.</summary>
     public static StructureSize SizeMax { get; } = new(500_000_000, 256L << 30);
-
-    /// <summary>A member of the previous release would not replay a write that passes it.</summary>
-    public static StructureSize SizeMaxOfLevel4 { get; } = new(4_000_000, 512 << 20);
 }
 
 /// <param name="Entries">An element, a member or a field is one entry, and a counter is two.</param>
 /// <param name="Bytes">With the metadata.</param>
 internal sealed record StructureSize(int Entries, long Bytes)
 {
-    public override string ToString() =>
-        $"{Entries} entries of {Bytes} bytes{(this == StructureLimits.SizeMaxOfLevel4 ? " below the format level 5" : "")}";
+    public override string ToString() => $"{Entries} entries of {Bytes} bytes";
 }

@@ -14,7 +14,6 @@ internal static class UpdateErrors
         "disable", "push", "pop", "splice", "expire", "assign",
     ];
 
-    /// <summary>The previous release finds this sentence, and then sends the update again as an ordered write.</summary>
     public static KvError NeedsPrimary { get; } = Failed(
         $"The number is a string of Redis, and only the key's primary can turn it into a counter. {Unchanged} Try again when a majority "
             + "of its owners is reachable.");

@@ -62,7 +62,7 @@ internal static class ProblemReader
             root.Flag("retryable", absent: fallback.Retryable),
             Count(root, "needed"),
             Count(root, "got"),
-            Nodes(root)).WithCause();
+            Nodes(root)) { CauseName = root.Text("cause") };
     }
 
     private static int? Count(JsonElement root, string name) =>

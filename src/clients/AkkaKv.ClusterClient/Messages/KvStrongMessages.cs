@@ -8,6 +8,9 @@ public sealed record KvExecute(StrongRequest Request) : IKvKeyRequest, IKvCorrel
     // The numbers and tags of one step or result.
     private const int StepBytes = 40;
 
+    // A frame has room for the overhead of so many steps.
+    private const int StepsInFrame = 128;
+
     /// <summary>The key of the first step.</summary>
     public EntryKey Key => Request?.Steps is [{ } first, ..]
         ? new(first.Bucket ?? Request.Bucket ?? "", first.Key)
@@ -22,7 +25,7 @@ public sealed record KvExecute(StrongRequest Request) : IKvKeyRequest, IKvCorrel
     IKvCorrelated IKvCorrelated.WithCorrelationId(string? id) => this with { CorrelationId = id };
 
     /// <summary>The bytes of a message beside its keys and values that count for its limit. A frame has room for the others.</summary>
-    internal static long OverheadOf(int steps) => StepBytes * Math.Max(0, steps - StrongRequest.StepsMaxOfLevel4);
+    internal static long OverheadOf(int steps) => StepBytes * Math.Max(0, steps - StepsInFrame);
 }
 
 /// <summary>The response to <see cref="KvExecute"/>: a result or an error.</summary>

@@ -51,7 +51,8 @@ internal static class Parts
         error.Nodes.Count == 0 ? null : [.. error.Nodes])
         {
             Tags = error.ListsTags ? [.. error.Tags] : null,
-        }.WithCause();
+            CauseName = error.Cause,
+        };
 
     public static CausalContext? ContextOf(bool has, ByteString token) => has ? new CausalContext(token.Memory) : null;
 

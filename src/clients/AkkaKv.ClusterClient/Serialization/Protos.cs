@@ -10,7 +10,7 @@ namespace AkkaKv.ClusterClient.Serialization;
 [Mapper(AllowNullPropertyAssignment = false, RequiredMappingStrategy = RequiredMappingStrategy.Target)]
 internal static partial class Protos
 {
-    /// <summary>Marks the kind of a step with a bucket. The previous release would ignore the bucket, but refuses such a kind.</summary>
+    /// <summary>Marks the kind of a step with a bucket. An older node would ignore the bucket, but refuses such a kind.</summary>
     public const int KindWithBucket = 1 << 8;
 
     private const int RepeatedKeyBytesMax = 80 << 10;
@@ -143,11 +143,14 @@ internal static partial class Protos
     private static partial V1.WorkerLease Of(ClientLease lease);
 
     [MapProperty("Slug", "Code")]
+    [MapPropertyFromSource("Cause", Use = nameof(CauseOf))]
     [MapProperty("Outcome", "Indeterminate")]
     [MapPropertyFromSource("ListsTags", Use = nameof(ListsTags))]
     public static partial V1.Error Of(KvError error);
 
     private static bool HasValues(KeyEvent change) => change.Siblings is not null;
+
+    private static string CauseOf(KvError error) => error.CauseName ?? "";
 
     private static bool ListsTags(KvError error) => error.Tags is not null;
 

@@ -31,15 +31,8 @@ internal static class Requests
         };
     }
 
-    public static KvDelete Read(V1.DeleteRequest delete)
-    {
-        // The client of the last release sends an empty context in the place of none.
-        bool expectsNoValue = delete is { Context.IsEmpty: true, Options.Order: (int)WriteOrder.IfUnchanged };
-        return new KvDelete(FromProto(delete.Key), ContextOf(delete.HasContext && !expectsNoValue, delete.Context))
-        {
-            Options = FromProto(delete.Options),
-        };
-    }
+    public static KvDelete Read(V1.DeleteRequest delete) =>
+        new(FromProto(delete.Key), ContextOf(delete.HasContext, delete.Context)) { Options = FromProto(delete.Options) };
 
     // Null for a scheme of a newer release.
     public static KvNextIds? Read(V1.IdsRequest ids) => Enum.IsDefined((IdScheme)ids.Scheme) ? new((IdScheme)ids.Scheme, ids.Count) : null;

@@ -73,16 +73,6 @@ public sealed class ScanCoordinator : Actor
     public override void Start(IActorContext context)
     {
         _query = _plan.Query is { } query ? query with { NowMillis = context.ClusterNow.ToUnixTimeMilliseconds() } : null;
-        if (_plan.Ring.Formats < FormatLevel.OneProtocol && _query is not null)
-        {
-            _query = _query.WithBoundsOf(EntryKey.ShortNameBytesMax) with { WithoutGrouped = false };
-            if (_query.Descending)
-            {
-                Reply(context, new ListingResponse(RequestErrors.DescendingTooEarly()));
-                return;
-            }
-        }
-
         for (int rank = 0; rank < _owners.Length; rank++)
             _reachable |= _plan.Reachable.Contains(_owners[rank]) ? 1u << rank : 0;
         _unasked = _awaited = _reachable;

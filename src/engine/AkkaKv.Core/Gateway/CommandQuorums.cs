@@ -19,21 +19,19 @@ internal static class CommandQuorums
     };
 
     /// <summary>With an own N, commands use so many of the ring's owners that they meet the bucket's plain reads and writes.</summary>
-    /// <returns>A quorum with another N than the ring's is invalid, or its bucket waits for the end of <see cref="Turns"/>.</returns>
+    /// <returns>A quorum with another N than the ring's is invalid.</returns>
     public static Quorum OfCommand(GatewayOptions settings, RingSnapshot ring, string bucket, RequestOptions options)
     {
         Quorum own = settings.QuorumOf(bucket, options, ring.ReplicaCount);
         if (own.N == ring.ReplicaCount || own.Named.IsByDatacenter)
             return own;
         Quorum usual = settings.QuorumOf(bucket, RequestOptions.Default, ring.ReplicaCount);
-        if (Turns.ReplacePrimary(settings, ring, bucket, usual))
-            return own;
         (int voters, int copies) = (ring.OwnersPerPartition, Math.Max(own.N, ring.OwnersPerPartition));
         int meeting = Math.Max((voters / 2) + 1, usual.Overlapping ? copies - Math.Min(usual.R, usual.W) + 1 : usual.W);
         return AmongVoters(settings, ring, own, Math.Max(meeting, own.R), options.W ?? meeting);
     }
 
-    // While a bucket waits for the end of turns, no transaction begins to use its keys. One that has begun must still be settled.
+    // With an invalid quorum, no transaction begins to use a key. One that began under other settings must still be settled.
     private static Quorum OfStep(GatewayOptions settings, RingSnapshot ring, string bucket, RequestOptions options, TransactionVerb verb)
     {
         Quorum own = OfCommand(settings, ring, bucket, options);
@@ -46,8 +44,7 @@ internal static class CommandQuorums
     {
         Quorum own = settings.QuorumOf(bucket, options, ring.ReplicaCount);
         int least = own.N - ring.ReplicaCount + 1;
-        if (Math.Min(own.R, own.W) >= least || !own.Overlapping || options.N is not null
-            || OfCommand(settings, ring, bucket, options).N == own.N)
+        if (Math.Min(own.R, own.W) >= least || !own.Overlapping || options.N is not null || own.Named.IsByDatacenter)
             return own;
         return own with { R = options.R is null ? Math.Max(own.R, least) : own.R, W = options.W is null ? Math.Max(own.W, least) : own.W };
     }

@@ -70,7 +70,6 @@ public sealed class GatewayActor : Actor
             case GatewayOfferRequest offer: _offers.OnOffer(context, offer, _planner.RingIfOpen); break;
             case OfferDue due: WriteOffers.Accept(context, due.Offer, _planner.RingIfOpen); break;
             case GatewayDrainRequest drain: _offers.OnDrain(context, drain, Adoption.UnderWay); break;
-            case TurnRequest turn: Turns.Refuse(context, turn); break;
             case WriteHandBack back: _router.OnHandBack(context, back); break;
             case DiskWasFull full: _planner.Full.Note(full.Node, context.Now); break;
             case StoreRecordDamaged damaged: OnDamaged(context, damaged); break;
@@ -118,8 +117,7 @@ public sealed class GatewayActor : Actor
         StrongRequest request = _offers.IsDraining ? strong.Request.WaitingAtMost(TimeSpan.Zero) : strong.Request;
         request = strong.IsPassedOn ? request : DefaultExpiry.AddTo(request, Options.Agreed, context.ClusterNow);
         KvError? error = StrongChecks.Check(request, Options.Limits) ?? _planner.NotServing() ?? _planner.Shed(context)
-            ?? _planner.NotFounded() ?? StrongChecks.CheckLevel(request, Ring.Formats)
-            ?? _planner.CheckClock(context, request.Steps.Max(static step => step.ExpiresAt));
+            ?? _planner.NotFounded() ?? _planner.CheckClock(context, request.Steps.Max(static step => step.ExpiresAt));
         if (error is not null)
         {
             context.Send(strong.ReplyTo, new RegisterResponse(error, strong.Ticket));
@@ -224,7 +222,7 @@ public sealed class GatewayActor : Actor
             _runs = _planner.Resolve(run, out _, out Quorum own) is null
                 ? new(run.Bucket, run.Options, Ring, own, _planner.PolicyOf(run), _planner.Seal)
                 : null;
-        if (!_planner.HasRoom || _runs is null || !_planner.HasPrimaryFor(_runs.Quorum) || !run.IsReadableAt(Ring.Formats))
+        if (!_planner.HasRoom || _runs is null || !_planner.HasPrimaryFor(_runs.Quorum))
         {
             context.Send(run.ReplyTo, new GatewayRunResponse([default]));
             return;

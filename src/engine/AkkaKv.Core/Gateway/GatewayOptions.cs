@@ -89,9 +89,6 @@ public sealed record GatewayOptions
     /// <summary>The same options with the agreed settings of buckets.</summary>
     public GatewayOptions With(BucketCatalog agreed) => ReferenceEquals(agreed, Agreed) ? this : this with { Agreed = agreed };
 
-    internal TransactionLimits TransactionsIn(RingSnapshot? ring) =>
-        ring?.Formats < FormatLevel.OneProtocol ? Transactions.WithoutParts() : Transactions;
-
     /// <summary>The quorum of a request, unchecked.</summary>
     /// <param name="replicas">The N of the ring.</param>
     public Quorum QuorumOf(string bucket, RequestOptions request, int replicas) =>

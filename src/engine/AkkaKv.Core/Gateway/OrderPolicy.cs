@@ -17,9 +17,6 @@ public enum OrderNeed : byte
     /// <summary>Without a majority, a command runs only if it is a plain set or delete, or its effect survives a merge.</summary>
     UnlessMerging,
 
-    /// <summary>As <see cref="Required"/>, but only because members may take <see cref="Turns"/>.</summary>
-    UntilUpgrade,
-
     /// <summary>Without a majority the request is refused.</summary>
     Required,
 }
@@ -37,11 +34,10 @@ public readonly record struct OrderPolicy(OrderNeed Writes, OrderNeed Reads)
             return new(OrderNeed.Required, OrderNeed.None);
         Quorum quorum = CommandQuorums.OfCommand(settings, ring, bucket, options);
         if (quorum.N != ring.ReplicaCount)
-            return new(OrderNeed.UntilUpgrade, OrderNeed.None);
+            return new(OrderNeed.Required, OrderNeed.None);
         bool hasOthers = ring.ReplicaCount > 1;
-        OrderNeed writes = Refuses(settings, bucket, hasOthers && settings.QuorumOf(bucket, options, quorum.N).W == 1) ? OrderNeed.Required
-            : Turns.ReplaceMajority(settings, ring, bucket, quorum) ? OrderNeed.UntilUpgrade
-            : OrderNeed.UnlessMerging;
+        bool writesAlone = hasOthers && settings.QuorumOf(bucket, options, quorum.N).W == 1;
+        OrderNeed writes = Refuses(settings, bucket, writesAlone) ? OrderNeed.Required : OrderNeed.UnlessMerging;
         if (quorum.R == 1 && hasOthers)
             return new(writes, quorum.Overlapping ? OrderNeed.Optional : OrderNeed.None);
         return new(writes, writes == OrderNeed.Required ? OrderNeed.Required : OrderNeed.Optional);
@@ -49,14 +45,14 @@ public readonly record struct OrderPolicy(OrderNeed Writes, OrderNeed Reads)
 
     /// <summary>A chosen rule wins over all other settings. Without one a cluster refuses, unless one of them asks to accept.</summary>
     /// <param name="writesAlone">The user has chosen a W of 1.</param>
-    internal static bool Refuses(GatewayOptions settings, string bucket, bool writesAlone) =>
+    private static bool Refuses(GatewayOptions settings, string bucket, bool writesAlone) =>
         settings.WithoutMajorityOf(bucket) is { } chosen ? chosen == WithoutMajority.Refuse : settings.CommandsNeedMajority && !writesAlone;
 
     /// <param name="plan">Has the quorum of the request.</param>
     internal static OrderNeed NeedOf(GatewayOptions settings, GatewayOperationRequest request, RequestPlan plan)
     {
         if (request.Operation is not CommandOperation { IsCleanup: false } command || request.Options.IsForHistory)
-            return AlwaysOrdered(plan); // A step of a transaction, a cleanup, or the barrier of a watch.
+            return OrderNeed.Required; // A step of a transaction, a cleanup, or the barrier of a watch.
         OrderPolicy policy = Of(settings, plan.Ring, request.Key.Bucket, request.Options);
         return command.IsRead ? policy.Reads : policy.Writes;
     }
@@ -64,13 +60,10 @@ public readonly record struct OrderPolicy(OrderNeed Writes, OrderNeed Reads)
     /// <summary>The same for a put or a delete.</summary>
     internal static OrderNeed NeedOf(GatewayOptions settings, IKeyRequest request, WriteWay way, RequestPlan plan) => way switch
     {
-        WriteWay.Condition => AlwaysOrdered(plan),
+        WriteWay.Condition => OrderNeed.Required,
         WriteWay.Command => Of(settings, plan.Ring, request.Key.Bucket, request.Options).Writes,
 
         // Its client sees siblings, so it loses nothing without an order. Only the ring's owners vote.
         _ => settings.Votes && plan.Quorum.N == plan.Ring.ReplicaCount ? OrderNeed.Optional : OrderNeed.None,
     };
-
-    private static OrderNeed AlwaysOrdered(RequestPlan plan) =>
-        plan.Quorum.N == plan.Ring.ReplicaCount ? OrderNeed.Required : OrderNeed.UntilUpgrade;
 }

@@ -24,10 +24,6 @@ public sealed record GatewayRunRequest(string Bucket, RunCommand[] Commands, Req
     public EntryKey Key => new(Bucket, Commands[0].Key.Name);
 
     public StoreKey? Hashed => Commands[0].Key;
-
-    /// <summary>Every member that this level admits can read its keys.</summary>
-    internal bool IsReadableAt(FormatLevel active) => active >= FormatLevel.OneProtocol
-        || Array.TrueForAll(Commands, static one => RequestChecks.CheckLevel(one.Key.Name.Length, FormatLevels.Previous) is null);
 }
 
 /// <param name="Results">

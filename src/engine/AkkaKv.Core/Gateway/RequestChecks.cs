@@ -1,7 +1,6 @@
 using AkkaKv.Api;
 using AkkaKv.Api.Backups;
 using AkkaKv.Api.Structures;
-using AkkaKv.Core.Ring;
 
 namespace AkkaKv.Core.Gateway;
 
@@ -17,13 +16,6 @@ public static class RequestChecks
     /// <summary>A key that was stored before its limit was lowered can still be read and deleted.</summary>
     internal static KvError? CheckKey(EntryKey key, KvLimits limits, bool stores) =>
         !stores && key.CanExist ? CheckBucket(key.Bucket) : CheckKey(key, limits);
-
-    /// <summary>Refuses a name that a member of the previous release could not read.</summary>
-    /// <remarks>A read is refused too: another node may already know the next level, and have stored the key.</remarks>
-    internal static KvError? CheckLevel(int nameBytes, FormatLevel active) =>
-        active < FormatLevel.OneProtocol && nameBytes is 0 or > EntryKey.ShortNameBytesMax
-            ? RequestErrors.KeyBeforeUpgrade(nameBytes)
-            : null;
 
     /// <summary>The error in a write's value and metadata, or null.</summary>
     public static KvError? CheckPut(PutRequest put, KvLimits limits, DateTimeOffset now)

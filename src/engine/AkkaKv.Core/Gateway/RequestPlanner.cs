@@ -96,8 +96,6 @@ internal sealed class RequestPlanner(GatewayOptions options)
         KvError? invalid = step is { IsOnRecord: true } ? null : RequestChecks.CheckKey(request.Key, Options.Limits, stores);
         if ((invalid ?? NotServing()) is { } error)
             return error;
-        if (RequestChecks.CheckLevel(request.Key.Name.Length, Ring.Formats) is { } early)
-            return NotFounded() ?? early;
         key = request.Hashed ?? StoreKey.Holding(request.Key.Bucket, request.Key.Name.Span);
         quorum = CommandQuorums.Of(Options, Ring, request.Key.Bucket, request);
         return QuorumRules.Check(request.Options, quorum, Ring.MembersInOrder.Count);

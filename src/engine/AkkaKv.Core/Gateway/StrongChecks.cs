@@ -2,7 +2,6 @@ using AkkaKv.Api;
 using AkkaKv.Api.Backups;
 using AkkaKv.Api.Structures;
 using AkkaKv.Core.Coordination;
-using AkkaKv.Core.Ring;
 
 namespace AkkaKv.Core.Gateway;
 
@@ -32,13 +31,6 @@ public static class StrongChecks
         int max = request.Steps is [var only] ? CopyLimits.BytesMaxOf(limits, only.ContentType, only.WrittenAt) : limits.ValueBytesMax;
         return bytes > max ? RequestErrors.ValueTooLarge(bytes, limits.ValueBytesMax) : null;
     }
-
-    /// <summary>Refuses what a member of the previous release could neither run, nor replay from an intent.</summary>
-    public static KvError? CheckLevel(StrongRequest request, FormatLevel active) => active >= FormatLevel.OneProtocol ? null
-        : request.Steps.Count > StrongRequest.StepsMaxOfLevel4
-            || request.Steps.Any(static step => step is { Kind: > StepKind.Inspect } or { Bucket: not null })
-        ? StrongErrors.BeforeUpgrade()
-        : RequestChecks.CheckLevel(request.Steps.Max(static step => step.Key.Length), active);
 
     private static KvError? CheckStrong(string bucket) =>
         StrongNames.IsStrong(bucket) ? null : RequestChecks.CheckBucket(bucket) ?? StrongErrors.NotStrong(bucket);

@@ -23,15 +23,11 @@ public sealed class UnorderedCoordinator(OrderedCall call, GatewayOptions settin
     // A command that writes, or a write that counts as one.
     private bool ChangesKey => call.Need == OrderNeed.UnlessMerging;
 
-    private KvError Refusal => call.Need != OrderNeed.UntilUpgrade ? OrderErrors.NoMajority()
-        : Plan.Quorum.N == Plan.Ring.ReplicaCount ? OrderErrors.NoMajorityBeforeUpgrade()
-        : OrderErrors.OwnNBeforeUpgrade(call.Request.Key.Bucket);
-
     public override void Start(IActorContext context)
     {
         _seen = (call.Request as GatewayPutRequest)?.Put.Context;
-        if (call.Need is OrderNeed.Required or OrderNeed.UntilUpgrade)
-            Fail(context, Refusal);
+        if (call.Need == OrderNeed.Required)
+            Fail(context, OrderErrors.NoMajority());
         else if (call.Request is GatewayPutRequest { Put.ContentType: ContentTypes.Update, Options.Order: WriteOrder.Concurrent } update)
             Write(context, update.Put); // It merges, and its own context says what it removes.
         else
@@ -91,7 +87,7 @@ public sealed class UnorderedCoordinator(OrderedCall call, GatewayOptions settin
     {
         _effect = run.ValueOrDefault?.Effect;
         if (_effect is not { Merges: true })
-            Fail(context, run.Error ?? Refusal);
+            Fail(context, run.Error ?? OrderErrors.NoMajority());
         else if (_effect.IsChanged)
             Write(context, _effect.Put);
         else

@@ -22,7 +22,7 @@ public sealed record DecisionRecord(ulong Sequence, bool IsCommitted, long Writt
     // A staged record, or a wide commit.
     private const byte ParallelFormat = 3;
 
-    // A record with parts, or a part. It needs format level 5.
+    // A record with parts, or a part.
     private const byte PartsFormat = 4;
     private const int CommittedFlag = 1;
     private const int WideFlag = 2;

@@ -273,8 +273,6 @@ internal sealed class KeyGate(HoldTable table, StoreKey key)
     private KvResult<TransactionReply> Run(IActorContext context, TransactionOperation step, KeyHold hold)
     {
         KvResult<TransactionReply> done = hold.Draft!.Run(context, step.Commands, table.BytesMax);
-        if (done.ValueOrDefault?.Results.Count < step.Commands.Count && !LoopHolds.Of(context).MayStopEarly)
-            return TransactionErrors.TooMuchWork();
         return done.ValueOrDefault is { } reply && (HasWaiters || hold.DefersWaiters || hold.Draft.NeedsRead)
             ? reply with { HasBlockedClients = HasWaiters, DefersWaiters = hold.DefersWaiters, NeedsRead = hold.Draft.NeedsRead }
             : done;

@@ -11,9 +11,6 @@ internal sealed class LoopHolds
     /// <summary>The nodes that this one reaches; null until that is known.</summary>
     public IReadOnlySet<NodeId>? Reachable { get; set; }
 
-    /// <summary>Each coordinator sends the commands again that a reply leaves out. Those below format level 5 do not.</summary>
-    public bool MayStopEarly { get; set; }
-
     /// <summary>The gates of all tables.</summary>
     public int Gates { get; set; }
 

@@ -40,7 +40,7 @@ public sealed record IndexQuery(IndexView View, int Limit)
     /// <summary>Every record with an entry in memory counts, also a deleted or an unexamined one.</summary>
     public bool WithDeleted { get; init; }
 
-    /// <summary>By name: the last keys, and the last one first. It needs the format level 5.</summary>
+    /// <summary>By name: the last keys, and the last one first.</summary>
     public bool Descending { get; init; }
 
     /// <summary>By name: the answer may leave out the registers that are <see cref="IndexState.IsGrouped"/>.</summary>

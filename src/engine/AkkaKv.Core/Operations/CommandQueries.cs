@@ -34,9 +34,7 @@ internal static class CommandQueries
             return RequestErrors.ObjectTooLarge(needed, reservedBytes);
         try
         {
-            PutRequest? put = run.IsChanged && (run.Merges || query.HasTurn) ? run.ToPut(wasWritten) : null;
-            if (query.HasTurn && reservedBytes > 0 && put?.Value.Length > reservedBytes)
-                return RequestErrors.ObjectTooLarge(put.Value.Length, reservedBytes);
+            PutRequest? put = run.IsChanged && run.Merges ? run.ToPut(wasWritten) : null;
             return put?.Value.Length > query.ValueBytesMax
                 ? RequestErrors.ValueTooLarge(put.Value.Length, query.ValueBytesMax)
                 : ValuePart.Absent with { Effect = new(result.Reply, run.Merges, run.IsChanged, put, result.SiblingsReplaced) };

@@ -100,7 +100,7 @@ public sealed record CommandOperation : OrderedOperation
             ? RequestErrors.ObjectTooLarge(Math.Max(result.Reply.Length, ReadBytesMax + 1), ReadBytesMax)
             : result;
 
-    /// <summary>Removes what its key keeps of removed values. Its reply is empty if there was nothing. It needs level 5.</summary>
+    /// <summary>Removes what its key keeps of removed values. Its reply is empty if there was nothing.</summary>
     internal bool IsCleanup => Command is null && Request.Name == "kv.cleanup";
 
     /// <inheritdoc cref="IsCleanup"/>

@@ -192,8 +192,8 @@ internal sealed class OperationBatch
         StoreKey key = requests[0].Key;
         (PutRequest? put, IReadOnlyList<Change>? changes) = run.ToWrite(wasWritten: !Set.Seen.IsEmpty);
 
-        // The commands have checked the size of a string. The previous release would not replay the edits of a longer one than a value.
-        bool isChecked = run.Value is { IsStructured: false } && _view.Ring.Formats >= FormatLevel.OneProtocol;
+        // The commands have checked the size of a string.
+        bool isChecked = run.Value is { IsStructured: false };
         if (put is not null && ReplayedBytesMax is null
             && RequestChecks.CheckPut(isChecked ? put with { Value = default } : put, _view.Limits, now: default) is { } invalid)
             return invalid;
@@ -227,6 +227,5 @@ internal sealed class OperationBatch
         PutRules.RefusalOf(Set, put, ballot) is { } refusal
             ? new WriteEffect(Set, 0) { Refusal = WriteRefusals.Of(ReplicaPutResponse.Refused(0, refusal), context.Self.Node) }
             : PutRules.EffectOf(
-                Set, Set.WithoutHidden(_nowMillis), put.In(_view.Ring.Buckets, _view.Ring.Formats), ballot, _nowMillis, Bounds,
-                RecentTimes.Of(context));
+                Set, Set.WithoutHidden(_nowMillis), put.In(_view.Ring.Buckets), ballot, _nowMillis, Bounds, RecentTimes.Of(context));
 }

@@ -70,7 +70,7 @@ internal sealed class PartitionView(GatewayOptions gateway, ReplicaOptions repli
         if (!IsKnown)
             return;
         var holds = LoopHolds.Of(context);
-        (holds.Reachable, holds.MayStopEarly) = (reachability.Reachable, ring.Formats >= FormatLevel.OneProtocol);
+        holds.Reachable = reachability.Reachable;
 
         // No event loop has twice its share of the partitions.
         holds.GatesMax = Gateway.Transactions.Keys * 2 / Math.Clamp(Gateway.Gateways, 1, ring.Partitions);

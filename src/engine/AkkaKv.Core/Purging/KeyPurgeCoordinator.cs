@@ -105,7 +105,6 @@ internal sealed class KeyPurgeCoordinator(StoreKey key, PurgeKeysRequest purge, 
             case PurgeNeed.Expiry or PurgeNeed.OldIds when !knowsTime: Skip(context, PurgeObstacle.Owners); break;
             case PurgeNeed.Expiry: Skip(context, PurgeObstacle.Expiry, step.WaitMillis); break;
             case PurgeNeed.OldIds: Skip(context, PurgeObstacle.Results, step.WaitMillis); break;
-            case PurgeNeed.Cleanup when ring.Formats < FormatLevel.OneProtocol: Skip(context, PurgeObstacle.FormatLevel); break;
             case PurgeNeed.Cleanup when !key.IsStrong && !purge.ReachesOwners: Skip(context, PurgeObstacle.Owners); break;
             case PurgeNeed.Cleanup when _waits < ShortWaitsMax && ++_cleanups <= CleanupsMax: Clean(context); break;
             default: Skip(context, PurgeObstacle.Load); break;

@@ -44,9 +44,6 @@ internal enum PurgeObstacle
     /// <summary>An owner has not responded.</summary>
     Owners,
 
-    /// <summary>Members of the previous release cannot run a cleanup.</summary>
-    FormatLevel,
-
     /// <inheritdoc cref="Replica.PurgeNeed.Settlement"/>
     Transaction,
 

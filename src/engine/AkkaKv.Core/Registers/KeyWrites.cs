@@ -28,8 +28,6 @@ internal sealed class KeyWrites(RegisterRequest call, long version, int valueByt
 
     public Dot Dot => new(OrderBallot.Writer, (ulong)Math.Max(1, call.TransactionBallot ?? version));
 
-    public StructureSize SizeMax => call.SizeMax;
-
     private bool MayBeWatched => RedisDatabases.Contains(call.Request.Bucket);
 
     private long TrustedMillis => call.IsClockAhead ? 0 : call.NowMillis;
@@ -67,8 +65,7 @@ internal sealed class KeyWrites(RegisterRequest call, long version, int valueByt
             return content;
 
         // A register may be freed at its last expiry without running a request, so a key that will expire leaves its token at once.
-        // Below level 5 a member may run the same steps without leaving one, and all must get the same content.
-        return token == 0 || !call.UsesNewFormats || value is { ExpiresAtMillis: 0 }
+        return token == 0 || value is { ExpiresAtMillis: 0 }
             ? content
             : WithFence(content, step.Key, token, Math.Max(call.NowMillis, value?.ExpiresAtMillis ?? 0));
     }
@@ -206,11 +203,12 @@ internal sealed class KeyWrites(RegisterRequest call, long version, int valueByt
             RootPath = root.Path,
             IsClockAhead = call.IsClockAhead,
             HasOneValue = true,
+            IndexesIncrements = false,
+            IdBytesMax = valueBytesMax / 2,
             KeepsRedisTypes = RedisDatabases.Contains(call.Request.Bucket),
             DefaultExpiryMillis = call.DefaultExpiryMillis,
             UpdatedBytesMax = valueBytesMax,
             WrittenBytesMax = WrittenBytesMaxOf(valueBytesMax),
             DenseBytesMax = call.Work.DenseBytesMax,
-            SizeMax = SizeMax,
         };
 }

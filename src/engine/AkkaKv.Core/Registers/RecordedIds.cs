@@ -10,8 +10,8 @@ namespace AkkaKv.Core.Registers;
 
 /// <summary>How many ids of requests a register keeps, and for how long.</summary>
 /// <remarks>
-/// A request lists its id in the register's head, which each write stores and sends whole. From the format level 5 on, the older ones
-/// move to the tree. Invariants: an id moves within one content, and never inside a transaction, so a replay needs no level. See ADR 153.
+/// A request lists its id in the register's head, which each write stores and sends whole. The older ones move to the tree.
+/// Invariants: an id moves within one content, and never inside a transaction, so each replay has the same result. See ADR 153.
 /// </remarks>
 internal static class RecordedIds
 {
@@ -20,8 +20,6 @@ internal static class RecordedIds
 
     // So many bytes of ids stay whatever the time is, because a node that has just started knows none of its leaps.
     private const int BytesMin = 4 << 10;
-
-    public static int BytesMaxOf(RegisterRequest call) => call.UsesNewFormats ? StructureLimits.IdBytesMax : BytesMax;
 
     /// <summary>Null when the tree lacks the id.</summary>
     public static RecordedId? Find(KeyTree tree, string id)
@@ -36,7 +34,7 @@ internal static class RecordedIds
     /// <remarks>A read forgets ids only beside a move, because it would otherwise become a write.</remarks>
     public static RegisterContent Move(RegisterContent content, RegisterRequest call, RecentTimes recent, Dot dot)
     {
-        int moved = call.UsesNewFormats ? CountToMove(content) : 0;
+        int moved = CountToMove(content);
         if (moved == 0 && (call.Request.IsRead || !content.Tree.Entries.Summary.Has(EntryKinds.UpdateId)))
             return content;
         return Move(content, call, recent, dot, moved);

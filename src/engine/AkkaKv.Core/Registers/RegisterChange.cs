@@ -94,7 +94,7 @@ internal sealed class RegisterChange(RegisterContent content, RegisterRequest ca
         bool forgets = call.TransactionBallot is null || RecordedIds.AreTooMany(Content.Ids.Add(recorded));
         ImmutableArray<RecordedId> ids = (forgets ? RecordedIds.WithoutOld(Content, call, Recent) : Content).Ids.Add(recorded);
         KvError? error = recorded.Result.Length > SpareBytes ? StrongErrors.ResultTooLarge(SpareBytes)
-            : RecordedIds.AreTooMany(ids) ? StrongErrors.TooManyIds(RecordedIds.BytesMaxOf(call))
+            : RecordedIds.AreTooMany(ids) ? StrongErrors.TooManyIds(StructureLimits.IdBytesMax)
             : null;
         Content = error is null ? Content with { Ids = ids } : before;
         return error ?? result;
@@ -146,8 +146,8 @@ internal sealed class RegisterChange(RegisterContent content, RegisterRequest ca
     private KvError? ExcessOf(RegisterContent after, RegisterContent before) =>
         after.Bytes > Math.Max(BytesMax, before.Bytes) || after.Keys.Length + after.Locks.Length > RegisterContent.EntriesMax
             ? StrongErrors.TooLarge(BytesMax, RegisterContent.EntriesMax)
-            : StructuredWrite.IsFull(after.Tree.Entries.Summary, before.Tree.Entries.Summary, call.SizeMax)
-            ? StrongErrors.Full(call.SizeMax.ToString())
+            : StructuredWrite.IsFull(after.Tree.Entries.Summary, before.Tree.Entries.Summary, StructureLimits.SizeMax)
+            ? StrongErrors.Full(StructureLimits.SizeMax.ToString())
             : null;
 
     private StrongResult Acquire(StrongStep step)

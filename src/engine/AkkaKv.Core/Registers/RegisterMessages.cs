@@ -21,12 +21,6 @@ public sealed record RegisterRequest(StoreKey Key, StrongRequest Request, long N
     /// <summary>Set by the proposer.</summary>
     internal WorkLimits Work { get; init; } = WorkLimits.OfValues;
 
-    /// <summary>Set by the proposer: all members read the formats of the level 5.</summary>
-    internal bool UsesNewFormats { get; init; }
-
-    internal StructureSize SizeMax =>
-        UsesNewFormats || Work == WorkLimits.OfReplay ? StructureLimits.SizeMax : StructureLimits.SizeMaxOfLevel4;
-
     /// <summary>Null for a plain request. For a transaction, the only step names the register.</summary>
     /// <remarks>
     /// A command replaces the only step, which names its key. Its result succeeds if it has written. The result's value is the reply, and

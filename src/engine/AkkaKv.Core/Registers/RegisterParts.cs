@@ -19,7 +19,7 @@ internal sealed record StepsDecision(bool Succeeds, StrongResult[] Tried, PartSt
 /// </remarks>
 internal sealed class RegisterParts
 {
-    // The programs of the facades begin with lower numbers. The second kind has the bucket of each step, and needs format level 5.
+    // The programs of the facades begin with lower numbers. The second kind has the bucket of each step.
     private const byte ProgramKind = 128;
     private const byte ProgramKindWithBuckets = 129;
 

@@ -58,8 +58,9 @@ internal sealed class RegisterUpload(RegisterContent content, KeyWrites keys, Re
 
         // The value that it replaces does not count, or a value of more than half the limit could not be restored in place.
         (RangeSummary all, RangeSummary old) = (effect.Set.Entries.Summary, Tree.RootOf(name).Summary);
-        if (all.Live - old.Live > keys.SizeMax.Entries + SpareEntries || all.LiveBytes - old.LiveBytes > keys.SizeMax.Bytes)
-            return StrongErrors.Full(keys.SizeMax.ToString());
+        StructureSize max = StructureLimits.SizeMax;
+        if (all.Live - old.Live > max.Entries + SpareEntries || all.LiveBytes - old.LiveBytes > max.Bytes)
+            return StrongErrors.Full(max.ToString());
         return content with { Tree = new KeyTree(effect.Set.Entries).WithUpload(name, upload, keys.Dot) };
     }
 

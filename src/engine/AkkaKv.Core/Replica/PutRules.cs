@@ -95,8 +95,6 @@ internal static class PutRules
                 KeepsRedisTypes = put.Changes is null && RedisDatabases.Contains(put.Key.Bucket),
                 DefaultExpiryMillis = put.DefaultExpiryMillis,
                 DenseBytesMax = options.Work.DenseBytesMax,
-                UsesNewFormats = put.UsesNewFormats,
-                SizeMax = put.UsesNewFormats || options.IsReplay ? StructureLimits.SizeMax : StructureLimits.SizeMaxOfLevel4,
                 IsClockAhead = put.IsClockAhead,
                 Recent = recent,
                 UpdatedBytesMax = options.StructureBytesMax,

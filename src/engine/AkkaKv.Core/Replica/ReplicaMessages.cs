@@ -121,16 +121,9 @@ public sealed record ReplicaPutRequest(
     /// <summary>For an update of a value that has no expiry, in Unix milliseconds; 0 for none.</summary>
     internal long DefaultExpiryMillis { get; private init; }
 
-    /// <summary>It is an update, and all members read the formats of the level 5.</summary>
-    internal bool UsesNewFormats { get; private init; }
-
-    /// <summary>The same write with the default lifetime of its bucket, and the formats of its cluster.</summary>
-    internal ReplicaPutRequest In(BucketCatalog buckets, FormatLevel formats)
-    {
-        long end = buckets.DefaultExpiryOf(Key, Content.WrittenAtMillis);
-        bool usesNewFormats = formats >= FormatLevel.OneProtocol && Content.ContentType == ContentTypes.Update;
-        return end > 0 || usesNewFormats ? this with { DefaultExpiryMillis = end, UsesNewFormats = usesNewFormats } : this;
-    }
+    /// <summary>The same write with the default lifetime of its bucket.</summary>
+    internal ReplicaPutRequest In(BucketCatalog buckets) =>
+        buckets.DefaultExpiryOf(Key, Content.WrittenAtMillis) is > 0 and long end ? this with { DefaultExpiryMillis = end } : this;
 }
 
 /// <summary>The object of a put may go to the other owners although it is not durable yet. Sent only within a node.</summary>

@@ -66,7 +66,7 @@ internal sealed class ReplicaPuts(
         // By a clock that is far ahead, valid values would have expired.
         long now = context.ClusterNow.ToUnixTimeMilliseconds();
         SiblingSet visible = staged.WithoutHidden(put.IsClockAhead ? 0 : now);
-        put = put.In(fence.Buckets, fence.Formats);
+        put = put.In(fence.Buckets);
         WriteEffect? effect = staged.IsPaged
             ? pages.Deferred.EffectOf(context, work, change, Later(staged, visible, put, dot, now, RecentTimes.Of(context)))
             : PutRules.EffectOf(staged, visible, put, dot, now, options, RecentTimes.Of(context));

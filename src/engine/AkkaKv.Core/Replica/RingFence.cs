@@ -16,13 +16,11 @@ internal sealed class RingFence
     /// <summary>A request for a retired key was planned by an older ring too, whatever its epoch is.</summary>
     public BucketCatalog Buckets { get; private set; } = BucketCatalog.Empty;
 
-    public FormatLevel Formats { get; private set; }
-
     public void Adopt(IActorContext context, RingSnapshot ring)
     {
         _hasRing = true;
         _epoch = Math.Max(_epoch, ring.Epoch);
-        (Buckets, Formats) = (ring.Buckets, ring.Formats);
+        Buckets = ring.Buckets;
         var confirmed = new RingConfirmed(ring.IsFounded ? Math.Max(_epoch, Buckets.Epoch) : ring.Revision, context.Self);
         context.Send(new Address(context.Self.Node, ActorRole.RingManager, 0), confirmed);
     }

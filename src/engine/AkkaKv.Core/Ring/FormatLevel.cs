@@ -3,7 +3,7 @@ using AkkaKv.Api;
 namespace AkkaKv.Core.Ring;
 
 /// <summary>The label of a cluster that says which programs may join it and open its directories. See ADR 83.</summary>
-/// <remarks>The protocol behaves as level 4 under every lower label, because no earlier release is connected then.</remarks>
+/// <remarks>The protocol behaves as level 5 under every lower label, because no earlier release is connected then.</remarks>
 public enum FormatLevel : byte
 {
     /// <summary>Not known yet.</summary>
@@ -21,7 +21,7 @@ public enum FormatLevel : byte
     /// <summary>The messages and objects of peer protocol 9.</summary>
     PromptReaping = 4,
 
-    /// <summary>The messages and objects of peer protocol 10. No member runs a command in a turn, past its primary.</summary>
+    /// <summary>The messages and objects of peer protocols 10 and 11.</summary>
     OneProtocol = 5,
 }
 
@@ -32,5 +32,5 @@ public static class FormatLevels
     public const FormatLevel Newest = FormatLevel.OneProtocol;
 
     /// <summary>The highest level that the previous release reads, and the only one at which both may run together.</summary>
-    public const FormatLevel Previous = FormatLevel.PromptReaping;
+    public const FormatLevel Previous = FormatLevel.OneProtocol;
 }

@@ -9,8 +9,7 @@ namespace AkkaKv.Core.Structures;
 /// <summary>Keeps a value readable for Redis clients, which see neither siblings nor conflicts, while an update changes it.</summary>
 /// <remarks>See ADR 107.</remarks>
 /// <param name="isOrdered">The update runs in turn with the key's commands.</param>
-/// <param name="hasContext">The previous release writes commands without a primary as updates too, and those have one.</param>
-internal sealed class RedisTypeGuard(Draft draft, bool isOrdered, bool hasContext)
+internal sealed class RedisTypeGuard(Draft draft, bool isOrdered)
 {
     /// <summary>Turns a plain number into a counter, if the update counts on it.</summary>
     public bool TryAdopt(ValueContent plain, JsonElement operations)
@@ -35,7 +34,7 @@ internal sealed class RedisTypeGuard(Draft draft, bool isOrdered, bool hasContex
             return;
         }
 
-        if (before == CollectionType.Stream && (isOrdered || !hasContext))
+        if (before == CollectionType.Stream)
             throw operation.Failed(UpdateErrors.Stream);
 
         // Commands show the values within a field or an element as JSON, whatever their types are.

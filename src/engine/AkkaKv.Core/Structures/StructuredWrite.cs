@@ -61,13 +61,13 @@ public sealed record StructuredWrite(ValueContent Content, VersionVector Context
     /// <summary>For a value that an update leaves without an expiry, in Unix milliseconds; 0 for none.</summary>
     internal long DefaultExpiryMillis { get; init; }
 
-    /// <summary>All members read a <see cref="RenewedContent"/>, and <see cref="Part.Increments"/>.</summary>
-    internal bool UsesNewFormats { get; init; }
+    /// <summary>False notes the id of an increment in <see cref="Part.UpdateIds"/>, as registers and older stored values do.</summary>
+    internal bool IndexesIncrements { get; init; } = true;
 
     internal StructureSize SizeMax { get; init; } = StructureLimits.SizeMax;
 
-    // Without the new formats, each read of a counter goes through all its ids.
-    private int IdBytesMax => UsesNewFormats ? StructureLimits.IdBytesMax : UpdatedBytesMax / 2;
+    /// <summary>It must be small without <see cref="IndexesIncrements"/>: each read of a counter then goes through all its ids.</summary>
+    internal int IdBytesMax { get; init; } = StructureLimits.IdBytesMax;
 
     /// <summary>True when a write needs this class instead of <see cref="SiblingSet.Put"/>.</summary>
     public static bool Concerns(SiblingSet held, ValueContent content) => held.HasPaths || ContentTypes.IsStructured(content.ContentType);
@@ -81,7 +81,7 @@ public sealed record StructuredWrite(ValueContent Content, VersionVector Context
             var draft = new Draft(root, Dot, NowMillis, WrittenBytesMax) { IsClockAhead = IsClockAhead, NextPosition = FirstPosition };
             draft.ForgetsIds = ForgetsIds(draft.Summary);
             (draft.Recent, draft.DenseBytesMax) = (Recent, DenseBytesMax);
-            (draft.PositionDot, draft.IndexesIncrements) = (PositionDot, UsesNewFormats);
+            (draft.PositionDot, draft.IndexesIncrements) = (PositionDot, IndexesIncrements);
             using JsonDocument? update = Changes is null && Content.ContentType == ContentTypes.Update ? Parse() : null;
             JsonElement operations = update is null ? default : BeginUpdate(draft, update.RootElement);
             Sweep.Run(draft);
@@ -168,7 +168,7 @@ public sealed record StructuredWrite(ValueContent Content, VersionVector Context
         SiblingSet plain = VisiblePlainOf(held);
         Func<VersionedValue, bool> isSeen = SeenIn(held);
         RedisTypeGuard? guard = KeepsRedisTypes && earlier is null
-            ? new(draft, isOrdered: HasOneValue || Dot.Writer == OrderBallot.Writer, hasContext: !Context.IsEmpty)
+            ? new(draft, isOrdered: HasOneValue || Dot.Writer == OrderBallot.Writer)
             : null;
         if (plain.Values is [var only] && isSeen(only) && guard?.TryAdopt(only.Content, operations) is true)
             plain = SiblingSet.Empty;
@@ -217,7 +217,7 @@ public sealed record StructuredWrite(ValueContent Content, VersionVector Context
         if (ReplacesAll)
             throw new RefusedException(UpdateErrors.ExpiryWithoutRead());
         ValueContent renewed = value.Content with { ExpiresAtMillis = atMillis, IsRenewed = true };
-        bool keepsOrigin = UsesNewFormats && renewed is not RenewedContent;
+        bool keepsOrigin = !HasOneValue && renewed is not RenewedContent;
         return new VersionedValue(Dot, keepsOrigin ? new RenewedContent(renewed, value.Dot) : renewed);
     }
 

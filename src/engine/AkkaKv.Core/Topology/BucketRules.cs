@@ -77,10 +77,6 @@ internal static class BucketRules
             return BucketReasons.TooManyEmptied(BucketsMax);
         if (catalog.Entries.Count(static entry => entry.Settings is not null || entry.Generation == 0) > BucketsMax)
             return BucketReasons.TooMany(BucketsMax);
-        if (catalog.HasCaches && configuration.Formats.Active < FormatLevel.OneProtocol)
-            return BucketReasons.EvictionBeforeUpgrade();
-        if (catalog.HasHistories && configuration.Formats.Active < FormatLevel.OneProtocol)
-            return BucketReasons.HistoryBeforeUpgrade();
 
         bool isOrdered = catalog.Entries.Zip(catalog.Entries.Skip(1), static (one, next) => string.CompareOrdinal(one.Name, next.Name))
             .All(static order => order < 0);

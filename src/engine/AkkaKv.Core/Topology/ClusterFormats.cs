@@ -14,6 +14,6 @@ public sealed record ClusterFormats(FormatLevel Required, FormatLevel Active, lo
 
     public bool IsRising => Active < Required;
 
-    /// <summary>The previous release would obey a lower level and bypass the primaries, and it cannot read a higher one.</summary>
+    /// <summary>The previous release would obey a lower level, unlike this one, and it cannot read a higher one.</summary>
     public bool AdmitsPreviousRelease => Active == FormatLevels.Previous && !IsRising;
 }

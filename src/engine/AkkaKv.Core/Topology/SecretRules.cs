@@ -14,7 +14,7 @@ public static class SecretRules
     internal static ClusterConfiguration Restored(ClusterConfiguration carried, ClusterConfiguration own) =>
         carried.Secret is null ? carried : carried with { Secret = own.Secret };
 
-    /// <summary>A founding has the secret from its start, unless members of the previous release must read it.</summary>
+    /// <summary>A founding at level 5 has the secret from its start. An earlier release may have proposed one without.</summary>
     internal static ClusterConfiguration Founded(ClusterConfiguration founded, ClusterSecret? secret) =>
         MayHave(founded) ? founded with { Secret = secret } : founded;
 

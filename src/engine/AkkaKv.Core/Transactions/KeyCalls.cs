@@ -116,8 +116,7 @@ internal sealed class KeyCalls(
     }
 
     /// <inheritdoc cref="RequestChecks.CheckKey(EntryKey, KvLimits, bool)"/>
-    public KvError? CheckKey(EntryKey key, bool stores) => RequestChecks.CheckKey(key, gateway.Limits, stores)
-        ?? RequestChecks.CheckLevel(key.Name.Length, adoption.Ring?.Formats ?? FormatLevel.None);
+    public KvError? CheckKey(EntryKey key, bool stores) => RequestChecks.CheckKey(key, gateway.Limits, stores);
 
     public int PartitionOf(StoreKey key) => partitions.PartitionOf(key);
 

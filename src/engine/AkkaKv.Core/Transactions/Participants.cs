@@ -22,7 +22,7 @@ internal sealed class Participants(TransactionId id, TransactionAttempt attempt,
     /// <summary>Those of the present request.</summary>
     public List<Participant> Asked { get; } = [];
 
-    private TransactionLimits Limits => calls.Gateway.TransactionsIn(calls.Routes.Ring);
+    private TransactionLimits Limits => calls.Gateway.Transactions;
 
     public Participant Of(EntryKey key) => _byKey[StoreKey.Holding(key.Bucket, key.Name.Span)];
 

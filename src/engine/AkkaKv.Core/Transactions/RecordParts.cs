@@ -25,7 +25,7 @@ internal sealed class RecordParts(TransactionId id, KeyCalls calls, List<ArraySe
     public static RecordParts? Of(Participant[] written, TransactionId id, KeyCalls calls)
     {
         (List<ArraySegment<Participant>>? parts, int first, int bytes) = (null, 0, 0);
-        for (int at = 0; at < written.Length && calls.Routes.Ring?.Formats >= FormatLevel.OneProtocol; at++)
+        for (int at = 0; at < written.Length; at++)
         {
             if (at - first == calls.Gateway.PartKeysMax || bytes >= BytesMax)
             {

@@ -57,6 +57,6 @@ internal enum Part : byte
     /// <summary>Only in a register: the key's structured value is in the second of its two slots.</summary>
     KeySwapped = (byte)'g',
 
-    /// <summary>Only in a register, and from the format level 5: the name of a key that is too long for a path.</summary>
+    /// <summary>Only in a register: the name of a key that is too long for a path.</summary>
     KeyName = (byte)'n',
 }

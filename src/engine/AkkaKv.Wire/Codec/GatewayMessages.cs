@@ -171,6 +171,7 @@ internal static class GatewayMessages
             Retryable = error.Retryable,
             NamesNodes = error.Nodes is not null,
             ObjectBytes = error.ObjectBytes,
+            Cause = error.CauseName ?? "",
         };
         if (error.Needed is not null)
             proto.Needed = (uint)error.Needed.Value;
@@ -194,6 +195,6 @@ internal static class GatewayMessages
             error.Retryable,
             error.HasNeeded ? Fields.IntOf(error.Needed, 0, ReplicasMax, "a quorum needs at most 15") : null,
             error.HasGot ? Fields.IntOf(error.Got, 0, ReplicasMax, "a quorum got at most 15") : null,
-            error.NamesNodes ? error.Nodes.ToArray() : null) { ObjectBytes = Fields.BytesOf(error.ObjectBytes) }.WithCause();
+            error.NamesNodes ? error.Nodes.ToArray() : null) { ObjectBytes = Fields.BytesOf(error.ObjectBytes), CauseName = error.Cause };
     }
 }

@@ -53,10 +53,6 @@ internal static class MessageTable
         Of<ReplicaScanRequest>(ActorRole.Replica).AnsweredBy<ReplicaScanResponse>().On(ScanMessages.ClassOf),
         Of<ReplicaScanResponse>(ActorRole.Request).On(ScanMessages.ClassOf),
 
-        // The turns of unordered commands.
-        Of<TurnRequest>(ActorRole.Gateway).AnsweredBy<TurnResponse>().Packed(TurnMessages.Pack, TurnMessages.UnpackRequest),
-        Of<TurnResponse>(ActorRole.Request).Packed(TurnMessages.Pack, TurnMessages.UnpackResponse),
-
         // Paged values.
         Of<PageFetchRequest>(ActorRole.Replica).AnsweredBy<PageFetchResponse>().KeyedBy(fetch => fetch.Key),
         Of<PageFetchResponse>(ActorRole.Request).SizedBy(fetch => fetch.Content.Length),

@@ -81,7 +81,7 @@ internal static class ReplicaMessages
     {
         (ulong ticket, ReplicaOutcome outcome) = (reader.Number(), OutcomeOf(reader.Number32()));
 
-        // Only protocol 9 sets the lower flag, which needs no action.
+        // The lower flag is unused.
         int flags = reader.Count(0, 3, "a merge's response has two flags");
         return new(ticket, outcome) { KeepsRenewal = (flags & 2) != 0 };
     }

@@ -25,25 +25,26 @@ public sealed record Hello(
     /// <summary>Drawn by the process at its start, so that two processes with one name are told apart; 0 while unknown.</summary>
     public ulong Process { get; init; }
 
-    /// <summary>The protocol version of this release. It adds nothing to the previous one before format level 5 is active.</summary>
-    public const int ProtocolVersion = 10;
+    /// <summary>The protocol version of this release. It adds the cause of an error to the previous one.</summary>
+    public const int ProtocolVersion = 11;
 
     /// <summary>That of the previous release, so that a cluster can be upgraded node by node.</summary>
-    public const int ProtocolVersionMin = 9;
+    public const int ProtocolVersionMin = 10;
 
     /// <summary>Its sender runs an earlier release.</summary>
     public bool IsOfEarlierRelease => ProtocolMax < ProtocolVersion;
 
-    /// <summary>It accepts versions that this release has dropped, so its cluster has not required format level 4.</summary>
-    public bool IsBelowPreviousLevel => ProtocolMin < ProtocolVersionMin;
+    /// <summary>Its sender accepts versions that this release has dropped, so it is too old, or its cluster is below level 5.</summary>
+    /// <remarks>The previous release accepts them too while it is not founded, and may then become a member at level 5.</remarks>
+    public bool IsBelowPreviousLevel => ProtocolMin < ProtocolVersionMin && (ClusterId != 0 || ProtocolMax < ProtocolVersionMin);
 
     /// <summary>The oldest version that a node accepts.</summary>
     public static int ProtocolMinOf(bool admitsPreviousRelease) => admitsPreviousRelease ? ProtocolVersionMin : ProtocolVersion;
 
-    /// <summary>The refusal to run beside an earlier release, which obeys a lower level and so bypasses the primaries.</summary>
+    /// <summary>The refusal to run beside an earlier release, which obeys a lower level.</summary>
     public static string BesideEarlierRelease(string member) =>
-        $"{member} runs an earlier release below format level 4, and this release cannot run beside it. Stop all members, and then "
-        + "start each with this release. Or first reach level 4 with the previous release, without Cluster:FormatLevelMax.";
+        $"{member} runs an earlier release below format level 5, and this release cannot run beside it. Stop all members, and then "
+        + "start each with this release. Or first reach level 5 with the previous release, without Cluster:FormatLevelMax.";
 
     /// <summary>The refusal of a node whose directory is from before its cluster was founded again.</summary>
     public static string FoundedWithout(string node) =>
@@ -60,7 +61,7 @@ public sealed record Hello(
     public string? RefusalOf(Hello other)
     {
         // A node that does not know its cluster's level yet learns it from the range of the other side.
-        if (other is { IsOfEarlierRelease: true, IsBelowPreviousLevel: true } && ClusterId == 0)
+        if (other.IsBelowPreviousLevel && ClusterId == 0)
             return BesideEarlierRelease(other.Node);
         if (other.ProtocolMin > ProtocolMax || other.ProtocolMax < ProtocolMin)
         {

@@ -26,9 +26,6 @@ internal sealed class BackupRelay(MemberCalls members, GatewayOptions gateway, F
             return RequestErrors.ChangeRefused("\"members\" must name members, each at most once. 'akkakv status' lists them.");
         if (order.Action is BackupAction.Pause or BackupAction.Resume)
             return RequestErrors.ChangeRefused("Only the nodes pause each other. Use the action \"cut\".");
-        bool isOfFollower = order.From is not null || order.Action is BackupAction.Keep or BackupAction.ConfirmInstant;
-        if (isOfFollower && ring.Formats < FormatLevel.OneProtocol)
-            return NodeErrors.CannotFollowYet();
         KvResult<BackupReceipt> result = await (order.Action == BackupAction.Cut ? CutAsync(order) : AskAllAsync(order));
         int leftOutMax = gateway.With(ring.Buckets).QuorumsOf(bucket: null, ring)
             .Min(quorum => CutTally.LeftOutMax(ring.ReplicaCount, quorum.CopiesIn(ring)));

@@ -1,7 +1,6 @@
 using System.Net;
 using AkkaKv.Api;
 using AkkaKv.Core.Directories;
-using AkkaKv.Core.Ring;
 using AkkaKv.Core.Topology;
 using AkkaKv.Node.Events;
 using AkkaKv.Node.Options;
@@ -72,8 +71,8 @@ internal static class NodeOpening
             KeepsHintsElsewhere = persistence is not null, Security = security, RecentEvents = recent,
         };
         plan = plan with { Actors = plan.Actors with { Directories = new DirectoryOptions() } };
-        bool joins = settings.Node.Join.Count > 0 || settings.Akka.Join;
-        plan = Fenced(plan, await ReleaseCheck.NeedsFenceAsync(new KvNodePlan(plan, RuntimeOf(settings, plan, isInProgram)), joins));
+        plan = plan with { Store = plan.Store with { FencesEarlierReleases = true } };
+        bool isChecked = await ReleaseCheck.TryCheckClosedAsync(new(plan, RuntimeOf(settings, plan, isInProgram)));
 
         // Opening takes seconds when there are many keys, so it runs on a thread of its own.
         (NodeStore store, ClusterConfiguration? inherited) = await Task.Run(() => OpenOrReplace(plan));
@@ -85,14 +84,13 @@ internal static class NodeOpening
             var (configuration, isJoining) = inherited is null ? await admit(store) : (inherited, false);
             if (configuration is not null)
                 plan = With(settings, plan, configuration, log) with { IsJoining = isJoining };
+            if (configuration is { ClusterId: not 0 } && (!isChecked || store.Configuration is null))
+                await ReleaseCheck.CheckAsync(new(plan, RuntimeOf(settings, plan, isInProgram)), configuration);
             if (configuration is not null && store.Configuration is null)
             {
-                if (isJoining && configuration.Formats.Active < FormatLevels.Previous)
-                    await ReleaseCheck.MeetsEarlierReleaseAsync(new(plan, RuntimeOf(settings, plan, isInProgram)), configuration);
-
                 // The store is opened again with the cluster's number of partitions, which is fast because it is empty.
                 store.Dispose();
-                store = NodeStore.Open(plan = Fenced(plan, !configuration.AdmitsPreviousRelease));
+                store = NodeStore.Open(plan);
             }
 
             layer = persistence is null ? null : await persistence.OpenHintsAsync(settings, store, log);
@@ -243,8 +241,6 @@ internal static class NodeOpening
         plan.Log(DirectoryEvents.SetAside(OutdatedLog.SetAside(plan.DataDirectory!)));
         return (NodeStore.Open(plan), store.Configuration);
     }
-
-    private static NodePlan Fenced(NodePlan plan, bool fences) => plan with { Store = plan.Store with { FencesEarlierReleases = fences } };
 
     private static string TextOf(Enum value) => value.ToString().ToLowerInvariant();
 

@@ -12,12 +12,9 @@ internal sealed class PurgeRelay(INodeDiagnostics node, MemberCalls members)
 
     public Task<KvResult<PurgeStatus>> StatusAsync(string? id) => AskAllAsync(new PurgeOrder(id, Begins: false));
 
-    /// <returns>Null when the member is silent. The previous release responds with a whole sample.</returns>
-    public async Task<NodeReport?> ReportOfAsync(string member)
-    {
-        MemberResponse response = await members.CallAsync(member, new MemberRequest { WantsReport = true }, CallTimeout);
-        return response.Report ?? response.Sample?.Details.Report;
-    }
+    /// <returns>Null when the member is silent.</returns>
+    public async Task<NodeReport?> ReportOfAsync(string member) =>
+        (await members.CallAsync(member, new MemberRequest { WantsReport = true }, CallTimeout)).Report;
 
     private async Task<KvResult<PurgeStatus>> AskAllAsync(PurgeOrder order)
     {
@@ -33,9 +30,6 @@ internal sealed class PurgeRelay(INodeDiagnostics node, MemberCalls members)
         await members.CallAsync(member, new MemberRequest { Purge = order }, CallTimeout) switch
         {
             { Purge: { } purge } => purge,
-
-            // The previous release takes an unknown request for that of an overview.
-            { Sample: not null } => MemberPurge.Failed(member, "Its release cannot purge, so it keeps deleted values. Upgrade it."),
             var silent when silent == MemberCalls.Unreachable => MemberPurge.Failed(
                 member, "It is unreachable, so its files keep deleted values. Start it, or replace it and wipe its disk."),
             var slow => new MemberPurge(member, PurgeState.Running, 0, $"is silent: {slow.Failure}", []),

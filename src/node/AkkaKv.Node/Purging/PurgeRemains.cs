@@ -27,7 +27,6 @@ internal static class PurgeRemains
     private static string Of(PurgeObstacle obstacle) => obstacle switch
     {
         PurgeObstacle.Owners => "expired or replaced parts that only all owners can remove. Start or replace the unreachable members.",
-        PurgeObstacle.FormatLevel => "expired parts or results of requests that the format level 4 cannot remove. Upgrade all members.",
         PurgeObstacle.Transaction => "the values of a transaction that is not settled. It needs a majority of the owners of its keys.",
         PurgeObstacle.Expiry => "values whose expiry a majority's clocks have not passed. Check the clocks.",
         PurgeObstacle.Results => "values in the results of requests whose ids are still valid. Check the clocks.",

@@ -174,8 +174,8 @@ internal sealed class PurgeRound(PurgeScope node, bool isCommanded)
         for (int attempt = 1; ; attempt++)
         {
             await AskEachAsync(open, isCommanded ? CommandedWalksMax : 1, left, RequestOf, Examines, cancellation);
-            open = Array.FindAll(open, partition => left[partition].Any(keys => keys.Obstacle != PurgeObstacle.FormatLevel
-                && (keys.Obstacle != PurgeObstacle.Owners || ReachesOwners(partition))));
+            open = Array.FindAll(open, partition => left[partition].Any(keys =>
+                keys.Obstacle != PurgeObstacle.Owners || ReachesOwners(partition)));
             if (open.Length == 0 || attempt == AttemptsMax)
                 break;
             KeysLeft longest = open.SelectMany(partition => left[partition]).MaxBy(static keys => keys.WaitMillis)!;

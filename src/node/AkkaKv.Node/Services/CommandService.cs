@@ -35,7 +35,7 @@ internal sealed class CommandService(
 
     public bool IsWatched => events.IsActive;
 
-    public TransactionLimits TransactionLimits => _settings.TransactionsIn(ring());
+    public TransactionLimits TransactionLimits => _settings.Transactions;
 
     public bool OrdersReads(string bucket, RequestOptions options) =>
         ring() is { } known && OrderPolicy.Of(SettingsOf(known), known, bucket, options).Reads != OrderNeed.None;

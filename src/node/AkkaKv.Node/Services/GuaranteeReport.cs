@@ -51,13 +51,7 @@ internal sealed class GuaranteeReport(NodePlan plan, RingSnapshot ring)
                 + "the further owners get its result after the reply.";
         }
 
-        if (policy.Writes == OrderNeed.UntilUpgrade)
-        {
-            string when = quorum.N != ring.ReplicaCount ? $"because of the own N of {quorum.N}" : "without a majority";
-            yield return $"commands that write are refused {when} while the format level is 4. A member of the previous release may run "
-                + "them without an order, and lose them: finish the upgrade, or choose the rule 'refuse'.";
-        }
-        else if (policy.Writes == OrderNeed.UnlessMerging)
+        if (policy.Writes == OrderNeed.UnlessMerging)
         {
             string cause = _settings.WithoutMajorityOf(bucket) is not null ? "the rule is 'accept'"
                 : _settings.CommandsNeedMajority ? "W is 1"
@@ -75,8 +69,6 @@ internal sealed class GuaranteeReport(NodePlan plan, RingSnapshot ring)
     {
         Quorum quorum = _settings.QuorumOf(bucket, RequestOptions.Default, ring.ReplicaCount);
         BucketDefaults own = _settings.DefaultsOf(bucket);
-        if (CommandQuorums.OfCommand(_settings, ring, bucket, RequestOptions.Default).N != ring.ReplicaCount)
-            yield return $"N is {quorum.N}, unlike the cluster's. Conditional writes are refused while the format level is 4.";
         if (quorum.W == 1 && ring.ReplicaCount > 1)
             yield return "W is 1. The loss of one disk can lose an acknowledged put.";
         if (!quorum.Overlapping)

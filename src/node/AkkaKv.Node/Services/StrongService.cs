@@ -128,10 +128,7 @@ internal sealed class StrongService(INodeRuntime runtime, GatewayCalls gateways,
     private async Task<KvResult<StrongResult>> TransactAsync(StrongRequest request)
     {
         if (Ring() is { IsFounded: true } ring)
-        {
-            return StrongChecks.CheckLevel(request, ring.Formats)
-                ?? await TransactionOf(DefaultExpiry.AddTo(request, ring.Buckets, ClusterNow())).RunAsync(Limits, clock);
-        }
+            return await TransactionOf(DefaultExpiry.AddTo(request, ring.Buckets, ClusterNow())).RunAsync(Limits, clock);
 
         // The gateway's refusal of a read names the founders that are missing.
         StrongRequest read = request with { Steps = [new StrongStep(StepKind.Get, request.Steps[0].Key)], ObjectBytesMax = 0 };

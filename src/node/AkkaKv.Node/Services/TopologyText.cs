@@ -35,7 +35,8 @@ internal static class TopologyText
             Formats = new FormatStatus(
                 (int)configuration.Formats.Active,
                 (int)configuration.Formats.Required,
-                CanRollBack: configuration.Formats.AdmitsPreviousRelease && !told.FormatsWaiting.IsNone,
+                CanRollBack: configuration.Formats.AdmitsPreviousRelease
+                    && (configuration.Formats.Active == FormatLevels.Newest || !told.FormatsWaiting.IsNone),
                 told.FormatsWaiting.Text) { Newest = (int)FormatLevels.Newest },
             Encoded = ConfigurationCodec.Encode(configuration),
         };

@@ -111,11 +111,8 @@ internal sealed class FollowRun : IDisposable
         {
             SettledCluster members = await SettledCluster.ReadAsync(_cluster, stop);
 
-            // It waits, and does not end: a program with a follower must be able to run during its own rolling upgrade.
             if (members.Status.ClusterId.Length == 0)
                 throw AkkaKvException.From(new KvError(KvErrorCode.NotReady, "The cluster is not founded yet. Start all its members."));
-            if (members.Status.Formats?.Level is null or < (int)FormatLevel.OneProtocol)
-                throw AkkaKvException.From(NodeErrors.CannotFollowYet());
             return (members, (await _cluster.SendAsync(new BackupOrder(BackupAction.Probe, []), stop)).Value);
         }
         catch (AkkaKvException failure) when (IsTemporary(failure))
