@@ -22,6 +22,7 @@ public sealed class ReleasedJournalTests
     [InlineData("journal-1")]
     [InlineData("journal-2")]
     [InlineData("journal-3")]
+    [InlineData("journal-4")]
     public async Task Actors_continue_with_the_events_tags_and_snapshots_of_a_release(string name)
     {
         using var data = new TempDirectory();

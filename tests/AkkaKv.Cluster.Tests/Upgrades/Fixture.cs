@@ -27,6 +27,8 @@ internal sealed record Fixture(string Name, int ManifestFormat, string Features)
         new("format-level-5", 4, "structures renewed prolonged payments"),
         new("level-5-sizes", 4, "structures sizes"),
         new("continuous-backup", 4, "structures followed"),
+        new("level-5-history", 4, "structures ordered renewed prolonged history cache payments"),
+        new("level-5-followed", 4, "structures history cache followed"),
     ];
 
     /// <summary>A cluster on its directories. A dead member does not start.</summary>

@@ -24,6 +24,7 @@ public sealed class ReleasedDataTests(ITestOutputHelper output)
     [InlineData("level-4-encrypted")]
     [InlineData("format-level-5")]
     [InlineData("level-5-sizes")]
+    [InlineData("level-5-history")]
     public Task A_cluster_continues_on_the_directories_of_a_release(string name)
     {
         var fixture = Fixture.Of(name);
@@ -46,6 +47,7 @@ public sealed class ReleasedDataTests(ITestOutputHelper output)
         {
             await ReleasedDirectories.CheckAndChangeAsync(cluster, fixture);
             CheckOrderedCommands(cluster);
+            CheckFormatsOfLevel5(cluster);
 
             using var client = AkkaKvClient.Connect(cluster.Nodes[0].Url);
             ClusterStatus status = (await client.Admin.StatusAsync()).Value;
@@ -106,6 +108,9 @@ public sealed class ReleasedDataTests(ITestOutputHelper output)
     [InlineData("level-4-encrypted", "restore", "backups")]
     [InlineData("format-level-5", "restore", "backups")]
     [InlineData("continuous-backup", "restore", "backups")]
+    [InlineData("level-5-history", "restore", "backups")]
+    [InlineData("level-5-history", "import", "export.jsonl")]
+    [InlineData("level-5-followed", "restore", "backups")]
     public Task A_new_cluster_takes_the_backup_and_the_export_of_a_release(string name, string command, string source)
     {
         var fixture = Fixture.Of(name);
@@ -122,6 +127,8 @@ public sealed class ReleasedDataTests(ITestOutputHelper output)
             string[] skipped = fixture.Has("users") && command == "restore" ? ["--skip", "users"] : [];
             await cluster.RunToolAsync(0, [command, files.Of(source), .. keys, .. skipped]);
             await ReleasedData.CheckAndChangeAsync(cluster, fixture);
+            if (fixture.Has("history"))
+                await ReleasedBuckets.CheckValuesAsync(cluster, files.Path);
             if (!fixture.Has("followed"))
                 return;
             string time = (await File.ReadAllTextAsync(files.Of("before-the-delete"))).Trim();
@@ -156,6 +163,15 @@ public sealed class ReleasedDataTests(ITestOutputHelper output)
         first.Pipeline("MULTI", "DECR counter", "INCR moved", "XADD events 1-1 a b", "EXEC")[^1].ShouldBe("*3 :41 :1 $1-1");
         second.Ask("MGET counter moved").ShouldBe("*2 $41 $1");
         (first.Ask("SETNX name first"), second.Ask("SETNX name second")).ShouldBe((":1", ":0"));
+    }
+
+    // An empty name and a long one, which no lower level had.
+    private static void CheckFormatsOfLevel5(ProcessCluster cluster)
+    {
+        using RawClient first = new(cluster.Nodes[0].ClientPort()), second = new(cluster.Nodes[1].ClientPort());
+        string name = new('k', 2000);
+        first.Ask($"MSET \"\" empty {name} long").ShouldBe("+OK");
+        second.Ask($"MGET \"\" {name}").ShouldBe("*2 $empty $long");
     }
 
     private static async Task WaitForNewestLevelAsync(ProcessCluster cluster)

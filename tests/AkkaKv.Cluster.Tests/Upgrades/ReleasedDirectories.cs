@@ -27,6 +27,8 @@ internal static class ReleasedDirectories
             CheckUnsettledPayments(cluster);
         if (fixture.Has("large"))
             CheckUnsettledDraft(cluster);
+        if (fixture.Has("history"))
+            await ReleasedBuckets.CheckAndChangeAsync(cluster, client);
         await ReleasedData.CheckAndChangeAsync(cluster, fixture);
 
         string? context = File.ReadAllText(cluster.Work.Of("context"));
