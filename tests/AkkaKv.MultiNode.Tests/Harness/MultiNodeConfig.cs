@@ -43,7 +43,11 @@ internal sealed record MultiNodeConfig
         akka {
           loglevel = OFF
           stdout-loglevel = OFF
+          # The test kit's listener would print each dead letter, whatever the level is.
+          loggers = []
           log-dead-letters = off
+          # The servers end first, so a leave would only wait for its timeout.
+          coordinated-shutdown.run-by-actor-system-terminate = off
           actor.provider = cluster
           test.single-expect-default = {{Wait.Long.TotalSeconds}}s
           remote {
