@@ -51,6 +51,9 @@ internal sealed class RandomShapes(Random random)
     {
         null => "null",
         string text => $"'{text}'",
+
+        // Both zeros are equal in .NET, so a serializer that leaves out default values leaves out -0 too.
+        0.0 => "Double 0",
         DateTime or DateTimeOffset or TimeOnly => ((IFormattable)value).ToString("O", CultureInfo.InvariantCulture),
         Uri uri => $"{uri.IsAbsoluteUri} {uri.OriginalString}",
         JsonElement json => $"json {json.ValueKind} {json}",

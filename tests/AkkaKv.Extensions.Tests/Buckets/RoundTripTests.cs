@@ -32,6 +32,14 @@ public sealed class RoundTripTests(ITestOutputHelper output)
     public void Nor_does_one_of_many_more_types() => TryShapes(Random.Shared.Next(), types: 4000);
 
     [Fact]
+    public void A_negative_zero_keeps_its_sign_under_the_default_options()
+    {
+        IValueSerializer<Box<double>> serializer = ValueSerializer.Json<Box<double>>(DefaultJson.Options);
+
+        double.IsNegative(serializer.Deserialize(serializer.Serialize(new(-0.0))).Value).ShouldBeTrue();
+    }
+
+    [Fact]
     public void No_put_through_a_generated_context_succeeds_and_reads_back_differently()
     {
         var shapes = new RandomShapes(new Random(1));

@@ -17,7 +17,7 @@ internal sealed record Difference(string Path, string Cure)
 }
 
 /// <summary>Compares a value with the one that its JSON reads back as: all public members, and sequences in their order.</summary>
-/// <remarks>Comparers, shared references, ignored members and a program's converters are exempt.</remarks>
+/// <remarks>Comparers, shared references, ignored members and a program's converters are exempt. -0 equals 0.</remarks>
 internal sealed class ValueComparison(JsonShape root)
 {
     // Above the serializer's usual limit. Only members that it does not write can be so deep.
