@@ -81,7 +81,22 @@ public sealed class StrongKeyTests(ITestOutputHelper output)
 
         await Task.WhenAll(cluster.Nodes[1].KillAsync(), cluster.Nodes[2].KillAsync());
         await ProcessCluster.WaitReachableAsync(cluster.Nodes[0], 1);
-        first.Pipeline("get k", "set k f").ShouldAllBe(reply => reply.StartsWith("-TRYAGAIN", StringComparison.Ordinal));
+        string[] replies = await Wait.ForAsync("the last node replies", () => Task.FromResult(TryAsk("select 16", "get k", "set k f")));
+        replies[1..].ShouldAllBe(reply => reply.StartsWith("-TRYAGAIN", StringComparison.Ordinal));
+
+        // A node closes its connections a few seconds after it has lost its majority.
+        string[]? TryAsk(params string[] commands)
+        {
+            try
+            {
+                using var raw = new RawClient(cluster.Nodes[0].ClientPort());
+                return raw.Pipeline(commands);
+            }
+            catch (IOException)
+            {
+                return null;
+            }
+        }
     });
 
     private static StrongStep Book(string ticket, int guest) =>
