@@ -10,7 +10,6 @@ using AkkaKv.Core.Ring;
 namespace AkkaKv.Cluster.Tests.Upgrades;
 
 /// <summary>Files that released programs have written open with all their data, and need no command.</summary>
-[Trait(Tier.Name, Tier.Quick)]
 public sealed class ReleasedDataTests(ITestOutputHelper output)
 {
     [Theory]
