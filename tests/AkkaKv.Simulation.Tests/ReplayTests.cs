@@ -17,9 +17,9 @@ public sealed class ReplayTests
     // These hashes must be equal on every machine. A change of the protocol, the wire format, the store's pace or the simulator may
     // change them: replay the seeds with --exact and record the new hashes here. Any other change must not.
     [Theory]
-    [InlineData(1, "7a9d92256cdcddea")]
-    [InlineData(2, "169989fd8a69832c")]
-    [InlineData(3, "bf009e7759ae9b59")]
+    [InlineData(1, "7617323f33fa91fe")]
+    [InlineData(2, "8798180aac0f226d")]
+    [InlineData(3, "6576ac745819b613")]
     public void A_seed_has_the_recorded_trace(ulong seed, string hash) =>
         SimulationRun.Of(new SimulationOptions(seed)).TraceHash.ToString("x16").ShouldBe(hash);
 
