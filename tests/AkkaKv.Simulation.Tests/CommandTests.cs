@@ -49,6 +49,7 @@ public sealed class CommandTests
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.Ci)]
     public void Every_fault_is_injected_unless_some_are_named()
     {
         Parse("--seeds 7").Draw.Of(7).Faults.ShouldBe(new SimulationOptions(7).Faults);

@@ -61,6 +61,7 @@ public sealed class SeedTests(ITestOutputHelper output)
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.Ci)]
     public void Seeds_that_once_failed_pass()
     {
         foreach (string path in Directory.EnumerateFiles(Path.Combine(AppContext.BaseDirectory, "Seeds"), "*.txt")

@@ -4,7 +4,6 @@ using AkkaKv.Cluster.Tests.Processes;
 namespace AkkaKv.Cluster.Tests.Losses;
 
 /// <summary>Acknowledged writes survive the end of every process.</summary>
-[Trait(Tier.Name, Tier.Quick)]
 public sealed class RestartTests(ITestOutputHelper output)
 {
     private const int Keys = 500;

@@ -10,7 +10,6 @@ using AkkaKv.Tests.Shared;
 namespace AkkaKv.Cluster.Tests.Upgrades;
 
 /// <summary>Scripts that were written for a release find their flags, their JSON fields and their Redis commands.</summary>
-[Trait(Tier.Name, Tier.Quick)]
 public sealed class ReleasedCommandTests(ITestOutputHelper output)
 {
     private static readonly string[] OneNode =
