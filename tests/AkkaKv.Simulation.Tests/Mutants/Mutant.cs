@@ -70,8 +70,9 @@ public sealed record Mutant(string Name, string Promise, WorldSeams Seams)
         OfRead("seals with another secret", Session, () => new SealsWithAnotherSecret()),
         new("shows old values too", "no read returns a value together with one that it covers", new WorldSeams { ActorPlans = WithMemory }),
         OfActor("reaps tombstones at once", Deleted, ActorRole.Replica, () => new ReapsTombstonesAtOnce()),
-        new("reaps too early", Deleted, Reaping(options => options with { Grace = TimeSpan.Zero }, _ => new AgreesToEverything())),
-        new("reaps keys that an absent node still holds", Deleted,
+        new("reaps too early", ReapChecker.Promise,
+            Reaping(options => options with { Grace = TimeSpan.Zero }, _ => new AgreesToEverything())),
+        new("reaps keys that an absent node still holds", ReapChecker.Promise,
             Reaping(options => options with { Grace = TimeSpan.Zero }, members => new AsksNoOtherMember(members))),
         InDatacenters(OfActor("counts a far node as local", DatacenterChecker.Copies, ActorRole.Gateway, () => new ChangesInput(
             static (_, message) => message is GatewayPutRequest { Options.W: Quorums.Local } put ? put with { Options = put.Options with { W = 2 } } : message))),
