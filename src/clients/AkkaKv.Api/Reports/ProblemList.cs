@@ -1,3 +1,4 @@
+using System.Globalization;
 using AkkaKv.Api.Overview;
 
 namespace AkkaKv.Api.Reports;
@@ -16,6 +17,15 @@ internal sealed record ListedProblem(ProblemSeverity Severity, string? Node, str
 /// <remarks>A node adds a problem of its own with <see cref="NodeHealth.Warnings"/>, or with a fact that the warnings read.</remarks>
 internal static class ProblemList
 {
+    /// <summary>The threshold of the alert AkkaKvBackupBehind.</summary>
+    public static readonly TimeSpan BackupLagMax = TimeSpan.FromMinutes(5);
+
+    /// <summary>The least of an age in the members' facts, because a backup may leave members out; null if none reports it.</summary>
+    public static TimeSpan? LeastAgeOf(IEnumerable<NodeAnswer> answers, string fact) => answers.Min(answer =>
+        int.TryParse(answer.Health?.Store.GetValueOrDefault(fact), CultureInfo.InvariantCulture, out int seconds)
+            ? TimeSpan.FromSeconds(seconds)
+            : (TimeSpan?)null);
+
     /// <param name="cluster">Null when it was not reported.</param>
     /// <param name="answers">One for each member.</param>
     /// <param name="answerer">The node that reported the state of the others.</param>
@@ -34,6 +44,12 @@ internal static class ProblemList
 
         foreach (string weakened in cluster?.WeakenedGuarantees ?? [])
             problems.Add(new(ProblemSeverity.Info, null, weakened, BlocksRestart: false));
+        if (LeastAgeOf(answers, "backupLagSeconds") is { } lag && lag > BackupLagMax)
+        {
+            string text = $"The continuous backup is {Shown.Age(lag)} behind. Read the log of 'akkakv backup follow'.";
+            problems.Add(new(ProblemSeverity.Warning, null, text, BlocksRestart: false));
+        }
+
         var links = new BrokenLinks(answers.Select(static answer => (answer.Member.Name, answer.Report)));
         foreach (NodeAnswer answer in answers)
         {

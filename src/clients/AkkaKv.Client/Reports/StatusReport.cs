@@ -16,9 +16,6 @@ internal static class StatusReport
     /// <summary>The store's <c>compactionWait</c> while too little of the log is superseded, which is normal.</summary>
     private const string NothingToCompact = "1";
 
-    /// <summary>The threshold of the alert AkkaKvBackupBehind.</summary>
-    private static readonly TimeSpan BackupLagMax = TimeSpan.FromMinutes(5);
-
     private static string[] ColumnsOf(IReadOnlyList<StatusRow> rows) =>
     [
         "NODE", "HTTP", Shown.PlaceHeading(rows.Select(static row => row.Answer.Member.Datacenter)), "WEIGHT", "STATE", "READY", "PHI",
@@ -49,10 +46,10 @@ internal static class StatusReport
         foot.AddRange(rows.Where(row => Fact(row.Answer, "compaction").Length > 0 && Fact(row.Answer, "compactionWait") != NothingToCompact)
             .GroupBy(row => CompactionOf(row.Answer), row => row.Answer.Member.Name, StringComparer.Ordinal)
             .Select(nodes => $"The compaction of {string.Join(", ", nodes)} {nodes.Key}."));
-        if (rows.Min(row => SecondsOf(row.Answer, "backupAgeSeconds")) is { } age)
+        if (ProblemList.LeastAgeOf(rows.Select(static row => row.Answer), "backupAgeSeconds") is { } age)
             foot.Add($"The last good backup began {Shown.Age(age)} ago.");
-        if (rows.Min(row => SecondsOf(row.Answer, "backupLagSeconds")) is { } lag)
-            foot.Add(LineOfLag(lag));
+        if (ProblemList.LeastAgeOf(rows.Select(static row => row.Answer), "backupLagSeconds") is { } lag && lag <= ProblemList.BackupLagMax)
+            foot.Add($"The continuous backup is {(lag == TimeSpan.Zero ? "less than 1s" : Shown.Age(lag))} behind.");
         HintsInfo[] hints = [.. rows.SelectMany(row => row.Answer.Report?.Hints ?? [])];
         foot.AddRange(DatacenterState.Of(rows.Select(row => row.Answer.Member), hints).Select(LineOf));
         foot.AddRange(problems.Select(problem => $"! {problem.Line}"));
@@ -72,13 +69,6 @@ internal static class StatusReport
     private static string LineOf(DatacenterState one) => $"Datacenter {one.Name}: {one.Reachable} of {one.Members} members reachable"
         + (one.RoundTrip is { } trip ? $", round trip {Shown.Age(trip)}" : "")
         + (one.Hints > 0 ? $", behind by {Shown.Count(one.Hints)} writes and {Shown.Age(one.Behind)}." : ", no writes wait for it.");
-
-    private static string LineOfLag(TimeSpan lag) => lag > BackupLagMax
-        ? $"! The continuous backup is {Shown.Age(lag)} behind. Read the log of 'akkakv backup follow'."
-        : $"The continuous backup is {(lag == TimeSpan.Zero ? "less than 1s" : Shown.Age(lag))} behind.";
-
-    private static TimeSpan? SecondsOf(NodeAnswer answer, string fact) =>
-        int.TryParse(Fact(answer, fact), CultureInfo.InvariantCulture, out int age) ? TimeSpan.FromSeconds(age) : null;
 
     private static string CompactionOf(NodeAnswer answer) =>
         long.TryParse(Fact(answer, "compactionBytesFreed"), CultureInfo.InvariantCulture, out long freed) && freed > 0
