@@ -8,10 +8,15 @@ using AkkaKv.Client.Sending;
 
 namespace AkkaKv.Client;
 
+/// <summary>The members of a cluster as the node at a URL sees them.</summary>
+internal sealed record NodeView(Uri Url, RingInfo Ring, ClusterStatus Status);
+
 // The calls of backups, restores, exports, imports and loads.
 public sealed partial class AkkaKvClient
 {
     private static readonly TimeSpan AllMembersTimeout = TimeSpan.FromSeconds(25);
+
+    internal IReadOnlyList<Uri> ListedEndpoints => _options.Endpoints;
 
     /// <summary>A read in which a value that was stored without a content type has none, although HTTP names one.</summary>
     internal async ValueTask<KvResult<EntrySnapshot>> GetStoredAsync(EntryKey key, RequestOptions options, CancellationToken cancellation)
@@ -61,8 +66,34 @@ public sealed partial class AkkaKvClient
             root.Find("redisPort", JsonValueKind.Number)?.GetInt32())).Value;
     }
 
-    /// <summary>Sends a step of a backup to any node. No step changes data, so it is retried like a read.</summary>
-    internal async Task<KvResult<BackupReceipt>> SendBackupOrderAsync(BackupOrder order, CancellationToken cancellationToken)
+    /// <summary>The ring and the status of the same node.</summary>
+    /// <param name="node">It is asked once; null for any endpoint, with retries.</param>
+    /// <param name="cancellation">Ends the wait.</param>
+    internal async Task<KvResult<NodeView>> ViewAsync(Uri? node, CancellationToken cancellation)
+    {
+        Attempt ring = await ReadAsync(node, "/cluster/ring").ConfigureAwait(false);
+        if (!AnswerReader.Read(ring, static body => body.Filled(ResponseJson.Default.RingInfo)).TryGetValue(out var info, out var error))
+            return error;
+        Attempt status = await ReadAsync(ring.Received!.Endpoint, "/cluster/changes").ConfigureAwait(false);
+        if (node is null && status.Error is { Retryable: true })
+            status = await ReadAsync(url: null, "/cluster/changes").ConfigureAwait(false);
+        return AnswerReader.Read(status, body => new NodeView(body.Endpoint, info, body.Filled(ResponseJson.Default.ClusterStatus)));
+
+        Task<Attempt> ReadAsync(Uri? url, string path)
+        {
+            var shape = new CallShape(HttpMethod.Get, path, IsRead: true, [HttpStatusCode.OK], _options.AttemptTimeout);
+            return url is null
+                ? _sender.SendAsync(shape, cancellation)
+                : _sender.OnceAsync(url, shape, _sender.NewDeadline(), cancellation);
+        }
+    }
+
+    /// <summary>Sends a step of a backup. No step changes data, so it is retried like a read, at any endpoint.</summary>
+    /// <param name="order">The step.</param>
+    /// <param name="coordinator">The node that gets it first. If that node reports the failure of a member, there is no retry.</param>
+    /// <param name="cancellationToken">Ends the wait.</param>
+    internal async Task<KvResult<BackupReceipt>> SendBackupOrderAsync(
+        BackupOrder order, Uri? coordinator, CancellationToken cancellationToken)
     {
         var shape = new CallShape(HttpMethod.Post, "/cluster/backup", IsRead: true, [HttpStatusCode.OK], AllMembersTimeout)
         {
@@ -70,7 +101,11 @@ public sealed partial class AkkaKvClient
             ContentType = "application/json",
             MayHedge = false,
         };
-        Attempt attempt = await _sender.SendAsync(shape, new Deadline(AllMembersTimeout, _time), cancellationToken).ConfigureAwait(false);
+        Attempt? attempt = coordinator is null
+            ? null
+            : await _sender.OnceAsync(coordinator, shape, new Deadline(AllMembersTimeout, _time), cancellationToken).ConfigureAwait(false);
+        if (attempt is null or { Error: { Retryable: true, Code: not KvErrorCode.NoCheckpoint } })
+            attempt = await _sender.SendAsync(shape, new Deadline(AllMembersTimeout, _time), cancellationToken).ConfigureAwait(false);
         return AnswerReader.Read(
             attempt,
             static received => JsonSerializer.Deserialize(received.Body.Span, OverviewJson.Default.BackupReceipt)

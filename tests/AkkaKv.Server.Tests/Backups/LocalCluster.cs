@@ -43,6 +43,7 @@ internal sealed class LocalCluster : IAsyncDisposable
     private QuorumDefaults? _quorum;
     private TimeProvider _clock = TimeProvider.System;
     private int _urls = int.MaxValue;
+    private Func<KvNode, KvNode, int> _portBetween = (_, peer) => peer.Bind().Port;
     private Dictionary<string, BucketDefaults> _buckets = [];
 
     public List<KvNode> Nodes { get; } = [];
@@ -87,6 +88,14 @@ internal sealed class LocalCluster : IAsyncDisposable
     public static async Task<LocalCluster> StartAsync(int nodes, TimeProvider clock)
     {
         var cluster = new LocalCluster { _clock = clock };
+        await cluster.OpenAsync(nodes, new KvLimits(), authority: null);
+        return cluster;
+    }
+
+    /// <param name="portBetween">The port at which one node reaches another, such as that of a proxy.</param>
+    public static async Task<LocalCluster> StartAsync(int nodes, Func<KvNode, KvNode, int> portBetween)
+    {
+        var cluster = new LocalCluster { _portBetween = portBetween };
         await cluster.OpenAsync(nodes, new KvLimits(), authority: null);
         return cluster;
     }
@@ -170,7 +179,7 @@ internal sealed class LocalCluster : IAsyncDisposable
         foreach (var (node, server) in Nodes.Zip(_servers))
         {
             foreach (KvNode peer in Nodes.Where(peer => peer != node))
-                node.SetPeerEndpoint(peer.Self, "127.0.0.1", peer.Bind().Port);
+                node.SetPeerEndpoint(peer.Self, "127.0.0.1", _portBetween(node, peer));
             node.Start();
             server.Facade.Lifecycle.Open(node);
             server.Redis.Open(node, node.Peers, server.App.Services, _clock);

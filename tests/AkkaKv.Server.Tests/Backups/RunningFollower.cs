@@ -50,6 +50,13 @@ internal sealed class RunningFollower : IAsyncDisposable, IProgress<string>
         ];
     }
 
+    /// <summary>The times of the instants of all bases, in their order. The follower must have ended.</summary>
+    public static DateTimeOffset[] InstantsIn(string directory) =>
+    [
+        .. Directory.GetFiles(directory, "instants", SearchOption.AllDirectories).SelectMany(File.ReadLines)
+            .Select(line => JsonElement.Parse(line[8..]).GetProperty("time").GetDateTimeOffset()).Order(),
+    ];
+
     public void Report(string value) => _lines.Enqueue(value);
 
     /// <summary>Waits for an instant with all earlier writes, and returns a time that means it.</summary>

@@ -15,6 +15,11 @@ internal interface IBackupCluster : IBackupRelay, IFloorAdmin
 
     INodeDiagnostics Diagnostics { get; }
 
+    /// <summary>The members as one node sees them. If there is a choice, that node reaches the most, and gets the next orders.</summary>
+    /// <exception cref="AkkaKvException">No node responds.</exception>
+    async Task<(RingInfo Ring, ClusterStatus Status)> ViewAsync(CancellationToken cancellation) =>
+        ((await Diagnostics.RingAsync(cancellation)).Value, (await Admin.StatusAsync(cancellation)).Value);
+
     /// <summary>The direct way to a member's checkpoints; null when another node must pass the requests on.</summary>
     ICheckpoints? CheckpointsOf(ClusterMember member);
 

@@ -16,8 +16,7 @@ internal sealed record SettledCluster(ClusterStatus Status, RingInfo Ring)
     /// <exception cref="AkkaKvException">The cluster does not respond, or its members are changing.</exception>
     public static async Task<SettledCluster> ReadAsync(IBackupCluster cluster, CancellationToken cancellation)
     {
-        RingInfo ring = (await cluster.Diagnostics.RingAsync(cancellation)).Value;
-        ClusterStatus status = (await cluster.Admin.StatusAsync(cancellation)).Value;
+        (RingInfo ring, ClusterStatus status) = await cluster.ViewAsync(cancellation);
         return status.Phase == TopologyPhase.Settled ? new SettledCluster(status, ring) : throw MembersChange();
     }
 
