@@ -26,25 +26,36 @@ internal sealed class BackupCommand(Terminal terminal, ConnectionFlags connectio
         new Verb("list", "Lists the backups in a directory, and the periods that their instants cover.", List) { _directory },
     };
 
-    private void List(ParseResult parse) => PrinterOf(parse).PrintList(BackupFolder.In(parse.GetRequiredValue(_directory)));
+    private void List(ParseResult parse) => PrinterOf(parse).PrintList(
+        BackupFolder.In(parse.GetRequiredValue(_directory), lost => terminal.Error.WriteLine($"warning: {lost.Text}")));
 
+    // Damage in one backup does not end the verification of the others.
     private async Task<int> VerifyAsync(ParseResult parse, CancellationToken cancellation)
     {
-        IReadOnlyList<BackupFolder> all = BackupFolder.FindAll(parse.GetRequiredValue(_backup));
-        BackupFolder? newest = all.LastOrDefault(static one => !one.IsContinuous);
-        BackupFolder[] verified = [.. all.Where(one => one.IsContinuous || one == newest)];
-        foreach (BackupFolder backup in verified)
+        (ProgressLine progress, List<string> damage, List<BackupFolder> verified) = (terminal.NewProgress(), [], []);
+        IReadOnlyList<BackupFolder> all = BackupFolder.FindAll(parse.GetRequiredValue(_backup), lost => damage.Add(lost.Text));
+        BackupFolder[] newest = [.. all.Where(static one => !one.IsContinuous).Reverse().DistinctBy(static one => one.Lineage)];
+        foreach (BackupFolder backup in all)
         {
-            var check = new BackupCheck(backup, _keyFile.Read(parse), terminal.NewProgress());
-            string remedy = backup.IsContinuous ? $"Move {backup.Folder} away to get a new base" : "Make a new backup with --full";
-            const string Advice = "'akkakv restore --without NODE' uses the other nodes";
-            if (!check.AreFilesWhole(cancellation))
-                throw new BackupException($"the copy is damaged. {remedy}. {Advice}") { IsDamage = true };
-            await check.DecodeAsync(cancellation);
+            List<string> missing = [.. backup.MissingFiles()];
+            missing.ForEach(file => progress.Announce($"akkakv: {file}"));
+            if (missing.Count == 0 && !backup.IsContinuous && !newest.Contains(backup))
+                continue;
+            var check = new BackupCheck(backup, _keyFile.Read(parse), progress);
+            if (missing.Count == 0 && check.AreFilesWhole(cancellation))
+            {
+                await check.DecodeAsync(cancellation);
+                verified.Add(backup);
+                continue;
+            }
+
+            string remedy = backup.IsContinuous ? "Move it away to get a new base" : "Make a new backup";
+            damage.Add($"{backup.Folder} is damaged. {remedy}. If one node's copy is, 'akkakv restore --without NODE' uses the others");
         }
 
-        PrinterOf(parse).PrintVerified(verified);
-        return ExitCode.Ok;
+        if (verified.Count > 0)
+            PrinterOf(parse).PrintVerified(verified);
+        return damage.Count == 0 ? ExitCode.Ok : throw new BackupException(string.Join(". ", damage)) { IsDamage = true };
     }
 
     private BackupPrinter PrinterOf(ParseResult parse) => new(terminal, connection.IsJson(parse));

@@ -12,7 +12,7 @@ internal sealed class BackupPrinter(Terminal terminal, bool isJson)
 {
     public void PrintCreated(BackupResult made)
     {
-        var backup = BackupFolder.Find(made.Folder);
+        BackupFolder backup = BackupFolder.FindAll(made.Folder)[0];
         if (isJson)
         {
             JsonText.Print(
@@ -32,7 +32,7 @@ internal sealed class BackupPrinter(Terminal terminal, bool isJson)
     {
         if (isJson)
         {
-            JsonText.Print(terminal, JsonOf(backups[^1], new Timeline(backups)));
+            JsonText.Print(terminal, JsonOf(backups[^1], backups));
             return;
         }
 
@@ -51,7 +51,7 @@ internal sealed class BackupPrinter(Terminal terminal, bool isJson)
     {
         if (isJson)
         {
-            JsonText.Print(terminal, backups.Select(static backup => JsonOf(backup, new Timeline([backup]))));
+            JsonText.Print(terminal, backups.Select(static backup => JsonOf(backup, [backup])));
             return;
         }
 
@@ -67,14 +67,17 @@ internal sealed class BackupPrinter(Terminal terminal, bool isJson)
         PrintPeriods(backups);
     }
 
-    private static object JsonOf(BackupFolder backup, Timeline timeline) =>
-        new { backup.Folder, backup.Manifest, backup.Instant, Periods = timeline.Periods() };
+    private static object JsonOf(BackupFolder backup, IEnumerable<BackupFolder> covering) =>
+        new { backup.Folder, backup.Manifest, backup.Instant, Periods = PeriodsOf(covering) };
+
+    private static IReadOnlyList<CoveredPeriod> PeriodsOf(IEnumerable<BackupFolder> backups) =>
+        new Timeline(backups.Where(static backup => backup.IsContinuous)).Periods();
 
     private static long BytesOf(CheckpointInfo node) => node.Files.Sum(static file => file.Bytes);
 
     private static IEnumerable<IReadOnlyList<string>> RowsOf(IGrouping<string, BackupFolder> cluster)
     {
-        IReadOnlyList<CoveredPeriod> periods = new Timeline(cluster).Periods();
+        IReadOnlyList<CoveredPeriod> periods = PeriodsOf(cluster);
         return periods.Select(IReadOnlyList<string> (period, index) =>
         [
             cluster.Key,

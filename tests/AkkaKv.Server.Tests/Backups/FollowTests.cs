@@ -1,6 +1,8 @@
+using System.Globalization;
 using AkkaKv.Api;
 using AkkaKv.Api.Backups;
 using AkkaKv.Cli.Tests.Shell;
+using AkkaKv.Client;
 using AkkaKv.Cluster.Tests.Processes;
 using AkkaKv.Core.Ring;
 using AkkaKv.Node.Hosting;
@@ -222,8 +224,81 @@ public sealed class FollowTests : IDisposable
 
         (await cluster.TryAsync([.. follow, "--interval", "2m"])).Error.ShouldContain("--interval must be from 100ms to 1m; found 2m");
         (await cluster.TryAsync([.. follow, "--keep-for", "1s"])).Error.ShouldContain("--keep-for must be at least the interval");
-        await cluster.Api.BackupAsync(Backups);
-        (await cluster.TryAsync("restore", Backups, "--at", "2100-01-01T00:00Z")).Error.ShouldContain("--at needs the instants");
+    }
+
+    [Fact]
+    public async Task A_whole_backup_counts_as_an_instant_and_a_time_that_none_covers_is_refused_with_the_nearest()
+    {
+        await using LocalCluster cluster = await LocalCluster.StartAsync();
+        await cluster.RedisAsync("SET early v");
+        await using (var follower = new RunningFollower(cluster, Backups))
+            await follower.NextInstantAsync();
+        await cluster.RedisAsync("SET later v");
+        await cluster.RunAsync("backup", "create", "--to", Backups);
+        await cluster.RedisAsync("SET wrong v");
+        string[] restore = ["restore", Backups, "--delete-others", "--at"];
+
+        CliRun refused = await cluster.TryAsync([.. restore, DateTimeOffset.UtcNow.AddMinutes(1).ToString("O")]);
+        (refused.Code, await cluster.RedisAsync("EXISTS early later wrong")).ShouldBe((Usage, ":3 +OK "));
+        string nearest = refused.Error.Split("For the nearest, give --at ")[1].Trim();
+
+        string later = DateTimeOffset.Parse(nearest, CultureInfo.InvariantCulture).AddSeconds(10).ToString("O");
+        (await cluster.RunAsync([.. restore, later])).ShouldContain($"restoring the instant {nearest}");
+        (await cluster.RedisAsync("MGET early later wrong")).ShouldBe("*3 $1 v $1 v $-1 +OK ");
+    }
+
+    [Fact]
+    public async Task A_time_that_only_the_lost_cluster_covers_is_restored_after_the_follower_has_begun_a_base_of_the_new_one()
+    {
+        DateTimeOffset before;
+        await using (LocalCluster lost = await LocalCluster.StartAsync())
+        {
+            await lost.RedisAsync("SET k v");
+            await using var follower = new RunningFollower(lost, Backups);
+            before = await follower.NextInstantAsync();
+        }
+
+        await using LocalCluster fresh = await LocalCluster.StartAsync();
+        await using var restarted = new RunningFollower(fresh, Backups);
+        await restarted.NextInstantAsync();
+
+        (await fresh.TryAsync("restore", Backups)).Error.ShouldContain("several clusters");
+        await fresh.RunAsync("restore", Backups, "--at", before.ToString("O"));
+        (await fresh.RedisAsync("GET k")).ShouldBe("$1 v +OK ");
+        (await fresh.RunAsync("backup", "verify", Backups)).Split("is verified").Length.ShouldBe(3);
+    }
+
+    [Fact]
+    public async Task Where_a_lock_does_not_hold_a_second_follower_makes_its_own_base_and_the_first_one_stops()
+    {
+        await using LocalCluster cluster = await LocalCluster.StartAsync();
+        Task<CliRun> first = cluster.TryAsync("backup", "follow", "--to", Backups, "--interval", "100ms");
+        await Wait.UntilAsync("the node knows an instant", async () => await HasLagAsync(cluster));
+
+        // As on another machine, the second follower's lock does not meet that of the first.
+        File.Move(Path.Combine(Backups, "lock"), _files.File("lock"));
+        await using (var second = new RunningFollower(cluster, Backups))
+        {
+            CliRun stopped = await first;
+            (stopped.Code, stopped.Error.Contains("another follower has taken over", StringComparison.Ordinal)).ShouldBe((Usage, true));
+            await second.NextInstantAsync();
+        }
+
+        (await cluster.RunAsync("backup", "verify", Backups)).Split("is verified").Length.ShouldBe(3);
+    }
+
+    [Fact]
+    public async Task The_status_the_doctor_and_the_overview_all_warn_of_a_follower_that_is_behind()
+    {
+        const string Problem = "The continuous backup is 10m";
+        await using LocalCluster cluster = await LocalCluster.StartAsync();
+        (await cluster.Node.OwnBackups.ServeAsync(new BackupOrder(BackupAction.ConfirmInstant, [], AgeMillis: 600_000))).Error.ShouldBeNull();
+        using var client = AkkaKvClient.Connect(new Uri(cluster.Url));
+
+        string status = await cluster.RunAsync("status");
+        (status.Split(Problem).Length - 1, status.Contains($"! {Problem}", StringComparison.Ordinal)).ShouldBe((1, true));
+        (await cluster.RunAsync("doctor", "--to", _files.File("report"))).ShouldContain($"warning: {Problem}");
+        (await client.OverviewAsync(default)).Value.Problems.ShouldContain(one => one.Text.StartsWith(Problem, StringComparison.Ordinal));
     }
 
     private static async Task<bool> HasLagAsync(LocalCluster cluster) =>

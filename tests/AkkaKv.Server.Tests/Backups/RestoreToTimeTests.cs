@@ -46,8 +46,12 @@ public sealed class RestoreToTimeTests(ITestOutputHelper output) : IDisposable
         for (int restore = 0; restore < 20; restore++)
         {
             DateTimeOffset time = first + ((last - first) * 1.05 * random.NextDouble());
-            string said = await target.RunAsync("restore", backups, "--delete-others", "--at", time.ToString("O"));
-            bool isInGap = said.Contains("The restore lacks the writes", StringComparison.Ordinal);
+            CliRun run = await target.TryAsync("restore", backups, "--delete-others", "--at", time.ToString("O"));
+            bool isInGap = run.Error.Contains("no instant covers", StringComparison.Ordinal);
+            run.Code.ShouldBe(isInGap ? 2 : 0, run.Error);
+            string said = isInGap
+                ? await target.RunAsync("restore", backups, "--delete-others", "--at", Regex.Match(run.Error, @"(?<=--at )\S+").Value)
+                : run.Error;
             outsideGaps += isInGap ? 0 : 1;
             var instant = DateTimeOffset.Parse(Regex.Match(said, @"(?<=restoring the instant )\S+").Value, CultureInfo.InvariantCulture);
             instant.ShouldBeInRange(isInGap ? first : time.AddSeconds(-lagSeconds), time);

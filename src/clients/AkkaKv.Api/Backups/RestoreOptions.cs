@@ -25,7 +25,7 @@ public enum BackupParts
 /// <summary>What a restore writes.</summary>
 public sealed record RestoreOptions
 {
-    /// <summary>Restores the last instant of a continuous backup up to this time; null for the newest backup or instant.</summary>
+    /// <summary>Restores the last instant up to this time, which a backup must cover; null for the newest backup or instant.</summary>
     public DateTimeOffset? At { get; init; }
 
     /// <summary>The only bucket; null for all.</summary>

@@ -18,17 +18,21 @@ internal sealed class BackupRun(IBackupCluster cluster, BackupOptions options, P
 
     private static readonly TimeSpan CutPause = TimeSpan.FromSeconds(1);
 
+    private bool _hasSharedFiles;
+
     /// <summary>The last sentence of the error when no copy of one instant is possible.</summary>
     public string Remedy { get; init; } = "With --best-effort the command keeps such a backup.";
 
-    /// <summary>The copy is the base of a continuous backup.</summary>
-    public bool IsBase { get; init; }
+    /// <summary>For the base of a continuous backup, the time between its instants; else null.</summary>
+    public TimeSpan? FollowInterval { get; init; }
 
     /// <summary>After a copy of one instant: the response to its cut.</summary>
     public BackupReceipt? Cut { get; private set; }
 
     /// <summary>After a copy: a time that had passed before its cut, by the clocks of both this machine and a node.</summary>
     public DateTimeOffset PassedTime { get; private set; }
+
+    private bool IsBase => FollowInterval is not null;
 
     /// <summary>Copies and verifies the cluster, reports that to its nodes, and deletes the backups that no rule keeps.</summary>
     /// <exception cref="AkkaKvException">A node failed, the members change, or a required instant was missed.</exception>
@@ -48,13 +52,27 @@ internal sealed class BackupRun(IBackupCluster cluster, BackupOptions options, P
         // A lesser backup must not silence the alert on old backups.
         if (backup.Instant && (await cluster.SendAsync(confirm, cancellation)).Error is { } error)
             progress.Announce($"the status of some nodes will not show this backup: {error.Detail}");
-        List<BackupFolder> surplus = [.. Retention.Surplus(BackupFolder.In(directory), backup.Manifest, options)];
+        IReadOnlyList<BackupFolder> all = BackupFolder.In(directory, lost => progress.Announce($"warning: {lost.Text}"));
+        List<BackupFolder> surplus = [.. Retention.Surplus(all, backup.Manifest, options)];
         surplus.ForEach(static old => old.Delete());
         return result with { Deleted = surplus.ConvertAll(static old => old.Folder) };
     }
 
     /// <summary>Only copies the cluster, and verifies the files.</summary>
     public async Task<(BackupFolder Backup, BackupCheck Check, BackupResult Result)> CopyAsync(string directory, CancellationToken stop)
+    {
+        try
+        {
+            return await CopyAsync(directory, options.Full, stop);
+        }
+        catch (BackupException failure) when (failure.IsDamage && _hasSharedFiles)
+        {
+            progress.Announce("warning: a file of the earlier backups may be damaged, so all files are copied. Verify those backups");
+            return await CopyAsync(directory, isFull: true, stop);
+        }
+    }
+
+    private async Task<(BackupFolder, BackupCheck, BackupResult)> CopyAsync(string directory, bool isFull, CancellationToken stop)
     {
         DateTimeOffset startedAt = progress.Time.GetUtcNow();
         SettledCluster members = await SettledCluster.ReadAsync(cluster, stop);
@@ -83,7 +101,9 @@ internal sealed class BackupRun(IBackupCluster cluster, BackupOptions options, P
             var manifest = new BackupManifest(format, startedAt, status.ClusterId, checkpoints, without) { Logs = Cut?.Logs };
             string name = BackupFolder.NameOf(startedAt) + (IsBase ? BackupFolder.ContinuousSuffix : "");
             string folder = Path.Combine(new LocalDisk(directory).Directory, name);
-            return await WriteAsync(new BackupFolder(folder, manifest, isInstant), nodes, probe.LeftOutMax, stop);
+            BackupFolder? previous = isFull ? null
+                : BackupFolder.In(directory).LastOrDefault(one => one.Manifest.ClusterId == manifest.ClusterId);
+            return await WriteAsync(new BackupFolder(folder, manifest, isInstant), previous, nodes, probe.LeftOutMax, stop);
         }
         finally
         {
@@ -153,10 +173,8 @@ internal sealed class BackupRun(IBackupCluster cluster, BackupOptions options, P
     }
 
     private async Task<(BackupFolder, BackupCheck, BackupResult)> WriteAsync(
-        BackupFolder backup, NodeDownload[] nodes, int leftOutMax, CancellationToken stop)
+        BackupFolder backup, BackupFolder? previous, NodeDownload[] nodes, int leftOutMax, CancellationToken stop)
     {
-        BackupFolder? previous = options.Full ? null : BackupFolder.In(Path.GetDirectoryName(backup.Folder)!)
-            .LastOrDefault(before => before.Manifest.ClusterId == backup.Manifest.ClusterId);
         if (Path.Exists(backup.Folder))
             throw new BackupException($"{backup.Folder} exists. Start the backup again");
         var writer = new BackupWriter(new LocalVolume(), backup.Folder, previous?.Folder);
@@ -164,13 +182,11 @@ internal sealed class BackupRun(IBackupCluster cluster, BackupOptions options, P
         BackupSource[] sources = [.. nodes.Select(node => node.ToSource(previous, stop))];
         if (!await writer.WriteAsync(sources, Verify, backup.EncodeManifest()))
         {
-            string remedy = writer.BytesLinked > 0
-                ? "The damage may be in a file of the earlier backups: verify them, and back up with --full"
-                : "Run 'akkakv repair', then back up again";
-            throw new BackupException($"the copy is damaged. No backup was made. {remedy}") { IsDamage = true };
+            _hasSharedFiles = writer.BytesLinked > 0;
+            throw new BackupException("the copy is damaged. No backup was made. Run 'akkakv repair', and try again") { IsDamage = true };
         }
 
-        backup.SaveInstant();
+        backup.Finish();
         long copied = nodes.Sum(static node => node.BytesCopied);
         return (backup, check, new BackupResult(backup.Folder, backup.Instant, backup.Manifest.Without, copied, writer.BytesLinked, []));
 
@@ -180,6 +196,7 @@ internal sealed class BackupRun(IBackupCluster cluster, BackupOptions options, P
             if (!check.AreFilesWhole(stop))
                 return false;
             backup = backup with { Instant = backup.Instant && Allows(GapOf(backup.Manifest.Without, check.Unfilled, leftOutMax)) };
+            backup.Prepare(backup.Instant ? Cut : null, FollowInterval);
             return true;
         }
     }

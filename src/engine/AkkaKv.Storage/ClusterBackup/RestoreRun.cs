@@ -20,9 +20,7 @@ internal sealed class RestoreRun(IBackupCluster cluster, RestoreOptions options,
     public async Task<RestoreResult> RunAsync(string path, CancellationToken cancellation)
     {
         var numbers = new NumberRestore(cluster, options, progress) { Preview = options.DryRun ? changes : null };
-        BackupFolder backup = options.At is { } time ? new Timeline(BackupFolder.FindAll(path)).At(time, progress.Announce) : Choose(path);
-        if (backup.IsContinuous)
-            progress.Announce($"restoring the instant {Timeline.TextOf(backup.Manifest.StartedAt)}");
+        BackupFolder backup = BackupChoice.Of(path, options.At, progress.Announce);
         IReadOnlyList<string> without = LeftOutNodes.Of(options.Without, [.. backup.Manifest.Nodes.Select(static node => node.Node)]);
         Check([.. backup.Manifest.Without.Union(without)]);
         using var reader = new BackupReader(backup, without, KeyFile.ReadAll(options.KeyFiles), progress, cancellation);
@@ -54,18 +52,6 @@ internal sealed class RestoreRun(IBackupCluster cluster, RestoreOptions options,
         {
             At = backup.IsContinuous ? backup.Manifest.StartedAt : null,
         };
-    }
-
-    // Between a newer backup and a whole one, only the user can choose.
-    private BackupFolder Choose(string path)
-    {
-        BackupFolder newest = BackupFolder.Find(path).Newest();
-        if (newest.Instant)
-            return newest;
-        if (newest.Folder != path && BackupFolder.In(path).LastOrDefault(static one => one.Instant) is { } whole)
-            throw new BackupException($"{newest.Folder} is not of one instant, and the older {whole.Folder} is. Name one of them");
-        progress.Announce("warning: the backup is not of one instant, so it may lack writes, and have parts of transactions");
-        return newest;
     }
 
     private bool Restores(BackupParts part) => !options.Skip.HasFlag(part);

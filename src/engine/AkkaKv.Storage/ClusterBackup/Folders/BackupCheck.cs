@@ -18,12 +18,11 @@ internal sealed class BackupCheck(BackupFolder backup, KeyRing? keys, ProgressLi
     /// <summary>The nodes whose copies may lack writes that they have acknowledged. <see cref="AreFilesWhole"/> finds them.</summary>
     public IReadOnlyList<string> Unfilled => _unfilled;
 
-    /// <summary>Verifies every checksum, and names each damaged place.</summary>
+    /// <summary>Verifies every checksum of the nodes' copies, and names each damaged place.</summary>
     public bool AreFilesWhole(CancellationToken cancellation)
     {
-        InstantFile? instants = backup.IsContinuous ? new InstantFile(backup.Folder) : null;
-        BackupFolder files = instants is null ? backup : backup.WithAll(instants);
-        List<StoreDamage> damage = instants?.Damage is { } inInstants ? [inInstants] : [];
+        BackupFolder files = backup.IsContinuous ? backup.WithAll(backup.ReadInstants()) : backup;
+        List<StoreDamage> damage = [];
         foreach (CheckpointInfo node in backup.Manifest.Nodes)
         {
             cancellation.ThrowIfCancellationRequested();

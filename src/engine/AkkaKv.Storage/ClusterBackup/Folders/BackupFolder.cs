@@ -40,8 +40,8 @@ internal sealed record BackupFolder(string Folder, BackupManifest Manifest, bool
 
     private const string NameFormat = "yyyyMMdd'T'HHmmss.fff'Z'";
 
-    // A file of its own, because older releases refuse a manifest with further fields.
-    private const string InstantName = "one-instant.txt";
+    // Tells a folder that is being written or deleted from one that has lost its manifest.
+    private const string UnfinishedName = "unfinished";
 
     private static readonly JsonSerializerOptions Json = new(JsonSerializerOptions.Strict)
     {
@@ -52,31 +52,36 @@ internal sealed record BackupFolder(string Folder, BackupManifest Manifest, bool
     [JsonIgnore]
     public bool IsContinuous => Manifest.Logs is not null;
 
+    /// <summary>The same for a cluster before and after it was founded again.</summary>
+    public string? Lineage => ClusterLineage.Of(Manifest.ClusterId);
+
+    public string ManifestPath => Path.Combine(Folder, BackupWriter.ManifestName);
+
     /// <summary>The ends of the logs at one of the instants; null for the files of the manifest.</summary>
     private IReadOnlyDictionary<string, ulong>? Ends { get; init; }
 
     /// <summary>The backups in a directory, oldest first.</summary>
-    /// <exception cref="BackupException">One of them has an invalid manifest.</exception>
-    public static IReadOnlyList<BackupFolder> In(string directory) =>
-        [.. Directory.GetDirectories(directory).Where(IsBackup).Select(Read).OrderBy(static backup => backup.Manifest.StartedAt)];
+    /// <param name="unreadable">Receives those without a valid manifest, which are left out.</param>
+    public static IReadOnlyList<BackupFolder> In(string directory, Action<LostInstants>? unreadable = null) =>
+    [
+        .. Directory.GetDirectories(directory).Where(IsBackup).Select(folder => Read(folder, unreadable)).OfType<BackupFolder>()
+            .OrderBy(static backup => backup.Manifest.StartedAt),
+    ];
 
-    /// <summary>The backup at a path, or the newest one in it.</summary>
-    /// <exception cref="BackupException">There is none, or they are of several clusters.</exception>
-    public static BackupFolder Find(string path) => FindAll(path).OrderBy(static backup => backup.Newest().Manifest.StartedAt).Last();
-
-    /// <summary>The backup at a path, or those in it.</summary>
-    /// <exception cref="BackupException">There is none, or they are of several clusters.</exception>
-    public static IReadOnlyList<BackupFolder> FindAll(string path)
+    /// <summary>The backup at a path, or those in it. They may be of several clusters.</summary>
+    /// <param name="unreadable">Receives those without a valid manifest, which are left out.</param>
+    /// <exception cref="BackupException">There is no readable one.</exception>
+    public static IReadOnlyList<BackupFolder> FindAll(string path, Action<LostInstants>? unreadable = null)
     {
-        if (IsBackup(path))
-            return [Read(path)];
-        IReadOnlyList<BackupFolder> backups = Directory.Exists(path) ? In(path) : [];
-        return backups.DistinctBy(static backup => ClusterLineage.Of(backup.Manifest.ClusterId)).Count() switch
-        {
-            0 => throw new BackupException($"{path} holds no complete backup. Give a backup, or the directory of the backups"),
-            1 => backups,
-            _ => throw new BackupException($"{path} holds backups of several clusters. Give one of those that 'akkakv backup list' shows"),
-        };
+        List<LostInstants> lost = [];
+        IReadOnlyList<BackupFolder> backups = IsBackup(path) ? (Read(path, lost.Add) is { } named ? [named] : [])
+            : Directory.Exists(path) ? In(path, lost.Add) : [];
+        if (backups.Count == 0 && lost.Count > 0)
+            throw new BackupException(string.Join(". ", lost.Select(static one => one.Text))) { IsDamage = true };
+        if (backups.Count == 0)
+            throw new BackupException($"{path} holds no complete backup. Give a backup, or the directory of the backups");
+        lost.ForEach(one => unreadable?.Invoke(one));
+        return backups;
     }
 
     /// <summary>The path of a file or folder whose name comes from a node or a manifest.</summary>
@@ -91,7 +96,11 @@ internal sealed record BackupFolder(string Folder, BackupManifest Manifest, bool
     public static bool IsNameOfBase(string name) =>
         DateTime.TryParseExact(name, $"{NameFormat}'{ContinuousSuffix}'", CultureInfo.InvariantCulture, DateTimeStyles.None, out _);
 
-    public static bool IsBackup(string folder) => File.Exists(Path.Combine(folder, BackupWriter.ManifestName));
+    /// <summary>Whether a backup was completed in a folder. It may have lost its manifest since.</summary>
+    public static bool IsBackup(string folder) => (InstantMarker.IsEitherIn(folder) && !File.Exists(Path.Combine(folder, UnfinishedName)))
+        || File.Exists(Path.Combine(folder, BackupWriter.ManifestName));
+
+    public InstantFile ReadInstants() => new(Folder, Manifest.StartedAt);
 
     /// <summary>A continuous backup as a backup of one of its instants.</summary>
     public BackupFolder At(BackupInstant instant) => this with
@@ -107,7 +116,7 @@ internal sealed record BackupFolder(string Folder, BackupManifest Manifest, bool
     };
 
     /// <summary>The last instant of a continuous backup; any other backup as it is.</summary>
-    public BackupFolder Newest() => IsContinuous && new InstantFile(Folder).Instants is [.., var last] ? At(last) : this;
+    public BackupFolder Newest() => IsContinuous && ReadInstants().Instants is [.., var last] ? At(last) : this;
 
     /// <summary>With all records that any instant uses. It is only for verifying them, because the ends may be of several cuts.</summary>
     public BackupFolder WithAll(InstantFile instants) => this with { Ends = instants.LastEnds() };
@@ -133,18 +142,38 @@ internal sealed record BackupFolder(string Folder, BackupManifest Manifest, bool
         ? new DirectoryInfo(FolderOf(node)).EnumerateFiles("*" + ContinuedLog.TailExtension).Sum(static file => file.Length)
         : 0;
 
-    public void SaveInstant()
+    /// <summary>Writes the files that must exist before the manifest. <see cref="Finish"/> follows the manifest.</summary>
+    /// <param name="cut">Null for a backup that is not of one instant.</param>
+    /// <param name="interval">That of a continuous backup's instants; else null.</param>
+    public void Prepare(BackupReceipt? cut, TimeSpan? interval)
     {
-        if (Instant)
-            WholeFile.Replace(new LocalDisk(Folder), InstantName, "This backup is of one instant.\n"u8);
+        var disk = new LocalDisk(Folder);
+        WholeFile.Replace(disk, UnfinishedName, []);
+        if (cut is null)
+        {
+            InstantMarker.WriteBestEffort(disk);
+        }
+        else if (interval is { TotalMilliseconds: var millis })
+        {
+            Dictionary<string, ulong> ends = Manifest.Nodes.ToDictionary(static node => node.Node, node => StartOf(node.Node).Packed);
+            ReadInstants().Append(new BackupInstant(BackupInstant.TimeOf(cut), (long)millis, ends, Manifest.Without));
+        }
+        else
+        {
+            InstantMarker.Write(disk, BackupInstant.TimeOf(cut));
+        }
     }
 
-    /// <summary>Deletes the manifest first, so that a crash leaves no backup with missing files.</summary>
+    public void Finish() => new LocalDisk(Folder).Delete(UnfinishedName);
+
+    /// <summary>Removes the manifest first, so that a crash leaves no backup with missing files. It needs no space.</summary>
     public void Delete()
     {
         var disk = new LocalDisk(Folder);
-        disk.Delete(BackupWriter.ManifestName);
+        disk.Rename(BackupWriter.ManifestName, UnfinishedName);
         disk.SyncDirectory();
+        disk.DeleteIfExists(InstantMarker.FileName);
+        disk.DeleteIfExists(InstantMarker.BestEffortName);
         Directory.Delete(Folder, recursive: true);
     }
 
@@ -158,7 +187,45 @@ internal sealed record BackupFolder(string Folder, BackupManifest Manifest, bool
         .. node.Files.Select(file => (file.Bytes, Found: new FileInfo(Below(FolderOf(node), file.Name))))
             .Where(static file => !file.Found.Exists || file.Found.Length != file.Bytes)
             .Select(static file => new StoreDamage(file.Found.FullName, 0, $"the file is missing, or does not have {file.Bytes} bytes")),
+        .. ShortTailsOf(node),
     ];
+
+    /// <summary>The files of a node's later records that end before the instant. A reader would take their missing end for zeros.</summary>
+    public IEnumerable<StoreDamage> ShortTailsOf(CheckpointInfo node)
+    {
+        if (Ends?.TryGetValue(node.Node, out ulong packed) is not true)
+            yield break;
+        (LogPosition start, LogPosition end) = (StartOf(node.Node), LogPosition.Unpack(packed));
+        for (uint segment = start.Segment; segment <= end.Segment; segment++)
+        {
+            // The tail of an earlier segment ends with a seal.
+            var tail = new FileInfo(Path.Combine(FolderOf(node), ContinuedLog.NameOf(segment) + ContinuedLog.TailExtension));
+            long bytes = tail.Exists ? tail.Length : 0;
+            if (segment < end.Segment
+                ? bytes == 0 || bytes % RecordFormat.Alignment != 0
+                : ContinuedLog.TailOffsetOf(segment, start) + bytes < end.Offset)
+                yield return new StoreDamage(tail.FullName, bytes, "the file is missing, or ends before its last record");
+        }
+    }
+
+    /// <summary>Names the files of all nodes and instants that are missing or too short. It reads no record.</summary>
+    public IEnumerable<string> MissingFiles()
+    {
+        InstantFile? instants = IsContinuous ? ReadInstants() : null;
+        return Manifest.Nodes.SelectMany((instants is null ? this : WithAll(instants)).MissingFilesOf).Select(static one => $"{one}")
+            .Concat(instants?.Lost.Select(static one => one.Text) ?? []).Append(MarkerDamage()).OfType<string>();
+    }
+
+    /// <returns>Null unless the <see cref="InstantMarker"/> is damaged or missing.</returns>
+    public string? MarkerDamage()
+    {
+        // Older releases did not mark a best-effort backup. But the checkpoints of a whole one have the id of their cut.
+        bool isExpected = Instant || (!InstantMarker.IsEitherIn(Folder) && Manifest.Format != FirstFormat
+            && Manifest.Without.Count < Manifest.Nodes.Count && Manifest.Nodes.All(node => node.Id == Manifest.Nodes[0].Id));
+        return isExpected && !InstantMarker.Read(Folder).IsValid
+            ? $"{Path.Combine(Folder, InstantMarker.FileName)} is missing or damaged"
+            : null;
+    }
 
     /// <summary>Verifies that the files of a node are there, and every checksum in them.</summary>
     /// <param name="keys">With them, encrypted values are authenticated too.</param>
@@ -189,9 +256,10 @@ internal sealed record BackupFolder(string Folder, BackupManifest Manifest, bool
         manifest.Logs?.Select(static log => log is { Segment: > 0, Offset: >= SegmentHeader.Bytes } ? log.Node : null)
             .SequenceEqual(manifest.Nodes.Select(static node => node.Node)) is true;
 
-    private static BackupFolder Read(string folder)
+    private static BackupFolder? Read(string folder, Action<LostInstants>? unreadable)
     {
-        string path = Path.Combine(folder, BackupWriter.ManifestName);
+        (string path, string finding) = (Path.Combine(folder, BackupWriter.ManifestName), "is damaged, or a newer release wrote it");
+        string marker = Path.Combine(folder, InstantMarker.FileName);
         try
         {
             // A manifest grows with the data, so it has no size limit. Streaming stops at the first invalid byte.
@@ -200,13 +268,27 @@ internal sealed record BackupFolder(string Folder, BackupManifest Manifest, bool
                 && manifest.Nodes.All(static node => node is not null && node.Files.All(static file => file is not null))
                 && (manifest is { Format: FirstFormat or SettlingFormat, Logs: null }
                     || (manifest.Format == ContinuousFormat && HasLogOfEachNode(manifest))))
-                return new BackupFolder(folder, manifest, File.Exists(Path.Combine(folder, InstantName)));
+                return new BackupFolder(folder, manifest, manifest.Logs is not null || File.Exists(marker));
         }
-        catch (JsonException)
+        catch (Exception failure) when (failure is JsonException or IOException or UnauthorizedAccessException)
         {
-            // Reported below.
+            finding = failure is JsonException ? finding : $"cannot be read ({failure.Message.TrimEnd('.')})";
         }
 
-        throw new BackupException($"{path} is damaged, or a newer release wrote it. Use that release, or move this backup away");
+        unreadable?.Invoke(LossOf(folder, $"{path} {finding}"));
+        return null;
+    }
+
+    // Without the manifest, the name and the other files show the times of a backup.
+    private static LostInstants LossOf(string folder, string text)
+    {
+        string name = Path.GetFileName(folder).Replace(ContinuousSuffix, "", StringComparison.Ordinal);
+        DateTimeOffset? start =
+            DateTimeOffset.TryParseExact(name, NameFormat, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var named)
+                ? named
+                : null;
+        DateTimeOffset? last = InstantMarker.Read(folder).Time
+            ?? (new InstantFile(folder, startedAt: default).Instants is [.., var instant] ? instant.Time : start);
+        return new LostInstants(text, start ?? default, last ?? Directory.GetLastWriteTimeUtc(folder));
     }
 }

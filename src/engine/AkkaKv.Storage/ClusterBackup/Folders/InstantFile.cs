@@ -1,6 +1,8 @@
 using System.Globalization;
 using System.Text;
 using System.Text.Json;
+using AkkaKv.Api.Backups;
+using AkkaKv.Backup.Clusters;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Storage.Disk;
 using AkkaKv.Storage.Inspection;
@@ -13,12 +15,22 @@ namespace AkkaKv.Backup.Folders;
 /// <param name="Ends">By node, the end of its log: the segment times 2^32, plus the offset. No other node's copy may be read.</param>
 /// <param name="Without">The members that were left out.</param>
 internal sealed record BackupInstant(
-    DateTimeOffset Time, long IntervalMillis, IReadOnlyDictionary<string, ulong> Ends, IReadOnlyList<string> Without);
+    DateTimeOffset Time, long IntervalMillis, IReadOnlyDictionary<string, ulong> Ends, IReadOnlyList<string> Without)
+{
+    /// <summary>The node's time is cut to milliseconds. Rounding it up keeps every write of the instant before it.</summary>
+    public static DateTimeOffset TimeOf(BackupReceipt cut) => DateTimeOffset.FromUnixTimeMilliseconds(cut.NowMillis + 1);
+}
 
 /// <summary>The file "instants". Each line has the CRC-32C of an instant's JSON in eight hexadecimal digits, and that JSON.</summary>
-/// <remarks>A line is written when its records are durable. Invalid lines at the end are left from a crash, and are overwritten.</remarks>
+/// <remarks>
+/// A line is written when its records are durable, and the <see cref="InstantMarker"/> when the line is. So invalid lines after the
+/// marker's instant are left from a crash, and are overwritten. Any other line that is invalid or missing is damage.
+/// </remarks>
 internal sealed class InstantFile
 {
+    /// <summary>A follower begins a new base after this time.</summary>
+    public static readonly TimeSpan SpanMax = TimeSpan.FromDays(1);
+
     private const string FileName = "instants";
     private const int ChecksumBytes = 8;
 
@@ -27,36 +39,47 @@ internal sealed class InstantFile
 
     private readonly string _folder;
     private readonly List<BackupInstant> _instants = [];
+    private readonly List<LostInstants> _lost = [];
     private int _end;
 
     /// <summary>Reads the file of a backup, also while a follower appends to it.</summary>
-    /// <exception cref="IOException">The file cannot be read.</exception>
-    public InstantFile(string folder)
+    /// <param name="startedAt">No instant is earlier.</param>
+    public InstantFile(string folder, DateTimeOffset startedAt)
     {
-        _folder = folder;
-        ReadOnlySpan<byte> content = ReadAll(new ReadOnlyDisk(folder));
+        // The marker is read first, so that a running follower cannot make it newer than the lines.
+        DateTimeOffset? promised = InstantMarker.Read(_folder = folder).Time;
+        ReadOnlySpan<byte> content = ReadAll(new ReadOnlyDisk(folder), out string? failure);
         for (int start = 0, length; (length = content[start..].IndexOf((byte)'\n')) >= 0; start += length + 1)
         {
             if (Decode(content.Slice(start, length)) is not { } instant)
                 continue;
             if (start > _end)
-                Damage ??= new StoreDamage(Path.Combine(folder, FileName), _end, "the line is damaged, so its instant is lost");
+                Lose("the line is damaged, so its instant is lost", instant.Time);
             _instants.Add(instant);
             _end = start + length + 1;
         }
+
+        if (promised is null ? _instants.Count == 0 : !_instants.Exists(one => one.Time == promised))
+            Lose(failure ?? "the file ends before its last instant", promised ?? startedAt + SpanMax);
+
+        void Lose(string finding, DateTimeOffset until) => _lost.Add(new LostInstants(
+            $"{new StoreDamage(Path.Combine(folder, FileName), _end, finding)}",
+            _instants is [.., var last] ? last.Time : startedAt,
+            until));
     }
 
     /// <summary>Oldest first.</summary>
     public IReadOnlyList<BackupInstant> Instants => _instants;
 
-    /// <summary>The first invalid line before a valid one; null for none.</summary>
-    public StoreDamage? Damage { get; }
+    /// <summary>The damage that the reading has found.</summary>
+    public IReadOnlyList<LostInstants> Lost => _lost;
 
     /// <summary>By node, the end of its log in the last instant that has the node.</summary>
     public Dictionary<string, ulong> LastEnds() => _instants.SelectMany(static instant => instant.Ends).Reverse()
         .DistinctBy(static end => end.Key).ToDictionary();
 
     /// <summary>Durable on return.</summary>
+    /// <exception cref="IOException">The disk failed, or the file has lost earlier lines.</exception>
     public void Append(BackupInstant instant)
     {
         byte[] json = JsonSerializer.SerializeToUtf8Bytes(instant, Json);
@@ -64,6 +87,8 @@ internal sealed class InstantFile
         var disk = new LocalDisk(_folder);
         using (IStoreFile file = disk.Exists(FileName) ? disk.Open(FileName) : disk.Create(FileName))
         {
+            if (file.Length < _end)
+                throw new BackupException($"{Path.Combine(_folder, FileName)} has lost its end") { IsDamage = true };
             file.WriteAt(_end, line);
             file.Sync();
         }
@@ -72,22 +97,40 @@ internal sealed class InstantFile
             disk.SyncDirectory();
         _instants.Add(instant);
         _end += line.Length;
+        InstantMarker.Write(disk, instant.Time);
     }
 
     private static byte[] ChecksumOf(ReadOnlySpan<byte> json) =>
         Encoding.ASCII.GetBytes(Crc32C.Of(json).ToString("x8", CultureInfo.InvariantCulture));
 
-    private static BackupInstant? Decode(ReadOnlySpan<byte> line) =>
-        line.Length > ChecksumBytes && line.StartsWith(ChecksumOf(line[ChecksumBytes..]))
-            ? JsonSerializer.Deserialize<BackupInstant>(line[ChecksumBytes..], Json)
-            : null;
-
-    private static ReadOnlySpan<byte> ReadAll(ReadOnlyDisk disk)
+    private static BackupInstant? Decode(ReadOnlySpan<byte> line)
     {
-        if (!File.Exists(Path.Combine(disk.Directory, FileName)))
+        try
+        {
+            return line.Length > ChecksumBytes && line.StartsWith(ChecksumOf(line[ChecksumBytes..]))
+                ? JsonSerializer.Deserialize<BackupInstant>(line[ChecksumBytes..], Json)
+                : null;
+        }
+        catch (JsonException)
+        {
+            // A newer release wrote the line.
+            return null;
+        }
+    }
+
+    private static ReadOnlySpan<byte> ReadAll(ReadOnlyDisk disk, out string? failure)
+    {
+        try
+        {
+            using IStoreFile file = disk.Open(FileName);
+            var content = new byte[file.Length];
+            failure = null;
+            return content.AsSpan(0, file.ReadAt(0, content));
+        }
+        catch (IOException unread)
+        {
+            failure = unread is FileNotFoundException ? "the file is missing" : unread.Message.TrimEnd('.');
             return [];
-        using IStoreFile file = disk.Open(FileName);
-        var content = new byte[file.Length];
-        return content.AsSpan(0, file.ReadAt(0, content));
+        }
     }
 }

@@ -17,9 +17,6 @@ internal sealed class FollowRun : IDisposable
     private static readonly TimeSpan IntervalMax = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan ClockSkewMax = TimeSpan.FromSeconds(1);
 
-    // Instants are deleted together with their base.
-    private static readonly TimeSpan BaseAgeMax = TimeSpan.FromDays(1);
-
     private readonly IBackupCluster _cluster;
     private readonly FollowOptions _options;
     private readonly ProgressLine _progress;
@@ -32,7 +29,6 @@ internal sealed class FollowRun : IDisposable
     private FollowedBackup? _present;
     private Task<FollowedBackup>? _next;
     private bool _isPresentFaulty;
-    private bool _sharesNoFiles;
     private string? _state;
 
     /// <exception cref="IOException">An option is invalid, or the directory cannot be used.</exception>
@@ -51,9 +47,9 @@ internal sealed class FollowRun : IDisposable
 
     /// <summary>Runs until it is cancelled. Failures of members and of the disk only leave gaps.</summary>
     /// <exception cref="AkkaKvException">The access is denied, or a member keeps its data in memory.</exception>
+    /// <exception cref="BackupException">The directory cannot hold a continuous backup, or another follower has taken it.</exception>
     public async Task RunAsync(CancellationToken cancellation)
     {
-        _present = _directory.Newest is { } newest ? new FollowedBackup(newest, _options.Interval) : null;
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         using var timer = new PeriodicTimer(_options.Interval, Time);
         try
@@ -87,21 +83,40 @@ internal sealed class FollowRun : IDisposable
     {
         if (_next is { IsCompleted: true })
             await TakeNextAsync();
+        bool mayWrite = HoldsDirectory();
         if (await ReadMembersAsync(stop) is not var (members, probe))
             return;
 
         // Before the instant, which a full disk would prevent.
         DeleteOld(members.Status.ClusterId, DateTimeOffset.FromUnixTimeMilliseconds(probe.NowMillis));
+        if (!mayWrite)
+            return;
         bool isSameCluster = _present?.Backup.Manifest.ClusterId == members.Status.ClusterId;
         if (isSameCluster && _cuts.IsDue())
             await AddInstantAsync(_present!, members, probe.LeftOutMax, stop);
-        string? reason = isSameCluster ? BaseReasonOf(_present!, members) : "the directory has none of this cluster";
+        string? reason = isSameCluster ? BaseReasonOf(_present!, members) : "the directory has none of this cluster to continue";
         if (_next is not null || reason is null)
             return;
         if (BackupRun.GapOf(members.Unreachable, unfilled: [], probe.LeftOutMax) is { } gap)
             Report($"warning: no instant is possible now. {gap}");
         else if (_bases.IsDue())
             await BeginBaseAsync(members, reason, isSameCluster ? _present!.Segments() : [], stop);
+    }
+
+    private bool HoldsDirectory()
+    {
+        try
+        {
+            if (_directory.IsClaimed())
+                return true;
+            _present = _directory.Claim(text => _progress.Announce($"warning: {text}")) is { } last ? new(last, _options.Interval) : null;
+            return true;
+        }
+        catch (Exception failure) when (IsTemporary(failure) && failure is not BackupException)
+        {
+            Report($"warning: no instant is possible now. {failure.Message}");
+            return false;
+        }
     }
 
     /// <returns>Null when no cut is possible now.</returns>
@@ -158,14 +173,15 @@ internal sealed class FollowRun : IDisposable
             // The coordinator gives this code to a cut that has failed after the pauses began.
             if (failure is AkkaKvException { Error.Code: KvErrorCode.ChangeRefused })
                 _cuts.Fail();
-            _isPresentFaulty |= failure is FileNotFoundException or DirectoryNotFoundException;
+            _isPresentFaulty |= failure is FileNotFoundException or DirectoryNotFoundException or BackupException { IsDamage: true };
             Report($"warning: no instant is possible now. {TextOf(failure)}");
         }
     }
 
     private string? BaseReasonOf(FollowedBackup backup, SettledCluster members)
     {
-        TimeSpan ageMax = _options.KeepFor is { } kept && kept < BaseAgeMax ? kept : BaseAgeMax;
+        // Instants are deleted together with their base.
+        TimeSpan ageMax = _options.KeepFor is { } kept && kept < InstantFile.SpanMax ? kept : InstantFile.SpanMax;
         return _isPresentFaulty ? "files of the last base are missing"
             : Time.GetUtcNow() - backup.Backup.Manifest.StartedAt >= ageMax ? $"the last base is {DurationText.Shortest(ageMax)} old"
             : backup.BaseReasonIn(members);
@@ -182,20 +198,19 @@ internal sealed class FollowRun : IDisposable
         if (await _calls.KeepAsync(members.Reachable, from, stop) is { Code: KvErrorCode.NoCheckpoint, Retryable: false } refusal)
             throw AkkaKvException.From(refusal);
         _progress.Announce($"making a new base, because {reason}");
-        var options = new BackupOptions { WithoutUnreachable = true, Full = _sharesNoFiles };
-        _next = _calls.KeepDuringAsync(Task.Run(() => MakeBaseAsync(options, stop), stop), members.Reachable, stop);
+        _next = _calls.KeepDuringAsync(Task.Run(() => MakeBaseAsync(stop), stop), members.Reachable, stop);
     }
 
     /// <summary>Runs in the background, so it changes no field.</summary>
-    private async Task<FollowedBackup> MakeBaseAsync(BackupOptions options, CancellationToken stop)
+    private async Task<FollowedBackup> MakeBaseAsync(CancellationToken stop)
     {
         long began = Time.GetTimestamp();
-        var run = new BackupRun(_cluster, options, _progress) { IsBase = true, Remedy = "" };
+        var options = new BackupOptions { WithoutUnreachable = true };
+        var run = new BackupRun(_cluster, options, _progress) { FollowInterval = _options.Interval, Remedy = "" };
         var made = new FollowedBackup((await run.CopyAsync(_directory.Folder, stop)).Backup, _options.Interval);
         try
         {
-            made.Begin(run.Cut!);
-            await _calls.ConfirmAsync(BackupAction.Confirm, made.Last!.Ends.Keys, began, stop);
+            await _calls.ConfirmAsync(BackupAction.Confirm, made.Segments().Keys, began, stop);
 
             // Otherwise the first instant after a long copy would take long too, and leave a gap.
             for (int round = 0; round < CatchUpRoundsMax && Time.GetElapsedTime(began) > _options.Interval; round++)
@@ -217,15 +232,12 @@ internal sealed class FollowRun : IDisposable
         try
         {
             FollowedBackup made = await _next!;
-            if (_present is not null)
-                _directory.NoteEnded(_present.Backup, _present.Last);
-            (_present, _isPresentFaulty, _sharesNoFiles) = (made, false, false);
+            _directory.NoteReplaced(_present?.Backup);
+            (_present, _isPresentFaulty) = (made, false);
             _bases.Reset();
         }
         catch (Exception failure) when (IsTemporary(failure))
         {
-            // The damage may be in a file that the base has shared with the last one.
-            _sharesNoFiles |= failure is BackupException { IsDamage: true };
             _bases.Fail();
             _progress.Announce($"warning: the new base has failed, and is tried again. {TextOf(failure)}");
         }

@@ -16,10 +16,9 @@ internal sealed class FollowedBackup
     private readonly Dictionary<string, NodeTail> _nodes;
 
     /// <summary>Continues after the last instant of the backup. Records that were copied after that are copied again.</summary>
-    /// <exception cref="IOException">The folder cannot be read.</exception>
     public FollowedBackup(BackupFolder backup, TimeSpan interval)
     {
-        (Backup, _instants, _interval) = (backup, new InstantFile(backup.Folder), interval);
+        (Backup, _instants, _interval) = (backup, backup.ReadInstants(), interval);
         Dictionary<string, ulong> ends = _instants.LastEnds();
         _nodes = backup.Manifest.Nodes.Zip(backup.Manifest.Logs!, TailOf).ToDictionary(static node => node.Name);
 
@@ -33,9 +32,6 @@ internal sealed class FollowedBackup
 
     public BackupFolder Backup { get; }
 
-    /// <summary>Null if a failure came between the base and its instant.</summary>
-    public BackupInstant? Last => _instants.Instants is [.., var last] ? last : null;
-
     /// <summary>By node, the segment in which its copy ends. Nodes whose copies cannot be continued are left out.</summary>
     public Dictionary<string, uint> Segments() =>
         _nodes.Values.Where(static node => !node.IsLost).ToDictionary(static node => node.Name, static node => node.End.Segment);
@@ -44,9 +40,6 @@ internal sealed class FollowedBackup
     public string? BaseReasonIn(SettledCluster members) => members.Reachable
         .Select(name => _nodes.TryGetValue(name, out NodeTail? node) ? node.BaseReason : $"the last base lacks {name}")
         .FirstOrDefault(static reason => reason is not null);
-
-    /// <summary>Adds the cut of the base itself as the first instant.</summary>
-    public void Begin(BackupReceipt cut) => Record(cut, _nodes.Keys, Backup.Manifest.Without);
 
     /// <summary>Makes a cut, copies the records up to it, and adds it as an instant.</summary>
     /// <exception cref="AkkaKvException">The cut failed, the members change, or too many of them are left out.</exception>
@@ -87,10 +80,13 @@ internal sealed class FollowedBackup
 
     private BackupInstant Record(BackupReceipt cut, IEnumerable<string> nodes, IReadOnlyList<string> without)
     {
-        // The node's time is cut to milliseconds. Rounding it up keeps every write of the instant before it.
-        var time = DateTimeOffset.FromUnixTimeMilliseconds(cut.NowMillis + 1);
         Dictionary<string, ulong> ends = nodes.ToDictionary(static name => name, name => _nodes[name].End.Packed);
-        var instant = new BackupInstant(time, (long)_interval.TotalMilliseconds, ends, without);
+        var instant = new BackupInstant(BackupInstant.TimeOf(cut), (long)_interval.TotalMilliseconds, ends, without);
+
+        // A file system may lose a write when the file is closed, and .NET ignores the errors of that call.
+        BackupFolder copies = Backup.At(instant);
+        if (copies.Manifest.Nodes.SelectMany(copies.ShortTailsOf).FirstOrDefault() is { } damage)
+            throw new BackupException($"{damage}") { IsDamage = true };
         _instants.Append(instant);
         return instant;
     }

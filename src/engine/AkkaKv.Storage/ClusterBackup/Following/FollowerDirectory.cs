@@ -11,11 +11,15 @@ internal sealed class FollowerDirectory : IDisposable
     private const string IdName = "follower";
 
     private readonly IDisposable _lock;
+    private readonly FollowerClaim _claim;
 
-    // With the time up to which each has instants.
-    private readonly List<(BackupFolder Backup, DateTimeOffset End)> _ended = [];
+    // By folder, with the time up to which each has instants.
+    private readonly Dictionary<string, (BackupFolder Backup, DateTimeOffset End)> _ended = [];
 
-    /// <summary>Locks the directory, and deletes the bases that a killed follower has not finished.</summary>
+    // The newest base, if it cannot be continued. It is not deleted before another one is complete.
+    private BackupFolder? _displaced;
+
+    /// <summary>Locks the directory. It needs no space if a follower has used the directory before.</summary>
     /// <exception cref="IOException">Another follower uses the directory, or it cannot be used.</exception>
     public FollowerDirectory(string directory)
     {
@@ -27,12 +31,9 @@ internal sealed class FollowerDirectory : IDisposable
             if (!disk.Exists(IdName))
                 WholeFile.Replace(disk, IdName, Encoding.ASCII.GetBytes(Guid.NewGuid().ToString("n")));
             Id = File.ReadAllText(Path.Combine(Folder, IdName));
-            foreach (string folder in Directory.GetDirectories(Folder).Where(static one => IsOwn(one) && !BackupFolder.IsBackup(one)))
-                Directory.Delete(folder, recursive: true);
-            BackupFolder[] bases = [.. BackupFolder.In(Folder).Where(static one => one.IsContinuous && IsOwn(one.Folder))];
-            Newest = bases.LastOrDefault();
-            foreach (BackupFolder backup in bases.SkipLast(1))
-                NoteEnded(backup, new InstantFile(backup.Folder).Instants is [.., var last] ? last : null);
+            _claim = new FollowerClaim(Folder, LockIdOf(disk));
+            foreach (BackupFolder backup in Bases(unreadable: null).SkipLast(1))
+                NoteEnded(backup);
         }
         catch
         {
@@ -45,31 +46,75 @@ internal sealed class FollowerDirectory : IDisposable
 
     public string Id { get; }
 
-    /// <summary>The base that an earlier process has followed last; null for none.</summary>
-    public BackupFolder? Newest { get; }
+    /// <inheritdoc cref="FollowerClaim.IsHeld"/>
+    public bool IsClaimed() => _claim.IsHeld();
 
-    /// <summary>A base gets no more instants.</summary>
-    public void NoteEnded(BackupFolder backup, BackupInstant? last) =>
-        _ended.Add((backup, last is null ? backup.Manifest.StartedAt : Timeline.EndOf(last)));
+    /// <summary>Tests the directory, claims it, and deletes the bases that a killed follower has not finished.</summary>
+    /// <param name="warn">Receives the damage that it finds.</param>
+    /// <returns>The base that an earlier process has followed last; null if there is none, or if it cannot be continued.</returns>
+    /// <exception cref="BackupException">The directory cannot hold a continuous backup.</exception>
+    /// <exception cref="IOException">The disk is full, or has failed.</exception>
+    public BackupFolder? Claim(Action<string> warn)
+    {
+        DirectoryProbe.Require(new LocalDisk(Folder), OperatingSystem.IsLinux() ? new DriveInfo(Folder).DriveFormat : null);
+
+        // A follower on another machine may still write to its bases, until it notices the new claim.
+        bool isAlone = _claim.Take();
+        foreach (string folder in Directory.GetDirectories(Folder).Where(one => isAlone && IsOwn(one) && !BackupFolder.IsBackup(one)))
+            Directory.Delete(folder, recursive: true);
+        if (Bases(lost => warn(lost.Text)).LastOrDefault() is not { } newest)
+            return null;
+        string? obstacle = isAlone ? newest.MissingFiles().FirstOrDefault() : "its follower may still run on another machine";
+        if (obstacle is null)
+            return newest;
+        warn($"{newest.Folder} is not continued: {obstacle}");
+        _displaced = newest;
+        return null;
+    }
+
+    /// <summary>A new base is complete, so the one before gets no more instants.</summary>
+    /// <param name="last">Null if the follower has had none.</param>
+    public void NoteReplaced(BackupFolder? last)
+    {
+        if ((last ?? _displaced) is { } ended)
+            NoteEnded(ended);
+    }
 
     /// <summary>Deletes the bases of a cluster that no restore to a later time needs. Those that the user has renamed stay.</summary>
     public void DeleteBefore(DateTimeOffset time, string clusterId, Action<string> deleted)
     {
-        foreach (var old in _ended.FindAll(one => one.End < time && one.Backup.Manifest.ClusterId == clusterId))
+        foreach ((BackupFolder old, _) in _ended.Values.Where(one => one.End < time && one.Backup.Manifest.ClusterId == clusterId).ToList())
         {
-            if (BackupFolder.IsBackup(old.Backup.Folder))
+            if (File.Exists(old.ManifestPath))
             {
-                old.Backup.Delete();
-                deleted(old.Backup.Folder);
+                old.Delete();
+                deleted(old.Folder);
             }
 
-            _ended.Remove(old);
+            _ended.Remove(old.Folder);
         }
     }
 
-    public void Dispose() => _lock.Dispose();
+    public void Dispose()
+    {
+        _ = _claim.TryRelease();
+        _lock.Dispose();
+    }
 
     private static bool IsOwn(string folder) => BackupFolder.IsNameOfBase(Path.GetFileName(folder));
+
+    private IEnumerable<BackupFolder> Bases(Action<LostInstants>? unreadable) =>
+        BackupFolder.In(Folder, unreadable).Where(static one => one.IsContinuous && IsOwn(one.Folder));
+
+    private void NoteEnded(BackupFolder backup) => _ended[backup.Folder] =
+        (backup, backup.ReadInstants().Instants is [.., var last] ? Timeline.EndOf(last) : backup.Manifest.StartedAt);
+
+    // A lock on a network file system may hold only on this machine, or not at all.
+    private static string LockIdOf(LocalDisk disk)
+    {
+        using IDisposable? second = SystemCalls.Current.TryLock(Path.Combine(disk.Directory, LocalDisk.LockName), FileAccess.ReadWrite);
+        return second is null ? $"{Environment.MachineName} {disk.FileIdOf(LocalDisk.LockName)}" : $"{Guid.NewGuid():n}";
+    }
 
     private static IDisposable LockOf(LocalDisk disk)
     {
