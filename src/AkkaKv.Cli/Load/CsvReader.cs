@@ -1,3 +1,4 @@
+using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using AkkaKv.Cli.Shell;
@@ -7,6 +8,8 @@ namespace AkkaKv.Cli.Load;
 /// <summary>CSV with a header line; the value is a JSON object of the row, all fields as strings, in the header's order.</summary>
 internal sealed class CsvReader : IRecordReader
 {
+    private const string StrayLineEnd = "it has a carriage return or a line feed outside quotes. Remove that, or put the field in quotes";
+
     private static readonly JsonWriterOptions Relaxed = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
     private readonly TextSource _source;
@@ -27,8 +30,53 @@ internal sealed class CsvReader : IRecordReader
 
     public CsvHeader Header { get; }
 
-    public IEnumerable<LoadItem> Read() => CsvRow.Read(_source, Header.Separator, Header.IsPadded)
-        .Where(row => row.Line > Header.Line).Select(row => Convert(row) with { Header = Header.Text });
+    public IEnumerable<LoadItem> Read() => Rows().Select(row => Convert(row) with
+    {
+        Header = Header.Text,
+        LikelyKey = row.Fields.ElementAtOrDefault(_keyAt) is { Length: > 0 } key ? key : null,
+    });
+
+    // The parser ends a row at each CR and LF. Rows that are the pieces of one record are joined again, so that no piece is stored.
+    private IEnumerable<CsvRow> Rows()
+    {
+        using var ends = new OddLineEnds(_source, OddLineEnds.LastLineOf(Header.Line, Encoding.UTF8.GetBytes(Header.Text)));
+        (CsvRow? held, List<byte> joined, long lastLine) = (null, [], 0);
+        foreach (CsvRow row in CsvRow.Read(ends, Header.Separator, Header.IsPadded).Where(row => row.Line > Header.Line))
+        {
+            if (held is not null && ends.OddEndsBetween(lastLine, row.Line) is { } gap && ArePieces(held, gap, row))
+            {
+                if (joined.Count <= _recordBytesMax)
+                {
+                    joined.AddRange([.. joined.Count == 0 ? held.Raw : [], .. Encoding.ASCII.GetBytes(gap), .. row.Raw]);
+                    held.Fields.AddRange(row.Fields.Skip(1));
+                }
+            }
+            else
+            {
+                if (held is not null)
+                    yield return Release();
+                held = row;
+            }
+
+            if (ends.EndsAsUsual(lastLine = OddLineEnds.LastLineOf(row.Line, row.Raw)))
+                yield return Release();
+        }
+
+        if (held is not null)
+            yield return Release();
+
+        CsvRow Release()
+        {
+            CsvRow whole = joined.Count == 0 ? held! : held! with { Raw = [.. joined], Problem = StrayLineEnd };
+            (held, joined) = (null, []);
+            return whole;
+        }
+    }
+
+    // A file may mix its line ends, so two rows that both have all fields are two records.
+    private bool ArePieces(CsvRow first, string gap, CsvRow second) =>
+        second.Fields.Count < _fieldsMin || second.Fields.Skip(_names.Length).Any(static text => !CsvRow.IsPadding(text))
+        || (first.Fields.Count == 1 && (_fieldsMin > 1 || gap == "\r"));
 
     private LoadItem Convert(CsvRow row)
     {

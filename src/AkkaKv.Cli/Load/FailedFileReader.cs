@@ -36,7 +36,12 @@ internal sealed class FailedFileReader(TextSource source, string keyField, int r
             var failed = JsonSerializer.Deserialize<FailedRecord>(line.Source.Span, Json);
             if (failed is not { Record: { } record })
                 return LoadItem.TooLong(line.Line, "the earlier load did not keep this record, because it was too long");
-            return failed.Header is { } header ? FromCsv(line, header, record) : _lines.Parse(line.Line, Encoding.UTF8.GetBytes(record));
+            LoadItem item = failed.Header is { } header
+                ? FromCsv(line, header, record)
+                : _lines.Parse(line.Line, Encoding.UTF8.GetBytes(record));
+
+            // The file has the later records only of the key that it names.
+            return item with { MayBeOutdated = (item.Key ?? item.LikelyKey) != failed.Key };
         }
         catch (JsonException failure)
         {

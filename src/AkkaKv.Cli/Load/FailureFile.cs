@@ -22,10 +22,11 @@ internal sealed class FailureFile(string path) : IDisposable
     public void Write(LoadItem item, string outcome, string reason)
     {
         string? record = item.IsCut ? null : Encoding.UTF8.GetString(item.Source.Span);
-        _file.Write(JsonText.LineOf(new FailedRecord(item.Line, item.Key, outcome, reason, item.Header, record)));
+        string? key = item.MayBeOutdated ? null : item.Key ?? item.LikelyKey;
+        _file.Write(JsonText.LineOf(new FailedRecord(item.Line, key, outcome, reason, item.Header, record)));
         _wasWritten = true;
-        if (item.Key is not null)
-            _keys[item.Key] = true;
+        if (key is not null)
+            _keys[key] = true;
     }
 
     /// <summary>Adds a loaded record if its key is in the file already, so that a load of the file ends with the later value.</summary>
@@ -47,7 +48,7 @@ internal sealed class FailureFile(string path) : IDisposable
 
 /// <summary>A line of the file.</summary>
 /// <param name="Line">The line on which the record begins in the file that was loaded.</param>
-/// <param name="Key">The record's key; null when it is malformed.</param>
+/// <param name="Key">The key whose later records follow in the file; null when it is unknown.</param>
 /// <param name="Outcome">malformed, not-attempted, indeterminate or loaded.</param>
 /// <param name="Reason">The reason.</param>
 /// <param name="Header">The header line of a CSV file; null for JSON Lines.</param>

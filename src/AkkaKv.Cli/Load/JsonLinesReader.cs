@@ -30,7 +30,8 @@ internal sealed class JsonLinesReader(TextSource source, string keyField, int re
         }
         catch (JsonException failure)
         {
-            return LoadItem.Malformed(number, text, $"not JSON at byte {failure.BytePositionInLine}: {FirstSentence(failure.Message)}");
+            string problem = $"not JSON at byte {failure.BytePositionInLine}: {FirstSentence(failure.Message)}";
+            return LoadItem.Malformed(number, text, problem) with { LikelyKey = KeyBeforeFault(text.Span) };
         }
         catch (Exception failure) when (failure is InvalidOperationException or ArgumentException)
         {
@@ -53,6 +54,24 @@ internal sealed class JsonLinesReader(TextSource source, string keyField, int re
         if (key.ValueKind is not (JsonValueKind.String or JsonValueKind.Number))
             return (null, $"its field '{keyField}' is neither a string nor a number");
         return key.ToString() is { Length: > 0 } text ? (text, null) : (null, $"its field '{keyField}' is empty, so it names no key");
+    }
+
+    private string? KeyBeforeFault(ReadOnlySpan<byte> text)
+    {
+        try
+        {
+            for (var json = new Utf8JsonReader(text); json.Read();)
+            {
+                if (json is { CurrentDepth: 1, TokenType: JsonTokenType.PropertyName } && json.ValueTextEquals(keyField) && json.Read())
+                    return JsonElement.ParseValue(ref json).ToString();
+            }
+        }
+        catch (Exception fault) when (fault is JsonException or InvalidOperationException)
+        {
+            // The fault comes before the key.
+        }
+
+        return null;
     }
 
     private static string FirstSentence(string message)

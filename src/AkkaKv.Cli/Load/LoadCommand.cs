@@ -97,8 +97,12 @@ internal sealed class LoadCommand(Terminal terminal, ConnectionFlags connection)
             throw new AkkaKvException(unusable);
         acks?.Begin();
         var counts = new LoadCounts();
-        using var batches = new RecordBatches(client, WriteOptions(parse));
-        using var engine = new LoadEngine(options, batches.PutAsync, counts, failures, acks, terminal.Time);
+        RecordWriteOptions writes = WriteOptions(parse);
+        using var batches = new RecordBatches(client, writes);
+        using var engine = new LoadEngine(options, batches.PutAsync, counts, failures, acks, terminal.Time)
+        {
+            Get = writes.IsBlind ? null : (key, stop) => client.GetAsync(key, writes.Quorum, stop),
+        };
         var progress = new LoadProgress(terminal, counts, () => stream.Position, stream.CanSeek ? stream.Length : null);
         await engine.RunAsync(new PaddedKeyWarning(reader, terminal.Error), progress.ShowAsync, interrupt);
         if (engine.Fault is UsageException misuse)

@@ -50,10 +50,17 @@ internal sealed class LoadEngine(
     private static readonly KvError StoppedUnderWay = new(
         KvErrorCode.QuorumNotReached, "the load was stopped while this record was being written", KvOutcome.Indeterminate);
 
+    private static readonly KvError Outdated = new(
+        KvErrorCode.PreconditionFailed,
+        "the key has another value, which may be of a later record. To replace that value, load this line as it is");
+
     private readonly CancellationTokenSource _end = new();
     private readonly SemaphoreSlim _largeRecords = new(LargeRecordsMax);
     private Exception? _fault;
     private int _unavailableInARow;
+
+    /// <summary>Reads the key of a record that <see cref="LoadItem.MayBeOutdated"/>; null if the load replaces no value.</summary>
+    public Func<EntryKey, CancellationToken, ValueTask<KvResult<EntrySnapshot>>>? Get { get; init; }
 
     /// <summary>True when the load ended because the cluster stayed unreachable.</summary>
     public bool GaveUp { get; private set; }
@@ -86,7 +93,7 @@ internal sealed class LoadEngine(
             dispatch, Task.Delay(options.ReaderMayBlock ? ReaderGrace : Timeout.InfiniteTimeSpan, time, CancellationToken.None));
         // Only after its queue is empty, so that the failed file has the records of a key in the order of the original file.
         if (dispatch.IsCompleted && left is not null)
-            await GuardAsync(() => NotAttempted(left));
+            await GuardAsync(() => Skip(left));
         await shown.CancelAsync();
         await showing;
     }
@@ -122,13 +129,11 @@ internal sealed class LoadEngine(
             if (stop.IsCancellationRequested)
                 return null;
             counts.CountRead(item.Line);
-            if (item.Problem is { } problem)
-            {
-                counts.CountMalformed();
-                failures.Write(item, "malformed", problem);
-                continue;
-            }
-            if (!await TryEnqueueAsync(queues[QueueOf(item.Key!, queues.Length)].Writer, item, stop))
+
+            // A malformed record waits for its turn too, so that exactly the later records of its key follow it in the failed file.
+            if ((item.Key ?? item.LikelyKey) is not { } key)
+                await Skip(item);
+            else if (!await TryEnqueueAsync(queues[QueueOf(key, queues.Length)].Writer, item, stop))
                 return item;
         }
         return null;
@@ -139,7 +144,7 @@ internal sealed class LoadEngine(
     {
         try
         {
-            if (item.Value.Length > LargeRecordBytes)
+            if (IsLarge(item))
                 await _largeRecords.WaitAsync(stop);
             while (!queue.TryWrite(item))
             {
@@ -160,8 +165,8 @@ internal sealed class LoadEngine(
         await foreach (var item in queue.ReadAllAsync(CancellationToken.None))
         {
             bool isStopped = stop.IsCancellationRequested || _end.IsCancellationRequested;
-            await GuardAsync(() => isStopped ? NotAttempted(item) : WriteAsync(item, grace));
-            if (item.Value.Length > LargeRecordBytes)
+            await GuardAsync(() => isStopped || item.Problem is not null ? Skip(item) : WriteAsync(item, grace));
+            if (IsLarge(item))
                 _largeRecords.Release();
         }
     }
@@ -171,7 +176,13 @@ internal sealed class LoadEngine(
         KvError? error = StoppedUnderWay;
         try
         {
-            error = (await put(EntryKey.FromText(options.Bucket, item.Key!), item.Value, grace)).Error;
+            var key = EntryKey.FromText(options.Bucket, item.Key!);
+            var read = item.MayBeOutdated && Get is not null ? await Get(key, grace) : default(KvResult<EntrySnapshot>?);
+
+            // The failed file then has the key, so loading that file confirms the record.
+            item = item with { MayBeOutdated = read?.Error is not null };
+            bool hasOther = read?.ValueOrDefault?.Siblings.Any(one => !one.Value.Span.SequenceEqual(item.Value.Span)) is true;
+            error = read?.Error ?? (hasOther ? Outdated : (await put(key, item.Value, grace)).Error);
         }
         catch (OperationCanceledException)
         {
@@ -219,12 +230,21 @@ internal sealed class LoadEngine(
         _end.Cancel();
     }
 
-    private Task NotAttempted(LoadItem item)
+    private Task Skip(LoadItem item)
     {
+        if (item.Problem is { } problem)
+        {
+            counts.CountMalformed();
+            failures.Write(item, "malformed", problem);
+            return Task.CompletedTask;
+        }
+
         counts.CountNotAttempted();
         failures.Write(item, "not-attempted", $"the load {(GaveUp ? "gave up" : "was stopped")} before this record's turn");
         return Task.CompletedTask;
     }
+
+    private static bool IsLarge(LoadItem item) => Math.Max(item.Value.Length, item.Source.Length) > LargeRecordBytes;
 
     /// <summary>The queue of a key. Equal keys share a queue; otherwise any even distribution works.</summary>
     private static int QueueOf(string key, int queues) => (int)((uint)string.GetHashCode(key, StringComparison.Ordinal) % (uint)queues);

@@ -14,6 +14,12 @@ internal sealed record LoadItem(long Line, string? Key, ReadOnlyMemory<byte> Val
     /// <summary>True when the record is too long, and <see cref="Source"/> does not hold all of it.</summary>
     public bool IsCut { get; init; }
 
+    /// <summary>The key that a malformed record seems to have; null when that cannot be told.</summary>
+    public string? LikelyKey { get; init; }
+
+    /// <summary>It has failed in an earlier load, which did not know this key. So that load may have stored a later record of it.</summary>
+    public bool MayBeOutdated { get; init; }
+
     public static LoadItem Malformed(long line, ReadOnlyMemory<byte> source, string problem) => new(line, null, default, source, problem);
 
     public static LoadItem TooLong(long line, string problem) => new(line, null, default, default, problem) { IsCut = true };

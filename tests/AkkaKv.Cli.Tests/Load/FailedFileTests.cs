@@ -32,6 +32,32 @@ public sealed class FailedFileTests : IDisposable
     }
 
     [Theory]
+    [InlineData("in.csv", "id,n\n1,3\n1,10,5\n1,12\n", "1,10.5", "12")]
+    [InlineData("in.csv", "id,n\n1,3\n1,10,5\n", "1,10.5", "10.5")]
+    [InlineData("in.jsonl", "{\"id\":1,\"n\":10,5}\n{\"id\":1,\"n\":12}\n", "{\"id\":1,\"n\":10.5}", "12")]
+    public async Task A_corrected_record_takes_its_place_among_the_records_of_its_key(string name, string text, string corrected, string last)
+    {
+        string failed = await LoadAndCorrectAsync(_scratch.Write(name, text), corrected);
+
+        (await CliRun.AgainstAsync(_store, "load", failed, "--key", "id")).Code.ShouldBe(ExitCode.Ok);
+
+        JsonNode.Parse(_store.Texts("/kv/default/1").ShouldHaveSingleItem())!["n"]!.ToString().ShouldBe(last);
+    }
+
+    [Fact]
+    public async Task A_corrected_record_whose_key_was_unknown_replaces_a_value_only_after_it_was_named()
+    {
+        string failed = await LoadAndCorrectAsync(_scratch.Write("in.csv", "n,id\n10,5,1\n12,1\n"), "10.5,1");
+
+        (await CliRun.AgainstAsync(_store, "load", failed, "--key", "id")).Code.ShouldBe(ExitCode.LoadIncomplete);
+        _store.Texts("/kv/default/1").ShouldHaveSingleItem().ShouldContain("12");
+        File.ReadAllText(failed + ".failed.jsonl").ShouldMatch("\"key\":\"1\".*the key has another value");
+
+        (await CliRun.AgainstAsync(_store, "load", failed + ".failed.jsonl", "--key", "id")).Code.ShouldBe(ExitCode.Ok);
+        _store.Texts("/kv/default/1").ShouldHaveSingleItem().ShouldContain("10.5");
+    }
+
+    [Theory]
     [InlineData("in.csv", "id,note\n1,\"two\nlines, a \"\"quote\"\"\"\n2,ok\n3,\n4,a,b\n", "4,ab")]
     [InlineData("in.csv", "id,note\r1,\"two\rlines\"\r2,ok\r3,\r4,a,b\r", "4,ab")]
     [InlineData("in.jsonl", "{\"id\": 1,  \"note\":\"é\\u0001\" }\r\n{\"id\":2}\n{\"id\":3}\n{\"id\":4\n", "{\"id\":4}")]
@@ -99,6 +125,17 @@ public sealed class FailedFileTests : IDisposable
         await CliRun.RunAsync(["load", file, "--key", "id", "-e", closed.Url.ToString()]);
 
         File.ReadAllText(file + ".failed.jsonl").ShouldBe("old\n");
+    }
+
+    /// <returns>The failed file, whose first record is corrected.</returns>
+    private async Task<string> LoadAndCorrectAsync(string file, string corrected)
+    {
+        (await CliRun.AgainstAsync(_store, "load", file, "--key", "id")).Code.ShouldBe(ExitCode.LoadIncomplete);
+        string[] lines = File.ReadAllLines(file + ".failed.jsonl");
+        JsonNode first = JsonNode.Parse(lines[0])!;
+        first["record"] = corrected;
+        File.WriteAllLines(file + ".failed.jsonl", [first.ToJsonString(), .. lines[1..]]);
+        return file + ".failed.jsonl";
     }
 
     private static FakeAnswer Refusal => FakeAnswer.Problem(413, "value-too-large", "not-attempted", retryable: false);

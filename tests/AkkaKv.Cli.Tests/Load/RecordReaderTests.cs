@@ -134,14 +134,32 @@ public sealed class RecordReaderTests
         Text(items[0]).ShouldBe("{\"id\":\"1\",\"x\":\"a\\rb\\nc\"}");
     }
 
-    [Fact]
-    public void A_stray_carriage_return_ends_a_csv_line_and_the_rest_is_reported()
+    [Theory]
+    [InlineData("id,x", "\n", "1,pay 100\r000 by Friday")]
+    [InlineData("id,x", "\n", "1,pay 100\r\n000 by Friday")]
+    [InlineData("id,x", "\r\n", "1,pay 100\n000 by Friday")]
+    [InlineData("id,x", "\r", "1,pay 100\n000 by Friday")]
+    [InlineData("id,x", "\r\n", "1,pay\r\r100\r000, by, Friday")]
+    [InlineData("id,x", "\n", "1\r2\r3,pay")]
+    [InlineData("id,x", "\n", "1,\"two\nlines\"\rmore")]
+    [InlineData("id", "\n", "1\r2")]
+    public void No_piece_of_a_record_with_a_stray_line_end_is_loaded(string header, string end, string record)
     {
-        var items = Csv("id,x\n1,a\rb\n2,c\n");
+        string file = string.Join(end, header, header.Replace('d', '7'), record, header.Replace('d', '9'));
 
-        items.Select(each => each.Key).ShouldBe(["1", null, "2"]);
-        items[1].Problem.ShouldNotBeNull().ShouldContain("it has 1 fields");
+        foreach (int bufferChars in new[] { 1, 1000 })
+        {
+            List<LoadItem> items = [.. new CsvReader(new TextSource(new StringReader(file), bufferChars), "id", 1000).Read()];
+
+            items.Select(each => each.Key).ShouldBe(["i7", null, "i9"]);
+            items[1].Problem.ShouldNotBeNull().ShouldContain("outside quotes");
+            Encoding.UTF8.GetString(items[1].Source.Span).ShouldBe(record);
+        }
     }
+
+    [Fact]
+    public void Whole_records_may_have_different_line_ends() =>
+        Csv("id,x\r\n1,a\n2,b\r3,c\r\r\nbad\r\n4,d\n").Select(each => each.Key).ShouldBe(["1", "2", "3", null, "4"]);
 
     [Fact]
     public void A_header_is_found_in_text_that_arrives_in_pieces()
