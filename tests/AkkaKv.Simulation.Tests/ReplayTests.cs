@@ -17,9 +17,9 @@ public sealed class ReplayTests
     // These hashes must be equal on every machine. A change of the protocol, the wire format, the store's pace or the simulator may
     // change them: replay the seeds with --exact and record the new hashes here. Any other change must not.
     [Theory]
-    [InlineData(1, "7617323f33fa91fe")]
-    [InlineData(2, "8798180aac0f226d")]
-    [InlineData(3, "6576ac745819b613")]
+    [InlineData(1, "9812c11e0c166c1d")]
+    [InlineData(2, "21b93d5f5927bc13")]
+    [InlineData(3, "c480c2e892c705c7")]
     public void A_seed_has_the_recorded_trace(ulong seed, string hash) =>
         SimulationRun.Of(new SimulationOptions(seed)).TraceHash.ToString("x16").ShouldBe(hash);
 

@@ -33,7 +33,7 @@ public sealed class SecretTests
         }
 
         world.Alive.Select(node => world.RingOf(node).Topology.Secret).Distinct().ShouldHaveSingleItem().ShouldNotBeNull();
-        world.History.Values.ShouldAllBe(known => known.Secret == null || known.Formats.Active == FormatLevel.OneProtocol);
+        world.History.Values.ShouldAllBe(known => known.Secret == null || known.Formats.Active >= FormatLevel.OneProtocol);
     }
 
     [Fact]

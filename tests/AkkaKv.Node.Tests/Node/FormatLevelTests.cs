@@ -16,7 +16,7 @@ public sealed class FormatLevelTests
         await OpenNode.WaitReadyAsync(node);
 
         node.Ring!.Formats.ShouldBe(FormatLevels.Newest);
-        (await node.StatusAsync(default)).Value.Formats.ShouldBe(new FormatStatus(5, 5, CanRollBack: true, "") { Newest = 5 });
+        (await node.StatusAsync(default)).Value.Formats.ShouldBe(new FormatStatus(6, 6, CanRollBack: false, "") { Newest = 6 });
         Hello older = RawPeer.HelloFrom("b", "a", MessageClass.Control) with { ProtocolMin = 9, ProtocolMax = 9 };
         (var socket, HelloAnswer answer) = await RawPeer.DialAsync(node.Bind(), older);
         socket.Dispose();

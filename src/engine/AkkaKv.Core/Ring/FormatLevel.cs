@@ -23,13 +23,16 @@ public enum FormatLevel : byte
 
     /// <summary>The messages and objects of peer protocols 10 and 11.</summary>
     OneProtocol = 5,
+
+    /// <summary>No member runs the previous release. Each feature that needs this says why, where it asks for the level.</summary>
+    Sixth = 6,
 }
 
 /// <summary>The format levels of this release.</summary>
 public static class FormatLevels
 {
     /// <summary>The highest level that it reads.</summary>
-    public const FormatLevel Newest = FormatLevel.OneProtocol;
+    public const FormatLevel Newest = FormatLevel.Sixth;
 
     /// <summary>The highest level that the previous release reads, and the only one at which both may run together.</summary>
     public const FormatLevel Previous = FormatLevel.OneProtocol;
