@@ -4,7 +4,7 @@ using AkkaKv.Api;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Node.Runtime;
 using AkkaKv.Node.Services;
-using AkkaKv.Node.Stores;
+using AkkaKv.Storage.Disk;
 using AkkaKv.Wire.Codec;
 
 namespace AkkaKv.Testing;
@@ -13,7 +13,6 @@ namespace AkkaKv.Testing;
 public sealed class TestNode
 {
     private readonly KvNodePlan _plan;
-    private readonly NodeStore _store;
     private readonly ConcurrentDictionary<NodeId, KvNode> _links = new();
     private readonly NodeLifecycle _lifecycle;
     private volatile KvNode _current;
@@ -23,7 +22,6 @@ public sealed class TestNode
     internal TestNode(KvNodePlan plan, TimeSpan deadline)
     {
         _plan = plan with { Runtime = plan.Runtime with { Transport = Send } };
-        _store = NodeStore.Open(plan.Node).Around(memory => new KeptStore(memory, plan.Node.Loops));
         _current = Open();
         _lifecycle = NodeLifecycle.Of(_current);
         Client = InProcessNode.ClientOf(_lifecycle, deadline);
@@ -46,6 +44,9 @@ public sealed class TestNode
 
     internal KvNode Current => _current;
 
+    /// <summary>The files of its store. Null with <c>Store:Kind=memory</c>.</summary>
+    internal IStoreDisk? Disk => _plan.Node.Disk;
+
     /// <summary>Nodes with the same number reach each other.</summary>
     internal int Side { get; set; }
 
@@ -62,7 +63,7 @@ public sealed class TestNode
     internal async Task<bool> KnowsLinksAsync() => (await _current.MembersAsync()).ValueOrDefault is { Count: > 0 } members
         && members.All(member => member.Reachable == (member.Self || _links.ContainsKey(new NodeId(member.Name))));
 
-    private KvNode Open() => KvNode.Open(_plan, _store.Reopened(), _plan.Node.Store.Time);
+    private KvNode Open() => KvNode.Open(_plan, _plan.Node.Store.Time);
 
     // Through the codec, so that nodes share no objects and receive exactly what a connection would carry.
     private void Send(Address to, Message message)

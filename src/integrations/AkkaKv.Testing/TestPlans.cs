@@ -5,12 +5,17 @@ using AkkaKv.Node.Hosting;
 using AkkaKv.Node.Runtime;
 using AkkaKv.Node.Settings;
 using AkkaKv.Node.Stores;
+using AkkaKv.Storage;
+using AkkaKv.Storage.Disk;
 
 namespace AkkaKv.Testing;
 
 /// <summary>The plans of real nodes, with few partitions and short intervals.</summary>
 internal static class TestPlans
 {
+    // A start fills a segment with zeros, and a restart reads it. A larger value still gets a segment of its size.
+    private const long SegmentBytes = 4 << 20;
+
     private static readonly TimeSpan Poll = TimeSpan.FromMilliseconds(10);
     private static readonly TimeSpan Gossip = TimeSpan.FromMilliseconds(100);
 
@@ -30,7 +35,14 @@ internal static class TestPlans
                 TopologyOptions = plan.Actors.TopologyOptions with { PollInterval = Poll, DigestInterval = Gossip },
                 AntiEntropy = plan.Actors.AntiEntropy with { RebuildPoll = Poll, RetryDelay = Poll },
             };
-            plan = plan with { Actors = actors, DataDirectory = null, Store = plan.Store with { Time = new NodeClock(options.Clock) } };
+            StoreOptions store = plan.Store with { Time = new NodeClock(options.Clock) };
+            plan = plan with
+            {
+                Actors = actors,
+                DataDirectory = null,
+                Disk = plan.DataDirectory is null ? null : new MemoryDisk($"the memory of {name}"),
+                Store = options.Settings.ContainsKey("Store:SegmentBytes") ? store : store with { SegmentBytes = SegmentBytes },
+            };
             yield return new(plan, NodeOpening.RuntimeOf(settings, plan, isInProgram: true) with { LoopsPollSockets = false });
         }
     }

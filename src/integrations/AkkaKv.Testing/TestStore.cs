@@ -5,7 +5,7 @@ using AkkaKv.Node.Settings;
 
 namespace AkkaKv.Testing;
 
-/// <summary>A cluster of real nodes in memory, without ports or files. See docs/using/testing.md.</summary>
+/// <summary>A cluster of real nodes with their network and their files in memory. See docs/using/testing.md.</summary>
 /// <remarks>Its clients are safe for concurrent use. Await each cut, heal, stop or restart before the next one.</remarks>
 public sealed class TestStore : IAsyncDisposable, IDisposable
 {

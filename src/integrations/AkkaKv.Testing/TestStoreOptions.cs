@@ -5,7 +5,7 @@ namespace AkkaKv.Testing;
 /// <summary>The cluster of a <see cref="TestStore"/>.</summary>
 public sealed record TestStoreOptions
 {
-    /// <summary>The most nodes. Each has a thread.</summary>
+    /// <summary>The most nodes. Each has three threads.</summary>
     public const int NodesMax = 16;
 
     private readonly int? _nodes;

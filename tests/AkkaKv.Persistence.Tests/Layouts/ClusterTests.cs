@@ -90,7 +90,7 @@ public sealed class ClusterTests(ITestOutputHelper output) : IDisposable
     public async Task A_full_store_deletes_events_from_pages_and_from_logs_and_then_takes_new_ones(int checkpointBytes)
     {
         await using TestStore store = await TestStore.StartAsync(
-            new() { Deadline = TimeSpan.FromMilliseconds(100), Settings = { ["Store:MemoryBytesMax"] = $"{8 << 20}" } });
+            new() { Deadline = TimeSpan.FromMilliseconds(100), Settings = { ["Store:Kind"] = "memory", ["Store:MemoryBytesMax"] = $"{8 << 20}" } });
         LayoutOptions options = Real with { CheckpointBytes = checkpointBytes, IdleTime = TimeSpan.FromSeconds(1) };
         (JournalStore journal, string text, int stored) = (_rig.Open(store.Client, options), new string('x', 20_000), 0);
         Exception? full;

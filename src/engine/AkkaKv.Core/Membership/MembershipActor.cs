@@ -310,7 +310,12 @@ public sealed class MembershipActor : Actor
     private void SetClock(IActorContext context)
     {
         if (!_options.SetsClusterClock)
+        {
+            // All members read the same clock, so this one is a majority by itself.
+            context.SetClock(new ClusterClock([], [], members: 1, context.Now));
             return;
+        }
+
         int voters = _members.Length - _joiners.Count;
         SetClock(context, new ClusterClock(Readings(reachable: true), Readings(reachable: false), voters, context.Now)
         {

@@ -5,7 +5,7 @@ namespace AkkaKv.Core.Membership;
 /// <summary>Settings of heartbeats, gossip and failure detection.</summary>
 public sealed record MembershipOptions
 {
-    /// <summary>False lets values expire by the node's own clock instead of the <see cref="Kernel.ClusterClock"/>.</summary>
+    /// <summary>False if all members share one clock, as in a test store. Values then expire by that, without gossip.</summary>
     public bool SetsClusterClock { get; init; } = true;
 
     /// <summary>

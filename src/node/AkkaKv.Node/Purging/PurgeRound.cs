@@ -25,7 +25,7 @@ internal sealed record PurgeScope(
 
     public NodeId Self => Plan.Actors.Self;
 
-    public bool HasLog => Plan.DataDirectory is not null;
+    public bool HasLog => Plan.DataDirectory is not null || Plan.Disk is not null;
 }
 
 /// <summary>One purge of this node: the bytes of values that were gone at its begin leave all files. See ADR 166.</summary>

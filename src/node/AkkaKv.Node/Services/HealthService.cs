@@ -31,9 +31,9 @@ internal sealed class HealthService(
 
     public SiblingMonitor Siblings { get; } = new(plan, clock);
 
-    public LastBackup LastBackup { get; } = new(store, LastBackup.FileName, clock);
+    public LastBackup LastBackup { get; } = new(store, LastBackup.FileName, clock, plan.Disk);
 
-    public LastBackup LastInstant { get; } = new(store, LastBackup.InstantFileName, clock);
+    public LastBackup LastInstant { get; } = new(store, LastBackup.InstantFileName, clock, plan.Disk);
 
     /// <summary>Makes the report.</summary>
     public async Task<NodeHealth> MakeAsync()

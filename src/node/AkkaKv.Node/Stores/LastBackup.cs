@@ -5,16 +5,16 @@ using AkkaKv.Storage.Disk;
 namespace AkkaKv.Node.Stores;
 
 /// <summary>When the last verified backup or instant with this node began, by the node's clock. A file keeps it across restarts.</summary>
-internal sealed class LastBackup(INodeStore store, string fileName, TimeProvider clock)
+/// <param name="disk">The <see cref="NodePlan.Disk"/>.</param>
+internal sealed class LastBackup(INodeStore store, string fileName, TimeProvider clock, IStoreDisk? disk)
 {
     public const string FileName = "last-backup";
     public const string InstantFileName = "last-instant";
 
     private readonly Lock _writing = new();
-    private LocalDisk? _disk;
 
     // Unix milliseconds; 0 for none.
-    private long _millis = HasFiles(store) ? Read(Path.Combine(store.Identity.Directory, fileName)) : 0;
+    private long _millis = HasFiles(store) ? Read(store, disk, fileName) : 0;
 
     /// <summary>Null before the first backup.</summary>
     public long? AgeSeconds => Volatile.Read(ref _millis) is > 0 and var began ? Math.Max(0, NowMillis - began) / 1000 : null;
@@ -31,18 +31,22 @@ internal sealed class LastBackup(INodeStore store, string fileName, TimeProvider
             Span<byte> bytes = stackalloc byte[sizeof(long)];
             Volatile.Write(ref _millis, NowMillis - ageMillis);
             BinaryPrimitives.WriteInt64LittleEndian(bytes, _millis);
-            WholeFile.Replace(_disk ??= new LocalDisk(store.Identity.Directory), fileName, bytes);
+            WholeFile.Replace(DiskOf(store, disk), fileName, bytes);
         }
     }
 
     private static bool HasFiles(INodeStore store) => store.Status.Durability is not null;
 
-    private static long Read(string path)
+    private static IStoreDisk DiskOf(INodeStore store, IStoreDisk? disk) => disk ?? new LocalDisk(store.Identity.Directory);
+
+    private static long Read(INodeStore store, IStoreDisk? disk, string fileName)
     {
         try
         {
-            bool isValid = new FileInfo(path) is { Exists: true, Length: sizeof(long) };
-            return isValid ? BinaryPrimitives.ReadInt64LittleEndian(File.ReadAllBytes(path)) : 0;
+            IStoreDisk files = DiskOf(store, disk);
+            using IStoreFile? file = files.Exists(fileName) ? files.Open(fileName) : null;
+            Span<byte> bytes = stackalloc byte[sizeof(long) + 1];
+            return file?.ReadAt(0, bytes) == sizeof(long) ? BinaryPrimitives.ReadInt64LittleEndian(bytes) : 0;
         }
         catch (Exception unread) when (unread is IOException or UnauthorizedAccessException)
         {

@@ -6,6 +6,7 @@ using AkkaKv.Core.Topology;
 using AkkaKv.Node.Events;
 using AkkaKv.Node.Security;
 using AkkaKv.Storage;
+using AkkaKv.Storage.Disk;
 
 namespace AkkaKv.Node.Stores;
 
@@ -26,6 +27,9 @@ internal sealed record NodePlan(
 {
     /// <summary>The node has received a cluster's configuration, and requests to join.</summary>
     public bool IsJoining { get; init; }
+
+    /// <summary>Holds the log of a node without a <see cref="DataDirectory"/>, as in a test store; null for no log then.</summary>
+    public IStoreDisk? Disk { get; init; }
 
     /// <summary>Certificates, users and audit log; null for none of them.</summary>
     public NodeSecurity? Security { get; init; }

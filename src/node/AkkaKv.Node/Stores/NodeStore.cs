@@ -34,9 +34,6 @@ internal sealed class NodeStore : IDisposable
 
     internal INodeStore Store { get; }
 
-    /// <summary>The same store in memory with its present configuration, for the next start of its node.</summary>
-    internal NodeStore Reopened() => new(Store, ConfigurationIn(Store), Partitions);
-
     /// <summary>The same, with another store around this one.</summary>
     internal NodeStore Around(Func<INodeStore, INodeStore> wrap) => new(wrap(Store), Configuration, Partitions);
 
@@ -78,6 +75,8 @@ internal sealed class NodeStore : IDisposable
     {
         int LoopOfHash(ulong hash) => new Token(hash).PartitionIn(partitions) % plan.Loops;
         StoreOptions options = plan.Store with { Partitions = partitions };
+        if (plan.Disk is { } disk)
+            return LogStore.Open(disk, options, plan.Loops, LoopOfHash);
         return plan.DataDirectory is null
             ? new MemoryStore(options, plan.Loops, LoopOfHash)
             : LogStore.Open(plan.DataDirectory, options, plan.Loops, LoopOfHash);
