@@ -7,19 +7,19 @@ namespace AkkaKv.Persistence.Tests;
 
 public sealed class BucketProjectionTests(NodeProgram node) : IClassFixture<NodeProgram>
 {
-    private IBucket<int> Source => node.Embedded.Bucket<int>("orders");
+    private IBucket<int> Source => node.Embedded.Bucket<int>("strong:orders");
 
     private IBucket<int> Doubled => node.Embedded.Bucket<int>("strong:doubled");
 
     [Fact]
-    public async Task A_projection_of_a_bucket_takes_the_existing_keys_and_resumes_without_a_reset()
+    public async Task A_projection_takes_the_existing_keys_also_of_a_tag_and_resumes_without_a_reset()
     {
         await Wait.UntilAsync("the bucket has a history", async () =>
             (await node.Embedded.Buckets.ConfigureAsync(Source.Name, new() { History = TimeSpan.FromHours(1) })).IsSuccess);
-        await Source.PutManyAsync(Enumerable.Range(1, 25).Select(static number => KeyValuePair.Create($"{number}", number)));
+        await Source.PutManyAsync(Enumerable.Range(1, 25).Select(static number => KeyValuePair.Create(number % 5 == 0 ? $"{{t}}{number}" : $"{number}", number)));
 
         int firstResets = await RunUntilAsync(sum: 650);
-        await Source.DeleteAsync("25");
+        await Source.DeleteAsync("{t}25");
         await Source.PutAsync("1", 101);
         int laterResets = await RunUntilAsync(sum: 800);
 

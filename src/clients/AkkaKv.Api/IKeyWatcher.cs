@@ -68,7 +68,7 @@ public enum KeyEventKind
     /// <summary>With a history: the bucket was emptied. Its later keys follow.</summary>
     Emptied = 5,
 
-    /// <summary>With a history: the keys of a strong <c>{tag}</c> may have changed. See <see cref="KeyEvent.Listing"/>.</summary>
+    /// <summary>Below format level 6: the keys of a strong <c>{tag}</c> may have changed. See <see cref="KeyEvent.Listing"/>.</summary>
     Keys = 6,
 }
 

@@ -45,10 +45,12 @@ public abstract class BucketProjectionService<T> : LeaderService
     /// <summary>Removes all that the projection has made. It runs at the first start, after a loss, and after an emptying.</summary>
     protected abstract Task ResetAsync(CancellationToken cancellationToken);
 
-    /// <summary>Removes what belongs to the keys that a tag has lost. Only a strong bucket with tags needs it.</summary>
+    /// <summary>Removes what belongs to the keys that a tag has lost. Only a cluster below format level 6 needs it.</summary>
     /// <exception cref="NotSupportedException">Unless it is overridden, because the projection would keep deleted keys.</exception>
     protected virtual Task HandleListingAsync(TagListing listing, KvTransaction transaction, CancellationToken cancellationToken) =>
-        throw new NotSupportedException($"{_source.Name} has keys with a {{tag}}. Override {nameof(HandleListingAsync)} to remove them.");
+        throw new NotSupportedException(
+            $"{_source.Name} has keys with a {{tag}}, and below format level 6 a history does not name their deletes. Finish the upgrade "
+            + $"of the cluster, and then delete the key {_options.Name} of {_options.Bucket} to rebuild the projection.");
 
     /// <inheritdoc/>
     protected sealed override async Task LeadAsync(long fencingToken, CancellationToken cancellationToken)

@@ -93,6 +93,20 @@ public sealed class HistoryCursorTests
             .Count(static damaged => CursorCodec.Decode(damaged) is not null).ShouldBe(0);
     }
 
+    [Fact]
+    public void A_cursor_keeps_the_versions_of_its_largest_tags()
+    {
+        TagMark[] read = [.. Enumerable.Range(0, 100).Select(static number => new TagMark((ulong)number, 1L << 52, (byte)number))];
+        HistoryCursor cursor = (Cursor with { HasRemovedNames = true, Unfinished = new("{t}"u8.ToArray(), default, Version: 7) })
+            .With(read).With([read[99] with { Version = 8 }, read[0]]);
+
+        HistoryCursor decoded = CursorCodec.Decode(CursorCodec.Encode(cursor)).ShouldNotBeNull();
+
+        decoded.Tags.ShouldBe([read[99] with { Version = 8 }, .. read[68..99].Reverse()]);
+        (decoded.HasRemovedNames, decoded.Unfinished!.Version).ShouldBe((true, 7L));
+        (CursorCodec.Encode(cursor).Length - CursorCodec.Encode(Cursor).Length).ShouldBeLessThan(800);
+    }
+
     private static HistoryView ViewOf(int members)
     {
         RingMember[] all = [.. Enumerable.Range(0, members).Select(static number => new RingMember(new NodeId($"node-{number}")))];

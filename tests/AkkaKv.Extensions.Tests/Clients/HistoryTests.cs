@@ -5,6 +5,7 @@ using AkkaKv.Api;
 using AkkaKv.Api.Buckets;
 using AkkaKv.ClusterClient.Streams;
 using AkkaKv.Extensions.Tests.Support;
+using AkkaKv.Testing;
 
 namespace AkkaKv.Extensions.Tests.Clients;
 
@@ -132,6 +133,22 @@ public sealed class HistoryTests(ClusterFixture cluster) : IDisposable
         await bucket.DeleteAsync("ann/{cart}");
         List<KeyEvent> events = (await CatchUpAsync(cluster.Client, query)).Events;
 
+        events.Select(TextOf).Distinct().ShouldBe(["Delete ann/{cart}"]);
+    }
+
+    [Fact]
+    public async Task Beside_the_previous_release_a_tag_lists_its_keys_and_shows_no_other_name()
+    {
+        await using TestStore store = await TestStore.StartAsync(new() { Nodes = 1, Settings = { ["Cluster:FormatLevelMax"] = "5" } });
+        IBucket<int> bucket = store.Client.Bucket<int>("strong:b");
+        (await store.Client.Buckets.ConfigureAsync(bucket.Name, Hour)).Error.ShouldBeNull();
+        await bucket.PutAsync("ann/{cart}", 1);
+        (_, WatchQuery query) = await CatchUpAsync(store.Client, new WatchQuery(bucket.Name) { Prefix = Utf8("ann/") });
+
+        await bucket.PutAsync("bob/{secret}", 2);
+        await bucket.DeleteAsync("ann/{cart}");
+        List<KeyEvent> events = (await CatchUpAsync(store.Client, query)).Events;
+
         events.ShouldAllBe(static one => one.Key == null && one.Listing!.Tag.IsEmpty && one.Listing.Keys.Count == 0);
         events.Count(one => one.Listing!.Removes(EntryKey.FromText(bucket.Name, "ann/{cart}"))).ShouldBe(1);
     }
@@ -161,7 +178,8 @@ public sealed class HistoryTests(ClusterFixture cluster) : IDisposable
         var query = new WatchQuery(_name) { Wait = TimeSpan.Zero };
         string ofBuffers = (await cluster.Client.PollEventsAsync(query)).Value.Cursor;
         (await PollAsync(query with { WithValues = true })).Error!.Detail.ShouldContain("--history");
-        (await cluster.InMemory.Client.Buckets.ConfigureAsync(_name, Hour)).Error!.Detail.ShouldContain("a store in memory has none");
+        await using TestStore cache = await TestStore.StartAsync(new() { Nodes = 1, Settings = { ["Store:Kind"] = "memory" } });
+        (await cache.Client.Buckets.ConfigureAsync(_name, Hour)).Error!.Detail.ShouldContain("a store in memory has none");
         await ConfigureAsync(_name, Hour);
         string cursor = (await PollAsync(query)).Value.Cursor;
 
@@ -224,8 +242,6 @@ public sealed class HistoryTests(ClusterFixture cluster) : IDisposable
                     copy.Remove(entry.Key);
             }
 
-            foreach (string key in copy.Keys.Where(key => changes.Listings.Any(tag => tag.Removes(EntryKey.FromText(bucket.Name, key)))).ToList())
-                copy.Remove(key);
             cursor = changes.Cursor;
             if (!changes.IsBehind)
                 break;

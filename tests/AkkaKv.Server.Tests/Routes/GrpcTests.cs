@@ -171,7 +171,7 @@ public sealed class GrpcTests(ServedNode node)
     }
 
     [Fact]
-    public async Task A_watch_of_a_history_has_the_existing_values_and_the_keys_of_a_tag()
+    public async Task A_watch_of_a_history_has_the_existing_values_and_the_deletes_in_a_tag()
     {
         await using RoutesServer server = await StartAsync(node.Facade());
         var (buckets, history) = (new Buckets.BucketsClient(server.Channel), new BucketSettings { History = new() { Seconds = 3600 } });
@@ -182,10 +182,12 @@ public sealed class GrpcTests(ServedNode node)
         await buckets.ConfigureBucketAsync(new() { Bucket = key.Bucket, Settings = history });
 
         using var watch = server.Kv.Watch(new() { Bucket = key.Bucket, Values = true, FromStart = true });
-        (WatchResponse put, WatchResponse tag) = (await NextWriteAsync(watch), await NextWriteAsync(watch));
+        WatchResponse put = await NextWriteAsync(watch);
+        await server.Kv.DeleteAsync(new() { Key = key });
+        WatchResponse delete = await NextWriteAsync(watch);
 
         (put.Key, put.Siblings.Single().Value).ShouldBe((key, Text("v")));
-        (tag.Kind, tag.Listing.Tag, tag.Listing.Keys.Single()).ShouldBe((WatchResponse.Types.Kind.Keys, Text("{t}"), key.Name));
+        (delete.Kind, delete.Key).ShouldBe((WatchResponse.Types.Kind.Delete, key));
         (await buckets.GetBucketAsync(new() { Bucket = key.Bucket })).Settings.ShouldBe(history);
     }
 

@@ -1,4 +1,7 @@
+using AkkaKv.Api;
+using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Registers;
 using AkkaKv.Core.Replica;
 using AkkaKv.Core.Ring;
 using AkkaKv.Simulation.Checkers;
@@ -21,6 +24,11 @@ internal static class HistoryMutants
             Scenario = options => ScenarioOf(options) with { Churn = true, Operations = 150 },
         },
         Of("logs no expiry without a marker", CopyChecker.Equal, ActorRole.Replica, WithoutHistories),
+        Of("asks a tag for the changes after its next write", CopyChecker.Equal, ActorRole.Gateway, SkippingNextWrite),
+        Of("takes the cluster for one with the previous release", CopyChecker.SeesKeys, ActorRole.History, static message =>
+            message is RingChanged { Ring: var ring } changed
+                ? changed with { Ring = RingSnapshot.Of(ring.Topology with { Formats = FormatLevels.Previous }, ring) }
+                : message),
         new("history: delivers a state that a majority lacks", CopyChecker.NeverBack,
             Mutant.Changing(ActorRole.Replica, static () => new DropsWriteBacks()))
         {
@@ -40,6 +48,14 @@ internal static class HistoryMutants
         History = true, Refuse = true, Founded = true, NoRestore = true, Faults = [FaultKind.Partition], Operations = 20,
         Changes = Occurrence.Never, Ids = Occurrence.Never, Formats = FormatScenario.Newest,
     };
+
+    private static Message SkippingNextWrite(Message message)
+    {
+        if (message is not GatewayStrongRequest { Request.Steps: [var step] } read || TagChanges.Of(step.Part) is not { Since: > 0 } asked)
+            return message;
+        StrongStep later = step with { Part = (asked with { Since = asked.Since + 1 }).ToQuery() };
+        return read with { Request = read.Request with { Steps = [later] } };
+    }
 
     private static Message WithoutHistories(Message message)
     {

@@ -15,6 +15,7 @@ internal sealed class CopyChecker
     public const string NeverBack = "the state of a key in a history never goes back";
     public const string Resumes = "a cursor within its history continues without a loss";
     public const string OnlyWatched = "a watch shows no name outside its prefix";
+    public const string SeesKeys = "at the newest level, a history reports the keys of a tag one by one";
 
     private readonly SimWorld _world;
     private readonly WatchQuery _query;
@@ -33,6 +34,8 @@ internal sealed class CopyChecker
     public void Take(KeyEvent one)
     {
         _world.Counts.Add(one.Kind == KeyEventKind.Lost ? RunCount.HistoryLosses : RunCount.HistoryEvents);
+        if (one.Listing is not null && _world.Shape.Formats == FormatScenario.Newest)
+            _world.Fail(SeesKeys, $"{_query.Bucket} has listed a tag");
         if (one.Listing is { } listing)
             CheckNames([.. listing.Keys, listing.After, listing.Through]);
         else if (one.Key is not null)

@@ -6,7 +6,7 @@ namespace AkkaKv.Api.Buckets;
 /// <summary>The next changes of a bucket. Apply them to your copy, and then store the cursor.</summary>
 /// <param name="IsReset">Clear the copy first: the watch has begun or is lost, or the bucket was emptied. All its keys follow.</param>
 /// <param name="Entries">The committed state of each changed key. One that is not <see cref="Entry{T}.Found"/> is gone.</param>
-/// <param name="Listings">In a strong bucket: the tags that may have lost keys.</param>
+/// <param name="Listings">Below format level 6: the tags of a strong bucket that may have lost keys. Otherwise empty.</param>
 /// <param name="Cursor">Continues after these changes, on any node.</param>
 /// <param name="IsBehind">Existing keys or earlier changes are still to come.</param>
 public sealed record BucketChanges<T>(

@@ -8,13 +8,16 @@ namespace AkkaKv.Core.Histories;
 
 /// <summary>A <see cref="HistoryCursor"/> as text. A member takes about 35 characters, and up to 60 while the watcher lags.</summary>
 /// <remarks>
-/// Layout: the version, the fields of the cursor, its members, and a checksum, because a damaged position would skip events silently.
-/// The times of a member are its distances before that of the cursor.
+/// Layout: the version, the fields of the cursor, its members, its tags, and a checksum, because a damaged position would skip events
+/// silently. The times of a member are its distances before that of the cursor.
 /// </remarks>
 internal static class CursorCodec
 {
     // Version 1 is the cursor of the buffers.
     private const byte Version = 2;
+
+    // It has HasRemovedNames and the tags, so it is issued only at format level 6.
+    private const byte VersionWithTags = 3;
 
     // The flags of a member.
     private const int IsAtEnd = 1;
@@ -23,7 +26,7 @@ internal static class CursorCodec
     public static string Encode(HistoryCursor cursor)
     {
         var output = new ByteWriter(256);
-        output.Byte(Version);
+        output.Byte(cursor.HasRemovedNames ? VersionWithTags : Version);
         output.UInt64(cursor.Cluster);
         output.UInt64(Join(cursor.Keys, cursor.Nonce));
         output.VarInt((ulong)cursor.Catalog);
@@ -40,6 +43,8 @@ internal static class CursorCodec
         output.VarInt((ulong)cursor.Members.Count);
         foreach (MemberMark member in cursor.Members)
             Write(ref output, member, cursor.IssuedAt);
+        if (cursor.HasRemovedNames)
+            WriteTags(ref output, cursor);
         output.UInt64(StableHash.Of(output.Written.Span));
         return Base64Url.EncodeToString(output.Written.Span);
     }
@@ -49,7 +54,8 @@ internal static class CursorCodec
     {
         byte[] bytes = Base64Url.IsValid(text) ? Base64Url.DecodeFromChars(text) : [];
         var input = new ByteReader(bytes);
-        if (input.Byte() != Version)
+        byte version = input.Byte();
+        if (version is not (Version or VersionWithTags))
             return null;
         ulong cluster = input.UInt64();
         (uint keys, uint nonce) = Split(input.UInt64());
@@ -63,11 +69,31 @@ internal static class CursorCodec
             Unfinished = new(input.Block(EntryKey.StoredNameBytesMax), input.Block(EntryKey.StoredNameBytesMax)),
         };
         List<MemberMark> members = input.List(2 * RingTopology.MembersMax, (ref from) => Read(ref from, cursor.IssuedAt));
+        HistoryCursor whole = version == VersionWithTags ? ReadTags(ref input, cursor) : cursor;
         bool isValid = input.UInt64() is var sum && input.IsComplete && sum == StableHash.Of(bytes.AsSpan(..^sizeof(ulong)));
         return isValid && members.Count > 0
-            ? cursor with { Members = members, Unfinished = cursor.Unfinished is { Tag.IsEmpty: false } rest ? rest : null }
+            ? whole with { Members = members, Unfinished = whole.Unfinished is { Tag.IsEmpty: false } rest ? rest : null }
             : null;
     }
+
+    private static void WriteTags(ref ByteWriter output, HistoryCursor cursor)
+    {
+        output.VarInt((ulong)(cursor.Unfinished?.Version ?? 0));
+        output.VarInt((ulong)cursor.Tags.Count);
+        foreach (TagMark tag in cursor.Tags)
+        {
+            output.UInt64(tag.Tag);
+            output.VarInt((ulong)tag.Version);
+            output.Byte(tag.Size);
+        }
+    }
+
+    private static HistoryCursor ReadTags(ref ByteReader input, HistoryCursor cursor) => cursor with
+    {
+        HasRemovedNames = true,
+        Unfinished = cursor.Unfinished! with { Version = (long)input.VarInt() },
+        Tags = input.List(HistoryCursor.TagsMax, static (ref from) => new TagMark(from.UInt64(), (long)from.VarInt(), from.Byte())),
+    };
 
     private static void Write(ref ByteWriter output, MemberMark member, long issuedAt)
     {

@@ -1,4 +1,8 @@
+using System.Buffers.Binary;
+using System.Runtime.InteropServices;
+using System.Security.Cryptography;
 using System.Text;
+using AkkaKv.Api;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Ring;
 
@@ -15,7 +19,17 @@ internal readonly record struct MemberMark(uint Node, LogMark Log, long ReadUnti
 
 /// <summary>The rest of a tag that did not fit into one page.</summary>
 /// <param name="After">The last name that is delivered.</param>
-internal sealed record UnfinishedTag(ReadOnlyMemory<byte> Tag, ReadOnlyMemory<byte> After);
+/// <param name="Version">The tag's version at its first page. A later change may lie before <paramref name="After"/>.</param>
+internal sealed record UnfinishedTag(ReadOnlyMemory<byte> Tag, ReadOnlyMemory<byte> After, long Version = 0);
+
+/// <summary>A watcher has every change of a tag up to this version.</summary>
+/// <param name="Size">The logarithm of the tag's bytes. It says how much the mark saves.</param>
+[StructLayout(LayoutKind.Auto)]
+internal readonly record struct TagMark(ulong Tag, long Version, byte Size)
+{
+    /// <summary>No client can choose a tag with the hash of another, whose changes would then be skipped.</summary>
+    public static ulong HashOf(StoreKey register) => BinaryPrimitives.ReadUInt64LittleEndian(SHA256.HashData(register.Name.Span));
+}
 
 internal enum CursorVerdict
 {
@@ -36,6 +50,9 @@ internal enum CursorVerdict
 internal sealed record HistoryCursor(
     ulong Cluster, uint Keys, long Catalog, ulong LossRound, long IssuedAt, long HistoryMillis, IReadOnlyList<MemberMark> Members)
 {
+    /// <summary>Each takes about 20 characters.</summary>
+    public const int TagsMax = 32;
+
     // The nodes' cluster clocks differ a little. A larger step back may revive values that the watcher has seen expired.
     private const long ClockBackMillisMax = 10_000;
 
@@ -43,6 +60,12 @@ internal sealed record HistoryCursor(
     public ulong? ListFrom { get; init; }
 
     public UnfinishedTag? Unfinished { get; init; }
+
+    /// <summary>Each key of a tag that was removed since the marks has left its name. The previous release keeps none.</summary>
+    public bool HasRemovedNames { get; init; }
+
+    /// <summary>The largest tags that the watcher has read. Any other is sent whole, unless the watcher's session has it.</summary>
+    public IReadOnlyList<TagMark> Tags { get; init; } = [];
 
     /// <summary>The logs that have gone back since all members last responded without that.</summary>
     public int Rewinds { get; init; }
@@ -63,8 +86,15 @@ internal sealed record HistoryCursor(
     {
         var skips = new LogMark(Directory: 0, default, default, IsAtEnd: true, default);
         MemberMark[] members = [.. HistoryView.MembersOf(view.Ring!).Select(node => new MemberMark(HashOf(node.Name), skips, now, now))];
-        return new(view.ClusterId, HashOf(keys), view.Ring!.Buckets.Epoch, view.LossRound, now, MillisOf(bucket), members);
+        return new(view.ClusterId, HashOf(keys), view.Ring!.Buckets.Epoch, view.LossRound, now, MillisOf(bucket), members)
+        {
+            HasRemovedNames = KeepsRemovedNames(view.Ring, keys),
+        };
     }
+
+    /// <summary>Whether these keys may be in tags, and every member leaves the name of one that it removes.</summary>
+    public static bool KeepsRemovedNames(RingSnapshot ring, WatchedKeys keys) =>
+        ring.Formats >= FormatLevel.Sixth && StrongNames.IsStrong(keys.Bucket) && !keys.IsExact;
 
     public static long MillisOf(BucketEntry bucket) => (long)bucket.Settings!.History!.Value.TotalMilliseconds;
 
@@ -74,6 +104,12 @@ internal sealed record HistoryCursor(
     /// <summary>The time up to which the watcher has every delete. It leaves out as many members as a key may have lagging.</summary>
     public long ReadUntil(RingSnapshot ring) =>
         Members.Select(static one => one.ReadUntil).Order().Take(HistoryView.MajorityOf(ring)).Last();
+
+    /// <summary>Of tags with the same size, those that were read last stay.</summary>
+    public HistoryCursor With(IReadOnlyList<TagMark> read) => read.Count == 0 ? this : this with
+    {
+        Tags = [.. read.Concat(Tags).DistinctBy(static one => one.Tag).OrderByDescending(static one => one.Size).Take(TagsMax)],
+    };
 
     public bool IsLaterThan(long now) => IssuedAt - now > ClockBackMillisMax;
 

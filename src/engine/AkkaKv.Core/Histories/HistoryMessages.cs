@@ -49,7 +49,10 @@ public sealed record WatchedKeys(string Bucket, ReadOnlyMemory<byte> Prefix, boo
 internal sealed record StateRead(ulong Ticket, IReadOnlyList<KeyEvent>? Events) : Message
 {
     /// <summary>For a tag with further keys: the last name that the events cover.</summary>
-    public ReadOnlyMemory<byte> Through => Events is [.., { Listing: { } last }] ? last.Through : default;
+    public ReadOnlyMemory<byte> Through { get; init; }
+
+    /// <summary>For a tag that has named its changes: the watcher has it up to this version, once no further keys are left.</summary>
+    public TagMark? Mark { get; init; }
 }
 
 /// <summary>A poll has sent its response.</summary>

@@ -28,6 +28,9 @@ internal sealed class PageDraft(WatchQuery query, int bytesMax)
     /// <summary>The tag of which <see cref="Finish"/> has taken only a part.</summary>
     public UnfinishedTag? Unfinished { get; private set; }
 
+    /// <summary>The tags with watched keys whose last part <see cref="Finish"/> has taken.</summary>
+    public List<TagMark> Tags { get; } = [];
+
     private bool WantsMore => _started < _objects.Count && _bytes < bytesMax;
 
     public static int BytesOf(KeyEvent one) => OverheadBytes + (one.Listing is { } listing
@@ -88,12 +91,29 @@ internal sealed class PageDraft(WatchQuery query, int bytesMax)
                 break;
             bytes += events.Sum(BytesOf);
             session.OnRead(key);
-            Unfinished = state.Through.IsEmpty ? Unfinished : new UnfinishedTag(key.Name, state.Through);
-            if (!isListing || events.Any(static one => one.Kind == KeyEventKind.Put))
+            Note(key, state, session);
+
+            // A tag names a removal only once, and the watcher may have the key from an earlier try of this page.
+            if (!isListing || state.Mark is not null || events.Any(static one => one.Kind == KeyEventKind.Put))
                 page.AddRange(events.Where(one => session.TrySend(one) || MayHideChange(one)).Select(Shown));
         }
 
         return page;
+    }
+
+    // A cursor must not show that a tag without watched keys exists.
+    private void Note(StoreKey key, StateRead state, WatchSession session)
+    {
+        if (!state.Through.IsEmpty)
+        {
+            Unfinished = new UnfinishedTag(key.Name, state.Through, state.Mark?.Version ?? 0);
+        }
+        else if (state.Mark is { Version: > 0 } mark)
+        {
+            session.OnTagRead(mark);
+            if (state.Events!.Count > 0)
+                Tags.Add(mark);
+        }
     }
 
     // A watcher that reads the keys itself may have met a state between two equal events: one that was never committed,

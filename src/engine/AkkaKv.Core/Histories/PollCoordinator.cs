@@ -1,6 +1,7 @@
 using AkkaKv.Api;
 using AkkaKv.Core.Coordination;
 using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Registers;
 using AkkaKv.Core.Ring;
 using AkkaKv.Core.Watching;
 
@@ -231,8 +232,17 @@ internal sealed class PollCoordinator(WatchRequest poll, HistoryCursor? cursor, 
     }
 
     private Actor ReaderOf(StatePlan plan) => plan.Key.IsStrong
-        ? new RegisterRead(plan, view, _query, _cursor!.Unfinished?.After ?? default, Math.Max(1, BytesMax / 3))
+        ? new RegisterRead(plan, view, _query, _cursor!.Unfinished, Math.Max(1, BytesMax / 3)) { Changes = ChangesOf(plan.Key) }
         : new CommittedRead(plan, view, _logs?.ResponsiveOwnersOf(plan.Key) ?? 0);
+
+    private TagChanges? ChangesOf(StoreKey register)
+    {
+        if (!_cursor!.HasRemovedNames || StrongNames.TagOf(register.Name.Span).IsEmpty)
+            return null;
+        ulong tag = TagMark.HashOf(register);
+        long since = Math.Max(_session.VersionOf(tag), _cursor.Tags.FirstOrDefault(one => one.Tag == tag).Version);
+        return new TagChanges(since, _cursor.Catalog, After: default);
+    }
 
     // Slow keys do not delay the others. Once only they are left, they get their time.
     private void OnReadsLate(IActorContext context)
@@ -255,12 +265,16 @@ internal sealed class PollCoordinator(WatchRequest poll, HistoryCursor? cursor, 
         List<KeyEvent> events = _draft!.Finish(_session, isListing: _listing is not null);
         UnfinishedTag? rest = _draft.HasState ? _draft.Unfinished : _cursor!.Unfinished;
         _cursor = _logs?.Advance(HistoryCursor.MillisOf(Bucket!)) ?? _cursor! with { IsBehind = true };
-        _cursor = _cursor with
+        _cursor = _cursor.With(_draft.Tags) with
         {
             ListFrom = _listing is null ? _cursor.ListFrom : _listing.Advance(_session.WasReadNow),
             Unfinished = rest,
             IsBehind = _cursor.IsBehind || rest is not null,
         };
+
+        // After an upgrade, the watcher first catches up with the keys that the previous release has removed.
+        if (!_cursor.IsBehind && HistoryCursor.KeepsRemovedNames(_ring, Watched))
+            _cursor = _cursor with { HasRemovedNames = true };
         if (events.Count > 0 || context.Now >= _deadline || (_wasBehind && !_cursor.IsBehind))
             Respond(context, events);
         else if (_cursor.IsBehind)

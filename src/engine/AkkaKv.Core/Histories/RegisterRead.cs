@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Numerics;
 using AkkaKv.Api;
 using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Kernel;
@@ -7,10 +8,10 @@ using AkkaKv.Core.Registers;
 namespace AkkaKv.Core.Histories;
 
 /// <summary>Reads the watched keys of one register. Each request is linearizable, so no state is taken back.</summary>
-/// <remarks>A register forgets the names of its deleted keys. So the events of a tag end with the list of its present ones.</remarks>
-/// <param name="after">The last name of a tag that an earlier page has covered; empty for none.</param>
+/// <remarks>It asks a tag for names first, and then reads those keys. See ADR 176.</remarks>
+/// <param name="rest">What earlier pages have covered of this tag; null for nothing.</param>
 /// <param name="bytesMax">The size at which the rest of a tag is left to the next page.</param>
-internal sealed class RegisterRead(StatePlan plan, HistoryView view, WatchQuery query, ReadOnlyMemory<byte> after, int bytesMax) : Actor
+internal sealed class RegisterRead(StatePlan plan, HistoryView view, WatchQuery query, UnfinishedTag? rest, int bytesMax) : Actor
 {
     private const int StepsMax = 256;
 
@@ -18,8 +19,10 @@ internal sealed class RegisterRead(StatePlan plan, HistoryView view, WatchQuery 
         Comparer<ReadOnlyMemory<byte>>.Create(static (left, right) => TagListing.Compare(left.Span, right.Span));
 
     private readonly bool _isTag = !query.IsExact && !StrongNames.TagOf(plan.Key.Name.Span).IsEmpty;
+    private readonly ReadOnlyMemory<byte> _after = rest?.After ?? default;
     private readonly List<KeyEvent> _events = [];
     private List<ReadOnlyMemory<byte>>? _names;
+    private TagMark? _mark;
     private bool _hasMoreNames;
     private int _read;
     private int _steps = StepsMax;
@@ -28,12 +31,17 @@ internal sealed class RegisterRead(StatePlan plan, HistoryView view, WatchQuery 
     // Set while only the version of a value is read, because it is too large.
     private int? _omittedBytes;
 
+    /// <summary>Null when a tag may have forgotten removed keys. Its events then end with the list of its present ones.</summary>
+    public TagChanges? Changes { get; init; }
+
+    private ReadOnlyMemory<byte> Through => _isTag && (_hasMoreNames || _read < _names!.Count) ? _names![_read - 1] : default;
+
     public override void Start(IActorContext context)
     {
         context.StartTimer(StatePlan.Patience, new StateRead(plan.Ticket, Events: null));
         if (_isTag)
         {
-            List(context, Convert.ToBase64String(after.Span));
+            List(context, Convert.ToBase64String(_after.Span));
             return;
         }
 
@@ -53,21 +61,26 @@ internal sealed class RegisterRead(StatePlan plan, HistoryView view, WatchQuery 
         }
     }
 
-    // Only the first page has the keys that are listed in the register's head, and they may lie anywhere in the order.
+    // Of a plain listing, only the first page has the keys of the register's head, and they may lie anywhere in the order.
     private void List(IActorContext context, string cursor)
     {
         var first = new StrongStep(StepKind.Keys, plan.Key.Name) { Part = new PartQuery() };
-        Ask(context, cursor is "" ? [first] : [first, first with { Part = new PartQuery { Cursor = cursor } }], objectBytesMax: 0);
+        StrongStep[] steps = Changes is not null
+            ? [first with { Part = (Changes with { After = Convert.FromBase64String(cursor) }).ToQuery() }]
+            : cursor is "" ? [first] : [first, first with { Part = new PartQuery { Cursor = cursor } }];
+        Ask(context, steps, objectBytesMax: 0);
     }
 
     // A range ends at a watched name, because its watcher may have no permission to see the others.
     private void OnListed(IActorContext context, StrongResult result)
     {
+        if (Changes is not null && result.Steps is [{ Part.WholeBytes: var bytes, Version: var version }])
+            _mark ??= new TagMark(TagMark.HashOf(plan.Key), rest?.Version ?? version, (byte)BitOperations.Log2((uint)bytes));
         (string? next, var watched) = (result.Steps[^1].Part?.NextCursor, WatchedKeys.Of(query));
         byte[]? last = next is null ? null : Convert.FromBase64String(next);
         var names = new SortedSet<ReadOnlyMemory<byte>>(
             result.Steps.SelectMany(static step => step.Keys).Where(name =>
-                watched.Has(name.Span) && Order.Compare(name, after) > 0 && (last is null || Order.Compare(name, last) <= 0)),
+                watched.Has(name.Span) && Order.Compare(name, _after) > 0 && (last is null || Order.Compare(name, last) <= 0)),
             Order);
         if (names.Count == 0 && next is not null)
         {
@@ -84,7 +97,7 @@ internal sealed class RegisterRead(StatePlan plan, HistoryView view, WatchQuery 
     {
         if (_read == _names!.Count || _bytes >= bytesMax)
         {
-            End(context, _isTag ? [.. _events, ListingOf()] : _events);
+            End(context, _isTag && Changes is null ? [.. _events, ListingOf()] : _events);
             return;
         }
 
@@ -139,8 +152,8 @@ internal sealed class RegisterRead(StatePlan plan, HistoryView view, WatchQuery 
             Listing = new TagListing(query.Bucket!, TagListing.HashOf(plan.Key.Name.Span), present)
             {
                 Tag = isKnown ? plan.Key.Name : default,
-                After = after,
-                Through = _hasMoreNames || _read < _names.Count ? _names[_read - 1] : default,
+                After = _after,
+                Through = Through,
             },
         };
     }
@@ -151,7 +164,7 @@ internal sealed class RegisterRead(StatePlan plan, HistoryView view, WatchQuery 
 
     private void End(IActorContext context, IReadOnlyList<KeyEvent>? events)
     {
-        context.Send(plan.ReplyTo, new StateRead(plan.Ticket, events));
+        context.Send(plan.ReplyTo, new StateRead(plan.Ticket, events) { Through = events is null ? default : Through, Mark = _mark });
         context.Stop();
     }
 }

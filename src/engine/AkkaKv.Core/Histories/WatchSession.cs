@@ -12,12 +12,13 @@ internal sealed class WatchSession(ulong seed)
 {
     private readonly RecentNumbers _readIn = new();
     private readonly RecentNumbers _states = new();
+    private readonly RecentNumbers _tagVersions = new();
     private readonly Dictionary<uint, ulong> _endTakenIn = [];
 
     /// <summary>Counts the times that the logs were asked. The keys of a round are read after its logs.</summary>
     public ulong Round { get; private set; }
 
-    public int Size => _readIn.Count + _states.Count + _endTakenIn.Count;
+    public int Size => _readIn.Count + _states.Count + _tagVersions.Count + _endTakenIn.Count;
 
     public void BeginRound() => Round++;
 
@@ -29,6 +30,11 @@ internal sealed class WatchSession(ulong seed)
     public bool WasReadNow(StoreKey key) => _readIn.Find(HashOf(key.Span)) == Round;
 
     public void OnRead(StoreKey key) => _readIn.Set(HashOf(key.Span), Round);
+
+    /// <summary>The watcher has every change of the tag up to this version; 0 when that is unknown.</summary>
+    public long VersionOf(ulong tag) => (long)(_tagVersions.Find(tag) ?? 0);
+
+    public void OnTagRead(TagMark mark) => _tagVersions.Set(mark.Tag, (ulong)mark.Version);
 
     /// <summary>Notes an event as sent. False if it repeats the last one about its key or tag.</summary>
     public bool TrySend(KeyEvent one)

@@ -57,8 +57,27 @@ internal sealed class KeyTree(EntryTree entries)
     /// <summary>In the order of their paths.</summary>
     /// <param name="after">Empty for all.</param>
     public IEnumerable<ReadOnlyMemory<byte>> Names(ReadOnlyMemory<byte> after = default) => !HasKeys ? []
-        : Keys.ChildrenFrom(Keys.IndexOf(EntryPath.Join(Keys.Path.Span, PathNameOf(after)).Span, orPrefixed: true))
-            .Where(static key => key.View[Part.KeyHead].Count > 0).Select(static key => NameOf(key.View));
+        : Keys.ChildrenFrom(IndexAfter(after)).Where(static key => key.View[Part.KeyHead].Count > 0).Select(static key => NameOf(key.View));
+
+    /// <summary>As <see cref="Names"/>, for the keys with an entry of a later version, also removed ones. It reads no others.</summary>
+    public IEnumerable<ReadOnlyMemory<byte>> NamesChangedSince(long version, ReadOnlyMemory<byte> after) => !HasKeys ? []
+        : Keys.Slice(IndexAfter(after), Keys.Count)
+            .ChildrenUnseenBy(version == 0 ? VersionVector.Empty : VersionVector.Of(new Dot(OrderBallot.Writer, (ulong)version)))
+            .Select(NameOf);
+
+    /// <summary>The first names, as many as fit into one response.</summary>
+    public static (List<ReadOnlyMemory<byte>> Names, bool HasMore) PageOf(IEnumerable<ReadOnlyMemory<byte>> all)
+    {
+        (List<ReadOnlyMemory<byte>> names, int weight) = ([], 0);
+        foreach (ReadOnlyMemory<byte> name in all)
+        {
+            names.Add(name);
+            if ((weight += EntryKey.WeightOf(name.Length)) > RegisterContent.EntriesMax)
+                return (names, true);
+        }
+
+        return (names, false);
+    }
 
     /// <summary>The keys that have expired, or have a part that has.</summary>
     public IEnumerable<ReadOnlyMemory<byte>> NamesDueAt(long nowMillis) =>
@@ -132,6 +151,9 @@ internal sealed class KeyTree(EntryTree entries)
         draft.Commit();
         return new KeyTree(draft.Root.Tree);
     }
+
+    private int IndexAfter(ReadOnlyMemory<byte> name) =>
+        Keys.IndexOf(EntryPath.Join(Keys.Path.Span, PathNameOf(name)).Span, orPrefixed: true);
 
     // Each entry of a key repeats its path, so a long name is cut.
     private static ReadOnlySpan<byte> PathNameOf(ReadOnlyMemory<byte> name) => TagListing.ShortNameOf(name.Span);

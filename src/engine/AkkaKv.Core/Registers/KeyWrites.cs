@@ -41,7 +41,7 @@ internal sealed class KeyWrites(RegisterRequest call, long version, int valueByt
             content = Expire(content, key);
         if (!content.Tree.Entries.Summary.HasExpiryBy(TrustedMillis))
             return content;
-        if (content.Tree.EndMillis is > 0 and var end && end <= TrustedMillis)
+        if (content.Tree.EndMillis is > 0 and var end && end <= TrustedMillis && call.Retention.MillisIn(content) == 0)
             return (MayBeWatched ? RemovalMarks.WithAll(content, (ulong)end) : content) with { Tree = content.Tree.WithoutKeys() };
         IEnumerable<ReadOnlyMemory<byte>> used = call.Request.Steps.Select(static step => step.Key);
         ReadOnlyMemory<byte>[] due = [.. content.Tree.NamesDueAt(TrustedMillis).Take(ExpiredKeysMax)];
@@ -60,9 +60,11 @@ internal sealed class KeyWrites(RegisterRequest call, long version, int valueByt
         if (key is not null && old is not null && IsEdit(old, key.Value.Payload))
             key = key with { IsChunked = true };
         if (old is not null || key is not null)
-            content = Replace(content, step.Key, old, key);
+            content = Replace(call.Retention.Mark(content), step.Key, old, key);
         else if (step.FencingToken is null)
             return content;
+        if (old is not null && key is null && call.Retention.MillisIn(content) is > 0 and var keptMillis)
+            content = WithRemoval(content, step.Key, call.NowMillis + keptMillis);
 
         // A register may be freed at its last expiry without running a request, so a key that will expire leaves its token at once.
         return token == 0 || value is { ExpiresAtMillis: 0 }
@@ -135,9 +137,16 @@ internal sealed class KeyWrites(RegisterRequest call, long version, int valueByt
 
     private RegisterContent WithFence(RegisterContent content, ReadOnlyMemory<byte> name, long token, long goneAtMillis)
     {
-        long end = Math.Min(goneAtMillis + FenceMillis, ValueContent.LastMillis);
-        KeyUpload record = content.Tree.UploadOf(name) ?? new KeyUpload(Id: 0, Steps: 0, WrittenAtMillis: 0, end);
+        KeyUpload record = content.Tree.UploadOf(name) ?? KeyUpload.None;
+        long end = Math.Clamp(goneAtMillis + FenceMillis, record.RemovedIn > 0 ? record.EndMillis : 0, ValueContent.LastMillis);
         return content with { Tree = content.Tree.WithUpload(name, record with { FencingToken = token, EndMillis = end }, Dot) };
+    }
+
+    private RegisterContent WithRemoval(RegisterContent content, ReadOnlyMemory<byte> name, long endMillis)
+    {
+        KeyUpload record = content.Tree.UploadOf(name) ?? KeyUpload.None;
+        long end = Math.Clamp(endMillis, record.EndMillis, ValueContent.LastMillis);
+        return content with { Tree = content.Tree.WithUpload(name, record with { RemovedIn = Dot.Counter, EndMillis = end }, Dot) };
     }
 
     // A value whose expiry has changed moves too, so that the next such change does not write it again. A transaction's key has no name.

@@ -208,7 +208,7 @@ internal sealed class RegisterChange(RegisterContent content, RegisterRequest ca
         StepKind.Decrement => Decrement(step),
         StepKind.Renew => ChangeLock(step, entry => LockRules.Renew(entry, version)),
         StepKind.Release => ChangeLock(step, entry => LockRules.Release(entry, step.Owner!)),
-        StepKind.Keys => ListKeys(step),
+        StepKind.Keys => TagChanges.Of(step.Part) is { } changes ? ListChanges(changes) : ListKeys(step),
         StepKind.Get => Get(step),
         _ => Describe(step),
     };
@@ -278,15 +278,7 @@ internal sealed class RegisterChange(RegisterContent content, RegisterRequest ca
         string cursor = step.Part?.Cursor ?? "";
         if (!Base64.IsValid(cursor))
             return PartErrors.Cursor();
-        (List<ReadOnlyMemory<byte>> names, int weight) = ([], 0);
-        foreach (ReadOnlyMemory<byte> name in Content.Tree.Names(Convert.FromBase64String(cursor)))
-        {
-            names.Add(name);
-            if ((weight += EntryKey.WeightOf(name.Length)) > RegisterContent.EntriesMax)
-                break;
-        }
-
-        bool hasMore = weight > RegisterContent.EntriesMax;
+        (List<ReadOnlyMemory<byte>> names, bool hasMore) = KeyTree.PageOf(Content.Tree.Names(Convert.FromBase64String(cursor)));
         if (hasMore && step.Part is null)
             return StrongErrors.TooManyKeys(RegisterContent.EntriesMax);
         Content = _keys.Expire(Content, names);
@@ -296,6 +288,16 @@ internal sealed class RegisterChange(RegisterContent content, RegisterRequest ca
             Keys = [.. listed.Concat(names.Where(name => Content.KeyOf(name) is not null)).Select(static name => name.ToArray())],
             Part = hasMore ? ValuePart.Absent with { NextCursor = Convert.ToBase64String(names[^1].Span) } : null,
         };
+    }
+
+    // The mark makes a write of this read. So an earlier accept that has missed its majority takes effect before it, or never.
+    private KvResult<StepResult> ListChanges(TagChanges changes)
+    {
+        if (call.Retention.Catalog < changes.Catalog)
+            return WatchErrors.NewerCursor();
+        if (Content.Tree.HasKeys || !Content.Keys.IsEmpty)
+            Content = call.Retention.Mark(Content);
+        return changes.Read(Content);
     }
 
     private StepResult ChangeLock(StrongStep step, Func<LockEntry, LockEntry> change)

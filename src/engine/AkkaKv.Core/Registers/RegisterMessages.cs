@@ -19,6 +19,9 @@ public sealed record RegisterRequest(StoreKey Key, StrongRequest Request, long N
     internal long DefaultExpiryMillis { get; init; }
 
     /// <summary>Set by the proposer.</summary>
+    internal NameRetention Retention { get; init; }
+
+    /// <summary>Set by the proposer.</summary>
     internal WorkLimits Work { get; init; } = WorkLimits.OfValues;
 
     /// <summary>Null for a plain request. For a transaction, the only step names the register.</summary>
