@@ -25,6 +25,12 @@ public static class CopiedSets
         return effect.Refusal is { } refusal ? refusal : effect.Set;
     }
 
+    /// <summary>Whether the expiries in the JSON of a structured value leave no key. A hash of Redis ends with its last field.</summary>
+    public static bool HasExpired(ReadOnlyMemory<byte> json, string bucket, long nowMillis) =>
+        json.Span.IndexOf("\"$expires\""u8) >= 0 && Parse(json).ValueOrDefault is { } set && set.Entries.Summary.HasExpiryBy(nowMillis)
+        && StructuredValue.VisibleOf(set, nowMillis) is var rest
+        && (!rest.Exists || (RedisDatabases.Contains(bucket) && CommandView.IsEmpty(rest)));
+
     /// <summary>The structured value at the time of the last write, because a copy does not know the time of its restore.</summary>
     /// <returns>Null for none. A large one has a reader instead of a payload.</returns>
     public static (ValueContent Content, Func<PartQuery, KvResult<ValuePart>>? ReadPart)? StructureOf(SiblingSet set)

@@ -97,6 +97,11 @@ internal sealed class KeyTree(EntryTree entries)
             ? KeyUpload.Decode(head.Content.Payload, Slots.ExpiryOf(slot))
             : null;
 
+    /// <inheritdoc cref="RegisterContent.FencedNames"/>
+    public IEnumerable<ReadOnlyMemory<byte>> FencedNames() => !HasKeys ? []
+        : Keys.Children().Where(static key => UploadIn(key.View).Count > 0)
+            .Select(static key => NameOf(key.View)).Where(name => UploadOf(name)?.FencingToken > 0);
+
     /// <summary>The first number for the positions of a write, above those of all earlier writes with its dot.</summary>
     public ulong FirstPositionOf(ReadOnlyMemory<byte> name, Dot dot) => WritesOf(SlotOf(name), dot) * PositionsPerWrite;
 

@@ -36,6 +36,9 @@ public sealed record RegisterContent(
     /// <summary>The names of all keys.</summary>
     public IEnumerable<ReadOnlyMemory<byte>> Names => Keys.Skip(Intent.IsEmpty ? 0 : 1).Select(static key => key.Name).Concat(Tree.Names());
 
+    /// <summary>The names whose fencing token outlives their value: keys that were deleted, or that expire.</summary>
+    public IEnumerable<ReadOnlyMemory<byte>> FencedNames => Tree.FencedNames();
+
     internal KeyTree Tree { get; init; } = KeyTree.Empty;
 
     public KeyEntry? KeyOf(ReadOnlyMemory<byte> name) =>

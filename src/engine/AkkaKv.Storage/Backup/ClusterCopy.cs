@@ -48,9 +48,15 @@ public sealed class ClusterCopy(KeyRing? keys = null) : IDisposable
 
     /// <summary>Every key once, including deleted ones. The same copies give the same order.</summary>
     /// <exception cref="IOException">A record cannot be read.</exception>
-    public IEnumerable<(string Bucket, ReadOnlyMemory<byte> Name)> Keys() => StoredKeys()
+    public IEnumerable<(string Bucket, ReadOnlyMemory<byte> Name)> Keys() => StoredKeys(onlyStrong: false)
         .Where(key => !key.IsDecision && _buckets.IsCurrent(key))
         .SelectMany(key => key.IsStrong ? RegisterOf(key).Names.Select(name => (key.Bucket, name)) : [(key.Bucket, key.Name)]);
+
+    /// <summary>The strong keys that still refuse writes with a lower fencing token after their deletion or their expiry.</summary>
+    /// <exception cref="IOException">A record cannot be read.</exception>
+    public IEnumerable<(string Bucket, ReadOnlyMemory<byte> Name, long Token)> Fences() => StoredKeys(onlyStrong: true)
+        .Where(key => key.IsStrong && !key.IsDecision && _buckets.IsCurrent(key))
+        .SelectMany(key => RegisterOf(key).FencedNames.Select(name => (key.Bucket, name, RegisterOf(key).FencingTokenOf(name))));
 
     /// <summary>The merge of all replicas and hints of a key. Its intent is not settled: see <see cref="SettledCopy"/>.</summary>
     /// <exception cref="IOException">A record cannot be read.</exception>
@@ -92,11 +98,11 @@ public sealed class ClusterCopy(KeyRing? keys = null) : IDisposable
 
     public void Dispose() => _nodes.ForEach(static node => node.Dispose());
 
-    private IEnumerable<StoreKey> StoredKeys()
+    private IEnumerable<StoreKey> StoredKeys(bool onlyStrong)
     {
         KeyPrint? last = null;
         foreach ((CopyEntry entry, int node) in CopyIndex.Merge(
-            _nodes.Select(static (copy, node) => copy.Entries.Select(entry => (Entry: entry, Node: node))),
+            _nodes.Select((copy, node) => copy.Entries.Where(one => one.IsStrong || !onlyStrong).Select(one => (Entry: one, Node: node))),
             static (left, right) => KeyPrint.Compare(left.Entry.Key, right.Entry.Key) is not 0 and var by ? by : left.Node - right.Node))
         {
             if (entry.Key != last)
