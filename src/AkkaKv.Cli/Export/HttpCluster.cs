@@ -45,6 +45,8 @@ internal sealed class HttpCluster(AkkaKvClient client) : IBackupCluster
 
     public Task<CopyLimits?> LimitsAsync(CancellationToken cancellation) => client.CopyLimitsAsync(cancellation);
 
+    public Task<DateTimeOffset?> TimeAsync(CancellationToken cancellation) => client.ClusterTimeAsync(cancellation);
+
     public ValueTask<KvResult<EntrySnapshot>> GetStoredAsync(EntryKey key, RequestOptions options, CancellationToken cancellation) =>
         client.GetStoredAsync(key, options, cancellation);
 

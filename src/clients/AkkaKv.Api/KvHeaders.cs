@@ -15,6 +15,7 @@ internal static class KvHeaders
     public const string Siblings = "X-AkkaKv-Siblings";
     public const string Stream = "X-AkkaKv-Stream";
     public const string Tag = "X-AkkaKv-Tag";
+    public const string Time = "X-AkkaKv-Time";
     public const string Untyped = "X-AkkaKv-Untyped";
     public const string WrittenAt = "X-AkkaKv-Written-At";
 

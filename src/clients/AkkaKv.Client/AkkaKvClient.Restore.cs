@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Net;
 using System.Text.Json;
 using AkkaKv.Api;
@@ -54,6 +55,12 @@ public sealed partial class AkkaKvClient
     internal async Task<CopyLimits?> CopyLimitsAsync(CancellationToken cancellationToken) => AnswerReader.ReadJson(
         await RoutingAsync(cancellationToken).ConfigureAwait(false),
         static root => root.GetProperty("limits").Deserialize(OverviewJson.Default.CopyLimits)!).ValueOrDefault;
+
+    /// <summary>The time by which the cluster lets values expire; null if a proxy withholds it.</summary>
+    internal async Task<DateTimeOffset?> ClusterTimeAsync(CancellationToken cancellationToken) => DateTimeOffset.TryParse(
+        (await RoutingAsync(cancellationToken).ConfigureAwait(false)).Received?.Header(KvHeaders.Time),
+        CultureInfo.InvariantCulture,
+        out DateTimeOffset time) ? time : null;
 
     /// <summary>The URL and the name of a node that responds now, and its port for Redis clients if it has one.</summary>
     /// <exception cref="AkkaKvException">No node responds.</exception>

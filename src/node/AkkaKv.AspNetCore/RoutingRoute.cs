@@ -1,6 +1,7 @@
 using System.Text.Json;
 using AkkaKv.Api;
 using AkkaKv.Api.Backups;
+using AkkaKv.Serving.Budget;
 
 namespace AkkaKv.AspNetCore;
 
@@ -34,6 +35,8 @@ internal sealed class RoutingRoute(Lazy<IAkkaKvNode> node, TimeProvider clock, i
 
         context.Response.Headers[KvHeaders.Cluster] = snapshot.ClusterId;
         context.Response.Headers[KvHeaders.Node] = snapshot.Node;
+        DateTimeOffset now = clock.GetUtcNow() + ((node.Value as ILocalNode)?.ClockCorrection ?? TimeSpan.Zero);
+        context.Response.Headers[KvHeaders.Time] = $"{now.UtcDateTime:O}";
         await JsonReply.WriteAsync(context, StatusCodes.Status200OK, snapshot.Body);
     }
 

@@ -74,7 +74,7 @@ internal static class ClientOperations
             .Note("Send `nextCursor` as `cursor` until a response has none. A short or empty page is not the end.");
         api.Add("GET /keys/{bucket}/count", "countKeys", "Count keys").Query(KvQueryScope.Count).Returns(Bodies.KeyCountBody);
         api.Add("GET /cluster/routing", "getRouting", "Find the owners of all keys")
-            .Returns(200, "For each partition, its owners as indexes of the members.", KvHeaders.Cluster, KvHeaders.Node)
+            .Returns(200, "For each partition, its owners as indexes of the members.", KvHeaders.Cluster, KvHeaders.Node, KvHeaders.Time)
             .As(Bodies.RoutingBody).AndHead();
         Watch(api.Add("GET /watch/{bucket}", "watchBucket", "Watch a bucket"));
         Watch(api.Add("GET /watch", "watchAll", "Watch all buckets"));

@@ -27,6 +27,7 @@ internal static class Parameters
         KvHeaders.Quorum => Of(Text(), "As in `n=3 w=2 got=2 overlapping=true`."),
         KvHeaders.Siblings => Of(Number(0, int.MaxValue), "The number of the key's concurrent values."),
         KvHeaders.Stream => Of(Flag(), "With `false`, a large structured value is refused instead of streamed."),
+        KvHeaders.Time => Of(Text("date-time"), "The cluster's time, by which values expire."),
         KvHeaders.Untyped => Of(Text(), "`true` if the value was stored without a content type."),
         KvHeaders.WrittenAt => Of(Text("date-time"), "When the value was written, by the cluster's time."),
         OrderHeader.Name => Of(

@@ -3,6 +3,7 @@ using AkkaKv.Api.Backups;
 using AkkaKv.Api.Security;
 using AkkaKv.Backup.Clusters;
 using AkkaKv.Security.Access;
+using AkkaKv.Serving.Budget;
 
 namespace AkkaKv.Node.Backups;
 
@@ -22,6 +23,9 @@ internal sealed class EmbeddedCluster(IAkkaKvNode node, IBackupRelay relay, IFlo
     public async Task<string> IdentityAsync(CancellationToken cancellation) => (await node.StatusAsync(cancellation)).Value.ClusterId;
 
     public Task<CopyLimits?> LimitsAsync(CancellationToken cancellation) => Task.FromResult<CopyLimits?>(CopyLimits.Of(node.Limits));
+
+    public Task<DateTimeOffset?> TimeAsync(CancellationToken cancellation) =>
+        Task.FromResult<DateTimeOffset?>(node.Clock.GetUtcNow() + ((node as ILocalNode)?.ClockCorrection ?? TimeSpan.Zero));
 
     public ValueTask<KvResult<EntrySnapshot>> GetStoredAsync(EntryKey key, RequestOptions options, CancellationToken cancellation) =>
         node.GetAsync(key, options, cancellation);

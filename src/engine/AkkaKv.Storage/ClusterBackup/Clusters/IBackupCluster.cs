@@ -29,6 +29,9 @@ internal interface IBackupCluster : IBackupRelay, IFloorAdmin
     /// <returns>Null when a proxy withholds them.</returns>
     Task<CopyLimits?> LimitsAsync(CancellationToken cancellation);
 
+    /// <summary>The time by which its values expire; null when a proxy withholds it.</summary>
+    Task<DateTimeOffset?> TimeAsync(CancellationToken cancellation);
+
     /// <summary>A read in which a value that was stored without a content type has none.</summary>
     ValueTask<KvResult<EntrySnapshot>> GetStoredAsync(EntryKey key, RequestOptions options, CancellationToken cancellation);
 
