@@ -57,13 +57,14 @@ public abstract class BucketProjectionService<T> : LeaderService
     {
         string leader = $"{fencingToken:D20} ";
         string? stored = await _client.TransactAsync(transaction => ClaimAsync(transaction, leader), cancellationToken);
-        string? cursor = stored?[leader.Length..] is { Length: > 0 } text ? text : null;
-        await foreach (BucketChanges<T> changes in _source.FollowAsync(cursor, Prefix, cancellationToken))
+        string cursor = stored?[leader.Length..] ?? "";
+        await foreach (BucketChanges<T> changes in _source.FollowAsync(cursor.Length > 0 ? cursor : null, Prefix, cancellationToken))
         {
             if (changes.IsReset)
             {
                 // The old cursor might continue later, which would leave the projection half removed.
-                await CommitAsync(leader, [], cursor: "", cancellationToken);
+                await CommitAsync(leader + cursor, [], leader, cancellationToken);
+                cursor = "";
                 await ResetAsync(cancellationToken);
             }
 
@@ -74,9 +75,10 @@ public abstract class BucketProjectionService<T> : LeaderService
             ];
             do
             {
-                steps.RemoveRange(0, await CommitAsync(leader, steps, changes.Cursor, cancellationToken));
+                steps.RemoveRange(0, await CommitAsync(leader + cursor, steps, leader + changes.Cursor, cancellationToken));
             }
             while (steps.Count > 0);
+            cursor = changes.Cursor;
         }
     }
 
@@ -92,19 +94,20 @@ public abstract class BucketProjectionService<T> : LeaderService
     }
 
     /// <returns>The number of the first steps that have committed. The cursor is stored with the last step.</returns>
-    private Task<int> CommitAsync(string leader, List<Func<KvTransaction, Task>> steps, string cursor, CancellationToken cancellation) =>
+    private Task<int> CommitAsync(string before, List<Func<KvTransaction, Task>> steps, string after, CancellationToken cancellation) =>
         new TransactionRun(_client, cancellation) { UsesId = false }.RunAsync(async transaction =>
         {
-            if ((await transaction.GetAsync(_cursors, _options.Name))?.StartsWith(leader, StringComparison.Ordinal) is not true)
+            // A restore may bring back an earlier cursor of this same leader. After a lost reply, the new one may be there already.
+            if (await transaction.GetAsync(_cursors, _options.Name) is var stored && stored != before && stored != after)
                 throw Deposed();
             int handled = 0;
             for (; handled < Math.Min(steps.Count, _options.BatchEventsMax) && (handled == 0 || !transaction.IsHalfFull); handled++)
                 await steps[handled](transaction);
             if (handled == steps.Count)
-                transaction.Put(_cursors, _options.Name, leader + cursor);
+                transaction.Put(_cursors, _options.Name, after);
             return handled;
         });
 
     private InvalidOperationException Deposed() =>
-        new($"The key {_options.Name} of {_options.Bucket} is not this leader's cursor: another leads, or the name is in use.");
+        new($"The key {_options.Name} of {_options.Bucket} is not this leader's cursor: another leads, it was restored, or it is in use.");
 }
