@@ -36,7 +36,7 @@ public sealed class RestoreTests
         writing ??= FillAsync(running, "a", int.MaxValue, "x", "t");
         await FillAsync(running, "later", 10, "x", "t");
 
-        (await node.RestoreAsync(backup)).ShouldBe(new RestoreResult(Written: 0, Failed: 1, Expired: 0, Deleted: 0, Users: false, Numbers: true));
+        (await Should.ThrowAsync<IOException>(() => node.RestoreAsync(backup))).Message.ShouldMatch("has other events.*Nothing was changed");
         (await node.RestoreAsync(backup, new RestoreOptions { DeleteOthers = true })).Failed.ShouldBe(0);
 
         (await Record.ExceptionAsync(() => writing)).ShouldNotBeNull().Message.ShouldContain("Restart the process");

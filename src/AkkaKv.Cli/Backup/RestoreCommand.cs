@@ -18,7 +18,10 @@ internal sealed class RestoreCommand(Terminal terminal, ConnectionFlags connecti
         Description = "The last instant of a continuous backup up to this time, such as 2030-01-31T12:00:00Z.", HelpName = "TIME",
     };
     private readonly Option<string?> _bucket = new("--bucket", "-b") { Description = "Only this bucket. Default: all.", HelpName = "NAME" };
-    private readonly Option<bool> _deleteOthers = new("--delete-others") { Description = "Also delete the keys that the backup lacks." };
+    private readonly Option<bool> _deleteOthers = new("--delete-others")
+    {
+        Description = "Also delete the keys that the backup lacks, and replace journals and the settings of buckets that have keys.",
+    };
     private readonly WriteFlags _flags = new(terminal, connection);
     private readonly WithoutOption _without = new();
     private readonly KeyFileOption _keyFile = new();
@@ -48,12 +51,10 @@ internal sealed class RestoreCommand(Terminal terminal, ConnectionFlags connecti
         using AkkaKvClient client = connection.Connect(parse);
         var run = new RestoreRun(new HttpCluster(client), options, terminal.NewProgress(), _flags.ChangesOf(parse));
         RestoreResult done = await run.RunAsync(parse.GetRequiredValue(_backup), cancellation);
-        string keys = _flags.SummaryOf(parse, "restored", done.Written, done.Failed, done.Expired);
-        string others = $"{Shown.Count(done.Deleted)} others {(options.DryRun ? "would be" : "were")} deleted";
         if (connection.IsJson(parse))
             JsonText.Print(terminal, done);
         else
-            await terminal.OutText.PrintLineAsync($"{keys}; {others}");
+            await terminal.OutText.PrintLineAsync(_flags.SummaryOf(parse, "restore", "restored", done));
         return done.Failed == 0 ? ExitCode.Ok : ExitCode.LoadIncomplete;
     }
 }

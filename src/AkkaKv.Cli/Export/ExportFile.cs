@@ -34,7 +34,7 @@ internal sealed class ExportFile : IDisposable
         (_disk, _name) = (new LocalDisk(Path.GetDirectoryName(Path.GetFullPath(path))!), Path.GetFileName(path));
         if (!resumes)
             _disk.Delete(_name + PositionExtension);
-        Start = ReadPosition(path + PositionExtension) ?? new ExportPosition(bucket, 0, 0, 0, 0, clusterId, ExportHeader.Newest);
+        Start = ReadPosition(path + PositionExtension) ?? new ExportPosition(bucket, 0, 0, 0, 0, clusterId, ExportHeader.Plain);
         if (Start.ClusterId != clusterId)
             throw new UsageException($"{partial} is an export of cluster {Start.ClusterId}. Give an --endpoint of that one, or delete it");
         if (Start.Bucket != bucket || Start.Bytes < 0 || (resumes && new FileInfo(partial).Length < Start.Bytes))

@@ -1,11 +1,14 @@
 using System.Text.Json;
+using AkkaKv.Api;
+using AkkaKv.Api.Spelling;
+using AkkaKv.Backup.Entries;
 using AkkaKv.Backup.Folders;
 using AkkaKv.Cli.Shell;
 
 namespace AkkaKv.Cli.Export;
 
-/// <summary>The first or the last line of an export. By these an import notices that the file was cut.</summary>
-internal sealed record ExportFrame(ExportHeader? Export = null, ExportEnd? End = null)
+/// <summary>A line of an export that is no key. By the first and the last one, an import notices that the file was cut.</summary>
+internal sealed record ExportFrame(ExportHeader? Export = null, ExportEnd? End = null, ExportedFence? Fence = null)
 {
     /// <returns>Null for any other line.</returns>
     /// <exception cref="JsonException">The line is damaged, or has another version.</exception>
@@ -13,12 +16,14 @@ internal sealed record ExportFrame(ExportHeader? Export = null, ExportEnd? End =
     {
         var start = new Utf8JsonReader(line);
         if (!start.Read() || !start.Read() || start.TokenType != JsonTokenType.PropertyName
-            || !(start.ValueSpan.SequenceEqual("export"u8) || start.ValueSpan.SequenceEqual("end"u8)))
+            || !(start.ValueSpan.SequenceEqual("export"u8) || start.ValueSpan.SequenceEqual("end"u8)
+                || start.ValueSpan.SequenceEqual("fence"u8)))
             return null;
         return JsonSerializer.Deserialize<ExportFrame>(line, ExportedEntry.Json)
-            is ({ Export.Version: ExportHeader.Newest, End: null } or { Export: null, End: not null }) and var frame
+            is (({ Version: ExportHeader.Plain or ExportHeader.WithFences }, null, null)
+                or (null, not null, null) or (null, null, not null)) and var frame
             ? frame
-            : throw new JsonException($"This release reads exports of version {ExportHeader.Newest} and earlier.");
+            : throw new JsonException($"This release reads exports of version {ExportHeader.WithFences} and earlier.");
     }
 
     /// <summary>Reads the first line that an RDB export has as a property.</summary>
@@ -43,7 +48,25 @@ internal sealed record ExportFrame(ExportHeader? Export = null, ExportEnd? End =
 internal sealed record ExportHeader(int Version, string Cluster, DateTimeOffset Time, bool Instant, SavedNumbers? Floors = null)
 {
     /// <summary>Version 1 had only the lines of keys.</summary>
-    public const int Newest = 2;
+    public const int Plain = 2;
+
+    /// <summary>Only for an export that has an <see cref="ExportedFence"/>, because earlier releases refuse it.</summary>
+    public const int WithFences = 3;
+}
+
+/// <summary>A deleted strong key that still refuses writes with a lower fencing token.</summary>
+internal sealed record ExportedFence(string Bucket, long Token, string? Key = null, byte[]? KeyBase64 = null)
+{
+    public static ExportedFence Of(KeyValues absent)
+    {
+        (string? text, byte[]? bytes) = JsonBytes.Write(absent.Key.Name.Span);
+        return new ExportedFence(absent.Key.Bucket, absent.FencingToken, text, bytes);
+    }
+
+    /// <exception cref="JsonException">It has no valid key or token.</exception>
+    public KeyValues ToEntry() => StrongNames.IsStrong(Bucket) && Token > 0
+        ? new KeyValues(new EntryKey(Bucket, JsonBytes.Read("key", Key, KeyBase64)), []) { FencingToken = Token }
+        : throw new JsonException("A fence must have a strong bucket, and a token above 0.");
 }
 
 /// <param name="Keys">Those in the file.</param>

@@ -8,8 +8,7 @@ using AkkaKv.Cli.Shell;
 namespace AkkaKv.Cli.Export;
 
 /// <summary>Reads the keys of exports of any version, of several joined ones, and of handwritten lines, in one pass.</summary>
-/// <param name="onFrame">Receives the first and the last line of each export, in their place among the keys.</param>
-internal sealed class ExportReader(TextSource source, Action<ExportFrame> onFrame)
+internal sealed class ExportReader(TextSource source)
 {
     // The largest key with all its siblings fits, even if JSON escapes every character.
     private const int LineBytesMax = 512 << 20;
@@ -17,8 +16,17 @@ internal sealed class ExportReader(TextSource source, Action<ExportFrame> onFram
     // The keys since the first line of an export; null outside of one.
     private long? _keys;
 
-    /// <summary>It has read the first line of an export, and has not accepted its last line.</summary>
-    public bool IsWithinExport => _keys is not null;
+    /// <summary>The first and the last lines of the exports so far.</summary>
+    public List<ExportFrame> Frames { get; } = [];
+
+    /// <summary>The deleted keys with a fencing token so far.</summary>
+    public List<KeyValues> Fences { get; } = [];
+
+    /// <summary>A cluster has made a line that is outside of any export, as all of version 1 are.</summary>
+    public bool HasLooseLines { get; private set; }
+
+    // It has read the first line of an export, and has not accepted its last line.
+    private bool IsWithinExport => _keys is not null;
 
     /// <exception cref="UsageException">While enumerating: a line is not understood, or the file was cut.</exception>
     public IEnumerable<KeyValues> Entries()
@@ -38,7 +46,7 @@ internal sealed class ExportReader(TextSource source, Action<ExportFrame> onFram
         }
 
         if (isFirst)
-            throw new UsageException("the file is empty, so nothing was imported");
+            throw new UsageException("the file is empty");
         if (IsWithinExport)
             throw Cut("at its end");
     }
@@ -48,7 +56,7 @@ internal sealed class ExportReader(TextSource source, Action<ExportFrame> onFram
         $"the file was cut {place}, after {_keys} keys. Copy or export it again. "
         + $$$"""If you must do with these keys, add this line there: {"end":{"keys":{{{_keys}}}}}""");
 
-    /// <returns>Null for the first and the last line of an export.</returns>
+    /// <returns>Null for a line that is no key.</returns>
     private KeyValues? Parse(JsonRecord line, bool isFirst)
     {
         if (line.IsTooLong)
@@ -56,20 +64,31 @@ internal sealed class ExportReader(TextSource source, Action<ExportFrame> onFram
         ExportFrame? frame;
         try
         {
-            if ((frame = ExportFrame.Read(line.Text.Span)) is null)
-                return ExportedEntry.Read(line.Text.Span);
+            frame = ExportFrame.Read(line.Text.Span);
+            if (frame is null or { Fence: not null })
+                return EntryOf(line, frame?.Fence);
         }
         catch (JsonException failure)
         {
             string remedy = isFirst ? "Correct it, or use 'akkakv load' for other files"
                 : IsWithinExport ? "The file was cut or changed"
-                : "The import is incomplete. Correct the file, and repeat it";
+                : "Correct it";
             throw new UsageException(
                 $"line {line.Line + (failure.LineNumber ?? 0)} is not a line of an export. {ExportedEntry.CauseOf(failure)}. {remedy}");
         }
 
         Take(frame, line.Line);
         return null;
+    }
+
+    private KeyValues? EntryOf(JsonRecord line, ExportedFence? fence)
+    {
+        bool isOfCluster = true;
+        KeyValues? entry = fence is null ? ExportedEntry.Read(line.Text.Span, out isOfCluster) : null;
+        if (fence is not null)
+            Fences.Add(fence.ToEntry());
+        HasLooseLines |= isOfCluster && !IsWithinExport;
+        return entry;
     }
 
     private void Take(ExportFrame frame, long line)
@@ -85,7 +104,7 @@ internal sealed class ExportReader(TextSource source, Action<ExportFrame> onFram
         }
 
         _keys = frame.End is null ? 0 : null;
-        onFrame(frame);
+        Frames.Add(frame);
     }
 
     private sealed class PieceLines(IEnumerator<JsonRecord> lines, EntryKey key)

@@ -18,12 +18,18 @@ internal sealed class ExportWriter(Stream output, RdbExport? rdb, ProgressLine p
 
     public string Summary => $"exported {Shown.Count(Keys)} keys; {Shown.Count(Failed)} failed";
 
-    public void Begin(ExportHeader header)
+    /// <param name="fences">The deleted keys that have a fencing token. A snapshot of Redis has no place for tokens.</param>
+    public void Begin(ExportHeader header, params KeyValues[] fences)
     {
-        if (rdb is null)
-            ExportedEntry.WriteLine(output, new ExportFrame(header));
-        else
+        if (rdb is not null)
+        {
             rdb.Begin(JsonSerializer.SerializeToUtf8Bytes(new ExportFrame(header), ExportedEntry.Json));
+            return;
+        }
+
+        ExportedEntry.WriteLine(output, new ExportFrame(fences is [] ? header : header with { Version = ExportHeader.WithFences }));
+        foreach (KeyValues absent in fences)
+            ExportedEntry.WriteLine(output, new ExportFrame(Fence: ExportedFence.Of(absent)));
     }
 
     /// <param name="large">Takes the place of the bytes of the structured sibling; null if that has them.</param>

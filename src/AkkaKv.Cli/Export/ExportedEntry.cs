@@ -62,11 +62,16 @@ internal sealed record ExportedEntry
     }
 
     /// <exception cref="JsonException">The line is not an exported entry.</exception>
-    public static KeyValues Read(ReadOnlySpan<byte> line)
+    public static KeyValues Read(ReadOnlySpan<byte> line) => Read(line, out _);
+
+    /// <inheritdoc cref="Read(ReadOnlySpan{byte})"/>
+    /// <param name="isOfCluster">It has a field that only a cluster makes.</param>
+    public static KeyValues Read(ReadOnlySpan<byte> line, out bool isOfCluster)
     {
         ExportedEntry? entry = JsonSerializer.Deserialize<ExportedEntry>(line, Json);
         if (entry is not { Siblings.Count: > 0 } || entry.Siblings.Any(static sibling => sibling is null))
             throw new JsonException("It must be an object with at least one object in \"siblings\".");
+        isOfCluster = entry.Context is not null || entry.FencingToken is not null;
         return new KeyValues(
             new EntryKey(entry.Bucket, JsonBytes.Read("key", entry.Key, entry.KeyBase64)),
             [.. entry.Siblings.Select(static one =>
@@ -80,7 +85,7 @@ internal sealed record ExportedEntry
         };
     }
 
-    /// <summary>The cause of a failed <see cref="Read"/>. The library's own texts name classes.</summary>
+    /// <summary>The cause of a failed <see cref="Read(ReadOnlySpan{byte})"/>. The library's own texts name classes.</summary>
     public static string CauseOf(JsonException failure)
     {
         string reason = JsonErrorText.ReasonOf(failure);

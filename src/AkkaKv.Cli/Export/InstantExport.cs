@@ -4,6 +4,7 @@ using AkkaKv.Backup;
 using AkkaKv.Backup.Clusters;
 using AkkaKv.Backup.Entries;
 using AkkaKv.Backup.Folders;
+using AkkaKv.Backup.Restores;
 using AkkaKv.Storage.Encryption;
 
 namespace AkkaKv.Cli.Export;
@@ -23,7 +24,9 @@ internal sealed class InstantExport(IBackupCluster cluster, IReadOnlyList<string
             Delete(scratch);
             (BackupManifest manifest, BackupReader opened) = await OpenAsync(run, scratch, cancellation);
             using BackupReader reader = opened;
-            writer.Begin(new(ExportHeader.Newest, manifest.ClusterId, manifest.StartedAt, Instant: true, reader.HighestNumbers()));
+            writer.Begin(
+                new(ExportHeader.Plain, manifest.ClusterId, manifest.StartedAt, Instant: true, reader.HighestNumbers()),
+                [.. BackupSource.FencesOf(reader, name => bucket is null || name == bucket, run.PassedTime)]);
             foreach (KeyValues entry in reader.Entries(bucket))
             {
                 cancellation.ThrowIfCancellationRequested();

@@ -18,7 +18,7 @@ internal sealed class KeyByKeyExport(IBackupCluster cluster, ExportWriter writer
         if (resumable?.Start is { Bytes: > 0 } start)
             (writer.Keys, writer.Failed) = (start.Keys, start.Failed);
         else
-            writer.Begin(new(ExportHeader.Newest, clusterId, progress.Time.GetUtcNow(), Instant: false));
+            writer.Begin(new(ExportHeader.Plain, clusterId, progress.Time.GetUtcNow(), Instant: false));
         await foreach (KeyPage page in KeyPages.ReadAsync(cluster.Scanner, bucket, resumable?.Start.Cursor ?? 0, progress, cancellation))
         {
             string share = Shown.Percent((double)(page.NextCursor ?? ulong.MaxValue) / ulong.MaxValue);

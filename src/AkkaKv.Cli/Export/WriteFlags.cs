@@ -1,4 +1,5 @@
 using System.CommandLine;
+using AkkaKv.Api.Backups;
 using AkkaKv.Cli.Shell;
 
 namespace AkkaKv.Cli.Export;
@@ -12,12 +13,19 @@ internal sealed class WriteFlags(Terminal terminal, ConnectionFlags connection)
         HelpName = "POSITION",
     };
 
-    public Option<bool> DryRun { get; } = new("--dry-run") { Description = "Change nothing, and list what would change." };
+    public Option<bool> DryRun { get; } = new("--dry-run") { Description = "Change nothing, and print the plan." };
 
     /// <summary>Prints the lines of a dry run. With JSON, standard output has only that.</summary>
     public Action<string> ChangesOf(ParseResult parse) => (connection.IsJson(parse) ? terminal.Error : terminal.OutText).WriteLine;
 
-    public string SummaryOf(ParseResult parse, string verb, long written, long failed, long expired) => parse.GetValue(DryRun)
-        ? $"would change {Shown.Count(written)} keys; {Shown.Count(failed)} would fail; {Shown.Count(expired)} have expired"
-        : $"{verb} {Shown.Count(written)} keys; {Shown.Count(failed)} failed; {Shown.Count(expired)} had expired";
+    /// <param name="verb">Such as "restore".</param>
+    /// <param name="past">Such as "restored".</param>
+    public string SummaryOf(ParseResult parse, string verb, string past, RestoreResult result)
+    {
+        (string written, string failed) = (Shown.Count(result.Written), Shown.Count(result.Failed));
+        (string expired, string deleted) = (Shown.Count(result.Expired), Shown.Count(result.Deleted));
+        return parse.GetValue(DryRun)
+            ? $"would {verb} {written} keys; {failed} would fail; {expired} have expired; {deleted} others would be deleted"
+            : $"{past} {written} keys; {failed} failed; {expired} had expired; {deleted} others were deleted";
+    }
 }

@@ -26,20 +26,6 @@ internal static class RdbEntries
         };
     }
 
-    /// <summary>Reads the pieces of an entry for a caller that would not, and so would miss their damage.</summary>
-    public static KeyValues Checked(KeyValues entry)
-    {
-        try
-        {
-            _ = entry.Pieces?.ToBlockingEnumerable().LongCount();
-            return entry;
-        }
-        catch (DamagedValueException damage)
-        {
-            return entry with { Values = [], Pieces = null, Damage = damage.Message };
-        }
-    }
-
     private static KeyValues WithItems(KeyValues entry, RdbValue.Items items, PutRequest put)
     {
         IEnumerator<List<Member>> pieces = PiecesOf(items.Members).GetEnumerator();

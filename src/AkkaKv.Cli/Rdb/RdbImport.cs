@@ -1,5 +1,3 @@
-using System.Buffers;
-using System.IO.Pipelines;
 using AkkaKv.Api.Spelling;
 using AkkaKv.Backup.Clusters;
 using AkkaKv.Backup.Entries;
@@ -9,7 +7,7 @@ using AkkaKv.Commands.Rdb;
 namespace AkkaKv.Cli.Rdb;
 
 /// <summary>The part of <c>akkakv import</c> for a snapshot of Redis.</summary>
-internal sealed class RdbImport(Stream input, ProgressLine progress, CancellationToken cancellation)
+internal sealed class RdbImport(FileStream input, ProgressLine progress, CancellationToken cancellation)
 {
     private const int BufferBytes = 64 << 10;
     private const int ShownNameBytesMax = 200;
@@ -17,57 +15,46 @@ internal sealed class RdbImport(Stream input, ProgressLine progress, Cancellatio
     private RdbFile? _file;
 
     /// <inheritdoc cref="RdbFile.HasLeftData"/>
-    public bool HasLeftData => _file is { HasLeftData: true };
+    public bool HasLeftData { get; private set; }
 
-    /// <returns>The whole input again, and whether it is a snapshot.</returns>
-    public static async Task<(Stream Input, bool IsRdb)> PeekAsync(Stream input, CancellationToken cancellation)
+    /// <summary>The file has several snapshots, so it may have a key twice.</summary>
+    public bool IsJoined { get; private set; }
+
+    /// <summary>See <see cref="RdbFile.OnExport"/>.</summary>
+    public List<byte[]> ExportLines { get; } = [];
+
+    /// <summary>Reads a snapshot to its end, so that damage to the file is not taken for that of one value.</summary>
+    /// <returns>Null for any other file.</returns>
+    /// <exception cref="UsageException">It is damaged.</exception>
+    public static RdbImport? Of(FileStream input, ProgressLine progress, CancellationToken cancellation)
     {
-        // A read of standard input cannot be cancelled.
-        var reader = PipeReader.Create(input, new StreamPipeReaderOptions(bufferSize: BufferBytes, leaveOpen: true));
-        ReadResult start = await Task.Run(() => reader.ReadAtLeastAsync(RdbFile.HeaderBytes, cancellation).AsTask(), cancellation)
-            .WaitAsync(cancellation);
-        bool isRdb = RdbFile.Begins(start.Buffer.ToArray());
-        reader.AdvanceTo(start.Buffer.Start);
-        if (input is not FileStream { CanSeek: true })
-            return (reader.AsStream(), isRdb);
+        Span<byte> start = stackalloc byte[RdbFile.HeaderBytes];
         input.Position = 0;
-        return (input, isRdb);
+        if (!RdbFile.Begins(start[..input.ReadAtLeast(start, start.Length, throwOnEndOfStream: false)]))
+            return null;
+        var import = new RdbImport(input, progress, cancellation);
+        import.Check();
+        return import;
     }
 
-    /// <summary>Reads a file to its end, so that a damaged one changes nothing. A pipe can be read only once.</summary>
-    /// <returns>The number of its keys; 0 for a pipe, and for joined snapshots, which may have a key twice.</returns>
-    public long Check()
+    /// <summary>A pass over the file.</summary>
+    public IEnumerable<KeyValues> Entries() => Keys("read", static _ => { }, onExport: null)
+        .Select(key => RdbEntries.Of(key.Database, key.Name, key.Value, progress.Time.GetUtcNow()));
+
+    private void Check()
     {
-        if (!input.CanSeek)
-            return 0;
         try
         {
-            long keys = Keys("checked", static _ => { }, onExport: null).LongCount();
-            input.Position = 0;
-            return _file!.Snapshots == 1 ? keys : 0;
+            _ = Keys("checked", text => progress.Announce($"warning: {text}"), ExportLines.Add).LongCount();
         }
         catch (RdbException damage)
         {
             throw new UsageException($"the RDB file cannot be read, so nothing was imported: {CauseOf(damage)}. Save or copy it again");
         }
-    }
 
-    /// <param name="onExport">See <see cref="RdbFile.OnExport"/>.</param>
-    public async Task WriteAsync(IEntrySink sink, string? resume, Action<byte[]> onExport)
-    {
-        try
-        {
-            var keys = Keys("read", text => progress.Announce($"warning: {text}"), onExport);
-            var entries = keys.Select(key => RdbEntries.Of(key.Database, key.Name, key.Value, progress.Time.GetUtcNow()));
-            await sink.WriteAsync(sink is EntryPreview ? entries.Select(RdbEntries.Checked) : entries, resume, cancellation);
-            if (_file!.Snapshots > 1)
-                progress.Announce($"the input has {_file.Snapshots} snapshots. A key that is in several gets the value of the last");
-        }
-        catch (RdbException damage)
-        {
-            throw new UsageException($"the import has stopped, because the RDB file cannot be read: {CauseOf(damage)}. "
-                + "Earlier keys were imported before the checksum could be verified. Import an intact file");
-        }
+        (HasLeftData, IsJoined) = (_file!.HasLeftData, _file.Snapshots > 1);
+        if (IsJoined)
+            progress.Announce($"the input has {_file.Snapshots} snapshots. A key that is in several gets the value of the last");
     }
 
     private string CauseOf(RdbException damage) => _file?.OpenKey is { } name
@@ -76,9 +63,10 @@ internal sealed class RdbImport(Stream input, ProgressLine progress, Cancellatio
 
     private IEnumerable<(ulong Database, byte[] Name, TimedValue Value)> Keys(string verb, Action<string> warn, Action<byte[]>? onExport)
     {
-        bool allowsBase = input is FileStream named && AppendOnlyFiles.HaveNoWrites(named.Name);
+        input.Position = 0;
+        bool allowsBase = AppendOnlyFiles.HaveNoWrites(input.Name);
         RdbFile file = _file = new(new BufferedStream(input, BufferBytes), warn) { AllowsBase = allowsBase, OnExport = onExport };
-        (long length, long percent) = (input.CanSeek ? input.Length : long.MaxValue, 0);
+        (long length, long percent) = (input.Length, 0);
         foreach (var key in file.Keys())
         {
             cancellation.ThrowIfCancellationRequested();

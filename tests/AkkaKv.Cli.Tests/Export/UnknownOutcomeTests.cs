@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Text.RegularExpressions;
 using AkkaKv.Api;
 using AkkaKv.Cli.Shell;
 using AkkaKv.Cli.Tests.Shell;
@@ -32,6 +33,36 @@ public sealed class UnknownOutcomeTests
 
         run.Code.ShouldBe(ExitCode.Ok, run.Error);
         sent.ShouldBe(2);
+    }
+
+    [Fact]
+    public async Task An_interrupted_import_continues_only_with_its_own_file_and_remembers_its_failures()
+    {
+        using var store = new FakeStore();
+        using var work = new ScratchDirectory();
+        string limits = """{"limits":{"keyBytesMax":5,"valueBytesMax":100,"siblingsMax":10}}""", denied = "/kv/b/last";
+        store.Before = request => request.Path switch
+        {
+            "/cluster/routing" => FakeAnswer.Json(200, limits, ("X-AkkaKv-Node", "node-1"), ("X-AkkaKv-Cluster", "c1")),
+            var path when path == denied || path.StartsWith("/cluster", StringComparison.Ordinal) => new FakeAnswer(403, []),
+            _ => null,
+        };
+
+        // The repeated key ends the first batch.
+        string file = FileOf("keys.jsonl", "done too-long twice twice last"), other = FileOf("other.jsonl", "a b c d e");
+        CliRun stopped = await CliRun.AgainstAsync(store, "import", file);
+        string position = Regex.Match(stopped.Error, @"(?<=--resume )\S+").Value;
+        denied = "/kv/b/done";
+
+        stopped.Code.ShouldBe(ExitCode.AccessDenied, stopped.Error);
+        (await CliRun.AgainstAsync(store, "import", other, "--resume", position)).Error.ShouldContain("wrote other keys");
+        CliRun resumed = await CliRun.AgainstAsync(store, "import", file, "--resume", position);
+        resumed.Code.ShouldBe(ExitCode.LoadIncomplete, resumed.Error);
+        resumed.Out.ShouldContain("imported 2 keys; 1 failed");
+        store.KeyCount.ShouldBe(3);
+
+        string FileOf(string name, string keys) => work.Write(
+            name, string.Join('\n', keys.Split(' ').Select(key => $$"""{"bucket":"b","key":"{{key}}","siblings":[{"value":"v"}]}""")));
     }
 
     [Theory]

@@ -81,15 +81,11 @@ public sealed class BackupTests(ITestOutputHelper output) : IDisposable
         (await RunAsync(cluster, "import all.jsonl", Incomplete)).ShouldContain("imported 22 keys; 1 failed");
         await CheckSpecialKeysAsync(cluster);
 
-        // The repeated key ends the first batch.
-        string[] lines = [LineOf("done"), RefusedLine, LineOf("left"), LineOf("left")];
-        await File.WriteAllLinesAsync(_work.Of("few.jsonl"), [.. lines, "invalid"]);
-        string resume = ResumeIn(await RunAsync(cluster, "import few.jsonl", Usage));
-        await Task.WhenAll(http.DeleteAsync("/kv/b/done", null), http.DeleteAsync("/kv/b/left", null));
-        await File.WriteAllLinesAsync(_work.Of("few.jsonl"), lines);
-        (await RunAsync(cluster, $"import all.jsonl {resume}", Usage)).ShouldContain("wrote other keys");
-        (await RunAsync(cluster, $"import few.jsonl {resume}", Incomplete)).ShouldContain("imported 1 keys; 1 failed");
-        ((await http.GetAsync("/kv/b/done")).Status, (await http.GetAsync("/kv/b/left")).Status).ShouldBe((404, 200));
+        await File.WriteAllLinesAsync(_work.Of("few.jsonl"), [LineOf("first"), LineOf("left"), LineOf("left"), "invalid"]);
+        (await RunAsync(cluster, "import few.jsonl", Usage)).ShouldContain("Nothing was imported");
+        (await http.GetAsync("/kv/b/first")).Status.ShouldBe(404);
+        await File.WriteAllLinesAsync(_work.Of("few.jsonl"), [LineOf("left")]);
+        await RunAsync(cluster, "import few.jsonl");
 
         await SpoilAsync(http);
         (await http.PutAsync("/kv/special/deleted", "again")).Status.ShouldBe(204);
@@ -192,7 +188,8 @@ public sealed class BackupTests(ITestOutputHelper output) : IDisposable
         foreach (string path in paths)
             await Wait.UntilAsync($"{path} is deleted", async () => (await node.Http.DeleteAsync(path, null)).Status == 204);
         (await RunAsync(cluster, "restore backups", Usage)).ShouldContain("Add --key-file");
-        (await RunAsync(cluster, "restore backups --key-file keys", Incomplete)).ShouldContain("users, roles and tokens are not restored");
+        (await RunAsync(cluster, "restore backups --key-file keys", Usage)).ShouldContain("--skip users");
+        await RunAsync(cluster, "restore backups --key-file keys --skip users");
         foreach (string path in paths)
             (await node.Http.GetAsync(path)).Texts.ShouldBe(["confidential"]);
         (await RunAsync(cluster, "export all.jsonl", Usage)).ShouldMatch("Add --key-file.*--key-by-key");

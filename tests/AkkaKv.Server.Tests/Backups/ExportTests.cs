@@ -9,6 +9,9 @@ namespace AkkaKv.Server.Tests.Backups;
 /// <summary>An export is whole, and an import notices when its file is not.</summary>
 public sealed class ExportTests : IAsyncLifetime
 {
+    private const string LineOfVersion1 =
+        """{"bucket":"strong:names","key":"ada","context":"AwEAAQAAAAAApnlurw","siblings":[{"value":"user 1","contentType":"text/plain"}]}""";
+
     private readonly ScratchDirectory _files = new();
     private LocalCluster _cluster = null!;
 
@@ -23,7 +26,7 @@ public sealed class ExportTests : IAsyncLifetime
     [Theory]
     [InlineData("--instant")]
     [InlineData("--key-by-key")]
-    public async Task An_export_that_is_cut_at_any_line_is_refused_and_a_cut_file_changes_nothing(string way)
+    public async Task An_export_that_is_cut_at_any_line_is_refused_and_changes_nothing(string way)
     {
         await _cluster.RedisAsync([.. Enumerable.Range(0, 20).Select(number => $"SET k{number} saved")]);
         string[] lines = (await _cluster.TryAsync("export", "-", way)).Out.Split('\n')[..^1];
@@ -33,8 +36,7 @@ public sealed class ExportTests : IAsyncLifetime
         {
             for (int count = 1; count < lines.Length; count++)
                 (await ImportAsync(lines[..count], isPiped)).ShouldMatch("^2 (?s).*the file was cut");
-            if (!isPiped)
-                (await _cluster.RedisAsync("DBSIZE")).ShouldBe(":0 +OK ");
+            (await _cluster.RedisAsync("DBSIZE")).ShouldBe(":0 +OK ");
         }
 
         (await ImportAsync(lines[..5])).ShouldContain("""there: {"end":{"keys":4}}.""");
@@ -43,13 +45,13 @@ public sealed class ExportTests : IAsyncLifetime
         (await ImportAsync([.. lines[..5], .. lines[6..]])).ShouldMatch("^2 (?s).*counts 20 keys, and 19");
         (await ImportAsync([.. lines[..5], .. lines])).ShouldMatch("^2 (?s).*cut before line 6");
         (await ImportAsync([.. lines, .. lines])).ShouldMatch("^0 (?s).*imported 40 keys");
-        (await ImportAsync(lines[3..7])).ShouldMatch("^0 (?s).*imported 4 keys");
+        (await ImportAsync(lines[3..7], isPiped: false, way == "--key-by-key" ? ["--skip", "numbers"] : [])).ShouldMatch("^0 (?s).*imported 4 keys");
     }
 
     [Fact]
     public async Task An_export_of_a_newer_release_is_refused() =>
-        (await ImportAsync(["""{"export":{"version":3,"cluster":"c","time":"2027-01-01T00:00:00Z","instant":true}}"""]))
-            .ShouldMatch("^2 .*reads exports of version 2");
+        (await ImportAsync(["""{"export":{"version":4,"cluster":"c","time":"2027-01-01T00:00:00Z","instant":true}}"""]))
+            .ShouldMatch("^2 .*reads exports of version 3");
 
     [Fact]
     public async Task An_export_has_no_expired_value_and_an_empty_one_imports()
@@ -103,14 +105,55 @@ public sealed class ExportTests : IAsyncLifetime
         (await NextTicketAsync()).ShouldBeGreaterThan(4_000_000_000_000_000);
     }
 
+    [Fact]
+    public async Task An_export_of_version_3_brings_the_fencing_token_of_a_deleted_key()
+    {
+        await _cluster.RunAsync("import", Path.Combine(SourceTree.Root, "tests", "Released", "export-3.jsonl"));
+
+        var stale = new StrongStep(StepKind.Put, "deleted"u8.ToArray()) { FencingToken = 5 };
+        (await _cluster.Node.ExecuteAsync(new StrongRequest("strong:b", [stale]))).Value.Succeeded.ShouldBeFalse();
+    }
+
+    [Fact]
+    public async Task An_export_without_a_header_raises_the_numbers_of_an_empty_cluster()
+    {
+        (await ImportAsync([LineOfVersion1])).ShouldStartWith("0 ");
+
+        (await NextTicketAsync()).ShouldBeGreaterThan(1_000_000_000_000);
+    }
+
+    [Fact]
+    public async Task An_export_without_a_header_needs_a_choice_about_the_numbers_of_a_cluster_with_keys()
+    {
+        await _cluster.RunAsync("put", "k", "v");
+
+        (await ImportAsync([LineOfVersion1])).ShouldMatch("^2 (?s).*--raise-numbers.*--skip numbers.*Nothing was changed");
+        (await ImportAsync([LineOfVersion1], isPiped: false, "--skip", "numbers")).ShouldStartWith("0 ");
+        (await NextTicketAsync()).ShouldBe(1);
+        (await ImportAsync([LineOfVersion1], isPiped: false, "--raise-numbers")).ShouldStartWith("0 ");
+        (await NextTicketAsync()).ShouldBeGreaterThan(1_000_000_000_000);
+    }
+
+    [Fact]
+    public async Task An_invalid_line_changes_nothing_and_a_valid_one_gets_no_default_lifetime()
+    {
+        const string Line = """{"bucket":"db0","key":"k","siblings":[{"value":"v"}]}""";
+        await _cluster.RunAsync("bucket", "set", "db0", "--ttl", "1h");
+
+        (await ImportAsync([Line, Line, "invalid"], isPiped: true)).ShouldMatch("^2 .*line 3.*Nothing was imported");
+        (await _cluster.RedisAsync("EXISTS k")).ShouldBe(":0 +OK ");
+        (await ImportAsync([Line])).ShouldStartWith("0 ");
+        (await _cluster.RedisAsync("TTL k")).ShouldBe(":-1 +OK ");
+    }
+
     private async Task<long> NextTicketAsync() => long.Parse((await _cluster.Node.Ids.NextAsync(IdScheme.Ticket)).Value.Ids[0]);
 
     /// <returns>The exit code, and both outputs.</returns>
-    private async Task<string> ImportAsync(string[] lines, bool isPiped = false)
+    private async Task<string> ImportAsync(string[] lines, bool isPiped = false, params string[] flags)
     {
         string text = string.Join('\n', lines) + '\n';
         CliRun run = await CliRun.RunAsync(
-            ["import", isPiped ? "-" : _files.Write("in", text), "-e", _cluster.Url], Encoding.UTF8.GetBytes(text), time: TimeProvider.System);
+            ["import", isPiped ? "-" : _files.Write("in", text), .. flags, "-e", _cluster.Url], Encoding.UTF8.GetBytes(text), time: TimeProvider.System);
         return $"{run.Code} {run.Error}{run.Out}";
     }
 }

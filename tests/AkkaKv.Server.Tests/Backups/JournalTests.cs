@@ -4,10 +4,14 @@ using Akka.Configuration;
 using Akka.Persistence;
 using Akka.Persistence.Query;
 using AkkaKv.Api;
+using AkkaKv.Api.Backups;
+using AkkaKv.Api.Buckets;
 using AkkaKv.Cli.Tests.Shell;
 using AkkaKv.Cluster.Tests.Processes;
+using AkkaKv.Node.Hosting;
 using AkkaKv.Persistence;
 using AkkaKv.Server.Tests.Purging;
+using Microsoft.Extensions.Logging.Abstractions;
 
 namespace AkkaKv.Server.Tests.Backups;
 
@@ -15,7 +19,7 @@ namespace AkkaKv.Server.Tests.Backups;
 [Trait(Tier.Name, Tier.Ci)]
 public sealed class JournalTests : IAsyncLifetime
 {
-    private const string Marker = ".akkakv-journal/";
+    private const string Journal = "strong:journal.akkakv";
 
     private readonly ScratchDirectory _files = new();
     private readonly List<ActorSystem> _systems = [];
@@ -33,7 +37,7 @@ public sealed class JournalTests : IAsyncLifetime
         string[] lines = await File.ReadAllLinesAsync(Export);
 
         (await ImportAsync(lines, isPiped)).Error.ShouldContain("repeat the command with --replace-journals");
-        (await ImportAsync(lines, isPiped, "--replace-journals", "--dry-run")).Error.ShouldContain("would delete the present journal");
+        (await ImportAsync(lines, isPiped, "--replace-journals", "--dry-run")).Out.ShouldContain($"journal in {Journal}, and replace it");
         (await PersistAsync(running, "kept")).ShouldBe("exported undone kept");
         CliRun replaced = await ImportAsync(lines, isPiped, "--replace-journals");
 
@@ -43,40 +47,79 @@ public sealed class JournalTests : IAsyncLifetime
         (await PersistAsync(Start("a"), "new"), await PersistAsync(Start("later"), "new")).ShouldBe(("exported new", "new"));
     }
 
-    [Fact]
-    public async Task No_actor_recovers_from_an_interrupted_import_until_it_is_repeated()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Half_an_export_leaves_a_journal_as_it_is(bool isPiped)
     {
-        await ExportAsync();
-        string[] lines = await File.ReadAllLinesAsync(Export), cut = [.. lines.Where(line => !line.Contains("\"events/a\"", StringComparison.Ordinal)), "{"];
+        IActorRef running = await ExportAsync();
+        string[] lines = await File.ReadAllLinesAsync(Export);
 
-        (await ImportAsync(cut, isPiped: false, "--replace-journals")).Code.ShouldNotBe(0);
-        (await PersistAsync(Start("a"), "kept")).ShouldBe("exported kept");
-        (await ImportAsync(cut, isPiped: true, "--replace-journals")).Code.ShouldNotBe(0);
-        (await PersistAsync(Start("a"), "lost")).ShouldContain("is being restored or imported");
+        (await ImportAsync(lines[..^1], isPiped, "--replace-journals")).Code.ShouldBe(2);
 
-        (await ImportAsync(lines, isPiped: false)).Code.ShouldBe(0);
-        (await PersistAsync(Start("a"), "new")).ShouldBe("exported new");
+        (await PersistAsync(running, "kept"), await PersistAsync(Start("a"), "too")).ShouldBe(("exported kept", "exported kept too"));
     }
 
     [Fact]
-    public async Task An_import_fails_if_an_actor_began_a_journal_in_its_bucket_before_the_markers_came()
+    public async Task No_actor_recovers_from_an_interrupted_restore_until_it_is_repeated()
     {
-        string first = """{"bucket":"strong:journal.akkakv","key":"first","siblings":[{"value":"x"}]}""";
-        string marker = $$"""{"bucket":"strong:journal.akkakv","key":"{{Marker}}0","siblings":[{"value":"ready "}]}""";
-        var input = new System.IO.Pipelines.Pipe();
-        Task<CliRun> import = Task.Run(() => CliRun.RunAsync(
-            ["import", "-", "-e", _cluster.Url], time: TimeProvider.System, adjust: terminal => terminal with { In = input.Reader.AsStream() }));
+        await PersistAsync(Start("a"), "saved");
+        string backup = (await _cluster.Api.BackupAsync(_files.File("backups"))).Folder;
+        var last = EntryKey.FromText(Journal, JournalMarker.KeyOf(JournalMarker.Copies - 1));
+        using var stop = new CancellationTokenSource();
+        string[] restore = ["restore", backup, "--delete-others", "-e", _cluster.Url];
 
-        // A repeated key ends a batch, and the filler ends what the import reads ahead.
-        string filler = $$"""{"bucket":"b","key":"k","siblings":[{"value":"{{new string('v', 200_000)}}"}]}""";
-        await input.Writer.WriteAsync(Encoding.UTF8.GetBytes($"{first}\n{filler}\n{filler}\n{filler}\n"));
-        await Wait.UntilAsync("the first key is written", async () => (await _cluster.Node.GetAsync(EntryKey.FromText("strong:journal.akkakv", "first"))).Value.Found);
-        (await PersistAsync(Start("a"), "early")).ShouldBe("early");
-        await input.Writer.WriteAsync(Encoding.UTF8.GetBytes(marker));
-        await input.Writer.CompleteAsync();
+        // The restore's first timer after its last marker is its wait for the running actors.
+        var clock = new OnTimer(() =>
+        {
+            if (_cluster.Node.GetAsync(last).AsTask().GetAwaiter().GetResult().Value.Siblings[0].Value.Span.StartsWith("replacing"u8))
+                _ = stop.CancelAsync();
+        });
+        (await CliRun.RunAsync(restore, time: clock, cancellation: stop.Token)).Code.ShouldNotBe(0);
 
-        (await import).Error.ShouldContain("is damaged and stays closed");
         (await PersistAsync(Start("a"), "lost")).ShouldContain("is being restored or imported");
+
+        await _cluster.RunAsync(restore[..3]);
+        (await PersistAsync(Start("a"), "new")).ShouldBe("saved new");
+    }
+
+    [Fact]
+    public async Task A_restore_fails_if_an_actor_has_begun_a_journal_in_a_bucket_that_it_writes()
+    {
+        await using LocalCluster old = await LocalCluster.StartAsync();
+        await old.RunAsync("put", "first", "x", "-b", Journal);
+        string backup = (await old.Api.BackupAsync(_files.File("backups"))).Folder;
+        var afterPlan = new OnLine("plan: raise", () => PersistAsync(Start("a"), "early").GetAwaiter().GetResult().ShouldBe("early"));
+
+        Exception? failure = await Record.ExceptionAsync(() => _cluster.Api.RestoreAsync(backup, progress: afterPlan));
+
+        failure.ShouldNotBeNull().Message.ShouldContain("is damaged and stays closed");
+        (await PersistAsync(Start("a"), "lost")).ShouldContain("is being restored or imported");
+    }
+
+    [Fact]
+    public async Task A_restore_that_would_let_a_projection_count_events_twice_is_refused_before_any_write()
+    {
+        IActorRef running = Start("a");
+        using var projection = new Counting(_systems[0], _cluster.Node);
+        await projection.StartAsync(CancellationToken.None);
+        await CountAsync(events: 1, total: 1);
+        await _cluster.RunAsync("backup", "create", "--to", _files.File("backups"));
+        await CountAsync(events: 5, total: 6);
+
+        CliRun refused = await _cluster.TryAsync("restore", _files.File("backups"));
+
+        (refused.Code, refused.Error.Contains($"the journal in {Journal} has other events", StringComparison.Ordinal)).ShouldBe((2, true), refused.Error);
+        await CountAsync(events: 1, total: 7);
+        await projection.StopAsync(CancellationToken.None);
+
+        async Task CountAsync(int events, long total)
+        {
+            for (int number = 0; number < events; number++)
+                await PersistAsync(running, "event");
+            await Wait.UntilAsync("the projection has all events", async () => await projection.GetLagAsync() == TimeSpan.Zero);
+            (await projection.Counts.GetAsync("a")).ShouldBe(total);
+        }
     }
 
     [Fact]
@@ -97,7 +140,7 @@ public sealed class JournalTests : IAsyncLifetime
     [InlineData("import", "copy.jsonl")]
     [InlineData("restore", "backups")]
     [Trait(Tier.Name, Tier.Full)]
-    public async Task Without_flags_only_a_journal_that_would_be_mixed_is_left_out(string command, string source)
+    public async Task Without_flags_an_unchanged_journal_is_written_and_a_changed_one_refuses_all(string command, string source)
     {
         await PersistAsync(Start("a"), "saved");
         await _systems[0].Terminate();
@@ -109,10 +152,10 @@ public sealed class JournalTests : IAsyncLifetime
         (await PersistAsync(Start("a"), "new"), await PersistAsync(Start("later"), "new")).ShouldBe(("saved new", "new"));
 
         await _cluster.RunAsync("del", "k");
-        CliRun partly = await _cluster.TryAsync(command, _files.File(source));
-        partly.Code.ShouldBe(7, partly.Error);
-        partly.Error.ShouldContain("the journal in strong:journal.akkakv is left out");
-        await _cluster.RunAsync("get", "k");
+        CliRun refused = await _cluster.TryAsync(command, _files.File(source));
+        refused.Code.ShouldBe(2, refused.Error);
+        refused.Error.ShouldContain($"the journal in {Journal} has other events");
+        (await _cluster.TryAsync("get", "k")).Code.ShouldBe(1);
         (await PersistAsync(Start("a"), "kept")).ShouldBe("saved new kept");
     }
 
@@ -167,6 +210,33 @@ public sealed class JournalTests : IAsyncLifetime
             .WithConfig(ConfigurationFactory.ParseString("akka.loglevel = off").WithFallback(new AkkaKvPersistenceOptions().ToConfig()))
             .And(new AkkaKvPersistenceSetup(_ => _cluster.Node))));
         return _systems[^1].ActorOf(Props.Create(() => new Supervisor(id)));
+    }
+
+    private sealed class OnTimer(Action act) : TimeProvider
+    {
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
+        {
+            act();
+            return base.CreateTimer(callback, state, dueTime, period);
+        }
+    }
+
+    private sealed class OnLine(string start, Action act) : IProgress<string>
+    {
+        public void Report(string value)
+        {
+            if (value.StartsWith(start, StringComparison.Ordinal))
+                act();
+        }
+    }
+
+    private sealed class Counting(ActorSystem system, IAkkaKvClient client)
+        : ProjectionService(system, client, new ProjectionOptions("counts"), NullLogger.Instance)
+    {
+        public IBucket<long> Counts { get; } = client.Bucket<long>("strong:counts");
+
+        protected override Task HandleAsync(EventEnvelope envelope, KvTransaction transaction, CancellationToken cancellationToken) =>
+            transaction.UpdateAsync(Counts, envelope.PersistenceId, count => count + 1);
     }
 
     /// <summary>Replies with the entity's events, or with the failure of its recovery or its write.</summary>

@@ -115,7 +115,7 @@ public sealed class LargeValueTests(ITestOutputHelper output) : IDisposable
         CliRun dry = await cluster.TryAsync("restore", Backups, "--delete-others", "--dry-run");
 
         dry.Out.Split(['\r', '\n'], StringSplitOptions.RemoveEmptyEntries).ShouldBe(
-            ["replace db0/changed", "add db0/deleted", "delete db0/later", "would change 2 keys; 1 would fail; 0 have expired; 1 others would be deleted"],
+            ["replace db0/changed", "add db0/deleted", "delete db0/later", "would restore 3 keys; 1 would fail; 0 have expired; 1 others would be deleted"],
             ignoreOrder: true);
         dry.Error.ShouldContain("db0/large cannot be restored: A value must have at most 4096 bytes");
         (dry.Code, await cluster.RedisAsync("MGET changed later deleted")).ShouldBe((7, "*3 $1 2 $1 2 $-1 +OK "));

@@ -53,6 +53,72 @@ public sealed class RestoreTests(ITestOutputHelper output) : IDisposable
     }
 
     [Fact]
+    public async Task Revocations_after_the_restored_time_hold_in_a_new_cluster()
+    {
+        using TestAccess authority = await TestAccess.StartAsync();
+        using X509Certificate2 stolen = authority.Certificate("ann");
+        await using LocalCluster old = await LocalCluster.StartAsync(authority: authority.PathOf("own"));
+        await using LocalCluster fresh = await LocalCluster.StartAsync(authority: authority.PathOf("own"));
+        await ChangeAsync(old, new(AccessAction.SetUser, "ann") { Password = TestAccess.Password, Roles = ["readonly"] });
+        AccessChanged token = await ChangeAsync(old, new(AccessAction.CreateToken, "ann"));
+        old.Access.Login(stolen, TestAccess.Source).Error.ShouldBeNull();
+        await old.RunAsync("put", "k", "before");
+        DateTimeOffset before;
+        await using (var follower = new RunningFollower(old, Backups))
+        {
+            before = await follower.NextInstantAsync();
+            await ChangeAsync(old, new(AccessAction.RevokeToken, token.Token!.Id));
+            await ChangeAsync(old, new(AccessAction.RevokeCertificate, stolen.SerialNumber));
+            await old.RunAsync("del", "k");
+            await follower.NextInstantAsync();
+        }
+
+        await fresh.RunAsync("restore", Backups, "--at", before.ToString("O"));
+
+        (await TextAsync(fresh, EntryKey.FromText("default", "k"))).ShouldBe("before");
+        (await LoginAsync(fresh, "ann", TestAccess.Password)).Error.ShouldBeNull();
+        ((await LoginAsync(fresh, null, token.Secret!)).IsSuccess, fresh.Access.Login(stolen, TestAccess.Source).IsSuccess).ShouldBe((false, false));
+    }
+
+    [Theory]
+    [InlineData("--bucket", "orders", 1)]
+    [InlineData("--skip", "keys", 0)]
+    public async Task HiLo_sequences_continue_after_a_restore_of_a_part(string flag, string part, int written)
+    {
+        await using LocalCluster old = await LocalCluster.StartAsync(), fresh = await LocalCluster.StartAsync();
+        await old.RunAsync("put", "1", "milk", "-b", "orders");
+        await old.Node.PutAsync(Sequence, new PutRequest("100"u8.ToArray()));
+        await old.RunAsync("backup", "create", "--to", Backups);
+
+        (await fresh.RunAsync("restore", Backups, flag, part)).ShouldContain($"restored {written} keys");
+
+        (await TextAsync(fresh, Sequence)).ShouldBe("10000100");
+    }
+
+    [Theory]
+    [InlineData("backup create --to", "restore")]
+    [InlineData("export", "import")]
+    public async Task Deleted_and_expired_keys_keep_their_fencing_tokens_in_a_new_cluster(string save, string load)
+    {
+        await using LocalCluster old = await LocalCluster.StartAsync(), fresh = await LocalCluster.StartAsync();
+        StrongStep[] puts = [.. "deleted {tag}deleted expired".Split(' ').Select(name =>
+            new StrongStep(StepKind.Put, Encoding.UTF8.GetBytes(name)) { Value = "v"u8.ToArray(), FencingToken = 9 })];
+        foreach (StrongStep put in puts[..2])
+        {
+            await RunAsync(old, put);
+            await RunAsync(old, new StrongStep(StepKind.Delete, put.Key));
+        }
+
+        await RunAsync(old, puts[2] with { ExpiresAt = DateTimeOffset.UtcNow.AddMinutes(-1) });
+        await old.RunAsync([.. save.Split(' '), Backups]);
+
+        (await fresh.RunAsync(load, Backups)).ShouldContain("ed 0 keys; 0 failed");
+
+        foreach (StrongStep put in puts)
+            ((await RunAsync(fresh, put with { FencingToken = 5 })).Succeeded, (await RunAsync(fresh, put)).Succeeded).ShouldBe((false, true));
+    }
+
+    [Fact]
     public async Task A_large_restore_replaces_the_few_keys_of_its_cluster_and_is_listed_in_order()
     {
         await using LocalCluster old = await LocalCluster.StartAsync(), fresh = await LocalCluster.StartAsync();
@@ -100,15 +166,18 @@ public sealed class RestoreTests(ITestOutputHelper output) : IDisposable
     }
 
     [Fact]
-    public async Task A_restore_that_leaves_the_users_out_says_so_by_its_exit_code()
+    public async Task A_restore_that_cannot_bring_the_users_is_refused_until_they_are_skipped()
     {
         using TestAccess authority = await TestAccess.StartAsync();
         await using LocalCluster old = await LocalCluster.StartAsync(authority: authority.PathOf("own")), open = await LocalCluster.StartAsync();
+        await old.RunAsync("put", "k", "v");
         await old.RunAsync("backup", "create", "--to", Backups);
 
         CliRun run = await open.TryAsync("restore", Backups);
 
-        (run.Code, run.Error.Contains("--skip users", StringComparison.Ordinal)).ShouldBe((7, true), run.Error);
+        (run.Code, run.Error.Contains("--skip users", StringComparison.Ordinal)).ShouldBe((2, true), run.Error);
+        ((await open.TryAsync("get", "k")).Code, await NextAsync(open, IdScheme.Ticket)).ShouldBe((1, 1L));
+        (await open.RunAsync("restore", Backups, "--skip", "users")).ShouldContain("restored 1 keys");
     }
 
     [Theory]

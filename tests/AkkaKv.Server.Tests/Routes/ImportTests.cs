@@ -42,13 +42,13 @@ public sealed class ImportTests(ServedNode served)
     [Theory]
     [InlineData("import")]
     [InlineData("strong:import")]
-    public async Task A_key_whose_copy_has_expired_is_absent_afterwards(string bucket)
+    public async Task A_key_whose_copy_has_expired_stays_as_it_is(string bucket)
     {
-        await ImportAsync(bucket, """{"value":"wrong"}""");
+        await ImportAsync(bucket, """{"value":"live"}""");
 
         (await ImportAsync(bucket, """{"value":"x","expiresAt":"2020-01-01T00:00:00Z"}""")).ShouldContain("0 keys; 0 failed; 1 had expired");
 
-        (await ReadAsync(bucket)).ShouldBeEmpty();
+        (await ReadAsync(bucket)).ShouldHaveSingleItem().Value.ToArray().ShouldBe("live"u8.ToArray());
     }
 
     [Theory]

@@ -31,7 +31,7 @@ public sealed record RestoreOptions
     /// <summary>The only bucket; null for all.</summary>
     public string? Bucket { get; init; }
 
-    /// <summary>Also deletes the keys that the backup lacks.</summary>
+    /// <summary>Also deletes the keys that the backup lacks, and replaces journals and the settings of buckets that have keys.</summary>
     public bool DeleteOthers { get; init; }
 
     /// <summary>Changes nothing, and reports what would change.</summary>
@@ -57,10 +57,10 @@ public sealed record RestoreOptions
 }
 
 /// <summary>What a restore has done, or what a dry run would do.</summary>
-/// <param name="Written">The keys that have the values of the backup now. A dry run counts only those that differ.</param>
-/// <param name="Failed">The keys, journals, users and settings of buckets that were left out. The progress names each.</param>
-/// <param name="Expired">The keys that are absent, because all their values have expired.</param>
-/// <param name="Deleted">The keys that the backup lacks, and that were deleted.</param>
+/// <param name="Written">The keys that have the values of the backup now, also those that had them before.</param>
+/// <param name="Failed">The keys that are damaged, or that the cluster cannot take. The progress names each.</param>
+/// <param name="Expired">The keys that were not written, because all their values in the backup have expired.</param>
+/// <param name="Deleted">The keys that have no live value in the backup, and that were deleted.</param>
 /// <param name="Users">The cluster has taken the users, roles and tokens.</param>
 /// <param name="Numbers">Versions, fencing tokens and ids continue above those of the backup.</param>
 public sealed record RestoreResult(long Written, long Failed, long Expired, long Deleted, bool Users, bool Numbers)

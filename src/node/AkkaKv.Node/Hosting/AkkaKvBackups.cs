@@ -58,7 +58,7 @@ public static class AkkaKvBackups
     /// <param name="progress">Receives warnings, the keys that fail, the changes of a dry run, and how far the restore is.</param>
     /// <returns>Check <see cref="RestoreResult.Failed"/>: a key that the cluster cannot take does not stop the others.</returns>
     /// <exception cref="AkkaKvException">The cluster stayed unavailable. Repeating the restore does no harm.</exception>
-    /// <exception cref="IOException">An option is invalid, or the backup cannot be used.</exception>
+    /// <exception cref="IOException">An option is invalid, the backup cannot be used, or the restore is refused.</exception>
     public static Task<RestoreResult> RestoreAsync(
         this IAkkaKvNode node,
         string path,

@@ -17,7 +17,7 @@ internal sealed class EntryBatches(IKeyValueStore client, OwnerReads reads)
     /// <param name="done">Called for each finished entry, with false if the cluster has refused its value as expired.</param>
     /// <returns>The other entries. Each needs requests of its own, which also report its error.</returns>
     public async Task<IEnumerable<KeyValues>> WriteAsync(
-        IReadOnlyList<KeyValues> entries, IReadOnlySet<EntryKey>? scanned, Action<KeyValues, bool> done, CancellationToken cancellation)
+        IReadOnlyList<KeyValues> entries, IReadOnlySet<EntryKey>? scanned, Action<bool> done, CancellationToken cancellation)
     {
         var left = new ConcurrentQueue<KeyValues>();
         var chosen = new List<(KeyValues Entry, RequestOptions Quorum)>();
@@ -54,13 +54,12 @@ internal sealed class EntryBatches(IKeyValueStore client, OwnerReads reads)
 
             var writes = await client.PutManyAsync([.. read.Select(static one => PutOf(one.Entry, one.Present))], batch.Quorum, stop);
             _size.Observe(writes, batch.Bytes);
-            foreach (var ((entry, present), write) in read.Zip(writes))
+            foreach (var ((entry, _), write) in read.Zip(writes))
             {
                 if (write.Error is { } failure)
                     reads.OnWriteFailed(failure);
-                bool isGone = write.Error?.Cause == KvErrorCause.Expired && present is not { Found: true };
-                if (isGone || write.ValueOrDefault is { Siblings: <= 1 })
-                    done(entry, write.IsSuccess);
+                if (write.Error?.Cause == KvErrorCause.Expired || write.ValueOrDefault is { Siblings: <= 1 })
+                    done(write.IsSuccess);
                 else
                     left.Enqueue(entry);
             }

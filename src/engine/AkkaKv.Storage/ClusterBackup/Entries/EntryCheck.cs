@@ -16,9 +16,8 @@ internal sealed class EntryCheck(IKeyValueStore? store, CopyLimits? limits, Prog
 
     // Only the keys whose pieces were refused. The other checks are repeated instead, so many refusals need no memory.
     private readonly HashSet<EntryKey> _refused = [];
-    private bool _hasRun;
 
-    /// <summary>The entries of <see cref="RunAsync"/> so far.</summary>
+    /// <summary>The entries that were checked so far.</summary>
     public long Keys { get; private set; }
 
     /// <summary>Those of them that were named.</summary>
@@ -35,35 +34,33 @@ internal sealed class EntryCheck(IKeyValueStore? store, CopyLimits? limits, Prog
         _ => null,
     };
 
-    /// <summary>Reads all entries with all their pieces, before the first is written.</summary>
+    /// <summary>Reads all entries with all their pieces.</summary>
     public async Task RunAsync(IEnumerable<KeyValues> entries, CancellationToken cancellation)
     {
-        _hasRun = true;
-        foreach (KeyValues entry in entries.Select(Fitted))
-        {
-            cancellation.ThrowIfCancellationRequested();
-            if ((RefusalOf(entry) ?? (entry.Pieces is null ? null : await RefusalOfPiecesAsync(entry, cancellation))) is { } refusal)
-                Name(entry, refusal);
-            if (++Keys % 1024 == 0)
-                progress.Update($"checked {Shown.Count(Keys)} keys");
-        }
+        foreach (KeyValues entry in entries)
+            await MeasureAsync(entry, cancellation);
     }
 
-    /// <summary>The entry in a form that the cluster takes; null when it has none.</summary>
-    public KeyValues? Admit(KeyValues entry)
+    /// <summary>Reads an entry with all its pieces.</summary>
+    /// <returns>Null if it was named.</returns>
+    public async ValueTask<StoredSize?> MeasureAsync(KeyValues entry, CancellationToken cancellation)
     {
-        if (RefusalOf(entry = Fitted(entry)) is not { } refusal)
-            return entry.Pieces is not null && _refused.Contains(entry.Key) ? null : entry;
-        if (!_hasRun)
-            Name(entry, refusal);
+        cancellation.ThrowIfCancellationRequested();
+        if (++Keys % 1024 == 0)
+            progress.Update($"checked {Shown.Count(Keys)} keys");
+        (string? refusal, StoredSize pieces) = (RefusalOf(entry = Fitted(entry)), default);
+        if (refusal is null && entry.Pieces is not null)
+            (refusal, pieces) = await ReadPiecesAsync(entry, cancellation);
+        if (refusal is null)
+            return StoredSize.Of(entry) + pieces;
+        Refused++;
+        progress.Announce($"akkakv: {entry.Key} cannot be restored: {refusal}");
         return null;
     }
 
-    private void Name(KeyValues entry, string refusal)
-    {
-        Refused++;
-        progress.Announce($"akkakv: {entry.Key} cannot be restored: {refusal}");
-    }
+    /// <summary>An entry that was measured, in a form that the cluster takes; null when it has none.</summary>
+    public KeyValues? Admit(KeyValues entry) =>
+        RefusalOf(entry = Fitted(entry)) is not null || (entry.Pieces is not null && _refused.Contains(entry.Key)) ? null : entry;
 
     // Exports of earlier releases have a value of any size in one line.
     private KeyValues Fitted(KeyValues entry) => store is not null && entry.Structure is { } value
@@ -88,24 +85,23 @@ internal sealed class EntryCheck(IKeyValueStore? store, CopyLimits? limits, Prog
             ?.Detail;
     }
 
-    // The key also stays refused when the pieces end with an exception, as those of a truncated file do.
-    private async Task<string?> RefusalOfPiecesAsync(KeyValues entry, CancellationToken cancellation)
+    private async Task<(string? Refusal, StoredSize Size)> ReadPiecesAsync(KeyValues entry, CancellationToken cancellation)
     {
-        (bool isFirst, int largest) = (_refused.Add(entry.Key), 0);
+        (string? refusal, StoredSize size, int largest) = (null, default, 0);
         try
         {
             await foreach (ReadOnlyMemory<byte> piece in entry.Pieces!.WithCancellation(cancellation))
-                largest = Math.Max(largest, piece.Length + ValuePieces.AddedBytesMax);
+                (size, largest) = (size + StoredSize.OfJson(piece.Span), Math.Max(largest, piece.Length + ValuePieces.AddedBytesMax));
         }
         catch (Exception failure) when (DamageOf(failure) is { } damage)
         {
-            return damage;
+            refusal = damage;
         }
 
         if (_limits is not null && largest > CopyLimits.PieceBytesOf(_limits.ValueBytesMax))
-            return $"One of its items takes {Shown.Count(largest)} bytes as JSON. Raise Limits:ValueBytesMax on every node.";
-        if (isFirst)
-            _refused.Remove(entry.Key);
-        return null;
+            refusal ??= $"One of its items takes {Shown.Count(largest)} bytes as JSON. Raise Limits:ValueBytesMax on every node.";
+        if (refusal is not null)
+            _refused.Add(entry.Key);
+        return (refusal, size);
     }
 }

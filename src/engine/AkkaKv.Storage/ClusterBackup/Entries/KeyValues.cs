@@ -10,7 +10,7 @@ internal sealed record KeyValues(EntryKey Key, IReadOnlyList<PutRequest> Values)
     // As a time of writing, it counts as the cluster's present time.
     private static readonly DateTimeOffset Future = DateTimeOffset.UnixEpoch.AddYears(1000);
 
-    /// <summary>A strong key is to refuse writes with a lower token; 0 for none.</summary>
+    /// <summary>A strong key is to refuse writes with a lower token; 0 for none. It may be a key without values.</summary>
     public long FencingToken { get; init; }
 
     /// <summary>The <see cref="ValuePieces"/> of its structured value; null for none. They must be read before the next entry.</summary>
@@ -38,6 +38,26 @@ internal sealed record KeyValues(EntryKey Key, IReadOnlyList<PutRequest> Values)
         LastWriteWins = false,
         HasStoredExpiry = true,
         WrittenAt = value.WrittenAt ?? (value.ContentType == ContentTypes.Structured && !StrongNames.IsStrong(Key.Bucket) ? Future : null),
+    };
+
+    /// <summary>The same entry without the values that have expired.</summary>
+    public KeyValues LiveAt(DateTimeOffset now)
+    {
+        if (!Values.Any(HasExpired))
+            return this;
+        KeyValues live = this with { Values = [.. Values.Where(value => !HasExpired(value))] };
+        return live.Structure is null ? live with { Pieces = null, Large = null } : live;
+
+        bool HasExpired(PutRequest value) => value.ExpiresAt <= now || (Pieces is null && value.ContentType == ContentTypes.Structured
+            && CopiedSets.HasExpired(value.Value, Key.Bucket, now.ToUnixTimeMilliseconds()));
+    }
+
+    /// <summary>The same entry with a time of writing for each value. A bucket gives its default lifetime only to others.</summary>
+    public KeyValues AsCopy() => this with
+    {
+        Values = [.. Values.Select(static one => one is { WrittenAt: null, ContentType: not ContentTypes.Update }
+            ? one with { WrittenAt = Future }
+            : one)],
     };
 
     /// <summary>The same entry, with the outline and the pieces of a value in the place of its structured one.</summary>

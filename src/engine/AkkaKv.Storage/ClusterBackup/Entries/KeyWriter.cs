@@ -8,7 +8,7 @@ internal enum KeyOutcome
 {
     Written,
 
-    /// <summary>The key is absent, because all its values have expired by the cluster's clock.</summary>
+    /// <summary>All its values have expired by the cluster's clock.</summary>
     Expired,
 
     /// <summary>The cluster has refused it, and it was named.</summary>
@@ -49,6 +49,14 @@ internal sealed class KeyWriter(IAkkaKvClient store, OwnerReads reads, ProgressL
         }
     }
 
+    /// <summary>Gives an absent key the entry's fencing token. The step fails without an error if the key has a value.</summary>
+    /// <returns>False after a refusal.</returns>
+    public Task<bool> FenceAbsentAsync()
+    {
+        var step = new StrongStep(StepKind.Delete, Key.Name) { IfVersion = 0, FencingToken = _entry.FencingToken };
+        return TryAsync(async () => (await store.ExecuteAsync(new StrongRequest(Key.Bucket, [step]), stop)).Error);
+    }
+
     private static bool IsRefusal(KvError error) =>
         AkkaKvException.From(error) is AkkaKvRequestException or AkkaKvConflictException || error.Code == KvErrorCode.DataCorrupt;
 
@@ -73,7 +81,6 @@ internal sealed class KeyWriter(IAkkaKvClient store, OwnerReads reads, ProgressL
         return committed.Error;
     }
 
-    // The cluster's clock decides what has expired, so a wrong clock here deletes nothing.
     private async Task<KvError?> PutAsync(PutRequest value)
     {
         // The token is first, because its write has the present time.
@@ -91,10 +98,8 @@ internal sealed class KeyWriter(IAkkaKvClient store, OwnerReads reads, ProgressL
         }
 
         KvResult<WriteReceipt> write = await store.PutAsync(Key, _entry.PutOf(value, present.Context), _quorum.Options, stop);
-        if (write.Error is { Cause: not KvErrorCause.Expired } error)
-            return error;
         _isLive = write.IsSuccess;
-        return !_isLive && present.Found ? (await store.DeleteAsync(Key, present.Context, _quorum.Options, stop)).Error : null;
+        return write.Error?.Cause == KvErrorCause.Expired ? null : write.Error;
     }
 
     // A key keeps its largest token in later writes. The step fails without an error if the key has a larger one.
