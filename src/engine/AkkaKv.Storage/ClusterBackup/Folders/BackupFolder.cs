@@ -289,6 +289,6 @@ internal sealed record BackupFolder(string Folder, BackupManifest Manifest, bool
                 : null;
         DateTimeOffset? last = InstantMarker.Read(folder).Time
             ?? (new InstantFile(folder, startedAt: default).Instants is [.., var instant] ? instant.Time : start);
-        return new LostInstants(text, start ?? default, last ?? Directory.GetLastWriteTimeUtc(folder));
+        return new LostInstants(text, start ?? default, last ?? new DateTimeOffset(Directory.GetLastWriteTimeUtc(folder)));
     }
 }
