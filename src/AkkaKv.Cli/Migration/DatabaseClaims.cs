@@ -41,6 +41,11 @@ internal sealed class DatabaseClaims(MigrationSides sides, string source, bool r
                 throw new UsageException($"database {database} of the cluster has keys, of programs or of an interrupted migration. "
                     + "If no program has written there, add --replace, which overwrites or deletes them");
             }
+
+            if (!replaces)
+                sides.Copied.NoteComplete(database);
+            if (await SettingsOfAsync(database) is { EvictAboveBytes: { } bytes })
+                sides.CacheBytes[database] = bytes;
         }
 
         // Only now, so that a refused run does not stop another one.
@@ -48,6 +53,11 @@ internal sealed class DatabaseClaims(MigrationSides sides, string source, bool r
             _ = (await sides.Cluster.Store.PutAsync(_key, new PutRequest(_run, "text/plain"), null, stop)).Value;
         (_databases, _hasBegun) = ([.. _databases, .. added], true);
     }
+
+    /// <returns>Null for none, and for a database that the cluster lacks.</returns>
+    public async Task<BucketSettings?> SettingsOfAsync(int database) => database < RedisDatabases.Buckets.Count
+        ? (await sides.Cluster.Store.Buckets.GetAsync(RedisDatabases.Buckets[database], stop)).Value.Settings
+        : null;
 
     public async Task<bool> IsEmptyAsync(int database) => (await sides.Target.RequireAsync(database, "randomkey")).Bytes is null;
 

@@ -16,7 +16,26 @@ internal sealed class KeyPasses(MigrationSides sides, DatabaseClaims claims, Cha
     /// <summary>That of the latest comparison of all keys.</summary>
     public TimeSpan ComparisonTime { get; private set; }
 
+    /// <summary>The databases of the latest comparison of all keys.</summary>
+    public int[] Compared { get; private set; } = [];
+
     private ProgressLine Progress => sides.Progress;
+
+    /// <summary>Reads the keys of the databases whose buckets evict or have a default lifetime. It writes nothing.</summary>
+    /// <exception cref="Shell.UsageException">A bucket cannot keep the keys of Redis.</exception>
+    public async Task RequireFitAsync()
+    {
+        foreach (int database in (await retries.RunAsync(sides.Source.CountKeysAsync)).Keys.Where(changes.Covers))
+        {
+            BucketSettings? settings = await retries.RunAsync(() => claims.SettingsOfAsync(database));
+            if (settings is null or { EvictAboveBytes: null, DefaultTtl: null })
+                continue;
+            Progress.Announce($"database {database}: checking that its bucket can keep the keys");
+            var fit = new BucketFit(sides.Source, database, settings);
+            await foreach (RedisKey[] keys in SourcePagesAsync(database))
+                await retries.RunAsync(() => fit.AddAsync(keys));
+        }
+    }
 
     /// <summary>Claims the named database, or else those that have keys in Redis.</summary>
     /// <returns>All claimed ones, with those numbers of keys.</returns>
@@ -46,9 +65,10 @@ internal sealed class KeyPasses(MigrationSides sides, DatabaseClaims claims, Cha
         // A failed key is in neither scan once Redis has deleted it.
         (long began, int version) = (Progress.Time.GetTimestamp(), sides.Source.View.Version);
         long different = await CopyAsync([.. sides.Failed.Keys], CopyMode.Compare);
-        foreach ((int database, long keys) in await ClaimAllAsync())
+        (int Database, long Keys)[] claimed = await ClaimAllAsync();
+        foreach ((int database, long keys) in claimed)
             different += await CopyAsync(SourcePagesAsync(database).Concat(SurplusPagesAsync(database)), CopyMode.Compare, keys);
-        ComparisonTime = Progress.Time.GetElapsedTime(began);
+        (ComparisonTime, Compared) = (Progress.Time.GetElapsedTime(began), Array.ConvertAll(claimed, static one => one.Database));
         if (version == sides.Source.View.Version)
             Progress.Announce($"compared all keys, and brought {Shown.Count(different)} up to date");
         return different;

@@ -32,9 +32,15 @@ internal sealed class LargeKeyCopy(MigrationSides sides, ChangeSet changes, Canc
         ValueDigest? known = _known.TryRemove(key, out ValueDigest? earlier) && wasRecorded ? earlier : null;
         bool needsValue = known is null || mode != CopyMode.Update;
         Reading reading = await ReadAsync(shard, key, known, needsValue);
+        if (known is not null && reading.Commands is not null)
+            sides.Copied.Forget(key);
         (ValueDigest? updated, bool hasChanged) = known is null || reading.Commands is null ? default
             : known.Type == CollectionType.Hash ? await CopyFieldsAsync(shard, key, known, reading)
             : (await TryRepeatAsync(key, known, reading) ? known : null, reading.Commands is [_, ..]);
+
+        // Redis changes a stream without telling its replicas, and a hash's fields may be newer than the commands that name them.
+        if (needsValue && updated is { Type: not CollectionType.Stream } && reading.Commands is [])
+            ExpectEqual(key, updated, reading);
         if (needsValue)
             return await ReplaceAsync(key, reading, mode) || hasChanged;
 
@@ -97,23 +103,32 @@ internal sealed class LargeKeyCopy(MigrationSides sides, ChangeSet changes, Canc
     private async Task<(ValueDigest?, bool)> CopyFieldsAsync(Shard shard, RedisKey key, ValueDigest known, Reading reading)
     {
         var fields = new HashFieldCopy(shard.Server, sides.Target, key, known.FirstFieldExpiry);
-        bool isDone = await fields.TryCopyAsync(reading.Commands!) && await SendAsync(key, known, [reading.ExpiryOf(key)]) is not null;
+        bool isDone = await fields.TryCopyAsync(reading.Commands!)
+            && await SendAsync(key, known, [reading.ExpiryOf(key, known)]) is not null;
         return (isDone ? known with { FirstFieldExpiry = fields.FirstExpiry } : null, fields.HasChanged);
     }
 
     /// <returns>False when a command has failed, or the lengths differ afterwards.</returns>
     private async Task<bool> TryRepeatAsync(RedisKey key, ValueDigest known, Reading reading)
     {
-        Request[] commands = [.. reading.Commands!, .. reading.Groups.Select(group => PositionOf(key, group)), reading.ExpiryOf(key)];
+        Request[] commands =
+            [.. reading.Commands!, .. reading.Groups.Select(group => PositionOf(key, group)), reading.ExpiryOf(key, known)];
         if (await SendAsync(key, known, commands) is not { } found || reading.Length is not { } wanted)
             return false;
         if (ListEnds.Of(reading.Commands!) is not { IsEmpty: false } ends)
+        {
+            if (found != wanted)
+                ExpectEqual(key, known, reading);
             return found == wanted;
+        }
 
         // An LREM that has missed a placeholder may have removed an equal element elsewhere.
         sides.Doubtful[key] = true;
         return ends.ReplacementOf(key, reading.Ends, wanted, found - wanted) is { } writes && await SendAsync(key, known, writes) == wanted;
     }
+
+    private void ExpectEqual(RedisKey key, ValueDigest known, Reading reading) =>
+        sides.Copied.ExpectEqual(key, Math.Min(known.FirstExpiry, reading.ExpiresAt ?? long.MaxValue));
 
     /// <returns>The key's length afterwards; null when a command has failed.</returns>
     private async Task<long?> SendAsync(RedisKey key, ValueDigest known, Request[] commands)
@@ -130,11 +145,20 @@ internal sealed class LargeKeyCopy(MigrationSides sides, ChangeSet changes, Canc
             ValueDigest? wanted = ValueDigest.Of(reading.Dumped, now), found = mode == CopyMode.Write ? null : await FindAsync(key, now);
             if (!sides.AreEqual(wanted, found))
             {
+                if (mode != CopyMode.Write && !sides.MayOverwrite(key, found))
+                {
+                    changes.StopRecording(key);
+                    return false;
+                }
+
+                sides.Copied.Forget(key);
                 await WriteAsync(key, wanted is null ? null : reading);
                 hasChanged = !sides.ExpiryExplains(wanted, found, mode);
                 found = mode == CopyMode.Write ? wanted : await FindAsync(key, now);
             }
 
+            if (mode != CopyMode.Write)
+                sides.Copied.Remember(key, found);
             sides.Verify(key, wanted, found);
 
             // Fields may have expired during the upload, and a hash in which that never stops must be followed too.
@@ -143,6 +167,7 @@ internal sealed class LargeKeyCopy(MigrationSides sides, ChangeSet changes, Canc
         }
         catch (Exception failure) when (failure is RdbException or RedisException or AkkaKvException { Error.Code: KvErrorCode.InvalidKey })
         {
+            sides.Copied.Forget(key);
             sides.Note(key, reading.Value.Bytes is null && failure is AkkaKvException ? null : failure.Message);
         }
 
@@ -188,6 +213,9 @@ internal sealed class LargeKeyCopy(MigrationSides sides, ChangeSet changes, Canc
 
         public TimedValue? Dumped => MigrationSides.ValueOf(Value, ExpiresAt);
 
-        public Request ExpiryOf(RedisKey key) => ExpiresAt is { } end ? key.Command("pexpireat", end) : key.Command("persist");
+        /// <summary>It leaves an unchanged key alone, whose expiry another program may have set.</summary>
+        public Request ExpiryOf(RedisKey key, ValueDigest known) =>
+            Commands is [] && (ExpiresAt ?? long.MaxValue) == known.ExpiresAt ? key.Command("exists")
+            : ExpiresAt is { } end ? key.Command("pexpireat", end) : key.Command("persist");
     }
 }

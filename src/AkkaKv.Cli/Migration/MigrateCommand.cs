@@ -21,7 +21,7 @@ internal sealed class MigrateCommand(Terminal terminal, ConnectionFlags connecti
 
     private readonly Option<bool> _unproved = new("--skip-last-comparison")
     {
-        Description = "Shorten the writers' pause. A key that something else has changed in the cluster then stays different.",
+        Description = "Shorten the writers' pause. A key that something else has changed in the cluster may then go unnoticed.",
     };
 
     private readonly Option<bool> _replace = new("--replace")
@@ -95,6 +95,7 @@ internal sealed class MigrateCommand(Terminal terminal, ConnectionFlags connecti
                 LeftFunctions = HasFunctions(await retries.RunAsync(() => InfosOfAsync(source))),
                 SurplusDatabases = await passes.FindSurplusAsync(),
                 Replaces = parse.GetValue(_replace),
+                ChangedByPrograms = sides.Failed.Values.Count(static reason => reason == MigrationSides.ChangedByProgram),
             };
             await retries.RunAsync(claims.ReleaseAsync);
             if (_lease is not null)
@@ -149,6 +150,7 @@ internal sealed class MigrateCommand(Terminal terminal, ConnectionFlags connecti
     // The claims come first, so that a refusal costs Redis no snapshot.
     private async Task StartAsync(ParseResult parse, MigrationSides sides, KeyPasses passes, StepRetries retries)
     {
+        await passes.RequireFitAsync();
         await passes.ClaimAllAsync();
         foreach (int database in await passes.FindSurplusAsync())
             sides.Progress.Announce($"warning: {MigrationOutcome.SurplusTextOf(database)}");

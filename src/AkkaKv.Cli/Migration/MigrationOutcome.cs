@@ -17,6 +17,9 @@ internal sealed record MigrationOutcome(long Keys, int Failed, bool IsProved)
     /// <summary>The user has asked that the keys which Redis lacks are gone.</summary>
     public bool Replaces { get; init; }
 
+    /// <summary>The failed keys that other programs have written in the cluster.</summary>
+    public int ChangedByPrograms { get; init; }
+
     public int ToExitCode() =>
         Failed > 0 || LeftFunctions || (Replaces && SurplusDatabases.Length > 0) ? ExitCode.LoadIncomplete : ExitCode.Ok;
 
@@ -30,6 +33,12 @@ internal sealed record MigrationOutcome(long Keys, int Failed, bool IsProved)
             yield return SurplusTextOf(database);
         if (LeftFunctions)
             yield return "the functions of Redis are left out, because AkkaKv has only scripts";
+        if (ChangedByPrograms > 0)
+        {
+            yield return $"other programs have changed {Shown.Count(ChangedByPrograms)} keys in the cluster, which are named above and "
+                + "differ from Redis. Correct them by hand, or repeat this with --replace to overwrite them";
+        }
+
         string keys = Shown.Count(Keys);
         yield return Failed > 0 ? $"{Shown.Count(Failed)} of {keys} keys failed. Switch only if you can do without them"
             : ToExitCode() != ExitCode.Ok ? $"all {keys} keys of Redis are copied. Switch only if these differences do no harm"

@@ -118,6 +118,8 @@ internal sealed class MigrationRun(MigrationSides sides, KeyPasses passes, Chang
 
     private void BecomeReady(TimeSpan pause)
     {
+        // A comparison misses the keys that Redis changes meanwhile, but the round after it has seen them.
+        Array.ForEach(passes.Compared, sides.Copied.NoteComplete);
         (_isReady, _wasReady, _gaps) = (true, true, default);
         Progress.Announce($"ready to switch, with {Shown.Count(sides.Failed.Count)} failed keys: "
             + $"stop all programs that write to Redis, and then press Ctrl-C. They will pause for about {pause.TotalSeconds + 1:F0} s");

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using AkkaKv.Api;
 using AkkaKv.Backup.Clusters;
 using AkkaKv.Cli.Rdb;
 using AkkaKv.Commands.Protocol;
@@ -24,6 +25,9 @@ internal enum CopyMode
 internal sealed record MigrationSides(
     RedisSource Source, RespServer Target, IBackupCluster Cluster, ProgressLine Progress, bool HasExpireTime)
 {
+    /// <summary>The reason of the <see cref="Failed"/> keys that another program has written.</summary>
+    public const string ChangedByProgram = "Another program has changed it in the cluster, so it stays as it is there.";
+
     // Covers the difference between the clocks of Redis, the cluster and this machine.
     private const int SoonMillis = 5000;
 
@@ -32,6 +36,11 @@ internal sealed record MigrationSides(
 
     /// <summary>The keys whose whole values must be compared once more: a write may have arrived late, or was inferred.</summary>
     public ConcurrentDictionary<RedisKey, bool> Doubtful { get; } = new();
+
+    public CopiedStates Copied { get; } = new();
+
+    /// <summary>The sizes of the claimed databases that evict.</summary>
+    public ConcurrentDictionary<int, long> CacheBytes { get; } = new();
 
     public long Now => Progress.Time.GetUtcNow().ToUnixTimeMilliseconds();
 
@@ -70,11 +79,27 @@ internal sealed record MigrationSides(
     };
 
     /// <summary>Compares a key that was just written.</summary>
-    public void Verify(RedisKey key, ValueDigest? written, ValueDigest? found) => Note(
-        key,
-        AreEqual(written, found) || MayHaveExpired(written)
+    /// <exception cref="MigrationException">The cluster has evicted it.</exception>
+    public void Verify(RedisKey key, ValueDigest? written, ValueDigest? found)
+    {
+        bool isEqual = AreEqual(written, found) || MayHaveExpired(written);
+        if (!isEqual)
+            RequireNoEviction(key, found);
+        Note(key, isEqual
             ? null
             : "It reads differently after its copy. Check the clocks, its bucket's default lifetime, and that no program writes it.");
+    }
+
+    /// <summary>For a key that differs from Redis. One that another program has written counts as failed instead.</summary>
+    /// <exception cref="MigrationException">The cluster has evicted it.</exception>
+    public bool MayOverwrite(RedisKey key, ValueDigest? found)
+    {
+        if (Doubtful.ContainsKey(key) || !Copied.HasChanged(key, found, IsSoon))
+            return true;
+        RequireNoEviction(key, found);
+        Note(key, ChangedByProgram);
+        return false;
+    }
 
     /// <param name="failure">Null for an equal key.</param>
     public void Note(RedisKey key, string? failure)
@@ -83,5 +108,15 @@ internal sealed record MigrationSides(
             Failed.TryRemove(key, out _);
         else if (Failed.TryAdd(key, failure))
             Progress.Announce($"akkakv: {key.Entry} cannot be copied: {failure}");
+    }
+
+    // Another copy would only evict other keys.
+    private void RequireNoEviction(RedisKey key, ValueDigest? found)
+    {
+        if (found is null && CacheBytes.TryGetValue(key.Database, out long bytes))
+        {
+            throw new MigrationException($"database {key.Database} of the cluster is a cache of {Shown.Count(bytes)} bytes, "
+                + $"and has lost {key.Entry}. {BucketFit.RemedyOf(key.Database)}");
+        }
     }
 }

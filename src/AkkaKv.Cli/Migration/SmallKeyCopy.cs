@@ -8,6 +8,8 @@ namespace AkkaKv.Cli.Migration;
 /// <summary>Makes keys equal to those of Redis by pipelines of DUMP and RESTORE. Repeating that does no harm.</summary>
 internal sealed class SmallKeyCopy(MigrationSides sides, LargeKeyCopy large)
 {
+    private const int Absent = -2;
+
     /// <param name="keys">Of one database.</param>
     /// <returns>The number of keys that it has changed.</returns>
     public async Task<int> CopyAsync(RedisKey[] keys, CopyMode mode)
@@ -40,10 +42,11 @@ internal sealed class SmallKeyCopy(MigrationSides sides, LargeKeyCopy large)
         List<Dump> dumps = await ReadAsync(shard, database, [.. keys.Except(others)], others);
         if (mode != CopyMode.Write)
         {
-            dumps = (await DifferencesAsync(database, dumps, others))
+            dumps = (await DifferencesAsync(database, dumps, others)).FindAll(one => sides.MayOverwrite(one.Dump.Key, one.Found))
                 .ConvertAll(one => one.Dump with { IsExpiring = sides.ExpiryExplains(one.Wanted, one.Found, mode) });
         }
 
+        dumps.ForEach(dump => sides.Copied.Forget(dump.Key));
         RespValue[] replies = await sides.Target.AskAsync(database, dumps.ConvertAll(static dump => dump.Value.Bytes is { } payload
             ? dump.Key.Command("restore", dump.ExpiresAt ?? 0, payload, "replace", "absttl")
             : dump.Key.Command("del")));
@@ -52,8 +55,15 @@ internal sealed class SmallKeyCopy(MigrationSides sides, LargeKeyCopy large)
         // The other way has higher limits, and names the reason of a refusal.
         others.AddRange(dumps.Where((_, at) => replies[at].IsError).Select(static dump => dump.Key));
         dumps = [.. dumps.Where((_, at) => !replies[at].IsError)];
-        foreach (var (dump, written, found) in await DifferencesAsync(database, mode == CopyMode.Write ? [] : dumps, others))
+
+        // A cache is read at once, so that the first comparison notices its evictions.
+        bool verifies = mode != CopyMode.Write || sides.CacheBytes.ContainsKey(database);
+        foreach (var (dump, written, found) in await DifferencesAsync(database, verifies ? dumps : [], others))
+        {
+            sides.Copied.Remember(dump.Key, found);
             sides.Verify(dump.Key, written, found);
+        }
+
         int changed = dumps.Count(dump => !dump.IsExpiring && !sides.Failed.ContainsKey(dump.Key));
         foreach (RedisKey key in others)
             changed += await large.CopyAsync(shard, key, mode) ? 1 : 0;
@@ -92,18 +102,27 @@ internal sealed class SmallKeyCopy(MigrationSides sides, LargeKeyCopy large)
                 if (replies[(2 * at) + 1] is { IsError: true } refusal)
                     throw new RedisException(refusal.Text);
                 long? end = replies[(2 * at) + 1].Number is > 0 and var millis ? millis : null;
-                if (end == dump.ExpiresAt && DumpCommands.HaveSameBody(dump.Value.Bytes, replies[2 * at].Bytes))
+                if (end == dump.ExpiresAt && DumpCommands.HaveSameBody(dump.Value.Bytes, replies[2 * at].Bytes)
+                    && sides.Copied.Knows(dump.Key))
                 {
                     sides.Note(dump.Key, failure: null);
                     continue;
                 }
 
                 var wanted = ValueDigest.Of(MigrationSides.ValueOf(dump.Value, dump.ExpiresAt), now);
-                var found = ValueDigest.Of(MigrationSides.ValueOf(replies[2 * at], end), now);
-                if (sides.AreEqual(wanted, found))
-                    sides.Note(dump.Key, failure: null);
-                else
+
+                // The key may have expired between the two reads.
+                ValueDigest? found = replies[(2 * at) + 1].Number == Absent
+                    ? null
+                    : ValueDigest.Of(MigrationSides.ValueOf(replies[2 * at], end), now);
+                if (!sides.AreEqual(wanted, found))
+                {
                     different.Add((dump, wanted, found));
+                    continue;
+                }
+
+                sides.Copied.Remember(dump.Key, found);
+                sides.Note(dump.Key, failure: null);
             }
             catch (Exception unreadable) when (unreadable is RdbException or RedisException)
             {

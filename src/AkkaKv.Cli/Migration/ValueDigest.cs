@@ -37,7 +37,7 @@ internal sealed record ValueDigest(CollectionType? Type, ulong Sum, long Expires
         : (left.Type, left.Sum) == (right.Type, right.Sum) && Math.Abs(left.ExpiresAt - right.ExpiresAt) <= toleranceMillis;
 
     // A checksum alone is linear, so two fields could swap their values unnoticed.
-    private static ulong Add(ulong hash, ReadOnlySpan<byte> bytes) => Mix(Crc64.Of(bytes, Mix(Mix(hash) + (ulong)bytes.Length + 1)));
+    public static ulong Add(ulong hash, ReadOnlySpan<byte> bytes) => Mix(Crc64.Of(bytes, Mix(Mix(hash) + (ulong)bytes.Length + 1)));
 
     private static ulong Mix(ulong bits) => ulong.RotateLeft((bits ^ (bits >> 31)) * 0x9E37_79B9_7F4A_7C15, 29) * 0xBF58_476D_1CE4_E5B9;
 }

@@ -19,18 +19,61 @@ public sealed class MigrationProofTests(ITestOutputHelper output, SharedCluster 
     ];
 
     [ToolFact(RealRedis.IsInstalled)]
-    public Task A_planted_difference_is_found() => RunAsync("redis-server", async (cluster, redis) =>
+    public Task Writes_of_a_program_to_the_cluster_stay_and_are_named_and_the_command_fails() => RunAsync("redis-server", async (cluster, redis) =>
     {
         redis.AddAllTypes(database: 0, size: 2000);
+        redis.Run("mset stock 10 both 10");
         await using ChildProcess migrate = await cluster.FollowAsync(redis.Url);
         using var ours = new RawClient(cluster.Nodes[0].ClientPort());
-        ours.Pipeline("set surplus 1", "del set", "lset biglist 1000 changed", "persist hash", "set text12 changed");
+        ours.Pipeline("set new 1", "decr stock", "decr both", "del set", "lset biglist 1000 x", "persist hash", "persist bighash", "sadd bigset x");
+        redis.Run("decrby both 5", "sadd bigset y", "set fine 1");
 
-        await MigrateTests.FinishAsync(migrate);
+        migrate.Signal(Signals.Terminate);
 
-        migrate.Text.ShouldMatch("(?s)for the last time.*brought 5 up to date.*brought 0 up to date");
-        redis.ShouldEqual(cluster.Nodes[0].ClientPort());
+        (await migrate.WaitForExitAsync()).ShouldBe(7, migrate.Text);
+        migrate.Text.ShouldMatch("(?s)^(?!.*switch now).*other programs have changed 8 keys");
+        foreach (string key in "new stock both set biglist hash bighash bigset".Split(' '))
+            migrate.Text.ShouldContain($"db0/{key} cannot be copied: Another program has changed it");
+        ours.Pipeline("mget new stock both fine", "exists set", "lindex biglist 1000", "ttl hash", "ttl bighash", "sismember bigset x")
+            .ShouldBe(["*4 $1 $9 $9 $1", ":0", "$x", ":-1", ":-1", ":1"]);
         (await cluster.ExpectAsync(0, "migrate", redis.Url, "--replace", "--until-idle=1ms", "--skip-last-comparison")).ShouldNotContain("equal");
+        redis.ShouldEqual(cluster.Nodes[0].ClientPort());
+    });
+
+    [ToolFact(RealRedis.IsInstalled)]
+    public Task A_bucket_that_would_remove_keys_is_refused_before_the_first_write() => RunAsync("redis-server", async (cluster, redis) =>
+    {
+        using var ours = new RawClient(cluster.Nodes[0].ClientPort());
+        redis.AddKeys(3000);
+        string[] migrate = ["migrate", redis.Url, "--until-idle=1ms"];
+
+        await cluster.ExpectAsync(0, "bucket", "set", "db0", "--evict-above", "50KB");
+        (await cluster.ExpectAsync(2, migrate)).ShouldMatch(@"has at least [\d,]+ bytes in Redis, but db0 is a cache of 50,000 bytes");
+        await cluster.ExpectAsync(0, "bucket", "set", "db0", "--replace", "--ttl", "1h");
+        (await cluster.ExpectAsync(2, migrate)).ShouldContain("never expires in Redis");
+        ours.Ask("dbsize").ShouldBe(":0");
+
+        await cluster.ExpectAsync(0, "bucket", "set", "db0", "--replace", "--evict-above", "100MB");
+        (await cluster.ExpectAsync(0, migrate)).ShouldContain("is equal");
+        await cluster.ExpectAsync(0, "bucket", "set", "db0", "--evict-above", "none");
+    });
+
+    [ToolFact(RealRedis.IsInstalled)]
+    public Task A_cache_that_Redis_outgrows_ends_the_migration_with_its_size() => RunAsync("redis-server", async (cluster, redis) =>
+    {
+        redis.Run("set k 1");
+        await cluster.ExpectAsync(0, "bucket", "set", "db0", "--evict-above", "50KB");
+        await using ChildProcess migrate = await cluster.FollowAsync(redis.Url);
+        redis.AddKeys(3000);
+        using var ours = new RawClient(cluster.Nodes[0].ClientPort());
+        await Wait.UntilAsync("the cluster evicts", () => !ours.Ask("info stats").Contains("evicted_keys:0", StringComparison.Ordinal));
+
+        if (!migrate.HasExited)
+            migrate.Signal(Signals.Terminate);
+
+        (await migrate.WaitForExitAsync()).ShouldBe(5, migrate.Text);
+        migrate.Text.ShouldMatch("(?s)^(?!.*clocks).*is a cache of 50,000 bytes, and has lost");
+        await cluster.ExpectAsync(0, "bucket", "set", "db0", "--evict-above", "none");
     });
 
     [ToolFact(RealRedis.IsInstalled)]
