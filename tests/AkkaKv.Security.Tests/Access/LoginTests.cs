@@ -3,6 +3,7 @@ using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using AkkaKv.Api;
 using AkkaKv.Api.Security;
+using AkkaKv.Security.Users;
 using AkkaKv.Tests.Shared;
 using static AkkaKv.Security.Tests.Access.AccessTest;
 using static AkkaKv.Tests.Shared.TestAccess;
@@ -37,7 +38,45 @@ public sealed class LoginTests
         logins.ShouldAllBe(login => login.Principal == null);
 
         await test.SetUserAsync("ann", "ids");
-        logins[..2].ShouldAllBe(login => login.Principal == null);
+        logins.ShouldAllBe(login => login.Principal == null);
+    }
+
+    [Fact]
+    public async Task The_certificate_of_a_removed_user_is_not_that_of_a_new_user_with_its_name()
+    {
+        using TestAccess test = await WithAnnAsync();
+        using X509Certificate2 old = test.Certificate("ann");
+        await test.ChangeAsync(new(AccessAction.RemoveUser, "ann"));
+        test.Clock.Advance(TimeSpan.FromSeconds(1));
+        using X509Certificate2 renewed = test.Certificate("ann");
+        test.Clock.Advance(TimeSpan.FromSeconds(1));
+
+        await test.SetUserAsync("ann", "ids");
+
+        KvError refusal = test.Access.Login(old, Source).Error.ShouldNotBeNull();
+        refusal.Code.ShouldBe(KvErrorCode.Unauthenticated);
+        refusal.Detail.ShouldContain("from before the removal of the user ann");
+        test.Access.Login(renewed, Source).Value.Principal!.Name.ShouldBe("ann");
+        test.Access.Known.RevokedCertificates.ShouldBeEmpty();
+    }
+
+    [Fact]
+    public void The_removals_are_bounded_and_a_forgotten_one_still_holds()
+    {
+        DateTimeOffset first = DateTimeOffset.UnixEpoch.AddYears(60);
+        AccessDocument document = AccessDocument.Empty("cluster", first) with
+        {
+            Users = [new("old", new User([]))],
+            Revoked = [.. Enumerable.Range(0, 2000).Select(user => $"user {first.ToUnixTimeSeconds() + user} u{user}")],
+        };
+
+        document = document.WithRemovalOf("last", first.AddDays(1));
+        document.Revoked.Count.ShouldBe(1025);
+        var access = new AccessSnapshot(document.SetUser(new(AccessAction.SetUser, "u0"), password: null, first.AddDays(2)).Value);
+
+        access.WasRemovedSince("u0", first).ShouldBeTrue();
+        access.WasRemovedSince("u0", first.AddHours(1)).ShouldBeFalse();
+        access.WasRemovedSince("old", first).ShouldBeFalse();
     }
 
     [Fact]

@@ -105,7 +105,7 @@ public sealed class AccessAdmin
             _ when !MayMake(user, change, document) => AccessErrors.Forbidden(user, Permissions.Users),
             AccessAction.SetUser when document.Users.ContainsKey(change.Name) => document.SetUser(change, hash, now),
             AccessAction.SetUser => Bounded(document, document.SetUser(change, hash, now)),
-            AccessAction.RemoveUser => document.RemoveUser(change.Name),
+            AccessAction.RemoveUser => document.RemoveUser(change.Name, now),
             AccessAction.SetRole => Bounded(document, document.SetRole(change.Name, change.Grants!)),
             AccessAction.RemoveRole => document.RemoveRole(change.Name),
             AccessAction.CreateToken => Bounded(document, document.AddToken(token)),

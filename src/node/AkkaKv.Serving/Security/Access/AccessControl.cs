@@ -101,9 +101,8 @@ public sealed class AccessControl : IAccessControl
             return AccessErrors.Unauthenticated("This node trusts no authority of client certificates. Send a token or a password.");
         if (trusted.Validate(certificate) is { } reason)
             return AccessErrors.Unauthenticated(reason);
-        return LoginOf(
-            new CertificateCredential(certificate, trusted, generation),
-            () => $"The certificate names the user {CertificateIdentity.Of(certificate).Name}, which does not exist. Create that user.");
+        var credential = new CertificateCredential(certificate, trusted, generation);
+        return LoginOf(credential, () => credential.RefusalIn(_store.Known!));
     }
 
     private KvResult<ILogin> LoginOf(ICredential credential, Func<string> refusal) =>

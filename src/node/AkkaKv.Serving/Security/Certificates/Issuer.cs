@@ -8,6 +8,7 @@ namespace AkkaKv.Security.Certificates;
 internal static class Issuer
 {
     private const int SerialBytes = 16;
+    private const string AuthorityPrefix = "CN=AkkaKv authority ";
 
     // A new certificate must also be valid on a machine whose clock is behind.
     private static readonly TimeSpan Backdating = TimeSpan.FromHours(1);
@@ -17,7 +18,7 @@ internal static class Issuer
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
 
         // Some clients find an issuer by its name alone, and two authorities are trusted during a rotation.
-        var subject = new X500DistinguishedName($"CN=AkkaKv authority {RandomNumberGenerator.GetHexString(8)}");
+        var subject = new X500DistinguishedName($"{AuthorityPrefix}{RandomNumberGenerator.GetHexString(8)}");
         CertificateRequest request = RequestOf(subject, key, X509KeyUsageFlags.KeyCertSign | X509KeyUsageFlags.CrlSign);
         request.CertificateExtensions.Add(X509BasicConstraintsExtension.CreateForCertificateAuthority(pathLengthConstraint: 0));
         using X509Certificate2 certificate = request.CreateSelfSigned(now - Backdating, now + lifetime);
@@ -50,6 +51,10 @@ internal static class Issuer
             request.Create(authority.SubjectName, X509SignatureGenerator.CreateForECDsa(signer), now - Backdating, expiry, NewSerial());
         return $"{certificate.ExportCertificatePem()}\n{key.ExportPkcs8PrivateKeyPem()}\n";
     }
+
+    /// <summary>When a certificate was issued. For one of another authority that is the start of its validity.</summary>
+    public static DateTimeOffset IssueTimeOf(X509Certificate2 certificate) => new DateTimeOffset(certificate.NotBefore)
+        + (certificate.Issuer.StartsWith(AuthorityPrefix, StringComparison.Ordinal) ? Backdating : TimeSpan.Zero);
 
     private static CertificateRequest RequestOf(X500DistinguishedName subject, ECDsa key, X509KeyUsageFlags usage)
     {

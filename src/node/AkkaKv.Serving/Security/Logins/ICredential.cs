@@ -44,14 +44,22 @@ internal sealed class CertificateCredential(X509Certificate2 certificate, NodeCe
     private readonly CertificateIdentity _identity = CertificateIdentity.Of(certificate);
     private readonly string _serial = AccessDocument.SerialOf(certificate.SerialNumber);
     private readonly DateTimeOffset _end = new(certificate.NotAfter);
+    private readonly DateTimeOffset _issuedAt = Issuer.IssueTimeOf(certificate);
     private volatile Verdict _verdict = new(generation, IsTrusted: true);
 
     public Principal? PrincipalIn(AccessSnapshot access, DateTimeOffset now)
     {
         if (now > _end || access.Document.Revoked.Contains(_serial) || !IsTrusted())
             return null;
-        return _identity.IsNode ? new Principal($"(node {_identity.Name})", OfNodes) : access.PrincipalOf(_identity.Name);
+        return _identity.IsNode ? new Principal($"(node {_identity.Name})", OfNodes)
+            : access.WasRemovedSince(_identity.Name, _issuedAt) ? null
+            : access.PrincipalOf(_identity.Name);
     }
+
+    /// <summary>Why a trusted certificate has no user.</summary>
+    public string RefusalIn(AccessSnapshot access) => access.WasRemovedSince(_identity.Name, _issuedAt)
+        ? $"The certificate is from before the removal of the user {_identity.Name}. A new user of that name needs a new certificate."
+        : $"The certificate names the user {_identity.Name}, which does not exist. Create that user.";
 
     private bool IsTrusted()
     {

@@ -13,7 +13,7 @@ namespace AkkaKv.Security.Users;
 /// <param name="IsSetUp">An administrator has credentials, so a node that starts makes no one-time token.</param>
 /// <param name="Roles">The grants of the roles that are not built in.</param>
 /// <param name="Tokens">Oldest first.</param>
-/// <param name="Revoked">Serial numbers in the form of <see cref="SerialOf"/>.</param>
+/// <param name="Revoked">Serial numbers in the form of <see cref="SerialOf"/>, and the <see cref="UserRemovals"/>.</param>
 internal sealed record AccessDocument(
     int Format,
     string Cluster,

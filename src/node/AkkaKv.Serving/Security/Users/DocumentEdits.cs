@@ -20,6 +20,7 @@ internal static class DocumentEdits
     {
         if (change.Roles?.FirstOrDefault(role => !document.AllRoles.ContainsKey(role)) is { } unknown)
             return Unknown("role", unknown);
+        document = document.Users.ContainsKey(change.Name) ? document : document.WithForgottenRemovalOf(change.Name);
         User user = document.Users.GetValueOrDefault(change.Name) ?? new User([]);
         user = user with { Roles = [.. (change.Roles ?? user.Roles).Distinct(StringComparer.Ordinal)] };
         if (password is null)
@@ -37,9 +38,10 @@ internal static class DocumentEdits
         };
     }
 
-    public static KvResult<AccessDocument> RemoveUser(this AccessDocument document, string name) => document.Users.ContainsKey(name)
-        ? document.WithoutTokens(token => token.User == name) with { Users = document.Users.Remove(name) }
-        : Unknown("user", name);
+    public static KvResult<AccessDocument> RemoveUser(this AccessDocument document, string name, DateTimeOffset now) =>
+        document.Users.ContainsKey(name)
+            ? (document.WithoutTokens(token => token.User == name) with { Users = document.Users.Remove(name) }).WithRemovalOf(name, now)
+            : Unknown("user", name);
 
     public static KvResult<AccessDocument> SetRole(this AccessDocument document, string name, IReadOnlyList<string> grants) =>
         AccessDocument.BuiltInRoles.ContainsKey(name) ? BuiltIn(name) : document with { Roles = document.Roles.SetItem(name, grants) };
