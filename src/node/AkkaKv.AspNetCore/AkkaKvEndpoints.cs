@@ -1,6 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
 using AkkaKv.Api;
-using Microsoft.AspNetCore.Http.Features;
 
 namespace AkkaKv.AspNetCore;
 
@@ -35,7 +34,7 @@ public static class AkkaKvEndpoints
         new OverviewRoutes(shared).Map(group);
         group.Map("/kv/{**entry}", context => shared.Entries.Value.AnswerAsync(context))
             .WithDisplayName("AkkaKv keys").WithMetadata(RoutePermissions.ByHandler);
-        HideKeysInSpans(group);
+        ProgramSpans.Hide(endpoints.ServiceProvider, group);
         DrainAtStop(group, shared);
         return group;
     }
@@ -61,18 +60,6 @@ public static class AkkaKvEndpoints
             return next(context);
         });
     }
-
-    // OpenTelemetry's instrumentation of the program's web server has recorded the URL by now, and that names a key.
-    private static void HideKeysInSpans(IEndpointConventionBuilder endpoints) => endpoints.Finally(endpoint =>
-    {
-        if (endpoint is not RouteEndpointBuilder { RequestDelegate: { } next, RoutePattern.RawText: var route })
-            return;
-        endpoint.RequestDelegate = context =>
-        {
-            context.Features.Get<IHttpActivityFeature>()?.Activity.SetTag("url.path", route).SetTag("url.query", value: null);
-            return next(context);
-        };
-    });
 
     // The program's web server stops after all callbacks of ApplicationStopping have returned, so this one blocks.
     private static void DrainAtStop(IEndpointConventionBuilder endpoints, RouteServices shared)

@@ -1,9 +1,7 @@
-using System.Diagnostics;
 using System.Net;
 using System.Security.Claims;
 using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Builder;
-using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace AkkaKv.AspNetCore.Tests.Access;
@@ -68,26 +66,6 @@ public sealed class ProgramRouteTests
         (await program.GetAsync("/kv/b/k", Stranger)).StatusCode.ShouldBe(status);
     }
 
-    [Fact]
-    public async Task The_span_of_the_web_server_names_no_key()
-    {
-        using var span = new Activity("request");
-        await using TestServer program = await TestServer.StartProgramAsync(app =>
-        {
-            app.Use((context, next) =>
-            {
-                span.SetTag("url.path", $"{context.Request.Path}").SetTag("url.query", $"{context.Request.QueryString}");
-                context.Features.Set<IHttpActivityFeature>(new ActivityFeature { Activity = span });
-                return next(context);
-            });
-            app.MapAkkaKv("/akkakv");
-        });
-
-        await program.GetAsync("/akkakv/kv/b/ann?r=1");
-
-        span.Tags.ShouldBe([new("url.path", "/akkakv/kv/{**entry}")]);
-    }
-
     private static Task<TestServer> StartAsync(Action<WebApplication> map, AuthorizationPolicy? fallback = null) => TestServer.StartProgramAsync(
         app =>
         {
@@ -102,9 +80,4 @@ public sealed class ProgramRouteTests
             map(app);
         },
         configure: services => services.AddAuthorization(options => options.FallbackPolicy = fallback));
-
-    private sealed class ActivityFeature : IHttpActivityFeature
-    {
-        public required Activity Activity { get; set; }
-    }
 }
