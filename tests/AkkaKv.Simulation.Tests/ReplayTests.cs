@@ -17,7 +17,7 @@ public sealed class ReplayTests
     // These hashes must be equal on every machine. A change of the protocol, the wire format, the store's pace or the simulator may
     // change them: replay the seeds with --exact and record the new hashes here. Any other change must not.
     [Theory]
-    [InlineData(1, "9812c11e0c166c1d")]
+    [InlineData(1, "d164516a134845d7")]
     [InlineData(2, "21b93d5f5927bc13")]
     [InlineData(3, "c480c2e892c705c7")]
     public void A_seed_has_the_recorded_trace(ulong seed, string hash) =>

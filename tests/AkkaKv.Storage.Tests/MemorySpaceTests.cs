@@ -78,7 +78,7 @@ public sealed class MemorySpaceTests : IDisposable
         for (int number = 0; number < 3000; number++)
         {
             AcceptsAndEvicts(Put($"k{number}", 1000)).ShouldBeTrue();
-            _port.Reader.NoteUse(RealStore.Key("k0"));
+            Eviction.OnUsed(RealStore.Key("k0"));
         }
 
         int[] kept = [.. Enumerable.Range(0, 3000).Where(number => Read(RealStore.Key($"k{number}")).Length == 1000)];

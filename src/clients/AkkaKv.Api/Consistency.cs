@@ -85,6 +85,9 @@ public sealed record RequestOptions(int? N = null, int? R = null, int? W = null,
     /// <summary>It serves the history of a bucket: a read says what its replicas hold, and a barrier always needs a majority.</summary>
     internal bool IsForHistory { get; init; }
 
+    /// <summary>A read keeps its key no longer in a cache.</summary>
+    internal bool WithoutUse { get; init; }
+
     /// <summary>The id of a Redis connection that must recognize the events of its own writes; 0 for none.</summary>
     internal long Connection { get; init; }
 

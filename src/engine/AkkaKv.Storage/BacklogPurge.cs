@@ -2,7 +2,7 @@ using AkkaKv.Storage.Index;
 
 namespace AkkaKv.Storage;
 
-/// <summary>Purges the temporary files of a memory store, in which dead keys and hints have their objects.</summary>
+/// <summary>Purges the files of the backlogs. They name dead keys and hints, and in a memory store have their objects too.</summary>
 /// <remarks>One loop works at a time.</remarks>
 /// <param name="loops">Post a completion to each loop.</param>
 internal sealed class BacklogPurge(IReadOnlyList<Action<StoreCompletion>> loops)
@@ -31,7 +31,7 @@ internal sealed class BacklogPurge(IReadOnlyList<Action<StoreCompletion>> loops)
         }
         catch (IOException failure)
         {
-            _purge.Progress = _purge.Progress with { Obstacle = $"Its temporary file cannot be written: {failure.Message}" };
+            _purge.Progress = _purge.Progress with { Obstacle = $"Its backlog cannot be written: {failure.Message}" };
         }
     }
 }

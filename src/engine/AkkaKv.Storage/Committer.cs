@@ -38,6 +38,8 @@ internal sealed class Committer(LogEngine engine, StoreOptions options, ulong do
     /// <summary>Why the store stopped writing; null while it writes.</summary>
     public string? Fault => _fault;
 
+    public required TimeMarkWriter Marks { get; init; }
+
     public int DotsPerBlock => options.DotsPerBlock;
 
     /// <summary>The largest counter that may be in use. Safe to read from any thread.</summary>
@@ -129,6 +131,9 @@ internal sealed class Committer(LogEngine engine, StoreOptions options, ulong do
     /// <remarks>A write that the log lacks may have reached other owners, so then the next opening must find a crash.</remarks>
     public void Close(CommitQueue queue) => Guard("closing", () =>
     {
+        if (Marks.IsDueAtClose)
+            Marks.TryAppend();
+
         // Two syncs, in this order: the closed record must not become durable before the records that it vouches for.
         engine.Sync();
         bool lacksWrites = options.Durability == Durability.Always && (_hasRefused || queue.HasRefused || queue.PendingBytes > 0);
@@ -142,6 +147,10 @@ internal sealed class Committer(LogEngine engine, StoreOptions options, ulong do
         if (!_hasWaitedForIdleWork)
             StartTiming();
         (_writing, _hasWaitedForIdleWork) = (options.Time.GetTimestamp(), false);
+
+        // The compaction sends a batch when a mark is due. The mark comes first, because only earlier commits have ended.
+        if (batches.Exists(static batch => batch.Loop < 0) && Marks.IsDue && Marks.TryAppend())
+            NoteWritten();
         foreach (StoreCompletion batch in batches)
         {
             _mustSync |= batch.MustSync;

@@ -57,11 +57,11 @@ internal sealed class Compactor
             Time = options.Time,
         };
         _report = new CompactionReport(options);
+        _loops = new Action<StoreCompletion>?[log.Indexes.Length];
         Scrubber = new Scrubber(_scope, options, log.Indexes.Length, Damaged, _report);
         Rotation = log.Encryption is { } encryption ? new KeyRotation(encryption, _scope, options, space, Damaged) : null;
-        Purge = new LogPurge(_scope, space, Damaged, _report);
+        Purge = new LogPurge(_scope, space, Damaged, _report, () => new BacklogPurge(_loops!).Begin());
         _indexes = new MissingIndexes(_scope, () => space.HasSpaceForIndex, _report.BeginIndex, Damaged.Add);
-        _loops = new Action<StoreCompletion>?[log.Indexes.Length];
         _sealed = log.Engine.ActiveSegment - 1;
         _steps = Run().GetEnumerator();
     }
@@ -213,6 +213,7 @@ internal sealed class Compactor
 
     private IEnumerable<CompactionStep> StepsBesideRuns(uint complete) =>
         Scrubber.RemoveDamage((file, check) => ReplaceDamaged(file, check, complete))
+            .Concat(_committer.Marks.IsDue ? [new CompactionStep(SyncsLog: true)] : [])
             .Concat(Rotation?.Steps(complete, LacksSpace, (file, keys) => Rewrite([file], salvage: null, complete, keys)) ?? [])
             .Concat(Purge.Steps(complete, LacksSpace, file => Rewrite([file], salvage: null, complete)));
 

@@ -34,6 +34,7 @@ internal sealed class LogOpening : IDisposable
     private readonly LoopIndex[] _indexes;
     private readonly IndexLoader _loader;
     private readonly FactTable _facts = new();
+    private readonly TimeMarks _marks = new();
     private BacklogRebuild? _backlog;
     private long _reportedAt;
     private ulong _dotsInUse;
@@ -50,6 +51,7 @@ internal sealed class LogOpening : IDisposable
             .. Enumerable.Range(0, loops).Select(_ => new LoopIndex(options.Partitions, false, options.CacheBytesMax / loops)
             {
                 LargeCache = new(options.LargeCacheBytesMax / loops, isForLarge: true),
+                Clock = { Marks = _marks },
             }),
         ];
         _loader = new IndexLoader(_indexes, options.WorkBytesMax);
@@ -157,6 +159,7 @@ internal sealed class LogOpening : IDisposable
         };
         return new OpenedLog(held, _disk, manifest, engine, identity, session, _indexes, _facts, _dotsInUse, tail.CutBytes)
         {
+            Marks = _marks,
             SinceCrash = _options.Durability == Durability.Always ? sinceCrash : 0,
             Encryption = keys is null ? null : new StoreEncryption(_disk, manifest, keys, _options.Encryption!),
         };
@@ -277,6 +280,7 @@ internal sealed class LogOpening : IDisposable
     {
         if (RecordTypes.IsEncrypted(record.Type) && !_listsKeys)
             throw StoreErrors.KeysUnlisted(_disk.Directory);
+        _marks.OnRecord(at);
         switch (RecordTypes.PlainOf(record.Type))
         {
             case var type when RecordTypes.IsPut(type):
@@ -286,7 +290,9 @@ internal sealed class LogOpening : IDisposable
                 Remove(NeededRecords.SpaceOf(type)!.Value, record);
                 break;
             case RecordType.Fact:
-                _facts.Apply(Encoding.ASCII.GetString(record.Key), record.Object.ToArray(), at, record.Bytes);
+                string name = Encoding.ASCII.GetString(record.Key);
+                _facts.Apply(name, record.Object.ToArray(), at, record.Bytes);
+                _marks.OnFact(at, name, record.Object);
                 break;
             case RecordType.DotsReserved:
                 _dotsInUse = Math.Max(_dotsInUse, BinaryPrimitives.ReadUInt64LittleEndian(record.Object));
@@ -374,24 +380,4 @@ internal sealed class LogOpening : IDisposable
         while (id == 0);
         return id;
     }
-}
-
-/// <summary>The result of a successful open.</summary>
-internal sealed record OpenedLog(
-    IDisposable Held,
-    IStoreDisk Disk,
-    Manifest Manifest,
-    LogEngine Engine,
-    StoreIdentity Identity,
-    SessionRecord Session,
-    LoopIndex[] Indexes,
-    FactTable Facts,
-    ulong DotsInUse,
-    long CutBytes)
-{
-    /// <inheritdoc cref="StoreReserveDotsResponse.Session"/>
-    public ulong SinceCrash { get; init; }
-
-    /// <summary>Null without encryption. Its manifest is newer than that of the opening.</summary>
-    public StoreEncryption? Encryption { get; init; }
 }

@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using System.Text;
+using AkkaKv.Storage.Backlog;
 using AkkaKv.Storage.Compaction;
 using AkkaKv.Storage.Disk;
 using AkkaKv.Storage.Index;
@@ -12,9 +13,12 @@ namespace AkkaKv.Storage;
 /// 1. Seal the active segment. The purge concerns all files up to that one.
 /// 2. Search each of them for a superseded record or a removal, and rewrite it if it has one. The oldest comes first, so that removals,
 ///    which have the names of keys, can go too.
-/// 3. Delete what failed compactions have left, make the deletions durable, and note the time.
+/// 3. Wipe the replaced entries of the backlogs, which have names too. That needs some space, so it follows the rewrites.
+/// 4. Delete what failed compactions have left, make all that durable, and note the time.
 /// </remarks>
-internal sealed class LogPurge(CompactionScope scope, DiskSpace space, DamagedFiles damaged, CompactionReport report)
+/// <param name="purgeBacklogs">Begins a <see cref="BacklogPurge"/>.</param>
+internal sealed class LogPurge(
+    CompactionScope scope, DiskSpace space, DamagedFiles damaged, CompactionReport report, Func<StorePurge> purgeBacklogs)
 {
     /// <summary>Has <see cref="FinishedAtMillis"/> as 8 bytes, and <see cref="HasRemains"/> as one.</summary>
     public const string FileName = "last-purge";
@@ -27,6 +31,7 @@ internal sealed class LogPurge(CompactionScope scope, DiskSpace space, DamagedFi
 
     private volatile StorePurge? _wanted;
     private StorePurge? _running;
+    private StorePurge? _ofBacklogs;
     private uint _lastSegment;
     private long _bytes;
     private volatile byte[] _last = ReadLast(scope.Disk);
@@ -43,6 +48,9 @@ internal sealed class LogPurge(CompactionScope scope, DiskSpace space, DamagedFi
 
     private LogFile[] Left => [.. scope.Segments.Files.Where(file => file.Name.First <= _lastSegment && file.CleanThrough < _lastSegment)];
 
+    private IEnumerable<string> BacklogNames =>
+        scope.Disk.List().Where(static name => name.StartsWith(BacklogFile.NamePrefix, StringComparison.Ordinal));
+
     /// <summary>Takes the place of a running purge. Safe to call from any thread.</summary>
     public StorePurge Begin(bool hasRemains) => _wanted = new StorePurge { HasRemains = hasRemains };
 
@@ -58,7 +66,7 @@ internal sealed class LogPurge(CompactionScope scope, DiskSpace space, DamagedFi
         {
             yield return new CompactionStep(SyncsLog: true);
             (_running, _lastSegment, _beganAt) = (purge, scope.Floor().Segment, scope.Time.GetTimestamp());
-            _bytes = Left.Sum(static file => file.Bytes);
+            (_bytes, _ofBacklogs) = (Left.Sum(static file => file.Bytes), null);
         }
 
         if (lastSealed < _lastSegment)
@@ -71,7 +79,10 @@ internal sealed class LogPurge(CompactionScope scope, DiskSpace space, DamagedFi
 
         if (Left is not [var oldest, ..] left)
         {
-            Finish(purge);
+            if (BacklogNames.Any() && (_ofBacklogs ??= purgeBacklogs()).Progress is { IsFinished: false } wiping)
+                purge.Progress = wiping with { Percent = 99 };
+            else
+                Finish(purge);
             yield break;
         }
 
@@ -155,8 +166,24 @@ internal sealed class LogPurge(CompactionScope scope, DiskSpace space, DamagedFi
         return false;
     }
 
+    // The loops never sync these files, so a power failure could bring back the wiped bytes.
+    private void SyncBacklog(string name)
+    {
+        try
+        {
+            using IStoreFile file = scope.Disk.Open(name);
+            file.Sync();
+        }
+        catch (IOException) when (!scope.Disk.Exists(name))
+        {
+            // Its loop has deleted the empty file.
+        }
+    }
+
     private void Finish(StorePurge purge)
     {
+        foreach (string name in BacklogNames)
+            SyncBacklog(name);
         CompactedFile.DeleteLeftovers(scope);
         var bytes = new byte[FileBytes];
         BinaryPrimitives.WriteInt64LittleEndian(bytes, scope.Time.GetUtcNow().ToUnixTimeMilliseconds());

@@ -42,7 +42,10 @@ public sealed class LogStore : INodeStore
         _growth = new BacklogGrowth(options.Time, _backlogs.Sum(static one => one.DiskBytes));
         _space = new DiskSpace(log.Disk, log.Engine, options, _queue) { BacklogBytes = () => _backlogs.Sum(static one => one.File.Length) };
         _memory = new MemorySpace(options, new StoreContents(log.Indexes, areValuesInMemory: false));
-        _committer = new Committer(log.Engine, options, log.DotsInUse, _space, log.Encryption?.NewEncryptor());
+        _committer = new Committer(log.Engine, options, log.DotsInUse, _space, log.Encryption?.NewEncryptor())
+        {
+            Marks = new TimeMarkWriter(log, options.Time),
+        };
         _ports = new StorePort?[log.Indexes.Length];
         _compactor = new Compactor(log, options, loopOfHash, _queue, _committer, _space);
         _space.TemporaryBytes = () => _compactor.TemporaryBytes;

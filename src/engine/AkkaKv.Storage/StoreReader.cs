@@ -43,8 +43,6 @@ internal sealed class StoreReader(
 
     public IEvictionIndex Eviction => index.Eviction;
 
-    public void NoteUse(StoreKey key) => index.Eviction.OnUsed(key);
-
     public StoreOutcome Read(StoreKey key, StoreSpace space, out ReadOnlyMemory<byte> stored)
     {
         stored = default;
@@ -186,7 +184,7 @@ internal sealed class StoreReader(
         backend.Fetch(read, fetched => post(send => Answer(request, send, fetched)));
 
     private DeadRecord DeadOf(StoreKey key, in WaitingRecord record) =>
-        new(key, record.Version, index.Clock.AgeOf(record.Since)) { PrecedesStart = record.Since == IndexClock.Opening };
+        new(key, record.Version, index.Clock.AgeOf(record.Since)) { PrecedesStart = record.Since <= IndexClock.Opening };
 
     private EntryRead? Find(StoreKey key, StoreSpace space, bool mayWait)
     {

@@ -43,6 +43,7 @@ internal sealed class LocalCluster : IAsyncDisposable
     private QuorumDefaults? _quorum;
     private TimeProvider _clock = TimeProvider.System;
     private Func<NodeOptions, NodeOptions>? _adjust;
+    private Func<KvNodePlan, KvNodePlan>? _change;
     private int _urls = int.MaxValue;
     private Func<KvNode, KvNode, int> _portBetween = (_, peer) => peer.Bind().Port;
     private Dictionary<string, BucketDefaults> _buckets = [];
@@ -86,9 +87,10 @@ internal sealed class LocalCluster : IAsyncDisposable
     }
 
     /// <summary>The nodes read this clock, and their timers keep real time.</summary>
-    public static async Task<LocalCluster> StartAsync(int nodes, TimeProvider clock, Func<NodeOptions, NodeOptions>? adjust = null)
+    public static async Task<LocalCluster> StartAsync(
+        int nodes, TimeProvider clock, Func<NodeOptions, NodeOptions>? adjust = null, Func<KvNodePlan, KvNodePlan>? change = null)
     {
-        var cluster = new LocalCluster { _clock = clock, _adjust = adjust };
+        var cluster = new LocalCluster { _clock = clock, _adjust = adjust, _change = change };
         await cluster.OpenAsync(nodes, new KvLimits(), authority: null);
         return cluster;
     }
@@ -253,7 +255,8 @@ internal sealed class LocalCluster : IAsyncDisposable
             Peers = [.. members.Where(member => member.Node != self).Select(member => new PeerEndpoint(member.Node, "127.0.0.1", 0))],
         };
         string directory = Directory.CreateDirectory(_data.File(self.Name)).FullName;
-        return KvNode.Open(new KvNodePlan(new NodePlan(_adjust?.Invoke(actors) ?? actors, 1, store, directory, SiblingsWarn: 25, _ => { }), runtime), _clock);
+        var plan = new KvNodePlan(new NodePlan(_adjust?.Invoke(actors) ?? actors, 1, store, directory, SiblingsWarn: 25, _ => { }), runtime);
+        return KvNode.Open(_change?.Invoke(plan) ?? plan, _clock);
     }
 
     private async Task StopAsync()

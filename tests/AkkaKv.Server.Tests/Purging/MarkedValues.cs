@@ -27,9 +27,9 @@ internal static class MarkedValues
     public static string Of(string kind) => $"{Mark}_{kind}_";
 
     /// <summary>The kinds of which a file below the directory has a mark.</summary>
-    public static string[] FoundIn(string directory, IEnumerable<string> kinds)
+    public static string[] FoundIn(string directory, IEnumerable<string> kinds, string pattern = "*")
     {
-        byte[][] files = [.. Directory.EnumerateFiles(directory, "*", SearchOption.AllDirectories).Select(Read)];
+        byte[][] files = [.. Directory.EnumerateFiles(directory, pattern, SearchOption.AllDirectories).Select(Read)];
         return [.. kinds.Where(kind => Array.Exists(files, file => file.AsSpan().IndexOf(Encoding.ASCII.GetBytes(Of(kind))) >= 0))];
     }
 

@@ -204,6 +204,19 @@ public sealed class PurgeTests : IDisposable
     }
 
     [Fact]
+    public async Task A_former_database_of_hints_is_named_and_a_foreign_file_is_not()
+    {
+        await using var cluster = await LocalCluster.StartAsync();
+        await File.WriteAllTextAsync(Path.Combine(cluster.DataDirectory, "n0", "hints.db"), Of("aside"));
+        await File.WriteAllTextAsync(Path.Combine(cluster.DataDirectory, "n0", "notes.txt"), "");
+
+        AkkaKvException failure = await Should.ThrowAsync<AkkaKvException>(() => cluster.Api.PurgeAsync());
+
+        failure.Message.ShouldContain("hints.db belongs to a database of hints");
+        failure.Message.ShouldNotContain("notes.txt");
+    }
+
+    [Fact]
     public async Task A_purge_is_audited_with_its_user_or_as_a_call_of_the_program()
     {
         using TestAccess authority = await TestAccess.StartAsync();
@@ -230,15 +243,5 @@ public sealed class PurgeTests : IDisposable
         public ConcurrentQueue<PurgeStatus> All { get; } = new();
 
         public void Report(PurgeStatus value) => All.Enqueue(value);
-    }
-
-    /// <summary>A wall clock that a test moves. Timers keep real time.</summary>
-    private sealed class MovedClock : TimeProvider
-    {
-        private long _ticks;
-
-        public void Advance(TimeSpan time) => Interlocked.Add(ref _ticks, time.Ticks);
-
-        public override DateTimeOffset GetUtcNow() => base.GetUtcNow().AddTicks(Interlocked.Read(ref _ticks));
     }
 }

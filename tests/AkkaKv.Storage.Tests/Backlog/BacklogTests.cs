@@ -122,6 +122,30 @@ public sealed class BacklogTests
     }
 
     [Fact]
+    public void A_purge_removes_the_names_of_reaped_keys_and_delivered_hints_while_one_key_stays()
+    {
+        var driver = new StoreDriver(new FakeDisk(), Small with { Backlog = Small.Backlog with { Delay = TimeSpan.Zero } }, loops: 1);
+        driver.Stage("stays", Tombstone(0));
+        Delete(driver, 0, 2_000);
+        foreach (int key in Enumerable.Range(0, 2_000))
+            Array.ForEach([StoreSpace.Objects, StoreSpace.Hints], space => driver.StageRemoval($"key-{key}", space));
+        driver.Commit();
+        FilesWithNames(driver.Disk).ShouldContain("backlog-keys-0");
+        driver.Disk.Open("backlog-keys-0").Sync();
+        driver.Disk.SyncDirectory();
+
+        StorePurge purge = driver.Store.BeginPurge();
+        driver.Compact();
+
+        purge.Progress.IsFinished.ShouldBeTrue();
+        driver.Value("stays").ShouldNotBeNull();
+        FilesWithNames(driver.Disk).ShouldBeEmpty();
+        FilesWithNames(driver.Disk.Restart(Survival.Nothing)).ShouldBeEmpty();
+
+        static string[] FilesWithNames(FakeDisk disk) => [.. disk.List().Where(name => disk.Content(name).AsSpan().IndexOf("key-"u8) >= 0)];
+    }
+
+    [Fact]
     public void Writes_removals_and_compactions_reach_the_keys_on_the_disk()
     {
         var driver = new StoreDriver(new FakeDisk(), Small);

@@ -41,6 +41,27 @@ public class PurgeTests
         driver.Disk.List().ShouldContain("segment-0000000001.log");
     }
 
+    [Theory]
+    [InlineData("index.new")]
+    [InlineData("compacted.new")]
+    [InlineData("trash.new")]
+    [InlineData("segment-0000000099.index")]
+    public void A_file_that_a_failure_has_left_is_deleted(string name)
+    {
+        using var driver = new StoreDriver(new FakeDisk(), StoreDriver.Options() with { Compacts = false });
+        driver.Write("cold", [1]);
+        StorePurge purge = driver.Store.BeginPurge();
+
+        while (!purge.Progress.IsFinished)
+        {
+            if (!driver.Disk.List().Contains(name, StringComparer.Ordinal))
+                driver.Disk.Create(name).WriteAt(0, "MARK-name"u8);
+            driver.CompactionStep();
+        }
+
+        Found(driver.Disk).ShouldBeEmpty();
+    }
+
     [Fact]
     public void A_purge_waits_for_a_backup_and_says_so()
     {

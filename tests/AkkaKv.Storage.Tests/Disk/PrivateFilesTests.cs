@@ -51,7 +51,7 @@ public sealed class PrivateFilesTests : IDisposable
         LogStore.Open(_work.Path, RealStore.Options(), 1, _ => 0).Dispose();
         File.WriteAllText(Path.Combine(_work.Path, file), "");
         File.SetUnixFileMode(_work.Path, (UnixFileMode)Convert.ToInt32("755", 8));
-        PrivateFiles.TryRestrict(_work.Path, StoreFiles.Names).ShouldBe(after == "700");
+        PrivateFiles.TryRestrict(_work.Path, [.. StoreFiles.Kinds.Select(static kind => kind.Pattern)]).ShouldBe(after == "700");
         ModeOf(_work.Path).ShouldBe(after);
     }
 

@@ -62,6 +62,37 @@ public sealed class EvictionIndexTests
         (Eviction.Lists.Keys, Eviction.Lists.Bytes).ShouldBe((0, 0));
     }
 
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    public void Expired_values_count_in_no_bucket_and_give_up_their_space_first(int seed)
+    {
+        (var random, Dictionary<StoreKey, long> ends) = (new Random(seed), []);
+        Eviction.Track(["a"], tracksAll: false);
+        for (long now = 1; now < 3000; now++)
+        {
+            (StoreKey key, long end) = (KeyOf("a", random.Next(300)), random.Next(3) == 0 ? long.MaxValue : now + random.Next(1, 400));
+            var state = new IndexState(random.Next(2) == 0 ? Presence.Plain : Presence.Structured, Version: 7, end == long.MaxValue ? 0 : end);
+            switch (random.Next(5))
+            {
+                case 0: Objects.Remove(key.Span, key.Hash); ends.Remove(key); break;
+                case 1: Eviction.OnUsed(key); break;
+                default:
+                    var life = new RecordLife(state.ExpiresAtMillis, IsDead: false) { ExpiresWhole = state.Presence == Presence.Structured };
+                    Objects.SetLife(Objects.Put(key.Span, key.Hash, default, 10, state), life);
+                    ends[key] = end;
+                    break;
+            }
+
+            Eviction.TrySetExpiredAside(now).ShouldBeTrue();
+            (Eviction.SizeOf("a", All).Keys, Eviction.SizeOf(bucket: null, All).Keys).ShouldBe((ends.Count(one => one.Value > now), ends.Count));
+        }
+
+        StoreKey[] expired = [.. ends.Where(static one => one.Value < 3000).Select(static one => one.Key)];
+        expired.ShouldNotBeEmpty();
+        Take(bucket: null, All, expired.Length).ShouldBe(expired, ignoreOrder: true);
+    }
+
     private static StoreKey KeyOf(string bucket, int number) => StoreKey.Of(bucket, BitConverter.GetBytes(number));
 
     private int Put(StoreKey key, int bytes, bool isDead = false)

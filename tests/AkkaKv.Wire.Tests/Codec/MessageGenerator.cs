@@ -3,6 +3,7 @@ using AkkaKv.Api.Reasons;
 using AkkaKv.Core.Agreement;
 using AkkaKv.Core.Coordination;
 using AkkaKv.Core.Directories;
+using AkkaKv.Core.Eviction;
 using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Hints;
 using AkkaKv.Core.Histories;
@@ -74,6 +75,7 @@ internal sealed class MessageGenerator(ulong seed)
         g => new HintStoreRequest(new NodeId(g.Name()), g.Key(), g.Bytes(3000), g.Random.NextUInt64(), g.Reply()) { IsHandedOver = g.Flip(), LargerN = g.Random.Next(6) },
         g => new ReapCheckResponse(g.Random.NextUInt64(), Sender, [.. Enumerable.Range(0, g.Random.Next(9)).Select(_ => (ReapVerdict)g.Random.Next(5))]),
         g => new DeadKeysAgreed([.. Enumerable.Range(0, g.Random.Next(9)).Select(_ => new DeadKey(g.Key(), g.Random.NextUInt64()))]),
+        g => new KeysUsed([.. Enumerable.Range(0, g.Random.Next(9)).Select(_ => g.Key())]),
         g => new DeadKeysRequest(
             g.Random.NextUInt64(), [new DeadKey(g.Key(), g.Random.NextUInt64())], TimeSpan.FromSeconds(g.Random.Next(900)),
             (ulong)g.Random.Next(99), g.Random.Next(99), new Address(Sender, ActorRole.Reaper, g.Random.NextUInt64())),

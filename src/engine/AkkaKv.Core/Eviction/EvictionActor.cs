@@ -19,8 +19,8 @@ public enum EvictionScope
 /// <summary>Keeps the caches of one event loop within their sizes and the node's space. See ADR 157.</summary>
 /// <remarks>
 /// It only chooses keys. Each leaves by a client's delete, so a wrong choice costs a miss and never shows an older value.
-/// The first owner of a partition sees nearly all uses, so it acts first. Each further owner acts at a higher mark, because those
-/// before it may lack keys after an absence, or have more space.
+/// The first owner of a partition acts first. Each further owner acts at a higher mark, because those before it may lack keys after an
+/// absence, or have more space. So all owners learn of each use.
 /// </remarks>
 internal sealed class EvictionActor(EvictionScope scope, GatewayOptions gateway) : Actor
 {
@@ -36,6 +36,9 @@ internal sealed class EvictionActor(EvictionScope scope, GatewayOptions gateway)
 
     private static readonly TimeSpan ReviewInterval = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan SearchPause = TimeSpan.FromMilliseconds(1);
+
+    // The uses of this time share a message to each owner.
+    private static readonly TimeSpan ReportDelay = TimeSpan.FromMilliseconds(10);
 
     private readonly EvictionWindow[] _windows = [.. Enumerable.Range(0, RankedPartitions.Ranks).Select(static _ => new EvictionWindow())];
     private readonly UnmetBytes _aboveSizes = new();
@@ -66,6 +69,10 @@ internal sealed class EvictionActor(EvictionScope scope, GatewayOptions gateway)
             case StoreEvictionDue: Review(context); break;
             case ReviewDue: OnReviewDue(context); break;
             case EvictionEnded ended: OnEnded(context, ended); break;
+            case UsesNoted: context.StartTimer(ReportDelay, new ReportDue()); break;
+            case ReportDue: ReportUses(context); break;
+            case KeysUsed used when _ring is not null: UseReports.Receive(context, used, _ring, gateway.Gateways); break;
+            case KeysUsed: break; // No key is tracked before the first ring.
             default: throw new InvariantException($"the eviction does not handle {message.GetType().Name}");
         }
     }
@@ -81,6 +88,7 @@ internal sealed class EvictionActor(EvictionScope scope, GatewayOptions gateway)
                select (ring.Buckets.StoredNameOf(entry.Name), entry.Settings!.EvictAboveBytes!.Value),
         ];
         (bool isChanged, _ring, _caches) = (_ring is null || !caches.SequenceEqual(_caches), ring, caches);
+        KeyUses.Of(context).Buckets = HasWork ? ring.Buckets : null;
         Rank(context);
         if (!isChanged)
             return;
@@ -122,6 +130,15 @@ internal sealed class EvictionActor(EvictionScope scope, GatewayOptions gateway)
             _aboveSizes.Forget();
         _timer = isSearching || HasWork ? context.StartTimer(isSearching ? SearchPause : ReviewInterval, new ReviewDue()) : null;
         Review(context);
+
+        // A full inbox may have dropped the notice of the first use.
+        ReportUses(context);
+    }
+
+    private void ReportUses(IActorContext context)
+    {
+        if (KeyUses.Of(context).Take() is [_, ..] keys && _reachability is { } reachability)
+            UseReports.Send(context, keys, _ring!, reachability);
     }
 
     private void OnEnded(IActorContext context, EvictionEnded ended)
@@ -138,6 +155,14 @@ internal sealed class EvictionActor(EvictionScope scope, GatewayOptions gateway)
         // A store that has failed would never show the effect of a delete.
         if (_ranks is not var (asPrimary, ofCaches) || context.Store.IsReadOnly)
             return;
+
+        // No live key may leave in the place of an expired one.
+        if (!index.TrySetExpiredAside(context.ClusterNow.ToUnixTimeMilliseconds()))
+        {
+            context.StartTimer(SearchPause, new StoreEvictionDue());
+            return;
+        }
+
         (long reviewBytes, long aboveSizes, long aboveSpace) = (ReviewBytesMax, 0, 0);
         for (int at = 0; at < _caches.Length; at++)
         {
@@ -193,4 +218,6 @@ internal sealed class EvictionActor(EvictionScope scope, GatewayOptions gateway)
     }
 
     private sealed record ReviewDue : Message;
+
+    private sealed record ReportDue : Message;
 }

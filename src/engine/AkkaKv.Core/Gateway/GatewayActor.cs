@@ -2,6 +2,7 @@ using AkkaKv.Api;
 using AkkaKv.Core.Coordination;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Membership;
+using AkkaKv.Core.Operations;
 using AkkaKv.Core.Registers;
 using AkkaKv.Core.Ring;
 using AkkaKv.Core.Versions;
@@ -22,6 +23,7 @@ public sealed class GatewayActor : Actor
     private readonly QuorumBatch _batch;
     private readonly WriteRouter _router;
     private RunPlan? _runs;
+    private KeyUses _uses = null!;
 
     public GatewayActor(GatewayOptions options)
     {
@@ -42,6 +44,7 @@ public sealed class GatewayActor : Actor
         NodeId self = context.Self.Node;
         context.Shared.Add(Adoption);
         context.Shared.Add(_planner.Seals);
+        _uses = KeyUses.Of(context);
         context.Send(new Address(self, ActorRole.RingManager, 0), new RingSubscribe(context.Self));
         context.Send(new Address(self, ActorRole.Membership, 0), new SubscribeReachability(context.Self));
         context.Send(new Address(self, ActorRole.Membership, 0), new SubscribePeerClocks(context.Self));
@@ -96,6 +99,9 @@ public sealed class GatewayActor : Actor
             context.Send(get.ReplyTo, new GetResponse(error));
             return;
         }
+
+        if (get is { ReplyTo.Role: ActorRole.Caller, Options: { WithoutValues: false, WithoutUse: false } })
+            _uses.Note(context, key);
 
         // The first page of a snapshot decides its state.
         if (get.Options is { Mode: QuorumMode.Committed, Part: not { Snapshot: not null } })
@@ -211,6 +217,8 @@ public sealed class GatewayActor : Actor
             return;
         }
 
+        if (request is { ReplyTo.Role: ActorRole.Caller, Operation: CommandOperation command })
+            _uses.Note(context, key, command, request.Options);
         RequestPlan plan = _planner.PlanOf(context, key, quorum, request.ReplyTo, request.Ticket);
         Order(context, new OrderedCall(request, request.Operation, plan, OrderPolicy.NeedOf(Options, request, plan)));
     }
@@ -228,6 +236,8 @@ public sealed class GatewayActor : Actor
             return;
         }
 
+        foreach ((StoreKey key, CommandOperation command) in run.Commands)
+            _uses.Note(context, key, command, run.Options);
         Adoption.Begin();
         context.Send(context.Self with { Role = ActorRole.Runs }, new OrderedRun(run, _runs));
     }

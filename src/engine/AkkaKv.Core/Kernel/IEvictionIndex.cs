@@ -3,7 +3,7 @@ using System.Runtime.InteropServices;
 namespace AkkaKv.Core.Kernel;
 
 /// <summary>The keys of one event loop that may be evicted, in the order of their use. It is not durable, and removes nothing.</summary>
-/// <remarks>A bucket is named as its keys have it. Null means all tracked buckets together.</remarks>
+/// <remarks>A bucket is named as its keys have it. Null means all tracked buckets together, and their expired values.</remarks>
 public interface IEvictionIndex
 {
     /// <summary>The share of the node's tracked keys that must go for its memory or disk; negative while it has space.</summary>
@@ -27,6 +27,13 @@ public interface IEvictionIndex
 
     /// <summary>Has the store send one <see cref="StoreEvictionDue"/> when it has written so many further bytes.</summary>
     void NotifyAfter(long bytes, Address evictor);
+
+    /// <summary>A client has used the key, so it becomes the most recently used one.</summary>
+    void OnUsed(StoreKey key);
+
+    /// <summary>Takes the values that have expired by this time out of their buckets' sizes. They are the first to give up space.</summary>
+    /// <returns>False when so many have expired that another call must follow.</returns>
+    bool TrySetExpiredAside(long nowMillis);
 
     TrackedSize SizeOf(string? bucket, IReadOnlyList<int> partitions);
 

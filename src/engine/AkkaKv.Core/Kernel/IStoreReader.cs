@@ -18,11 +18,6 @@ public interface IStoreReader : IRecordReader
     /// <summary>Null for a store that keeps no order of use.</summary>
     IEvictionIndex? Eviction => null;
 
-    /// <summary>A client has used the key, so a bucket that evicts keeps it longer.</summary>
-    void NoteUse(StoreKey key)
-    {
-    }
-
     /// <summary>Reads a small object of a replica if that needs no wait.</summary>
     /// <param name="stored">Empty when there is none.</param>
     /// <returns>False when it takes a <see cref="StoreReadRequest"/>: the record is large, damaged, or only on the disk.</returns>

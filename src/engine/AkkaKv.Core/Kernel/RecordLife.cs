@@ -13,11 +13,14 @@ public readonly record struct RecordLife(long DueMillis, bool IsDead)
 
     /// <summary>An accept has written it, and it has only an ordered plain value. So an overwrite needs nothing from it.</summary>
     public bool IsReplaceable { get; init; }
+
+    /// <summary>The expiry in its state is that of a whole structured value. False is always right.</summary>
+    public bool ExpiresWhole { get; init; }
 }
 
 /// <summary>An object without a value, as the index knows it.</summary>
 /// <param name="Version">As in <see cref="IndexState"/>.</param>
-/// <param name="Age">The store has held this version for at least so long, in monotonic time.</param>
+/// <param name="Age">The store has held this version for at least so long, in the monotonic time of its processes.</param>
 public readonly record struct DeadRecord(StoreKey Key, ulong Version, TimeSpan Age)
 {
     /// <summary>An earlier process has written it.</summary>

@@ -93,13 +93,10 @@ internal sealed class PartitionView(GatewayOptions gateway, ReplicaOptions repli
     }
 
     /// <inheritdoc cref="OrderAcceptor.Peek"/>
-    public SiblingSet? PeekOwnCopy(IActorContext context, StoreKey key, OrderedOperation operation, ulong term)
-    {
-        context.Store.NoteUse(key);
-        return operation is KeyAccess { Expected: OrderedValue known } && Acceptor.Has(context, key, known.Set, term, Ring.Epoch)
+    public SiblingSet? PeekOwnCopy(IActorContext context, StoreKey key, OrderedOperation operation, ulong term) =>
+        operation is KeyAccess { Expected: OrderedValue known } && Acceptor.Has(context, key, known.Set, term, Ring.Epoch)
             ? known.Set
             : Acceptor.Peek(context, key, term, Ring.Epoch);
-    }
 
     public uint RanksOf(IReadOnlySet<NodeId> nodes)
     {

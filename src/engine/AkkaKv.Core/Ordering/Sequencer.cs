@@ -104,7 +104,6 @@ internal sealed class Sequencer(PartitionView view, Election election)
             || view.Acceptor.Peek(context, request.Key, election.Term, view.Ring.Epoch) is not { IsPaged: false } own
             || election.IsBehind(OrderBallot.LatestOf(own.Seen)) || !own.Seen.HasRoomFor(OrderBallot.Writer, VersionVector.WritersMax))
             return null;
-        context.Store.NoteUse(request.Key);
         long now = context.ClusterNow.ToUnixTimeMilliseconds();
         return new OrderedValue(view, election, request, own) { Key = request.Key, NowMillis = now };
     }

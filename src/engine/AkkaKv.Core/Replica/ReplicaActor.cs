@@ -126,9 +126,6 @@ public sealed class ReplicaActor : Actor
 
     private void OnRead(IActorContext context, ReplicaReadRequest read)
     {
-        // Repairs and listings are no use of a key.
-        if (read is { WithoutValues: false, ReplyTo.Role: ActorRole.Request })
-            context.Store.NoteUse(read.Key);
         if (_fence.Refuses(context, read) || (read.TakesVersion && TryAnswerFromIndex(context, read)))
             return;
         if (!_bound.TryEnter())

@@ -53,6 +53,11 @@ internal readonly record struct WriteTraits(bool FreesSpace, bool IsCopy = false
 
         // A delete only masks the values of the other layer.
         isDead |= set.Count > 0 && set.Count < set.StoredPlain.Length + set.StoredEntries.Count && set.VisibleAt(long.MinValue) == 0;
-        return new RecordLife(isDead || due == long.MaxValue ? 0 : due, isDead);
+        due = isDead || due == long.MaxValue ? 0 : due;
+        return new RecordLife(due, isDead)
+        {
+            ExpiresWhole = due != 0 && !key.IsStrong && set is { HasPaths: true, Plain.IsEmpty: true }
+                && !set.Entries.Summary.Has(EntryKinds.InnerExpiry),
+        };
     }
 }

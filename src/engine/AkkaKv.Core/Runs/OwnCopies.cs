@@ -21,7 +21,6 @@ internal struct OwnCopies(LoopPartitions partitions, long epoch)
         (StoreKey key, IStoreReader store) = (query.Key, context.Store);
         if (partitions.Of(key) is not ({ } sequencer, { } acceptor) || acceptor.TermOfCopy(key, epoch) is not ( > 0 and var term))
             return default;
-        store.NoteUse(key);
         ulong? version = store.VersionOf(key);
         ReadOnlyMemory<byte> stored = default;
         if ((query.WithObject || version is null) && store.TryRead(key, out stored) && version is null)

@@ -31,6 +31,8 @@ internal sealed class TransactionActor(GatewayOptions gateway, LoopPartitions lo
 
     public override void Receive(IActorContext context, Message message)
     {
+        if (message is TransactionRequest { Used: { } used })
+            KeyUses.Of(context).Note(context, used);
         switch (message)
         {
             case DraftCall call: _groups.OnCall(context, call); break;

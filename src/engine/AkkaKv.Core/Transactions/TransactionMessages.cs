@@ -95,6 +95,9 @@ public sealed record TransactionRequest(
 
     /// <summary>For a block: how long its client has been blocked before.</summary>
     public TimeSpan Waited { get; init; }
+
+    /// <summary>The keys that its client has used since the last request, also on copies and drafts; null for none.</summary>
+    public IReadOnlyList<EntryKey>? Used { get; init; }
 }
 
 /// <summary>Runs steps on keys whose primaries are on the coordinator's event loop. The host calls the handler directly.</summary>

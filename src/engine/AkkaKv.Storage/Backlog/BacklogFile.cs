@@ -234,7 +234,17 @@ internal sealed class BacklogFile(IStoreDisk disk, string name, BacklogOptions o
         }
 
         _file ??= disk.Exists(name) ? disk.Open(name) : disk.Create(name);
-        _file.WriteAt(offset, blocks);
+        try
+        {
+            _file.WriteAt(offset, blocks);
+        }
+        catch (IOException)
+        {
+            // A purge must also wipe the part that was written.
+            Volatile.Write(ref _length, _file.Length);
+            throw;
+        }
+
         Volatile.Write(ref _length, Math.Max(_length, offset + blocks.Length));
     }
 

@@ -9,7 +9,7 @@ namespace AkkaKv.Storage.Compaction;
 /// </summary>
 internal sealed class CompactedFile : IDisposable
 {
-    private const string UnfinishedName = "compacted" + WholeFile.UnfinishedExtension;
+    public const string UnfinishedName = "compacted" + WholeFile.UnfinishedExtension;
 
     private readonly IStoreDisk _disk;
     private readonly ulong _storeId;
@@ -47,15 +47,20 @@ internal sealed class CompactedFile : IDisposable
             disk.Delete(name);
     }
 
-    /// <summary>Also deletes the files that a failed compaction has replaced, and makes all deletions durable.</summary>
+    /// <summary>Also deletes the files that a failed compaction has replaced and unused indexes, and makes all deletions durable.</summary>
     public static void DeleteLeftovers(CompactionScope scope)
     {
         DeleteUnfinished(scope.Disk);
         IReadOnlyList<LogFile> files = scope.Segments.Files;
         HashSet<LogFileName> current = [.. files.Select(static file => file.Name)];
+        HashSet<string> indexes = [.. current.Select(IndexHeader.FileNameOf)];
         foreach (string name in scope.Disk.List())
         {
-            if (LogFileName.TryParse(name, out LogFileName found) && !current.Contains(found) && files.Any(file => file.Name.Covers(found)))
+            bool isUnused = LogFileName.TryParse(name, out LogFileName found)
+                ? !current.Contains(found) && files.Any(file => file.Name.Covers(found))
+                : name == IndexFileWriter.UnfinishedName
+                    || (name.EndsWith(IndexHeader.Extension, StringComparison.Ordinal) && !indexes.Contains(name));
+            if (isUnused)
                 scope.Disk.Delete(name);
         }
 

@@ -12,7 +12,7 @@ namespace AkkaKv.Storage.Compaction;
 /// </summary>
 internal sealed class IndexFileWriter : IDisposable
 {
-    private const string UnfinishedName = "index" + WholeFile.UnfinishedExtension;
+    public const string UnfinishedName = "index" + WholeFile.UnfinishedExtension;
 
     private readonly IStoreDisk _disk;
     private readonly LogFile _data;

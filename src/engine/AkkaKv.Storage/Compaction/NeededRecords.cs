@@ -106,7 +106,14 @@ internal sealed class NeededRecords(CompactionScope scope, CompactedFile target,
     public void Restore(Salvage salvage)
     {
         foreach ((string name, ReadOnlyMemory<byte> value) in scope.Facts.At(salvage.Check.IsDamaged))
-            target.Append(RecordType.Fact, Encoding.ASCII.GetBytes(name), value.Span);
+        {
+            // A mark of time is true only in its place.
+            if (TimeMarks.SecondsOf(name) is null)
+                target.Append(RecordType.Fact, Encoding.ASCII.GetBytes(name), value.Span);
+            else
+                scope.Facts.Apply(name, default, default, 0);
+        }
+
         _session = salvage.Session.ToBytes();
         _dotsReserved = salvage.DotsReserved;
     }

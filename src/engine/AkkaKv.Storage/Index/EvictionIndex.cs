@@ -5,7 +5,10 @@ using AkkaKv.Core.Ring;
 namespace AkkaKv.Storage.Index;
 
 /// <summary>Keeps the live keys of the tracked buckets in a list for each bucket and partition. See ADR 157.</summary>
-/// <remarks>Invariant: once the search has ended, each live key of a tracked bucket is in its list or taken, and no other key is.</remarks>
+/// <remarks>
+/// Invariant: once the search has ended, each live key of a tracked bucket is in a list or taken, and no other key is. An expired value
+/// is freed only seconds later. Meanwhile it is in the list of its partition's expired values.
+/// </remarks>
 internal sealed class EvictionIndex(KeyIndex index, IndexEntries entries, int partitions) : IEvictionIndex
 {
     // Represents the ordinary buckets that are not tracked by their names.
@@ -18,12 +21,17 @@ internal sealed class EvictionIndex(KeyIndex index, IndexEntries entries, int pa
 
     // The lists of buckets that are no longer tracked. The search empties them.
     private readonly List<UseList> _dropped = [];
+    private readonly UseList?[] _expired = new UseList?[partitions];
+    private readonly ExpiryHeap _expiries = new();
+    private long _nowMillis;
     private int _unsearched;
     private long _bytesUntilDue;
     private Address? _evictor;
     private volatile bool _isTracking;
 
     public UseLists Lists { get; } = new();
+
+    public long MemoryBytes => Lists.MemoryBytes + _expiries.MemoryBytes;
 
     /// <summary>Safe to read from any thread.</summary>
     public bool IsTracking => _isTracking;
@@ -55,10 +63,8 @@ internal sealed class EvictionIndex(KeyIndex index, IndexEntries entries, int pa
         for (int left = SearchedMax; left > 0 && _unsearched > 0; left--)
         {
             int number = --_unsearched;
-            if (ListFor(number) is not { } list)
-                Lists.Remove(number);
-            else if (Lists.ListOf(number) != list)
-                Lists.Add(number, list, BytesOf(number), asOldest: true);
+            if (ListFor(number) is var list && (list is null || Lists.ListOf(number) != list))
+                Place(number, list, asOldest: true);
         }
 
         if (_unsearched > 0)
@@ -77,6 +83,19 @@ internal sealed class EvictionIndex(KeyIndex index, IndexEntries entries, int pa
             return;
         _evictor = null;
         send(evictor, new StoreEvictionDue());
+    }
+
+    public bool TrySetExpiredAside(long nowMillis)
+    {
+        _nowMillis = nowMillis;
+        for (int left = SearchedMax; left > 0 && _expiries.FirstBy(nowMillis) is { } number; left--)
+        {
+            _expiries.Remove(number);
+            if (!Lists.IsTaken(number))
+                OnWritten(number);
+        }
+
+        return _expiries.FirstBy(nowMillis) is null;
     }
 
     public TrackedSize SizeOf(string? bucket, IReadOnlyList<int> partitions)
@@ -103,10 +122,11 @@ internal sealed class EvictionIndex(KeyIndex index, IndexEntries entries, int pa
         return bytes;
     }
 
+    // An expired value is no exception: its next delete would probably fail too, and others must get their turn.
     public void PutBack(StoreKey key)
     {
         if (index.NumberOf(key.Span, key.Hash) is >= 0 and var number && Lists.IsTaken(number))
-            OnWritten(number);
+            Place(number, ListFor(number), asOldest: false);
     }
 
     public void OnUsed(StoreKey key)
@@ -115,24 +135,51 @@ internal sealed class EvictionIndex(KeyIndex index, IndexEntries entries, int pa
             OnWritten(number);
     }
 
-    public void OnWritten(int number)
+    public void OnWritten(int number) => Place(number, ListFor(number), asOldest: _isTracking && HasExpired(number));
+
+    /// <summary>The pages or the expiry of a value are known now.</summary>
+    public void OnDescribed(int number)
     {
-        if (ListFor(number) is { } list)
-            Lists.Add(number, list, BytesOf(number));
-        else
-            Lists.Remove(number);
+        Lists.Resize(number, BytesOf(number));
+        if (Lists.ListOf(number) is not null && EndOf(number) is > 0 and var end)
+            _expiries.Set(number, end);
     }
 
-    /// <summary>The pages of a value that an opening has found are known now.</summary>
-    public void OnDescribed(int number) => Lists.Resize(number, BytesOf(number));
+    public void Remove(int number)
+    {
+        Lists.Remove(number);
+        _expiries.Remove(number);
+    }
 
     public bool Tracks(ReadOnlySpan<byte> key) => _isTracking && ListsFor(key) is not null;
 
     private long BytesOf(int number) => entries[number].RecordBytes + (long)entries.StateOf(number).PageBytes;
 
+    /// <returns>When the whole value expires, in Unix milliseconds; 0 if never, or if the index does not know that.</returns>
+    private long EndOf(int number) => entries[number].Presence == Presence.Plain || entries[number].Has(EntryTraits.ExpiresWhole)
+        ? entries.StateOf(number).ExpiresAtMillis
+        : 0;
+
+    private bool HasExpired(int number) => EndOf(number) is > 0 and var end && end <= _nowMillis;
+
+    private void Place(int number, UseList? list, bool asOldest)
+    {
+        if (list is null)
+        {
+            Remove(number);
+            return;
+        }
+
+        Lists.Add(number, list, BytesOf(number), asOldest);
+        if (EndOf(number) is var end && end > _nowMillis)
+            _expiries.Set(number, end);
+        else
+            _expiries.Remove(number);
+    }
+
     private IEnumerable<UseList> ListsOf(string? bucket, IReadOnlyList<int> wanted)
     {
-        foreach (UseList?[] lists in bucket is null ? _buckets.Values : (IEnumerable<UseList?[]>)[_buckets[bucket]])
+        foreach (UseList?[] lists in bucket is null ? _buckets.Values.Append(_expired) : [_buckets[bucket]])
         {
             for (int at = 0; at < wanted.Count; at++)
             {
@@ -149,7 +196,7 @@ internal sealed class EvictionIndex(KeyIndex index, IndexEntries entries, int pa
         return !_isTracking || entry.KeyBytes == 0 || entry.Presence == Presence.Deleted || entry.Has(EntryTraits.Dead)
             || ListsFor(entries.KeyOf(entry)) is not { } lists
             ? null
-            : lists[new Token((ulong)entry.HashTop << 32).PartitionIn(partitions)] ??= Lists.Open();
+            : (HasExpired(number) ? _expired : lists)[new Token((ulong)entry.HashTop << 32).PartitionIn(partitions)] ??= Lists.Open();
     }
 
     private UseList?[]? ListsFor(ReadOnlySpan<byte> key)

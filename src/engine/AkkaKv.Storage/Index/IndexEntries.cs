@@ -40,6 +40,9 @@ internal enum EntryTraits : byte
     Written = 16,
 
     Grouped = 32,
+
+    /// <summary>As in <see cref="RecordLife"/>.</summary>
+    ExpiresWhole = 64,
     Replaceable = 128,
 }
 

@@ -59,7 +59,7 @@ internal sealed class KeyIndex
     public long LiveBytes => Volatile.Read(ref _liveBytes);
 
     /// <summary>The memory of the index: entries, buckets and keys.</summary>
-    public long Bytes => _entries.Bytes + _table.Bytes + (_order?.Bytes ?? 0) + (Eviction?.Lists.MemoryBytes ?? 0) + BacklogBytes;
+    public long Bytes => _entries.Bytes + _table.Bytes + (_order?.Bytes ?? 0) + (Eviction?.MemoryBytes ?? 0) + BacklogBytes;
 
     /// <summary>The part of <see cref="Bytes"/> that dead keys and free entries take.</summary>
     public long IdleBytes => (Counts is null ? 0 : WaitingBytes) + BacklogBytes + ((_entries.Count - _count) * IndexEntries.EntryBytes);
@@ -142,7 +142,7 @@ internal sealed class KeyIndex
             _order?.Tally(number, -1);
         Point(number, at, recordBytes);
         _entries[number].Set(EntryTraits.Written, Clock.IsOpen);
-        _entries[number].Set(EntryTraits.Examined, false);
+        _entries[number].Set(EntryTraits.Examined | EntryTraits.ExpiresWhole, false);
         _entries.SetState(number, state);
         SetDead(number, isDead: false);
         if (isNew)
@@ -170,6 +170,12 @@ internal sealed class KeyIndex
         SetDead(number, life.IsDead);
         entry.Set(EntryTraits.Replaceable, life.IsReplaceable);
         _entries.SetDue(number, life.DueMillis);
+        if (life.ExpiresWhole)
+        {
+            entry.Set(EntryTraits.ExpiresWhole, true);
+            Eviction?.OnDescribed(number);
+        }
+
         if (life.DueMillis == 0)
             return;
         KeyBucket bucket = BucketOf(entry.HashTop);
@@ -295,7 +301,7 @@ internal sealed class KeyIndex
         Eviction?.OnWritten(number);
         Counts?.Add(_entries.KeyOf(entry), entry.HashTop, !isDead, -1);
         Counts?.Add(_entries.KeyOf(entry), entry.HashTop, isDead, 1);
-        SetWaiting(number, !isDead ? 0 : entry.Has(EntryTraits.Written) ? Clock.Now : IndexClock.Opening);
+        SetWaiting(number, !isDead ? 0 : entry.Has(EntryTraits.Written) ? Clock.Now : Clock.TimeOf(RecordOf(number).At));
     }
 
     private void SetWaiting(int number, uint since)
@@ -315,7 +321,7 @@ internal sealed class KeyIndex
         if (Waiting[number] != 0)
             SetWaiting(number, 0);
         _order?.Remove(number, hash);
-        Eviction?.Lists.Remove(number);
+        Eviction?.Remove(number);
         ReadOnlySpan<byte> lastKey = _entries.LastKey(_entries[number].KeyBytes);
         int last = NumberOf(lastKey, StoreKey.HashOf(lastKey) & _hashMask);
         _table.Remove(number, TopOf(hash));

@@ -1,6 +1,7 @@
 using AkkaKv.Core.Agreement;
 using AkkaKv.Core.Coordination;
 using AkkaKv.Core.Directories;
+using AkkaKv.Core.Eviction;
 using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Hints;
 using AkkaKv.Core.Histories;
@@ -131,6 +132,7 @@ internal static class MessageTable
         Of<DeadKeysRequest>(ActorRole.Reaper).AnsweredBy<ReapCheckResponse>(),
         Of<DeadKeysAgreed>(ActorRole.Reaper),
         Of<ReapCheckResponse>(ActorRole.Reaping),
+        Of<KeysUsed>(ActorRole.Eviction).SizedBy(used => used.Keys.Sum(static key => key.Bytes.Length)),
 
         // Trees and transfers are always bulk, because no client waits for them.
         Of<TreeNodesRequest>(ActorRole.Replica).AnsweredBy<TreeNodesResponse>().On(MessageClass.Bulk),

@@ -1,5 +1,6 @@
 using AkkaKv.Api;
 using AkkaKv.Core.Purging;
+using AkkaKv.Node.Stores;
 using AkkaKv.Storage;
 
 namespace AkkaKv.Node.Purging;
@@ -50,10 +51,10 @@ internal static class PurgeRemains
     /// <summary>These may have the only copy of a write, so only an operator deletes them.</summary>
     public static IEnumerable<string> OutsideStore(PurgeScope node)
     {
-        if (node.Plan.DataDirectory is { } directory)
+        foreach (string path in node.Plan.DataDirectory is { } directory ? Directory.GetFileSystemEntries(directory) : [])
         {
-            foreach (string folder in OutdatedLog.FoldersIn(directory).Append(DamagedLog.FolderIn(directory)).OfType<string>())
-                yield return $"{folder} has a log that was set aside. Delete that folder once you know that no data is missing.";
+            if (DataFiles.KindOf(path) is { Cleaning: FileCleaning.Report } kind)
+                yield return $"{path} {kind.Advice}";
         }
 
         if (node.HasHintsInDatabase)

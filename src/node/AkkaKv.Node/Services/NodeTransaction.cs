@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using AkkaKv.Api;
+using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Operations;
 using AkkaKv.Core.Transactions;
@@ -35,6 +36,7 @@ internal sealed class NodeTransaction(
     private Workspace? _workspace;
     private KvResult<ReadOnlyMemory<byte>[]>? _ofDrafts;
     private Action<KvResult<ReadOnlyMemory<byte>[]>>? _takeOfDrafts;
+    private List<EntryKey>? _used;
     private bool _isOver;
 
     public bool IsShared => _workspace is { IsShared: true };
@@ -93,11 +95,16 @@ internal sealed class NodeTransaction(
     private static KvResult<ReadOnlyMemory<byte>[]> RepliesOf(TransactionResponse response) =>
         response.Error is { } error ? error : response.Replies as ReadOnlyMemory<byte>[] ?? [.. response.Replies];
 
-    private static TransactionStep[] StepsOf(IReadOnlyList<CommandStep> steps)
+    private TransactionStep[] StepsOf(IReadOnlyList<CommandStep> steps)
     {
         var all = new TransactionStep[steps.Count];
         for (int at = 0; at < all.Length; at++)
+        {
             all[at] = new(steps[at].Key, steps[at] is { Parts: { } parts } one ? new(parts, one.IsResp3, one.Parsed) : null);
+            if (all[at].Command is { } command && KeyUses.IsUse(command, options.Options))
+                (_used ??= []).Add(steps[at].Key);
+        }
+
         return all;
     }
 
@@ -113,8 +120,11 @@ internal sealed class NodeTransaction(
         return runtime.TryCall(_coordinator!.Value, call) ? _ofDrafts : null;
     }
 
-    private TransactionRequest RequestOf(TransactionAction action, TransactionStep[] steps) =>
-        new(_attempt, action, steps, IsFirst: _coordinator is null, ReplyTo: default);
+    private TransactionRequest RequestOf(TransactionAction action, TransactionStep[] steps)
+    {
+        (List<EntryKey>? used, _used) = (_used, null);
+        return new(_attempt, action, steps, IsFirst: _coordinator is null, ReplyTo: default) { Used = used };
+    }
 
     [AsyncMethodBuilder(typeof(ReusingTaskBuilder<>))]
     private async ValueTask<TransactionResponse> AskAsync(TransactionRequest request, CancellationToken cancellation)

@@ -1,5 +1,4 @@
 using AkkaKv.Node.Events;
-using AkkaKv.Storage;
 using AkkaKv.Storage.Disk;
 
 namespace AkkaKv.Node.Stores;
@@ -7,9 +6,7 @@ namespace AkkaKv.Node.Stores;
 /// <summary>Keeps other users of the machine away from a node's data.</summary>
 internal static class DataPermissions
 {
-    private static readonly string[] KnownNames =
-        [.. StoreFiles.Names, HintLocation.FileName, LastBackup.FileName, LastBackup.InstantFileName, "hints.db*", "shards.db*",
-            "access.json", "audit.log*", "admin.token", "lost+found"];
+    private static readonly string[] KnownNames = [.. DataFiles.Kinds.Select(static kind => kind.Pattern), "lost+found"];
 
     /// <summary>Creates a data directory that only its owner can use, unless it exists.</summary>
     public static void CreateDirectory(string directory) => PrivateFiles.CreateDirectory(directory);

@@ -50,7 +50,7 @@ internal static class AkkaKvCommands
 
         // The node checks the numbers against the bucket's N, as it does for any key.
         RedisException.Unless(await client.Node.Api.PlacementAsync(client.KeyOf(request[0]), options, CancellationToken.None));
-        client.Options = options with { Connection = client.Options.Connection };
+        client.Options = options with { Connection = client.Options.Connection, WithoutUse = client.Options.WithoutUse };
         return Reply.Ok;
     }
 

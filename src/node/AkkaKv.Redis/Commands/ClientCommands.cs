@@ -65,9 +65,10 @@ internal static class ClientCommands
             case ("reply", "on", 3): client.RepliesToSkip = 0; break;
             case ("reply", "off", 3): client.RepliesToSkip = long.MaxValue; break;
             case ("reply", "skip", 3): client.RepliesToSkip = Math.Max(client.RepliesToSkip, 2); break;
+            case ("no-touch", "on" or "off", 3): client.Options = client.Options with { WithoutUse = request.Keyword(2) == "on" }; break;
 
-            // The node evicts no clients, and counts every read as a use of its key.
-            case ("no-evict" or "no-touch", "on" or "off", 3): break;
+            // The node evicts no clients.
+            case ("no-evict", "on" or "off", 3): break;
             default: throw RedisException.Subcommand(request);
         }
 

@@ -171,6 +171,11 @@ internal sealed class OperationRunner(KeyStore store, ICommandStore commands, Re
     private async ValueTask<Reply> ReadAsync(KeyOperation operation, ResponseLease lease)
     {
         Request request = operation.Request;
+
+        // The node sees only a read of the key, and not the command.
+        bool isUse = GenericCommands.IsUse(request, operation.Options.WithoutUse);
+        if (isUse == operation.Options.WithoutUse)
+            operation = operation with { Options = operation.Options with { WithoutUse = !isUse } };
         bool readsPart = !KeyCommand.ReadsString(request);
         if (readsPart && await store.TryRunAtOwnerAsync(operation, lease) is { Bytes.IsEmpty: false } reply)
             return reply;

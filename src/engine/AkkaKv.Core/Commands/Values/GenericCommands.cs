@@ -28,6 +28,17 @@ internal static class GenericCommands
         return Request.Of(StoreName, key, bytes.ToArray(), type, Request.Digits(value.ExpiresAt ?? 0), Request.Digits(replaces ? 1 : 0));
     }
 
+    /// <summary>Whether a request with one key keeps that key longer in a cache, as in Redis and memcached.</summary>
+    /// <param name="isNoTouch">Its client has sent CLIENT NO-TOUCH ON.</param>
+    public static bool IsUse(Request request, bool isNoTouch) => request.Name switch
+    {
+        "touch" => true,
+        "exists" or "type" or "object" or "memory" or "ttl" or "pttl" or "expiretime" or "pexpiretime" => false,
+        TransactionSteps.VersionName or "item.debug" => false,
+        "item.peek" or "item.get" => !request.Parts.Skip(ItemCall.FixedParts).Any(static flag => flag is [(byte)'u']),
+        _ => !isNoTouch,
+    };
+
     private static Reply Store(KeyState key, Request request)
     {
         if (key.Value is not null && request.Integer(5) == 0)

@@ -1,0 +1,28 @@
+using AkkaKv.Storage.Disk;
+using AkkaKv.Storage.Identity;
+using AkkaKv.Storage.Index;
+using AkkaKv.Storage.Log;
+
+namespace AkkaKv.Storage;
+
+/// <summary>The result of a successful open.</summary>
+internal sealed record OpenedLog(
+    IDisposable Held,
+    IStoreDisk Disk,
+    Manifest Manifest,
+    LogEngine Engine,
+    StoreIdentity Identity,
+    SessionRecord Session,
+    LoopIndex[] Indexes,
+    FactTable Facts,
+    ulong DotsInUse,
+    long CutBytes)
+{
+    public required TimeMarks Marks { get; init; }
+
+    /// <inheritdoc cref="StoreReserveDotsResponse.Session"/>
+    public ulong SinceCrash { get; init; }
+
+    /// <summary>Null without encryption. Its manifest is newer than that of the opening.</summary>
+    public StoreEncryption? Encryption { get; init; }
+}
