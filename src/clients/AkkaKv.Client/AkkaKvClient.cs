@@ -294,9 +294,8 @@ public sealed partial class AkkaKvClient : IAkkaKvClient, IKeyScanner, IDisposab
 
     private CallShape PutShape(EntryKey key, PutRequest put, RequestOptions? options, bool repeat)
     {
-        string? ttl = put is { ExpiresAt: { } moment, HasStoredExpiry: false }
-            ? "ttl=" + RequestPath.Milliseconds(moment - _time.GetUtcNow())
-            : null;
+        bool isExact = put.HasStoredExpiry || put.ExpiresAt == DateTimeOffset.MaxValue;
+        string? ttl = put.ExpiresAt is { } moment && !isExact ? "ttl=" + RequestPath.Milliseconds(moment - _time.GetUtcNow()) : null;
         bool isUpdate = put.ContentType == ContentTypes.Update;
         string? lastWriteWins = put.LastWriteWins is { } wins && !isUpdate ? wins ? "lww=true" : "lww=false" : null;
         string target = RequestPath.Of(key, "", options ?? RequestOptions.Default, ttl, lastWriteWins);
@@ -306,7 +305,7 @@ public sealed partial class AkkaKvClient : IAkkaKvClient, IKeyScanner, IDisposab
             Body = put.Value,
             ContentType = put.ContentType,
             Context = put.Context?.ToString(),
-            ExpiresAt = put.HasStoredExpiry ? put.ExpiresAt : null,
+            ExpiresAt = isExact ? put.ExpiresAt : null,
             WrittenAt = put.WrittenAt,
             KeyHash = KeyRouting.HashOf(key),
             RequiredHeader = KvHeaders.Siblings,

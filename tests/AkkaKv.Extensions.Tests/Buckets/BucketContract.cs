@@ -28,6 +28,34 @@ public abstract class BucketContract(IAkkaKvClient client)
 
     [Theory]
     [MemberData(nameof(Kinds))]
+    public async Task The_longest_time_to_live_never_ends(string kind)
+    {
+        IBucket<int> bucket = client.Bucket<int>(kind + _name);
+        (await client.Buckets.ConfigureAsync(bucket.Name, new() { DefaultTtl = TimeSpan.FromHours(1) })).Error.ShouldBeNull();
+        IBucket<int> lasting = client.Bucket(bucket.Name, new BucketOptions<int> { TimeToLive = TimeSpan.MaxValue });
+
+        await bucket.PutAsync("a", 1, TimeSpan.MaxValue);
+        await lasting.PutManyAsync([new("b", 1)]);
+        if (kind is "")
+            await lasting.UpdateAsync("c", _ => 1);
+        else
+            await client.TransactAsync(transaction => transaction.UpdateAsync(lasting, "c", _ => 1));
+
+        (await bucket.GetManyAsync(["a", "b", "c"]).ToListAsync()).Select(one => one.Siblings.Single().ExpiresAt).ShouldBe([null, null, null]);
+    }
+
+    [Fact]
+    public async Task An_update_can_drop_the_members_that_its_type_lacks()
+    {
+        await client.Bucket<string>(_name).PutAsync("ann", """{"Name":"Ann","Age":3,"Phone":"123"}""");
+
+        await client.Bucket(_name, new BucketOptions<Pet> { DropsUnknownMembers = true }).UpdateAsync("ann", old => old! with { Name = "" });
+
+        (await client.Bucket<string>(_name).GetAsync("ann")).ShouldBe("""{"Name":"","Age":3}""");
+    }
+
+    [Theory]
+    [MemberData(nameof(Kinds))]
     public async Task A_put_replaces_the_value_and_a_delete_removes_it(string kind)
     {
         IBucket<Pet> pets = client.Bucket(kind + _name, PetJson.Default.Pet);

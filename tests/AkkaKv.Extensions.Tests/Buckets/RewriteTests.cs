@@ -55,6 +55,35 @@ public sealed class RewriteTests
         Rewrite<Animal>(_ => new("b"), "{'$type':'dog','Name':'a','x':1}").ShouldBe("{'$type':'dog','Name':'b','x':1}");
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_discriminator_may_be_stored_last(bool isGenerated) =>
+        Rewrite(ShapeJson.SerializerOf<List<Plant>>(isGenerated), old => [(Tree)old[0] with { Name = "b" }], "[{'Rings':3,'Name':'a','x':1,'$type':'tree'}]")
+            .ShouldBe("[{'$type':'tree','Rings':3,'Name':'b','x':1}]");
+
+    [Fact]
+    public void The_cases_of_a_union_keep_their_unknown_members()
+    {
+        Rewrite<Lines>(old => new((List<Line>)[new("c", 1), .. (List<Line>)old.Value!]), $"[{A},{B}]").ShouldBe($"[{{'Sku':'c','Amount':1}},{A},{B}]");
+        Rewrite<Box<Lines>>(_ => new(new(new Line("a", 2))), $"{{'Value':{A}}}").ShouldBe("{'Value':{'Sku':'a','Amount':2,'x':1}}");
+        Rewrite<Lines>(_ => new("none"), $"[{A}]").ShouldBe("'none'");
+    }
+
+    [Fact]
+    public void A_wrapper_of_a_JSON_serializer_keeps_unknown_members_or_throws()
+    {
+        IValueSerializer<Line> json = ValueSerializer.DefaultOf<Line>();
+        var prefixed = new Wrapper<Line>(line => "v1"u8.ToArray().Concat(json.Serialize(line).ToArray()).ToArray(), bytes => json.Deserialize(bytes[2..]));
+        var joined = new Wrapper<Line[]>(
+            lines => lines.SelectMany(line => json.Serialize(line).ToArray().Append((byte)';')).ToArray(),
+            bytes => [.. Encoding.UTF8.GetString(bytes.Span).Split(';')[..^1].Select(one => json.Deserialize(Encoding.UTF8.GetBytes(one)))]);
+
+        Rewrite(prefixed, old => old with { Amount = 2 }, $"v1{A}", "unreadable").ShouldBe("v1{'Sku':'a','Amount':2,'x':1}");
+        Rewrite(joined, old => old[1..], "{'Sku':'a','Amount':1};{'Sku':'b','Amount':1};").ShouldBe("{'Sku':'b','Amount':1};");
+        Should.Throw<AkkaKvFormatException>(() => Rewrite(joined, old => old[1..], $"{A};{B};")).Message.ShouldContain("erase");
+    }
+
     [Fact]
     public void A_member_that_the_read_has_loaded_is_not_kept()
     {
@@ -115,6 +144,17 @@ public sealed class RewriteTests
         (var codec, EntryKey key) = (new ValueCodec<T>(serializer), EntryKey.FromText("bucket", "key"));
         ReadOnlyMemory<byte>[] read = [.. stored.Select(text => Encoding.UTF8.GetBytes(text.Replace('\'', '"')))];
         return Encoding.UTF8.GetString(codec.Rewrite(key, update(codec.Decode(key, read[0])), read).Span).Replace('"', '\'');
+    }
+
+    internal union Lines(string, Line, List<Line>);
+
+    private sealed class Wrapper<T>(Func<T, byte[]> write, Func<ReadOnlyMemory<byte>, T> read) : IValueSerializer<T>
+    {
+        public string ContentType => "application/octet-stream";
+
+        public ReadOnlyMemory<byte> Serialize(T value) => write(value);
+
+        public T Deserialize(ReadOnlyMemory<byte> bytes) => read(bytes);
     }
 
     private sealed record Summed(int[] Parts)

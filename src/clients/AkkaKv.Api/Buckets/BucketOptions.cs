@@ -12,8 +12,11 @@ public sealed record BucketOptions<T>
     /// <remarks>Without one, or with <see cref="ConflictResolver.LastWriteWins{T}"/>, writes are ordered.</remarks>
     public IConflictResolver<T>? Resolver { get; init; }
 
-    /// <summary>The time after its last write at which a value expires; more than zero. Default: never.</summary>
+    /// <summary>The time after its last write at which a value expires; more than zero. Default: the bucket's lifetime, if any.</summary>
     public TimeSpan? TimeToLive { get; init; }
+
+    /// <summary>An update replaces the whole stored value, also the JSON members that the type lacks. Default: it keeps those.</summary>
+    public bool DropsUnknownMembers { get; init; }
 
     /// <summary>The quorums and the timeout of reads and writes. Default: those of the cluster. The bucket chooses the order.</summary>
     public RequestOptions? Requests { get; init; }

@@ -14,30 +14,19 @@ internal sealed class CheckedJson<T>(JsonTypeInfo<T> type) : IValueSerializer<T>
     // Only a type that was used has all of its metadata.
     private JsonShape Shape => field ??= JsonShape.Of(type);
 
-    public T Deserialize(ReadOnlyMemory<byte> bytes) =>
-        JsonSerializer.Deserialize(bytes.Span, type) ?? throw new JsonException("The JSON value is null.");
-
-    public ReadOnlyMemory<byte> Serialize(T value)
+    public T Deserialize(ReadOnlyMemory<byte> bytes)
     {
-        if (value is null)
-            throw new ArgumentNullException(nameof(value));
-        try
-        {
-            byte[] bytes = JsonSerializer.SerializeToUtf8Bytes(value, type);
-            Func<object, bool> survives = Shape.Survives;
-            bool isCertain = (ReferenceEquals(survives, PlainTypes.Always) || survives(value)) && !MayHaveReplacedText(bytes);
-            return isCertain || DifferenceOf(value, bytes) is not { } found ? bytes : throw JsonErrors.Refused(typeof(T), found);
-        }
-        catch (Exception failure) when (failure is not (AkkaKvFormatException or OutOfMemoryException))
-        {
-            throw JsonErrors.Refused(typeof(T), JsonErrors.Failed(Shape, value, failure), failure);
-        }
+        T value = JsonSerializer.Deserialize(bytes.Span, type) ?? throw new JsonException("The JSON value is null.");
+        WrappedRewrite.Current?.OnRead(typeof(T), bytes);
+        return value;
     }
+
+    public ReadOnlyMemory<byte> Serialize(T value) => WrappedRewrite.Current is { } wrapped ? Rewrite(wrapped, value) : Write(value);
 
     /// <inheritdoc cref="ValueCodec{T}.Rewrite"/>
     public ReadOnlyMemory<byte> Rewrite(EntryKey key, T value, IReadOnlyList<ReadOnlyMemory<byte>> read)
     {
-        ReadOnlyMemory<byte> bytes = Serialize(value);
+        ReadOnlyMemory<byte> bytes = Write(value);
         try
         {
             (JsonElement Stored, JsonElement Loaded)[] sources = [.. read.Select(SourceOf).OfType<(JsonElement, JsonElement)>()];
@@ -52,6 +41,34 @@ internal sealed class CheckedJson<T>(JsonTypeInfo<T> type) : IValueSerializer<T>
         catch (Exception failure) when (failure is not (AkkaKvFormatException or OutOfMemoryException))
         {
             throw BucketErrors.Unreadable(key, typeof(T), failure);
+        }
+    }
+
+    private ReadOnlyMemory<byte> Rewrite(WrappedRewrite wrapped, T value)
+    {
+        (ReadOnlyMemory<byte>[] read, bool isClear) = wrapped.OnWrite(typeof(T));
+        return WrappedRewrite.Outside(() => isClear ? Rewrite(wrapped.Key, value, read)
+            : Array.Exists(read, HasUnloadedData) ? throw JsonErrors.Erased(wrapped.Key, "$")
+            : Write(value));
+
+        bool HasUnloadedData(ReadOnlyMemory<byte> stored) => SourceOf(stored) is var (json, loaded)
+            && new UnloadedSearch(entersConverters: true).Find(Shape, json, loaded) is { IsData: true };
+    }
+
+    private ReadOnlyMemory<byte> Write(T value)
+    {
+        if (value is null)
+            throw new ArgumentNullException(nameof(value));
+        try
+        {
+            byte[] bytes = JsonSerializer.SerializeToUtf8Bytes(value, type);
+            Func<object, bool> survives = Shape.Survives;
+            bool isCertain = (ReferenceEquals(survives, PlainTypes.Always) || survives(value)) && !MayHaveReplacedText(bytes);
+            return isCertain || DifferenceOf(value, bytes) is not { } found ? bytes : throw JsonErrors.Refused(typeof(T), found);
+        }
+        catch (Exception failure) when (failure is not (AkkaKvFormatException or OutOfMemoryException))
+        {
+            throw JsonErrors.Refused(typeof(T), JsonErrors.Failed(Shape, value, failure), failure);
         }
     }
 

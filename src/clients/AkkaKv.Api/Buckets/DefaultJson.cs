@@ -12,6 +12,7 @@ internal static class DefaultJson
 {
     public static JsonSerializerOptions Options { get; } = new()
     {
+        AllowOutOfOrderMetadataProperties = true,
         IncludeFields = true,
         PropertyNameCaseInsensitive = true,
         TypeInfoResolver = JsonSerializerOptions.Default.TypeInfoResolver?.WithAddedModifier(AddSetters),

@@ -21,6 +21,7 @@ public interface IBucket<T>
     ValueTask PutAsync(string key, T value, CancellationToken cancellationToken = default);
 
     /// <summary>Replaces the key's values by one that expires after a time of more than zero.</summary>
+    /// <remarks>With <see cref="TimeSpan.MaxValue"/> it never expires, also in a bucket with a default lifetime.</remarks>
     ValueTask PutAsync(string key, T value, TimeSpan timeToLive, CancellationToken cancellationToken = default);
 
     /// <summary>Replaces the values of an entry that was read. Later writes are kept as siblings.</summary>

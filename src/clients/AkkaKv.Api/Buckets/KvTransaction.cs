@@ -37,7 +37,7 @@ public sealed class KvTransaction
         ReadOnlyMemory<byte> bytes = typed.Codec.Rewrite(name, value, read is null ? [] : [read.Bytes]);
         _keys.Write(name, timeToLive is null
             ? new KeyValue(bytes, typed.Codec.ContentType, read?.ExpiresAt, read?.HasStoredExpiry ?? false)
-            : new KeyValue(bytes, typed.Codec.ContentType, typed.Client.Clock.GetUtcNow() + timeToLive, HasStoredExpiry: false));
+            : new KeyValue(bytes, typed.Codec.ContentType, typed.ExpiryOf(timeToLive), HasStoredExpiry: false));
     }
 
     /// <summary>Reads a key, and writes and returns the function's result. The function gets the default of the type for none.</summary>

@@ -20,7 +20,7 @@ internal sealed class TypedBucket<T>(IAkkaKvClient client, string name, BucketOp
 
     public BucketOptions<T> Options => options;
 
-    public ValueCodec<T> Codec { get; } = new(options.Serializer);
+    public ValueCodec<T> Codec { get; } = new(options.Serializer, options.DropsUnknownMembers);
 
     // An ordered or strong write replaces all values without one.
     private bool NeedsContext => _replacing.Order == WriteOrder.Concurrent && !StrongNames.IsStrong(name);
@@ -170,6 +170,11 @@ internal sealed class TypedBucket<T>(IAkkaKvClient client, string name, BucketOp
         }
     }
 
+    /// <summary>A time past the end of the calendar, such as <see cref="TimeSpan.MaxValue"/>, never ends.</summary>
+    public DateTimeOffset? ExpiryOf(TimeSpan? timeToLive) => timeToLive is not { } life ? null
+        : client.Clock.GetUtcNow() is var now && life < DateTimeOffset.MaxValue - now ? now + life
+        : DateTimeOffset.MaxValue;
+
     // A bucket of commands keeps no siblings. The read of an absent key has no context, so its put would replace any later value there.
     private static RequestOptions WritesOf(string name, BucketOptions<T> bucket, WriteOrder order)
     {
@@ -267,7 +272,7 @@ internal sealed class TypedBucket<T>(IAkkaKvClient client, string name, BucketOp
     }
 
     private PutRequest PutOf(ReadOnlyMemory<byte> bytes, CausalContext? context, TimeSpan? timeToLive) =>
-        new(bytes, Codec.ContentType, context, timeToLive is null ? null : client.Clock.GetUtcNow() + timeToLive);
+        new(bytes, Codec.ContentType, context, ExpiryOf(timeToLive));
 
     private PutRequest PutOf(Entry<T> read, T value) =>
         PutOf(Codec.Rewrite(read.StoredKey, value, read.Sources), read.Snapshot.Context, options.TimeToLive);

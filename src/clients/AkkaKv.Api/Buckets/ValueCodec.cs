@@ -1,7 +1,9 @@
 namespace AkkaKv.Api.Buckets;
 
 /// <summary>The way of every typed value to its bytes and back. Buckets and transactions call no serializer themselves.</summary>
-internal readonly struct ValueCodec<T>(IValueSerializer<T>? serializer)
+/// <param name="serializer">Null for the default of the type.</param>
+/// <param name="dropsUnknown">See <see cref="BucketOptions{T}.DropsUnknownMembers"/>.</param>
+internal readonly struct ValueCodec<T>(IValueSerializer<T>? serializer, bool dropsUnknown = false)
 {
     public IValueSerializer<T> Serializer { get; } = serializer ?? ValueSerializer.DefaultOf<T>();
 
@@ -19,7 +21,10 @@ internal readonly struct ValueCodec<T>(IValueSerializer<T>? serializer)
     /// <param name="read">The stored values from which it was made; none for an absent key.</param>
     /// <exception cref="AkkaKvFormatException">The value would not read back, or those parts have no clear place in it.</exception>
     public ReadOnlyMemory<byte> Rewrite(EntryKey key, T value, IReadOnlyList<ReadOnlyMemory<byte>> read) =>
-        value is not null && read.Count > 0 && Serializer is CheckedJson<T> json ? json.Rewrite(key, value, read) : Encode(value);
+        value is null || read.Count == 0 || dropsUnknown ? Encode(value)
+        : Serializer is CheckedJson<T> json ? json.Rewrite(key, value, read)
+        : Serializer.GetType().Assembly == typeof(ValueSerializer).Assembly ? Encode(value)
+        : new WrappedRewrite(key).Run(Serializer, value, read);
 
     /// <exception cref="AkkaKvFormatException">The bytes are no value of the type.</exception>
     public T Decode(EntryKey key, ReadOnlyMemory<byte> bytes)

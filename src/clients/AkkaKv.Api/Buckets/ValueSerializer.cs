@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using AkkaKv.Api.Spelling;
@@ -20,6 +21,8 @@ public interface IValueSerializer<T>
 /// <summary>The built-in serializers. Those for JSON refuse a value that would not read back as it is.</summary>
 public static class ValueSerializer
 {
+    private static readonly ConditionalWeakTable<JsonSerializerOptions, JsonSerializerOptions> InAnyOrder = [];
+
     /// <summary>Text as UTF-8. Invalid text and invalid bytes are refused.</summary>
     public static IValueSerializer<string> Text { get; } = new FunctionSerializer<string>(
         "text/plain; charset=utf-8",
@@ -37,6 +40,11 @@ public static class ValueSerializer
     public static IValueSerializer<T> Json<T>(JsonTypeInfo<T> type)
     {
         ArgumentNullException.ThrowIfNull(type);
+
+        // Other writers may put a discriminator after the members. Metadata that a program has made by hand stays as it is.
+        if (type.Options is { AllowOutOfOrderMetadataProperties: false, IsReadOnly: true } options
+            && options.TryGetTypeInfo(typeof(T), out JsonTypeInfo? own) && own == type)
+            type = InAnyOrder.GetValue(options, CopyOf).GetTypeInfo<T>();
         return new CheckedJson<T>(type);
     }
 
@@ -44,10 +52,7 @@ public static class ValueSerializer
     /// <exception cref="NotSupportedException">The options have no metadata for the type, and reflection is off.</exception>
     public static IValueSerializer<T> Json<T>(JsonSerializerOptions options)
     {
-        var copy = new JsonSerializerOptions(options);
-        copy.TypeInfoResolver ??= JsonSerializerOptions.Default.TypeInfoResolver;
-        copy.MakeReadOnly();
-        return copy.TryGetTypeInfo(typeof(T), out JsonTypeInfo? type)
+        return CopyOf(options).TryGetTypeInfo(typeof(T), out JsonTypeInfo? type)
             ? Json((JsonTypeInfo<T>)type)
             : throw new NotSupportedException(
                 $"There is no JSON metadata for {typeof(T).Name}. Add the type to a JsonSerializerContext, and give that to the bucket.");
@@ -55,6 +60,14 @@ public static class ValueSerializer
 
     internal static IValueSerializer<T> DefaultOf<T>() => Defaults<T>.Serializer ??=
         Text as IValueSerializer<T> ?? Bytes as IValueSerializer<T> ?? Memory as IValueSerializer<T> ?? Json<T>(DefaultJson.Options);
+
+    private static JsonSerializerOptions CopyOf(JsonSerializerOptions options)
+    {
+        var copy = new JsonSerializerOptions(options) { AllowOutOfOrderMetadataProperties = true };
+        copy.TypeInfoResolver ??= JsonSerializerOptions.Default.TypeInfoResolver;
+        copy.MakeReadOnly();
+        return copy;
+    }
 
     private static class Defaults<T>
     {

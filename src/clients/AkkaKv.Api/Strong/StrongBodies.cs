@@ -53,14 +53,14 @@ internal sealed record StepBody(
         FencingToken: step.FencingToken,
         ValueBase64: step is { Kind: not StepKind.Put, Value.IsEmpty: true } ? null : step.Value.ToArray(),
         ContentType: step.ContentType,
-        Ttl: step is { ExpiresAt: { } end, HasStoredExpiry: false } ? TextOf(end - now) : null,
+        Ttl: step.ExpiresAt is { } end && !IsExact(step) ? TextOf(end - now) : null,
         Owner: step.Owner,
         Lease: step.Lease <= TimeSpan.Zero ? null : TextOf(step.Lease),
         Waits: step.Waits,
         WaitTime: step.WaitTime <= TimeSpan.Zero ? null : TextOf(step.WaitTime),
         Bucket: step.Bucket,
         Amount: step.Amount,
-        ExpiresAt: step.HasStoredExpiry ? step.ExpiresAt : null);
+        ExpiresAt: IsExact(step) ? step.ExpiresAt : null);
 
     public StrongStep ToStep(DateTimeOffset now) => new(Op, JsonBytes.Read("key", Key, KeyBase64))
     {
@@ -78,6 +78,9 @@ internal sealed record StepBody(
         Waits = Waits,
         WaitTime = DurationOf("waitTime", WaitTime, now) ?? TimeSpan.Zero,
     };
+
+    // Any other expiry travels as a lifetime, because the client's clock may differ from the node's.
+    private static bool IsExact(StrongStep step) => step.HasStoredExpiry || step.ExpiresAt == DateTimeOffset.MaxValue;
 
     private static string TextOf(TimeSpan time) =>
         FormattableString.Invariant($"{Math.Max(1, (long)Math.Ceiling(time.TotalMilliseconds))}ms");

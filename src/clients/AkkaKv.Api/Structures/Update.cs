@@ -93,9 +93,10 @@ public sealed class Update
     /// <summary>Moves a value. Within one list, it keeps concurrent changes of the element.</summary>
     public Update Move(string from, string path) => With("move", path, ("from", from));
 
-    /// <summary>Lets a value expire after this time; null keeps it. With the path "", this works on a plain value too.</summary>
+    /// <summary>Lets a value expire after this time. With the path "", this works on a plain value too.</summary>
+    /// <remarks>Null and <see cref="TimeSpan.MaxValue"/> remove its expiry.</remarks>
     public Update Expire(string path, TimeSpan? timeToLive) =>
-        With("expire", path, ("ttl", timeToLive is { } life ? DurationText.Format(life) : null));
+        With("expire", path, ("ttl", timeToLive is { } life && life != TimeSpan.MaxValue ? DurationText.Format(life) : null));
 
     /// <summary>The update as a write, for the cluster client.</summary>
     public PutRequest ToPut() => new(Notation.Write(WriteTo), ContentTypes.Update, Context);

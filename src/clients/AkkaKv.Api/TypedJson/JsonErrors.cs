@@ -10,7 +10,8 @@ namespace AkkaKv.Api.TypedJson;
 /// <summary>Says why a value cannot be stored as JSON, and how to change its type.</summary>
 internal static class JsonErrors
 {
-    private const string UseNewerType = "Update the key with a type that has these members, or replace all of it with PutAsync.";
+    private const string UseNewerType =
+        "Update the key with a type that has these members, or replace all of it with PutAsync or DropsUnknownMembers.";
 
     // A cycle has no deepest member.
     private const int StepsMax = 8;

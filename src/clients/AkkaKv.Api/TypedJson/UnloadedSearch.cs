@@ -17,6 +17,8 @@ internal sealed class UnloadedSearch(bool entersConverters)
         bool isKnown = loaded.ValueKind != JsonValueKind.Undefined;
         if (isKnown && HaveSameText(stored, loaded))
             return null;
+        while (shape is { Info.Kind: JsonTypeInfoKind.Union })
+            shape = CaseOf(shape, stored);
         shape = shape is { Info.Kind: not JsonTypeInfoKind.None } ? shape : null;
         if (shape is null && (!isKnown || JsonElement.DeepEquals(stored, loaded)))
             return null;
@@ -54,6 +56,21 @@ internal sealed class UnloadedSearch(bool entersConverters)
         foreach (JsonProperty member in value.ValueKind == JsonValueKind.Object ? value.EnumerateObject().ToArray() : [])
             members[member.Name] = member.Value;
         return members;
+    }
+
+    // The JSON of a union is that of its case. Null if the union has none, or cannot be read by itself.
+    private static JsonShape? CaseOf(JsonShape union, JsonElement stored)
+    {
+        try
+        {
+            return stored.Deserialize(union.Info) is { } value && union.Info.UnionDeconstructor?.Invoke(value) is ({ } type, _)
+                ? union.Of(type)
+                : null;
+        }
+        catch (JsonException)
+        {
+            return null;
+        }
     }
 
     private static JsonShape? DerivedOf(JsonShape? shape, JsonElement stored) =>

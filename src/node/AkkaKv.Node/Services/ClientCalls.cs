@@ -60,9 +60,10 @@ internal sealed class ClientCalls(NodeLifecycle lifecycle)
     private static StrongStep Shifted(StrongStep step, TimeSpan by) =>
         step.HasStoredExpiry ? step : step with { ExpiresAt = Shifted(step.ExpiresAt, by) };
 
-    private static DateTimeOffset? Shifted(DateTimeOffset? expiry, TimeSpan by) => expiry is { UtcTicks: var ticks }
-        ? new DateTimeOffset(Math.Clamp(ticks + by.Ticks, 0, DateTimeOffset.MaxValue.UtcTicks), TimeSpan.Zero)
-        : null;
+    // The largest time means "never" by any clock.
+    private static DateTimeOffset? Shifted(DateTimeOffset? expiry, TimeSpan by) => expiry is { } end && end != DateTimeOffset.MaxValue
+        ? new DateTimeOffset(Math.Clamp(end.UtcTicks + by.Ticks, 0, DateTimeOffset.MaxValue.UtcTicks), TimeSpan.Zero)
+        : expiry;
 
     private async ValueTask<KvResult<T>> RecordAsync<T>(string operation, string? bucket, long began, ValueTask<KvResult<T>> running)
         where T : class
