@@ -4,6 +4,7 @@ using Akka.Actor;
 using Akka.Actor.Setup;
 using Akka.Configuration;
 using Akka.Persistence;
+using Akka.Persistence.Query;
 using AkkaKv.Api;
 using AkkaKv.Cluster.Tests.Processes;
 using AkkaKv.Persistence.Tests.Storage;
@@ -74,6 +75,69 @@ public sealed class ActorFailureTests
         (await waiting).ShouldBe(2);
     }
 
+    [Theory]
+    [InlineData(true, false)]
+    [InlineData(false, false)]
+    [InlineData(false, true)]
+    public async Task An_actor_of_an_erased_entity_changes_nothing_of_the_next_one(bool hasPersisted, bool isInOtherProcess)
+    {
+        await using TestStore store = await TestStore.StartAsync(new() { Nodes = 1 });
+        await using Program program = new(store.Client), other = new(store.Client);
+        IActorRef first = program.StartWriter("a");
+        await first.Ask<long>("erased 1", Wait.Long);
+        await first.Ask<long>("erased 2", Wait.Long);
+        IActorRef stale = hasPersisted ? first : (isInOtherProcess ? other : program).StartWriter("a");
+        await stale.Ask<string>(Show.Instance, Wait.Long);
+        await program.Journal.EraseAsync(["a"]);
+        IActorRef next = program.StartWriter("a");
+        await next.Ask<long>("new 1", Wait.Long);
+        await next.Ask<long>("new 2", Wait.Long);
+
+        await stale.Ask<SaveSnapshotFailure>(new Save("erased 2"), Wait.Long);
+        await stale.Ask<DeleteMessagesFailure>(2L, Wait.Long);
+        await stale.Ask<JournalConflictException>("erased 3", Wait.Long);
+
+        (await program.StartWriter("a").Ask<string>(Show.Instance, Wait.Long)).ShouldBe("new 2");
+        (await next.Ask<long>("new 3", Wait.Long)).ShouldBe(3);
+    }
+
+    [Fact]
+    public async Task An_event_or_a_snapshot_that_would_not_read_back_is_refused()
+    {
+        await using var program = new Program(new FakeStore());
+        IActorRef actor = program.StartWriter("a");
+        var order = new Order(1);
+        order.Add("milk");
+
+        (await actor.Ask<Exception>(new Event(order), Wait.Long)).Message.ShouldStartWith("Order._lines would not read back.");
+        (await actor.Ask<SaveSnapshotFailure>(new Save(new[] { order }), Wait.Long)).Cause.Message.ShouldContain("[0]._lines");
+        var readable = new Placed(Guid.NewGuid(), new List<string> { "milk" }, new Dictionary<string, decimal> { ["a"] = 1.5m }, DateTimeOffset.UtcNow, actor, 7)
+        {
+            Cache = "may be lost",
+        };
+        (await actor.Ask<long>(new Event(readable), Wait.Long)).ShouldBe(2);
+    }
+
+    private sealed record Event(object Value);
+
+    private sealed record Placed(
+        Guid Id, IReadOnlyList<string> Lines, IDictionary<string, decimal> Prices, DateTimeOffset At, IActorRef ReplyTo, object Extra)
+    {
+        [Newtonsoft.Json.JsonIgnore]
+        public string? Cache { get; init; }
+
+        public int Count => Lines.Count;
+    }
+
+    private sealed class Order(int id)
+    {
+        private readonly List<string> _lines = [];
+
+        public int Id => id;
+
+        public void Add(string line) => _lines.Add(line);
+    }
+
     private sealed record Save(object State);
 
     private sealed record Show
@@ -96,6 +160,8 @@ public sealed class ActorFailureTests
             : this(new FakeStore.Link(step => Task.FromResult(store.Run(step))))
         {
         }
+
+        public AkkaKvReadJournal Journal => _system.ReadJournalFor<AkkaKvReadJournal>(AkkaKvReadJournal.Identifier);
 
         public IActorRef StartWriter(string id) => _system.ActorOf(Props.Create(() => new Writer(id)));
 
@@ -124,12 +190,17 @@ public sealed class ActorFailureTests
             Recover<string>(text => _state = text);
             Command<Show>(_ => Sender.Tell(_state));
             Command<string>(text => Persist(text, _ => Sender.Tell(LastSequenceNr)));
+            Command<Event>(one => Persist(one.Value, _ => Sender.Tell(LastSequenceNr)));
             Command<Save>(save => Begin(() => SaveSnapshot(save.State)));
             Command<long>(to => Begin(() => DeleteMessages(to)));
             CommandAny(outcome => _caller.Tell(outcome));
         }
 
         public override string PersistenceId { get; }
+
+        protected override void OnPersistFailure(Exception cause, object @event, long sequenceNr) => Sender.Tell(cause);
+
+        protected override void OnPersistRejected(Exception cause, object @event, long sequenceNr) => Sender.Tell(cause);
 
         private void Begin(Action call)
         {

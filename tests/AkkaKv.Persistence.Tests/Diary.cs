@@ -6,7 +6,7 @@ using Akka.Serialization;
 
 namespace AkkaKv.Persistence.Tests;
 
-/// <summary>Persists each array of events at once, and answers with its sequence number or the failure.</summary>
+/// <summary>Persists each array of events at once, and answers with its sequence number or the failure. A number deletes events.</summary>
 public sealed class Diary : ReceivePersistentActor
 {
     public Diary(string id)
@@ -19,6 +19,13 @@ public sealed class Diary : ReceivePersistentActor
             DeferAsync("", _ => Sender.Tell(LastSequenceNr));
         });
         Command<string>(last => Persist(last, _ => Context.Stop(Self)));
+        IActorRef deleter = ActorRefs.Nobody;
+        Command<long>(to =>
+        {
+            deleter = Sender;
+            DeleteMessages(to);
+        });
+        Command<DeleteMessagesSuccess>(done => deleter.Tell(done));
     }
 
     public override string PersistenceId { get; }

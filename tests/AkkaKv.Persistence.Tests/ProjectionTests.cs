@@ -3,8 +3,10 @@ using System.Diagnostics.Metrics;
 using Akka.Actor;
 using Akka.Actor.Setup;
 using Akka.Configuration;
+using Akka.Persistence;
 using Akka.Persistence.Journal;
 using Akka.Persistence.Query;
+using Akka.Streams.Dsl;
 using AkkaKv.Api;
 using AkkaKv.Api.Buckets;
 using AkkaKv.Api.Strong;
@@ -73,6 +75,8 @@ public abstract class ProjectionTests : IAsyncLifetime
     }
 
     protected IBucket<string> Seen { get; }
+
+    private AkkaKvReadJournal Journal => _system.ReadJournalFor<AkkaKvReadJournal>(AkkaKvReadJournal.Identifier);
 
     [Fact]
     public async Task A_failing_event_stops_the_projection_exactly_there_until_the_handler_succeeds()
@@ -148,6 +152,50 @@ public abstract class ProjectionTests : IAsyncLifetime
 
         (await Seen.GetAsync("all"), await Seen.KeysAsync("{").CountAsync()).ShouldBe((string.Concat(Enumerable.Range(0, 30)), 900 + (29 * 50)));
         _failures.ShouldBeEmpty();
+    }
+
+    [Theory]
+    [InlineData("deleted")]
+    [InlineData("trimmed")]
+    [InlineData("trimmed from its tag")]
+    public async Task A_projection_stops_at_an_event_that_is_gone_and_says_why(string fate)
+    {
+        var options = new ProjectionOptions(_bucket, fate == "trimmed from its tag" ? "t" : null);
+        await PersistAsync(new Tagged("a", ["t"]), new Tagged("b", ["t"]));
+        await PersistAsync(new Tagged("c", ["t"]));
+        Offset second = (await Journal.CurrentAllEvents(Offset.NoOffset()).RunAsAsyncEnumerable(_system).ToListAsync())[1].Offset;
+        await (fate switch
+        {
+            "deleted" => _actor.Ask<DeleteMessagesSuccess>(2L, Wait.Long),
+            "trimmed" => Journal.TrimAllEventsAsync(second),
+            _ => Journal.DeleteEventsByTagAsync("t", second),
+        });
+
+        Counting projection = await StartAsync(options);
+        await Wait.UntilAsync("the failure is logged", () => !_failures.IsEmpty);
+
+        _failures.First().Message.ShouldContain(fate == "deleted" ? "'diary' has deleted its event 1" : "were trimmed");
+        _failures.First().Message.ShouldContain($"put {((Sequence)second).Value} into");
+        (await Seen.GetAsync("all")).ShouldBeNull();
+        (await projection.GetLagAsync()).ShouldBeGreaterThan(TimeSpan.Zero);
+        await projection.StopAsync(default);
+        await CaughtUpAsync(await StartAsync(options with { SkipsDeletedEvents = true }));
+        (await Seen.GetAsync("all")).ShouldBe("c");
+    }
+
+    [Fact]
+    public async Task A_projection_continues_past_an_erased_entity_and_a_rejected_event()
+    {
+        IActorRef erased = _system.ActorOf(Props.Create(() => new Diary("erased")));
+        await erased.Ask<long>(new object[] { "x", "y" }, Wait.Long);
+        await erased.Ask<DeleteMessagesSuccess>(1L, Wait.Long);
+        await Journal.EraseAsync(["erased"]);
+        await _actor.Ask<Exception>(new object[] { new Tagged("rejected", [new string('t', 2000)]) }, Wait.Long);
+        await PersistAsync("a");
+
+        await CaughtUpAsync(await StartAsync());
+
+        (await Seen.GetAsync("all"), _failures.Count).ShouldBe(("a", 0));
     }
 
     public ValueTask InitializeAsync() => ValueTask.CompletedTask;

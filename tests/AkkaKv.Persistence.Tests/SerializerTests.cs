@@ -73,7 +73,11 @@ public sealed class SerializerTests : IStrongStore
 
     internal sealed class Hidden(string? text)
     {
-        public override string ToString() => text ?? "";
+        // The journal would refuse the event otherwise.
+        [Newtonsoft.Json.JsonIgnore]
+        private readonly string? _text = text;
+
+        public override string ToString() => _text ?? "";
     }
 
     internal sealed class FieldSerializer(ExtendedActorSystem system) : Serializer(system)

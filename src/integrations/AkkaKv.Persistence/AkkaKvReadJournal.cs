@@ -102,21 +102,28 @@ public sealed class AkkaKvReadJournal :
         _plugin.Events.DeleteAsync(_plugin.Bucket.KeyOf(StreamNames.Tags, tag), PositionOf(toOffset)).WaitAsync(cancellationToken);
 
     /// <summary>The live query of a projection. The parts into which an adapter splits an event stay together.</summary>
-    /// <param name="tag">Null for all events.</param>
+    /// <param name="projection">Its query.</param>
     /// <param name="after">The offset of the last event that the projection has.</param>
     /// <param name="cancellation">Ends the query.</param>
-    internal IAsyncEnumerable<ProjectedEvent> FollowAsync(string? tag, long after, CancellationToken cancellation) => _plugin.Events
-        .QueryAsync(StreamOf(tag), after + 1, long.MaxValue, _refresh, cancellation)
-        .Select(stored => new ProjectedEvent(stored.Offset, [.. Envelopes(stored)]));
+    internal IAsyncEnumerable<ProjectedEvent> FollowAsync(ProjectionOptions projection, long after, CancellationToken cancellation) =>
+        EventsOf(projection, after, _refresh, cancellation).Select(stored => new ProjectedEvent(stored.Offset, [.. Envelopes(stored)]));
 
     /// <summary>The age of the first event after an offset; zero if there is none.</summary>
-    internal async Task<TimeSpan> AgeOfNextAsync(string? tag, long after, CancellationToken cancellation)
+    internal async Task<TimeSpan> AgeOfNextAsync(ProjectionOptions projection, long after, CancellationToken cancellation)
     {
-        IAsyncEnumerable<StoredEvent> rest = _plugin.Events.QueryAsync(StreamOf(tag), after + 1, long.MaxValue, null, cancellation);
-        StoredEvent? next = await rest.FirstOrDefaultAsync(cancellation);
+        long? ticks;
+        try
+        {
+            ticks = (await EventsOf(projection, after, refresh: null, cancellation).FirstOrDefaultAsync(cancellation))?.Ticks;
+        }
+        catch (MissedEventsException missed)
+        {
+            // Only the offset of a deleted event is left, which is about its Unix time in microseconds.
+            ticks = DateTimeOffset.UnixEpoch.UtcTicks + (missed.Offset * TimeSpan.TicksPerMicrosecond);
+        }
 
         // The event has the time of its writer's clock, which may be ahead. A tick still shows that it waits.
-        return next is null ? TimeSpan.Zero : new TimeSpan(Math.Max(1, _plugin.Bucket.Clock.GetUtcNow().UtcTicks - next.Ticks));
+        return ticks is { } written ? new TimeSpan(Math.Max(1, _plugin.Bucket.Clock.GetUtcNow().UtcTicks - written)) : TimeSpan.Zero;
     }
 
     private static long PositionOf(Offset? offset) => offset switch
@@ -125,6 +132,9 @@ public sealed class AkkaKvReadJournal :
         Sequence sequence => Math.Min(sequence.Value, long.MaxValue - 1),
         _ => throw new ArgumentException($"The offset must be NoOffset or a Sequence; found {offset.GetType().Name}.", nameof(offset)),
     };
+
+    private IAsyncEnumerable<StoredEvent> EventsOf(ProjectionOptions options, long after, TimeSpan? refresh, CancellationToken stop) =>
+        _plugin.Events.QueryAsync(StreamOf(options.Tag), after + 1, long.MaxValue, refresh, !options.SkipsDeletedEvents, stop);
 
     private string StreamOf(string? tag) => tag is null ? StreamNames.All : _plugin.Bucket.KeyOf(StreamNames.Tags, tag);
 

@@ -23,12 +23,15 @@ internal sealed class Copier(PluginClient source, PluginClient target)
     {
         // Fails before the first write if the target cannot be verified.
         await target.Events(tag: null).AnyAsync(source.Cancellation);
+
+        // These come first, so that a projection that has caught up continues after their deleted events.
+        _ids.UnionWith(moreIds.Concat(await source.Ids().ToListAsync(source.Cancellation)));
+        await Scheduler.Pool.ForEachAsync(_ids, id => CopyDeletionAsync(id, onlyWithoutEvents: true));
         await foreach (EventEnvelope[] window in source.Events(tag: null).Chunk(WindowEvents).WithCancellation(source.Cancellation))
             await CopyAsync(window);
-        _ids.UnionWith(moreIds.Concat(await source.Ids().ToListAsync(source.Cancellation)));
         await Scheduler.Pool.ForEachAsync(_ids, async id =>
         {
-            await CopyDeletionAsync(id);
+            await CopyDeletionAsync(id, onlyWithoutEvents: false);
             await CompareAsync(id);
             await CopySnapshotsAsync(id);
         });
@@ -99,11 +102,11 @@ internal sealed class Copier(PluginClient source, PluginClient target)
     }
 
     // An entity without events keeps its sequence number by an event that is deleted at once.
-    private async Task CopyDeletionAsync(string id)
+    private async Task CopyDeletionAsync(string id, bool onlyWithoutEvents)
     {
         (IPersistentRepresentation[] first, long highest) = await source.ReplayAsync(id, 0, long.MaxValue, max: 1);
         long deletedTo = first is [var kept] ? kept.SequenceNr - 1 : highest;
-        if (deletedTo == 0)
+        if (deletedTo == 0 || (onlyWithoutEvents && first is not []))
             return;
         long copiedTo = await target.HighestAsync(id);
         if (copiedTo > highest)

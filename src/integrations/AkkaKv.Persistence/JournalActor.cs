@@ -26,7 +26,9 @@ internal sealed class JournalActor(Config config) : AsyncWriteJournal
         _plugin.RecoverAsync(async cancellation =>
         {
             await _writes.WhenIdle(persistenceId).WaitAsync(cancellation);
-            return (await _plugin.Events.HeadAsync(_plugin.StreamOf(persistenceId), cancellation)).Highest;
+            StreamHead head = await _plugin.Events.HeadAsync(_plugin.StreamOf(persistenceId), cancellation);
+            _plugin.Fences.Renew(persistenceId).Require(head);
+            return head.Highest;
         });
 
     public override Task ReplayMessagesAsync(
@@ -42,6 +44,13 @@ internal sealed class JournalActor(Config config) : AsyncWriteJournal
     // stop all others of the process. So writes pass the base class, and only the replies to the same actor keep their order.
     protected override bool AroundReceive(Receive receive, object message)
     {
+        EntityFences.Serve(message switch
+        {
+            WriteMessages write => write.PersistentActor,
+            ReplayMessages replay => replay.PersistentActor,
+            DeleteMessagesTo delete => delete.PersistentActor,
+            _ => null,
+        });
         if (message is not WriteMessages request)
             return base.AroundReceive(receive, message);
         Task<IImmutableList<Exception?>> writing = WriteMessagesAsync(PreparePersistentBatch(request.Messages), CancellationToken.None);
@@ -50,23 +59,26 @@ internal sealed class JournalActor(Config config) : AsyncWriteJournal
         return true;
     }
 
-    protected override Task DeleteMessagesToAsync(string persistenceId, long toSequenceNr, CancellationToken cancellationToken) =>
-        _writes.RunAsync(persistenceId, () => _plugin.Events.DeleteAsync(_plugin.StreamOf(persistenceId), toSequenceNr));
+    protected override Task DeleteMessagesToAsync(string persistenceId, long toSequenceNr, CancellationToken cancellationToken)
+    {
+        EntityFence fence = _plugin.Fences.Of(persistenceId);
+        return _writes.RunAsync(persistenceId, () => _plugin.Events.DeleteAsync(_plugin.StreamOf(persistenceId), toSequenceNr, fence));
+    }
 
     protected override async Task<IImmutableList<Exception?>> WriteMessagesAsync(
         IEnumerable<AtomicWrite> messages, CancellationToken cancellationToken)
     {
         EncodedWrite[] writes = [.. messages.Select(Encode)];
         await Task.WhenAll(writes
-            .GroupBy(static write => write.Source.PersistenceId)
-            .Select(actor => _writes.RunAsync(actor.Key, () => AppendAsync(actor.Key, [.. actor]))));
+            .GroupBy(static write => write.Source.PersistenceId, (id, own) => (Fence: _plugin.Fences.Of(id), Writes: own.ToArray()))
+            .Select(actor => _writes.RunAsync(actor.Fence.PersistenceId, () => AppendAsync(actor.Fence, actor.Writes))));
         return writes.Select(static write => write.Rejection).ToImmutableArray();
     }
 
     // A rejected write uses up its sequence numbers too. Otherwise an old incarnation could skip past the events of a new one.
-    private async Task AppendAsync(string persistenceId, EncodedWrite[] writes)
+    private async Task AppendAsync(EntityFence fence, EncodedWrite[] writes)
     {
-        int max = _plugin.Bucket.WriteBytesMax;
+        (string persistenceId, int max) = (fence.PersistenceId, _plugin.Bucket.WriteBytesMax);
         for (int next = 0; next < writes.Length;)
         {
             var append = new Change { Stream = _plugin.StreamOf(persistenceId), Lowest = writes[next].Source.LowestSequenceNr };
@@ -79,7 +91,7 @@ internal sealed class JournalActor(Config config) : AsyncWriteJournal
             }
             while (next < writes.Length && bytes + writes[next].Bytes <= max);
 
-            if (!await _plugin.Events.AppendAsync(append))
+            if (!await _plugin.Events.AppendAsync(append, fence))
                 throw new JournalConflictException(persistenceId, append.Lowest);
         }
     }
@@ -109,7 +121,7 @@ internal sealed class JournalActor(Config config) : AsyncWriteJournal
             Writer = message.WriterGuid ?? "",
             AdapterManifest = message.Manifest ?? "",
             Ticks = message.Timestamp > 0 ? message.Timestamp : _plugin.Bucket.Clock.GetUtcNow().UtcTicks,
-            Payload = _codec.Serialize(tagged?.Payload ?? message.Payload),
+            Payload = _codec.SerializeChecked(tagged?.Payload ?? message.Payload),
         };
         foreach (string tag in tagged?.Tags ?? Enumerable.Empty<string>())
         {

@@ -33,6 +33,19 @@ internal sealed class PayloadCodec(ActorSystem system, string pluginId)
         };
     }
 
+    /// <summary>As <see cref="Serialize"/>, for a value that is stored. It checks only Akka's default serializer.</summary>
+    /// <exception cref="SerializationException">The value would not read back as it is.</exception>
+    public Payload SerializeChecked(object value)
+    {
+        Payload payload = Serialize(value);
+        if (SerializerOf(value) is not NewtonSoftJsonSerializer json || value is string
+            || DefaultJsonCheck.RefusalOf(value, () => Deserialize(payload), json) is not { } refusal)
+            return payload;
+
+        // An actor may change its state while its snapshot is saved. That difference says nothing about the serializer.
+        return Serialize(value).Equals(payload) ? throw new SerializationException(refusal) : payload;
+    }
+
     public object Deserialize(Payload payload) =>
         Serialization.Deserialize(payload.Data.ToByteArray(), payload.Serializer, payload.Manifest);
 

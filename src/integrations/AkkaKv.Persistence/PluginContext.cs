@@ -53,6 +53,8 @@ internal sealed class PluginContext
 
     public SnapshotStorage Snapshots { get; }
 
+    public EntityFences Fences { get; } = new();
+
     public CancellationToken Stopping { get; }
 
     public PluginHealth Health { get; }

@@ -16,6 +16,9 @@ public sealed record ProjectionOptions(string Name, string? Tag = null)
     /// <summary>The most events of one commit: 1 to 10,000. A batch does not wait for further events.</summary>
     public int BatchEventsMax { get; init; } = 500;
 
+    /// <summary>Continues past events that were deleted or trimmed before it has handled them. Default: it stops there.</summary>
+    public bool SkipsDeletedEvents { get; init; }
+
     internal ProjectionOptions Checked()
     {
         ArgumentException.ThrowIfNullOrEmpty(Name);

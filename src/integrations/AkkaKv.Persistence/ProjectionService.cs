@@ -5,6 +5,7 @@ using AkkaKv.Api;
 using AkkaKv.Api.Buckets;
 using AkkaKv.Api.Strong;
 using AkkaKv.Locks;
+using AkkaKv.Persistence.Layouts;
 using AkkaKv.Persistence.Storage;
 using Microsoft.Extensions.Logging;
 
@@ -43,7 +44,7 @@ public abstract class ProjectionService : LeaderService
 
     /// <summary>The age of the oldest event that the projection lacks; zero if it has all. Any process can ask.</summary>
     public async Task<TimeSpan> GetLagAsync(CancellationToken cancellationToken = default) =>
-        await Journal.AgeOfNextAsync(_options.Tag, await _offsets.GetAsync(_options.Name, cancellationToken), cancellationToken);
+        await Journal.AgeOfNextAsync(_options, await _offsets.GetAsync(_options.Name, cancellationToken), cancellationToken);
 
     /// <inheritdoc/>
     public override void Dispose()
@@ -96,8 +97,14 @@ public abstract class ProjectionService : LeaderService
     {
         try
         {
-            await foreach (ProjectedEvent next in Journal.FollowAsync(_options.Tag, offset, cancellation))
+            await foreach (ProjectedEvent next in Journal.FollowAsync(_options, offset, cancellation))
                 await events.WriteAsync(next, cancellation);
+        }
+        catch (MissedEventsException missed)
+        {
+            events.Complete(new InvalidOperationException(
+                $"The projection {_options.Name} has stopped, because {missed.Message}. To continue without that, put {missed.Offset} "
+                + $"into the key {_options.Name} of {_options.Bucket}, or set {nameof(ProjectionOptions.SkipsDeletedEvents)}."));
         }
         catch (Exception failure) when (failure is not OutOfMemoryException)
         {

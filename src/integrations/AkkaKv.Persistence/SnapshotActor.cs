@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Akka.Actor;
 using Akka.Configuration;
 using Akka.Persistence;
 using Akka.Persistence.Snapshot;
@@ -13,6 +14,7 @@ internal sealed class SnapshotActor : SnapshotStore
     private readonly PluginContext _plugin;
     private readonly PayloadCodec _codec;
     private readonly EntitySnapshots _entities;
+    private readonly EntityFences _fences;
     private readonly WriteQueues<string> _writes = new();
 
     // The metadata of failed saves, by identity.
@@ -24,11 +26,19 @@ internal sealed class SnapshotActor : SnapshotStore
         string id = Self.Path.Name;
         (_plugin, _codec) = (PluginContext.Of(Context.System, config), new PayloadCodec(Context.System, id));
         PluginContext journal = _plugin.OfPlugin(id.Replace(".snapshot-store.", ".journal.", StringComparison.Ordinal));
-        _entities = new EntitySnapshots(_plugin.Snapshots, _plugin.Events, journal.Events);
+        (_entities, _fences) = (new EntitySnapshots(_plugin.Snapshots, _plugin.Events, journal.Events), journal.Fences);
     }
 
     public override Task<PersistenceHealthCheckResult> CheckHealthAsync(CancellationToken cancellationToken = default) =>
         _plugin.Health.CheckAsync(cancellationToken);
+
+    protected override bool AroundReceive(Receive receive, object message)
+    {
+        EntityFences.Serve(Sender);
+        if (message is LoadSnapshot load)
+            _fences.Renew(load.PersistenceId);
+        return base.AroundReceive(receive, message);
+    }
 
     protected override Task<SelectedSnapshot?> LoadAsync(
         string persistenceId, SnapshotSelectionCriteria criteria, CancellationToken cancellationToken) =>
@@ -50,9 +60,9 @@ internal sealed class SnapshotActor : SnapshotStore
 
     protected override async Task SaveAsync(SnapshotMetadata metadata, object snapshot, CancellationToken cancellationToken)
     {
-        Payload payload = _codec.Serialize(snapshot);
-        string id = metadata.PersistenceId;
-        await _writes.RunAsync(id, () => _entities.SaveAsync(id, metadata.SequenceNr, metadata.Timestamp.Ticks, payload, _plugin.Stopping));
+        (EntityFence fence, Payload payload) = (_fences.Of(metadata.PersistenceId), _codec.SerializeChecked(snapshot));
+        (long number, long ticks) = (metadata.SequenceNr, metadata.Timestamp.Ticks);
+        await _writes.RunAsync(fence.PersistenceId, () => _entities.SaveAsync(fence, number, ticks, payload, _plugin.Stopping));
     }
 
     // Akka shows a failed save here, and then deletes it by its metadata.
@@ -74,9 +84,11 @@ internal sealed class SnapshotActor : SnapshotStore
         return DeleteAsync(metadata.PersistenceId, criteria, cancellationToken);
     }
 
-    protected override Task DeleteAsync(string persistenceId, SnapshotSelectionCriteria criteria, CancellationToken cancellationToken) =>
-        _writes.RunAsync(
-            persistenceId, () => _plugin.Snapshots.DeleteAsync(persistenceId, info => Matches(criteria, info), _plugin.Stopping));
+    protected override Task DeleteAsync(string persistenceId, SnapshotSelectionCriteria criteria, CancellationToken cancellationToken)
+    {
+        EntityFence fence = _fences.Of(persistenceId);
+        return _writes.RunAsync(persistenceId, () => _entities.DeleteAsync(fence, info => Matches(criteria, info), _plugin.Stopping));
+    }
 
     private static bool Matches(SnapshotSelectionCriteria criteria, SnapshotInfo info) =>
         info.SequenceNr >= criteria.MinSequenceNr && info.SequenceNr <= criteria.MaxSequenceNr

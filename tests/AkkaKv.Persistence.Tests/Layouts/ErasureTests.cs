@@ -147,7 +147,7 @@ public sealed class ErasureTests
             JournalStore journal = rig.Open(options: Untimed), paused = rig.Open(pause.SendAsync, Untimed);
             await FillAsync(journal, "secret", 2);
             var snapshots = new EntitySnapshots(new SnapshotStorage(rig.Store.Connect(pause.SendAsync)), paused, paused);
-            Task saving = snapshots.SaveAsync("secret", 2, 0, PayloadOf("secret"), default);
+            Task saving = snapshots.SaveAsync(new EntityFence("secret"), 2, 0, PayloadOf("secret"), default);
             hasPaused = await Task.WhenAny(pause.Begun, saving).WaitAsync(Wait.Long) != saving;
             await EraseAsync(journal, "secret");
 

@@ -32,7 +32,7 @@ internal sealed class JournalRig(TimeSpan? lifetime = null) : IDisposable
     public TimeProvider Clock { get; init; } = TimeProvider.System;
 
     public static Task FillAsync(JournalStore journal, string id, int appends, string text = "x", params string[] tags) =>
-        FillAsync(journal, journal.AppendAsync, id, appends, text, tags);
+        FillAsync(journal, append => journal.AppendAsync(append), id, appends, text, tags);
 
     public static Task FillAsync(FirstLayoutWriter old, string id, int appends, string text = "x", params string[] tags) =>
         FillAsync(old.Reader, old.AppendAsync, id, appends, text, tags);

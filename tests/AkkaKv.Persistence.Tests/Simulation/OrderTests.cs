@@ -9,7 +9,7 @@ namespace AkkaKv.Persistence.Tests.Simulation;
 public sealed class OrderTests
 {
     [Fact]
-    public Task Appends_continue_while_the_order_is_open_and_are_ordered_again_afterwards() => Story.RunAsync(async story =>
+    public Task Appends_continue_while_the_order_is_open_and_keep_it_whatever_the_clocks_say() => Story.RunAsync(async story =>
     {
         RecordingClient[] both = [story.Start(30), story.Start(0)];
         List<Append> before = await HandOffAsync(story, both);
@@ -29,7 +29,7 @@ public sealed class OrderTests
         both.ShouldAllBe(client => client.Journal.OrderWarning == null);
         List<Append> after = await HandOffAsync(story, both);
         int[] order = [.. (await both[1].QueryAsync(new Read("tags/t", 0))).Events.Select(static seen => seen.Append)];
-        order.Except(during.Select(static append => append.Number)).ShouldBe(before.Concat(after).Select(static append => append.Number));
+        order.ShouldBe(before.Concat(during).Concat(after).Select(static append => append.Number));
     });
 
     [Fact]

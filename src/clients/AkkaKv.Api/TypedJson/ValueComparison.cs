@@ -18,7 +18,8 @@ internal sealed record Difference(string Path, string Cure)
 
 /// <summary>Compares a value with the one that its JSON reads back as: all public members, and sequences in their order.</summary>
 /// <remarks>Comparers, shared references, ignored members and a program's converters are exempt. -0 equals 0.</remarks>
-internal sealed class ValueComparison(JsonShape root)
+/// <param name="root">Null for a serializer other than System.Text.Json. All private state counts then too.</param>
+internal sealed class ValueComparison(JsonShape? root)
 {
     // Above the serializer's usual limit. Only members that it does not write can be so deep.
     private const int DepthMax = 200;
@@ -28,14 +29,19 @@ internal sealed class ValueComparison(JsonShape root)
     // Within a member that a read does not set, no converter has run, so none is exempt.
     private bool _isLoaded = true;
 
+    /// <summary>The types that another serializer converts by itself, and the members that it leaves out on purpose.</summary>
+    public Predicate<ClrMember> IsExempt { get; init; } = static _ => false;
+
     public Difference? Compare(object? put, object? read, Type declared)
     {
         if (ReferenceEquals(put, read) || (put is not null && TypeFacts.IsScalar(put.GetType()) && put.Equals(read)))
             return null;
-        if (_isLoaded && root.Of(declared) is { HasUsersConverter: true })
+        if (_isLoaded && root?.Of(declared) is { HasUsersConverter: true })
             return null;
         if (put is null || read is null)
             return JsonErrors.Changed(put, declared);
+        if (IsExempt(put.GetType()))
+            return null;
         if (put.GetType() != read.GetType() && !(put is IEnumerable and not string && read is IEnumerable) && put is not JsonNode)
             return JsonErrors.OtherType(put.GetType(), read.GetType(), declared);
         if (AreEqualLeaves(put, read) is { } areEqual)
@@ -83,7 +89,7 @@ internal sealed class ValueComparison(JsonShape root)
         List<object?> read = ElementsOf(collection)!;
         if (put.Count != read.Count)
             return JsonErrors.OtherElements(declared);
-        Type? type = root.Of(declared)?.Info is { Kind: JsonTypeInfoKind.Enumerable } info ? info.ElementType : null;
+        Type? type = root?.Of(declared)?.Info is { Kind: JsonTypeInfoKind.Enumerable } info ? info.ElementType : null;
         Difference? first = Enumerable.Range(0, put.Count)
             .Select(at => CompareElement(put[at], read[at])?.Within($"[{at}]")).FirstOrDefault(static found => found is not null);
         if (first is null)
@@ -107,14 +113,17 @@ internal sealed class ValueComparison(JsonShape root)
     private Difference? CompareMembers(object put, object read)
     {
         TypeFacts facts = TypeFacts.Of(put.GetType());
-        JsonShape? shape = facts.Public is [] || IsPair(put) ? null : root.Of(put.GetType());
+        JsonShape? shape = facts.Public is [] || IsPair(put) ? null : root?.Of(put.GetType());
+        bool hasIgnored = root is null
+            ? facts.HasIgnoredMembers || Array.Exists(facts.State, IsExempt)
+            : facts.HasIgnoredMembers && shape?.IsPlain is true;
         foreach (ClrMember member in facts.Public)
         {
             JsonPropertyInfo? json = shape?.Info.Properties.FirstOrDefault(one => NameOf(one) == member.Name);
-            bool isLoaded = IsPair(put) || (json is not null && shape!.Loads(json));
+            bool isLoaded = IsPair(put) || (root is null ? facts.State.Contains(member) : json is not null && shape!.Loads(json));
 
             // A computed property may depend on an ignored member.
-            if (isLoaded ? json?.CustomConverter is not null : facts.HasIgnoredMembers && shape?.IsPlain is true)
+            if (isLoaded ? json?.CustomConverter is not null : hasIgnored)
                 continue;
             if (CompareMember(member, put, read, isLoaded) is { } found)
                 return (isLoaded ? found : JsonErrors.NotLoaded(member, put)).Within($".{member.Name}");
@@ -130,14 +139,17 @@ internal sealed class ValueComparison(JsonShape root)
     {
         Type type = put.GetType();
         TypeFacts facts = TypeFacts.Of(type);
-        bool hidesValue = (type.IsValueType || facts.Public is [] || TypeFacts.IsOfLibrary(type)) && put is not ITuple && !IsPair(put);
-        return hidesValue && facts.State.Except(facts.Public).Any(member => CompareMember(member, put, read, isLoaded: true) is not null)
-            ? JsonErrors.Hidden(type)
+        bool hidesValue = root is null || type.IsValueType || facts.Public is [] || TypeFacts.IsOfLibrary(type);
+        IEnumerable<ClrMember> hidden = hidesValue && put is not ITuple && !IsPair(put) ? facts.State.Except(facts.Public) : [];
+        return hidden.FirstOrDefault(member => CompareMember(member, put, read, isLoaded: true) is not null) is { } lost
+            ? JsonErrors.Hidden(type).Within(root is null ? $".{lost.Name}" : "")
             : null;
     }
 
     private Difference? CompareMember(ClrMember member, object put, object read, bool isLoaded)
     {
+        if (IsExempt(member))
+            return null;
         if (!member.DeclaringType!.IsInstanceOfType(read))
             return JsonErrors.NotLoaded(member, put);
         (bool wasLoaded, _isLoaded) = (_isLoaded, _isLoaded && isLoaded);

@@ -7,6 +7,8 @@ namespace AkkaKv.Persistence.Indexing;
 /// <remarks>
 /// Logs are read at different moments. An entry is settled once the logs of its possible predecessors were read after it was found.
 /// Only then are all entries known that must precede it.
+/// An entry from a time without an order names the ends of the logs instead. Its predecessors are before them, and its successors after
+/// them. So it comes as soon as those ends are reached.
 /// </remarks>
 internal static class Planner
 {
@@ -38,9 +40,13 @@ internal static class Planner
         List<int> plan = [];
         while (true)
         {
-            int next = active.Where(log => taken[log] < logs[log].Entries.Count)
-                .OrderBy(log => (NextOf(log).Stamp, NextOf(log).Ticks))
-                .FirstOrDefault(log => !IsSettled(log) || FollowsItsReleases(log), -1);
+            int[] ready =
+            [
+                .. active.Where(log => taken[log] < logs[log].Entries.Count && (!IsSettled(log) || FollowsItsPredecessors(log)))
+                    .OrderBy(log => (NextOf(log).Stamp, NextOf(log).Ticks)),
+            ];
+            int next = ready.Where(log => NextOf(log).LogEnds.Count > 0 && !Array.Exists(ready, other => MayPrecede(other, NextOf(log))))
+                .Concat(ready.Where(log => NextOf(log).LogEnds.Count == 0)).FirstOrDefault(-1);
             if (next < 0 || !IsSettled(next))
                 return plan;
             plan.Add(next);
@@ -54,7 +60,13 @@ internal static class Planner
 
         bool IsSettled(int log) => taken[log] < settled[log];
 
-        bool FollowsItsReleases(int log) =>
-            NextOf(log).Changes.All(change => change.After is not { } after || after.Number <= logs[after.Log].Cursor + taken[after.Log]);
+        bool IsTaken(int log, long entry) => entry <= logs[log].Cursor + taken[log];
+
+        bool FollowsItsPredecessors(int log) =>
+            NextOf(log).Changes.All(change => change.After is not { } release || IsTaken(release.Log, release.Number))
+            && NextOf(log).LogEnds.Index().All(end => IsTaken(end.Index, end.Item - 1));
+
+        // Only the clocks are left for a log that the entry's writer could not read.
+        bool MayPrecede(int log, LogEntry entry) => entry.LogEnds.ElementAtOrDefault(log) == 0 && NextOf(log).Ticks < entry.Ticks;
     }
 }

@@ -52,21 +52,21 @@ internal sealed class ActorStreams(CellStore cells, Checkpointer[] logs, LogAssi
     }
 
     /// <summary>Commits an append. A change without sequence numbers only registers the actor.</summary>
-    public async Task<CommitOutcome> CommitAsync(Change change)
+    public async Task<CommitOutcome> CommitAsync(Change change, EntityFence? fence = null)
     {
         await assignment.JoinAsync();
         (string stream, int[] own) = (change.Stream, assignment.Own);
         if (!_ends.TryGetValue(stream, out End? end) || end.Highest + 1 != change.Lowest
-            || (end.Own != own && end.Log != assignment.LogOf(stream)))
+            || fence?.Admits(end.Entity) is false || (end.Own != own && end.Log != assignment.LogOf(stream)))
             end = null;
         for (; ; end = null)
         {
             while (end is null)
             {
                 ActorState actor = await ReadAsync(stream, outages: null, cells.Stopping);
-                if (await OutcomeOfAsync(change, actor.Head) is { } outcome)
+                if (await OutcomeOfAsync(change, actor.Head, fence) is { } outcome)
                     return outcome;
-                end = await TryClaimAsync(stream, actor);
+                end = await TryClaimAsync(stream, actor) is { } claimed && fence?.Admits(claimed.Entity) is not false ? claimed : null;
             }
 
             Invariant.Require(change.Highest == 0 || change.Lowest > end.Highest, "an append has new numbers", (stream, change.Lowest));
@@ -74,7 +74,7 @@ internal sealed class ActorStreams(CellStore cells, Checkpointer[] logs, LogAssi
             (change.Claim, change.After, change.IsFirst) = (end.Claim, end.After, end.IsNew);
             if (await logs[end.Log].Log.CommitAsync(change, end.Known) is > 0 and var entry)
             {
-                _ends[stream] = new End(end.Log, end.Claim, entry, Math.Max(end.Highest, change.Highest)) { Own = own };
+                _ends[stream] = new End(end.Entity, end.Log, end.Claim, entry, Math.Max(end.Highest, change.Highest)) { Own = own };
                 return CommitOutcome.Committed;
             }
         }
@@ -92,10 +92,12 @@ internal sealed class ActorStreams(CellStore cells, Checkpointer[] logs, LogAssi
     }
 
     // Null if the change may follow this head.
-    private async Task<CommitOutcome?> OutcomeOfAsync(Change change, StreamHead head)
+    private async Task<CommitOutcome?> OutcomeOfAsync(Change change, StreamHead head, EntityFence? fence)
     {
         if (head.Stage() == ActorStage.Erasing)
             throw Erasing(change.Stream);
+        if (fence?.Admits(EntityFence.EntityOf(head)) is false)
+            return CommitOutcome.Conflict;
         if (change.Highest == 0)
             return head.Applied > 0 ? CommitOutcome.Committed : null;
         if (change.Lowest <= head.Highest)
@@ -145,7 +147,7 @@ internal sealed class ActorStreams(CellStore cells, Checkpointer[] logs, LogAssi
     }
 
     /// <summary>An actor as it was at the known entry of its log.</summary>
-    private sealed record End(int Log, ulong Claim, long Known, long Highest)
+    private sealed record End(ulong Entity, int Log, ulong Claim, long Known, long Highest)
     {
         public LogPosition? After { get; private init; }
 
@@ -155,6 +157,10 @@ internal sealed class ActorStreams(CellStore cells, Checkpointer[] logs, LogAssi
         public int[]? Own { get; init; }
 
         public static End Of(StreamHead head, long known) =>
-            new(head.Log, head.Claim, known, head.Highest) { After = head.ReleasedAt, IsNew = head.Applied == 0 };
+            new(EntityFence.EntityOf(head), head.Log, head.Claim, known, head.Highest)
+            {
+                After = head.ReleasedAt,
+                IsNew = head.Applied == 0,
+            };
     }
 }

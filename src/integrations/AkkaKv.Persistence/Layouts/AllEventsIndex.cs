@@ -6,7 +6,9 @@ using AkkaKv.Persistence.Storage;
 namespace AkkaKv.Persistence.Layouts;
 
 /// <summary>The events of all actors, through the references in the streams "earlier" and "all".</summary>
-internal sealed class AllEventsIndex(MultiLogStore store)
+/// <param name="store">The journal.</param>
+/// <param name="requiresAll">A query throws a <see cref="MissedEventsException"/> at a deleted event, unless its entity was erased.</param>
+internal sealed class AllEventsIndex(MultiLogStore store, bool requiresAll = false)
 {
     private const int WindowMax = 4096;
 
@@ -72,8 +74,19 @@ internal sealed class AllEventsIndex(MultiLogStore store)
     }
 
     private IAsyncEnumerable<StoredEvent> ReferencesAsync(long from, long to, CancellationToken cancellation) => store
-        .QueryAsync(StreamNames.Earlier, from, Math.Min(to, store.Indexer.FirstOffset), refresh: null, cancellation)
-        .Concat(store.QueryAsync(StreamNames.All, from, to, refresh: null, cancellation));
+        .ResumeAsync(StreamNames.Earlier, from, from, Math.Min(to, store.Indexer.FirstOffset), refresh: null, requiresAll, cancellation)
+        .Concat(store.ResumeAsync(StreamNames.All, from, from, to, refresh: null, requiresAll, cancellation));
+
+    // A rejected event leaves a gap too. The reference is read after the head, because the head may be that of the next entity.
+    private async Task RequireNoDeletionAsync(StoredEvent reference, long missing, CancellationToken cancellation)
+    {
+        StreamHead head = (await store.Cells.ReadAsync<StreamHead>(StreamOf(reference), cancellation)).Value;
+        if (head.IsErasing || head.DeletedTo < missing
+            || !await ReferencesAsync(reference.Offset, reference.Offset, cancellation).AnyAsync(cancellation))
+            return;
+        long offset = reference.Offset - (Math.Max(0, reference.SequenceNr - head.DeletedTo) * Indexer.Step);
+        throw new MissedEventsException($"'{reference.PersistenceId}' has deleted its event {missing}, which only a tag keeps", offset);
+    }
 
     // Reads each actor of the window once, unless its events exceed its share of the memory.
     private async IAsyncEnumerable<StoredEvent> ResolveAsync(
@@ -85,12 +98,15 @@ internal sealed class AllEventsIndex(MultiLogStore store)
         HashSet<long> kept = await KeptAsync(window[0]);
         foreach (StoredEvent reference in window)
         {
+            long expected = FirstOf(reference, from);
             for (string stream = StreamOf(reference); ; kept = await KeptAsync(reference))
             {
                 (Queue<StoredEvent> events, long to) = loaded[stream];
                 while (events.TryPeek(out StoredEvent? next) && reference.SequenceNr - next.SequenceNr is >= 0 and var before)
                 {
-                    events.Dequeue();
+                    if (requiresAll && expected < next.SequenceNr)
+                        await RequireNoDeletionAsync(reference, expected, cancellation);
+                    expected = events.Dequeue().SequenceNr + 1;
                     if (kept.Contains(reference.Offset))
                         yield return new StoredEvent(next) { Offset = reference.Offset - (before * Indexer.Step) };
                 }
@@ -99,6 +115,9 @@ internal sealed class AllEventsIndex(MultiLogStore store)
                     break;
                 await LoadAsync(stream, to + 1);
             }
+
+            if (requiresAll && expected <= reference.SequenceNr)
+                await RequireNoDeletionAsync(reference, expected, cancellation);
         }
 
         // An id may have been erased and used again since its reference was read. An erasure removes the references first,

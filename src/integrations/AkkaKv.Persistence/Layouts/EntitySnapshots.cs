@@ -28,9 +28,9 @@ internal sealed class EntitySnapshots(SnapshotStorage storage, JournalStore ids,
     }
 
     /// <exception cref="IOException">The entity was erased.</exception>
-    public async Task SaveAsync(string id, long sequenceNr, long ticks, Payload payload, CancellationToken cancellation)
+    public async Task SaveAsync(EntityFence fence, long sequenceNr, long ticks, Payload payload, CancellationToken cancellation)
     {
-        string stream = storage.StreamOf(id);
+        (string id, string stream) = (fence.PersistenceId, storage.StreamOf(fence.PersistenceId));
         if (!await CheckAsync(mustBeListed: _known.ContainsKey(id)))
             await ids.RegisterAsync(stream, cancellation);
 
@@ -42,11 +42,19 @@ internal sealed class EntitySnapshots(SnapshotStorage storage, JournalStore ids,
         async Task<bool> CheckAsync(bool mustBeListed)
         {
             StreamHead head = await ids.HeadAsync(stream, cancellation);
-            long highest = (events == ids ? head : await events.HeadAsync(stream, cancellation)).Highest;
-            if ((mustBeListed && head.Applied == 0) || (sequenceNr > highest && await events.WasErasedAsync(stream)))
+            StreamHead ofEvents = events == ids ? head : await events.HeadAsync(stream, cancellation);
+            fence.Require(ofEvents);
+            if ((mustBeListed && head.Applied == 0) || (sequenceNr > ofEvents.Highest && await events.WasErasedAsync(stream)))
                 throw new IOException($"'{id}' was erased while its actor ran, so its snapshot was not stored. Start the actor again.");
             return head.Applied > 0;
         }
+    }
+
+    /// <exception cref="IOException">The entity was erased.</exception>
+    public async Task DeleteAsync(EntityFence fence, Func<SnapshotInfo, bool> matches, CancellationToken cancellation)
+    {
+        fence.Require(await events.HeadAsync(storage.StreamOf(fence.PersistenceId), cancellation));
+        await storage.DeleteAsync(fence.PersistenceId, matches, cancellation);
     }
 
     private void Remember(string id)

@@ -21,17 +21,17 @@ internal sealed class JournalStore(JournalBucket bucket, JournalLayout first, La
     public Task<MultiLogStore> MigrateAsync(CancellationToken cancellation) => _layouts.MigrateAsync(cancellation);
 
     /// <summary>Stores all events or none. Returns false if the stream has reached the lowest sequence number before.</summary>
-    public async Task<bool> AppendAsync(Change append)
+    public async Task<bool> AppendAsync(Change append, EntityFence? fence = null)
     {
         append.Identify(bucket);
-        return await (await _layouts.ForWriteAsync(stopping)).AppendAsync(append);
+        return await (await _layouts.ForWriteAsync(stopping)).AppendAsync(append, fence);
     }
 
     /// <inheritdoc cref="MultiLogStore.DeleteAsync"/>
-    public async Task DeleteAsync(string stream, long to)
+    public async Task DeleteAsync(string stream, long to, EntityFence? fence = null)
     {
         MultiLogStore store = await _layouts.ForWriteAsync(stopping);
-        await store.DeleteAsync(stream, to);
+        await store.DeleteAsync(stream, to, fence);
         if (StreamNames.IsOfActor(stream) || (await store.HeadAsync(stream, stopping)).Highest >= to)
             return;
 
@@ -70,12 +70,16 @@ internal sealed class JournalStore(JournalBucket bucket, JournalLayout first, La
         }
     }
 
+    public IAsyncEnumerable<StoredEvent> QueryAsync(string stream, long from, long to, TimeSpan? refresh, CancellationToken cancellation) =>
+        QueryAsync(stream, from, to, refresh, requiresAll: false, cancellation);
+
+    /// <exception cref="MissedEventsException">It requires all events, and some are deleted.</exception>
     public async IAsyncEnumerable<StoredEvent> QueryAsync(
-        string stream, long from, long to, TimeSpan? refresh, [EnumeratorCancellation] CancellationToken cancellation)
+        string stream, long from, long to, TimeSpan? refresh, bool requiresAll, [EnumeratorCancellation] CancellationToken cancellation)
     {
         if (refresh is null && !StreamNames.IsOfActor(stream))
             await IndexAsync(cancellation);
-        await foreach (StoredEvent stored in ReadAsync(stream, from, to, refresh, cancellation))
+        await foreach (StoredEvent stored in ReadAsync(stream, from, to, refresh, requiresAll, cancellation))
             yield return stored;
     }
 
@@ -91,7 +95,8 @@ internal sealed class JournalStore(JournalBucket bucket, JournalLayout first, La
         for (long high = end + 1; low + 1 < high;)
         {
             long middle = low + ((high - low) / 2);
-            int found = await ReadAsync(stream, middle, end, refresh: null, cancellation).Take(count).CountAsync(cancellation);
+            IAsyncEnumerable<StoredEvent> rest = ReadAsync(stream, middle, end, refresh: null, requiresAll: false, cancellation);
+            int found = await rest.Take(count).CountAsync(cancellation);
             (low, high) = found == count ? (middle, high) : (low, middle);
         }
 
@@ -121,14 +126,14 @@ internal sealed class JournalStore(JournalBucket bucket, JournalLayout first, La
     }
 
     private async IAsyncEnumerable<StoredEvent> ReadAsync(
-        string stream, long from, long to, TimeSpan? refresh, [EnumeratorCancellation] CancellationToken cancellation)
+        string stream, long from, long to, TimeSpan? refresh, bool requiresAll, [EnumeratorCancellation] CancellationToken cancellation)
     {
         long start = from;
         for (IEventReader store = await _layouts.ForReadAsync(cancellation); ; store = await SwitchAsync(_layouts.FollowAsync))
         {
             IAsyncEnumerable<StoredEvent> query = stream == StreamNames.All
-                ? new AllEventsIndex(await SwitchAsync(_layouts.ForAllEventsAsync)).QueryAsync(from, to, refresh, cancellation)
-                : store is MultiLogStore logs ? logs.ResumeAsync(stream, start, from, to, refresh, cancellation)
+                ? new AllEventsIndex(await SwitchAsync(_layouts.ForAllEventsAsync), requiresAll).QueryAsync(from, to, refresh, cancellation)
+                : store is MultiLogStore logs ? logs.ResumeAsync(stream, start, from, to, refresh, requiresAll, cancellation)
                 : store.QueryAsync(stream, from, to, refresh, cancellation);
             await using var events = query.GetAsyncEnumerator(cancellation);
             bool? hasNext;

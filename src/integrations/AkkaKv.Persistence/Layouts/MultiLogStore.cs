@@ -11,7 +11,6 @@ namespace AkkaKv.Persistence.Layouts;
 internal sealed class MultiLogStore : IEventReader
 {
     private const int IndexPausesMax = 10;
-    private const ulong MigratedHistory = ulong.MaxValue;
 
     private readonly LayoutOptions _options;
     private readonly PageReader _reader;
@@ -24,6 +23,7 @@ internal sealed class MultiLogStore : IEventReader
         Remover = new PageRemover(Cells, _reader, Writer);
         Stamper = new EntryStamper(bucket, options.Patience, stopping);
         AppendLog[] logs = [.. Enumerable.Range(0, options.Logs).Select(log => new AppendLog(Cells, log, options.Slots, Stamper))];
+        Stamper.Logs = logs;
         Indexer = new Indexer(Cells, Writer, logs, seal, options);
         Logs = [.. logs.Select(log => new Checkpointer(Cells, log, Writer, Indexer, options))];
         var assignment = new LogAssignment(Cells, options);
@@ -69,16 +69,18 @@ internal sealed class MultiLogStore : IEventReader
 
     /// <summary>Stores all events or none. Returns false if the stream has reached the lowest sequence number before.</summary>
     /// <param name="append">It has its <see cref="Appends.Identify">id</see>.</param>
-    public async Task<bool> AppendAsync(Change append)
+    /// <param name="fence">That of the actor that appends; null for none.</param>
+    public async Task<bool> AppendAsync(Change append, EntityFence? fence = null)
     {
-        CommitOutcome outcome = await Actors.CommitAsync(append);
+        CommitOutcome outcome = await Actors.CommitAsync(append, fence);
         return outcome == CommitOutcome.Overtaken ? await HasStoredAsync(append) : outcome == CommitOutcome.Committed;
     }
 
     /// <summary>Deletes the present events up to a position.</summary>
-    public async Task DeleteAsync(string stream, long to)
+    public async Task DeleteAsync(string stream, long to, EntityFence? fence = null)
     {
         StreamHead head = (await Actors.ReadAsync(stream, outages: null, Cells.Stopping)).Head;
+        fence?.Require(head);
         await Remover.DeleteAsync(stream, head.Id, Math.Min(to, head.Highest));
         if (head.Stage() == ActorStage.Claimed)
             Logs[head.Log].Watch();
@@ -117,15 +119,22 @@ internal sealed class MultiLogStore : IEventReader
     }
 
     public IAsyncEnumerable<StoredEvent> QueryAsync(string stream, long from, long to, TimeSpan? refresh, CancellationToken cancellation) =>
-        ResumeAsync(stream, from, from, to, refresh, cancellation);
+        ResumeAsync(stream, from, from, to, refresh, requiresAll: false, cancellation);
 
     /// <summary>Continues a query that began at the first position, and has read the events before the second one in layout 1.</summary>
+    /// <exception cref="MissedEventsException">It requires all events, and some are deleted.</exception>
     public async IAsyncEnumerable<StoredEvent> ResumeAsync(
-        string stream, long first, long from, long to, TimeSpan? refresh, [EnumeratorCancellation] CancellationToken cancellation)
+        string stream,
+        long first,
+        long from,
+        long to,
+        TimeSpan? refresh,
+        bool requiresAll,
+        [EnumeratorCancellation] CancellationToken cancellation)
     {
         using StreamFollower? follower = refresh is { } interval ? new StreamFollower(this, stream, interval) : null;
         (StreamHead? outdated, bool isOfActor) = (null, StreamNames.IsOfActor(stream));
-        ulong history = from > first ? MigratedHistory : 0;
+        ulong history = from > first ? EntityFence.Migrated : 0;
         for (from = Math.Max(from, 1); from <= to;)
         {
             ActorState state = await NewerAsync(stream, outdated, cancellation);
@@ -138,6 +147,8 @@ internal sealed class MultiLogStore : IEventReader
                 from = Math.Max(first, 1);
             }
 
+            if (requiresAll && head.DeletedTo >= from)
+                throw new MissedEventsException($"the events up to offset {head.DeletedTo} were trimmed from its query", head.DeletedTo);
             history = HistoryOf(head);
             to = refresh is null ? Math.Min(to, head.Highest) : to;
             await using var events = _reader.ReadAsync(stream, head, from, to, cancellation).GetAsyncEnumerator(cancellation);
@@ -167,9 +178,7 @@ internal sealed class MultiLogStore : IEventReader
         await Task.WhenAll(first);
     }
 
-    // Differs before and after an erasure; 0 without events. A head of layout 1 gets its id only at its first change in layout 2.
-    private static ulong HistoryOf(StreamHead head) =>
-        head.Highest == 0 ? 0 : head.Id == 0 || head.OldHighest > 0 ? MigratedHistory : head.Id;
+    private static ulong HistoryOf(StreamHead head) => head.Highest == 0 ? 0 : EntityFence.EntityOf(head);
 
     // An actor's stream does not wait for the index, so its offsets only count its own events.
     private StoredEvent WithOffset(StoredEvent stored) =>

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using AkkaKv.Persistence.Storage;
 
 namespace AkkaKv.Persistence.Logs;
@@ -19,6 +20,9 @@ internal sealed class EntryStamper
     private readonly SharedJob _reading;
     private readonly SharedJob _advancing;
     private readonly SharedJob _retrying;
+
+    // The reads of logs that were late, by the logs' numbers. No entry waits for such a log while its read runs.
+    private readonly ConcurrentDictionary<int, Task> _lateReads = new();
     private Versioned<OrderState> _known = new(new OrderState(), 0);
 
     // Of this process's entries so far. They only rise.
@@ -38,6 +42,9 @@ internal sealed class EntryStamper
         (_reading, _advancing, _retrying) = (bucket.Share(ReadAsync), bucket.Share(AdvanceAsync), bucket.Share(RetryAsync));
     }
 
+    /// <summary>All logs of the journal, by their numbers. Set once, before the first entry.</summary>
+    public IReadOnlyList<AppendLog> Logs { get; set; } = [];
+
     /// <summary>Null unless appends continue without an order.</summary>
     public string? Warning => _missed is { IsCompletedSuccessfully: false } missed ? WarningOf(missed) : null;
 
@@ -49,6 +56,8 @@ internal sealed class EntryStamper
     public async Task<Task?> StampAsync(LogEntry entry, LogKeys log, bool followsOwn)
     {
         bool isRead = _missed.IsCompleted && await TryReadAsync(log);
+        if (!isRead)
+            entry.LogEnds.Add(await Task.WhenAll(Logs.Select(one => one.Keys == log ? Task.FromResult(entry.Number) : EndOfAsync(one))));
         lock (_gate)
         {
             OrderState state = _known.Value;
@@ -88,7 +97,7 @@ internal sealed class EntryStamper
     }
 
     private string WarningOf(Task missed) =>
-        $"The order of new events in {_bucket.Name} is open: appends continue, but events of different actors may change places. "
+        $"The order of new events in {_bucket.Name} is open: appends continue, and each reads all logs to find its place. "
         + (missed.Exception?.InnerException?.Message ?? $"The key '{Key}' has no majority, or responds too slowly.");
 
     // A refused read fails the append, whose write would be refused too.
@@ -103,6 +112,17 @@ internal sealed class EntryStamper
 
         await read;
         return true;
+    }
+
+    private async Task<long> EndOfAsync(AppendLog log)
+    {
+        if (_lateReads.TryGetValue(log.Number, out Task? late) && !late.IsCompleted)
+            return 0;
+        Task<Backlog> read = log.ReadAsync();
+        if (await read.EndsWithinAsync(_patience / 3, _bucket.Clock) && read.IsCompletedSuccessfully)
+            return (await read).Last + 1;
+        _lateReads[log.Number] = read;
+        return 0;
     }
 
     private async ValueTask<bool> EndsInTimeAsync(Task step, LogKeys log)

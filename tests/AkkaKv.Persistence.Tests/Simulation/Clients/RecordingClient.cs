@@ -129,7 +129,7 @@ internal sealed class RecordingClient
         await new Erasure(await Journal.MigrateAsync(default), _storage, default).RunAsync(erase.Ids.Select(_storage.StreamOf)));
 
     public Task<SnapshotSave> SaveAsync(SnapshotSave save) =>
-        RunAsync(save, () => _snapshots.SaveAsync(save.Id, save.SequenceNr, 0, FakeStore.PayloadOf(TextOf(save, 0)), default));
+        RunAsync(save, () => _snapshots.SaveAsync(new EntityFence(save.Id), save.SequenceNr, 0, FakeStore.PayloadOf(TextOf(save, 0)), default));
 
     public Task<SnapshotLoad> LoadAsync(SnapshotLoad load) => RunAsync(load, async () =>
         load.Found = await _snapshots.LoadAsync(load.Id, static _ => true, default) is { } found ? CallOf(found.Payload.Data.Span) : 0);
