@@ -9,7 +9,10 @@ public interface IBucketAdmin
     /// <summary>Describes any bucket, also one without keys.</summary>
     ValueTask<KvResult<BucketInfo>> GetAsync(string bucket, CancellationToken cancellationToken = default);
 
-    /// <summary>Replaces the agreed settings of a bucket, or removes them for null. Needs a majority of the members.</summary>
+    /// <summary>Changes the named settings of a bucket, and keeps its others. Needs a majority of the members.</summary>
+    /// <param name="bucket">The bucket.</param>
+    /// <param name="settings">A property that is assigned null removes that setting. Null removes all.</param>
+    /// <param name="cancellationToken">Ends the wait. The change may still take effect.</param>
     ValueTask<KvResult<BucketReceipt>> ConfigureAsync(
         string bucket, BucketSettings? settings, CancellationToken cancellationToken = default);
 
@@ -49,8 +52,8 @@ public sealed record BucketInfo(string Name, int N, int R, int W, bool LastWrite
     /// <summary>The stored size of one replica of these keys; null when <see cref="Keys"/> is.</summary>
     public long? Bytes { get; init; }
 
-    /// <summary>The settings on which the members have agreed; null for none.</summary>
-    public BucketSettings? Settings { get; init; }
+    /// <summary>The settings on which the members have agreed; null for none. They name every setting, also the absent ones.</summary>
+    public BucketSettings? Settings { get; init => field = value?.AsWhole(); }
 }
 
 /// <summary>The result of a change of a bucket.</summary>

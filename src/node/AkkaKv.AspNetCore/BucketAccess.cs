@@ -1,4 +1,3 @@
-using System.Text.Json;
 using AkkaKv.Api;
 using AkkaKv.Api.Security;
 
@@ -25,7 +24,7 @@ internal static class BucketAccess
         node,
         settings is null
             ? $"remove the settings of {Shortened(bucket)}"
-            : $"configure {Shortened(bucket)} with {JsonSerializer.Serialize(settings, PlainJson.Bodies.BucketSettings)}",
+            : $"{(settings.IsWhole ? "configure" : "change")} {Shortened(bucket)} with {settings.ToJson(PlainJson.Bodies.BucketSettings)}",
         node.Buckets.ConfigureAsync(bucket, settings, context.RequestAborted));
 
     public static ValueTask<KvResult<BucketReceipt>> EmptyAsync(

@@ -10,7 +10,8 @@ internal sealed class BucketRoutes(Lazy<IAkkaKvNode> node)
     {
         routes.MapPlain("/buckets", [HttpMethods.Get], RoutePermissions.ByHandler, ListAsync);
         routes.MapPlain("/buckets/{bucket}", [HttpMethods.Get], RoutePermissions.ByHandler, GetAsync);
-        routes.MapPlain("/buckets/{bucket}/settings", [HttpMethods.Put, HttpMethods.Delete], RoutePermissions.ByHandler, ConfigureAsync);
+        string[] changes = [HttpMethods.Put, HttpMethods.Patch, HttpMethods.Delete];
+        routes.MapPlain("/buckets/{bucket}/settings", changes, RoutePermissions.ByHandler, ConfigureAsync);
         routes.MapMethods("/buckets/{bucket}/keys", [HttpMethods.Delete], EmptyAsync);
     }
 
@@ -19,6 +20,13 @@ internal sealed class BucketRoutes(Lazy<IAkkaKvNode> node)
 
     private static ProblemDocument? RefuseBody(HttpContext context) =>
         RequestBodies.IsAnnounced(context.Request) ? Problems.UnexpectedBody() : null;
+
+    private static async Task<(BucketSettings?, ProblemDocument?)> ReadSettingsAsync(HttpContext context)
+    {
+        (ReadOnlyMemory<byte> body, ProblemDocument? problem) = await OrderReader.ReadBytesAsync(context);
+        (BucketSettings? read, problem) = problem is null ? OrderReader.Parse(body, StrictJson.Bodies.BucketSettings) : (null, problem);
+        return (HttpMethods.IsPut(context.Request.Method) ? read?.AsWhole() : read?.AsPatch(body.Span), problem);
+    }
 
     private async Task ListAsync(HttpContext context) => await JsonReply.WriteAsync(
         context,
@@ -43,8 +51,8 @@ internal sealed class BucketRoutes(Lazy<IAkkaKvNode> node)
     {
         string bucket = KeyRoutes.BucketOf(context.Request);
         (BucketSettings? settings, ProblemDocument? problem) = BucketAccess.CheckConfigure(context, bucket) is { } refusal ? (null, refusal)
-            : HttpMethods.IsPut(context.Request.Method) ? await OrderReader.ReadAsync(context, StrictJson.Bodies.BucketSettings)
-            : (null, RefuseBody(context));
+            : HttpMethods.IsDelete(context.Request.Method) ? (null, RefuseBody(context))
+            : await ReadSettingsAsync(context);
         if (problem is not null)
             await ProblemWriter.WriteAsync(context, problem);
         else

@@ -25,8 +25,13 @@ internal static class OrderReader
         where T : class
     {
         (ReadOnlyMemory<byte> bytes, ProblemDocument? problem) = await ReadBytesAsync(context, bytesMax);
-        if (problem is not null)
-            return (null, problem);
+        return problem is null ? Parse(bytes, type) : (null, problem);
+    }
+
+    /// <summary>Parses a body that was read.</summary>
+    public static (T? Order, ProblemDocument? Problem) Parse<T>(ReadOnlyMemory<byte> bytes, JsonTypeInfo<T> type)
+        where T : class
+    {
         try
         {
             return JsonSerializer.Deserialize(bytes.IsEmpty ? "{}"u8 : bytes.Span, type) is { } order
@@ -39,7 +44,8 @@ internal static class OrderReader
         }
     }
 
-    public static async Task<(ReadOnlyMemory<byte> Bytes, ProblemDocument? Problem)> ReadBytesAsync(HttpContext context, int bytesMax)
+    public static async Task<(ReadOnlyMemory<byte> Bytes, ProblemDocument? Problem)> ReadBytesAsync(
+        HttpContext context, int bytesMax = BytesMax)
     {
         var bytes = new byte[bytesMax + 1];
         int count;

@@ -35,6 +35,7 @@ internal sealed class BucketsService : V1.Buckets.BucketsBase
             EvictAboveBytes = given.HasEvictAboveBytes ? given.EvictAboveBytes : null,
             History = Requests.DurationOf("history", given.History),
         };
+        settings = request.KeepOthers ? (settings ?? new()).Naming([]) : settings;
         return Responses.Of((await BucketAccess.ConfigureAsync(call.Http, call.Node, request.Bucket, settings)).OrThrow());
     }
 

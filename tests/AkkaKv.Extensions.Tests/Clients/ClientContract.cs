@@ -174,6 +174,26 @@ public abstract partial class ClientContract(IAkkaKvClient client)
     }
 
     [Fact]
+    public async Task A_program_changes_only_the_settings_that_it_names()
+    {
+        var hour = TimeSpan.FromHours(1);
+        await ConfigureAsync(new() { DefaultTtl = hour, W = 2 });
+
+        (await ConfigureAsync(new() { History = hour })).ShouldBe(new() { DefaultTtl = hour, W = 2, History = hour });
+        BucketSettings read = (await ConfigureAsync(new() { W = null }))!;
+        read.ShouldBe(new() { DefaultTtl = hour, History = hour });
+        await ConfigureAsync(new() { R = 1 });
+        (await ConfigureAsync(read with { History = null })).ShouldBe(new() { DefaultTtl = hour });
+        (await ConfigureAsync(settings: null)).ShouldBeNull();
+
+        async Task<BucketSettings?> ConfigureAsync(BucketSettings? settings)
+        {
+            (await client.Buckets.ConfigureAsync(_name, settings)).Value.Unconfirmed.ShouldBeEmpty();
+            return (await client.Buckets.GetAsync(_name)).Value.Settings;
+        }
+    }
+
+    [Fact]
     public async Task A_bucket_is_configured_counted_and_emptied()
     {
         var settings = new BucketSettings { LastWriteWins = true, DefaultTtl = TimeSpan.FromHours(1) };

@@ -188,6 +188,8 @@ public sealed class GrpcTests(ServedNode node)
 
         (put.Key, put.Siblings.Single().Value).ShouldBe((key, Text("v")));
         (delete.Kind, delete.Key).ShouldBe((WatchResponse.Types.Kind.Delete, key));
+        await buckets.ConfigureBucketAsync(new() { Bucket = key.Bucket, Settings = new() { DefaultTtl = history.History }, KeepOthers = true });
+        history.DefaultTtl = history.History;
         (await buckets.GetBucketAsync(new() { Bucket = key.Bucket })).Settings.ShouldBe(history);
     }
 

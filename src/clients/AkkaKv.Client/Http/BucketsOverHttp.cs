@@ -1,5 +1,5 @@
 using System.Net;
-using System.Text.Json;
+using System.Text;
 using System.Text.Json.Serialization.Metadata;
 using AkkaKv.Api;
 using AkkaKv.Api.Overview;
@@ -30,8 +30,8 @@ internal sealed class BucketsOverHttp(RequestSender sender, TimeProvider time, F
         CallShape remove = Delete($"{PathOf(bucket)}/settings", CallTimeout) with { RepeatIndeterminate = true };
         CallShape shape = settings is null ? remove : remove with
         {
-            Method = HttpMethod.Put,
-            Body = JsonSerializer.SerializeToUtf8Bytes(settings, Json.BucketSettings),
+            Method = settings.IsWhole ? HttpMethod.Put : HttpMethod.Patch,
+            Body = Encoding.UTF8.GetBytes(settings.ToJson(Json.BucketSettings)),
             ContentType = "application/json",
         };
         return pathErrorOf(bucket) is { } error ? new(error) : SendAsync(shape, Json.BucketReceipt, cancellationToken);

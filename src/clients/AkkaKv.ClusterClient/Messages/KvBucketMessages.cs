@@ -7,8 +7,13 @@ internal enum BucketVerb
 {
     List = 1,
     Get = 2,
+
+    /// <summary>Replaces or removes all settings.</summary>
     Configure = 3,
     Empty = 4,
+
+    /// <summary>Changes the settings that the request names.</summary>
+    Change = 5,
 }
 
 /// <summary>Calls <see cref="IBucketAdmin"/>. Answered by <see cref="KvBucketResponse"/>.</summary>

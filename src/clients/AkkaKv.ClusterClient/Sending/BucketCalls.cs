@@ -24,8 +24,11 @@ internal sealed class BucketCalls(GatewayExchange exchange) : IBucketAdmin
     }
 
     public ValueTask<KvResult<BucketReceipt>> ConfigureAsync(
-        string bucket, BucketSettings? settings, CancellationToken cancellationToken = default) =>
-        ChangeAsync(new(BucketVerb.Configure, bucket) { Settings = settings }, Change with { Timeout = null }, cancellationToken);
+        string bucket, BucketSettings? settings, CancellationToken cancellationToken = default)
+    {
+        BucketVerb verb = settings is { IsWhole: false } ? BucketVerb.Change : BucketVerb.Configure;
+        return ChangeAsync(new(verb, bucket) { Settings = settings }, Change with { Timeout = null }, cancellationToken);
+    }
 
     public ValueTask<KvResult<BucketReceipt>> EmptyAsync(
         string bucket, RequestOptions? options = null, CancellationToken cancellationToken = default) =>

@@ -16,7 +16,7 @@ internal static class BucketBodies
     {
         Verb = (int)request.Verb,
         Bucket = request.Bucket,
-        Settings = JsonOf(request.Settings, BucketJson.Default.BucketSettings),
+        Settings = JsonOf(request.Settings),
         Options = Protos.UnlessDefault(request.Options),
     };
 
@@ -38,7 +38,8 @@ internal static class BucketBodies
     public static KvBucketRequest? Read(V1.BucketRequest request)
     {
         BucketSettings? settings = ValueOf(request.Settings, BucketJson.Default.BucketSettings);
-        return Enum.IsDefined((BucketVerb)request.Verb) && JsonOf(settings, BucketJson.Default.BucketSettings) == request.Settings
+        settings = (BucketVerb)request.Verb == BucketVerb.Change ? settings?.AsPatch(request.Settings.Span) : settings?.AsWhole();
+        return Enum.IsDefined((BucketVerb)request.Verb) && JsonOf(settings) == request.Settings
             ? new((BucketVerb)request.Verb, request.Bucket) { Settings = settings, Options = FromProto(request.Options) }
             : null;
     }
@@ -51,6 +52,9 @@ internal static class BucketBodies
     public static KvCountResponse Read(V1.CountResponse count) => count.Error is null
         ? new(new KeyCount(count.Counted, count.Estimate, count.HasNextCursor ? count.NextCursor : null))
         : new(Count: null, FromProto(count.Error));
+
+    private static ByteString JsonOf(BucketSettings? settings) =>
+        ByteString.CopyFromUtf8(settings?.ToJson(BucketJson.Default.BucketSettings) ?? "");
 
     private static ByteString JsonOf<T>(T? value, JsonTypeInfo<T> type) =>
         value is null ? ByteString.Empty : UnsafeByteOperations.UnsafeWrap(JsonSerializer.SerializeToUtf8Bytes(value, type));

@@ -10,6 +10,9 @@ namespace AkkaKv.Core.Topology;
 /// <param name="Settings">Null removes the settings.</param>
 public sealed record BucketEdit(IReadOnlyList<string> Buckets, bool Empties, BucketSettings? Settings = null)
 {
+    /// <summary>Only the settings that <see cref="Settings"/> names change. The decision reads the others, so no change is lost.</summary>
+    public bool KeepsOthers { get; init; }
+
     /// <summary>The cluster's new rule; null keeps it.</summary>
     public MajorityRule? MajorityRule { get; init; }
 }
@@ -34,11 +37,12 @@ internal static class BucketRules
         foreach (string name in edit.Buckets)
         {
             BucketEntry entry = entries.GetValueOrDefault(name) ?? new BucketEntry(name);
+            BucketSettings? settings = edit.KeepsOthers ? edit.Settings?.Over(entry.Settings) : edit.Settings;
             entries[name] = edit.Empties
                 ? entry with { Generation = before.Epoch + 1 }
-                : WithHistory(entry, edit.Settings?.History, before.Epoch + 1) with
+                : WithHistory(entry, settings?.History, before.Epoch + 1) with
                 {
-                    Settings = edit.Settings,
+                    Settings = settings,
                     FormerQuorum = LowestQuorumOf(entry) ?? 0,
                 };
         }

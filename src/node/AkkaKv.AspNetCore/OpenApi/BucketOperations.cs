@@ -13,6 +13,9 @@ internal static class BucketOperations
         api.Add("PUT /buckets/{bucket}/settings", "configureBucket", "Replace the agreed settings of a bucket").Fails(409)
             .Note("A setting that is left out comes from the nodes' own settings. A request overrides each.")
             .Takes(Bodies.BucketSettings, """{"lastWriteWins":true,"defaultTtl":"30m"}""").Returns(Bodies.BucketReceipt);
+        api.Add("PATCH /buckets/{bucket}/settings", "changeBucket", "Change some agreed settings of a bucket").Fails(409)
+            .Note("A setting that is left out stays, and `null` removes one.")
+            .Takes(Bodies.BucketSettings, """{"defaultTtl":"1h"}""").Returns(Bodies.BucketReceipt);
         api.Add("DELETE /buckets/{bucket}/settings", "resetBucket", "Remove the agreed settings of a bucket").Fails(409)
             .Returns(Bodies.BucketReceipt);
         api.Add("DELETE /buckets/{bucket}/keys", "emptyBucket", "Delete all keys of a bucket").Query(KvQueryScope.Batch).Fails(409)

@@ -1,4 +1,3 @@
-using System.Text.Json;
 using AkkaKv.Api;
 using AkkaKv.Api.Security;
 using AkkaKv.ClusterClient.Messages;
@@ -20,9 +19,10 @@ internal sealed class BucketAnswers(IAkkaKvNode node)
             case BucketVerb.Get:
                 KvResult<BucketInfo> one = await node.Buckets.GetAsync(bucket);
                 return new(one.ValueOrDefault is { } found ? [found] : [], Error: one.Error);
-            case BucketVerb.Configure:
-                string settings = JsonSerializer.Serialize(request.Settings ?? new(), BucketJson.Default.BucketSettings);
-                return await AuditedAsync(bucket, $"settings {settings}", node.Buckets.ConfigureAsync(bucket, request.Settings));
+            case BucketVerb.Configure or BucketVerb.Change:
+                string settings = (request.Settings ?? new()).ToJson(BucketJson.Default.BucketSettings);
+                string action = request.Verb == BucketVerb.Change ? "change" : "settings";
+                return await AuditedAsync(bucket, $"{action} {settings}", node.Buckets.ConfigureAsync(bucket, request.Settings));
             default:
                 return await AuditedAsync(bucket, "empty", node.Buckets.EmptyAsync(bucket, request.Options));
         }

@@ -53,8 +53,9 @@ internal sealed class BucketService(NodeService node, GatewayCalls calls, NodeId
             return RequestErrors.LocalWithOwnN();
         if (settings?.History is not null && !hasLog)
             return new KvError(KvErrorCode.InvalidMetadata, "A history is read from the log, and a store in memory has none. Use a disk.");
+        var edit = new BucketEdit([bucket], Empties: false, settings) { KeepsOthers = true };
         return RefusalOf(bucket, settings, Math.Min(Describe(bucket, known).N, known.Members.Count))
-            ?? await EditAsync(new BucketEdit([bucket], Empties: false, settings), RequestOptions.Default, cancellationToken);
+            ?? await EditAsync(edit, RequestOptions.Default, cancellationToken);
     }
 
     public ValueTask<KvResult<BucketReceipt>> EmptyAsync(string bucket, RequestOptions? options, CancellationToken cancellationToken) =>

@@ -39,7 +39,7 @@ internal sealed class StateWriter(IBackupCluster cluster, ProgressLine progress,
     {
         foreach (BucketPlan bucket in buckets.Where(static one => one.During != one.Before))
         {
-            if ((await cluster.Store.Buckets.ConfigureAsync(bucket.Name, bucket.During, stop)).Error is { } error)
+            if ((await cluster.Store.Buckets.ConfigureAsync(bucket.Name, bucket.During?.AsWhole(), stop)).Error is { } error)
                 throw Failure("settings", $"The settings of bucket {bucket.Name} are not restored.", error);
         }
     }
@@ -48,7 +48,7 @@ internal sealed class StateWriter(IBackupCluster cluster, ProgressLine progress,
     {
         foreach (BucketPlan bucket in buckets.Where(static one => one.After != one.During))
         {
-            if ((await cluster.Store.Buckets.ConfigureAsync(bucket.Name, bucket.After, stop)).Error is { } error)
+            if ((await cluster.Store.Buckets.ConfigureAsync(bucket.Name, bucket.After?.AsWhole(), stop)).Error is { } error)
                 throw new AkkaKvException(error with { Detail = $"Bucket {bucket.Name} does not evict yet. {error.Detail}" });
         }
     }
