@@ -19,8 +19,9 @@ install_from_npm() {
 
 install_postgresql() { compgen -G '/usr/lib/postgresql/*/bin/initdb' >/dev/null || install_from_debian initdb:postgresql; }
 
+# PowerShell is built for an earlier .NET than the machine has, and its own settings do not allow --allow-roll-forward.
 install_powershell() {
-  export PATH=$PATH:$PWD/artifacts/tools
+  export PATH=$PATH:$PWD/artifacts/tools DOTNET_ROLL_FORWARD=Major
   command -v pwsh >/dev/null || dotnet tool install PowerShell --version 7.6.10 --tool-path artifacts/tools >/dev/null ||
     { echo "Could not install PowerShell. Check NuGet."; return 1; }
 }
