@@ -60,7 +60,7 @@ public sealed partial class ManagementTests : IAsyncLifetime
     public async Task Listed_programs_wait_for_the_founders_and_down_a_member_that_is_cut_off()
     {
         ActorSystem[] majority = [await StartAsync(Listed(0)), await StartAsync(Listed(1))];
-        await UntilAsync(0, "/ready", HttpStatusCode.ServiceUnavailable, "akkakv: Healthy");
+        await UntilAsync(0, "/ready", HttpStatusCode.ServiceUnavailable, "akkakv-member: Unhealthy");
         await UntilAsync(0, "/alive", HttpStatusCode.OK, "akkakv-alive: Healthy");
         ActorSystem isolated = await StartAsync(Listed(2));
         for (int program = 0; program < 3; program++)

@@ -1,4 +1,5 @@
 using System.Net;
+using AkkaKv.Api;
 using AkkaKv.Api.Buckets;
 using AkkaKv.Cluster.Tests.Processes;
 using Microsoft.Extensions.DependencyInjection;
@@ -53,7 +54,8 @@ public sealed class ShopCartTests(SharedCluster cluster)
         using HttpClient http = shop.CreateClient();
 
         (await http.PostAsync("/carts/eve/tea?quantity=0", null)).StatusCode.ShouldBe(HttpStatusCode.BadRequest);
-        (await connected.CreateClient().GetAsync($"/carts/{new string('e', 2000)}")).StatusCode.ShouldBe(HttpStatusCode.BadRequest);
+        string tooLong = new('e', new KvLimits().KeyBytesMax + 1);
+        (await connected.CreateClient().PostAsync($"/carts/{tooLong}/tea", null)).StatusCode.ShouldBe(HttpStatusCode.BadRequest);
         (await http.GetAsync("/carts/eve")).StatusCode.ShouldBe(HttpStatusCode.ServiceUnavailable);
     }
 }
