@@ -14,8 +14,10 @@ list_full_tier() {
 }
 
 # The commit chooses the first method, so a repeated run begins with the same ones. The clock ends the stage, so a slow machine runs fewer.
+# After slow stages it also ends sooner, because the whole run must stay under 35 minutes.
 rotate_through_full_tier() {
-  local methods next status=0 end=$((SECONDS + ${AKKAKV_ROTATION_SECONDS:-270}))
+  local methods next status=0 left=$((31 * 60 - SECONDS)) end
+  end=$((SECONDS + ${AKKAKV_ROTATION_SECONDS:-$((left > 270 ? 270 : left < 60 ? 60 : left))}))
   mapfile -t methods < <(list_full_tier)
   [ "${#methods[@]}" -gt 0 ] || { echo "The tier Full has no test."; return 1; }
   next=$(($(number_of_commit) % ${#methods[@]}))
