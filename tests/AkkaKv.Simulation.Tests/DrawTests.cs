@@ -52,8 +52,10 @@ public sealed class DrawTests
     [Trait(Tier.Name, Tier.Full)]
     public void Two_hundred_seeds_inject_every_kind_of_fault()
     {
-        RunResult[] results = [.. Drawn("--seeds 200").AsParallel().Select(run => SimulationRun.Of(run))];
-        Enum.GetValues<FaultKind>().Where(kind => results.All(result => result.Injected[(int)kind] == 0)).ShouldBeEmpty();
+        List<FaultKind> missing = [.. Enum.GetValues<FaultKind>()];
+        foreach (RunResult result in Drawn("--seeds 200").TakeWhile(_ => missing.Count > 0).Select(run => SimulationRun.Of(run)))
+            missing.RemoveAll(kind => result.Injected[(int)kind] > 0);
+        missing.ShouldBeEmpty();
     }
 
     private static SimulationOptions[] Drawn(string line)

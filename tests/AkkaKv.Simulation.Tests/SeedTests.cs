@@ -1,33 +1,12 @@
-using System.Globalization;
 using AkkaKv.Simulation.Running;
 using AkkaKv.Simulation.Tests.Mutants;
 using AkkaKv.Simulation.World;
 
 namespace AkkaKv.Simulation.Tests;
 
-/// <summary>
-/// The protocol under faults: several hundred seeds in every build, and every seed that ever failed.
-/// AKKAKV_SIMULATION_SEEDS sets another number.
-/// </summary>
+/// <summary>The protocol under faults: shapes that the sweeps of CI do not draw, and every seed that ever failed.</summary>
 public sealed class SeedTests(ITestOutputHelper output)
 {
-    [Fact]
-    [Trait(Tier.Name, Tier.Full)]
-    public void Every_promise_holds_for_the_default_seeds()
-    {
-        long seeds = long.Parse(Environment.GetEnvironmentVariable("AKKAKV_SIMULATION_SEEDS") ?? "300", CultureInfo.InvariantCulture);
-        var failures = new List<string>();
-        Parallel.For(1L, seeds + 1, seed =>
-        {
-            RunResult result = SimulationRun.Of(new SeedDraw().Of((ulong)seed));
-            if (result.Violation is null)
-                return;
-            lock (failures)
-                failures.Add(FailureReport.Of(result));
-        });
-        failures.ShouldBeEmpty();
-    }
-
     [Theory]
     [InlineData(1)]
     [InlineData(2)]
