@@ -93,8 +93,18 @@ internal sealed class RealRedis : IAsyncDisposable
         _process = null;
     }
 
-    public Task WaitForAsync(string command, string text) =>
-        Wait.UntilAsync($"{command} at {Port} shows {text}", () => Run(command).Contains(text, StringComparison.Ordinal));
+    public Task WaitForAsync(string command, string text) => Wait.UntilAsync($"{command} at {Port} shows {text}", () =>
+    {
+        try
+        {
+            return Run(command).Contains(text, StringComparison.Ordinal);
+        }
+        catch (IOException) when (_process is { HasExited: false })
+        {
+            // A Sentinel closes the connections of the replica that it promotes.
+            return false;
+        }
+    });
 
     public Task ReplicateAsync(RealRedis master)
     {
