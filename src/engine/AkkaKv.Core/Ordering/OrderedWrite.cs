@@ -36,6 +36,9 @@ internal sealed class OrderedWrite
 
     private bool IsReading => _stage == WriteStage.Reading;
 
+    // A quorum has answered the read, but this owner's own copy may lack committed writes.
+    private bool LacksCompleteCopies => IsReading && Round.IsOwnCopyRefilling && Round.HasWon(Quorum) && !Round.HasReadAll;
+
     private bool MayAppear => _accepts.MayAppear && !IsRetired;
 
     private bool MayUseReserve => Round is { Kind: VoteKind.Accept, Refusal: RegisterOutcome.DiskFull, UsesReserve: false }
@@ -139,6 +142,14 @@ internal sealed class OrderedWrite
         // A disk that hangs refuses nothing, and pre-votes do not need it.
         if (!Round.HasOwnVote && context.Now - Round.AskedAt > _view.Gateway.Timeout * 0.75)
             _election.TryStepAside(context);
+
+        // An owner whose link to this one is cut in one direction still counts as reachable, but its copy never comes.
+        if (LacksCompleteCopies && context.Now - Round.AskedAt > _view.Gateway.Timeout * 0.25 && _election.TryStepAside(context))
+        {
+            Fail(context, error: null);
+            return;
+        }
+
         if (!TryDropLate(context))
             return;
         Round.OnTick(context);
@@ -206,7 +217,7 @@ internal sealed class OrderedWrite
         else if (Round.IsComplete || Round.HasLost(Quorum))
         {
             // This owner cannot catch up while a link is cut. Another one may reach enough complete copies.
-            if (IsReading && Round.IsOwnCopyRefilling && _view.Unreachable != 0 && Round.HasWon(Quorum))
+            if (LacksCompleteCopies && _view.Unreachable != 0)
                 _election.TryStepAside(context);
             if (MayUseReserve)
                 RepeatAccept(context, usesReserve: true);
