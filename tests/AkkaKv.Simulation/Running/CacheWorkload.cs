@@ -58,7 +58,9 @@ internal sealed class CacheWorkload(SimWorld world, long durationTicks) : IWorkl
 
     public void Check()
     {
-        if (world.Persists(() => Overfull() is not null, SettlingTicksMax, Second / 2))
+        // An eviction is a delete, which needs a majority of N.
+        string? excuse = world.Members.Count > world.Ring.ReplicaCount / 2 ? null : Excuses.NoOrder;
+        if (world.Excuses.Checks("sizes of caches", excuse) && world.Persists(() => Overfull() is not null, SettlingTicksMax, Second / 2))
             world.Fail(Bounded, Overfull()!);
         _keys.ForEach(key => Read(key.Name, key.Checker));
         world.RunUntil(() => IsOver, long.MaxValue);
