@@ -30,7 +30,7 @@ internal sealed class RestoreCommand(Terminal terminal, ConnectionFlags connecti
     public Command Build() => new Verb(
         "restore", "Writes the keys of a backup into a running cluster. Their values replace the present ones.", RunAsync)
     {
-        _backup, _at, _bucket, _deleteOthers, _without, _flags.Resume, _flags.DryRun, _keyFile, _numbers.All,
+        _backup, _at, _bucket, _deleteOthers, _without, _flags.Resume, _flags.DryRun, _flags.Partial, _keyFile, _numbers.All,
     };
 
     private static DateTimeOffset TimeOf(string text) => ZonedTimeConverter.Parse(text) ?? throw new UsageException(
@@ -44,6 +44,7 @@ internal sealed class RestoreCommand(Terminal terminal, ConnectionFlags connecti
             Bucket = parse.GetValue(_bucket),
             DeleteOthers = parse.GetValue(_deleteOthers),
             DryRun = parse.GetValue(_flags.DryRun),
+            Partial = parse.GetValue(_flags.Partial),
             Without = parse.GetValue(_without) ?? [],
             KeyFiles = parse.GetValue(_keyFile) ?? [],
             Resume = parse.GetValue(_flags.Resume),

@@ -33,7 +33,7 @@ internal sealed class ImportCommand(Terminal terminal, ConnectionFlags connectio
     public Command Build() => new Verb(
         "import", "Writes the keys of an export or an RDB file. Their values replace the present ones.", RunAsync)
     {
-        _file, _flags.Resume, _flags.DryRun, _replaceJournals, _raiseNumbers, _encoding, _numbers.All,
+        _file, _flags.Resume, _flags.DryRun, _flags.Partial, _replaceJournals, _raiseNumbers, _encoding, _numbers.All,
     };
 
     private async Task<int> RunAsync(ParseResult parse, CancellationToken cancellation)
@@ -44,7 +44,7 @@ internal sealed class ImportCommand(Terminal terminal, ConnectionFlags connectio
         AppendOnlyFiles.RefuseDirectory(path);
         RestoreOptions options = _numbers.Read(parse) with
         {
-            DryRun = parse.GetValue(_flags.DryRun), Resume = parse.GetValue(_flags.Resume),
+            DryRun = parse.GetValue(_flags.DryRun), Resume = parse.GetValue(_flags.Resume), Partial = parse.GetValue(_flags.Partial),
         };
         var flags = new RestoreFlags(options)
         {

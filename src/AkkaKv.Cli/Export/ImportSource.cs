@@ -41,8 +41,10 @@ internal sealed class ImportSource(FileStream file, RdbImport? rdb, Encoding? en
     public SavedState Describe(IReadOnlyDictionary<string, SavedBucket> buckets)
     {
         List<SavedOrigin> origins = _first is { HasLooseLines: true } ? [SavedOrigin.Unknown] : [];
+        bool mayLackKeys = false;
         foreach (ExportFrame frame in _first?.Frames ?? rdb!.ExportLines.ConvertAll(ExportFrame.OfProperty))
         {
+            mayLackKeys |= frame is { End.Failed: > 0 } or { Export.Instant: false };
             if (frame.End is { Failed: > 0 and var failed })
                 progress.Announce($"warning: the export has left out {Shown.Count(failed)} keys that it could not read");
             if (frame.Export is not { } header)
@@ -53,6 +55,6 @@ internal sealed class ImportSource(FileStream file, RdbImport? rdb, Encoding? en
         }
 
         IsChecked = true;
-        return new SavedState(buckets, [.. origins.Distinct()]);
+        return new SavedState(buckets, [.. origins.Distinct()]) { MayLackKeys = mayLackKeys, HasForeignData = rdb is { HasLeftData: true } };
     }
 }

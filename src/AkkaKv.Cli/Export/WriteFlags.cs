@@ -15,6 +15,11 @@ internal sealed class WriteFlags(Terminal terminal, ConnectionFlags connection)
 
     public Option<bool> DryRun { get; } = new("--dry-run") { Description = "Change nothing, and print the plan." };
 
+    public Option<bool> Partial { get; } = new("--partial")
+    {
+        Description = "Leave out the keys that cannot be written, and trust a copy that may lack keys.",
+    };
+
     /// <summary>Prints the lines of a dry run. With JSON, standard output has only that.</summary>
     public Action<string> ChangesOf(ParseResult parse) => (connection.IsJson(parse) ? terminal.Error : terminal.OutText).WriteLine;
 

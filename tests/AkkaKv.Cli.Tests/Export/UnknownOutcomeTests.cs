@@ -50,13 +50,13 @@ public sealed class UnknownOutcomeTests
 
         // The repeated key ends the first batch.
         string file = FileOf("keys.jsonl", "done too-long twice twice last"), other = FileOf("other.jsonl", "a b c d e");
-        CliRun stopped = await CliRun.AgainstAsync(store, "import", file);
+        CliRun stopped = await CliRun.AgainstAsync(store, "import", file, "--partial");
         string position = Regex.Match(stopped.Error, @"(?<=--resume )\S+").Value;
         denied = "/kv/b/done";
 
         stopped.Code.ShouldBe(ExitCode.AccessDenied, stopped.Error);
         (await CliRun.AgainstAsync(store, "import", other, "--resume", position)).Error.ShouldContain("wrote other keys");
-        CliRun resumed = await CliRun.AgainstAsync(store, "import", file, "--resume", position);
+        CliRun resumed = await CliRun.AgainstAsync(store, "import", file, "--partial", "--resume", position);
         resumed.Code.ShouldBe(ExitCode.LoadIncomplete, resumed.Error);
         resumed.Out.ShouldContain("imported 2 keys; 1 failed");
         store.KeyCount.ShouldBe(3);

@@ -78,7 +78,7 @@ public sealed class BackupTests(ITestOutputHelper output) : IDisposable
 
         await SpoilAsync(http);
         await File.AppendAllTextAsync(_work.Of("all.jsonl"), RefusedLine);
-        (await RunAsync(cluster, "import all.jsonl", Incomplete)).ShouldContain("imported 22 keys; 1 failed");
+        (await RunAsync(cluster, "import all.jsonl --partial", Incomplete)).ShouldContain("imported 22 keys; 1 failed");
         await CheckSpecialKeysAsync(cluster);
 
         await File.WriteAllLinesAsync(_work.Of("few.jsonl"), [LineOf("first"), LineOf("left"), LineOf("left"), "invalid"]);

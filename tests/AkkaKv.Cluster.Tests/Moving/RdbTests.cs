@@ -65,9 +65,10 @@ public sealed class RdbTests(ITestOutputHelper output, SharedCluster shared)
         (int code, string text) = await ChildProcess.RunAsync(["sh", "-c", "cat \"$0\" | \"$@\"", path, .. cluster.Akkakv("import", "-")], cluster.Work.Path);
         code.ShouldBe(2, text);
         text.ShouldContain("it is truncated");
+        (await cluster.ExpectAsync(2, "import", redis.File)).ShouldContain("add --partial");
         ours.Ask("zrange big 0 5").ShouldBe("*1 $old");
 
-        (await cluster.ExpectAsync(7, "import", redis.File)).ShouldContain("AkkaKv has only 32 databases");
+        (await cluster.ExpectAsync(7, "import", redis.File, "--partial")).ShouldContain("AkkaKv has only 32 databases");
         redis.ShouldEqual(cluster.Nodes[0].ClientPort());
     });
 
@@ -118,8 +119,8 @@ public sealed class RdbTests(ITestOutputHelper output, SharedCluster shared)
 
         string[] texts =
         [
-            await cluster.ExpectAsync(7, "import", redis.File, "--dry-run"), await cluster.ExpectAsync(7, "import", redis.File),
-            await PipeAsync(cluster, 7, $"cat {redis.File}"),
+            await cluster.ExpectAsync(7, "import", redis.File, "--partial", "--dry-run"), await PipeAsync(cluster, 2, $"cat {redis.File}"),
+            await cluster.ExpectAsync(7, "import", redis.File, "--partial"),
         ];
 
         Array.ForEach(texts, text => text.ShouldMatch(@"(?s)(?=.*large\S* cannot be restored).*small\S* cannot be restored: .*counts of a stream"));

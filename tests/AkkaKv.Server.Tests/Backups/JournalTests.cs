@@ -61,6 +61,19 @@ public sealed class JournalTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task An_export_that_has_left_out_keys_does_not_replace_a_journal()
+    {
+        IActorRef running = await ExportAsync();
+        await PersistAsync(Start("missed"), "kept");
+        string[] lines = [.. (await File.ReadAllLinesAsync(Export)).Select(line => line.Replace("\"failed\":0", "\"failed\":1", StringComparison.Ordinal))];
+
+        CliRun refused = await ImportAsync(lines, isPiped: false, "--replace-journals");
+
+        refused.Error.ShouldContain("the copy is not whole");
+        (refused.Code, await PersistAsync(running, "new")).ShouldBe((2, "exported new"));
+    }
+
+    [Fact]
     public async Task No_actor_recovers_from_an_interrupted_restore_until_it_is_repeated()
     {
         await PersistAsync(Start("a"), "saved");

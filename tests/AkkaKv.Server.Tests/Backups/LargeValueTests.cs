@@ -112,14 +112,17 @@ public sealed class LargeValueTests(ITestOutputHelper output) : IDisposable
         await cluster.RedisAsync("MSET changed 2 later 2 large 2", "DEL deleted");
         await cluster.RestartAsync(new KvLimits(ValueBytesMax: 4096));
 
-        CliRun dry = await cluster.TryAsync("restore", Backups, "--delete-others", "--dry-run");
+        CliRun refused = await cluster.TryAsync("restore", Backups, "--delete-others");
+        CliRun dry = await cluster.TryAsync("restore", Backups, "--delete-others", "--partial", "--dry-run");
 
+        refused.Code.ShouldBe(2);
+        refused.Error.ShouldMatch("(?s)db0/large cannot be restored.*add --partial.*Nothing was changed");
         dry.Out.Split(['\r', '\n'], StringSplitOptions.RemoveEmptyEntries).ShouldBe(
             ["replace db0/changed", "add db0/deleted", "delete db0/later", "would restore 3 keys; 1 would fail; 0 have expired; 1 others would be deleted"],
             ignoreOrder: true);
         dry.Error.ShouldContain("db0/large cannot be restored: A value must have at most 4096 bytes");
         (dry.Code, await cluster.RedisAsync("MGET changed later deleted")).ShouldBe((7, "*3 $1 2 $1 2 $-1 +OK "));
-        (await cluster.TryAsync("restore", Backups, "--delete-others")).Code.ShouldBe(7);
+        (await cluster.TryAsync("restore", Backups, "--delete-others", "--partial")).Code.ShouldBe(7);
         (await cluster.RedisAsync("MGET changed later large")).ShouldBe("*3 $1 1 $-1 $1 2 +OK ");
     }
 

@@ -34,6 +34,9 @@ public sealed record RestoreOptions
     /// <summary>Also deletes the keys that the backup lacks, and replaces journals and the settings of buckets that have keys.</summary>
     public bool DeleteOthers { get; init; }
 
+    /// <summary>Leaves out the keys that cannot be restored, and trusts a backup that may lack keys. Otherwise both are refused.</summary>
+    public bool Partial { get; init; }
+
     /// <summary>Changes nothing, and reports what would change.</summary>
     public bool DryRun { get; init; }
 

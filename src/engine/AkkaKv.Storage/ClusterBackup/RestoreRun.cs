@@ -26,7 +26,7 @@ internal sealed class RestoreRun(IBackupCluster cluster, RestoreOptions options,
         if (flags.RestoresUsers && NewerThan(backup, path) is { } newer && await cluster.CheckUsersAsync(cancellation) is null
             && backup.Manifest.ClusterId != await cluster.IdentityAsync(cancellation))
             users = NewestUsersOf(newer, keys, cancellation) ?? users;
-        var source = new BackupSource(reader, backup.Manifest, without, flags) { Users = users };
+        var source = new BackupSource(reader, backup, without, flags) { Users = users };
         RestoreResult result = await PlannedRestore.RunAsync(cluster, source, flags, progress, changes, cancellation);
         return result with { At = backup.IsContinuous ? backup.Manifest.StartedAt : null };
     }

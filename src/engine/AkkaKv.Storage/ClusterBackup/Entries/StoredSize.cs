@@ -11,6 +11,9 @@ internal readonly record struct StoredSize(long Least, long Most)
     private const int ValueOverheadBytes = 100;
     private const int ItemOverheadBytes = 32;
 
+    // The most that JSON needs for one byte of an item.
+    private const int EscapeBytes = 6;
+
     public static StoredSize operator +(StoredSize left, StoredSize right) => new(left.Least + right.Least, left.Most + right.Most);
 
     /// <summary>Without its pieces.</summary>
@@ -26,6 +29,6 @@ internal readonly record struct StoredSize(long Least, long Most)
         return size;
     }
 
-    /// <summary>The JSON of binary items is larger than they are, so it gives no lower estimate.</summary>
-    public static StoredSize OfJson(ReadOnlySpan<byte> json) => new(0, json.Length + ((long)ItemOverheadBytes * json.Count((byte)',')));
+    public static StoredSize OfJson(ReadOnlySpan<byte> json) =>
+        new(json.Length / EscapeBytes, json.Length + ((long)ItemOverheadBytes * json.Count((byte)',')));
 }

@@ -22,6 +22,7 @@ internal static class RestorePlanner
             Refusals =
             [
                 .. RefusalsOfFlags(saved, flags), .. RefusalsOfNumbers(plan.Numbers, saved, present, flags),
+                .. RefusalsOfGaps(plan, saved, flags),
                 .. RefusalsOfState(plan, present, flags), .. rules.SelectMany(static bucket => bucket.Refusals()),
             ],
             Steps = [.. StepsOf(plan, saved), .. rules.SelectMany(static bucket => bucket.Steps())],
@@ -74,6 +75,19 @@ internal static class RestorePlanner
             yield return "a HiLo sequence cannot be restored, so its numbers would repeat. Use another copy, or add --skip numbers";
     }
 
+    private static IEnumerable<string> RefusalsOfGaps(RestorePlan plan, SavedState saved, RestoreFlags flags)
+    {
+        if (flags.Options.Partial)
+            yield break;
+        if (plan.Counts.Failed > 0 || saved.HasForeignData)
+            yield return "the data that is named above cannot be restored. Solve its cause, or add --partial to leave it out";
+        if (saved.MayLackKeys && plan.Counts.Deleted > 0)
+        {
+            yield return $"{Shown.Count(plan.Counts.Deleted)} keys would be deleted, but the copy is not whole, and may have missed them. "
+                + "Use a whole copy, or add --partial";
+        }
+    }
+
     private static IEnumerable<string> RefusalsOfState(RestorePlan plan, PresentState present, RestoreFlags flags)
     {
         if (plan.RestoresUsers && present.UsersRefusal is { } refusal)
@@ -90,7 +104,7 @@ internal static class RestorePlanner
             yield return $"offsets in {Projections.Bucket} would go back, while newer keys stay in {string.Join(", ", staying)}, so a "
                 + "projection could count events twice. " + (flags.IsImport
                     ? $"Stop the projections, and empty {Projections.Bucket} and the buckets that they write"
-                    : "Add --delete-others, or choose another bucket with --bucket");
+                    : "Restore all buckets with --delete-others, or choose another bucket with --bucket");
         }
     }
 

@@ -13,6 +13,12 @@ internal sealed record SavedState(IReadOnlyDictionary<string, SavedBucket> Bucke
     /// <summary>The nodes whose copies it lacks.</summary>
     public IReadOnlyList<string> LeftOutNodes { get; init; } = [];
 
+    /// <summary>It is not of one instant, or its export could not read all keys.</summary>
+    public bool MayLackKeys { get; init; }
+
+    /// <summary>It has data for which no cluster has a place, such as the functions in a snapshot of Redis.</summary>
+    public bool HasForeignData { get; init; }
+
     public SavedBucket BucketOf(string name) => Buckets.GetValueOrDefault(name, SavedBucket.None);
 }
 

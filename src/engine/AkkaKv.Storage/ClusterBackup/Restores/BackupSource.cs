@@ -10,7 +10,7 @@ namespace AkkaKv.Backup.Restores;
 
 /// <summary>A backup as the source of a restore.</summary>
 /// <param name="without">The nodes whose copies the user leaves out.</param>
-internal sealed class BackupSource(BackupReader reader, BackupManifest manifest, IReadOnlyList<string> without, RestoreFlags flags)
+internal sealed class BackupSource(BackupReader reader, BackupFolder backup, IReadOnlyList<string> without, RestoreFlags flags)
     : IRestoreSource
 {
     public Func<EntryKey, KeyValues> Find => reader.EntryOf;
@@ -36,9 +36,11 @@ internal sealed class BackupSource(BackupReader reader, BackupManifest manifest,
         var all = new Dictionary<string, SavedBucket>(buckets, StringComparer.Ordinal);
         foreach (BucketEntry bucket in reader.Copy.Buckets.Entries.Where(static one => one.Settings is not null))
             all[bucket.Name] = buckets.GetValueOrDefault(bucket.Name, SavedBucket.None) with { Settings = bucket.Settings };
+        BackupManifest manifest = backup.Manifest;
         return new SavedState(all, [new SavedOrigin(manifest.ClusterId, manifest.StartedAt, reader.HighestNumbers())])
         {
             HasUsers = Users is not null,
+            MayLackKeys = !backup.Instant,
             LeftOutNodes = [.. manifest.Without.Union(without)],
         };
     }
