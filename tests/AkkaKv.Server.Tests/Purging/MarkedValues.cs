@@ -33,6 +33,10 @@ internal static class MarkedValues
         return [.. kinds.Where(kind => Array.Exists(files, file => file.AsSpan().IndexOf(Encoding.ASCII.GetBytes(Of(kind))) >= 0))];
     }
 
+    /// <summary>Each file below the directory, with a character for each byte.</summary>
+    public static IEnumerable<string> TextsIn(string directory) =>
+        Directory.EnumerateFiles(directory, "*", SearchOption.AllDirectories).Select(path => Encoding.Latin1.GetString(Read(path)));
+
     public static async Task RemoveAsync(LocalCluster cluster)
     {
         await cluster.RunAsync("put", "kept", Kept);
