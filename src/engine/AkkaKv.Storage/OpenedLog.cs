@@ -20,7 +20,7 @@ internal sealed record OpenedLog(
 {
     public required TimeMarks Marks { get; init; }
 
-    /// <inheritdoc cref="StoreReserveDotsResponse.Session"/>
+    /// <inheritdoc cref="Core.Kernel.StoreReserveDotsResponse.Session"/>
     public ulong SinceCrash { get; init; }
 
     /// <summary>Null without encryption. Its manifest is newer than that of the opening.</summary>
