@@ -144,7 +144,8 @@ internal sealed class BackupRun(IBackupCluster cluster, BackupOptions options, P
         };
         for (int attempt = 1; ; attempt++)
         {
-            if ((await cluster.SendAsync(order, cancellation)).TryGetValue(out BackupReceipt? cut, out KvError? error))
+            KvResult<BackupReceipt> sent = await Openings.AwaitAsync(late => cluster.SendAsync(order, late), cancellation);
+            if (sent.TryGetValue(out BackupReceipt? cut, out KvError? error))
             {
                 await Task.WhenAll(nodes.Select(node => node.ReplaceAsync(cut.Checkpoints.Single(one => one.Node == node.Name))));
                 Cut = cut;

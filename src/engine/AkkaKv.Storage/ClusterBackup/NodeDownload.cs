@@ -39,7 +39,7 @@ internal sealed class NodeDownload(string name, ICheckpoints? direct, ICheckpoin
         // Behind a mapping of ports or a proxy, the user reaches the cluster, but not the URLs that its members announce.
         async ValueTask<KvResult<CheckpointInfo>> OpenOnceAsync()
         {
-            KvResult<CheckpointInfo> opened = await _node.OpenCheckpointAsync(cancellation);
+            var opened = await Openings.AwaitAsync(late => _node.OpenCheckpointAsync(late).AsTask(), cancellation);
             if (opened.Error is not { IsAccessDenied: false } || !mayRelay)
                 return opened;
             mayRelay = false;

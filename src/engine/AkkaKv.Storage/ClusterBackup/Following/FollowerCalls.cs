@@ -26,7 +26,8 @@ internal sealed class FollowerCalls(IBackupCluster cluster, string follower, Tim
         await _cutTurn.WaitAsync(stop);
         try
         {
-            cut = (await cluster.SendAsync(new BackupOrder(BackupAction.Cut, [.. from.Keys]) { From = from }, stop)).Value;
+            var order = new BackupOrder(BackupAction.Cut, [.. from.Keys]) { From = from };
+            cut = (await Openings.AwaitAsync(late => cluster.SendAsync(order, late), stop)).Value;
         }
         finally
         {
