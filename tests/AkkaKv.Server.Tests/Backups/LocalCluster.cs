@@ -111,6 +111,9 @@ internal sealed class LocalCluster : IAsyncDisposable
         return cluster;
     }
 
+    /// <summary>As a program gets it from its node: it repeats a request that was refused for the moment.</summary>
+    public IAkkaKvClient ClientOf(int node) => InProcessNode.ClientOf(_servers[node].Facade.Lifecycle, Patience);
+
     public async Task StopLastAsync()
     {
         await _servers[^1].App.StopAsync();

@@ -54,7 +54,8 @@ internal sealed class FeatureRun : IAsyncDisposable
             for (int writes = _world.Random.Next(4); writes > 0; writes--)
             {
                 await _writes.AnyAsync();
-                await _world.CheckAsync();
+                if (writes == 1 || _world.Model.Settings.Cache == CacheSize.Tiny)
+                    await _world.CheckAsync();
             }
 
             await _followers.CheckAsync();

@@ -29,8 +29,8 @@ internal sealed class FeatureWorld(int seed) : IAsyncDisposable
 
     public StoreModel Model { get; set; } = new();
 
-    /// <summary>A node that the seed chooses for each call.</summary>
-    public IAkkaKvClient Client => Cluster.Nodes[Random.Next(Nodes)];
+    /// <summary>The client of a node that the seed chooses for each call.</summary>
+    public IAkkaKvClient Client => Cluster.ClientOf(Random.Next(Nodes));
 
     /// <summary>A size above all live keys of the cache, even if one partition has them all.</summary>
     public long RoomyBytes => Nodes switch { 1 => 1, 3 => 4, _ => 16 } * 100_000L;
@@ -95,7 +95,7 @@ internal sealed class FeatureWorld(int seed) : IAsyncDisposable
 
     public async Task<StoreModel> ReadAsync(params IEnumerable<string> buckets)
     {
-        (IAkkaKvClient client, var found) = (Cluster.Nodes[_steps.Count % Nodes], new StoreModel());
+        (IAkkaKvClient client, var found) = (Cluster.ClientOf(_steps.Count % Nodes), new StoreModel());
         foreach (string bucket in buckets)
         {
             EntryKey[] listed = await client.AllKeysAsync(new KeyQuery(bucket)).ToArrayAsync();

@@ -58,6 +58,7 @@ internal sealed class Followers(FeatureWorld world) : IAsyncDisposable
     public async Task CheckAsync()
     {
         string[] expected = world.Model.LinesOf(Users), found = expected;
+        int earlierFailures = _log.Count;
         try
         {
             if (_projection is not null)
@@ -71,7 +72,7 @@ internal sealed class Followers(FeatureWorld world) : IAsyncDisposable
         found.ShouldBe(expected, _log.Last?.ToString());
 
         async Task<bool> IsEqualAsync() =>
-            (found = (await world.ReadAsync(Projected)).LinesOf(Projected)).SequenceEqual(expected) || _log.Count > 2;
+            (found = (await world.ReadAsync(Projected)).LinesOf(Projected)).SequenceEqual(expected) || _log.Count > earlierFailures + 2;
     }
 
     /// <summary>Afterwards the projected bucket has no value that its source has lost.</summary>

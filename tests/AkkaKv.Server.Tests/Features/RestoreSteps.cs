@@ -59,7 +59,10 @@ internal sealed class RestoreSteps(FeatureWorld world, CopySteps copies, Journal
         CheckSettings(request, before.Settings, saved.Settings);
         CheckCounts(dry, real, before.ChangesTo(world.Model));
         await world.CheckAsync();
-        await CheckJournalAsync(request.Bucket is null && (request.DeletesOthers || !saved.Events.IsEmpty) ? saved : before);
+
+        // A journal may exist without events, which the model does not know.
+        bool hasJournal = !saved.Events.IsEmpty || (request.Replaces && dry.Error.Contains("journal", StringComparison.Ordinal));
+        await CheckJournalAsync(request.Bucket is null && (request.DeletesOthers || hasJournal) ? saved : before);
     }
 
     private void CheckCounts(CliRun dry, CliRun real, string[] changes)

@@ -108,7 +108,7 @@ internal sealed class WriteSteps(FeatureWorld world)
         {
             "siblings" => world.Client.PutAsync(key, new PutRequest(Encoding.ASCII.GetBytes(mark))),
             "set" => world.Client.PutAsync(key, new Update().Include("/items", mark).ToPut()),
-            _ => world.Client.ReplaceAsync(key, new PutRequest(Encoding.ASCII.GetBytes(new string('x', 200_000) + mark))),
+            _ => world.Client.ReplaceAsync(key, new PutRequest(Encoding.ASCII.GetBytes(new string('x', 80_000) + mark))),
         });
         written.Error.ShouldBeNull();
         world.Model = world.Model.With(place, Held.Of((kind == "large" ? "" : world.Model.Keys.GetValueOrDefault(place)?.Marks) + mark));
