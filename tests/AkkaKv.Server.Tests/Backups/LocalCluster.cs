@@ -112,7 +112,7 @@ internal sealed class LocalCluster : IAsyncDisposable
     }
 
     /// <summary>As a program gets it from its node: it repeats a request that was refused for the moment.</summary>
-    public IAkkaKvClient ClientOf(int node) => InProcessNode.ClientOf(_servers[node].Facade.Lifecycle, Patience);
+    public IAkkaKvClient ClientOf(int node) => InProcessNode.ClientOf(NodeLifecycle.Of(Nodes[node]), Patience);
 
     public async Task StopLastAsync()
     {

@@ -71,7 +71,7 @@ internal sealed class FeatureRun : IAsyncDisposable
         await _world.DisposeAsync();
     }
 
-    private Task KeepHistoryOfUsersAsync() => _world.RunAsync("bucket", "set", StoreModel.Users, "--history", "7d");
+    private async Task KeepHistoryOfUsersAsync() => await _world.RunAsync("bucket", "set", StoreModel.Users, "--history", "7d");
 
     private Task PassHourAsync()
     {

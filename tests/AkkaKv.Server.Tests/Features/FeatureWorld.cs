@@ -62,11 +62,16 @@ internal sealed class FeatureWorld(int seed) : IAsyncDisposable
     /// <summary>Values expire by the median of the members' clocks, so each node notices the jump only by gossip.</summary>
     public async Task PassHourAsync()
     {
-        await Cluster.Node.Bucket<int>("clock").PutAsync("probe", 1, Lifetime);
+        await Cluster.ClientOf(0).Bucket<int>("clock").PutAsync("probe", 1, Lifetime);
         Clock.Hour++;
         Model = Model.At(Clock.Hour);
-        foreach (IAkkaKvClient node in Cluster.Nodes)
-            await Wait.UntilAsync("the probe has expired", async () => await node.Bucket<int>("clock").GetAsync("probe") == 0);
+        foreach (IBucket<int> probes in Enumerable.Range(0, Nodes).Select(node => Cluster.ClientOf(node).Bucket<int>("clock")))
+        {
+            await Wait.UntilAsync("the probe has expired", async () => await probes.GetAsync("probe") == 0);
+
+            // A node refuses an expiry while its clock is ahead of those that it knows, and the client repeats the write.
+            await probes.PutAsync("agreed", 1, Lifetime);
+        }
     }
 
     /// <summary>Runs the command line on the test's clock.</summary>

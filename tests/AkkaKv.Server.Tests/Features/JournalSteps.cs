@@ -59,10 +59,18 @@ internal sealed class JournalSteps(FeatureWorld world) : IAsyncDisposable
         await projection.StopAsync(CancellationToken.None);
 
         string handled = await client.Bucket<string>(Handled).GetAsync("events") ?? "";
+        world.Model = world.Model with { HasOffset = handled.Length > 0 };
         _hasGivenUp = log.Count > 0 && Held.MarksIn(handled).Count() < world.Model.DeletedEvents;
         handled.ShouldBe(_hasGivenUp ? all[..handled.Length] : all, log.Last?.ToString());
 
         async Task<bool> HasEndedAsync() => await projection.GetLagAsync() == TimeSpan.Zero;
+    }
+
+    /// <summary>The manual's step after an import that has replaced the journal, but has no offset of the projection.</summary>
+    public async Task RebuildAsync()
+    {
+        await world.Client.Bucket<long>("strong:projections").DeleteAsync("events");
+        await world.Client.Bucket<string>(Handled).DeleteAsync("events");
     }
 
     /// <summary>Restarts the program, and returns the events that its actor recovers.</summary>

@@ -62,12 +62,16 @@ internal sealed class RestoreSteps(FeatureWorld world, CopySteps copies, Journal
 
         // A journal may exist without events, which the model does not know.
         bool hasJournal = !saved.Events.IsEmpty || (request.Replaces && dry.Error.Contains("journal", StringComparison.Ordinal));
+        if (hasJournal && request is { State.IsExport: true, Replaces: true } && !saved.HasOffset)
+            await journal.RebuildAsync();
         await CheckJournalAsync(request.Bucket is null && (request.DeletesOthers || hasJournal) ? saved : before);
     }
 
     private void CheckCounts(CliRun dry, CliRun real, string[] changes)
     {
-        ChangesIn(dry).ShouldBe(changes);
+        // The model knows only the hour of an expiry, so it cannot tell whether a key has got another one within that hour.
+        IEnumerable<string> unsure = world.Model.Keys.Where(entry => entry.Value.LastHour is not null).Select(entry => $"replace {entry.Key}");
+        ChangesIn(dry).Except(unsure.Except(changes)).ShouldBe(changes);
         foreach (string name in new[] { "written", "expired", "failed" })
             CountOf(real, name).ShouldBe(CountOf(dry, name), name);
         CountOf(dry, "deleted").ShouldBe(dry.Error.Split('\n').Count(IsDelete));

@@ -70,6 +70,9 @@ internal sealed record StoreModel
     /// <summary>The number of the first events that the actor has deleted.</summary>
     public int DeletedEvents { get; init; }
 
+    /// <summary>The projection of the events has stored an offset.</summary>
+    public bool HasOffset { get; init; }
+
     /// <summary>The keys that have not expired before this hour.</summary>
     public StoreModel At(int hour) => Without((_, held) => held.LastHour < hour);
 
