@@ -5,6 +5,7 @@ using AkkaKv.Cli.Tests.Shell;
 using AkkaKv.Cluster.Tests.Processes;
 using AkkaKv.Core.Eviction;
 using AkkaKv.Server.Tests.Backups;
+using AkkaKv.Serving.Budget;
 
 namespace AkkaKv.Server.Tests.Features;
 
@@ -65,6 +66,7 @@ internal sealed class FeatureWorld(int seed) : IAsyncDisposable
         await Cluster.ClientOf(0).Bucket<int>("clock").PutAsync("probe", 1, Lifetime);
         Clock.Hour++;
         Model = Model.At(Clock.Hour);
+        await Wait.UntilAsync("all nodes follow the jump", () => Cluster.Nodes.All(node => ((ILocalNode)node).ClockCorrection.Duration() < Lifetime));
         foreach (IBucket<int> probes in Enumerable.Range(0, Nodes).Select(node => Cluster.ClientOf(node).Bucket<int>("clock")))
         {
             await Wait.UntilAsync("the probe has expired", async () => await probes.GetAsync("probe") == 0);
