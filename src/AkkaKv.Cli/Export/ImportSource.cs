@@ -55,6 +55,9 @@ internal sealed class ImportSource(FileStream file, RdbImport? rdb, Encoding? en
         }
 
         IsChecked = true;
-        return new SavedState(buckets, [.. origins.Distinct()]) { MayLackKeys = mayLackKeys, HasForeignData = rdb is { HasLeftData: true } };
+        return new SavedState(buckets, [.. origins.Distinct()])
+        {
+            MayLackKeys = mayLackKeys, HasForeignData = rdb is { HasLeftData: true },
+        };
     }
 }

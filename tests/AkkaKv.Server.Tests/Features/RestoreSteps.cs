@@ -49,7 +49,7 @@ internal sealed class RestoreSteps(FeatureWorld world, CopySteps copies, Journal
         real.Code.ShouldBe(dry.Code, dry.Error);
         if (real.Code != 0)
         {
-            MayBeRefused(request, before, saved).ShouldBeTrue("nothing stands in the way of this state");
+            MayBeRefused(request, before, saved).ShouldBeTrue("the refusal has no cause");
             (await world.ReadSettingsAsync()).ShouldBe(before.Settings);
             await CheckJournalAsync(before);
             return;

@@ -95,7 +95,7 @@ internal sealed record StoreModel
     public string[] LinesOf(string bucket) =>
         [.. Keys.Where(entry => entry.Key.Bucket == bucket).Select(entry => $"{entry.Key.Key} {entry.Value.Marks}").Order(StringComparer.Ordinal)];
 
-    /// <summary>A line for each key that differs, in the words of a dry run.</summary>
+    /// <summary>A line for each key that differs, as a dry run lists it.</summary>
     public string[] ChangesTo(StoreModel later) =>
     [
         .. Keys.Keys.Union(later.Keys.Keys).Where(place => Keys.GetValueOrDefault(place) != later.Keys.GetValueOrDefault(place))
