@@ -224,7 +224,7 @@ public sealed class RollingUpgradeTests(ITestOutputHelper output)
         output.WriteLine($"{DateTimeOffset.UtcNow:T} {step}");
         (await node.TerminateAsync()).ShouldBe(0);
         Configure(node, step.Server);
-        node.Arguments = [.. node.Arguments, HoldFlag + (int)FormatLevels.Previous];
+        node.Arguments = [HoldFlag + (int)FormatLevels.Previous, .. node.Arguments];
         await node.RestartAsync();
     }
 
