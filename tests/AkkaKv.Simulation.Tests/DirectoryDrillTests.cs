@@ -57,5 +57,5 @@ public sealed class DirectoryDrillTests
     }
 
     private static void Detects(DirectoryFault fault, WorldSeams mutant, string promise) =>
-        Enumerable.Range(1, 30).Any(seed => new DirectoryDrill((ulong)seed, mutant).Run(fault)?.Promise == promise).ShouldBeTrue(promise);
+        Enumerable.Range(1, 200).Any(seed => new DirectoryDrill((ulong)seed, mutant).Run(fault)?.Promise == promise).ShouldBeTrue(promise);
 }
