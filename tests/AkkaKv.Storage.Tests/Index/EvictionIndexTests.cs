@@ -93,6 +93,30 @@ public sealed class EvictionIndexTests
         Take(bucket: null, All, expired.Length).ShouldBe(expired, ignoreOrder: true);
     }
 
+    [Fact]
+    public void Values_found_at_the_opening_count_in_their_bucket_once_they_are_known_to_be_alive()
+    {
+        var (plain, hash) = (new IndexState(Presence.Plain, Version: 7), new IndexState(Presence.Structured, Version: 7, ExpiresAtMillis: 50));
+        (IndexState Found, IndexState Examined)[] values =
+            [(default, plain), (default, plain with { ExpiresAtMillis = 50 }), (hash, hash), (plain, plain), (default, hash with { ExpiresAtMillis = 500 })];
+        StoreKey[] keys = [.. values.Select(static (_, number) => KeyOf("a", number))];
+        int[] numbers = [.. keys.Select((key, at) => Objects.Put(key.Span, key.Hash, default, 1 << at, values[at].Found))];
+        Eviction.Track(["a"], tracksAll: false);
+        Eviction.Search().ShouldBeFalse();
+        Eviction.TrySetExpiredAside(100).ShouldBeTrue();
+        (Eviction.SizeOf("a", All).Bytes, Eviction.SizeOf(bucket: null, All).Bytes).ShouldBe((0b01000, 0b11111));
+
+        foreach ((int number, (_, IndexState state)) in numbers.Zip(values))
+        {
+            Objects.Describe(number, state);
+            Objects.SetLife(number, new RecordLife(state.ExpiresAtMillis, IsDead: false) { ExpiresWhole = state.Presence == Presence.Structured });
+        }
+
+        Eviction.TrySetExpiredAside(100).ShouldBeTrue();
+        Eviction.SizeOf("a", All).ShouldBe(new TrackedSize(3, 0b11001));
+        Take("a", All, keys: 3).ShouldBe([keys[0], keys[3], keys[4]]);
+    }
+
     private static StoreKey KeyOf(string bucket, int number) => StoreKey.Of(bucket, BitConverter.GetBytes(number));
 
     private int Put(StoreKey key, int bytes, bool isDead = false)

@@ -35,6 +35,7 @@ public interface IEvictionIndex
     /// <returns>False when so many have expired that another call must follow.</returns>
     bool TrySetExpiredAside(long nowMillis);
 
+    /// <summary>The bytes of one bucket leave out the values that may have expired before the store was opened.</summary>
     TrackedSize SizeOf(string? bucket, IReadOnlyList<int> partitions);
 
     /// <summary>Takes the least recently used keys until they reach either figure. They then count in no size.</summary>

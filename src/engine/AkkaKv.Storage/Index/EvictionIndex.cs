@@ -102,7 +102,7 @@ internal sealed class EvictionIndex(KeyIndex index, IndexEntries entries, int pa
     {
         (long keys, long bytes) = (0, 0);
         foreach (UseList list in ListsOf(bucket, partitions))
-            (keys, bytes) = (keys + list.Size.Keys, bytes + list.Size.Bytes);
+            (keys, bytes) = (keys + list.Size.Keys, bytes + list.Size.Bytes - (bucket is null ? 0 : list.DoubtedBytes));
         return new TrackedSize(keys, bytes);
     }
 
@@ -141,6 +141,7 @@ internal sealed class EvictionIndex(KeyIndex index, IndexEntries entries, int pa
     public void OnDescribed(int number)
     {
         Lists.Resize(number, BytesOf(number));
+        DoubtIfUnknown(number);
         if (Lists.ListOf(number) is not null && EndOf(number) is > 0 and var end)
             _expiries.Set(number, end);
     }
@@ -162,6 +163,15 @@ internal sealed class EvictionIndex(KeyIndex index, IndexEntries entries, int pa
 
     private bool HasExpired(int number) => EndOf(number) is > 0 and var end && end <= _nowMillis;
 
+    // A value that the opening has found keeps its place in the order, but pushes no key out before it is known to be alive.
+    private void DoubtIfUnknown(int number)
+    {
+        ref IndexEntry entry = ref entries[number];
+        if (!entry.Has(EntryTraits.Written | EntryTraits.Examined)
+            && (entry.Presence == Presence.Unexamined || (entry.Presence != Presence.Plain && entry.Has(EntryTraits.Expires))))
+            Lists.Doubt(number);
+    }
+
     private void Place(int number, UseList? list, bool asOldest)
     {
         if (list is null)
@@ -171,6 +181,7 @@ internal sealed class EvictionIndex(KeyIndex index, IndexEntries entries, int pa
         }
 
         Lists.Add(number, list, BytesOf(number), asOldest);
+        DoubtIfUnknown(number);
         if (EndOf(number) is var end && end > _nowMillis)
             _expiries.Set(number, end);
         else

@@ -171,11 +171,9 @@ internal sealed class KeyIndex
         entry.Set(EntryTraits.Replaceable, life.IsReplaceable);
         _entries.SetDue(number, life.DueMillis);
         if (life.ExpiresWhole)
-        {
             entry.Set(EntryTraits.ExpiresWhole, true);
+        if (life.ExpiresWhole || !entry.Has(EntryTraits.Written))
             Eviction?.OnDescribed(number);
-        }
-
         if (life.DueMillis == 0)
             return;
         KeyBucket bucket = BucketOf(entry.HashTop);

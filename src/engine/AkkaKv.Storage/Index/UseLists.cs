@@ -13,6 +13,9 @@ internal sealed class UseList(int id)
     public int Newest { get; set; } = UseLists.None;
 
     public TrackedSize Size { get; set; }
+
+    /// <summary>The part of the size whose values may have expired.</summary>
+    public long DoubtedBytes { get; set; }
 }
 
 /// <summary>Doubly linked lists through the numbers of an index's entries. Only chunks with a linked entry take memory.</summary>
@@ -31,6 +34,7 @@ internal sealed class UseLists
     private readonly List<Link[]?> _chunks = [];
     private readonly List<UseList?> _lists = [null, null];
     private readonly Stack<int> _freeIds = new();
+    private readonly HashSet<int> _doubted = [];
     private long _newestStamp;
     private long _oldestStamp;
     private long _bytes;
@@ -85,8 +89,16 @@ internal sealed class UseLists
     {
         if (ListOf(number) is not { } list)
             return;
+        EndDoubt(number, list);
         Count(list, keys: 0, uint.CreateSaturating(bytes) - (long)At(number).Bytes);
         At(number).Bytes = uint.CreateSaturating(bytes);
+    }
+
+    /// <summary>Counts an entry in <see cref="UseList.DoubtedBytes"/> until it is moved, resized or removed.</summary>
+    public void Doubt(int number)
+    {
+        if (ListOf(number) is { } list && _doubted.Add(number))
+            list.DoubtedBytes += At(number).Bytes;
     }
 
     /// <summary>Removes the oldest entry of a list, and marks it as <see cref="IsTaken"/>.</summary>
@@ -105,11 +117,21 @@ internal sealed class UseLists
         ref Link link = ref At(number);
         if (_lists[link.List] is { } list)
         {
+            EndDoubt(number, list);
             Join(list, link.Older, link.Newer);
             Count(list, keys: -1, -(long)link.Bytes);
         }
 
         link.List = Unlinked;
+    }
+
+    private void EndDoubt(int number, UseList list)
+    {
+        if (list.DoubtedBytes == 0 || !_doubted.Remove(number))
+            return;
+        list.DoubtedBytes -= At(number).Bytes;
+        if (_doubted.Count == 0)
+            _doubted.TrimExcess();
     }
 
     private int ListIdOf(int number) =>
