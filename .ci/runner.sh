@@ -7,10 +7,10 @@ trap 'jobs -pr | xargs -r kill' EXIT
 # Runs a command whose lines that start with PASSED, FAILED or SKIPPED each count as a test.
 run_checks() { "$@" | tee -a "$results/$stage/checks.log"; }
 
-# Arguments: a tier, and solutions or projects. Two of these run at a time.
+# Arguments: a tier, and solutions or projects, each perhaps with options. Two of these run at a time.
 run_tests() {
   printf '%s\n' "${@:2}" |
-    xargs -P 2 -I {} dotnet test {} -c Release --no-build "-p:TestTier=$1" --logger trx --results-directory "$results/$stage" || return
+    xargs -P 2 -L 1 dotnet test -c Release --no-build "-p:TestTier=$1" --logger trx --results-directory "$results/$stage" || return
   [ "$(count_tests executed)" -gt 0 ] || { echo "No test ran."; return 1; }
 }
 

@@ -14,8 +14,7 @@ declare -A simulators=()
 run_stage() {
   case $1 in
     lint) install_from_debian npm && run_checks .ci/lint ;;
-    # The compiler and the analyzers end before profile-guided compilation has paid for its profiles.
-    build) DOTNET_TieredPGO=0 dotnet build AkkaKv.sln -c Release ;;
+    build) build_beside_downloads ;;
     dependencies) .ci/dependencies ;;
     quick-tests) run_tests Quick AkkaKv.sln ;;
     packages) install_from_debian unzip && run_checks .ci/packages --no-build ;;
@@ -39,6 +38,20 @@ run_stage() {
 
 number_of_commit() { echo $((16#$(git rev-parse HEAD | cut -c 1-8))); }
 
+# The stages that need the programs install them again, which is quick then, and report a failure.
+build_beside_downloads() {
+  local downloads status
+  if [[ " ${selected[*]} " == *" rotation "* ]]; then
+    install_test_tools && install_redis_programs
+  fi >"$results/build/downloads.log" 2>&1 &
+  downloads=$!
+  # The compiler and the analyzers end before profile-guided compilation has paid for its profiles.
+  DOTNET_TieredPGO=0 dotnet build AkkaKv.sln -c Release
+  status=$?
+  wait "$downloads"
+  return "$status"
+}
+
 check_site() {
   eng/site >&2 && grep -q 'docs/operating/runbook.html' artifacts/site/index.json &&
     echo "PASSED the site of the documentation has a search index and no broken link"
@@ -51,7 +64,7 @@ run_tier() {
   start_idle_simulators
   mapfile -t others < <(dotnet sln AkkaKv.sln list | grep -o '^tests/.*\.Tests/' | grep -vFf <(printf '%s\n' "${last[@]}"))
   run_tests "$1" "${others[@]}" || status=1
-  run_tests "$1" "${last[@]}" && return "$status"
+  run_tests "$1" "${last[0]} -p:TestHalf=First" "${last[@]:1}" "${last[0]} -p:TestHalf=Second" && return "$status"
 }
 
 # Arguments: the stage, and a prefix for the command. Fresh seeds follow from the commit, so a repeated run begins with the same ones.
