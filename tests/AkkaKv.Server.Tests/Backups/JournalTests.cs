@@ -136,6 +136,47 @@ public sealed class JournalTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_journal_is_not_replaced_beside_an_offset_that_its_copy_lacks()
+    {
+        IBucket<long> offsets = _cluster.Api.Bucket<long>("strong:projections");
+        await offsets.PutAsync("idle", 1);
+        IActorRef running = await ExportAsync();
+        await _cluster.RunAsync("backup", "create", "--to", _files.File("backups"));
+        await offsets.PutAsync("later", 2);
+        string[][] commands = [["import", Export, "--replace-journals"], ["restore", _files.File("backups"), "--bucket", Journal, "--delete-others"]];
+
+        foreach (string[] command in commands)
+        {
+            CliRun refused = await _cluster.TryAsync(command);
+            refused.Code.ShouldBe(2, refused.Error);
+            refused.Error.ShouldContain("the offsets strong:projections/later stay");
+        }
+
+        (await PersistAsync(running, "kept")).ShouldBe("exported kept");
+        await offsets.DeleteAsync("later");
+        foreach (string[] command in commands)
+            await _cluster.RunAsync([.. command, "--dry-run"]);
+    }
+
+    [Fact]
+    [Trait(Tier.Name, Tier.Full)]
+    public async Task An_event_after_the_plan_refuses_a_restore_before_it_changes_a_setting()
+    {
+        await PersistAsync(Start("a"), "saved");
+        await _systems[0].Terminate();
+        await _cluster.RunAsync("bucket", "set", "empty", "--ttl", "1h");
+        string backup = (await _cluster.Api.BackupAsync(_files.File("backups"))).Folder;
+        await _cluster.RunAsync("bucket", "set", "empty", "--ttl", "2h");
+        var afterPlan = new OnLine("plan: change bucket empty", () => PersistAsync(Start("a"), "late").GetAwaiter().GetResult());
+
+        Exception? failure = await Record.ExceptionAsync(() => _cluster.Api.RestoreAsync(backup, progress: afterPlan));
+
+        failure.ShouldNotBeNull().Message.ShouldMatch("has other events.*Nothing was changed");
+        (await _cluster.Api.Buckets.GetAsync("empty")).Value.Settings!.DefaultTtl.ShouldBe(TimeSpan.FromHours(2));
+        (await PersistAsync(Start("a"), "new")).ShouldBe("saved late new");
+    }
+
+    [Fact]
     public async Task A_restore_stops_the_actors_of_a_journal_that_is_younger_than_its_backup()
     {
         await _cluster.RunAsync("put", "k", "v");

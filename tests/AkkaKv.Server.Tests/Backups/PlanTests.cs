@@ -5,6 +5,7 @@ using AkkaKv.Cli.Tests.Shell;
 using AkkaKv.Cluster.Tests.Processes;
 using AkkaKv.Core.Eviction;
 using AkkaKv.Persistence;
+using AkkaKv.Server.Tests.Purging;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace AkkaKv.Server.Tests.Backups;
@@ -13,7 +14,7 @@ namespace AkkaKv.Server.Tests.Backups;
 public sealed class PlanTests : IAsyncLifetime
 {
     private readonly ScratchDirectory _files = new();
-    private readonly ShiftedClock _clock = new();
+    private readonly MovedClock _clock = new();
     private LocalCluster _cluster = null!;
 
     private string Backups => _files.File("backups");
@@ -88,7 +89,7 @@ public sealed class PlanTests : IAsyncLifetime
         await _cluster.RunAsync("backup", "create", "--to", Backups);
         await _cluster.RunAsync("export", _files.File("all"));
         await _cluster.RedisAsync(keys[0], "SET order paid", "HSET hash g v");
-        _clock.Minutes = 11;
+        _clock.Advance(TimeSpan.FromMinutes(11));
 
         (await CountsAsync("restore", Backups)).ShouldBe("1 written, 3 expired, 0 deleted");
         (await CountsAsync("import", _files.File("all"))).ShouldBe("1 written, 3 expired, 0 deleted");
@@ -171,13 +172,6 @@ public sealed class PlanTests : IAsyncLifetime
             run.Code.ShouldBe(0, run.Error);
             return string.Join(", ", "written expired deleted".Split(' ').Select(name => $"{JsonElement.Parse(run.Out).GetProperty(name)} {name}"));
         }
-    }
-
-    private sealed class ShiftedClock : TimeProvider
-    {
-        public int Minutes { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
-
-        public override DateTimeOffset GetUtcNow() => base.GetUtcNow().AddMinutes(Minutes);
     }
 
     private sealed class Copying(IAkkaKvClient client, IBucket<int> source, IBucket<int> target)

@@ -5,6 +5,7 @@ using AkkaKv.Cli.Tests.Shell;
 using AkkaKv.Cluster.Tests.Processes;
 using AkkaKv.Core.Eviction;
 using AkkaKv.Server.Tests.Backups;
+using AkkaKv.Server.Tests.Purging;
 using AkkaKv.Serving.Budget;
 
 namespace AkkaKv.Server.Tests.Features;
@@ -16,13 +17,17 @@ internal sealed class FeatureWorld(int seed) : IAsyncDisposable
     public static readonly TimeSpan Lifetime = TimeSpan.FromMinutes(30);
 
     private readonly List<string> _steps = [];
+    private readonly DateTimeOffset _start = DateTimeOffset.UtcNow;
     private int _marks;
 
     public Random Random { get; } = new(seed);
 
     public int Nodes { get; } = (seed % 16) switch { 0 => 5, 4 or 8 or 12 => 3, _ => 1 };
 
-    public HourClock Clock { get; } = new();
+    public MovedClock Clock { get; } = new();
+
+    /// <summary>The hours by which the clock has jumped.</summary>
+    public int Hour { get; private set; }
 
     public ScratchDirectory Files { get; } = new();
 
@@ -64,8 +69,8 @@ internal sealed class FeatureWorld(int seed) : IAsyncDisposable
     public async Task PassHourAsync()
     {
         await Cluster.ClientOf(0).Bucket<int>("clock").PutAsync("probe", 1, Lifetime);
-        Clock.Hour++;
-        Model = Model.At(Clock.Hour);
+        Clock.Advance(TimeSpan.FromHours(1));
+        Model = Model.At(++Hour);
         await Wait.UntilAsync("all nodes follow the jump", () => Cluster.Nodes.All(node => ((ILocalNode)node).ClockCorrection.Duration() < Lifetime));
         foreach (IBucket<int> probes in Enumerable.Range(0, Nodes).Select(node => Cluster.ClientOf(node).Bucket<int>("clock")))
         {
@@ -146,17 +151,5 @@ internal sealed class FeatureWorld(int seed) : IAsyncDisposable
 
     private Held? HeldOf(EntrySnapshot read) => !read.Found ? null : Held.Of(
         string.Concat(read.Siblings.Select(sibling => Encoding.Latin1.GetString(sibling.Value.Span))),
-        read.Siblings[0].ExpiresAt is { } end ? Clock.HourOf(end) : null);
-}
-
-/// <summary>A wall clock that jumps by hours. Timers keep real time.</summary>
-internal sealed class HourClock : TimeProvider
-{
-    private readonly DateTimeOffset _start = DateTimeOffset.UtcNow;
-
-    public int Hour { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
-
-    public int HourOf(DateTimeOffset time) => (int)(time - _start).TotalHours;
-
-    public override DateTimeOffset GetUtcNow() => base.GetUtcNow().AddHours(Hour);
+        read.Siblings[0].ExpiresAt is { } end ? (int)(end - _start).TotalHours : null);
 }

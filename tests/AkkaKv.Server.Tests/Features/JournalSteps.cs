@@ -66,11 +66,12 @@ internal sealed class JournalSteps(FeatureWorld world) : IAsyncDisposable
         async Task<bool> HasEndedAsync() => await projection.GetLagAsync() == TimeSpan.Zero;
     }
 
-    /// <summary>The manual's step after an import that has replaced the journal, but has no offset of the projection.</summary>
+    /// <summary>The way out when an import is refused because its file has no offset of the projection.</summary>
     public async Task RebuildAsync()
     {
         await world.Client.Bucket<long>("strong:projections").DeleteAsync("events");
         await world.Client.Bucket<string>(Handled).DeleteAsync("events");
+        world.Model = world.Model with { HasOffset = false };
     }
 
     /// <summary>Restarts the program, and returns the events that its actor recovers.</summary>

@@ -37,7 +37,7 @@ internal sealed class RestoreSteps(FeatureWorld world, CopySteps copies, Journal
 
     private async Task RunAsync(Request request)
     {
-        (StoreModel before, StoreModel saved) = (world.Model, request.State.Model.At(world.Clock.Hour));
+        (StoreModel before, StoreModel saved) = (world.Model, request.State.Model.At(world.Hour));
         world.Say($"{request.State.Command[0]} state {copies.NumberOf(request.State)} {string.Join(' ', request.Flags)}");
         string[] command = [.. request.State.Command, .. request.Flags, "-o", "json"];
 
@@ -47,11 +47,17 @@ internal sealed class RestoreSteps(FeatureWorld world, CopySteps copies, Journal
         world.Say($"  {real.Code}: {real.Error.ReplaceLineEndings(" ")} {real.Out.ReplaceLineEndings("")}");
 
         real.Code.ShouldBe(dry.Code, dry.Error);
+        bool leavesOffset = request is { State.IsExport: true, Replaces: true } && before.HasOffset && !saved.HasOffset;
         if (real.Code != 0)
         {
             MayBeRefused(request, before, saved).ShouldBeTrue("the refusal has no cause");
             (await world.ReadSettingsAsync()).ShouldBe(before.Settings);
             await CheckJournalAsync(before);
+            if (!real.Error.Contains("the offsets strong:projections/events stay", StringComparison.Ordinal))
+                return;
+            leavesOffset.ShouldBeTrue("the refusal names an offset that would not stay");
+            await journal.RebuildAsync();
+            await RunAsync(request);
             return;
         }
 
@@ -62,8 +68,7 @@ internal sealed class RestoreSteps(FeatureWorld world, CopySteps copies, Journal
 
         // A journal may exist without events, which the model does not know.
         bool hasJournal = !saved.Events.IsEmpty || (request.Replaces && dry.Error.Contains("journal", StringComparison.Ordinal));
-        if (hasJournal && request is { State.IsExport: true, Replaces: true } && !saved.HasOffset)
-            await journal.RebuildAsync();
+        (hasJournal && leavesOffset).ShouldBeFalse("the offset stays beside another journal");
         await CheckJournalAsync(request.Bucket is null && (request.DeletesOthers || hasJournal) ? saved : before);
     }
 

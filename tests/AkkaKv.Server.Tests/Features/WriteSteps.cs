@@ -13,7 +13,7 @@ internal sealed class WriteSteps(FeatureWorld world)
     private static readonly string[] Names = ["a", "b", "c"];
     private static readonly string[] UserNames = ["a", "b", "user/{ann}", "{ann}/mail", "{ann}/phone"];
 
-    private int Hour => world.Clock.Hour;
+    private int Hour => world.Hour;
 
     public Task AnyAsync() => world.Pick<Func<Task>>(
         () => TypedAsync(Orders, world.Pick(Names)), () => TypedAsync(Users, world.Pick(UserNames)), TransactAsync, CartAsync, CommandAsync, CommandAsync)();

@@ -20,6 +20,9 @@ internal sealed record PresentState(string ClusterId, IReadOnlyDictionary<string
     /// <summary>The offsets of projections of events that the source has with other values.</summary>
     public long MovedOffsets { get; init; }
 
+    /// <summary>The offsets that differ from the source and are not to change. Known only if a journal is to be replaced.</summary>
+    public IReadOnlyList<EntryKey> StrayOffsets { get; init; } = [];
+
     public PresentBucket BucketOf(string name) => Buckets.GetValueOrDefault(name, PresentBucket.None);
 }
 

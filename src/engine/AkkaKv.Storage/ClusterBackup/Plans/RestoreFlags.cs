@@ -16,6 +16,8 @@ internal sealed record RestoreFlags(RestoreOptions Options)
 
     public bool ReplacesJournals => ReplaceJournals || Options.DeleteOthers;
 
+    public bool ReplacesAll => Options is { DeleteOthers: true, Bucket: null };
+
     public bool RestoresUsers => Restores(BackupParts.Users) && Options.Bucket is null;
 
     public bool Restores(BackupParts part) =>

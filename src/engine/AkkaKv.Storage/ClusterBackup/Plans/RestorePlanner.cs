@@ -93,6 +93,14 @@ internal static class RestorePlanner
         if (plan.RestoresUsers && present.UsersRefusal is { } refusal)
             yield return $"users, roles, tokens and revocations cannot be restored. {refusal.Detail} Solve that, or add --skip users";
 
+        if (present.StrayOffsets.Count > 0)
+        {
+            yield return $"a journal would be replaced, while the offsets {string.Join(", ", present.StrayOffsets)} stay, so their "
+                + "projections could skip events and keep those that are taken back. Stop them, and " + (flags.IsImport
+                    ? "delete these keys and all that the projections have written"
+                    : $"first restore their buckets and {Projections.Bucket} with --delete-others. Or leave --bucket out");
+        }
+
         // Which buckets a projection writes is unknown, so any strong key that stays may hold the effects of later events.
         string[] staying =
         [

@@ -34,6 +34,7 @@ internal sealed class ClusterSurvey(
             buckets[name] = buckets[name] with { Differs = await ReplacedAsync(keys, now).AnyAsync(stop) };
         }
 
+        bool replacesJournal = flags is { ReplacesJournals: true, ReplacesAll: false } && journals.Any(name => buckets[name].HasKeys);
         bool setsAny = flags.Restores(BackupParts.Settings) && saved.Buckets.Values.Any(static bucket => bucket.Settings is not null);
         NodeHealth? health = setsAny ? (await cluster.Diagnostics.HealthAsync(stop)).ValueOrDefault : null;
         KvError? users = flags.RestoresUsers ? await cluster.CheckUsersAsync(stop) : null;
@@ -41,6 +42,7 @@ internal sealed class ClusterSurvey(
         {
             IsEmpty = isEmpty,
             MovedOffsets = moved,
+            StrayOffsets = replacesJournal ? await StrayOffsetsAsync(positions).ToListAsync(stop) : [],
             UsersRefusal = users is { Retryable: true } && saved.HasUsers ? throw AkkaKvException.From(users) : users,
             Ring = setsAny && (await cluster.Diagnostics.RingAsync(stop)).ValueOrDefault is { } ring ? (ring.N, ring.Members.Count) : null,
             IsInMemory = health?.Store.GetValueOrDefault("kind") == "memory",
@@ -74,11 +76,18 @@ internal sealed class ClusterSurvey(
         .ChangesAsync(entries.Select(entry => entry.LiveAt(now)).Where(static entry => entry.Values.Count > 0), stop)
         .Where(static one => one.Change == EntryComparison.Replace);
 
+    private IAsyncEnumerable<EntryKey> StrayOffsetsAsync(IEnumerable<KeyValues> written) => KeyPages
+        .ReadAsync(cluster.Scanner, Projections.Bucket, first: 0, progress, stop).SelectMany(static page => page.Keys)
+        .Except(written.Select(static entry => entry.Key).ToAsyncEnumerable())
+        .Where(async (key, cancellation) => (await cluster.Store.GetAsync(key, options: null, cancellation)).Value.Siblings is [var only]
+            && Projections.IsOffset(new KeyValues(key, [new PutRequest(only.Value)]))
+            && !(source.Find?.Invoke(key).Values is [var saved] && saved.Value.Span.SequenceEqual(only.Value.Span)));
+
     // A list needs the owners of all keys. The settings of one bucket do not, but a user or a proxy may be denied both.
     private async Task<(Dictionary<string, PresentBucket> Buckets, bool IsEmpty)> BucketsAsync(SavedState saved)
     {
         KvResult<IReadOnlyList<BucketInfo>> listed = await cluster.Store.Buckets.ListAsync(stop);
-        var buckets = (flags.Options is { DeleteOthers: true, Bucket: null } ? listed.Value : listed.ValueOrDefault ?? [])
+        var buckets = (flags.ReplacesAll ? listed.Value : listed.ValueOrDefault ?? [])
             .ToDictionary(static info => info.Name, BucketOf, StringComparer.Ordinal);
         bool isEmpty = listed.IsSuccess && !buckets.Values.Any(static bucket => bucket.HasKeys);
         foreach (string name in saved.Buckets.Keys.Where(name => flags.Covers(name) && !buckets.ContainsKey(name)))

@@ -86,13 +86,32 @@ internal sealed class PlannedRestore
             await writer.RequirePositionAsync(Adjusted(_saved.Entries(), plan), position, _stop);
         foreach (string step in plan.Steps)
             _progress.Announce($"plan: {step}");
-        foreach (SavedOrigin origin in plan.Numbers.Raised)
-            await state.RaiseFloorsAsync(origin, _flags.Options.TicketsFrom);
-        bool users = plan.RestoresUsers && await state.RestoreUsersAsync(_source.Users!);
-        await state.BeginSettingsAsync(plan.Buckets);
+        (string Name, JournalMarker? Marker)[] closed =
+            [.. plan.Buckets.Where(static one => one.IsJournal).Select(one => (one.Name, present.BucketOf(one.Name).Marker))];
+        bool users, mayBeOutdated = !_flags.ReplacesAll && Array.Exists(closed, static one => one.Marker is not null);
+        try
+        {
+            if (mayBeOutdated)
+            {
+                await journals.CloseAsync(closed, _stop);
+                await RequirePlanAsync(saved);
+            }
+
+            foreach (SavedOrigin origin in plan.Numbers.Raised)
+                await state.RaiseFloorsAsync(origin, _flags.Options.TicketsFrom);
+            users = plan.RestoresUsers && await state.RestoreUsersAsync(_source.Users!);
+            await state.BeginSettingsAsync(plan.Buckets);
+        }
+        catch (Exception failure) when (failure is BackupException or AkkaKvException)
+        {
+            await journals.OpenAsync(isChanged: false, _stop);
+            throw;
+        }
+
         if (plan.Numbers.Raised.Count > 0)
             await sequences.WriteFewAsync(_saved.Sequences.Select(entry => plan.Numbers.Adjust(entry)), _stop);
-        await CloseAsync(journals, plan, saved, present);
+        if (!mayBeOutdated)
+            await journals.CloseAsync(closed, _stop);
         await WriteKeysAsync(writer, plan, position);
         await state.EndSettingsAsync(plan.Buckets);
 
@@ -107,18 +126,12 @@ internal sealed class PlannedRestore
         return (done, users);
     }
 
-    // A running process may have appended until it noticed the new marker, so the plan is checked again.
-    private async Task CloseAsync(JournalFence journals, RestorePlan plan, SavedState saved, PresentState present)
+    // Until a running process notices the new marker of its journal, it may append, or store an offset.
+    private async Task RequirePlanAsync(SavedState saved)
     {
-        BucketPlan[] closed = [.. plan.Buckets.Where(static bucket => bucket.IsJournal)];
-        await journals.CloseAsync(closed.Select(bucket => (bucket.Name, present.BucketOf(bucket.Name).Marker)), _stop);
-        if (_flags.ReplacesJournals || !closed.Any(bucket => present.BucketOf(bucket.Name).Marker is not null))
-            return;
         PresentState later = await _present.RunAsync(saved, _saved.Positions, await NowAsync());
-        if (RestorePlanner.Plan(saved, later, _flags).Refusals is not [var refusal, ..])
-            return;
-        await journals.OpenAsync(isChanged: false, _stop);
-        throw new BackupException($"{refusal}. No key was changed");
+        if (RestorePlanner.Plan(saved, later, _flags).Refusals is [var refusal, ..])
+            throw new BackupException($"{refusal}. Nothing was changed");
     }
 
     // A running projection continues from its position as soon as that changes. Keys that changed later would undo its writes.
