@@ -53,7 +53,7 @@ public sealed class RestoreTests(ITestOutputHelper output) : IDisposable
     }
 
     [Fact]
-    public async Task Revocations_after_the_restored_time_hold_in_a_new_cluster()
+    public async Task Revocations_after_the_restored_time_hold_in_a_new_cluster_and_their_loss_refuses_the_restore()
     {
         using TestAccess authority = await TestAccess.StartAsync();
         using X509Certificate2 stolen = authority.Certificate("ann");
@@ -73,11 +73,30 @@ public sealed class RestoreTests(ITestOutputHelper output) : IDisposable
             await follower.NextInstantAsync();
         }
 
-        await fresh.RunAsync("restore", Backups, "--at", before.ToString("O"));
+        string[] restore = ["restore", Backups, "--at", before.ToString("O")];
+        string instants = Path.Combine(Directory.GetDirectories(Backups).Single(), "instants");
+        await old.RunAsync("backup", "create", "--to", Backups);
+        string newest = Directory.GetDirectories(Backups).Max(StringComparer.Ordinal)!;
+        await RefuseAsync(Path.Combine(newest, "backup.json"));
+        Directory.Delete(newest, recursive: true);
+        await RefuseAsync(instants);
+
+        await fresh.RunAsync(restore);
 
         (await TextAsync(fresh, EntryKey.FromText("default", "k"))).ShouldBe("before");
         (await LoginAsync(fresh, "ann", TestAccess.Password)).Error.ShouldBeNull();
         ((await LoginAsync(fresh, null, token.Secret!)).IsSuccess, fresh.Access.Login(stolen, TestAccess.Source).IsSuccess).ShouldBe((false, false));
+
+        async Task RefuseAsync(string damaged)
+        {
+            byte[] whole = await File.ReadAllBytesAsync(damaged);
+            await File.WriteAllBytesAsync(damaged, whole[..^10]);
+            CliRun refused = await fresh.TryAsync(restore);
+            refused.Code.ShouldBe(10, refused.Error);
+            refused.Error.ShouldContain($"the newest revocations cannot be read: {damaged}");
+            await fresh.RunAsync([.. restore, "--skip", "users", "--dry-run"]);
+            await File.WriteAllBytesAsync(damaged, whole);
+        }
     }
 
     [Theory]

@@ -23,8 +23,8 @@ internal sealed class RestoreRun(IBackupCluster cluster, RestoreOptions options,
         (var flags, KeyRing? keys) = (new RestoreFlags(options), KeyFile.ReadAll(options.KeyFiles));
         using var reader = new BackupReader(backup, without, keys, progress, cancellation);
         byte[]? users = flags.RestoresUsers ? UsersOf(reader) : null;
-        if (flags.RestoresUsers && NewerThan(backup, path) is { } newer && await cluster.CheckUsersAsync(cancellation) is null
-            && backup.Manifest.ClusterId != await cluster.IdentityAsync(cancellation))
+        if (flags.RestoresUsers && await cluster.CheckUsersAsync(cancellation) is null
+            && backup.Manifest.ClusterId != await cluster.IdentityAsync(cancellation) && NewerThan(backup, path) is { } newer)
             users = NewestUsersOf(newer, keys, cancellation) ?? users;
         var source = new BackupSource(reader, backup, without, flags) { Users = users };
         RestoreResult result = await PlannedRestore.RunAsync(cluster, source, flags, progress, changes, cancellation);
@@ -35,10 +35,19 @@ internal sealed class RestoreRun(IBackupCluster cluster, RestoreOptions options,
         reader.Copy.ValuesOf(Principal.ReservedBucket, "access"u8) is [var saved] ? saved.Value.ToArray() : null;
 
     /// <summary>The newest backup or instant of the same cluster at the path, if that is a later one.</summary>
-    private static BackupFolder? NewerThan(BackupFolder backup, string path) => BackupFolder.FindAll(path)
-        .Where(one => one.Lineage == backup.Lineage)
-        .Select(static one => one.Newest()).Where(one => one.Manifest.StartedAt > backup.Manifest.StartedAt)
-        .MaxBy(static one => one.Manifest.StartedAt);
+    /// <exception cref="BackupException">A damaged one may be the newest. One without a manifest may be of any cluster.</exception>
+    private static BackupFolder? NewerThan(BackupFolder backup, string path)
+    {
+        List<LostInstants> lost = [];
+        BackupFolder[] own = [.. BackupFolder.FindAll(path, lost.Add).Where(one => one.Lineage == backup.Lineage)];
+        BackupFolder newest = own.Select(static one => one.Newest()).Prepend(backup).MaxBy(static one => one.Manifest.StartedAt)!;
+        if (lost.Concat(new Timeline(own).Lost).FirstOrDefault(one => one.Until > newest.Manifest.StartedAt) is { } loss)
+            throw Refusal($"{loss.Text}. Replace that file from a copy", isDamage: true);
+        return ReferenceEquals(newest, backup) ? null : newest;
+    }
+
+    private static BackupException Refusal(string cause, bool isDamage) =>
+        new($"the newest revocations cannot be read: {cause}. Or add --skip users") { IsDamage = isDamage };
 
     // A revoked token, a removed user and a replaced password leave no record, so only the newest users lack them. See ADR 171.
     private byte[]? NewestUsersOf(BackupFolder newest, KeyRing? keys, CancellationToken cancellation)
@@ -51,10 +60,7 @@ internal sealed class RestoreRun(IBackupCluster cluster, RestoreOptions options,
         }
         catch (IOException failure)
         {
-            throw new BackupException($"the newest revocations cannot be read: {failure.Message.TrimEnd('.')}. Or add --skip users")
-            {
-                IsDamage = failure is BackupException { IsDamage: true },
-            };
+            throw Refusal(failure.Message.TrimEnd('.'), isDamage: failure is BackupException { IsDamage: true });
         }
     }
 }
