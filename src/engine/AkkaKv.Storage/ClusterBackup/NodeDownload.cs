@@ -39,16 +39,19 @@ internal sealed class NodeDownload(string name, ICheckpoints? direct, ICheckpoin
         // Behind a mapping of ports or a proxy, the user reaches the cluster, but not the URLs that its members announce.
         async ValueTask<KvResult<CheckpointInfo>> OpenOnceAsync()
         {
-            var opened = await Openings.AwaitAsync(late => _node.OpenCheckpointAsync(late).AsTask(), cancellation);
+            var opened = await OpenAtAsync(_node);
             if (opened.Error is not { IsAccessDenied: false } || !mayRelay)
                 return opened;
             mayRelay = false;
-            if ((await relayed.OpenCheckpointAsync(cancellation)).ValueOrDefault is not { } checkpoint)
+            if ((await OpenAtAsync(relayed)).ValueOrDefault is not { } checkpoint)
                 return opened;
             progress.Announce($"{name} is copied through another node, because its URL has failed: {opened.Error.Detail}");
             _node = relayed;
             return checkpoint;
         }
+
+        Task<KvResult<CheckpointInfo>> OpenAtAsync(ICheckpoints way) =>
+            Openings.AwaitAsync(late => way.OpenCheckpointAsync(late).AsTask(), cancellation);
     }
 
     /// <summary>Closes its checkpoint, and takes a later one of the node.</summary>
