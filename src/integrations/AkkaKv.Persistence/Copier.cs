@@ -26,13 +26,17 @@ internal sealed class Copier(PluginClient source, PluginClient target)
 
         // These come first, so that a projection that has caught up continues after their deleted events.
         _ids.UnionWith(moreIds.Concat(await source.Ids().ToListAsync(source.Cancellation)));
-        await Scheduler.Pool.ForEachAsync(_ids, id => CopyDeletionAsync(id, onlyWithoutEvents: true));
+        var emptied = new ConcurrentDictionary<string, bool>();
+        await Scheduler.Pool.ForEachAsync(_ids, async id =>
+        {
+            if (await source.ReplayAsync(id, 0, long.MaxValue, max: 1) is ([], var highest) && emptied.TryAdd(id, true))
+                await CopyDeletionAsync(id, [], highest);
+        });
         await foreach (EventEnvelope[] window in source.Events(tag: null).Chunk(WindowEvents).WithCancellation(source.Cancellation))
             await CopyAsync(window);
         await Scheduler.Pool.ForEachAsync(_ids, async id =>
         {
-            await CopyDeletionAsync(id, onlyWithoutEvents: false);
-            await CompareAsync(id);
+            await CompareAsync(id, copiesDeletion: !emptied.ContainsKey(id));
             await CopySnapshotsAsync(id);
         });
         (Dictionary<string, long> expected, Dictionary<string, long> found) = (await TagSumsAsync(source), await TagSumsAsync(target));
@@ -102,11 +106,10 @@ internal sealed class Copier(PluginClient source, PluginClient target)
     }
 
     // An entity without events keeps its sequence number by an event that is deleted at once.
-    private async Task CopyDeletionAsync(string id, bool onlyWithoutEvents)
+    private async Task CopyDeletionAsync(string id, IPersistentRepresentation[] first, long highest)
     {
-        (IPersistentRepresentation[] first, long highest) = await source.ReplayAsync(id, 0, long.MaxValue, max: 1);
-        long deletedTo = first is [var kept] ? kept.SequenceNr - 1 : highest;
-        if (deletedTo == 0 || (onlyWithoutEvents && first is not []))
+        long deletedTo = first is [var kept, ..] ? kept.SequenceNr - 1 : highest;
+        if (deletedTo == 0)
             return;
         long copiedTo = await target.HighestAsync(id);
         if (copiedTo > highest)
@@ -116,11 +119,13 @@ internal sealed class Copier(PluginClient source, PluginClient target)
         await target.DeleteAsync(id, deletedTo);
     }
 
-    private async Task CompareAsync(string id)
+    private async Task CompareAsync(string id, bool copiesDeletion)
     {
         for (long from = 0; ;)
         {
-            IPersistentRepresentation[] expected = (await source.ReplayAsync(id, from, long.MaxValue, WindowEvents)).Events;
+            (IPersistentRepresentation[] expected, long highest) = await source.ReplayAsync(id, from, long.MaxValue, WindowEvents);
+            if (from == 0 && copiesDeletion)
+                await CopyDeletionAsync(id, expected, highest);
             IPersistentRepresentation[] found = (await target.ReplayAsync(id, from, long.MaxValue, WindowEvents)).Events;
             RequireEqual(id, expected, found);
             int lost = expected.Where((one, index) => !string.IsNullOrEmpty(one.Manifest) && one.Manifest != found[index].Manifest).Count();
