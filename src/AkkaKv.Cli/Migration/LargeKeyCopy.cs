@@ -23,10 +23,31 @@ internal sealed class LargeKeyCopy(MigrationSides sides, ChangeSet changes, Canc
     // after any failure its whole value is compared, and no command is sent a second time.
     private readonly ConcurrentDictionary<RedisKey, ValueDigest> _known = new();
 
+    // Those of the known keys, as read after their last copy. Each write changes a key's context, whatever it does to the value.
+    private readonly ConcurrentDictionary<RedisKey, CausalContext?> _contexts = new();
+
     public bool Knows(RedisKey key) => _known.ContainsKey(key);
 
     /// <returns>Whether it has changed the key.</returns>
     public async Task<bool> CopyAsync(Shard shard, RedisKey key, CopyMode mode)
+    {
+        // Another program has written the key. A command of Redis could undo that, so the key gets none, and must be equal as it is.
+        if (_contexts.TryRemove(key, out CausalContext? left) && !sides.IsSoon(_known[key].FirstExpiry)
+            && !sides.Doubtful.GetValueOrDefault(key) && left != await ContextOfAsync(key) && _known.TryRemove(key, out var last))
+        {
+            sides.Doubtful.TryRemove(key, out _);
+            sides.Copied.ExpectEqual(key, last.FirstExpiry);
+        }
+
+        bool hasChanged = await UpdateAsync(shard, key, mode);
+        if (Knows(key))
+            _contexts[key] = await ContextOfAsync(key);
+        return hasChanged;
+    }
+
+    private async Task<CausalContext?> ContextOfAsync(RedisKey key) => (await _reads.HeadAsync(key.Entry, stop)).Value.Context;
+
+    private async Task<bool> UpdateAsync(Shard shard, RedisKey key, CopyMode mode)
     {
         bool wasRecorded = shard.Feed is not null && changes.Record(key);
         ValueDigest? known = _known.TryRemove(key, out ValueDigest? earlier) && wasRecorded ? earlier : null;
@@ -46,7 +67,7 @@ internal sealed class LargeKeyCopy(MigrationSides sides, ChangeSet changes, Canc
 
         // Only Redis decides that a key has expired. The cluster may have hidden it before a prolongation arrived.
         if (updated is null || sides.IsSoon(updated.ExpiresAt))
-            return await CopyAsync(shard, key, mode) || hasChanged;
+            return await UpdateAsync(shard, key, mode) || hasChanged;
         _known[key] = updated with { ExpiresAt = reading.ExpiresAt ?? long.MaxValue };
         return hasChanged || !sides.AreEqual(known, _known[key]);
     }
@@ -123,7 +144,7 @@ internal sealed class LargeKeyCopy(MigrationSides sides, ChangeSet changes, Canc
         }
 
         // An LREM that has missed a placeholder may have removed an equal element elsewhere.
-        sides.Doubtful[key] = true;
+        sides.Doubtful.TryAdd(key, false);
         return ends.ReplacementOf(key, reading.Ends, wanted, found - wanted) is { } writes && await SendAsync(key, known, writes) == wanted;
     }
 
@@ -160,6 +181,7 @@ internal sealed class LargeKeyCopy(MigrationSides sides, ChangeSet changes, Canc
             if (mode != CopyMode.Write)
                 sides.Copied.Remember(key, found);
             sides.Verify(key, wanted, found);
+            sides.Doubtful.TryRemove(KeyValuePair.Create(key, false));
 
             // Fields may have expired during the upload, and a hash in which that never stops must be followed too.
             if (wanted is not null && (sides.AreEqual(wanted, found) || (found is not null && sides.IsSoon(wanted.FirstFieldExpiry))))

@@ -34,7 +34,7 @@ internal sealed record MigrationSides(
     /// <summary>The keys that the cluster lacks, or has in another state, with the reasons.</summary>
     public ConcurrentDictionary<RedisKey, string> Failed { get; } = new();
 
-    /// <summary>The keys whose whole values must be compared once more: a write may have arrived late, or was inferred.</summary>
+    /// <summary>The keys whose whole values must be compared once more: a write may arrive late (true), or was inferred.</summary>
     public ConcurrentDictionary<RedisKey, bool> Doubtful { get; } = new();
 
     public CopiedStates Copied { get; } = new();

@@ -41,6 +41,24 @@ public sealed class MigrationProofTests(ITestOutputHelper output, SharedCluster 
     });
 
     [ToolFact(RealRedis.IsInstalled)]
+    public Task A_write_to_a_large_key_stays_even_if_Redis_changes_the_same_part_or_replaces_the_key() => RunAsync("redis-server", async (cluster, redis) =>
+    {
+        redis.Run($"eval \"{Fill}\" 0", "setrange text 100000 x", "copy h replaced", "copy h deleted");
+        await using ChildProcess migrate = await cluster.FollowAsync(redis.Url);
+        using var ours = new RawClient(cluster.Nodes[0].ClientPort());
+        redis.Run("hset h 1 a", "rpoplpush q l", "append text a", "hset replaced 1 a", "hset deleted 1 a");
+        await redis.WaitUntilCopiedAsync(cluster);
+        ours.Pipeline("hset h 2 ours", "lset l 1000 ours", "setrange text 0 ours", "hset replaced 2 ours", "hset deleted 2 ours");
+        redis.Run("hset h 2 b", "rpoplpush q l", "setrange text 0 b", "set replaced b", "del deleted");
+
+        migrate.Signal(Signals.Terminate);
+
+        (await migrate.WaitForExitAsync()).ShouldBe(7, migrate.Text);
+        migrate.Text.ShouldMatch("(?s)^(?!.*switch now).*other programs have changed 5 keys");
+        ours.Pipeline("hget h 2", "lindex l 1000", "getrange text 0 3", "hget replaced 2", "hget deleted 2").ShouldBe(Enumerable.Repeat("$ours", 5));
+    });
+
+    [ToolFact(RealRedis.IsInstalled)]
     public Task A_bucket_that_would_remove_keys_is_refused_before_the_first_write() => RunAsync("redis-server", async (cluster, redis) =>
     {
         using var ours = new RawClient(cluster.Nodes[0].ClientPort());
