@@ -1,4 +1,6 @@
 using System.Net;
+using System.Net.Sockets;
+using System.Text;
 using AkkaKv.Api;
 using AkkaKv.AspNetCore;
 using AkkaKv.Serving.Budget;
@@ -192,6 +194,23 @@ public class RefusalTests
         answer.ShouldContain("urn:akkakv:problem:body-timeout");
         await server.UntilPlacesAreFreeAsync();
         (await server.PutAsync("/kv/b/k", "v")).StatusCode.ShouldBe(HttpStatusCode.NoContent);
+    }
+
+    [Fact]
+    public async Task A_client_that_still_sends_a_late_body_is_not_reset()
+    {
+        var body = new byte[16 << 20];
+        await using var server = await TestServer.StartAsync(
+            options => options with { BodyTimeout = TimeSpan.FromMilliseconds(50) }, new FakeAkkaKv { Limits = new KvLimits(64, body.Length) });
+        using var socket = new TcpClient();
+        await socket.ConnectAsync(IPAddress.Loopback, server.Url.Port);
+        await socket.GetStream().WriteAsync(Encoding.ASCII.GetBytes($"PUT /kv/b/k HTTP/1.1\r\nHost: h\r\nContent-Length: {body.Length}\r\n\r\n"));
+        using var answer = new StreamReader(socket.GetStream());
+        (await answer.ReadLineAsync()).ShouldStartWith("HTTP/1.1 408");
+
+        await socket.GetStream().WriteAsync(body);
+
+        (await answer.ReadToEndAsync()).ShouldContain("urn:akkakv:problem:body-timeout");
     }
 
     [Fact]

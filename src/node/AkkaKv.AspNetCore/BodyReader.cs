@@ -117,9 +117,12 @@ internal sealed class BodyReader(RequestGate gate, TimeSpan timeout, TimeProvide
 
     private async ValueTask<ProblemDocument?> FillAsync(PipeReader reader, Growing body, CancellationToken cancellation)
     {
+        // After a read that a token has cancelled, the web server cannot drain the body, and resets the connection under the response.
+        await using CancellationTokenRegistration wake = cancellation.Register(reader.CancelPendingRead);
         while (true)
         {
-            ReadResult result = await reader.ReadAsync(cancellation);
+            cancellation.ThrowIfCancellationRequested();
+            ReadResult result = await reader.ReadAsync(CancellationToken.None);
             ReadOnlySequence<byte> buffer = result.Buffer;
             ProblemDocument? problem = Take(buffer, body);
 
