@@ -74,7 +74,7 @@ public sealed class TallyTests
     [Fact]
     public void An_empty_second_half_is_always_reached()
     {
-        var tally = new WriteTally(1, 2);
+        WriteTally tally = Plain(1, 2);
         tally.AskOwner(0);
         tally.Acknowledge(0);
         tally.IsReached.ShouldBeTrue();
@@ -239,9 +239,12 @@ public sealed class TallyTests
         tally.RankOf(ulong.MaxValue).ShouldBe(-1);
     }
 
+    private static WriteTally Plain(int needed, int owners) =>
+        new(new JointQuorum(QuorumHalf.OfFirst(owners, needed), QuorumHalf.Empty), owners);
+
     private static WriteTally Asked(int needed, int owners)
     {
-        var tally = new WriteTally(needed, owners);
+        WriteTally tally = Plain(needed, owners);
         for (int rank = 0; rank < owners; rank++)
             tally.AskOwner(rank);
         return tally;

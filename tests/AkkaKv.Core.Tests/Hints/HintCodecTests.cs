@@ -9,8 +9,8 @@ public sealed class HintCodecTests(ITestOutputHelper output)
     private static readonly SiblingSet Set = HintWorld.Set(1, 2);
 
     private static readonly HintRecord Sample = HintRecord.Empty
-        .With(new NodeId("node-é"), Set, SiblingSetCodec.Encode(Set), 1_700_000_000_000)
-        .With(new NodeId("node-2"), Set, SiblingSetCodec.Encode(Set), -5);
+        .With(new NodeId("node-é"), BundleOf(Set), 1_700_000_000_000)
+        .With(new NodeId("node-2"), BundleOf(Set), -5);
 
     [Fact]
     public void An_encoded_record_decodes_to_itself()
@@ -63,7 +63,7 @@ public sealed class HintCodecTests(ITestOutputHelper output)
     {
         HintRecord many = HintRecord.Empty;
         for (int i = 0; i <= HintCodec.TargetsMax; i++)
-            many = many.With(new NodeId($"node-{i}"), Set, SiblingSetCodec.Encode(Set), 1);
+            many = many.With(new NodeId($"node-{i}"), BundleOf(Set), 1);
         HintCodec.TryDecode(HintCodec.Encode(many), out _).ShouldBeFalse();
         HintCodec.TryDecode(HintCodec.Encode(many.Without(new NodeId("node-0"))), out _).ShouldBeTrue();
     }
@@ -113,11 +113,13 @@ public sealed class HintCodecTests(ITestOutputHelper output)
         var target = new NodeId("node-2");
         SiblingSet replaced = HintWorld.Over(Set, 3);
         SiblingSet beside = HintWorld.Set(4);
-        Sample.With(target, replaced, SiblingSetCodec.Encode(replaced), 77).KeptAtMillisOf(target).ShouldBe(77);
-        HintRecord joined = Sample.With(target, beside, SiblingSetCodec.Encode(beside), 77);
+        Sample.With(target, BundleOf(replaced), 77).KeptAtMillisOf(target).ShouldBe(77);
+        HintRecord joined = Sample.With(target, BundleOf(beside), 77);
         joined.KeptAtMillisOf(target).ShouldBe(-5);
         joined.Set.Count.ShouldBe(3);
         joined.Object.ToArray().ShouldBe(SiblingSetCodec.Encode(joined.Set).ToArray());
         joined.KeptAtMillisOf(new NodeId("node-é")).ShouldBe(1_700_000_000_000);
     }
+
+    private static ObjectBundle BundleOf(SiblingSet set) => ObjectBundle.Of(set, SiblingSetCodec.Encode(set));
 }

@@ -80,8 +80,8 @@ public sealed class JointQuorumTests
         RingSnapshot ring = RingSnapshot.Of(Rings.Even(5, 16));
         var owners = JointOwners.Of(ring, 3, 3);
         owners.Count.ShouldBe(3);
-        owners.QuorumOf(2).ShouldBe(new JointQuorum(new QuorumHalf(0b111, 2), QuorumHalf.Empty));
-        owners.QuorumOf(2).IsJoint.ShouldBeFalse();
+        owners.QuorumOf(2, 2).ShouldBe(new JointQuorum(new QuorumHalf(0b111, 2), QuorumHalf.Empty));
+        owners.QuorumOf(2, 2).IsJoint.ShouldBeFalse();
     }
 
     [Fact]
@@ -109,7 +109,7 @@ public sealed class JointQuorumTests
 
         owners.RankOf(new NodeId("node-99")).ShouldBe(-1);
         bool isSame = second.Length == first.Length && second.All(first.Contains);
-        JointQuorum quorum = owners.QuorumOf(2);
+        JointQuorum quorum = owners.QuorumOf(2, 2);
         quorum.IsJoint.ShouldBe(!isSame);
         for (int rank = 0; rank < all.Length; rank++)
         {

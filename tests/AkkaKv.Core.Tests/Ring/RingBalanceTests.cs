@@ -20,7 +20,7 @@ public class RingBalanceTests(ITestOutputHelper output)
     [InlineData(300, 2)]
     [Trait(Tier.Name, Tier.Full)]
     public void Load_is_even_and_a_change_moves_little_more_than_the_minimum(int nodes, int changes) =>
-        Measure(nodes, zones: 0, Token.PartitionsFor(nodes), changes);
+        Measure(nodes, zones: 0, Rings.PartitionsFor(nodes), changes);
 
     // The largest S for each Q, where rounding has the largest effect.
     [Theory]
@@ -34,7 +34,7 @@ public class RingBalanceTests(ITestOutputHelper output)
     [Trait(Tier.Name, Tier.Full)]
     public void The_rule_for_choosing_Q_holds_at_its_limit(int nodes, int partitions)
     {
-        Token.PartitionsFor(nodes).ShouldBe(partitions);
+        Rings.PartitionsFor(nodes).ShouldBe(partitions);
         Measure(nodes, zones: 0, partitions, changes: 6);
     }
 
@@ -48,13 +48,13 @@ public class RingBalanceTests(ITestOutputHelper output)
     [InlineData(100, 10)]
     [Trait(Tier.Name, Tier.Full)]
     public void Zones_keep_the_load_even_and_the_moves_few(int nodes, int zones) =>
-        Measure(nodes, zones, Token.PartitionsFor(nodes), Math.Min(nodes, 400 / nodes));
+        Measure(nodes, zones, Rings.PartitionsFor(nodes), Math.Min(nodes, 400 / nodes));
 
     [Fact]
     public void Weights_keep_the_load_even_and_the_moves_few()
     {
         double[] weights = [1, 1, 2, 4];
-        RingTopology topology = Rings.Even(30, Token.PartitionsFor(30));
+        RingTopology topology = Rings.Even(30, Rings.PartitionsFor(30));
         Measure(topology with { Members = [.. topology.Members.Select((m, i) => m with { Weight = weights[i % 4] })] }, zones: 0,
             changes: 15);
     }

@@ -1,3 +1,4 @@
+using System.Numerics;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Ring;
 
@@ -11,6 +12,10 @@ internal static class Rings
     /// <summary>node-0 to node-(S−1) of equal weight, distributed over zones z0, z1, … if there are any.</summary>
     public static RingTopology Even(int nodes, int partitions, int zones = 0, int replicas = 3) => new(
         1, partitions, replicas, [.. Enumerable.Range(0, nodes).Select(i => Member($"node-{i}", 1, zones == 0 ? "" : $"z{i % zones}"))]);
+
+    /// <summary>The Q that the manual recommends for three replicas: at least twice the square of the members.</summary>
+    public static int PartitionsFor(int members) =>
+        (int)Math.Clamp(BitOperations.RoundUpToPowerOf2((uint)(2 * members * members)), Token.PartitionsDefault, Token.PartitionsMax);
 
     public static RingTopology With(this RingTopology topology, RingMember member) =>
         topology with { Epoch = topology.Epoch + 1, Members = [.. topology.Members, member] };

@@ -39,21 +39,11 @@ public partial class TokenTests
     }
 
     [Theory]
-    [InlineData(1, 256)]
-    [InlineData(11, 256)]
-    [InlineData(12, 512)]
-    [InlineData(30, 2048)]
-    [InlineData(100, 32_768)]
-    [InlineData(1024, 65_536)]
-    public void The_recommended_Q_is_at_least_twice_the_square_of_the_members(int membersMax, int partitions) =>
-        Token.PartitionsFor(membersMax).ShouldBe(partitions);
-
-    [Theory]
     [InlineData("concepts/replication.md")]
     [InlineData("reference/configuration.md")]
     public void The_documentation_names_the_largest_cluster_for_the_default_Q(string page)
     {
-        int largest = Enumerable.Range(1, RingTopology.MembersMax).Last(members => Token.PartitionsFor(members) == Token.PartitionsDefault);
+        int largest = Enumerable.Range(1, RingTopology.MembersMax).Last(members => Rings.PartitionsFor(members) == Token.PartitionsDefault);
 
         Match advice = Advice().Match(File.ReadAllText(Path.Combine(Documents(), page)));
 

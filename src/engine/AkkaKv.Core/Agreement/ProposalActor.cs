@@ -130,12 +130,8 @@ public sealed class ProposalActor : Actor
     // Asks the voters that have not granted the present phase, the first time and again.
     private void Ask(IActorContext context)
     {
-        for (int i = 0; i < _tally.Voters.Count; i++)
-        {
-            if (_tally.VoteOf(i) != VoteOutcome.Granted)
-                Ask(context, _tally.Voters[i]);
-        }
-
+        foreach (Voter voter in _tally.Voters.Where((_, i) => _tally.VoteOf(i) != VoteOutcome.Granted))
+            Ask(context, voter);
         StartTimer(context, ref _resendDelay);
     }
 

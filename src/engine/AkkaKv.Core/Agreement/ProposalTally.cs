@@ -25,8 +25,6 @@ public enum ProposalPhase : byte
 /// </remarks>
 public sealed class ProposalTally
 {
-    private readonly IReadOnlyList<Voter> _voters;
-    private readonly int _quorum;
     private readonly ReadOnlyMemory<byte> _own;
     private readonly VoteOutcome?[] _votes;
     private Ballot _highest;
@@ -41,16 +39,16 @@ public sealed class ProposalTally
             Invariant.Require(names.Add(voter.Node), "a voter has one vote", voter.Node);
         Invariant.Require(quorum <= voters.Count, "a quorum is no more than all voters", (quorum, voters.Count));
         Invariant.Require(quorum > voters.Count / 2, "a quorum is more than half of the voters", (quorum, voters.Count));
-        _voters = voters;
-        _quorum = quorum;
+        Voters = voters;
+        Quorum = quorum;
         _own = value;
         _votes = new VoteOutcome?[voters.Count];
         Value = value;
     }
 
-    public IReadOnlyList<Voter> Voters => _voters;
+    public IReadOnlyList<Voter> Voters { get; }
 
-    public int Quorum => _quorum;
+    public int Quorum { get; }
 
     public ProposalPhase Phase { get; private set; }
 
@@ -64,7 +62,7 @@ public sealed class ProposalTally
     public bool IsOutbid => _highest > Ballot;
 
     /// <summary>Too many voters have refused for this attempt to succeed.</summary>
-    public bool IsLost => _voters.Count - Count(VoteOutcome.Outbid) < _quorum;
+    public bool IsLost => Voters.Count - Count(VoteOutcome.Outbid) < Quorum;
 
     /// <summary>Votes for the present phase of the present attempt.</summary>
     public int Granted => Count(VoteOutcome.Granted);
@@ -115,7 +113,7 @@ public sealed class ProposalTally
 
     private bool Advance(ProposalPhase next)
     {
-        if (Granted < _quorum)
+        if (Granted < Quorum)
             return false;
         Phase = next;
         if (next == ProposalPhase.Accepting)
@@ -139,9 +137,9 @@ public sealed class ProposalTally
 
     private int IndexOf(NodeId node)
     {
-        for (int i = 0; i < _voters.Count; i++)
+        for (int i = 0; i < Voters.Count; i++)
         {
-            if (_voters[i].Node == node)
+            if (Voters[i].Node == node)
                 return i;
         }
 

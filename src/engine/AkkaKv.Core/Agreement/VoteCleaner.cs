@@ -20,11 +20,7 @@ internal sealed class VoteCleaner(string prefix)
     /// <summary>Requests the names of the votes that earlier processes stored.</summary>
     public void Start(IActorContext context) => context.SendToStore(new FactListRequest(prefix, context.Self));
 
-    public void OnListed(FactListResponse listed)
-    {
-        foreach (string name in listed.Names)
-            _decisions.Add(name[prefix.Length..]);
-    }
+    public void OnListed(FactListResponse listed) => _decisions.UnionWith(listed.Names.Select(name => name[prefix.Length..]));
 
     /// <summary>Records that a vote on the decision is on the disk.</summary>
     public void Note(string decision) => _decisions.Add(decision);

@@ -76,17 +76,9 @@ public sealed class AntiEntropyActor(AntiEntropyOptions options, TreeShape shape
     private void OnRing(IActorContext context, RingSnapshot ring)
     {
         _ring = ring;
-        var pairs = new List<ExchangePair>();
-        foreach (int partition in ring.PartitionsOf(context.Self.Node))
-        {
-            foreach (NodeId owner in ring.OwnersOf(partition))
-            {
-                if (owner != context.Self.Node)
-                    pairs.Add(new ExchangePair(partition, owner));
-            }
-        }
-
-        _schedule.Adopt(pairs, context.Now);
+        NodeId self = context.Self.Node;
+        IEnumerable<ExchangePair> pairs = ring.PartitionsOf(self).SelectMany(partition => ExchangePair.AllOf(ring, partition));
+        _schedule.Adopt([.. pairs.Where(pair => pair.Peer != self)], context.Now);
         EndAll(context, exchange => exchange.State.IsGone, ComparisonReasons.RingChanged());
     }
 
@@ -297,12 +289,8 @@ public sealed class AntiEntropyActor(AntiEntropyOptions options, TreeShape shape
 
     private Reason WaitingFor(IActorContext context)
     {
-        foreach (Exchange exchange in _exchanges.Values)
-        {
-            if (!exchange.WaitingFor.IsNone)
-                return Reason.Join(ComparisonReasons.Waiting(exchange.State.Pair.Partition), exchange.WaitingFor);
-        }
-
+        if (_exchanges.Values.FirstOrDefault(static one => !one.WaitingFor.IsNone) is { } exchange)
+            return Reason.Join(ComparisonReasons.Waiting(exchange.State.Pair.Partition), exchange.WaitingFor);
         if (_exchanges.Count > 0)
             return _pace.GivesWay ? ComparisonReasons.ClientsFirst((long)_pace.Pause.TotalMilliseconds) : Reason.None;
         if (_schedule.IsRepairing && _schedule.RepairLacks is { } peer)

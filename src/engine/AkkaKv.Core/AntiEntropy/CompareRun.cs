@@ -12,16 +12,14 @@ namespace AkkaKv.Core.AntiEntropy;
 internal sealed class CompareRun
 {
     private readonly CompareStartRequest _start;
-    private readonly Queue<PairState> _waiting = new();
-    private readonly List<PairState> _states = [];
+    private readonly Queue<PairState> _waiting;
+    private readonly List<PairState> _states;
 
     public CompareRun(CompareStartRequest start, RandomSource random)
     {
         _start = start;
-        foreach (ExchangePair pair in start.Pairs)
-            _states.Add(new PairState(pair) { Run = this });
-        foreach (PairState state in ExchangeSchedule.Shuffled(_states, random))
-            _waiting.Enqueue(state);
+        _states = [.. start.Pairs.Select(pair => new PairState(pair) { Run = this })];
+        _waiting = new(ExchangeSchedule.Shuffled(_states, random));
         Left = _states.Count;
     }
 

@@ -1,9 +1,14 @@
 using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Ring;
 
 namespace AkkaKv.Core.AntiEntropy;
 
 /// <summary>A partition of this node, and another node that holds the partition.</summary>
-public readonly record struct ExchangePair(int Partition, NodeId Peer);
+public readonly record struct ExchangePair(int Partition, NodeId Peer)
+{
+    internal static IEnumerable<ExchangePair> AllOf(RingSnapshot ring, int partition) =>
+        ring.OwnersOf(partition).Select(owner => new ExchangePair(partition, owner));
+}
 
 /// <summary>The state of one pair.</summary>
 internal sealed class PairState(ExchangePair pair)

@@ -99,8 +99,7 @@ internal sealed class ExchangeSchedule(TimeSpan interval)
     {
         PairState? taken = (onSchedule ? TakeUrgent(now, reachable) : null) ?? TakeRepair(now, reachable)
             ?? (onSchedule ? TakeTurn(now, reachable, random) : null);
-        if (taken is not null)
-            taken.IsActive = true;
+        taken?.IsActive = true;
         return taken;
     }
 

@@ -13,26 +13,13 @@ namespace AkkaKv.Core.Coordination;
 /// that agree send equal bytes (the encoding is canonical), so in the common case one object is decoded and nothing is
 /// merged. A fallback counts, but only an owner knows that a key does not exist: without an owner there is no result.
 /// </remarks>
-public sealed class ReadTally
+/// <param name="needed">R.</param>
+/// <param name="owners">The number of the key's owners.</param>
+/// <param name="withoutValues">Merges summaries of the objects.</param>
+public sealed class ReadTally(int needed, int owners, bool withoutValues = false)
 {
-    private readonly int _needed;
-    private readonly int _owners;
-    private readonly bool _withoutValues;
-    private Answer[] _answers;
-    private SiblingSet _merged = SiblingSet.Empty;
-    private ReadOnlyMemory<byte> _mergedBytes;
+    private Answer[] _answers = new Answer[owners];
     private bool _hasAnswer;
-
-    /// <param name="needed">R.</param>
-    /// <param name="owners">The number of the key's owners.</param>
-    /// <param name="withoutValues">Merges summaries of the objects.</param>
-    public ReadTally(int needed, int owners, bool withoutValues = false)
-    {
-        _needed = needed;
-        _owners = owners;
-        _withoutValues = withoutValues;
-        _answers = new Answer[owners];
-    }
 
     private enum Answer : byte
     {
@@ -55,18 +42,18 @@ public sealed class ReadTally
     public int Owners { get; private set; }
 
     /// <summary>The replies that count towards the quorum.</summary>
-    internal int Counted => Math.Min(Got, Owners + _needed - 1);
+    internal int Counted => Math.Min(Got, Owners + needed - 1);
 
-    public bool IsReached => Got >= _needed && Owners > 0;
+    public bool IsReached => Got >= needed && Owners > 0;
 
     /// <summary>The merge of all replies so far.</summary>
-    public SiblingSet Merged => _merged;
+    public SiblingSet Merged { get; private set; } = SiblingSet.Empty;
 
     /// <summary>The canonical bytes of <see cref="Merged"/>.</summary>
-    public ReadOnlyMemory<byte> MergedBytes => _mergedBytes;
+    public ReadOnlyMemory<byte> MergedBytes { get; private set; }
 
     /// <summary>True when no reply so far had an object, not even that of a deleted key.</summary>
-    public bool IsNothing => _mergedBytes.IsEmpty && Paged is not { HasNews: true };
+    public bool IsNothing => MergedBytes.IsEmpty && Paged is not { HasNews: true };
 
     /// <summary>The replies that are not in <see cref="Merged"/>; null for none.</summary>
     internal PagedReplies? Paged { get; private set; }
@@ -97,18 +84,18 @@ public sealed class ReadTally
     /// <summary>True for the number of a slot without a reply.</summary>
     public bool IsOpen(ulong slot) => slot < (ulong)_answers.Length && _answers[(int)slot] == Answer.None;
 
-    public bool IsOwner(int slot) => slot < _owners;
+    public bool IsOwner(int slot) => slot < owners;
 
     /// <summary>The merge, or an owner's paged head, if it has this <see cref="VersionHash"/>; else empty.</summary>
     internal ReadOnlyMemory<byte> ObjectOf(ulong version)
     {
-        for (int rank = 0; Paged is not null && rank < _owners; rank++)
+        for (int rank = 0; Paged is not null && rank < owners; rank++)
         {
             if (_answers[rank] == Answer.Paged && VersionHash.Of(Paged.HeadOf(rank)) == version)
                 return Paged.HeadOf(rank).Bytes;
         }
 
-        return VersionHash.Of(_merged) == version ? _mergedBytes : default;
+        return VersionHash.Of(Merged) == version ? MergedBytes : default;
     }
 
     public void Count(int slot, ReplicaOutcome outcome, ReadOnlyMemory<byte> found)
@@ -134,18 +121,18 @@ public sealed class ReadTally
         }
 
         // A fallback sends the values.
-        if (_withoutValues)
+        if (withoutValues)
             encoded = SiblingSetCodec.Summarize(encoded);
 
         // A fallback without a hint of the key lacks nothing: it holds only what owners missed.
         bool isNothing = !IsOwner(slot) && encoded.IsEmpty;
-        if (isNothing || (_hasAnswer && encoded.Span.SequenceEqual(_mergedBytes.Span)))
+        if (isNothing || (_hasAnswer && encoded.Span.SequenceEqual(MergedBytes.Span)))
         {
             Count(slot, Answer.Same);
             return;
         }
 
-        bool isReadable = _withoutValues
+        bool isReadable = withoutValues
             ? SiblingSetCodec.TryDecodeSummary(encoded, out SiblingSet set)
             : SiblingSetCodec.TryDecode(encoded, out set);
         if (!isReadable)
@@ -175,7 +162,7 @@ public sealed class ReadTally
 
     /// <summary>True when the owner replied and lacks something of <see cref="Merged"/>.</summary>
     public bool IsBehind(int rank) =>
-        _answers[rank] == Answer.Behind || (_answers[rank] == Answer.Paged && !Paged!.HeadOf(rank).Seen.Covers(_merged.Seen));
+        _answers[rank] == Answer.Behind || (_answers[rank] == Answer.Paged && !Paged!.HeadOf(rank).Seen.Covers(Merged.Seen));
 
     /// <summary>True when the slot's node replied with its object.</summary>
     public bool HasAnswered(int slot) => _answers[slot] is Answer.Same or Answer.Behind or Answer.OfFallback or Answer.Paged;
@@ -188,13 +175,13 @@ public sealed class ReadTally
         if (!_hasAnswer)
         {
             _hasAnswer = true;
-            _merged = set;
-            _mergedBytes = encoded;
+            Merged = set;
+            MergedBytes = encoded;
             Count(slot, Answer.Same);
             return;
         }
 
-        SiblingSet merged = _merged.Merge(set);
+        SiblingSet merged = Merged.Merge(set);
         if (!merged.Seen.IsReadable)
         {
             // The merge has a vector too long to be read, so neither a client nor a replica can take it.
@@ -204,16 +191,16 @@ public sealed class ReadTally
 
         SawDifference = true;
         ReadOnlyMemory<byte> bytes = SiblingSetCodec.Encode(merged);
-        if (!bytes.Span.SequenceEqual(_mergedBytes.Span))
+        if (!bytes.Span.SequenceEqual(MergedBytes.Span))
             MarkAllBehind();
         Count(slot, bytes.Span.SequenceEqual(encoded.Span) ? Answer.Same : Answer.Behind);
-        _merged = merged;
-        _mergedBytes = bytes;
+        Merged = merged;
+        MergedBytes = bytes;
     }
 
     private void MarkAllBehind()
     {
-        for (int rank = 0; rank < _owners; rank++)
+        for (int rank = 0; rank < owners; rank++)
         {
             if (_answers[rank] == Answer.Same)
                 _answers[rank] = Answer.Behind;

@@ -11,7 +11,6 @@ namespace AkkaKv.Core.Coordination;
 /// <summary>The facts on which a coordinator works: the ring and the reachable members at the time of planning.</summary>
 public sealed class RequestPlan
 {
-    private readonly RingSnapshot _ring;
     private readonly IReadOnlySet<NodeId> _reachable;
     private RingSnapshot? _before;
     private uint? _reachableRanks;
@@ -25,7 +24,7 @@ public sealed class RequestPlan
     {
         Key = ring.Buckets.Current(key);
         Quorum = quorum.For(ring.ReplicaCount);
-        _ring = ring;
+        Ring = ring;
         _reachable = reachable;
         Partition = ring.PartitionOf(key);
         Targets = quorum.Defaults is not null ? JointOwners.Of(ring, Partition) : JointOwners.Of(ring, Partition, quorum.N);
@@ -35,7 +34,7 @@ public sealed class RequestPlan
 
     public int Partition { get; }
 
-    internal RingSnapshot Ring => _ring;
+    internal RingSnapshot Ring { get; }
 
     public Quorum Quorum { get; private set; }
 
@@ -48,19 +47,19 @@ public sealed class RequestPlan
     internal bool WritesByDatacenter => _byDatacenter is not null;
 
     /// <summary>The ranks of the owners in the local datacenter.</summary>
-    internal (int First, int Count) NearRanks => _ring.HasFarLinks && !IsLocalRead && Owners.Count == RingOwners
-        ? _ring.RanksOf(_ring.DatacenterOf(Origin))
+    internal (int First, int Count) NearRanks => Ring.HasFarLinks && !IsLocalRead && Owners.Count == RingOwners
+        ? Ring.RanksOf(Ring.DatacenterOf(Origin))
         : (0, Owners.Count);
 
     /// <inheritdoc cref="RingSnapshot.FarPatience"/>
     internal TimeSpan FarPatience =>
-        IsLocalRead || (WritesByDatacenter && Quorum.Named.W == Quorums.Local) ? TimeSpan.Zero : _ring.FarPatience;
+        IsLocalRead || (WritesByDatacenter && Quorum.Named.W == Quorums.Local) ? TimeSpan.Zero : Ring.FarPatience;
 
     /// <summary>The epoch of the ring by which the request is planned.</summary>
-    public long Epoch => _ring.Epoch;
+    public long Epoch => Ring.Epoch;
 
     /// <inheritdoc cref="RingTopology.Revision"/>
-    public long Revision => _ring.Revision;
+    public long Revision => Ring.Revision;
 
     /// <summary>The nodes that a write goes to. Beyond <see cref="Owners"/>, some only while the cluster's members change.</summary>
     public JointOwners Targets { get; private set; }
@@ -70,10 +69,10 @@ public sealed class RequestPlan
 
     /// <summary>The ranks among <see cref="Targets"/> that must hold a write durably.</summary>
     public JointQuorum WriteQuorum =>
-        _byDatacenter?.Value ?? Targets.QuorumOf(Quorum.W, Quorum.For((_ring.Second ?? _ring).ReplicaCount).W);
+        _byDatacenter?.Value ?? Targets.QuorumOf(Quorum.W, Quorum.For((Ring.Second ?? Ring).ReplicaCount).W);
 
     /// <summary>The ranks below this one are owners by the ring's own N. Only they get the keys of transfers and anti-entropy.</summary>
-    internal int RingOwners => _ring.OwnersPerPartition;
+    internal int RingOwners => Ring.OwnersPerPartition;
 
     /// <summary>What another node needs to plan the request for another N; null when its N cannot change.</summary>
     internal NamedQuorum? Named => Quorum.Defaults is not null ? Quorum.Named : null;
@@ -96,9 +95,9 @@ public sealed class RequestPlan
     public required Address Gateway { get; init; }
 
     /// <summary>Members that can replace an unavailable owner, in order; none of them counts for a strict quorum.</summary>
-    public PreferenceList Fallbacks => _ring.HasFarLinks
+    public PreferenceList Fallbacks => Ring.HasFarLinks
         ? new(_nearFirst ??= FindNearFirst(), 0, _nearFirst.Length)
-        : _ring.FallbacksOf(Partition, Quorum.N);
+        : Ring.FallbacksOf(Partition, Quorum.N);
 
     /// <summary>Makes a new plan that of a plain read, whose R may be local.</summary>
     internal RequestPlan ForPlainRead()
@@ -125,7 +124,7 @@ public sealed class RequestPlan
     }
 
     /// <summary>A local read as one of a majority of all owners.</summary>
-    internal RequestPlan Everywhere() => Copy(Quorum, _ring, _before);
+    internal RequestPlan Everywhere() => Copy(Quorum, Ring, _before);
 
     /// <summary>The owners in the order in which they are asked: those of the local datacenter first.</summary>
     internal int RankAt(int turn) => (NearRanks.First + turn) % Owners.Count;
@@ -143,11 +142,11 @@ public sealed class RequestPlan
     public bool CanStandIn(NodeId node) => IsReachable(node) && !Targets.IsAdded(node);
 
     /// <summary>The same request, planned by a newer ring.</summary>
-    public RequestPlan Under(RingSnapshot ring) => With(Quorum, ring, _before ?? _ring);
+    public RequestPlan Under(RingSnapshot ring) => With(Quorum, ring, _before ?? Ring);
 
-    internal RequestPlan Within(TimeSpan timeout) => With(Quorum with { Timeout = timeout }, _ring, _before);
+    internal RequestPlan Within(TimeSpan timeout) => With(Quorum with { Timeout = timeout }, Ring, _before);
 
-    internal RequestPlan With(Quorum quorum) => With(quorum, _ring, _before);
+    internal RequestPlan With(Quorum quorum) => With(quorum, Ring, _before);
 
     private RequestPlan With(Quorum quorum, RingSnapshot ring, RingSnapshot? before)
     {
@@ -179,7 +178,7 @@ public sealed class RequestPlan
         new(Quorum.N, needed, got, Overlaps, coordinator.Name);
 
     // A local write need not meet a read in another datacenter.
-    private bool Overlaps => _ring.HasFarLinks && Quorum.Named.IsByDatacenter
+    private bool Overlaps => Ring.HasFarLinks && Quorum.Named.IsByDatacenter
         ? Quorum.Named is { R: Quorums.Local, W: Quorums.Each }
         : Quorum.Overlapping;
 
@@ -242,17 +241,8 @@ public sealed class RequestPlan
     /// <summary>The names of the targets whose rank matches.</summary>
     public IReadOnlyList<string> TargetsWhere(Func<int, bool> predicate) => NamesWhere(predicate, Targets.Count);
 
-    private List<string> NamesWhere(Func<int, bool> predicate, int ranks)
-    {
-        var names = new List<string>(Owners.Count);
-        for (int rank = 0; rank < ranks; rank++)
-        {
-            if (predicate(rank))
-                names.Add(Targets[rank].Name);
-        }
-
-        return names;
-    }
+    private List<string> NamesWhere(Func<int, bool> predicate, int ranks) =>
+        [.. Enumerable.Range(0, ranks).Where(predicate).Select(rank => Targets[rank].Name)];
 
     private int CountFallbacks(int enough)
     {
@@ -267,6 +257,6 @@ public sealed class RequestPlan
         return count;
     }
 
-    private NodeId[] FindNearFirst() => [.. _ring.FallbacksOf(Partition, Quorum.N)
-        .Where(node => !IsLocalRead || _ring.AreNear(node, Origin)).OrderBy(node => !_ring.AreNear(node, Origin))];
+    private NodeId[] FindNearFirst() => [.. Ring.FallbacksOf(Partition, Quorum.N)
+        .Where(node => !IsLocalRead || Ring.AreNear(node, Origin)).OrderBy(node => !Ring.AreNear(node, Origin))];
 }

@@ -17,14 +17,6 @@ public sealed class WriteTally
     private Slot[] _slots;
     private uint _givenUp;
 
-    /// <summary>A tally without a second half.</summary>
-    /// <param name="needed">W.</param>
-    /// <param name="owners">The number of the key's owners.</param>
-    public WriteTally(int needed, int owners)
-        : this(new JointQuorum(QuorumHalf.OfFirst(owners, needed), QuorumHalf.Empty), owners)
-    {
-    }
-
     /// <param name="ranks">The number of targets.</param>
     public WriteTally(JointQuorum quorum, int ranks)
     {

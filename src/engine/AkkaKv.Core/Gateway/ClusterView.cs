@@ -11,22 +11,14 @@ internal sealed class ClusterView(RingSnapshot ring, ReachabilitySnapshot reacha
     public IReadOnlyList<MemberInfo> Members()
     {
         // During a membership change: the members of both rings.
-        var everyone = new SortedDictionary<NodeId, RingMember>();
-        foreach (RingMember member in ring.Second?.MembersInOrder ?? [])
-            everyone[member.Node] = member;
-        foreach (RingMember member in ring.MembersInOrder)
-            everyone[member.Node] = member;
-        var members = new List<MemberInfo>(everyone.Count);
-        foreach (RingMember member in everyone.Values)
-            members.Add(Describe(member));
-        return members;
+        IEnumerable<RingMember> everyone = ring.MembersInOrder.UnionBy(ring.Second?.MembersInOrder ?? [], static member => member.Node);
+        return everyone.OrderBy(static member => member.Node).Select(Describe).ToList();
     }
 
     public RingInfo Ring()
     {
-        var owners = new List<IReadOnlyList<string>>(ring.Partitions);
-        for (int partition = 0; partition < ring.Partitions; partition++)
-            owners.Add(ring.OwnersOf(partition).Select(node => node.Name).ToArray());
+        List<IReadOnlyList<string>> owners =
+            [.. Enumerable.Range(0, ring.Partitions).Select(at => ring.OwnersOf(at).Select(node => node.Name).ToArray())];
         return new RingInfo(ring.OwnersEpoch, ring.Partitions, ring.ReplicaCount, owners, Members());
     }
 
@@ -37,13 +29,8 @@ internal sealed class ClusterView(RingSnapshot ring, ReachabilitySnapshot reacha
             entry, key.Hash, partition, Describe(ring.OwnersOf(partition, n)), Describe(ring.FallbacksOf(partition, n)));
     }
 
-    private MemberInfo[] Describe(PreferenceList nodes)
-    {
-        var members = new List<MemberInfo>(nodes.Count);
-        foreach (NodeId node in nodes)
-            members.Add(Describe(ring.MembersInOrder.First(member => member.Node == node)));
-        return members.ToArray();
-    }
+    private MemberInfo[] Describe(PreferenceList nodes) =>
+        [.. nodes.Select(node => Describe(ring.MembersInOrder.First(member => member.Node == node)))];
 
     private MemberInfo Describe(RingMember member)
     {

@@ -78,9 +78,7 @@ internal sealed class ReapTotals
 
     public ReapInfo Total()
     {
-        var reasons = new List<ReapReason>(_waiting.Count);
-        foreach ((string reason, long keys) in _waiting)
-            reasons.Add(new ReapReason(reason, keys));
+        List<ReapReason> reasons = [.. _waiting.Select(static one => new ReapReason(one.Key, one.Value))];
         reasons.Sort(static (left, right) => right.Keys.CompareTo(left.Keys));
         return new ReapInfo(_dead, reasons);
     }

@@ -51,10 +51,6 @@ public sealed class HintRecord
 
     /// <summary>Adds an object for a target.</summary>
     /// <returns>This record itself when it has all of it already.</returns>
-    public HintRecord With(NodeId target, SiblingSet set, ReadOnlyMemory<byte> encoded, long nowMillis) =>
-        With(target, ObjectBundle.Of(set, encoded), nowMillis);
-
-    /// <summary>The same for objects that may be paged.</summary>
     public HintRecord With(NodeId target, ObjectBundle added, long nowMillis)
     {
         bool hasTarget = IsFor(target);

@@ -68,26 +68,19 @@ public sealed class TimerHeap(int capacity = 64)
     }
 
     /// <summary>Removes the next timer if it is due.</summary>
-    public bool TryTakeDue(long now, out TimerOwner owner, out Message message)
-    {
-        owner = null!;
-        message = null!;
-        if (NextDue > now)
-            return false;
-        int at = _heap[0];
-        owner = _slots[at].Owner!;
-        message = _slots[at].Message!;
-        Remove(at);
-        return true;
-    }
+    public bool TryTakeDue(long now, out TimerOwner owner, out Message message) =>
+        TryTakeSlot(NextDue > now ? None : _heap[0], out owner, out message);
 
     /// <summary>Removes one timer, whether it is due or not.</summary>
     /// <returns>False when it has fired or was cancelled.</returns>
-    public bool TryTake(TimerId timer, out TimerOwner owner, out Message message)
+    public bool TryTake(TimerId timer, out TimerOwner owner, out Message message) =>
+        TryTakeSlot(IsPending(timer, out int at) ? at : None, out owner, out message);
+
+    private bool TryTakeSlot(int at, out TimerOwner owner, out Message message)
     {
         owner = null!;
         message = null!;
-        if (!IsPending(timer, out int at))
+        if (at == None)
             return false;
         owner = _slots[at].Owner!;
         message = _slots[at].Message!;

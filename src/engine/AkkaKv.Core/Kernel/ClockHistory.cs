@@ -14,12 +14,7 @@ internal sealed record ClockHistory((long Reading, TimeSpan SeenAt)[] Clocks)
         List<(long Reading, TimeSpan SeenAt)> clocks = [.. Clocks];
         foreach (long reading in readings)
         {
-            for (int at = clocks.Count - 1; at >= 0; at--)
-            {
-                if (Math.Abs(clocks[at].Reading - reading) <= ClusterClock.ToleranceMillis)
-                    clocks.RemoveAt(at);
-            }
-
+            clocks.RemoveAll(clock => Math.Abs(clock.Reading - reading) <= ClusterClock.ToleranceMillis);
             clocks.Add((reading, now));
         }
 

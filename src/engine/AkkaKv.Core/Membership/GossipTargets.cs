@@ -46,14 +46,7 @@ internal sealed class GossipTargets
     private MemberOpinion? AnyUnreachable(RandomSource random)
     {
         int from = _peers.Length == 0 ? 0 : random.Next(_peers.Length);
-        for (int i = 0; i < _peers.Length; i++)
-        {
-            MemberOpinion peer = _peers[(from + i) % _peers.Length];
-            if (!peer.IsReachable)
-                return peer;
-        }
-
-        return null;
+        return _peers.Skip(from).Concat(_peers.Take(from)).FirstOrDefault(static peer => !peer.IsReachable);
     }
 
     private void AddSeed(MemberOpinion seed)

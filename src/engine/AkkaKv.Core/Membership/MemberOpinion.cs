@@ -6,7 +6,6 @@ namespace AkkaKv.Core.Membership;
 /// <summary>This node's opinion of one other member: the state that follows from its connections and its failure detector.</summary>
 internal sealed class MemberOpinion(NodeId node, PhiOptions options)
 {
-    private bool _connected;
     private bool _wasConnected;
     private bool _suspected;
     private bool _heard;
@@ -33,7 +32,7 @@ internal sealed class MemberOpinion(NodeId node, PhiOptions options)
     /// <summary>False when the member may have restarted since its <see cref="ClockReading"/>.</summary>
     public bool IsClockCurrent { get; set; }
 
-    public bool IsConnected => _connected;
+    public bool IsConnected { get; private set; }
 
     public bool IsReachable => State == MemberState.Reachable;
 
@@ -52,7 +51,7 @@ internal sealed class MemberOpinion(NodeId node, PhiOptions options)
     /// <returns>True when the state changed; the same for the methods below.</returns>
     public bool Connected(TimeSpan now)
     {
-        _connected = _wasConnected = true;
+        IsConnected = _wasConnected = true;
         if (Detector.Last is null)
             Detector.Restart(now);
         return Judge(now);
@@ -60,7 +59,7 @@ internal sealed class MemberOpinion(NodeId node, PhiOptions options)
 
     public bool Disconnected()
     {
-        _connected = IsClockCurrent = false;
+        IsConnected = IsClockCurrent = false;
         return Settle();
     }
 
@@ -85,7 +84,7 @@ internal sealed class MemberOpinion(NodeId node, PhiOptions options)
     private bool Settle()
     {
         MemberState before = State;
-        if (!_connected)
+        if (!IsConnected)
             State = _wasConnected ? MemberState.Disconnected : MemberState.Unknown;
         else
             State = _suspected ? MemberState.Suspected : MemberState.Reachable;

@@ -109,13 +109,7 @@ public sealed class MembershipActor : Actor
             return;
         }
 
-        var known = new SortedDictionary<NodeId, MemberOpinion>();
-        foreach (MemberOpinion? opinion in _opinions)
-        {
-            if (opinion is not null)
-                known.Add(opinion.Node, opinion);
-        }
-
+        var known = new SortedDictionary<NodeId, MemberOpinion>(_opinions.OfType<MemberOpinion>().ToDictionary(static one => one.Node));
         SetMembers(members);
         _beatTicks = _options.BeatTicks(members.Length);
         _ticksToBeat = Math.Min(_ticksToBeat, _beatTicks);

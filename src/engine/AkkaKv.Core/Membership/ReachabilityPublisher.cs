@@ -46,13 +46,8 @@ internal sealed class ReachabilityPublisher
     {
         if (_snapshot is not null)
             return _snapshot;
-        var reachable = new HashSet<NodeId>(opinions.Count) { context.Self.Node };
-        foreach (MemberOpinion? opinion in opinions)
-        {
-            if (opinion is { WasPushedReachable: true })
-                reachable.Add(opinion.Node);
-        }
-
+        IEnumerable<MemberOpinion> peers = opinions.OfType<MemberOpinion>().Where(static opinion => opinion.WasPushedReachable);
+        HashSet<NodeId> reachable = [context.Self.Node, .. peers.Select(static opinion => opinion.Node)];
         return _snapshot = new ReachabilitySnapshot(_version, reachable);
     }
 }

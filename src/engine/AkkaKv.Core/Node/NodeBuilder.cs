@@ -214,15 +214,11 @@ public static class NodeBuilder
         return options.Votes ? new Refill(first.Partitions, buckets, directory) { Subscriber = DirectoriesOf(options) } : null;
     }
 
-    private static List<Address> ConfirmersOf(NodeOptions options)
-    {
-        var confirmers = new List<Address>(options.Topology.Partitions + options.Gateway.Gateways);
-        for (int partition = 0; partition < options.Topology.Partitions; partition++)
-            confirmers.Add(new Address(options.Self, ActorRole.Replica, (ulong)partition));
-        for (int gateway = 0; gateway < options.Gateway.Gateways; gateway++)
-            confirmers.Add(new Address(options.Self, ActorRole.Gateway, (ulong)gateway));
-        return confirmers;
-    }
+    private static List<Address> ConfirmersOf(NodeOptions options) =>
+    [
+        .. Enumerable.Range(0, options.Topology.Partitions).Select(at => new Address(options.Self, ActorRole.Replica, (ulong)at)),
+        .. Enumerable.Range(0, options.Gateway.Gateways).Select(at => new Address(options.Self, ActorRole.Gateway, (ulong)at)),
+    ];
 
     private static ActorPlan HintsOf(NodeOptions options, int partition)
     {

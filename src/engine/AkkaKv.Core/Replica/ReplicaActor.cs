@@ -28,7 +28,6 @@ public sealed class ReplicaActor : Actor
     private readonly DotAllocator _dots = new();
     private readonly ReplicaClearing _clearing;
     private readonly ReplicaWrites _writes;
-    private readonly OrderAcceptor _acceptor;
     private readonly ReplicaScans _scans;
     private readonly ReplicaQueries _queries;
     private readonly Proposer _proposer;
@@ -45,7 +44,7 @@ public sealed class ReplicaActor : Actor
         };
         var votes = new ReplicaVotes(_proposer, _fence, _bound);
         _writes = new ReplicaWrites(options, _bound, _tree, _dots, _clearing, votes, _fence, shape.Partitions);
-        _acceptor = _writes.Order;
+        Acceptor = _writes.Order;
         _scans = new ReplicaScans(shape.Partitions);
         _queries = new ReplicaQueries(shape.Partitions, _writes.TakeTicket);
     }
@@ -53,7 +52,7 @@ public sealed class ReplicaActor : Actor
     /// <summary>The initial value holds until the first <see cref="CompletenessChanged"/>.</summary>
     internal Completeness Completeness { get => _writes.Completeness; init => _writes.Completeness = value; }
 
-    internal OrderAcceptor Acceptor => _acceptor;
+    internal OrderAcceptor Acceptor { get; }
 
     /// <summary>Makes the actor that answers a read of a paged value for this replica.</summary>
     internal Func<ReplicaViewRequest, Address, Actor>? MakeView { get; init; }
@@ -61,14 +60,14 @@ public sealed class ReplicaActor : Actor
     public override void Start(IActorContext context)
     {
         _writes.Pages.Start(context);
-        _acceptor.Start(context);
+        Acceptor.Start(context);
     }
 
     public override void Receive(IActorContext context, Message message)
     {
         switch (message)
         {
-            case StoreWriteResponse done when StagedAccepts.Asked(done): _acceptor.OnWritten(context, done); break;
+            case StoreWriteResponse done when StagedAccepts.Asked(done): Acceptor.OnWritten(context, done); break;
             case ReplicaReadRequest read: OnRead(context, read); break;
             case ReplicaPutRequest put: OnPut(context, put, slowedSteps: 0); break;
             case SlowedPut slowed: OnPut(context, slowed.Put, slowed.Steps); break;
@@ -90,9 +89,9 @@ public sealed class ReplicaActor : Actor
             case StoreReadResponse done: OnStoreReadDone(context, done); break;
             case StoreWriteResponse done: _writes.OnWritten(context, done); break;
             case RegisterVoteRequest vote: _writes.Vote(context, vote); break;
-            case OrderVoteRequest or PreVoteRequest or TermEnded or OutboxDue: _acceptor.Receive(context, message); break;
+            case OrderVoteRequest or PreVoteRequest or TermEnded or OutboxDue: Acceptor.Receive(context, message); break;
             case FloorsRaised: _proposer.Receive(context, message); break;
-            case VotingAllowed: _proposer.Receive(context, message); _acceptor.Receive(context, message); break;
+            case VotingAllowed: _proposer.Receive(context, message); Acceptor.Receive(context, message); break;
             case RegisterRequest or RegisterVoteResponse: _proposer.Receive(context, message); break;
             case ProposalDue or RegisterDeadline or LockWaitDue or HoldsDue: _proposer.Receive(context, message); break;
             case StoreReserveDotsResponse reserved: _writes.Puts.OnDotsReserved(context, reserved); break;
@@ -136,7 +135,7 @@ public sealed class ReplicaActor : Actor
 
         ulong ticket = _writes.TakeTicket();
         _reads.Add(ticket, read);
-        _acceptor.OnLookup(read.Key);
+        Acceptor.OnLookup(read.Key);
         long bytesMax = _writes.Pages.IsOpen(read.Key) ? 0 : read.ObjectBytesMax;
         context.SendToStore(new StoreReadRequest(read.Key, ticket, context.Self) { ObjectBytesMax = bytesMax });
     }
@@ -145,7 +144,7 @@ public sealed class ReplicaActor : Actor
     {
         if (context.Store.VersionOf(read.Key) is not ( > VersionHash.Damaged and var version) || _writes.Pages.IsDamaged(read.Key))
             return false;
-        _acceptor.OnLookup(read.Key);
+        Acceptor.OnLookup(read.Key);
         context.Send(read.ReplyTo, new ReplicaReadResponse(read.Ticket, ReplicaOutcome.Done, default)
         {
             Completeness = Completeness,
@@ -191,7 +190,7 @@ public sealed class ReplicaActor : Actor
 
     private void OnScan(IActorContext context, ReplicaScanRequest scan)
     {
-        _acceptor.OnLookup(key: null);
+        Acceptor.OnLookup(key: null);
         if (_fence.Refuses(context, scan))
             return;
 

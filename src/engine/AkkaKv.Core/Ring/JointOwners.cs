@@ -93,12 +93,9 @@ public readonly struct JointOwners
     public bool IsAdded(NodeId node) => _added.Contains(node);
 
     /// <summary>
-    /// The quorum of a write. A second list of fewer than <paramref name="needed"/> nodes must agree as a whole; a first one
+    /// The quorum of a write, with a W for each list. A second list of fewer than its W nodes must agree as a whole; a first one
     /// has been checked against the request before.
     /// </summary>
-    public JointQuorum QuorumOf(int needed) => QuorumOf(needed, needed);
-
-    /// <summary>The same, with a W for each list.</summary>
     public JointQuorum QuorumOf(int first, int second) => Second.Count == 0
         ? new(QuorumHalf.OfFirst(First.Count, Math.Max(first, Math.Min(second, First.Count))), QuorumHalf.Empty)
         : new(QuorumHalf.OfFirst(First.Count, first), new QuorumHalf(_secondRanks, Math.Min(second, Second.Count)));

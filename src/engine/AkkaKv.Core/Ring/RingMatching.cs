@@ -13,36 +13,20 @@ namespace AkkaKv.Core.Ring;
 /// exceeds its cap unless distinct owners and zones require it. Source: Gale and Shapley 1962; Mirrokni, Thorup and
 /// Zadimoghaddam 2018 for the bounded loads.
 /// </remarks>
-internal sealed class RingMatching
+internal sealed class RingMatching(RingCandidates candidates, RingZoneRule zones, int[] caps, int ownersMax)
 {
     // Each search through a full member's partitions walks the whole ring. The bound keeps the time limited when weights and
     // zones fit badly; the loads are then less even.
     private const int ReliefsMax = 128;
 
     private const int None = -1;
-    private readonly int _partitions;
-    private readonly int _owners;
-    private readonly RingZoneRule _zones;
-    private readonly int[] _caps;
-    private readonly int[] _loads;
-    private readonly int[] _counts;
-    private readonly RingCandidates _candidates;
+    private readonly int _partitions = candidates.Partitions;
+    private readonly int[] _loads = new int[caps.Length];
+    private readonly int[] _counts = new int[candidates.Partitions];
     private int _reliefs;
 
-    public RingMatching(RingCandidates candidates, RingZoneRule zones, int[] caps, int owners)
-    {
-        _candidates = candidates;
-        _partitions = candidates.Partitions;
-        _owners = owners;
-        _zones = zones;
-        _caps = caps;
-        _loads = new int[caps.Length];
-        _counts = new int[_partitions];
-        Slots = new int[_partitions * owners];
-    }
-
     /// <summary>The member at index partition × owners + rank. Ranks are in the order of acceptance.</summary>
-    public int[] Slots { get; }
+    public int[] Slots { get; } = new int[candidates.Partitions * ownersMax];
 
     public void Run()
     {
@@ -50,7 +34,7 @@ internal sealed class RingMatching
         stuck.Sort();
         foreach (int partition in stuck)
         {
-            while (_counts[partition] < _owners)
+            while (_counts[partition] < ownersMax)
                 Complete(partition);
         }
     }
@@ -66,15 +50,15 @@ internal sealed class RingMatching
         var queue = new PriorityQueue<int, ulong>(first);
         while (queue.TryPeek(out int partition, out _))
         {
-            TryAccept(partition, _candidates.MemberAt(partition, next[partition]++));
-            if (_counts[partition] < _owners && next[partition] < _candidates.Count)
+            TryAccept(partition, candidates.MemberAt(partition, next[partition]++));
+            if (_counts[partition] < ownersMax && next[partition] < candidates.Count)
             {
                 queue.DequeueEnqueue(partition, KeyOf(partition, next[partition]));
                 continue;
             }
 
             queue.Dequeue();
-            if (_counts[partition] < _owners)
+            if (_counts[partition] < ownersMax)
                 stuck.Add(partition);
         }
 
@@ -83,38 +67,38 @@ internal sealed class RingMatching
 
     // Positive doubles order like their bits. The low bits are replaced by the partition, so that no two keys are equal.
     private ulong KeyOf(int partition, int rank) =>
-        ((ulong)BitConverter.DoubleToInt64Bits(_candidates.ScoreAt(partition, rank)) & ~0xFFFFUL) | (uint)partition;
+        ((ulong)BitConverter.DoubleToInt64Bits(candidates.ScoreAt(partition, rank)) & ~0xFFFFUL) | (uint)partition;
 
     private void TryAccept(int partition, int member)
     {
-        if (_loads[member] < _caps[member] && _zones.Allows(OwnersOf(partition), None, member))
+        if (_loads[member] < caps[member] && zones.Allows(OwnersOf(partition), None, member))
             Accept(partition, member);
     }
 
     private void Accept(int partition, int member)
     {
-        Slots[(partition * _owners) + _counts[partition]++] = member;
+        Slots[(partition * ownersMax) + _counts[partition]++] = member;
         _loads[member]++;
     }
 
-    private Span<int> OwnersOf(int partition) => Slots.AsSpan(partition * _owners, _counts[partition]);
+    private Span<int> OwnersOf(int partition) => Slots.AsSpan(partition * ownersMax, _counts[partition]);
 
     // Every remaining candidate is full. First choice: one of them passes another partition to a member with room.
     private void Complete(int partition)
     {
         int coolest = None;
-        for (int rank = 0; rank < _candidates.Count; rank++)
+        for (int rank = 0; rank < candidates.Count; rank++)
         {
-            int member = _candidates.MemberAt(partition, rank);
-            if (OwnersOf(partition).Contains(member) || !_zones.Allows(OwnersOf(partition), None, member))
+            int member = candidates.MemberAt(partition, rank);
+            if (OwnersOf(partition).Contains(member) || !zones.Allows(OwnersOf(partition), None, member))
                 continue;
-            if (_loads[member] < _caps[member] || TryRelieve(member))
+            if (_loads[member] < caps[member] || TryRelieve(member))
             {
                 Accept(partition, member);
                 return;
             }
 
-            if (coolest == None || (long)_loads[member] * _caps[coolest] < (long)_loads[coolest] * _caps[member])
+            if (coolest == None || (long)_loads[member] * caps[coolest] < (long)_loads[coolest] * caps[member])
                 coolest = member;
         }
 
@@ -136,7 +120,7 @@ internal sealed class RingMatching
                 continue;
             (int member, double score) = BestReplacement(partition, at);
             if (score < best.Score)
-                best = ((partition * _owners) + at, member, score);
+                best = ((partition * ownersMax) + at, member, score);
         }
 
         if (best.Slot == None)
@@ -150,11 +134,11 @@ internal sealed class RingMatching
     private (int Member, double Score) BestReplacement(int partition, int leaving)
     {
         Span<int> owners = OwnersOf(partition);
-        for (int rank = 0; rank < _candidates.Count; rank++)
+        for (int rank = 0; rank < candidates.Count; rank++)
         {
-            int candidate = _candidates.MemberAt(partition, rank);
-            if (_loads[candidate] < _caps[candidate] && !owners.Contains(candidate) && _zones.Allows(owners, leaving, candidate))
-                return (candidate, _candidates.ScoreAt(partition, rank));
+            int candidate = candidates.MemberAt(partition, rank);
+            if (_loads[candidate] < caps[candidate] && !owners.Contains(candidate) && zones.Allows(owners, leaving, candidate))
+                return (candidate, candidates.ScoreAt(partition, rank));
         }
 
         return (None, double.MaxValue);

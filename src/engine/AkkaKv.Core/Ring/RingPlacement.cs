@@ -31,13 +31,7 @@ internal sealed class RingPlacement
         var zones = new int[_shares.ZoneBase.Length];
         foreach (int owner in owners)
             zones[_shares.ZoneOf[owner]]++;
-        var rest = new List<int>(_scores.Members);
-        for (int member = 0; member < _scores.Members; member++)
-        {
-            if (!owners.Contains(member))
-                rest.Add(member);
-        }
-
+        List<int> rest = [.. Enumerable.Range(0, _scores.Members).Except(owners.ToArray())];
         return [.. owners, .. InZoneOrder(partition, rest, zones)];
     }
 
@@ -72,9 +66,7 @@ internal sealed class RingPlacement
     // A second matching among the owners only, with one rank.
     private void PutPrimariesFirst()
     {
-        var caps = new int[_scores.Members];
-        for (int member = 0; member < caps.Length; member++)
-            caps[member] = _shares.PrimaryCapOf(member, _ownersPerPartition);
+        int[] caps = [.. Enumerable.Range(0, _scores.Members).Select(member => _shares.PrimaryCapOf(member, _ownersPerPartition))];
         var candidates = new RingCandidates(_partitions, _ownersPerPartition, ScoredOwners, ScoredOwners);
         var matching = new RingMatching(candidates, RingZoneRule.Free(caps.Length), caps, 1);
         matching.Run();
@@ -93,13 +85,8 @@ internal sealed class RingPlacement
         Span<int> owners = OwnersOf(partition);
         var zones = new int[_shares.ZoneBase.Length];
         zones[_shares.ZoneOf[primary]]++;
-        var others = new List<int>(_ownersPerPartition);
-        foreach (int owner in owners)
-        {
-            if (owner != primary)
-                others.Add(owner);
-        }
-
+        List<int> others = [.. owners];
+        others.Remove(primary);
         owners[0] = primary;
         InZoneOrder(partition, others, zones).CopyTo(owners[1..]);
     }
@@ -119,9 +106,7 @@ internal sealed class RingPlacement
     // Ordered by score; members with equal scores are ordered by name.
     private static (int[] Members, double[] Scores) Sorted(int[] members, double[] scores)
     {
-        var keys = new (double Score, int Member)[members.Length];
-        for (int i = 0; i < keys.Length; i++)
-            keys[i] = (scores[i], members[i]);
+        (double Score, int Member)[] keys = [.. scores.Zip(members)];
         Array.Sort(keys);
         return (Array.ConvertAll(keys, key => key.Member), Array.ConvertAll(keys, key => key.Score));
     }

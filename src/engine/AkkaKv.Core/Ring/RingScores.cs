@@ -12,24 +12,15 @@ namespace AkkaKv.Core.Ring;
 /// Source: weighted rendezvous hashing, Thaler and Ravishankar 1998. Only +, −, ×, ÷ are used on doubles, which IEEE 754
 /// fixes to the last bit, so that every machine computes the same order. Math.Log does not guarantee that.
 /// </remarks>
-internal sealed class RingScores
+internal sealed class RingScores(RingMember[] members, double[] rates)
 {
-    private readonly ulong[] _hashes;
-    private readonly double[] _rates;
-
-    public RingScores(RingMember[] members, double[] rates)
-    {
-        _rates = rates;
-        _hashes = new ulong[members.Length];
-        for (int i = 0; i < members.Length; i++)
-            _hashes[i] = StableHash.Of(Encoding.UTF8.GetBytes(members[i].PlaceName));
-    }
+    private readonly ulong[] _hashes = Array.ConvertAll(members, static member => StableHash.Of(Encoding.UTF8.GetBytes(member.PlaceName)));
 
     public int Members => _hashes.Length;
 
     /// <summary>The score of a pair as an owner.</summary>
     public double Of(int partition, int member) =>
-        Exponential(Mix(_hashes[member] ^ Mix((ulong)partition + 1))) / _rates[member];
+        Exponential(Mix(_hashes[member] ^ Mix((ulong)partition + 1))) / rates[member];
 
     /// <summary>The score of a pair for the first rank, independent of its score as an owner.</summary>
     public double OfPrimary(int partition, int member) =>

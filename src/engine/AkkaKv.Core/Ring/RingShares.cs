@@ -29,8 +29,9 @@ internal sealed class RingShares
     {
         _members = members;
         _partitions = partitions;
-        ZoneOf = NumberZones(members, out int zones);
-        ZoneBase = new int[zones];
+        List<string> zones = [.. members.Select(static member => member.Zone).Distinct(StringComparer.Ordinal)];
+        ZoneOf = Array.ConvertAll(members, member => zones.IndexOf(member.Zone));
+        ZoneBase = new int[zones.Count];
         ZoneExtras = SpreadOverZones(owners);
         Targets = new double[members.Length];
         Rates = new double[members.Length];
@@ -60,21 +61,6 @@ internal sealed class RingShares
     /// <summary>The maximum number of partitions of which a member may be the first owner.</summary>
     public int PrimaryCapOf(int member, int owners) => RoundedCap(Targets[member] / owners, Targets[member] / owners / Evenness);
 
-    private static int[] NumberZones(RingMember[] members, out int zones)
-    {
-        var numbers = new Dictionary<string, int>(StringComparer.Ordinal);
-        var zoneOf = new int[members.Length];
-        for (int i = 0; i < members.Length; i++)
-        {
-            if (!numbers.TryGetValue(members[i].Zone, out int zone))
-                numbers.Add(members[i].Zone, zone = numbers.Count);
-            zoneOf[i] = zone;
-        }
-
-        zones = numbers.Count;
-        return zoneOf;
-    }
-
     // Raises all zones by one at a time, none above its number of members, until another step would exceed N.
     private int SpreadOverZones(int owners)
     {
@@ -101,13 +87,7 @@ internal sealed class RingShares
             membersOf[zone] = [];
         for (int i = 0; i < _members.Length; i++)
             membersOf[ZoneOf[i]].Add(i);
-        double level = Bisect((double)_partitions * owners, level =>
-        {
-            double sum = 0;
-            for (int zone = 0; zone < membersOf.Length; zone++)
-                sum += ZoneSlots(zone, membersOf[zone], level);
-            return sum;
-        });
+        double level = Bisect((double)_partitions * owners, at => membersOf.Index().Sum(zone => ZoneSlots(zone.Index, zone.Item, at)));
         for (int zone = 0; zone < membersOf.Length; zone++)
             SetZoneTargets(zone, membersOf[zone], ZoneSlots(zone, membersOf[zone], level));
     }

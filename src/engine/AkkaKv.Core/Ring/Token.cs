@@ -10,7 +10,7 @@ namespace AkkaKv.Core.Ring;
 /// </summary>
 public readonly record struct Token(ulong Value)
 {
-    /// <summary>The default Q, suitable for clusters of up to a dozen nodes; see <see cref="PartitionsFor"/>.</summary>
+    /// <summary>The default Q, suitable for clusters of up to a dozen nodes.</summary>
     public const int PartitionsDefault = 256;
 
     /// <summary>The largest Q.</summary>
@@ -19,19 +19,6 @@ public readonly record struct Token(ulong Value)
     /// <summary>True for a power of two from 1 to <see cref="PartitionsMax"/>.</summary>
     public static bool IsPartitionCount(int partitions) =>
         partitions is >= 1 and <= PartitionsMax && BitOperations.IsPow2(partitions);
-
-    /// <summary>
-    /// The recommended Q for a cluster of up to <paramref name="membersMax"/> members: at least twice their square, and more
-    /// for fewer than 3 replicas, so that partitions are small enough to spread evenly and to move without disturbing
-    /// others. From 256 to <see cref="PartitionsMax"/>.
-    /// </summary>
-    public static int PartitionsFor(int membersMax, int replicaCount = 3)
-    {
-        Invariant.Require(replicaCount is >= 1 and <= RingTopology.ReplicaCountMax, "a partition has 1 to 15 replicas", replicaCount);
-        Invariant.Require(membersMax is >= 1 and <= RingTopology.MembersMax, "a cluster has 1 to 1024 members", membersMax);
-        uint wanted = BitOperations.RoundUpToPowerOf2((uint)(6 * membersMax * membersMax / Math.Min(replicaCount, 3)));
-        return (int)Math.Clamp(wanted, PartitionsDefault, PartitionsMax);
-    }
 
     /// <summary>The first token of a partition.</summary>
     public static Token FirstOf(int partition, int partitions)

@@ -39,11 +39,7 @@ public static class ClientWorkers
         var everyone = configuration.Everyone;
         HashSet<int> used = [.. workers.Leases.Where(lease => lease.IsByHand || lease.IsHeldBy(everyone)).Select(lease => lease.Worker)];
         int lowest = Math.Max(workers.Count - CountMax, Math.Max(workers.Count / 4, 2 * everyone.Count));
-        for (int worker = workers.Count - 1; worker >= lowest; worker--)
-        {
-            if (!used.Contains(worker))
-                yield return worker;
-        }
+        return Enumerable.Range(lowest, Math.Max(0, workers.Count - lowest)).Reverse().Where(worker => !used.Contains(worker));
     }
 }
 

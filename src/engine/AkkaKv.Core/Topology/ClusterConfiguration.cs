@@ -132,18 +132,9 @@ public sealed record ClusterConfiguration(long Epoch, ulong ClusterId, int Parti
     /// configuration, which came from another node or a backup, may be arbitrarily old.
     /// </summary>
     /// <param name="storeId">The id of the node's data directory; 0 for a node without one, which returns false.</param>
-    public bool KnowsOther(NodeId node, ulong storeId)
-    {
-        if (ClusterId == 0 || storeId == 0)
-            return false;
-        foreach (RingMember member in (RingMember[])[.. Members, .. Next ?? []])
-        {
-            if (member.Node == node && member.StoreId != 0)
-                return member.StoreId != storeId;
-        }
-
-        return false;
-    }
+    public bool KnowsOther(NodeId node, ulong storeId) => ClusterId != 0 && storeId != 0
+        && Members.Concat(Next ?? []).FirstOrDefault(member => member.Node == node && member.StoreId != 0) is { } known
+        && known.StoreId != storeId;
 
     private RingTopology RingOf(IReadOnlyList<RingMember> members, int replicaCount) =>
         new(RingEpoch, Partitions, replicaCount, members)

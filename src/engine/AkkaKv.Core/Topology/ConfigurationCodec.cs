@@ -235,11 +235,8 @@ public static class ConfigurationCodec
     private static void WriteMoved(ref ByteWriter writer, IReadOnlyList<RingMember> members)
     {
         writer.VarInt((ulong)members.Count(member => member.IsMoved));
-        foreach (RingMember member in members)
-        {
-            if (member.IsMoved)
-                writer.Text(member.Node.Name);
-        }
+        foreach (RingMember member in members.Where(static member => member.IsMoved))
+            writer.Text(member.Node.Name);
     }
 
     private static RingMember[] ReadMoved(ref ByteReader reader, IReadOnlyList<RingMember> members)

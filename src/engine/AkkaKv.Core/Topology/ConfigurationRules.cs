@@ -208,15 +208,8 @@ public static class ConfigurationRules
     // Gossip identifies members by the 32-bit hash of their names.
     private static void AddHashProblems(ClusterConfiguration configuration, List<Reason> problems)
     {
-        var names = new SortedSet<NodeId>();
-        foreach (RingMember member in (RingMember[])[.. configuration.Members, .. configuration.Next ?? []])
-            names.Add(member.Node);
-        foreach (StagedChange change in configuration.Staged)
-        {
-            if (change.Member is { } member)
-                names.Add(member.Node);
-        }
-
+        IEnumerable<RingMember> staged = configuration.Staged.Select(static change => change.Member).OfType<RingMember>();
+        SortedSet<NodeId> names = [.. configuration.Members.Concat(configuration.Next ?? []).Concat(staged).Select(static one => one.Node)];
         var hashes = new Dictionary<uint, NodeId>();
         foreach (NodeId name in names)
         {

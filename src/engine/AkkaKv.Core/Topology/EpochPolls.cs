@@ -23,11 +23,8 @@ internal sealed class EpochPolls(
     public void PollEveryone(IActorContext context)
     {
         var poll = new TopologyPollRequest(DurableEpoch, entry.HaveAllEntered, context.Self);
-        foreach (RingMember member in neighbours.Everyone)
-        {
-            if (member.Node != context.Self.Node)
-                context.Send(At(member.Node), poll);
-        }
+        foreach (RingMember member in neighbours.Everyone.Where(member => member.Node != context.Self.Node))
+            context.Send(At(member.Node), poll);
     }
 
     public void OnPoll(IActorContext context, TopologyPollRequest poll)

@@ -81,24 +81,11 @@ internal static class LeasePlanning
 internal sealed record LeaseTerms(TimeSpan Length, TimeSpan Now);
 
 /// <summary>The leases of the next configuration while they are computed.</summary>
-internal sealed class LeasePlan
+internal sealed class LeasePlan(WorkerLeases before, IReadOnlyList<RingMember> everyone, long lengthMillis)
 {
-    private readonly WorkerLeases _before;
-    private readonly IReadOnlyList<RingMember> _everyone;
-    private readonly long _lengthMillis;
-    private readonly SortedDictionary<int, WorkerLease> _leases = [];
+    private readonly SortedDictionary<int, WorkerLease> _leases = new(before.Leases.ToDictionary(static lease => lease.Worker));
     private readonly List<WorkerLease> _early = [];
-    private long _floor;
-
-    public LeasePlan(WorkerLeases before, IReadOnlyList<RingMember> everyone, long lengthMillis)
-    {
-        _before = before;
-        _everyone = everyone;
-        _lengthMillis = lengthMillis;
-        _floor = before.FloorMillis;
-        foreach (WorkerLease lease in before.Leases)
-            _leases.Add(lease.Worker, lease);
-    }
+    private long _floor = before.FloorMillis;
 
     /// <summary>Whether any lease must change.</summary>
     public bool IsDue { get; private set; }
@@ -107,13 +94,13 @@ internal sealed class LeasePlan
     /// <param name="process">The process of the node that may use it; 0 permits every process.</param>
     public void Reserve(int worker, NodeId node, ulong storeId, ulong process)
     {
-        if (worker < 0 || worker >= _before.Count)
+        if (worker < 0 || worker >= before.Count)
             return;
         if (!_leases.TryGetValue(worker, out WorkerLease? found))
             Take(new WorkerLease(worker, node, storeId, _floor, long.MaxValue) { Process = process });
         else if (found.Node == node && !found.IsGivenUp && (found.IsByHand || found.StoreId == storeId))
             Reserve(found, found with { StoreId = storeId, UntilMillis = long.MaxValue, Process = process });
-        else if (!found.IsByHand && !found.IsHeldBy(_everyone))
+        else if (!found.IsByHand && !found.IsHeldBy(everyone))
             Set(new WorkerLease(worker, node, storeId, found.UntilMillis, long.MaxValue) { Process = process });
     }
 
@@ -129,7 +116,7 @@ internal sealed class LeasePlan
     /// <param name="need">What the node reported, with its own clock.</param>
     public void Lease(NodeId node, ulong storeId, WorkerNeed need)
     {
-        if (_before.Of(node, storeId) is not { } held)
+        if (before.Of(node, storeId) is not { } held)
         {
             if (Free(node, storeId, need) is { } first)
                 Take(first);
@@ -142,11 +129,11 @@ internal sealed class LeasePlan
             return;
         }
 
-        long until = Math.Max(held.UntilMillis, need.NowMillis + _lengthMillis);
+        long until = Math.Max(held.UntilMillis, need.NowMillis + lengthMillis);
         WorkerLease renewed = held with { UntilMillis = until, Process = need.Process };
-        if (held.Process != need.Process || held.UntilMillis - need.NowMillis < _lengthMillis / 2)
+        if (held.Process != need.Process || held.UntilMillis - need.NowMillis < lengthMillis / 2)
             Set(renewed);
-        else if (held.UntilMillis - need.NowMillis < _lengthMillis * 3 / 4)
+        else if (held.UntilMillis - need.NowMillis < lengthMillis * 3 / 4)
             _early.Add(renewed);
     }
 
@@ -155,18 +142,14 @@ internal sealed class LeasePlan
     {
         foreach (WorkerLease lease in _early)
             _leases[lease.Worker] = lease;
-        return _before with { FloorMillis = _floor, Leases = [.. _leases.Values] };
+        return before with { FloorMillis = _floor, Leases = [.. _leases.Values] };
     }
 
     // The node has never used the new number in the new range, and never uses the old one again.
     private void Exchange(NodeId node, ulong storeId, WorkerLease other)
     {
-        foreach (WorkerLease old in _before.Leases)
-        {
-            if (old.IsOf(node, storeId))
-                Set(old with { IsGivenUp = true });
-        }
-
+        foreach (WorkerLease old in before.Leases.Where(lease => lease.IsOf(node, storeId)))
+            Set(old with { IsGivenUp = true });
         Take(other);
     }
 
@@ -177,11 +160,11 @@ internal sealed class LeasePlan
         while (_leases.ContainsKey(free))
             free++;
         WorkerLease? ended = EndedFirst();
-        bool isUnused = free < _before.Count && (ended is null || _floor <= ended.UntilMillis);
+        bool isUnused = free < before.Count && (ended is null || _floor <= ended.UntilMillis);
         if (!isUnused && ended is null)
             return null;
         long from = isUnused ? _floor : ended!.UntilMillis;
-        return new WorkerLease(isUnused ? free : ended!.Worker, node, storeId, from, Math.Max(from, need.NowMillis) + _lengthMillis)
+        return new WorkerLease(isUnused ? free : ended!.Worker, node, storeId, from, Math.Max(from, need.NowMillis) + lengthMillis)
         {
             Process = need.Process,
         };
@@ -200,17 +183,8 @@ internal sealed class LeasePlan
         Set(lease);
     }
 
-    private WorkerLease? EndedFirst()
-    {
-        WorkerLease? first = null;
-        foreach (WorkerLease lease in _leases.Values)
-        {
-            if (!lease.IsByHand && (first is null || lease.UntilMillis < first.UntilMillis) && !lease.IsHeldBy(_everyone))
-                first = lease;
-        }
-
-        return first;
-    }
+    private WorkerLease? EndedFirst() =>
+        _leases.Values.Where(lease => !lease.IsByHand && !lease.IsHeldBy(everyone)).MinBy(static lease => lease.UntilMillis);
 
     private void Set(WorkerLease lease)
     {

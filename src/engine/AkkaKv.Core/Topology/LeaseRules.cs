@@ -39,13 +39,7 @@ internal static class LeaseRules
                 return LeaseReasons.RemovedEarly(old.Worker);
         }
 
-        foreach (WorkerLease lease in after.Leases)
-        {
-            if (WhyNot(before.Of(lease.Worker), lease, before.FloorMillis) is { } why)
-                return why;
-        }
-
-        return null;
+        return after.Leases.Select(lease => WhyNot(before.Of(lease.Worker), lease, before.FloorMillis)).OfType<Reason>().FirstOrDefault();
     }
 
     private static Reason? WhyNot(WorkerLease? before, WorkerLease after, long floor)

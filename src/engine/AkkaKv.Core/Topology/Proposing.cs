@@ -59,8 +59,7 @@ internal sealed class Proposing(TopologyOptions options)
         if (!ConfigurationCodec.TryDecode(decided.Value, out ClusterConfiguration? value))
             return Refused(request, DecisionReasons.Unreadable(proposed.Epoch));
 
-        if (request is not null)
-            request.IsDecided = ConfigurationRules.AreEqual(value, proposed);
+        request?.IsDecided = ConfigurationRules.AreEqual(value, proposed);
         if (request is { IsDecided: false })
             request.LastFailure = DecisionReasons.DecidedFirst(value.Epoch);
         LastFailure = Reason.None;
@@ -77,8 +76,7 @@ internal sealed class Proposing(TopologyOptions options)
         if (_proposed is not { } proposed || undecided.Decision != ConfigurationDecisions.NameOf(proposed.Epoch))
             return;
         LastFailure = Reason.Join(DecisionReasons.Undecided(proposed.Epoch), undecided.Reason);
-        if (_request is { } request)
-            request.LastFailure = LastFailure;
+        _request?.LastFailure = LastFailure;
         _proposed = null;
         _request = null;
     }

@@ -17,9 +17,7 @@ public static class StagedChanges
     /// <summary>Applies all changes at once. Their order does not matter, because no two may concern the same node.</summary>
     public static StagedOutcome Apply(IReadOnlyList<RingMember> members, IReadOnlyList<StagedChange> staged)
     {
-        var result = new SortedDictionary<NodeId, RingMember>();
-        foreach (RingMember member in members)
-            result.Add(member.Node, member);
+        var result = new SortedDictionary<NodeId, RingMember>(members.ToDictionary(static member => member.Node));
         var problems = new List<Reason>();
         var gone = new SortedSet<NodeId>();
         var named = new SortedSet<NodeId>();
@@ -53,16 +51,7 @@ public static class StagedChanges
     public static bool Has(IReadOnlyList<RingMember> members, NodeId node) => Find(members, node) is not null;
 
     /// <summary>The member of that name; null when there is none.</summary>
-    public static RingMember? Find(IReadOnlyList<RingMember> members, NodeId node)
-    {
-        foreach (RingMember member in members)
-        {
-            if (member.Node == node)
-                return member;
-        }
-
-        return null;
-    }
+    public static RingMember? Find(IReadOnlyList<RingMember> members, NodeId node) => members.FirstOrDefault(member => member.Node == node);
 
     private static void Apply(SortedDictionary<NodeId, RingMember> members, StagedChange change)
     {

@@ -120,15 +120,10 @@ internal sealed class TopologyNeighbours(ClusterConfiguration first, TimeSpan fa
     }
 
     // Joining nodes must be connected before the commit, because from then on writes go to them.
-    private IEnumerable<RingMember> Joiners(ClusterConfiguration configuration)
-    {
-        foreach (StagedChange change in configuration.Staged)
-        {
-            if (change is { Kind: ChangeKind.Join or ChangeKind.Replace, Member: { } joiner }
-                && !StagedChanges.Has(Everyone, joiner.Node) && !StagedChanges.Has(_farewells, joiner.Node))
-                yield return joiner;
-        }
-    }
+    private IEnumerable<RingMember> Joiners(ClusterConfiguration configuration) => configuration.Staged
+        .Where(static change => change.Kind is ChangeKind.Join or ChangeKind.Replace)
+        .Select(static change => change.Member).OfType<RingMember>()
+        .Where(joiner => !StagedChanges.Has(Everyone, joiner.Node) && !StagedChanges.Has(_farewells, joiner.Node));
 }
 
 /// <summary>Timer: the farewell time of nodes that left is over.</summary>

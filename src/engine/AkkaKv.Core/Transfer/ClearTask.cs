@@ -157,17 +157,8 @@ internal sealed class ClearTask(ClearDependencies means) : IEpochTask
 
     private void Compare(IActorContext context)
     {
-        var pairs = new List<ExchangePair>();
-        foreach (int partition in _round.Keys)
-        {
-            foreach (NodeId owner in means.Ring.OwnersOf(partition))
-            {
-                if (!means.Gone.Contains(owner))
-                    pairs.Add(new ExchangePair(partition, owner));
-            }
-        }
-
-        _compare.Begin(context, pairs, isPushOnly: true);
+        IEnumerable<ExchangePair> pairs = _round.Keys.SelectMany(partition => ExchangePair.AllOf(means.Ring, partition));
+        _compare.Begin(context, pairs.Where(pair => !means.Gone.Contains(pair.Peer)).ToList(), isPushOnly: true);
     }
 
     private void StartClearing(IActorContext context)

@@ -19,13 +19,8 @@ internal sealed class ComparePart(long ringEpoch, SourceChoice choice)
         HasBegun = true;
         _run = context.Random.NextUInt64();
         _left.Clear();
-        foreach (ExchangePair pair in pairs)
-        {
-            if (!_left.TryGetValue(pair.Partition, out SortedSet<NodeId>? peers))
-                _left.Add(pair.Partition, peers = []);
-            peers.Add(pair.Peer);
-        }
-
+        foreach (IGrouping<int, NodeId> peers in pairs.GroupBy(static pair => pair.Partition, static pair => pair.Peer))
+            _left.Add(peers.Key, [.. peers]);
         _waiting = Reason.None;
         _waitingSince = context.Now;
         context.Send(Of(context), new CompareStartRequest(_run, ringEpoch, pairs, isPushOnly, context.Self));
@@ -51,9 +46,7 @@ internal sealed class ComparePart(long ringEpoch, SourceChoice choice)
 
     public Reason WaitingAt(TimeSpan now)
     {
-        var peers = new SortedSet<NodeId>();
-        foreach (SortedSet<NodeId> left in _left.Values)
-            peers.UnionWith(left);
+        SortedSet<NodeId> peers = [.. _left.Values.SelectMany(static left => left)];
         Reason lost = choice.Lost(peers, now);
         if (!lost.IsNone)
             return lost;

@@ -14,30 +14,20 @@ namespace AkkaKv.Core.Transfer;
 /// The copy is fast, and the comparison makes it correct: it finds objects that only another owner had, that the copy left out,
 /// or that a crash lost before a cursor.
 /// </remarks>
-internal sealed class FetchTask : IEpochTask
+internal sealed class FetchTask(IReadOnlyList<PartitionFetch> plan, CopyDependencies means) : IEpochTask
 {
-    private readonly CopyDependencies _means;
-    private readonly IReadOnlyList<PartitionFetch> _plan;
-    private readonly Queue<PartitionFetch> _waiting;
+    private readonly Queue<PartitionFetch> _waiting = new(plan.Where(fetch => fetch.MustCopy && fetch.Sources.Count > 0));
     private readonly List<PartitionCopy> _copies = [];
-    private readonly ComparePart _compare;
+    private readonly ComparePart _compare = new(means.RingEpoch, means.Choice);
     private readonly List<int> _copied = [];
     private bool _allEntered;
     private int _copying;
-
-    public FetchTask(IReadOnlyList<PartitionFetch> plan, CopyDependencies means)
-    {
-        _means = means;
-        _plan = plan;
-        _waiting = new Queue<PartitionFetch>(plan.Where(fetch => fetch.MustCopy && fetch.Sources.Count > 0));
-        _compare = new ComparePart(means.RingEpoch, means.Choice);
-    }
 
     public bool IsDone { get; private set; }
 
     public void Begin(IActorContext context)
     {
-        IsDone = _plan.Count == 0;
+        IsDone = plan.Count == 0;
         Fill(context);
     }
 
@@ -59,10 +49,10 @@ internal sealed class FetchTask : IEpochTask
 
     public EpochWork Progress(TimeSpan now)
     {
-        int done = IsDone ? _plan.Count : _plan.Count(fetch => _compare.IsDone(fetch.Partition));
-        TransferMeter meter = _means.Meter;
+        int done = IsDone ? plan.Count : plan.Count(fetch => _compare.IsDone(fetch.Partition));
+        TransferMeter meter = means.Meter;
         Reason waiting = IsDone ? Reason.None : WaitingAt(now);
-        return new EpochWork(_means.Epoch, IsDone, done, _plan.Count, meter.Keys, meter.Bytes, meter.BytesPerSecond(now), waiting);
+        return new EpochWork(means.Epoch, IsDone, done, plan.Count, meter.Keys, meter.Bytes, meter.BytesPerSecond(now), waiting);
     }
 
     // Removes the facts of an epoch that is over.
@@ -77,10 +67,10 @@ internal sealed class FetchTask : IEpochTask
 
     private void Fill(IActorContext context)
     {
-        while (_copying < _means.Options.PartitionsMax && _waiting.TryDequeue(out PartitionFetch? fetch))
+        while (_copying < means.Options.PartitionsMax && _waiting.TryDequeue(out PartitionFetch? fetch))
         {
             _copying++;
-            var copy = new PartitionCopy(fetch, _means, OnCopied);
+            var copy = new PartitionCopy(fetch, means, OnCopied);
             _copies.Add(copy);
             _copied.Add(fetch.Partition);
             copy.Begin(context);
@@ -99,7 +89,7 @@ internal sealed class FetchTask : IEpochTask
     {
         if (!_allEntered || _copying > 0 || _compare.HasBegun || IsDone)
             return;
-        ExchangePair[] pairs = [.. _plan.SelectMany(fetch => fetch.Sources.Select(owner => new ExchangePair(fetch.Partition, owner)))];
+        ExchangePair[] pairs = [.. plan.SelectMany(fetch => fetch.Sources.Select(owner => new ExchangePair(fetch.Partition, owner)))];
         _compare.Begin(context, pairs, isPushOnly: false);
     }
 
@@ -108,7 +98,7 @@ internal sealed class FetchTask : IEpochTask
         if (_copies.Find(static copy => !copy.Waiting.IsNone) is { } stalled)
             return stalled.WaitingAt(now);
         if (_copying == 0 && !_allEntered)
-            return TransferReasons.MembersEntering(_means.Epoch);
+            return TransferReasons.MembersEntering(means.Epoch);
         return _compare.HasBegun ? _compare.WaitingAt(now) : Reason.None;
     }
 }

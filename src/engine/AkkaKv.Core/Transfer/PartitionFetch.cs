@@ -15,17 +15,12 @@ internal sealed record PartitionFetch(int Partition, bool MustCopy, IReadOnlyLis
     public IReadOnlyList<NodeId> Far { get; init; } = [];
 
     /// <summary>Every partition that the node will own and whose owners, or their order, will change; ascending.</summary>
-    public static IReadOnlyList<PartitionFetch> Plan(NodeId self, RingSnapshot before, RingSnapshot after, IReadOnlyList<NodeId> gone)
-    {
-        var plan = new List<PartitionFetch>();
-        for (int partition = 0; partition < after.Partitions; partition++)
-        {
-            if (after.Owns(self, partition) && !before.OwnersOf(partition).Span.SequenceEqual(after.OwnersOf(partition).Span))
-                plan.Add(Of(self, partition, before, after, gone));
-        }
-
-        return plan;
-    }
+    public static IReadOnlyList<PartitionFetch> Plan(NodeId self, RingSnapshot before, RingSnapshot after, IReadOnlyList<NodeId> gone) =>
+    [
+        .. after.PartitionsOf(self)
+            .Where(partition => !before.OwnersOf(partition).Span.SequenceEqual(after.OwnersOf(partition).Span))
+            .Select(partition => Of(self, partition, before, after, gone)),
+    ];
 
     private static PartitionFetch Of(NodeId self, int partition, RingSnapshot before, RingSnapshot after, IReadOnlyList<NodeId> gone)
     {

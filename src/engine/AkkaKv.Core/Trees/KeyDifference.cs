@@ -18,20 +18,18 @@ internal enum MoveKind
 /// <summary>The keys that two replicas hold in the same leaves, side by side. The caller bounds their number.</summary>
 internal sealed class KeyDifference
 {
-    // A list beside each dictionary: the order of the moves must not depend on the dictionary's.
-    private readonly List<KeyVersion> _ours = [];
-    private readonly List<KeyVersion> _theirs = [];
-    private readonly Dictionary<StoreKey, ulong> _ourVersions = [];
-    private readonly Dictionary<StoreKey, ulong> _theirVersions = [];
+    // In the order of arrival: the order of the moves must not depend on hashes.
+    private readonly OrderedDictionary<StoreKey, ulong> _ours = [];
+    private readonly OrderedDictionary<StoreKey, ulong> _theirs = [];
 
     /// <summary>Keys held.</summary>
     public int Count => _ours.Count + _theirs.Count;
 
-    public bool HasDamaged => _ours.Concat(_theirs).Any(static key => key.Version == VersionHash.Damaged);
+    public bool HasDamaged => _ours.ContainsValue(VersionHash.Damaged) || _theirs.ContainsValue(VersionHash.Damaged);
 
-    public void AddOurs(KeyVersion key) => Add(key, _ours, _ourVersions);
+    public void AddOurs(KeyVersion key) => _ours.TryAdd(key.Key, key.Version);
 
-    public void AddTheirs(KeyVersion key) => Add(key, _theirs, _theirVersions);
+    public void AddTheirs(KeyVersion key) => _theirs.TryAdd(key.Key, key.Version);
 
     /// <summary>
     /// The moves, and how many of this node's records are damaged without a whole one on the other side. A damaged record gets the
@@ -41,17 +39,17 @@ internal sealed class KeyDifference
     {
         var moves = new Queue<(StoreKey, MoveKind)>();
         int damaged = 0;
-        foreach (KeyVersion ours in _ours)
+        foreach ((StoreKey key, ulong ours) in _ours)
         {
-            ulong theirs = _theirVersions.GetValueOrDefault(ours.Key, VersionHash.Absent);
-            Add(moves, ours.Key, ours.Version, theirs);
-            damaged += ours.Version == VersionHash.Damaged && !IsWhole(theirs) ? 1 : 0;
+            ulong theirs = _theirs.GetValueOrDefault(key, VersionHash.Absent);
+            Add(moves, key, ours, theirs);
+            damaged += ours == VersionHash.Damaged && !IsWhole(theirs) ? 1 : 0;
         }
 
-        foreach (KeyVersion theirs in _theirs)
+        foreach ((StoreKey key, ulong theirs) in _theirs)
         {
-            if (!_ourVersions.ContainsKey(theirs.Key))
-                Add(moves, theirs.Key, VersionHash.Absent, theirs.Version);
+            if (!_ours.ContainsKey(key))
+                Add(moves, key, VersionHash.Absent, theirs);
         }
 
         return (moves, damaged);
@@ -70,10 +68,4 @@ internal sealed class KeyDifference
     }
 
     private static bool IsWhole(ulong version) => version is not (VersionHash.Absent or VersionHash.Damaged);
-
-    private static void Add(KeyVersion key, List<KeyVersion> list, Dictionary<StoreKey, ulong> versions)
-    {
-        if (versions.TryAdd(key.Key, key.Version))
-            list.Add(key);
-    }
 }

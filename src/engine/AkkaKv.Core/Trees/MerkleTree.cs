@@ -38,13 +38,8 @@ public sealed class MerkleTree
     public ulong Root => _sums[0];
 
     /// <summary>The memory of a tree of this shape, in bytes.</summary>
-    public static long BytesOf(TreeShape shape)
-    {
-        long bytes = shape.Leaves * (long)sizeof(int);
-        for (int level = 0; level < shape.Levels; level++)
-            bytes += shape.WidthOf(level) * (long)sizeof(ulong);
-        return bytes;
-    }
+    public static long BytesOf(TreeShape shape) =>
+        (shape.Leaves * (long)sizeof(int)) + Enumerable.Range(0, shape.Levels).Sum(level => shape.WidthOf(level) * (long)sizeof(ulong));
 
     /// <summary>The hash of a node.</summary>
     public ulong At(int level, int node) => _sums[_starts[level] + node];

@@ -75,8 +75,7 @@ internal sealed class PartitionTree(TreeOptions options, TreeShape shape, Action
     /// <summary>A write may or may not be on the disk: the tree is unknown until it is rebuilt.</summary>
     public void Forget()
     {
-        if (_rebuild is not null)
-            _rebuild.IsAbandoned = true;
+        _rebuild?.IsAbandoned = true;
         _rebuild = null;
         _counted = null;
         _tree = null;

@@ -7,22 +7,12 @@ namespace AkkaKv.Core.Trees;
 /// few nodes wait at a time.
 /// </summary>
 /// <remarks>The order within a level is random: two nodes that repair the same third one rarely meet at the same leaf.</remarks>
-public sealed class TreeWalk
+public sealed class TreeWalk(TreeShape shape)
 {
-    private readonly TreeShape _shape;
-    private readonly List<int>[] _waiting;
+    private readonly List<int>[] _waiting = [[0], .. Enumerable.Range(1, shape.Levels - 1).Select(static _ => new List<int>())];
 
     // Each with the larger of its two numbers of keys.
     private readonly List<(int Leaf, int Keys)> _leaves = [];
-
-    public TreeWalk(TreeShape shape)
-    {
-        _shape = shape;
-        _waiting = new List<int>[shape.Levels];
-        for (int level = 0; level < shape.Levels; level++)
-            _waiting[level] = [];
-        _waiting[0].Add(0);
-    }
 
     /// <summary>Leaves that differ and were not taken.</summary>
     public int LeavesWaiting => _leaves.Count;
@@ -33,7 +23,7 @@ public sealed class TreeWalk
     /// <summary>Takes the next groups to compare, all of one level.</summary>
     public (int Level, int[] Groups) Next(RandomSource random, int max)
     {
-        int level = _shape.Levels - 1;
+        int level = shape.Levels - 1;
         while (level > 0 && _waiting[level].Count == 0)
             level--;
         List<int> waiting = _waiting[level];
@@ -52,15 +42,15 @@ public sealed class TreeWalk
     /// <summary>True when a response has all nodes that were requested.</summary>
     public bool Fits(int level, int groups, TreeNodesResponse response)
     {
-        int nodes = groups * _shape.GroupSizeOf(level);
-        return response.Hashes.Count == nodes && (level < _shape.Levels - 1 || response.Keys.Count == nodes);
+        int nodes = groups * shape.GroupSizeOf(level);
+        return response.Hashes.Count == nodes && (level < shape.Levels - 1 || response.Keys.Count == nodes);
     }
 
     /// <summary>Compares two responses that fit.</summary>
     public void Compare(int level, int[] groups, TreeNodesResponse ours, TreeNodesResponse theirs)
     {
-        int size = _shape.GroupSizeOf(level);
-        bool ofLeaves = level == _shape.Levels - 1;
+        int size = shape.GroupSizeOf(level);
+        bool ofLeaves = level == shape.Levels - 1;
         for (int i = 0; i < ours.Hashes.Count; i++)
         {
             if (ours.Hashes[i] == theirs.Hashes[i])

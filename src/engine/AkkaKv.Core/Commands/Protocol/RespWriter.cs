@@ -36,8 +36,6 @@ internal sealed class RespWriter(int capacity)
         Append("\r\n"u8);
     }
 
-    public void Bulk(int number) => Bulk(number.ToString(CultureInfo.InvariantCulture));
-
     public void Bulks(byte[][] values)
     {
         Header('*', values.Length);

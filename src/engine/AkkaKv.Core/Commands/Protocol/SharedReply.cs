@@ -12,8 +12,6 @@ internal sealed class SharedReply : MemoryManager<byte>
     // A smaller value is cheaper to copy than to send by itself.
     private const int CopiedBytesMax = 64 << 10;
 
-    private byte[]? _whole;
-
     private SharedReply(ReadOnlyMemory<byte>[] parts) => Parts = parts;
 
     /// <summary>The start of the reply with its whole first line, the value, and the rest.</summary>
@@ -21,7 +19,7 @@ internal sealed class SharedReply : MemoryManager<byte>
 
     private int Length => Parts[0].Length + Parts[1].Length + Parts[2].Length;
 
-    private byte[] Whole => _whole ??= [.. Parts[0].Span, .. Parts[1].Span, .. Parts[2].Span];
+    private byte[] Whole => field ??= [.. Parts[0].Span, .. Parts[1].Span, .. Parts[2].Span];
 
     public static Reply Around(ReadOnlyMemory<byte> start, ReadOnlyMemory<byte> value, ReadOnlyMemory<byte> end) =>
         new(value.Length <= CopiedBytesMax
