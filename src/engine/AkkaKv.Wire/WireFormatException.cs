@@ -1,15 +1,4 @@
 namespace AkkaKv.Wire;
 
 /// <summary>Bytes from a peer are not what the format allows. The only exception that decoding throws, whatever the bytes.</summary>
-public sealed class WireFormatException : Exception
-{
-    public WireFormatException(string message)
-        : base(message)
-    {
-    }
-
-    public WireFormatException(string message, Exception cause)
-        : base(message, cause)
-    {
-    }
-}
+public sealed class WireFormatException(string message, Exception? cause = null) : Exception(message, cause);

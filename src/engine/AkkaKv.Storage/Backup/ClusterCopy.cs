@@ -8,7 +8,6 @@ using AkkaKv.Core.Ring;
 using AkkaKv.Core.Versions;
 using AkkaKv.Storage.Disk;
 using AkkaKv.Storage.Encryption;
-using AkkaKv.Storage.Inspection;
 
 namespace AkkaKv.Storage.Backup;
 
@@ -19,9 +18,6 @@ public sealed class ClusterCopy(KeyRing? keys = null) : IDisposable
 {
     private readonly List<StoreCopy> _nodes = [];
 
-    // The newest of all copies. A node that was away still has the keys of buckets that were emptied.
-    private BucketCatalog _buckets = BucketCatalog.Empty;
-
     // The keys of a register are read one after the other.
     private (StoreKey Key, RegisterContent Content)? _register;
     private SettledCopy? _settled;
@@ -30,32 +26,30 @@ public sealed class ClusterCopy(KeyRing? keys = null) : IDisposable
     public bool IsInstant { get; init; } = true;
 
     /// <summary>The generations and settings of the buckets.</summary>
-    public BucketCatalog Buckets => _buckets;
+    /// <remarks>The newest of all copies. A node that was away still has the keys of buckets that were emptied.</remarks>
+    public BucketCatalog Buckets { get; private set; } = BucketCatalog.Empty;
 
     /// <summary>Adds the copy of a node, and verifies every checksum in it. The directory is not changed.</summary>
     /// <exception cref="StoreOpenException">The copy is damaged, or has a newer format.</exception>
     /// <exception cref="IOException">The copy cannot be read, or one of its keys is missing.</exception>
-    public void Add(string directory) => Add(new ReadOnlyDisk(directory));
-
-    /// <inheritdoc cref="Add(string)"/>
     public void Add(IStoreDisk disk)
     {
         _nodes.Add(new StoreCopy(disk, keys));
         _settled = null;
-        if (StoredNumbers.BucketsOf(_nodes[^1].FactOf) is var known && known.Epoch > _buckets.Epoch)
-            _buckets = known;
+        if (StoredNumbers.BucketsOf(_nodes[^1].FactOf) is var known && known.Epoch > Buckets.Epoch)
+            Buckets = known;
     }
 
     /// <summary>Every key once, including deleted ones. The same copies give the same order.</summary>
     /// <exception cref="IOException">A record cannot be read.</exception>
     public IEnumerable<(string Bucket, ReadOnlyMemory<byte> Name)> Keys() => StoredKeys(onlyStrong: false)
-        .Where(key => !key.IsDecision && _buckets.IsCurrent(key))
+        .Where(key => !key.IsDecision && Buckets.IsCurrent(key))
         .SelectMany(key => key.IsStrong ? RegisterOf(key).Names.Select(name => (key.Bucket, name)) : [(key.Bucket, key.Name)]);
 
     /// <summary>The strong keys that still refuse writes with a lower fencing token after their deletion or their expiry.</summary>
     /// <exception cref="IOException">A record cannot be read.</exception>
     public IEnumerable<(string Bucket, ReadOnlyMemory<byte> Name, long Token)> Fences() => StoredKeys(onlyStrong: true)
-        .Where(key => key.IsStrong && !key.IsDecision && _buckets.IsCurrent(key))
+        .Where(key => key.IsStrong && !key.IsDecision && Buckets.IsCurrent(key))
         .SelectMany(key => RegisterOf(key).FencedNames.Select(name => (key.Bucket, name, RegisterOf(key).FencingTokenOf(name))));
 
     /// <summary>The merge of all replicas and hints of a key. Its intent is not settled: see <see cref="SettledCopy"/>.</summary>
@@ -73,7 +67,7 @@ public sealed class ClusterCopy(KeyRing? keys = null) : IDisposable
     /// <exception cref="IOException">A record cannot be read.</exception>
     public IReadOnlyList<CopiedValue> ValuesOf(string bucket, ReadOnlySpan<byte> name)
     {
-        StoreKey key = _buckets.Current(StoreKey.Holding(bucket, name));
+        StoreKey key = Buckets.Current(StoreKey.Holding(bucket, name));
         if (key.IsStrong)
             return RegisterOf(key).KeyOf(name.ToArray()) is { } entry ? [CopyOf(entry) with { Token = entry.FencingToken }] : [];
         SiblingSet merged = Settle(key, static (copy, key) => copy.ObjectOf(key));
@@ -141,7 +135,7 @@ public sealed class ClusterCopy(KeyRing? keys = null) : IDisposable
     {
         try
         {
-            return read(_settled ??= new SettledCopy(MergedOf, _buckets) { DraftOf = DraftOf, IsInstant = IsInstant }, key);
+            return read(_settled ??= new SettledCopy(MergedOf, Buckets) { DraftOf = DraftOf, IsInstant = IsInstant }, key);
         }
         catch (FormatException unknown)
         {

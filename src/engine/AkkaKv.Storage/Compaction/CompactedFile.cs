@@ -20,7 +20,6 @@ internal sealed class CompactedFile : IDisposable
     private readonly IStoreFile _file;
     private byte[] _buffer;
     private int _buffered;
-    private long _written = SegmentHeader.Bytes;
     private uint _digest = RecordFormat.EmptyDigest;
     private bool _isPublished;
 
@@ -35,10 +34,10 @@ internal sealed class CompactedFile : IDisposable
     }
 
     /// <summary>The length of the file so far.</summary>
-    public long Bytes => _written + _buffered;
+    public long Bytes => WrittenBytes + _buffered;
 
     /// <summary>The part of <see cref="Bytes"/> that takes disk space already.</summary>
-    public long WrittenBytes => _written;
+    public long WrittenBytes { get; private set; } = SegmentHeader.Bytes;
 
     /// <summary>Deletes the temporary files of a compaction that failed. It does so at once, because the disk may be full.</summary>
     public static void DeleteUnfinished(IStoreDisk disk)
@@ -86,7 +85,7 @@ internal sealed class CompactedFile : IDisposable
     public LogFile Complete(uint first, uint last, long removalBytes, ulong keyId)
     {
         Write();
-        var header = new SegmentHeader(LogFileName.Compacted(first, last, _number), _storeId, _written)
+        var header = new SegmentHeader(LogFileName.Compacted(first, last, _number), _storeId, WrittenBytes)
         {
             RemovalBytes = removalBytes,
             Digest = _digest,
@@ -117,9 +116,9 @@ internal sealed class CompactedFile : IDisposable
     {
         if (_buffered == 0)
             return;
-        _file.WriteAt(_written, _buffer.AsSpan(0, _buffered));
+        _file.WriteAt(WrittenBytes, _buffer.AsSpan(0, _buffered));
         _file.Sync();
-        _written += _buffered;
+        WrittenBytes += _buffered;
         _buffered = 0;
     }
 }

@@ -64,13 +64,7 @@ public sealed class LocalDisk : IStoreDisk
     }
 
     /// <inheritdoc/>
-    public IReadOnlyList<string> List()
-    {
-        List<string> names = Guard(() => System.IO.Directory.EnumerateFiles(Directory).Select(path => Path.GetFileName(path)).ToList());
-        names.Remove(LockName);
-        names.Sort(StringComparer.Ordinal);
-        return names;
-    }
+    public IReadOnlyList<string> List() => Guard(() => NamesIn(Directory));
 
     /// <inheritdoc/>
     public IStoreFile Create(string name) => OpenFile(name, FileMode.CreateNew);
@@ -132,6 +126,12 @@ public sealed class LocalDisk : IStoreDisk
             $"Data directory {directory} is in use by process {process}; only one process can use it at a time. " +
             "Stop that process, or give this node its own directory.");
     }
+
+    internal static IReadOnlyList<string> NamesIn(string directory) =>
+    [
+        .. System.IO.Directory.EnumerateFiles(directory).Select(static path => Path.GetFileName(path))
+            .Where(static name => name != LockName).Order(StringComparer.Ordinal),
+    ];
 
     private LocalFile OpenFile(string name, FileMode mode)
     {

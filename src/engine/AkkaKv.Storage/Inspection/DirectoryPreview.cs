@@ -7,10 +7,9 @@ using AkkaKv.Storage.Log;
 namespace AkkaKv.Storage.Inspection;
 
 /// <summary>What a node must know of its directory before it opens the store, which would change the directory.</summary>
-/// <param name="IsNew">It holds no store yet.</param>
 /// <param name="IsFenced">Earlier releases refuse it already. Its log is then not read.</param>
 /// <param name="Fact">The newest value of the requested fact; empty for none.</param>
-public sealed record DirectoryPreview(bool IsNew, bool IsFenced, ReadOnlyMemory<byte> Fact)
+public sealed record DirectoryPreview(bool IsFenced, ReadOnlyMemory<byte> Fact)
 {
     private const int PieceBytes = 1 << 20;
 
@@ -18,14 +17,14 @@ public sealed record DirectoryPreview(bool IsNew, bool IsFenced, ReadOnlyMemory<
     public static DirectoryPreview? Of(string directory, string fact)
     {
         if (!File.Exists(Path.Combine(directory, Manifest.FileName)))
-            return new(IsNew: true, IsFenced: false, default);
+            return new(IsFenced: false, default);
         try
         {
             var disk = new ReadOnlyDisk(directory);
             using IDisposable held = disk.Lock();
             var manifest = Manifest.Load(disk);
             bool isFenced = manifest.FormatVersion == Manifest.FencedVersion;
-            return new(IsNew: false, isFenced, isFenced ? default : Newest(disk, manifest.StoreId, Encoding.ASCII.GetBytes(fact)));
+            return new(isFenced, isFenced ? default : Newest(disk, manifest.StoreId, Encoding.ASCII.GetBytes(fact)));
         }
         catch (Exception unreadable) when (unreadable is StoreOpenException or IOException)
         {

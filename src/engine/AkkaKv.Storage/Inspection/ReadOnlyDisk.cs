@@ -21,11 +21,7 @@ internal sealed class ReadOnlyDisk(string directory) : IStoreDisk
         return SystemCalls.Current.TryLock(path, FileAccess.Read) ?? throw LocalDisk.InUse(Directory);
     }
 
-    public IReadOnlyList<string> List() =>
-    [
-        .. System.IO.Directory.EnumerateFiles(Directory).Select(static path => Path.GetFileName(path))
-            .Where(static name => name != LocalDisk.LockName).Order(StringComparer.Ordinal),
-    ];
+    public IReadOnlyList<string> List() => LocalDisk.NamesIn(Directory);
 
     public IStoreFile Open(string name)
     {

@@ -21,7 +21,6 @@ public sealed class StoppedStore : IDisposable
     private readonly List<StoreDamage> _damage = [];
     private readonly Dictionary<string, byte[]> _facts = new(StringComparer.Ordinal);
     private readonly IReadOnlyList<LogFileName> _files;
-    private readonly ulong _storeId;
     private readonly LogPosition _synced;
     private readonly RecordDecryptor? _decryptor;
     private KeyUse? _keyUse;
@@ -31,12 +30,12 @@ public sealed class StoppedStore : IDisposable
     {
         (_disk, _held) = (disk, held);
         _files = FindFiles();
-        _storeId = ReadStoreId();
+        StoreId = ReadStoreId();
         if (_keyUse is not null)
             keys?.Require(_keyUse, disk.Directory);
         // Without a manifest the keys cannot be checked before they are tried.
-        _decryptor = keys is null ? null : new RecordDecryptor(_storeId, keys.Find);
-        _synced = SyncedMark.Read(disk, _storeId);
+        _decryptor = keys is null ? null : new RecordDecryptor(StoreId, keys.Find);
+        _synced = SyncedMark.Read(disk, StoreId);
         if (_files.Count > 0 && _synced.Segment > _files[^1].Last)
             _damage.Add(new StoreDamage(PathOf(LogFileName.Segment(_synced.Segment).ToString()), 0, "the file is missing"));
     }
@@ -44,7 +43,7 @@ public sealed class StoppedStore : IDisposable
     /// <summary>The ids of the keys that the values need; none for a plain directory.</summary>
     public IReadOnlyList<string> NeededKeys => [.. _keyUse?.Needed.Select(EncryptionKey.TextOf) ?? []];
 
-    internal ulong StoreId => _storeId;
+    internal ulong StoreId { get; }
 
     /// <summary>The ids of the keys that a directory needs, also while its node runs; none for a plain directory.</summary>
     /// <exception cref="StoreOpenException">The manifest is damaged, or has a newer format.</exception>
@@ -213,11 +212,7 @@ public sealed class StoppedStore : IDisposable
         catch (StoreOpenException failure) when (failure.Damage is { } damage)
         {
             _damage.Add(damage);
-            return
-            [
-                .. _disk.List().Select(static name => LogFileName.TryParse(name, out LogFileName file) ? file : default)
-                    .Where(static file => file.Id != 0).OrderBy(static file => (file.First, file.Last, file.Id)),
-            ];
+            return [.. LogLayout.FilesOn(_disk).OrderBy(static file => (file.First, file.Last, file.Id))];
         }
     }
 
@@ -268,7 +263,7 @@ public sealed class StoppedStore : IDisposable
         ReadOnlyMemory<byte> image = Read(name.ToString());
         try
         {
-            SegmentHeader.Read(image.Span, image.Length, _disk, name, _storeId);
+            SegmentHeader.Read(image.Span, image.Length, _disk, name, StoreId);
         }
         catch (StoreOpenException failure) when (failure.Damage is { } inHeader)
         {
@@ -279,7 +274,7 @@ public sealed class StoppedStore : IDisposable
             image,
             name,
             PathOf(name.ToString()),
-            RecordFormat.StoreSeed(_storeId),
+            RecordFormat.StoreSeed(StoreId),
             !name.IsCompacted && !HasLaterRecords(name),
             _synced);
         scan.Run();

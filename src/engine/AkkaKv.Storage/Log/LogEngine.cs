@@ -90,8 +90,6 @@ internal sealed class LogEngine : IDisposable
 
     public long Syncs { get; private set; }
 
-    public long Writes { get; private set; }
-
     /// <summary>Bytes written by this process.</summary>
     public long BytesWritten { get; private set; }
 
@@ -127,7 +125,6 @@ internal sealed class LogEngine : IDisposable
         if (_buffered == 0)
             return;
         _active.WriteAt(_written, _buffer.AsSpan(0, _buffered));
-        Writes++;
         BytesWritten += _buffered;
         _averageWriteBytes += (_buffered - _averageWriteBytes) / 16;
         _next.OnlyAllocates = _averageWriteBytes >= BulkWriteBytes;

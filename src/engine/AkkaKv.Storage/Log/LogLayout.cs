@@ -12,17 +12,10 @@ internal sealed record LogLayout(IReadOnlyList<LogFileName> Files, IReadOnlyList
     /// <exception cref="StoreOpenException">A file is missing, or two files cover the same numbers only in part.</exception>
     public static LogLayout Of(IStoreDisk disk)
     {
-        var found = new List<LogFileName>();
-        foreach (string name in disk.List())
-        {
-            if (LogFileName.TryParse(name, out LogFileName file))
-                found.Add(file);
-        }
-
         var files = new List<LogFileName>();
         var replaced = new List<LogFileName>();
         uint covered = 0;
-        foreach (LogFileName file in found.OrderBy(file => file.First).ThenByDescending(file => (file.Last, file.Id)))
+        foreach (LogFileName file in FilesOn(disk).OrderBy(file => file.First).ThenByDescending(file => (file.Last, file.Id)))
         {
             if (file.Last <= covered)
             {
@@ -41,6 +34,10 @@ internal sealed record LogLayout(IReadOnlyList<LogFileName> Files, IReadOnlyList
         RequireNoGap(disk, 1, files.Count == 0 ? 0u : 1u);
         return new LogLayout(files, replaced);
     }
+
+    /// <summary>Every file that has the name of a log file.</summary>
+    public static IEnumerable<LogFileName> FilesOn(IStoreDisk disk) => disk.List()
+        .Select(static name => LogFileName.TryParse(name, out LogFileName file) ? file : default(LogFileName?)).OfType<LogFileName>();
 
     private static void RequireNoGap(IStoreDisk disk, uint expected, uint found)
     {
