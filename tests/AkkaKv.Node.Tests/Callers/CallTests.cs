@@ -27,7 +27,7 @@ public sealed class CallTests
             }
         }))).WaitAsync(Waiting.Max);
 
-        node.Runtime.Counters().CallsWaiting.ShouldBe(0);
+        node.Runtime.CallsWaiting.ShouldBe(0);
     }
 
     [Fact]

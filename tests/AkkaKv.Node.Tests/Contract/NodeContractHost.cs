@@ -63,7 +63,7 @@ internal sealed class NodeContractHost : IContractHost
         return failure.ShouldNotBeNull().ToString();
     }
 
-    public long Counted(Counter counter) => _nodes.Sum(node => node.Runtime.Counters().OfActors[(int)counter]);
+    public long Counted(Counter counter) => _nodes.Sum(node => node.Runtime.CountedByActors[(int)counter]);
 
     public async ValueTask DisposeAsync()
     {

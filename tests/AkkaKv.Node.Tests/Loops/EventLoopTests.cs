@@ -106,7 +106,7 @@ public sealed class EventLoopTests
 
         taken.ShouldBe(Max);
         refusedCall.ShouldBeTrue();
-        node.Runtime.Counters().CallsWaiting.ShouldBe(0);
+        node.Runtime.CallsWaiting.ShouldBe(0);
         (await receiver.All).Count.ShouldBe(Max);
     }
 

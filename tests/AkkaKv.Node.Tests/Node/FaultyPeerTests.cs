@@ -65,13 +65,13 @@ public sealed class FaultyPeerTests
             });
         }
 
-        while (node.Counters.InboundMessages == 0 && !node.Stopped.IsCompleted)
+        while (node.Host.Counters().InboundMessages == 0 && !node.Stopped.IsCompleted)
             await Task.Yield();
         await OpenNode.WaitReadyAsync(node);
         KvResult<EntrySnapshot> reply = await node.GetAsync(EntryKey.FromText("b", "k"), RequestOptions.Default, default);
 
         node.Stopped.IsCompleted.ShouldBeFalse();
-        node.Counters.InboundUnfit.ShouldBe(unfit);
+        node.Host.Counters().InboundUnfit.ShouldBe(unfit);
         (reply.Error?.Code).ShouldBeOneOf(null, KvErrorCode.NotEnoughReplicas);
         socket.Dispose();
     }

@@ -1,7 +1,6 @@
 using System.Net.Sockets;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Node.Peers;
-using AkkaKv.Node.Runtime;
 using AkkaKv.Node.Tests.Support;
 using AkkaKv.Wire.Codec;
 
@@ -36,8 +35,8 @@ public sealed class PeerTrafficTests(ITestOutputHelper output)
                 got.OfType<Note>().Where(note => note.Sender == sender).Select(note => note.Sequence).ShouldBe(Enumerable.Range(0, PerPair).Select(n => (long)n));
         }
 
-        PeerTraffic sent = nodes[0].Runtime.PeerStatuses()[0].Sent;
-        output.WriteLine($"{sent.Messages} messages in {sent.Writes} writes; {nodes[1].Runtime.Counters()}");
+        PeerCounters sent = nodes[0].Runtime.PeerStatuses()[0].Sent;
+        output.WriteLine($"{sent.Messages} messages in {sent.Writes} writes");
         sent.Messages.ShouldBe(PerPair);
         sent.Writes.ShouldBeLessThan(PerPair / 20);
         foreach (TestNode node in nodes)
@@ -133,7 +132,7 @@ public sealed class PeerTrafficTests(ITestOutputHelper output)
         first.Message.ShouldBe(new Go());
         new TestCodec().TryDecode(node.Id, note, out Received second).ShouldBeTrue();
         second.Message.ShouldBe(new Note(1, 1));
-        PeerTraffic sent = node.Runtime.PeerStatuses()[0].Sent;
+        PeerCounters sent = node.Runtime.PeerStatuses()[0].Sent;
         sent.DroppedFull.ShouldBeGreaterThan(0);
         sent.Messages.ShouldBe(72 - sent.DroppedFull);
         Array.ForEach([.. sockets, .. inbound], socket => socket.Dispose());

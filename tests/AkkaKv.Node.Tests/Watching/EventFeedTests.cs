@@ -22,7 +22,7 @@ public sealed class EventFeedTests
             Task left = node.PollEventsAsync(next, leaving.Token).AsTask();
             Task<KvResult<KeyEventPage>>[] polls = [.. Enumerable.Range(0, 1000).Select(_ => node.PollEventsAsync(next).AsTask())];
             last = node.PollEventsAsync(next with { Bucket = "other" }).AsTask();
-            node.Counters.CallsWaiting.ShouldBeLessThan(10);
+            node.Host.CallsWaiting.ShouldBeLessThan(10);
             await leaving.CancelAsync();
             await Should.ThrowAsync<OperationCanceledException>(left.WaitAsync(Patience));
 

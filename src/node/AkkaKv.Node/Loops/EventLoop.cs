@@ -225,11 +225,7 @@ internal sealed class EventLoop : IActorHost
         bool parks = millis != 0 && Inbox.TryPark();
         Poller.Wait(parks ? millis : 0);
         if (parks)
-        {
-            Counters.Parked++;
             Inbox.Unpark();
-        }
-
         Poller.RunReaders();
     }
 
@@ -280,7 +276,6 @@ internal sealed class EventLoop : IActorHost
     [MethodImpl(MethodImplOptions.NoInlining)]
     private void RunTurn()
     {
-        Counters.Turns++;
         _actors.NowTicks = _world.NowTicks();
         long handledBefore = Counters.Handled;
         int inputs = RunInbox();
@@ -338,7 +333,6 @@ internal sealed class EventLoop : IActorHost
         {
             if (!Timers.TryTakeDue(_actors.NowTicks, out TimerOwner owner, out Message message))
                 return;
-            Counters.TimersFired++;
             Handle((ActorCell)owner, message);
         }
     }

@@ -10,10 +10,7 @@ internal sealed class LoopCounters
     /// <summary>The counters of the loop's actors, by <see cref="Counter"/>.</summary>
     public readonly long[] OfActors = new long[Kinds];
 
-    public long Turns;
     public long Handled;
-    public long TimersFired;
     public long DroppedUnknownAddress;
     public long DroppedInboxFull;
-    public long Parked;
 }

@@ -22,9 +22,6 @@ internal sealed record RuntimeHooks
     /// <summary>The peers begin or cease to say that this node is no member.</summary>
     internal Action<bool> RemovalChanged { get; init; } = static _ => { };
 
-    /// <summary>The node has stopped itself. Called once.</summary>
-    public Action<NodeFailure> Failed { get; init; } = static _ => { };
-
     /// <summary>Writes an event to the log.</summary>
     public Action<NodeEvent> Log { get; init; } = static _ => { };
 

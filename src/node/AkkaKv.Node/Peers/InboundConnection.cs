@@ -166,7 +166,6 @@ internal sealed class InboundConnection(
             // A peer that sends faster than this node reads must not keep the thread that polls all sockets.
             if (readsWithoutWait == ReadsPerTurn)
                 await Task.Yield();
-            Interlocked.Increment(ref listener.Counters.Reads);
             _life.HeardNow();
         }
     }

@@ -90,15 +90,13 @@ internal sealed class PeerLink(PeerEndpoint endpoint, int index, RuntimeHooks ho
     /// <summary>Called after its diallers have ended.</summary>
     public void Dispose() => _closed.Dispose();
 
-    /// <summary>Adds a message to the batch of its class.</summary>
+    /// <summary>Adds a message to the batch of its class, or drops it while the peer is not connected or not admitted.</summary>
     /// <returns>The message's class, for the flush at the end of the turn.</returns>
     public MessageClass Add(ActorRole role, ulong number, Message message)
     {
         MessageClass group = codec.ClassOf(message);
         PeerSender? sender = Volatile.Read(ref _senders[(int)group]);
-        if (sender is null || (!IsAdmitted && !PeersAdmitted.IsExempt(message)))
-            Interlocked.Increment(ref Counters.DroppedNotConnected);
-        else
+        if (sender is not null && (IsAdmitted || PeersAdmitted.IsExempt(message)))
             sender.Add(role, number, message);
         return group;
     }
@@ -191,7 +189,7 @@ internal sealed class PeerLink(PeerEndpoint endpoint, int index, RuntimeHooks ho
                 $"{Endpoint.Host}:{Endpoint.Port}",
                 _isConnected,
                 trouble,
-                Counters.Snapshot(),
+                Counters,
                 Interlocked.Read(ref Counters.ConnectionsFailed));
         }
     }

@@ -52,14 +52,14 @@ internal sealed class PeerSender(
         }
     }
 
-    /// <summary>Adds a message to the next batch, or drops and counts it.</summary>
+    /// <summary>Adds a message to the next batch, or drops it. Only the drops of an open sender are counted.</summary>
     public void Add(ActorRole role, ulong number, Message message)
     {
         lock (_gate)
         {
             if (_isClosed)
-                Interlocked.Increment(ref counters.DroppedNotConnected);
-            else if (!unsent.Admits(_counted, _bytesMax))
+                return;
+            if (!unsent.Admits(_counted, _bytesMax))
                 Interlocked.Increment(ref counters.DroppedFull);
             else if (group == MessageClass.Data && codec.Packs(message))
                 Pack(role, number, message);
@@ -95,7 +95,7 @@ internal sealed class PeerSender(
         Flush();
     }
 
-    /// <summary>Ends the sender. Unsent messages are lost and counted.</summary>
+    /// <summary>Ends the sender. Unsent messages are lost.</summary>
     public void Dispose()
     {
         lock (_gate)
@@ -103,7 +103,6 @@ internal sealed class PeerSender(
             EndShared();
             _isClosed = true;
             CountUnsent();
-            Interlocked.Add(ref counters.DroppedNotConnected, _gathering.Frames);
             _gathering.Dispose();
             if (!_isSending)
                 _inFlight.Dispose();
@@ -206,7 +205,6 @@ internal sealed class PeerSender(
             int sent = await connection.SendAsync(rest, CancellationToken.None);
             rest = rest[sent..];
             Interlocked.Increment(ref counters.Writes);
-            Interlocked.Add(ref counters.Bytes, sent);
             Volatile.Write(ref _progressAt, clock.GetTimestamp());
         }
     }

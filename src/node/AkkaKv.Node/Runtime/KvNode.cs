@@ -110,9 +110,6 @@ internal sealed class KvNode : NodeService, IObservedNode, ILocalNode, IBackupRe
     /// <summary>Q of the cluster's ring.</summary>
     public int Partitions { get; }
 
-    /// <summary>The host's counters since the start.</summary>
-    public NodeCounters Counters => _runtime.Counters();
-
     /// <summary>The newest ring that the node has adopted; null before the first.</summary>
     internal RingSnapshot? Ring => _runtime.Ring;
 

@@ -164,17 +164,13 @@ internal sealed class NodeRuntime : INodeRuntime, IAsyncDisposable
     bool INodeRuntime.IsInProgram => _options.RunCallersAsynchronously;
 
     /// <inheritdoc/>
-    public IReadOnlyList<long> CountedByActors => Counters().OfActors;
+    public IReadOnlyList<long> CountedByActors =>
+        [.. _loops[0].Counters.OfActors.Select((_, kind) => _loops.Sum(loop => Volatile.Read(ref loop.Counters.OfActors[kind])))];
 
     /// <inheritdoc/>
-    public long MessagesDropped
-    {
-        get
-        {
-            NodeCounters counters = Counters();
-            return _peers.Links.Sum(link => link.Counters.Dropped) + counters.DroppedInboxFull + counters.InboundUnfit;
-        }
-    }
+    public long MessagesDropped =>
+        _peers.Links.Sum(link => link.Counters.Dropped) + _loops.Sum(loop => Volatile.Read(ref loop.Counters.DroppedInboxFull))
+        + Interlocked.Read(ref Inbound.DroppedInboxFull) + Interlocked.Read(ref Inbound.Unfit);
 
     /// <inheritdoc/>
     public string PeerProblems => string.Join(
@@ -185,8 +181,8 @@ internal sealed class NodeRuntime : INodeRuntime, IAsyncDisposable
     /// <summary>The status of the connections to each peer.</summary>
     public IReadOnlyList<PeerStatus> PeerStatuses() => [.. _peers.Links.Select(link => link.Status())];
 
-    /// <summary>The counters since the start.</summary>
-    public NodeCounters Counters() => NodeCounters.Sum(_loops, _listener.Counters, _calls.Waiting);
+    /// <summary>The traffic from all peers since the start.</summary>
+    public InboundCounters Inbound => _listener.Counters;
 
     /// <summary>Stops everything: no actor runs, no callback is called, and no connection is open when it returns.</summary>
     public async ValueTask DisposeAsync()
@@ -298,6 +294,5 @@ internal sealed class NodeRuntime : INodeRuntime, IAsyncDisposable
         _ = _stop.CancelAsync();
         _network.Stop();
         _ = _listener.DisposeAsync().AsTask();
-        _hooks.Failed(failure);
     }
 }
