@@ -14,72 +14,59 @@ internal sealed class JoinRoute(Lazy<IAkkaKvNode> node)
 
     private async Task JoinAsync(HttpContext context, JoinOrder order)
     {
-        ClusterFacts? facts = node.Value.Facts;
-        if ((facts is null ? NotReady() : ProblemOf(order, facts)) is { } problem)
-        {
+        if (await TryAnswerAsync(context, order) is { } problem)
             await ProblemWriter.WriteAsync(context, problem);
-            return;
-        }
-
-        if ((await node.Value.StatusAsync(context.RequestAborted)).TryGetValue(out ClusterStatus? status, out KvError? error))
-            await AdmitAsync(context, facts!, order.Member!, status);
-        else
-            await ProblemWriter.WriteAsync(context, Problems.Of(error));
     }
 
-    private async Task AdmitAsync(HttpContext context, ClusterFacts facts, ClusterMember member, ClusterStatus info)
+    /// <returns>Null after the answer was written, else the problem.</returns>
+    private async Task<ProblemDocument?> TryAnswerAsync(HttpContext context, JoinOrder order)
     {
+        if (node.Value.Facts is not { } facts)
+            return NotReady();
+        if (ProblemOf(order, facts) is { } problem)
+            return problem;
+        if (!(await node.Value.StatusAsync(context.RequestAborted)).TryGetValue(out ClusterStatus? info, out KvError? error))
+            return Problems.Of(error);
         if (info.ClusterId.Length == 0)
         {
-            await ProblemWriter.WriteAsync(context, Problems.JoinRefused(
+            return Problems.JoinRefused(
                 "not-founded",
                 $"Cluster '{facts.Name}' is not founded yet: all of its members must be up. It waits: {info.Waiting} Retry in a moment.",
-                retryable: true));
-            return;
+                retryable: true);
         }
 
-        bool isMember = info.Members.Any(known => known.Name == member.Name);
-        bool isNext = info.Next?.Any(known => known.Name == member.Name) == true;
+        ClusterMember member = order.Member!;
         if (await ProblemOfNameAsync(context, member, info) is { } taken)
-        {
-            await ProblemWriter.WriteAsync(context, taken);
-            return;
-        }
-
-        if (isMember || isNext)
-        {
-            (JoinState state, string detail) = isMember
-                ? (JoinState.Member, $"{member.Name} is a member.")
-                : (JoinState.Joining, $"{member.Name} is joining.");
-            await AnswerAsync(context, facts, info, state, detail);
-            return;
-        }
-
-        if (info.Staged.Any(staged => staged.Member?.Name == member.Name))
-        {
-            string detail = $"The join of {member.Name} waits for its commit: 'akkakv cluster commit'.";
-            await AnswerAsync(context, facts, info, JoinState.Staged, detail);
-            return;
-        }
-
-        await StageAsync(context, facts, member);
+            return taken;
+        if (StateOf(member.Name, info) is not var (state, detail))
+            return await StageAsync(context, facts, member);
+        await AnswerAsync(context, facts, info, state, detail);
+        return null;
     }
 
-    private async Task StageAsync(HttpContext context, ClusterFacts facts, ClusterMember member)
+    /// <returns>Null for a node whose join is not staged yet.</returns>
+    private static (JoinState State, string Detail)? StateOf(string name, ClusterStatus info)
+    {
+        if (info.Members.Any(known => known.Name == name))
+            return (JoinState.Member, $"{name} is a member.");
+        if (info.Next?.Any(known => known.Name == name) == true)
+            return (JoinState.Joining, $"{name} is joining.");
+        return info.Staged.Any(staged => staged.Member?.Name == name)
+            ? (JoinState.Staged, $"The join of {name} waits for its commit: 'akkakv cluster commit'.")
+            : null;
+    }
+
+    private async Task<ProblemDocument?> StageAsync(HttpContext context, ClusterFacts facts, ClusterMember member)
     {
         Caller.Of(context).Audit(context, $"stage join of {member.Name} at {member.Endpoint}");
         var staging = await node.Value.StageAsync(new ClusterChange(ChangeKind.Join, member.Name, member), context.RequestAborted);
         if (staging.Error is { } refused)
-        {
-            await ProblemWriter.WriteAsync(context, Problems.JoinRefused("not-staged", refused.Detail, retryable: true));
-            return;
-        }
-
+            return Problems.JoinRefused("not-staged", refused.Detail, retryable: true);
+        if (!(await node.Value.StatusAsync(context.RequestAborted)).TryGetValue(out ClusterStatus? staged, out KvError? error))
+            return Problems.Of(error);
         string detail = $"The join of {member.Name} is staged and waits for its commit: 'akkakv cluster commit'.";
-        if ((await node.Value.StatusAsync(context.RequestAborted)).TryGetValue(out ClusterStatus? staged, out KvError? error))
-            await AnswerAsync(context, facts, staged, JoinState.Staged, detail);
-        else
-            await ProblemWriter.WriteAsync(context, Problems.Of(error));
+        await AnswerAsync(context, facts, staged, JoinState.Staged, detail);
+        return null;
     }
 
     private static ProblemDocument NotReady() => Problems.JoinRefused(

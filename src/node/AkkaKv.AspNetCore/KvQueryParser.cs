@@ -8,8 +8,6 @@ namespace AkkaKv.AspNetCore;
 /// <summary>Parses the query of a request for keys. Unknown and malformed parameters are errors and never ignored.</summary>
 internal static class KvQueryParser
 {
-    private const string Flag = "\"true\" or \"false\"";
-
     private static readonly string[] ReadNames = ["n", "r", "w", "quorum", "timeout", "key", "sibling", .. PartParameters.Names];
     private static readonly string[] WriteNames = ["n", "r", "w", "quorum", "timeout", "key", "lww", "ttl", "merge"];
     private static readonly string[] UpdateNames = ["n", "r", "w", "quorum", "timeout", "key", "ttl"];
@@ -57,133 +55,73 @@ internal static class KvQueryParser
         return null;
     }
 
-    private static string? Read(ReadOnlySpan<char> name, ReadOnlySpan<char> value, ref KvQuery query) => name switch
+    /// <returns>Null when the value is valid, else the values that are allowed.</returns>
+    private static string? Read(ReadOnlySpan<char> name, ReadOnlySpan<char> value, ref KvQuery query)
     {
-        "n" or "r" or "w" => ReadNumber(name[0], value, ref query),
-        "quorum" => ReadMode(value, ref query),
-        "timeout" => ReadTimeout(value, ref query),
-        "key" => ReadKey(value, ref query),
-        "sibling" => ReadSibling(value, ref query),
-        "ttl" => ReadTimeToLive(value, ref query),
-        "merge" => (query.MergesJson = value is "json") ? null : "\"json\"",
-        "from" when query.Watch is { } watch => (query.Watch = watch with { FromStart = value is "start" }).FromStart ? null : "\"start\"",
-        "values" => ReadValues(value, ref query),
-        "prefix" or "from" or "before" => ReadBound(name, value, ref query),
-        "sorted" or "descending" => ReadOrder(name, value, ref query),
-        "cursor" when query.Watch is { } watch => (query.Watch = watch with { Cursor = value.ToString() }).Cursor is "" ? "a cursor" : null,
-        "wait" => ReadWait(value, ref query),
-        "cursor" => ReadCursor(value, ref query),
-        "limit" => ReadLimit(value, ref query),
-        _ => ReadLastWriteWins(value, ref query),
+        if (With(query, name, value) is not { } read)
+            return Allowed(name, isWatch: query.Watch is not null);
+        query = read;
+        return null;
+    }
+
+    /// <returns>Null for a malformed value.</returns>
+    private static KvQuery? With(in KvQuery query, ReadOnlySpan<char> name, ReadOnlySpan<char> value) => name switch
+    {
+        "n" when Quorums.Parse(value) is >= 0 and var n => query with { Options = query.Options with { N = n } },
+        "r" when Quorums.Parse(value) is { } r => query with { Options = query.Options with { R = r } },
+        "w" when Quorums.Parse(value) is { } w => query with { Options = query.Options with { W = w } },
+        "quorum" when value is "strict" or "sloppy" or "committed" =>
+            query with { Options = query.Options with { Mode = Enum.Parse<QuorumMode>(value, ignoreCase: true) } },
+        "timeout" when DurationText.TryParse(value, out var timeout) => query with { Options = query.Options with { Timeout = timeout } },
+        "key" when PercentEncoding.TryDecode(value, out var key) => query with { Key = key },
+        "sibling" when !value.IsEmpty && PercentEncoding.TryDecode(value, out var tag) && StrictText.TryDecode(tag, out var text) =>
+            query with { Sibling = text },
+        "ttl" when DurationText.TryParse(value, out var life) && life > TimeSpan.Zero => query with { TimeToLive = life },
+        "merge" when value is "json" => query with { MergesJson = true },
+        "lww" when FlagOf(value) is { } wins => query with { LastWriteWins = wins },
+        "from" or "cursor" or "wait" or "values" when query.Watch is { } watch =>
+            With(watch, name, value) is { } read ? query with { Watch = read } : null,
+        "cursor" => query with { KeysCursor = value.ToString() },
+        _ => query.Keys is { } keys && With(keys, name, value) is { } read ? query with { Keys = read } : null,
     };
 
-    private static string? ReadNumber(char name, ReadOnlySpan<char> value, ref KvQuery query)
+    private static WatchQuery? With(WatchQuery watch, ReadOnlySpan<char> name, ReadOnlySpan<char> value) => name switch
     {
-        if (Quorums.Parse(value) is not { } number || (name == 'n' && number < 0))
-            return "a whole number from 1 to 15" + name switch { 'n' => "", 'r' => ", or local", _ => ", local or each" };
-        query.Options = name switch
-        {
-            'n' => query.Options with { N = number },
-            'r' => query.Options with { R = number },
-            _ => query.Options with { W = number },
-        };
-        return null;
-    }
+        "from" when value is "start" => watch with { FromStart = true },
+        "cursor" when !value.IsEmpty => watch with { Cursor = value.ToString() },
+        "wait" when DurationText.TryParse(value, out var wait) => watch with { Wait = wait },
+        "values" when FlagOf(value) is { } withValues => watch with { WithValues = withValues },
+        _ => null,
+    };
 
-    private static string? ReadOrder(ReadOnlySpan<char> name, ReadOnlySpan<char> value, ref KvQuery query)
+    private static KeyQuery? With(KeyQuery keys, ReadOnlySpan<char> name, ReadOnlySpan<char> value) => name switch
     {
-        query.Keys = name is "sorted" ? query.Keys! with { Sorted = value is "true" } : query.Keys! with { Descending = value is "true" };
-        return value is "true" or "false" ? null : Flag;
-    }
+        "prefix" when PercentEncoding.TryDecode(value, out var prefix) => keys with { Prefix = prefix },
+        "from" when PercentEncoding.TryDecode(value, out var first) => keys with { From = first },
+        "before" when PercentEncoding.TryDecode(value, out var before) => keys with { Before = before },
+        "sorted" when FlagOf(value) is { } sorted => keys with { Sorted = sorted },
+        "descending" when FlagOf(value) is { } descending => keys with { Descending = descending },
+        "limit" when int.TryParse(value, NumberStyles.None, CultureInfo.InvariantCulture, out var limit) => keys with { Limit = limit },
+        _ => null,
+    };
 
-    private static string? ReadMode(ReadOnlySpan<char> value, ref KvQuery query)
-    {
-        if (value is not ("strict" or "sloppy" or "committed"))
-            return "\"strict\", \"sloppy\" or \"committed\"";
-        query.Options = query.Options with { Mode = Enum.Parse<QuorumMode>(value, ignoreCase: true) };
-        return null;
-    }
+    private static bool? FlagOf(ReadOnlySpan<char> value) => value is "true" or "false" ? value is "true" : null;
 
-    private static string? ReadTimeout(ReadOnlySpan<char> value, ref KvQuery query)
+    private static string Allowed(ReadOnlySpan<char> name, bool isWatch) => name switch
     {
-        if (!DurationText.TryParse(value, out var timeout))
-            return DurationText.Required;
-        query.Options = query.Options with { Timeout = timeout };
-        return null;
-    }
-
-    private static string? ReadTimeToLive(ReadOnlySpan<char> value, ref KvQuery query)
-    {
-        if (!DurationText.TryParse(value, out var life) || life <= TimeSpan.Zero)
-            return DurationText.Required;
-        query.TimeToLive = life;
-        return null;
-    }
-
-    private static string? ReadKey(ReadOnlySpan<char> value, ref KvQuery query)
-    {
-        if (!PercentEncoding.TryDecode(value, out var key))
-            return PercentEncoding.Required;
-        query.Key = key;
-        return null;
-    }
-
-    private static string? ReadSibling(ReadOnlySpan<char> value, ref KvQuery query)
-    {
-        if (value.IsEmpty || !PercentEncoding.TryDecode(value, out var tag) || !StrictText.TryDecode(tag, out var text))
-            return "the tag of one of the key's siblings";
-        query.Sibling = text;
-        return null;
-    }
-
-    private static string? ReadLastWriteWins(ReadOnlySpan<char> value, ref KvQuery query)
-    {
-        if (value is not ("true" or "false"))
-            return Flag;
-        query.LastWriteWins = value is "true";
-        return null;
-    }
-
-    private static string? ReadBound(ReadOnlySpan<char> name, ReadOnlySpan<char> value, ref KvQuery query)
-    {
-        if (!PercentEncoding.TryDecode(value, out var bytes))
-            return PercentEncoding.Required;
-        query.Keys = name switch
-        {
-            "prefix" => query.Keys! with { Prefix = bytes },
-            "from" => query.Keys! with { From = bytes },
-            _ => query.Keys! with { Before = bytes },
-        };
-        return null;
-    }
-
-    private static string? ReadCursor(ReadOnlySpan<char> value, ref KvQuery query)
-    {
-        query.KeysCursor = value.ToString();
-        return null;
-    }
-
-    private static string? ReadWait(ReadOnlySpan<char> value, ref KvQuery query)
-    {
-        if (!DurationText.TryParse(value, out var wait))
-            return DurationText.Required;
-        query.Watch = query.Watch! with { Wait = wait };
-        return null;
-    }
-
-    private static string? ReadValues(ReadOnlySpan<char> value, ref KvQuery query)
-    {
-        query.Watch = query.Watch! with { WithValues = value is "true" };
-        return value is "true" or "false" ? null : Flag;
-    }
-
-    private static string? ReadLimit(ReadOnlySpan<char> value, ref KvQuery query)
-    {
-        if (!int.TryParse(value, NumberStyles.None, CultureInfo.InvariantCulture, out var limit))
-            return $"a whole number from 1 to {KeyQuery.LimitMax}";
-        query.Keys = query.Keys! with { Limit = limit };
-        return null;
-    }
+        "n" => "a whole number from 1 to 15",
+        "r" => "a whole number from 1 to 15, or local",
+        "w" => "a whole number from 1 to 15, local or each",
+        "quorum" => "\"strict\", \"sloppy\" or \"committed\"",
+        "timeout" or "ttl" or "wait" => DurationText.Required,
+        "from" when isWatch => "\"start\"",
+        "key" or "prefix" or "from" or "before" => PercentEncoding.Required,
+        "sibling" => "the tag of one of the key's siblings",
+        "merge" => "\"json\"",
+        "cursor" => "a cursor",
+        "limit" => $"a whole number from 1 to {KeyQuery.LimitMax}",
+        _ => "\"true\" or \"false\"",
+    };
 
     public static string[] Names(KvQueryScope scope) => scope switch
     {

@@ -66,18 +66,13 @@ internal static class Problems
 
     public static ProblemDocument Busy(string limit) => Of(NodeErrors.AtLimit(limit));
 
-    public static ProblemDocument BodyTimeout(TimeSpan limit) =>
-        Refusal(
-            "body-timeout", "The request body did not arrive in time", 408,
-            $"The body did not arrive within {limit.TotalSeconds:0.###} s. Nothing was changed. Send the request again.") with
-        {
-            Retryable = true,
-        };
+    public static ProblemDocument BodyTimeout(TimeSpan limit) => LateBody($"The body did not arrive within {limit.TotalSeconds:0.###} s.");
 
     public static ProblemDocument BodyTooSlow() =>
-        Refusal(
-            "body-timeout", "The request body did not arrive in time", 408,
-            "The node needed the memory for other requests, and this body arrived too slowly. Nothing was changed. Send the request again.")
+        LateBody("The node needed the memory for other requests, and this body arrived too slowly.");
+
+    private static ProblemDocument LateBody(string why) =>
+        Refusal("body-timeout", "The request body did not arrive in time", 408, $"{why} Nothing was changed. Send the request again.")
         with { Retryable = true };
 
     public static ProblemDocument SiblingNotFound(string wanted, IReadOnlyList<string> tags) =>

@@ -29,9 +29,6 @@ internal sealed class PurgeRoutes(RouteServices shared, RouteGate gate)
             : isStart ? await purger.StartPurgeAsync(context.RequestAborted)
             : await purger.PurgeStatusAsync((string?)context.Request.RouteValues["id"], context.RequestAborted);
         context.Response.Headers.CacheControl = "no-store";
-        if (result.TryGetValue(out PurgeStatus? status, out KvError? error))
-            await JsonReply.WriteAsync(context, isStart ? 202 : 200, status, OverviewJson.Default.PurgeStatus);
-        else
-            await ProblemWriter.WriteAsync(context, Problems.Of(error));
+        await JsonReply.WriteAsync(context, result, OverviewJson.Default.PurgeStatus, isStart ? 202 : 200);
     }
 }

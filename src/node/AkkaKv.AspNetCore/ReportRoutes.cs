@@ -54,13 +54,7 @@ internal sealed class ReportRoutes(Lazy<IAkkaKvNode> node)
         var result = isStart
             ? await node.Value.StartRepairAsync(context.RequestAborted)
             : await node.Value.RepairAsync(context.RequestAborted);
-        if (!result.TryGetValue(out RepairStatus? status, out KvError? error))
-        {
-            await ProblemWriter.WriteAsync(context, Problems.Of(error));
-            return;
-        }
-
-        RepairBody body = RepairBody.Of(status) with { Joined = isStart ? status.Joined : null };
-        await JsonReply.WriteAsync(context, isStart ? 202 : 200, body, PlainJson.Bodies.RepairBody);
+        RepairBody BodyOf(RepairStatus status) => RepairBody.Of(status) with { Joined = isStart ? status.Joined : null };
+        await JsonReply.WriteAsync(context, result, BodyOf, PlainJson.Bodies.RepairBody, isStart ? 202 : 200);
     }
 }
