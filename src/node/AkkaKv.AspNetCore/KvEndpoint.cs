@@ -24,7 +24,6 @@ internal sealed partial class KvEndpoint
     private readonly RequestGate gate;
     private readonly KvReads reads;
     private readonly KvWrites writes;
-    private readonly KvBatches batches;
     private readonly RefusalPace refusals;
     private readonly ILogger<KvEndpoint> log;
 
@@ -36,7 +35,7 @@ internal sealed partial class KvEndpoint
         BodyReader bodies = Bodies = new BodyReader(gate, bodyTimeout, clock);
         Writes = new EntryWrites(node, gate, clock);
         writes = new KvWrites(Writes, bodies, gate, refusals, clock);
-        batches = new KvBatches(node, bodies, gate, Writes, refusals, clock);
+        Batches = new KvBatches(node, bodies, gate, Writes, refusals, clock);
         this.log = log;
     }
 
@@ -44,7 +43,7 @@ internal sealed partial class KvEndpoint
 
     public EntryWrites Writes { get; }
 
-    public KvBatches Batches => batches;
+    public KvBatches Batches { get; }
 
     /// <summary>Takes the place of a request until <see cref="Leave"/>, or returns the refusal.</summary>
     public ProblemDocument? Enter(OpenConnection? connection)
@@ -151,7 +150,7 @@ internal sealed partial class KvEndpoint
     private ValueTask DispatchAsync(HttpContext context, in KvTarget target, string rawTarget, Caller? caller)
     {
         if (target.Kind is not (KvTargetKind.Entry or KvTargetKind.Placement))
-            return new(batches.AnswerAsync(context, target.Kind));
+            return new(Batches.AnswerAsync(context, target.Kind));
         var method = context.Request.Method;
         if (!TryScope(method, target.Kind, out var scope))
             return new(MethodNotAllowedAsync(context, target.Kind));

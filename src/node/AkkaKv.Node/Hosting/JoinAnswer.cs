@@ -3,20 +3,10 @@ using AkkaKv.Core.Topology;
 namespace AkkaKv.Node.Hosting;
 
 /// <summary>The response of a cluster's node to a node that wants to join.</summary>
-internal sealed class JoinAnswer
+/// <param name="Configuration">The cluster's configuration if the node is admitted; null if not.</param>
+/// <param name="Detail">The response as text, or the reason for a missing one.</param>
+internal sealed record JoinAnswer(ClusterConfiguration? Configuration, string Detail)
 {
-    private JoinAnswer(ClusterConfiguration? configuration, string detail)
-    {
-        Configuration = configuration;
-        Detail = detail;
-    }
-
-    /// <summary>The cluster's configuration if the node is admitted; null if not.</summary>
-    internal ClusterConfiguration? Configuration { get; }
-
-    /// <summary>The response as text, or the reason for a missing one.</summary>
-    internal string Detail { get; }
-
     /// <param name="configuration">The cluster's configuration in the form that nodes read.</param>
     public static JoinAnswer Accepted(byte[] configuration, string detail) =>
         ConfigurationCodec.TryDecode(configuration, out ClusterConfiguration? read) ? new JoinAnswer(read, detail) : Unreadable();

@@ -19,33 +19,19 @@ namespace AkkaKv.Node.Hosting;
 /// actor system down, a new one starts and joins again (<see cref="AkkaJoining"/>). The store serves meanwhile.
 /// After a leave, the new one waits for <c>akkakv pbm cluster join</c>.
 /// </summary>
-internal sealed class StandaloneActorSystem : IAsyncDisposable
+internal sealed class StandaloneActorSystem(
+    NodeSettings settings, KvNode node, IAkkaKvNode api, INodePersistence? persistence, Action<NodeEvent> log) : IAsyncDisposable
 {
     private static readonly TimeSpan RestartPause = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(3);
     private static readonly Task<Address?> OwnSeeds = Task.FromResult<Address?>(null);
 
-    private readonly NodeSettings _settings;
-    private readonly KvNode _node;
-    private readonly IAkkaKvNode _api;
-    private readonly INodePersistence? _persistence;
-    private readonly Action<NodeEvent> _log;
     private readonly CancellationTokenSource _stop = new();
     private volatile ActorSystem _system = null!;
     private volatile TaskCompletionSource<Task<Address?>> _rejoin = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private CommandHost? _commands;
     private Task _running = Task.CompletedTask;
     private Task _joining = Task.CompletedTask;
-
-    private StandaloneActorSystem(
-        NodeSettings settings, KvNode node, IAkkaKvNode api, INodePersistence? persistence, Action<NodeEvent> log)
-    {
-        _settings = settings;
-        _node = node;
-        _api = api;
-        _persistence = persistence;
-        _log = log;
-    }
 
     /// <summary>Starts the actor system and the node's actors in it. It joins the Akka cluster in the background.</summary>
     /// <param name="persistence">Keeps the shards' state in a database where the settings ask for it; null for none.</param>
@@ -89,18 +75,18 @@ internal sealed class StandaloneActorSystem : IAsyncDisposable
     {
         try
         {
-            return await CreateAsync(_settings.AkkaPort);
+            return await CreateAsync(settings.AkkaPort);
         }
         catch (Exception failure) when (SocketFailure(failure) is { } taken)
         {
-            if (taken.SocketErrorCode != SocketError.AddressAlreadyInUse || _settings.Akka.Port is not null)
+            if (taken.SocketErrorCode != SocketError.AddressAlreadyInUse || settings.Akka.Port is not null)
                 ExceptionDispatchInfo.Throw(taken);
 
             // The default port is derived from the peer port, so another program may use it.
-            _log(new NodeEvent(
+            log(new NodeEvent(
                 NodeEventId.AkkaPortTaken,
                 NodeEventLevel.Warning,
-                $"Akka.Remote uses a random port, because another program uses {_settings.AkkaPort}, the peer port plus 100. "
+                $"Akka.Remote uses a random port, because another program uses {settings.AkkaPort}, the peer port plus 100. "
                 + "Other members cannot reach its actor system there. Set Akka:Port, and Akka:Seeds on every member."));
             return await CreateAsync(port: 0);
         }
@@ -108,12 +94,12 @@ internal sealed class StandaloneActorSystem : IAsyncDisposable
 
     private async Task<ActorSystem> CreateAsync(int port)
     {
-        ClusterStatus? known = (await _api.StatusAsync(CancellationToken.None)).ValueOrDefault;
-        Config shardState = _persistence?.ShardStateOf(_settings) ?? Config.Empty;
+        ClusterStatus? known = (await api.StatusAsync(CancellationToken.None)).ValueOrDefault;
+        Config shardState = persistence?.ShardStateOf(settings) ?? Config.Empty;
         ActorSystemSetup setup = BootstrapSetup.Create()
-            .WithConfig(StandaloneHocon.Of(_settings, port, AkkaSeeds.IsFounder(_settings, known)).WithFallback(shardState))
-            .And(new NodeLogSetup(_log));
-        return ActorSystem.Create(_settings.Akka.System, _node.Tls is { } tls ? setup.And(new AkkaKvTlsSetup(tls)) : setup);
+            .WithConfig(StandaloneHocon.Of(settings, port, AkkaSeeds.IsFounder(settings, known)).WithFallback(shardState))
+            .And(new NodeLogSetup(log));
+        return ActorSystem.Create(settings.Akka.System, node.Tls is { } tls ? setup.And(new AkkaKvTlsSetup(tls)) : setup);
     }
 
     // A system whose actors cannot start is ended, so that its port is free for the next attempt.
@@ -122,7 +108,7 @@ internal sealed class StandaloneActorSystem : IAsyncDisposable
         _system = system;
         try
         {
-            await NodeActors.StartAsync(system, _node, _api, _settings, MemberRules.OfServer(_settings.Akka), _log);
+            await NodeActors.StartAsync(system, node, api, settings, MemberRules.OfServer(settings.Akka), log);
         }
         catch
         {
@@ -142,7 +128,7 @@ internal sealed class StandaloneActorSystem : IAsyncDisposable
         if (await seed is { } address)
             Cluster.Get(system).JoinSeedNodes([address]);
         else
-            await AkkaJoining.JoinAsync(system, _settings, _node, _stop.Token);
+            await AkkaJoining.JoinAsync(system, settings, node, _stop.Token);
     }
 
     private async Task ReplaceWhenDownedAsync()
@@ -160,7 +146,7 @@ internal sealed class StandaloneActorSystem : IAsyncDisposable
                 continue;
             }
 
-            _log(new NodeEvent(
+            log(new NodeEvent(
                 NodeEventId.AkkaMemberRemoved,
                 NodeEventLevel.Warning,
                 "The Akka cluster has removed this member, so its actor system has ended. The store continues to serve. A new actor system "
@@ -171,7 +157,7 @@ internal sealed class StandaloneActorSystem : IAsyncDisposable
 
     private async Task StayOutAsync(Task stopping)
     {
-        _log(new NodeEvent(
+        log(new NodeEvent(
             NodeEventId.AkkaMemberLeft,
             NodeEventLevel.Information,
             "This member has left the Akka cluster. The store continues to serve. To return, restart or run 'akkakv pbm cluster join'."));
@@ -182,7 +168,7 @@ internal sealed class StandaloneActorSystem : IAsyncDisposable
     private async Task ReplaceAsync(Task<Address?> seed)
     {
         await _joining;
-        int port = ((ExtendedActorSystem)_system).Provider.DefaultAddress.Port ?? _settings.AkkaPort;
+        int port = ((ExtendedActorSystem)_system).Provider.DefaultAddress.Port ?? settings.AkkaPort;
         while (true)
         {
             await Task.Delay(RestartPause, _stop.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -204,7 +190,7 @@ internal sealed class StandaloneActorSystem : IAsyncDisposable
             }
         }
 
-        void Retry(NodeEventId id, string why) => _log(new NodeEvent(id, NodeEventLevel.Warning, $"{why} It retries every second."));
+        void Retry(NodeEventId id, string why) => log(new NodeEvent(id, NodeEventLevel.Warning, $"{why} It retries every second."));
     }
 
     private static SocketException? SocketFailure(Exception failure) => failure switch

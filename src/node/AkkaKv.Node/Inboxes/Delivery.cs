@@ -17,12 +17,7 @@ internal readonly struct Delivery
         _payload = message;
     }
 
-    public Delivery(object completion)
-    {
-        Role = default;
-        Number = 0;
-        _payload = completion;
-    }
+    public Delivery(object completion) => _payload = completion;
 
     public ActorRole Role { get; }
 

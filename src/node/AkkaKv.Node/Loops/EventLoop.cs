@@ -59,7 +59,7 @@ internal sealed class EventLoop : IActorHost
         _actors = new ActorTable(options.Self, index, ActorNumbers.From(Random, options.Loops), Timers, this);
         Callers = new LoopCallers(world, _actors);
         _tracer = new LoopTracer(options.Self, _actors, world.Clock);
-        _store = world.MakeStore?.Invoke(new LoopPort(index, Send, Inbox.PostCompletion));
+        _store = world.Hooks.MakeStore?.Invoke(new LoopPort(index, Send, Inbox.PostCompletion));
         _thread = new Thread(Run) { Name = $"{options.Self.Name}-loop-{index}", IsBackground = true };
     }
 

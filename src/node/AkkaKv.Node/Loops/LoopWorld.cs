@@ -7,24 +7,14 @@ using AkkaKv.Node.Peers;
 namespace AkkaKv.Node.Loops;
 
 /// <summary>The parts that the loops of one node share.</summary>
-internal sealed class LoopWorld(TimeProvider clock, CallTable calls, PeerTable peers, RuntimeHooks hooks, Action<NodeFailure> failed)
+internal sealed record LoopWorld(TimeProvider Clock, CallTable Calls, PeerTable Peers, RuntimeHooks Hooks, Action<NodeFailure> Failed)
 {
-    private readonly long _started = clock.GetTimestamp();
-
-    public TimeProvider Clock { get; } = clock;
+    private readonly long _started = Clock.GetTimestamp();
 
     public ClusterClock ClusterClock { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); } = ClusterClock.Own;
 
-    public CallTable Calls { get; } = calls;
-
-    public PeerTable Peers { get; } = peers;
-
-    public Func<LoopPort, ILoopService>? MakeStore { get; } = hooks.MakeStore;
-
     /// <summary>Takes messages for the host's connections; returns false for all others. Set once before any loop runs.</summary>
     public Func<Message, bool> Network { get; set; } = static _ => false;
-
-    public Action<NodeFailure> Failed { get; } = failed;
 
     /// <summary>All loops, set once before any of them runs.</summary>
     public IReadOnlyList<EventLoop> Loops { get; set; } = [];

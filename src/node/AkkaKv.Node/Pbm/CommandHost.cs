@@ -9,7 +9,7 @@ using AkkaKv.Security.Logins;
 namespace AkkaKv.Node.Pbm;
 
 /// <summary>Accepts the connections of <c>akkakv pbm</c> on loopback. See docs/using/management.md.</summary>
-internal sealed class CommandHost : IAsyncDisposable
+internal sealed class CommandHost(Socket listener, CommandTarget target) : IAsyncDisposable
 {
     /// <summary>Connections without a permitted command. Another one evicts one, so silent clients block no operator.</summary>
     public static readonly int PendingMax = Math.Min(64, NodeBudget.OfProcess.Handshakes);
@@ -38,15 +38,11 @@ internal sealed class CommandHost : IAsyncDisposable
     // Less than the 5 s of a phase of Akka's coordinated shutdown.
     private static readonly TimeSpan LastResponseTimeout = TimeSpan.FromSeconds(4);
 
-    private readonly Socket _listener;
-    private readonly CommandTarget _target;
     private readonly Lock _gate = new();
     private readonly PendingLogins<Socket> _pending = new();
     private readonly Dictionary<Socket, (bool IsChange, Task Ended)> _running = [];
     private volatile bool _isClosed;
     private int _owedPauses;
-
-    private CommandHost(Socket listener, CommandTarget target) => (_listener, _target) = (listener, target);
 
     /// <returns>Null for port 0, and after a warning for a port that cannot be used: the store matters more than its commands.</returns>
     public static CommandHost? Start(int port, CommandTarget target, Action<NodeEvent> log)
@@ -91,7 +87,7 @@ internal sealed class CommandHost : IAsyncDisposable
         Task changes;
         lock (_gate)
             changes = Task.WhenAll(_running.Values.Where(static each => each.IsChange).Select(static each => each.Ended));
-        await changes.WaitAsync(LastResponseTimeout, _target.Clock).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await changes.WaitAsync(LastResponseTimeout, target.Clock).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         Close();
     }
 
@@ -101,7 +97,7 @@ internal sealed class CommandHost : IAsyncDisposable
         lock (_gate)
         {
             _isClosed = true;
-            open = [_listener, .. _pending.Connections, .. _running.Keys];
+            open = [listener, .. _pending.Connections, .. _running.Keys];
         }
 
         open.ForEach(static socket => socket.Dispose());
@@ -114,7 +110,7 @@ internal sealed class CommandHost : IAsyncDisposable
             try
             {
                 // The thread that polls all sockets must not run a session.
-                Socket socket = await _listener.AcceptAsync();
+                Socket socket = await listener.AcceptAsync();
                 await Task.Yield();
                 await PauseIfOwedAsync();
                 Task pause = Add(socket) is { } evicted ? EvictAsync(evicted) : Task.CompletedTask;
@@ -124,7 +120,7 @@ internal sealed class CommandHost : IAsyncDisposable
             catch (Exception failure) when (failure is SocketException or ObjectDisposedException or ArgumentException)
             {
                 // The host stops, the machine lacks a resource for now, or on macOS a client has reset its connection already.
-                await Task.Delay(AcceptPause, _target.Clock);
+                await Task.Delay(AcceptPause, target.Clock);
             }
         }
     }
@@ -139,7 +135,7 @@ internal sealed class CommandHost : IAsyncDisposable
             _owedPauses--;
         }
 
-        return Task.Delay(FloodPause, _target.Clock);
+        return Task.Delay(FloodPause, target.Clock);
     }
 
     /// <returns>A connection to close.</returns>
@@ -159,9 +155,9 @@ internal sealed class CommandHost : IAsyncDisposable
     private Task EvictAsync(Socket socket)
     {
         if (!_isClosed)
-            _target.Node.Access?.Audit(Eviction);
+            target.Node.Access?.Audit(Eviction);
         socket.Dispose();
-        return Task.Delay(FloodPause, _target.Clock);
+        return Task.Delay(FloodPause, target.Clock);
     }
 
     private async Task ServeAsync(Socket socket)
@@ -170,7 +166,7 @@ internal sealed class CommandHost : IAsyncDisposable
         bool owesPause = false;
         try
         {
-            await CommandConnection.ServeAsync(socket, _target, beginHandshake: () => owesPause = true, BeginLogin, TryAdmit);
+            await CommandConnection.ServeAsync(socket, target, beginHandshake: () => owesPause = true, BeginLogin, TryAdmit);
         }
         finally
         {

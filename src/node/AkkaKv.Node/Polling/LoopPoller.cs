@@ -8,9 +8,9 @@ namespace AkkaKv.Node.Polling;
 /// Where one event loop waits: for a wake-up, for its next timer, and on Linux for its sockets. Only the loop calls <see cref="Wait"/>
 /// and <see cref="RunReaders"/>.
 /// </summary>
-internal sealed class LoopPoller : ISocketPoller, IDisposable
+/// <param name="epoll">Owned by the poller. With null, the runtime's own thread polls the sockets.</param>
+internal sealed class LoopPoller(Epoll? epoll) : ISocketPoller, IDisposable
 {
-    private readonly Epoll? _epoll;
     private readonly ConcurrentDictionary<uint, SocketReadiness> _sockets = new();
 
     // For systems without epoll. It has no handle to dispose of.
@@ -18,17 +18,14 @@ internal sealed class LoopPoller : ISocketPoller, IDisposable
     private uint _lastId;
     private int _events;
 
-    /// <param name="epoll">Owned by the poller. With null, the runtime's own thread polls the sockets.</param>
-    public LoopPoller(Epoll? epoll) => _epoll = epoll;
-
     /// <inheritdoc/>
     public ISocketReadiness? Register(Socket socket)
     {
-        while (_epoll is { IsOpen: true })
+        while (epoll is { IsOpen: true })
         {
             // The ids wrap around.
             uint id = Interlocked.Increment(ref _lastId);
-            var readiness = new SocketReadiness(_epoll, socket.SafeHandle, id, _sockets);
+            var readiness = new SocketReadiness(epoll, socket.SafeHandle, id, _sockets);
             if (id != Epoll.WakeId && _sockets.TryAdd(id, readiness))
                 return readiness;
         }
@@ -39,19 +36,19 @@ internal sealed class LoopPoller : ISocketPoller, IDisposable
     /// <summary>Ends the current or the next wait.</summary>
     public void Wake()
     {
-        if (_epoll is null)
+        if (epoll is null)
             _wakeUps.Release();
         else
-            _epoll.Wake();
+            epoll.Wake();
     }
 
     /// <param name="timeoutMillis">0 only looks for readable sockets; -1 waits without a limit.</param>
     public void Wait(int timeoutMillis)
     {
-        if (_epoll is null)
+        if (epoll is null)
             _wakeUps.Wait(timeoutMillis);
         else
-            _events = _epoll.Wait(timeoutMillis);
+            _events = epoll.Wait(timeoutMillis);
     }
 
     /// <summary>Continues the readers of the sockets that the last wait has found readable.</summary>
@@ -59,7 +56,7 @@ internal sealed class LoopPoller : ISocketPoller, IDisposable
     {
         for (int index = 0; index < _events; index++)
         {
-            if (_sockets.TryGetValue(_epoll!.IdAt(index), out SocketReadiness? readiness))
+            if (_sockets.TryGetValue(epoll!.IdAt(index), out SocketReadiness? readiness))
                 readiness.OnReadable();
         }
 
@@ -70,7 +67,7 @@ internal sealed class LoopPoller : ISocketPoller, IDisposable
     public void Dispose()
     {
         // First, so that a socket that is registered during the enumeration cannot begin to wait.
-        _epoll?.Dispose();
+        epoll?.Dispose();
         foreach (SocketReadiness readiness in _sockets.Values)
             readiness.Dispose();
     }

@@ -37,7 +37,6 @@ internal sealed class NodeRuntime : INodeRuntime, IAsyncDisposable
     private readonly CancellationTokenSource _stop = new();
     private readonly TaskCompletionSource<NodeFailure?> _stopped = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly List<Task> _running = [];
-    private RingSnapshot? _ring;
     private int _phase;
 
     /// <summary>Makes a node that does not run yet.</summary>
@@ -72,8 +71,8 @@ internal sealed class NodeRuntime : INodeRuntime, IAsyncDisposable
     /// <summary>The newest ring that the ring manager has published to <see cref="ActorRole.Network"/>; null before the first.</summary>
     internal RingSnapshot? Ring
     {
-        get => Volatile.Read(ref _ring);
-        private set => Volatile.Write(ref _ring, value);
+        get => Volatile.Read(ref field);
+        private set => Volatile.Write(ref field, value);
     }
 
     /// <summary>They take the messages of the actors of watches. Set before the start.</summary>

@@ -27,7 +27,6 @@ internal abstract class NodeService : IAkkaKvNode, IBucketCounter, IFloorAdmin, 
     private readonly NodePlan _plan;
     private readonly INodeStore _store;
     private readonly INodeRuntime _runtime;
-    private readonly TopologyService _topology;
     private readonly ReportService _reports;
     private readonly SharedCall<NodeHealth> _health;
     private readonly GatewayCalls _gateway;
@@ -52,7 +51,7 @@ internal abstract class NodeService : IAkkaKvNode, IBucketCounter, IFloorAdmin, 
         {
             ChecksDirectory = plan.Actors.Directories is not null,
         };
-        _topology = new TopologyService(_gateway, self, clock)
+        Topology = new TopologyService(_gateway, self, clock)
         {
             Guarantees = () => RingOfTransactions is { } ring ? new GuaranteeReport(plan, ring) : null,
         };
@@ -68,7 +67,7 @@ internal abstract class NodeService : IAkkaKvNode, IBucketCounter, IFloorAdmin, 
         Ids = new IdService(runtime, _strong, _gateway, self, plan.Actors.Ids, Limits, clock);
         _buckets = new BucketService(this, _gateway, self, plan.Actors.Gateway, hasLog: _store.Status.Compaction is not null);
         _checkpoints = new CheckpointService(_store, clock);
-        Readiness = new HealthService(runtime, plan, _store, _gateway, _topology, clock);
+        Readiness = new HealthService(runtime, plan, _store, _gateway, Topology, clock);
         OwnBackups = new MemberBackups(_store, _checkpoints, Readiness, clock);
         Keys = new KeyService(this, runtime, _gateway, events);
         _health = new SharedCall<NodeHealth>(Readiness.MakeAsync, pause: TimeSpan.Zero, clock);
@@ -102,7 +101,7 @@ internal abstract class NodeService : IAkkaKvNode, IBucketCounter, IFloorAdmin, 
 
     internal KeyService Keys { get; }
 
-    internal TopologyService Topology => _topology;
+    internal TopologyService Topology { get; }
 
     internal TrafficMeter Traffic { get; }
 
@@ -205,28 +204,28 @@ internal abstract class NodeService : IAkkaKvNode, IBucketCounter, IFloorAdmin, 
 
     /// <inheritdoc/>
     public async ValueTask<KvResult<ClusterStatus>> StatusAsync(CancellationToken cancellationToken = default) =>
-        _plan.Reported(await _topology.StatusAsync(cancellationToken));
+        _plan.Reported(await Topology.StatusAsync(cancellationToken));
 
     /// <inheritdoc/>
     public ValueTask<KvResult<ChangeReceipt>> StageAsync(ClusterChange change, CancellationToken cancellationToken = default) =>
-        _topology.StageAsync(change, cancellationToken);
+        Topology.StageAsync(change, cancellationToken);
 
     /// <inheritdoc/>
     public ValueTask<KvResult<ChangeReceipt>> UnstageAsync(string node, CancellationToken cancellationToken = default) =>
-        _topology.UnstageAsync(node, cancellationToken);
+        Topology.UnstageAsync(node, cancellationToken);
 
     /// <inheritdoc/>
     public ValueTask<KvResult<ChangePlanInfo>> PlanAsync(CancellationToken cancellationToken = default) =>
-        _topology.PlanAsync(cancellationToken);
+        Topology.PlanAsync(cancellationToken);
 
     /// <inheritdoc/>
     public ValueTask<KvResult<ChangeReceipt>> CommitAsync(long epoch, CancellationToken cancellationToken = default) =>
-        _topology.CommitAsync(epoch, cancellationToken);
+        Topology.CommitAsync(epoch, cancellationToken);
 
     /// <inheritdoc/>
     public ValueTask<KvResult<ChangeReceipt>> AbortAsync(
         IReadOnlyList<string>? dead = null, CancellationToken cancellationToken = default) =>
-        _topology.AbortAsync(dead, cancellationToken);
+        Topology.AbortAsync(dead, cancellationToken);
 
     /// <inheritdoc/>
     public ValueTask<KvResult<ChangeReceipt>> SetWithoutMajorityAsync(
@@ -290,7 +289,7 @@ internal abstract class NodeService : IAkkaKvNode, IBucketCounter, IFloorAdmin, 
         _checkpoints.CloseCheckpointAsync(id, cancellationToken);
 
     ValueTask<KvResult<FloorsReceipt>> IFloorAdmin.RaiseFloorsAsync(FloorsOrder order, CancellationToken cancellationToken) =>
-        new FloorService(_topology, _clock).RaiseFloorsAsync(order, cancellationToken);
+        new FloorService(Topology, _clock).RaiseFloorsAsync(order, cancellationToken);
 
     /// <inheritdoc/>
     public void CountShedRequest() => _gateway.CountShedRequest();

@@ -6,22 +6,15 @@ using AkkaKv.Storage.Disk;
 namespace AkkaKv.Node.Stores;
 
 /// <summary>A node's store, opened before the node is made, because its content decides how the node starts.</summary>
-internal sealed class NodeStore : IDisposable
+internal sealed class NodeStore(INodeStore store, ClusterConfiguration? configuration, int partitions) : IDisposable
 {
     /// <summary>The name under which the topology's actor stores the newest configuration.</summary>
     internal const string ConfigurationFact = TopologyActor.FactName;
 
-    private NodeStore(INodeStore store, ClusterConfiguration? configuration, int partitions)
-    {
-        Store = store;
-        Configuration = configuration;
-        Partitions = partitions;
-    }
-
     public StoreIdentity Identity => Store.Identity;
 
     /// <summary>The newest stored configuration. Null in a new directory, and in one from a release without configurations.</summary>
-    public ClusterConfiguration? Configuration { get; }
+    public ClusterConfiguration? Configuration => configuration;
 
     /// <summary>Keys with hints for other nodes.</summary>
     public long HintKeys => Store.Status.HintKeys;
@@ -30,9 +23,9 @@ internal sealed class NodeStore : IDisposable
     public bool HoldsData => Store.Status is { Keys: > 0 } or { HintKeys: > 0 };
 
     /// <summary>Q of the ring by which the store is divided: from the configuration, or from the plan if there is none.</summary>
-    public int Partitions { get; }
+    public int Partitions => partitions;
 
-    internal INodeStore Store { get; }
+    internal INodeStore Store => store;
 
     /// <summary>The same, with another store around this one.</summary>
     internal NodeStore Around(Func<INodeStore, INodeStore> wrap) => new(wrap(Store), Configuration, Partitions);

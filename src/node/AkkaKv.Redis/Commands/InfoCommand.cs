@@ -42,7 +42,7 @@ internal static class InfoCommand
     /// <summary>Each database has its own, so it is that of the selected one.</summary>
     public static string PolicyOf(RedisClient client) => EvictionSizeOf(client) is null ? "noeviction" : "allkeys-lru";
 
-    public static long? EvictionSizeOf(RedisClient client) => client.Node.Gate.EvictionSizeOf(client.Bucket);
+    public static long? EvictionSizeOf(RedisClient client) => client.Node.Gate.Local?.EvictionSizeOf(client.Bucket);
 
     public static async ValueTask<Reply> RunAsync(RedisClient client, Request request)
     {
@@ -82,7 +82,7 @@ internal static class InfoCommand
         long heapBytes = GC.GetTotalMemory(forceFullCollection: false);
 
         // Alerts divide one by the other.
-        (long used, long max) = node.Gate.StoreMemory ?? (heapBytes, 0);
+        (long used, long max) = node.Gate.Local?.StoreMemory ?? (heapBytes, 0);
         return
         [
             .. SizeOf("used_memory", used), .. SizeOf("used_memory_rss", process.WorkingSet64), $"akkakv_heap_bytes:{heapBytes}",
@@ -101,7 +101,7 @@ internal static class InfoCommand
         $"total_connections_received:{node.Counts.Connections}", $"total_commands_processed:{node.Counts.Commands}",
         $"instantaneous_ops_per_sec:{node.Counts.SamplePerSecond()}", $"total_error_replies:{node.Counts.Errors}",
         $"keyspace_hits:{node.Counts.Hits}", $"keyspace_misses:{node.Counts.Misses}",
-        $"expired_keys:{node.Gate.KeysExpired}", $"evicted_keys:{node.Gate.KeysEvicted}",
+        $"expired_keys:{node.Gate.Local?.KeysExpired ?? 0}", $"evicted_keys:{node.Gate.Local?.KeysEvicted ?? 0}",
         $"pubsub_channels:{node.Subscriptions.NamesOf(TopicKind.Channel).Length}",
         $"pubsub_patterns:{node.Subscriptions.NamesOf(TopicKind.Pattern).Length}",
         $"pubsubshard_channels:{node.Subscriptions.NamesOf(TopicKind.Shard).Length}",

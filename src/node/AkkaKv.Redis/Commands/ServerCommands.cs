@@ -62,7 +62,7 @@ internal static class ServerCommands
     private static (string Name, object Value)[] SettingsOf(RedisNode node, string policy) =>
     [
         ("databases", RedisClient.Buckets.Count), ("timeout", 0), ("save", ""), ("appendonly", "yes"),
-        ("maxmemory", node.Gate.StoreMemory?.Max ?? 0),
+        ("maxmemory", node.Gate.Local?.StoreMemory?.Max ?? 0),
         ("maxmemory-policy", policy), ("proto-max-bulk-len", node.Api.Limits.ValueBytesMax),
         (SlowThreshold, node.SlowLog.ThresholdMicros), ("slowlog-max-len", SlowLog.EntriesMax), (KeyspaceEvents, "KEg$lshztx"),
         ("lua-time-limit", node.Scripts.Runner.Options.Timeout.TotalMilliseconds),

@@ -159,8 +159,8 @@ internal sealed class MemcachedDispatcher(RedisClient client)
         [
             $"pid {Environment.ProcessId}", $"uptime {(long)node.Clock.GetElapsedTime(node.StartedAt).TotalSeconds}",
             $"time {node.Store.Now / 1000}", $"version {Version}", $"curr_connections {node.Clients.Count}",
-            $"evictions {node.Gate.KeysEvicted}",
-            $"bytes {node.Gate.StoreMemory?.Used ?? 0}", $"limit_maxbytes {node.Gate.StoreMemory?.Max ?? 0}",
+            $"evictions {node.Gate.Local?.KeysEvicted ?? 0}",
+            $"bytes {node.Gate.Local?.StoreMemory?.Used ?? 0}", $"limit_maxbytes {node.Gate.Local?.StoreMemory?.Max ?? 0}",
             $"akkakv_node {node.Members.Self}", $"akkakv_reachable_nodes {node.Members.ReachablePeers.Count + 1}",
             $"akkakv_siblings_replaced {node.Store.SiblingsReplaced}", $"akkakv_noreply_errors {node.UnreportedErrors.Value}",
         ];

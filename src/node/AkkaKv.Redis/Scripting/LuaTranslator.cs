@@ -9,7 +9,7 @@ namespace AkkaKv.Redis.Scripting;
 /// The two versions round "%" differently, so it becomes a call of _MOD.
 /// A redis.call that is a statement passes through _UNREAD, so that the script need not wait for its reply.
 /// </remarks>
-internal sealed class LuaTranslator
+internal sealed class LuaTranslator(string source)
 {
     /// <summary>Longer sources are not compiled on an event loop.</summary>
     public const int QuickBytesMax = 2 << 10;
@@ -19,7 +19,7 @@ internal sealed class LuaTranslator
     // The compiler's time is quadratic in the length of a chain of jumps, and no hook stops it.
     private const int JumpsMax = 10_000;
 
-    private readonly LuaLexer _lexer;
+    private readonly LuaLexer _lexer = new(source);
     private readonly List<string> _output = [];
     private readonly HashSet<string> _aliasesOfCall = [];
     private bool _mayBeginStatement;
@@ -27,8 +27,6 @@ internal sealed class LuaTranslator
     private int _jumps;
     private int _usesOfArg;
     private int _ellipses;
-
-    private LuaTranslator(string source) => _lexer = new LuaLexer(source);
 
     private string Token => _lexer.Token;
 

@@ -22,18 +22,11 @@ internal sealed class RequestGate(IAkkaKvNode node)
     /// <summary>The limits of the node.</summary>
     public KvLimits Limits => node.Limits;
 
+    /// <summary>Null when the program has replaced the node.</summary>
+    public ILocalNode? Local => node as ILocalNode;
+
     /// <inheritdoc cref="ILocalNode.ClockCorrection"/>
-    public TimeSpan ClockCorrection => (node as ILocalNode)?.ClockCorrection ?? TimeSpan.Zero;
-
-    public long KeysEvicted => (node as ILocalNode)?.KeysEvicted ?? 0;
-
-    /// <inheritdoc cref="ILocalNode.StoreMemory"/>
-    public (long Used, long Max)? StoreMemory => (node as ILocalNode)?.StoreMemory;
-
-    public long KeysExpired => (node as ILocalNode)?.KeysExpired ?? 0;
-
-    /// <inheritdoc cref="ILocalNode.EvictionSizeOf"/>
-    public long? EvictionSizeOf(string bucket) => (node as ILocalNode)?.EvictionSizeOf(bucket);
+    public TimeSpan ClockCorrection => Local?.ClockCorrection ?? TimeSpan.Zero;
 
     /// <summary>The bytes of responses.</summary>
     public ResponseBudget Responses { get; } = new(node);

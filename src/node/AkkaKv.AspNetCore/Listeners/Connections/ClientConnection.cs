@@ -28,7 +28,6 @@ internal sealed class ClientConnection : DefaultConnectionContext
     private readonly Pipe unsent = new(Outbound);
     private readonly SocketOutput output;
     private readonly CancellationTokenSource closed = new();
-    private readonly Task running;
     private Exception? closedBecause;
 
     /// <summary>Begins to receive and to send.</summary>
@@ -43,14 +42,14 @@ internal sealed class ClientConnection : DefaultConnectionContext
         Transport = new Pipes(received.Reader, output);
         ConnectionClosed = closed.Token;
         readiness = poller?.Register(socket);
-        running = Task.WhenAll(ReceiveAllAsync(), SendAllAsync());
+        Ended = Task.WhenAll(ReceiveAllAsync(), SendAllAsync());
     }
 
     /// <summary>No further bytes can be sent.</summary>
     public bool IsClosed => Volatile.Read(ref closedBecause) is not null;
 
     /// <summary>Completes when the socket is closed. <c>ConnectionClosed</c> fires when the client has closed only its half.</summary>
-    public Task Ended => running;
+    public Task Ended { get; }
 
     /// <summary>Resets the connection, so that the client cannot take a part of a response for the whole.</summary>
     public override void Abort(ConnectionAbortedException abortReason)
@@ -64,7 +63,7 @@ internal sealed class ClientConnection : DefaultConnectionContext
     {
         await received.Reader.CompleteAsync();
         await output.CompleteAsync();
-        await running;
+        await Ended;
         closed.Dispose();
         await base.DisposeAsync();
     }
