@@ -15,9 +15,8 @@ internal sealed class NodeTls(NodeCertificates certificates, Action<AuditEvent> 
     public const int AttemptsMax = 256;
 
     // Akka's own transport, and macOS as a server, may have only TLS 1.2.
-#pragma warning disable CA5398 // The system's default may allow older versions.
+    // The system's default may allow older versions.
     private const SslProtocols Versions = SslProtocols.Tls12 | SslProtocols.Tls13;
-#pragma warning restore CA5398
 
     public NodeCertificates Certificates => certificates;
 

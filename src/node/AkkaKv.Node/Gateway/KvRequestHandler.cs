@@ -82,10 +82,9 @@ internal sealed class KvRequestHandler(IAkkaKvNode node, string cluster, Cluster
         {
             response = await answer;
         }
-#pragma warning disable CA1031 // The API reports bad requests as results. An exception is a bug, and the sender receives it.
         catch (Exception cause)
-#pragma warning restore CA1031
         {
+            // The API reports bad requests as results. An exception is a bug, and the sender receives it.
             response = failed(ErrorOf(cause));
         }
 

@@ -189,10 +189,9 @@ public sealed class AkkaKvExtension : IExtension
         {
             _started.TrySetException(stopped);
         }
-#pragma warning disable CA1031 // Nothing is swallowed: the start fails with it, the log and the health check say so.
         catch (Exception cause)
-#pragma warning restore CA1031
         {
+            // Nothing is swallowed: the start fails with it, the log and the health check say so.
             Lifecycle.FailStart(cause.Message);
             log(new NodeEvent(NodeEventId.Failed, NodeEventLevel.Error, $"AkkaKv cannot start: {cause.Message}"));
             _started.TrySetException(cause);

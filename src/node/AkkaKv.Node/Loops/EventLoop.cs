@@ -199,10 +199,9 @@ internal sealed class EventLoop : IActorHost
                 Poll();
             }
         }
-#pragma warning disable CA1031 // Nothing is swallowed: after any exception of a handler the node stops and logs it.
         catch (Exception cause)
-#pragma warning restore CA1031
         {
+            // Nothing is swallowed: after any exception of a handler the node stops and logs it.
             _world.Failed(new NodeFailure(cause, _actors.Current?.Self, _actors.CurrentMessage));
         }
         finally

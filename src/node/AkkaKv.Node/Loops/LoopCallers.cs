@@ -38,10 +38,9 @@ internal sealed class LoopCallers(LoopWorld world, ActorTable actors)
             actors.Handle(cell, message);
             return true;
         }
-#pragma warning disable CA1031 // The loop throws it, so that it stops the node and not only this caller.
         catch (Exception cause)
-#pragma warning restore CA1031
         {
+            // The loop throws it, so that it stops the node and not only this caller.
             _failure = ExceptionDispatchInfo.Capture(cause);
             return false;
         }

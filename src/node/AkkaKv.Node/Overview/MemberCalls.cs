@@ -51,10 +51,9 @@ internal sealed class MemberCalls(NodePeers peers, MemberService local)
                 return Encode(Reaches(member) ? await CallAsync(member, new(Backup: order), PassedOnTimeout) : Unreachable);
             return request is null ? default : Encode(await local.ServeAsync(request));
         }
-#pragma warning disable CA1031 // An exception would stop the node, which a report must never do. The operator sees the text.
         catch (Exception cause)
-#pragma warning restore CA1031
         {
+            // An exception would stop the node, which a report must never do. The operator sees the text.
             return Encode(new(Failure: $"The request has failed there: {cause.Message}"));
         }
         finally

@@ -205,10 +205,9 @@ internal sealed class NodeRuntime : INodeRuntime, IAsyncDisposable
         {
             await task;
         }
-#pragma warning disable CA1031 // Nothing is swallowed: the node stops and logs the reason.
         catch (Exception cause)
-#pragma warning restore CA1031
         {
+            // Nothing is swallowed: the node stops and logs the reason.
             OnFailed(new NodeFailure(cause, null, null));
         }
     }

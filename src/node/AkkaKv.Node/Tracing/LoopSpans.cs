@@ -5,7 +5,7 @@ using AkkaKv.Core.Kernel;
 namespace AkkaKv.Node.Tracing;
 
 /// <summary>Starts and ends spans on an event loop. They overlap, so none of them stays the current span of the thread.</summary>
-#pragma warning disable CA1031 // Listeners are the program's code. Their exception loses the span, and must not stop the node.
+/// <remarks>Listeners are the program's code. Their exception loses the span, and must not stop the node.</remarks>
 internal static class LoopSpans
 {
     /// <returns>Null when no listener wants the span.</returns>
@@ -43,4 +43,3 @@ internal static class LoopSpans
         Activity.Current = null;
     }
 }
-#pragma warning restore CA1031
