@@ -37,8 +37,7 @@ internal static class CommandLine
         }
         catch (OperationCanceledException) when (cancellation.IsCancellationRequested)
         {
-            await terminal.Error.PrintLineAsync("akkakv: interrupted; a write that was under way may or may not have taken effect");
-            return ExitCode.Interrupted;
+            return terminal.Fail(ExitCode.Interrupted, "interrupted; a write that was under way may or may not have taken effect");
         }
     }
 
@@ -110,14 +109,20 @@ internal static class CommandLine
         root.Subcommands.Add(new HintsCommand(terminal, connection).Build());
         root.Subcommands.Add(new RepairCommand(terminal, connection).Build());
         root.Subcommands.Add(new PurgeCommand(terminal, connection).Build());
-        root.Subcommands.Add(new DrainCommand(terminal, connection).Build());
+        root.Subcommands.Add(new DrainCommand(connection).Build());
         root.Subcommands.Add(new TombstonesCommand(terminal, connection).Build());
         root.Subcommands.Add(new ClusterCommand(terminal, connection).Build());
         root.Subcommands.Add(new RevocationCommands(terminal, connection).AddTo(new CertCommand(terminal, connection).Build()));
         root.Subcommands.Add(new RingCommand(terminal, connection).Build());
         root.Subcommands.Add(new WhereCommand(terminal, connection).Build());
         root.Subcommands.Add(new PbmCommand(terminal, connection).Build());
-        root.Subcommands.Add(new IdCommand(terminal, connection).Build());
+        root.Subcommands.Add(new Command("id", "Issues and decodes unique ids, and compares the id schemes.")
+        {
+            new IdNextCommand(terminal, connection).Build(),
+            new IdDecodeCommand(terminal, connection).Build(),
+            new IdCompareCommand(terminal, connection).Build(),
+            new IdLayoutCommand(terminal, connection).Build(),
+        });
         root.Subcommands.Add(new StoreCommand(terminal, connection).Build());
         root.Subcommands.Add(new BenchCommand(terminal, connection).Build());
         foreach (Command command in new AccessCommands(terminal, connection).Build())

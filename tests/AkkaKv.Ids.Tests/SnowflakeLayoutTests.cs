@@ -50,7 +50,6 @@ public sealed class SnowflakeLayoutTests(ITestOutputHelper output)
 
             SnowflakeId parts = SnowflakeId.Decode(id, layout);
 
-            parts.Encode(layout).ShouldBe(id);
             layout.Compose(parts.UnixMillis - layout.EpochUnixMillis, (parts.Datacenter << machine) | parts.Machine, parts.Sequence).ShouldBe(id);
         }
     }

@@ -1,7 +1,7 @@
 using System.CommandLine;
 using AkkaKv.Api.Security;
+using AkkaKv.Arguments;
 using AkkaKv.Cli.Shell;
-using AkkaKv.Client.Reports;
 
 namespace AkkaKv.Cli.Access;
 
@@ -13,11 +13,8 @@ internal sealed class AccessCommands(Terminal terminal, ConnectionFlags connecti
     private readonly Argument<string> _role = new("ROLE") { Description = "The role's name." };
     private readonly Argument<string> _id = new("ID") { Description = "As 'akkakv token list' shows it." };
     private readonly Argument<string[]> _grants = new("GRANT") { Description = Grant.Form + ".", Arity = ArgumentArity.OneOrMore };
-    private readonly Option<string[]> _roles = new("--role")
-    {
-        Description = "Replaces the user's roles; repeat it for several. Built in: admin, operator, readwrite, readonly.",
-        HelpName = "ROLE",
-    };
+    private readonly Option<string[]> _roles = CheckedOption.Optional<string[]>(
+        "--role", "ROLE", "Replaces the user's roles; repeat it for several. Built in: admin, operator, readwrite, readonly.");
     private readonly Option<bool> _noRoles = new("--no-roles") { Description = "Removes all roles from the user." };
     private readonly Option<bool> _password = new("--password") { Description = "Reads a new password from standard input." };
     private readonly Option<TimeSpan?> _keepOld = DurationOption.Of("--keep-old", "The old password still works for this time.");

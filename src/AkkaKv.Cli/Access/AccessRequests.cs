@@ -4,7 +4,6 @@ using AkkaKv.Api.Security;
 using AkkaKv.Cli.Output;
 using AkkaKv.Cli.Shell;
 using AkkaKv.Client;
-using AkkaKv.Client.Reports;
 
 namespace AkkaKv.Cli.Access;
 
@@ -18,10 +17,7 @@ internal sealed class AccessRequests(Terminal terminal, ConnectionFlags connecti
         {
             using AkkaKvClient client = connection.Connect(parse);
             IReadOnlyList<T> items = part((await client.Access.SummaryAsync(cancellation)).Value);
-            if (connection.IsJson(parse))
-                JsonText.Print(terminal, items);
-            else
-                TablePrinter.ForOut(terminal).Print(columns, items.Select(row));
+            connection.PrintResult(parse, items, () => TablePrinter.ForOut(terminal).Print(columns, items.Select(row)));
             return ExitCode.Ok;
         });
         return command;
@@ -44,10 +40,7 @@ internal sealed class AccessRequests(Terminal terminal, ConnectionFlags connecti
             return new ErrorPrinter(terminal, connection.IsJson(parse)).Print(error, advice);
         }
 
-        if (connection.IsJson(parse))
-            JsonText.Print(terminal, changed);
-        else
-            Print(change, changed);
+        connection.PrintResult(parse, changed, () => Print(change, changed));
         return ExitCode.Ok;
     }
 
@@ -55,10 +48,7 @@ internal sealed class AccessRequests(Terminal terminal, ConnectionFlags connecti
     {
         using AkkaKvClient client = connection.Connect(parse);
         NamedGrants user = (await client.Access.WhoAmIAsync(cancellation)).Value;
-        if (connection.IsJson(parse))
-            JsonText.Print(terminal, user);
-        else
-            await terminal.OutText.PrintLineAsync($"{user.Name}: {string.Join(' ', user.Grants.DefaultIfEmpty("no permissions"))}");
+        connection.PrintResult(parse, user, $"{user.Name}: {string.Join(' ', user.Grants.DefaultIfEmpty("no permissions"))}");
         return ExitCode.Ok;
     }
 

@@ -4,7 +4,6 @@ using AkkaKv.Cli.Output;
 using AkkaKv.Cli.Shell;
 using AkkaKv.Client;
 using AkkaKv.Client.Options;
-using AkkaKv.Client.Reports;
 using AkkaKv.Client.Sending;
 
 namespace AkkaKv.Cli.Access;

@@ -41,18 +41,11 @@ internal sealed class LogoutCommand(Terminal terminal, ConnectionFlags connectio
     {
         ProfileFile file = connection.ProfileOf(parse);
         if (!File.Exists(file.Location))
-        {
-            await terminal.Error.PrintLineAsync($"akkakv: there is no profile '{file.Name}'. Check --profile");
-            return ExitCode.NotFound;
-        }
-
+            return terminal.Fail(ExitCode.NotFound, $"there is no profile '{file.Name}'. Check --profile");
         bool revoked = !parse.GetValue(_local) && await RevokeAsync(file.Read(), cancellation);
         File.Delete(file.Location);
         string effect = revoked ? "Its token is no longer valid." : "Its credentials were not revoked.";
-        if (connection.IsJson(parse))
-            JsonText.Print(terminal, new { profile = file.Name, revoked });
-        else
-            await terminal.OutText.PrintLineAsync($"Deleted the profile '{file.Name}'. {effect}");
+        connection.PrintResult(parse, new { profile = file.Name, revoked }, $"Deleted the profile '{file.Name}'. {effect}");
         return ExitCode.Ok;
     }
 

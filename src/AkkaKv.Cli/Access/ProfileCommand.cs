@@ -40,10 +40,7 @@ internal sealed class ProfileCommand(Terminal terminal, ConnectionFlags connecti
     {
         var file = new ProfileFile(terminal, parse.GetRequiredValue(_name));
         string detail = change(parse, file);
-        if (connection.IsJson(parse))
-            JsonText.Print(terminal, new { profile = file.Name, detail });
-        else
-            TextPrinter.ForOut(terminal).WriteLine(detail);
+        connection.PrintResult(parse, new { profile = file.Name, detail }, () => TextPrinter.ForOut(terminal).WriteLine(detail));
     }
 
     private string Set(ParseResult parse, ProfileFile file)

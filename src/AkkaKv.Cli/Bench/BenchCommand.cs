@@ -24,19 +24,13 @@ internal sealed class BenchCommand(Terminal terminal, ConnectionFlags connection
         CheckedOption.Value("--connections", "N", "Connections, each with one pipeline at a time (1 to 4096).", Defaults.Connections);
     private readonly Option<int> _pipeline =
         CheckedOption.Value("--pipeline", "N", "Operations that a connection sends together (1 to 256).", Defaults.Pipeline);
-    private readonly Option<int> _rate = new("--rate")
-    {
-        Description = "Operations a second of all connections. Default: as many as possible",
-        HelpName = "N",
-    };
+    private readonly Option<int> _rate =
+        CheckedOption.Optional<int>("--rate", "N", "Operations a second of all connections. Default: as many as possible");
     private readonly Option<int> _threads =
         CheckedOption.Value("--threads", "N", "Threads for these connections (1 to 64).", Defaults.Threads);
     private readonly Option<TimeSpan?> _duration = DurationOption.Of("--duration", "The duration of the measurement. Default: 10s");
-    private readonly Option<int> _operations = new("--operations")
-    {
-        Description = "Ends the measurement after this many operations. It then has a time limit only with --duration.",
-        HelpName = "N",
-    };
+    private readonly Option<int> _operations = CheckedOption.Optional<int>(
+        "--operations", "N", "Ends the measurement after this many operations. It then has a time limit only with --duration.");
     private readonly Option<TimeSpan?> _warmup = DurationOption.Of("--warmup", "The duration of the warm-up before it. Default: 2s");
     private readonly Option<int> _valueSize =
         CheckedOption.Value("--value-size", "N", "Bytes of a value (1 to 16777216).", Defaults.ValueBytes);
@@ -47,11 +41,8 @@ internal sealed class BenchCommand(Terminal terminal, ConnectionFlags connection
         CheckedOption.Choice("--distribution", "uniform|zipf", "The distribution of the keys.", Defaults.Distribution);
     private readonly Option<double> _theta = CheckedOption.Value("--theta", "0..1", "The skew of zipf, between 0 and 1.", Defaults.Theta);
     private readonly Option<int?> _r = new("--r") { Description = "Replies a read waits for.", HelpName = "R" };
-    private readonly Option<int?> _w = new("--w")
-    {
-        Description = "Acknowledgements a write waits for; redis: WAIT for W - 1 replicas.",
-        HelpName = "W",
-    };
+    private readonly Option<int?> _w =
+        CheckedOption.Optional<int?>("--w", "W", "Acknowledgements a write waits for; redis: WAIT for W - 1 replicas.");
     private readonly Option<ulong> _seed =
         CheckedOption.Value("--seed", "N", "The seed of the random keys, values and operations.", Defaults.Seed);
     private readonly Option<bool> _noPreload = new("--no-preload") { Description = "Does not write the keys first." };
@@ -73,10 +64,7 @@ internal sealed class BenchCommand(Terminal terminal, ConnectionFlags connection
     {
         var options = Read(parse);
         var report = await new BenchEngine(options).RunAsync(interrupt);
-        if (connection.IsJson(parse))
-            JsonText.Print(terminal, report);
-        else
-            report.Print(terminal);
+        connection.PrintResult(parse, report, () => report.Print(terminal));
         if (interrupt.IsCancellationRequested)
             return ExitCode.Interrupted;
         string faults = string.Join("; ", report.VoidBecause.DefaultIfEmpty("no response arrived in time"));
@@ -89,8 +77,7 @@ internal sealed class BenchCommand(Terminal terminal, ConnectionFlags connection
 
         if (!report.IsVoid)
             return ExitCode.Ok;
-        await terminal.Error.PrintLineAsync($"akkakv: this measurement is invalid: {faults}");
-        return ExitCode.MeasurementVoid;
+        return terminal.Fail(ExitCode.MeasurementVoid, $"this measurement is invalid: {faults}");
     }
 
     private BenchOptions Read(ParseResult parse)

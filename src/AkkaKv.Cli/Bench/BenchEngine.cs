@@ -57,7 +57,9 @@ internal sealed class BenchEngine(BenchOptions options)
         var elapsed = Stopwatch.GetElapsedTime(started);
         var after = CpuTimes.Read();
         await ended;
-        return BenchReport.Of(options, Added(workers), 0, elapsed, CpuTimes.StealShare(before, after));
+        var sum = new BenchTally();
+        workers.ForEach(worker => sum.Add(worker.Tally));
+        return BenchReport.Of(options, sum, 0, elapsed, CpuTimes.StealShare(before, after));
     }
 
     private (
@@ -99,20 +101,8 @@ internal sealed class BenchEngine(BenchOptions options)
         return [.. Enumerable.Range(0, count).Select(_ => new Random(seeds.Next()))];
     }
 
-    private static BenchTally Added(List<BenchWorker> workers)
-    {
-        var sum = new BenchTally();
-        foreach (var worker in workers)
-            sum.Add(worker.Tally);
-        return sum;
-    }
-
     private static async Task WaitAsync(BenchPhase phase, TimeSpan span, CancellationToken interrupt) =>
         await phase.Stopped.WaitAsync(span, interrupt).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
-    private static IPEndPoint Resolve(Uri url)
-    {
-        var addresses = Dns.GetHostAddresses(url.Host);
-        return new IPEndPoint(addresses[0], url.Port);
-    }
+    private static IPEndPoint Resolve(Uri url) => new(Dns.GetHostAddresses(url.Host)[0], url.Port);
 }

@@ -1,6 +1,5 @@
 using AkkaKv.Cli.Output;
 using AkkaKv.Cli.Shell;
-using AkkaKv.Client.Reports;
 using HdrHistogram;
 
 namespace AkkaKv.Cli.Bench;

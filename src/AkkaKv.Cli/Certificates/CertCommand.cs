@@ -15,11 +15,8 @@ internal sealed class CertCommand(Terminal terminal, ConnectionFlags connection)
         DefaultValueFactory = static _ => "certs",
     };
 
-    private readonly Option<string[]> _hosts = new("--host")
-    {
-        Description = "A name or address at which clients reach the node; repeat it for each. Loopback is always included.",
-        HelpName = "HOST",
-    };
+    private readonly Option<string[]> _hosts = CheckedOption.Optional<string[]>(
+        "--host", "HOST", "A name or address at which clients reach the node; repeat it for each. Loopback is always included.");
 
     private readonly Option<long> _nodes = CheckedOption.Whole("--nodes", "K", "Also issue node-1 to node-K; 0 for none.", 0, 99, 3);
     private readonly Option<string?> _node = CheckedOption.Text("--node", "NAME", "The certificate of this node.");

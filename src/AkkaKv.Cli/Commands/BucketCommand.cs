@@ -4,7 +4,6 @@ using AkkaKv.Api.Spelling;
 using AkkaKv.Cli.Output;
 using AkkaKv.Cli.Shell;
 using AkkaKv.Client;
-using AkkaKv.Client.Reports;
 
 namespace AkkaKv.Cli.Commands;
 
@@ -112,19 +111,11 @@ internal sealed class BucketCommand(Terminal terminal, ConnectionFlags connectio
     private void Print<T>(ParseResult parse, T json, IReadOnlyList<BucketInfo> rows)
     {
         string[] columns = ["bucket", "keys", "size", "N", "R", "W", "conflicts", "default ttl", "evict above", "history"];
-        if (connection.IsJson(parse))
-            JsonText.Print(terminal, json);
-        else
-            TablePrinter.ForOut(terminal).Print(columns, rows.Select(RowOf));
+        connection.PrintResult(parse, json, () => TablePrinter.ForOut(terminal).Print(columns, rows.Select(RowOf)));
     }
 
-    private void Report(ParseResult parse, BucketReceipt receipt, string done)
-    {
-        if (connection.IsJson(parse))
-            JsonText.Print(terminal, receipt);
-        else if (receipt.Unconfirmed.Count > 0)
-            terminal.OutText.WriteLine($"{done}; {string.Join(", ", receipt.Unconfirmed)} will follow when reachable");
-        else
-            terminal.OutText.WriteLine(done);
-    }
+    private void Report(ParseResult parse, BucketReceipt receipt, string done) => connection.PrintResult(
+        parse,
+        receipt,
+        receipt.Unconfirmed.Count > 0 ? $"{done}; {string.Join(", ", receipt.Unconfirmed)} will follow when reachable" : done);
 }

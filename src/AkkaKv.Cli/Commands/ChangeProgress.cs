@@ -1,6 +1,5 @@
 using AkkaKv.Api;
 using AkkaKv.Cli.Shell;
-using AkkaKv.Client.Reports;
 
 namespace AkkaKv.Cli.Commands;
 
@@ -39,8 +38,7 @@ internal sealed class ChangeProgress(Terminal terminal)
         catch (OperationCanceledException) when (cancellation.IsCancellationRequested)
         {
             _display.End();
-            terminal.Error.WriteLine("akkakv: stopped waiting. The change continues in the cluster: see 'akkakv cluster status'");
-            return ExitCode.Interrupted;
+            return terminal.Fail(ExitCode.Interrupted, "stopped waiting. The change continues in the cluster: see 'akkakv cluster status'");
         }
     }
 

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Globalization;
 using AkkaKv.Api;
+using AkkaKv.Arguments;
 using AkkaKv.Cli.Output;
 using AkkaKv.Cli.Shell;
 
@@ -23,22 +24,14 @@ internal sealed class ClusterCommand(Terminal terminal, ConnectionFlags connecti
         Description = "default, as in a new cluster, refuses unless W is 1 or a node accepts.",
     }.AcceptOnlyFromAmong("refuse", "accept", "default");
 
-    private readonly Option<bool> _dead = new("--dead")
-    {
-        Description = "The node will never return: the change fetches no data from it and does not wait for it.",
-    };
+    private readonly Option<bool> _dead =
+        CheckedOption.Flag("--dead", "The node will never return: the change fetches no data from it and does not wait for it.");
     private readonly Option<bool> _wait = new("--wait") { Description = "Shows the progress until the change is done." };
-    private readonly Option<string[]> _gone = new("--dead")
-    {
-        Description = "A joining member that will never return; repeat the option for several.",
-        HelpName = "NAME",
-    };
+    private readonly Option<string[]> _gone =
+        CheckedOption.Optional<string[]>("--dead", "NAME", "A joining member that will never return; repeat the option for several.");
     private readonly Option<bool> _undo = new("--undo") { Description = "Removes this staged change." };
-    private readonly Option<long?> _epoch = new("--epoch")
-    {
-        Description = "The epoch of the plan that you have reviewed. Default: the current plan.",
-        HelpName = "N",
-    };
+    private readonly Option<long?> _epoch =
+        CheckedOption.Optional<long?>("--epoch", "N", "The epoch of the plan that you have reviewed. Default: the current plan.");
     private readonly Option<bool> _commit = new("--commit") { Description = "Also commits the move, and waits until it is done." };
     private readonly MemberFlags _member = new();
 
@@ -101,10 +94,7 @@ internal sealed class ClusterCommand(Terminal terminal, ConnectionFlags connecti
     {
         using var client = connection.Connect(parse);
         ClusterStatus info = (await client.Admin.StatusAsync(cancellation)).Value;
-        if (connection.IsJson(parse))
-            JsonText.Print(terminal, info);
-        else
-            new ClusterPrinter(terminal).Print(info);
+        connection.PrintResult(parse, info, () => new ClusterPrinter(terminal).Print(info));
         return ExitCode.Ok;
     }
 
@@ -139,10 +129,7 @@ internal sealed class ClusterCommand(Terminal terminal, ConnectionFlags connecti
         var members = (await client.Diagnostics.MembersAsync(cancellation)).Value;
         var answers = await MemberInquiry.AllAsync(client, members, cancellation);
         PlanEstimate estimate = PlanEstimate.Of(plan, answers);
-        if (connection.IsJson(parse))
-            JsonText.Print(terminal, new { plan, estimate = estimate.Json() });
-        else
-            new PlanPrinter(terminal).Print(plan, estimate);
+        connection.PrintResult(parse, new { plan, estimate = estimate.Json() }, () => new PlanPrinter(terminal).Print(plan, estimate));
         return ExitCode.Ok;
     }
 

@@ -2,7 +2,6 @@ using System.CommandLine;
 using AkkaKv.Api;
 using AkkaKv.Cli.Output;
 using AkkaKv.Cli.Shell;
-using AkkaKv.Client.Reports;
 
 namespace AkkaKv.Cli.Commands;
 

@@ -29,10 +29,7 @@ internal sealed class DeleteCommand(Terminal terminal, ConnectionFlags connectio
         {
             EntrySummary head = (await client.HeadAsync(key, options, cancellation)).Value;
             if (!head.Found)
-            {
-                await terminal.Error.PrintLineAsync($"akkakv: {key} was not found, so there is nothing to delete");
-                return ExitCode.NotFound;
-            }
+                return terminal.Fail(ExitCode.NotFound, $"{key} was not found, so there is nothing to delete");
 
             // In a bucket of commands a context is a condition, which a busy key would fail.
             context = RedisDatabases.TakesCommands(key.Bucket) ? null : head.Context;

@@ -5,7 +5,7 @@ using AkkaKv.Cli.Shell;
 namespace AkkaKv.Cli.Commands;
 
 /// <summary><c>akkakv drain</c>: takes a member out of its load balancers.</summary>
-internal sealed class DrainCommand(Terminal terminal, ConnectionFlags connection)
+internal sealed class DrainCommand(ConnectionFlags connection)
 {
     private readonly Argument<string> _node = new("node") { Description = "The member's name." };
     private readonly Option<bool> _undo = new("--undo") { Description = "Ends the drain." };
@@ -17,10 +17,7 @@ internal sealed class DrainCommand(Terminal terminal, ConnectionFlags connection
     {
         using var client = connection.Connect(parse);
         var receipt = (await client.DrainAsync(parse.GetRequiredValue(_node), !parse.GetValue(_undo), cancellation)).Value;
-        if (connection.IsJson(parse))
-            JsonText.Print(terminal, receipt);
-        else
-            await terminal.OutText.PrintLineAsync(receipt.Detail);
+        connection.PrintResult(parse, receipt, receipt.Detail);
         return ExitCode.Ok;
     }
 }

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using AkkaKv.Api;
 using AkkaKv.Api.Structures;
+using AkkaKv.Arguments;
 using AkkaKv.Cli.Output;
 using AkkaKv.Cli.Shell;
 
@@ -12,20 +13,10 @@ internal sealed class GetCommand(Terminal terminal, ConnectionFlags connection)
     private readonly KeyFlags _key = new();
     private readonly QuorumFlags _quorum = new();
     private readonly ContextFlags _context = new();
-    private readonly Option<bool> _all = new("--all")
-    {
-        Description = "Lists all concurrent values and exits with code 0.",
-    };
-    private readonly Option<string?> _sibling = new("--sibling")
-    {
-        Description = "Writes the concurrent value with this tag.",
-        HelpName = "TAG",
-    };
-    private readonly Option<string?> _path = new("--path")
-    {
-        Description = "Writes only the JSON at this path of a structured value, such as /address/city.",
-        HelpName = "POINTER",
-    };
+    private readonly Option<bool> _all = CheckedOption.Flag("--all", "Lists all concurrent values and exits with code 0.");
+    private readonly Option<string?> _sibling = CheckedOption.Text("--sibling", "TAG", "Writes the concurrent value with this tag.");
+    private readonly Option<string?> _path =
+        CheckedOption.Text("--path", "POINTER", "Writes only the JSON at this path of a structured value, such as /address/city.");
     private ValueSnapshot? _streamed;
 
     public Command Build() => new Verb("get", "Writes a key's value to standard output, byte for byte.", RunAsync)
@@ -73,8 +64,7 @@ internal sealed class GetCommand(Terminal terminal, ConnectionFlags connection)
             return await WriteAsync(value.ReadJsonAsync(cancellation), cancellation);
         if (!value.Entry.Found)
             return NotFound(key, value.Entry);
-        await terminal.Error.PrintLineAsync($"akkakv: {key} has no structured value at '{parse.GetValue(_path)}'");
-        return ExitCode.NotFound;
+        return terminal.Fail(ExitCode.NotFound, $"{key} has no structured value at '{parse.GetValue(_path)}'");
     }
 
     private async Task<int> WriteOnlyAsync(EntryKey key, EntrySnapshot entry, CancellationToken cancellation)
@@ -90,11 +80,8 @@ internal sealed class GetCommand(Terminal terminal, ConnectionFlags connection)
     private async Task<int> WriteSiblingAsync(EntryKey key, EntrySnapshot entry, string tag, CancellationToken cancellation)
     {
         if (entry.Siblings.FirstOrDefault(each => each.Tag == tag) is not { } sibling)
-        {
-            await terminal.Error.PrintLineAsync(
-                $"akkakv: {key} has no sibling '{tag}'; it has: {string.Join(", ", entry.Siblings.Select(each => each.Tag))}");
-            return ExitCode.NotFound;
-        }
+            return terminal.Fail(
+                ExitCode.NotFound, $"{key} has no sibling '{tag}'; it has: {string.Join(", ", entry.Siblings.Select(each => each.Tag))}");
         return await WriteValueAsync(sibling, cancellation);
     }
 
@@ -124,11 +111,8 @@ internal sealed class GetCommand(Terminal terminal, ConnectionFlags connection)
         return entry.Siblings.Count == 1 || parse.GetValue(_all) || AreAlike(entry.Siblings) ? ExitCode.Ok : ExitCode.Conflict;
     }
 
-    private int NotFound(EntryKey key, EntrySnapshot entry)
-    {
-        terminal.Error.WriteLine($"akkakv: {key} was not found{(entry.Context is null ? "" : " (it was deleted or expired)")}");
-        return ExitCode.NotFound;
-    }
+    private int NotFound(EntryKey key, EntrySnapshot entry) =>
+        terminal.Fail(ExitCode.NotFound, $"{key} was not found{(entry.Context is null ? "" : " (it was deleted or expired)")}");
 
     private int Conflict(EntryKey key, EntrySnapshot entry)
     {

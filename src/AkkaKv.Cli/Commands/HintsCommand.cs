@@ -15,25 +15,12 @@ internal sealed class HintsCommand(Terminal terminal, ConnectionFlags connection
         using var client = connection.Connect(parse);
         var answers = await MemberInquiry.AllAsync(client, (await client.Diagnostics.MembersAsync(cancellation)).Value, cancellation);
         var silent = SilentNodes.Of(answers);
-        if (connection.IsJson(parse))
-        {
-            JsonText.Print(terminal, new
-            {
-                hints = answers.SelectMany(answer => answer.Report?.Hints.Select(hints => new
-                {
-                    keptBy = answer.Member.Name,
-                    target = hints.Target,
-                    keys = hints.Keys,
-                    bytes = hints.Bytes,
-                    oldestAge = hints.OldestAge,
-                }) ?? []),
-                missing = silent,
-                isComplete = silent.Count == 0,
-            });
-            return ExitCode.Ok;
-        }
-
-        ReportPrinter.Print(terminal, HintsReport.Of(answers, silent));
+        var hints = answers.SelectMany(answer => answer.Report?.Hints.Select(
+            one => new { keptBy = answer.Member.Name, one.Target, one.Keys, one.Bytes, one.OldestAge }) ?? []);
+        connection.PrintResult(
+            parse,
+            new { hints, missing = silent, isComplete = silent.Count == 0 },
+            () => ReportPrinter.Print(terminal, HintsReport.Of(answers, silent)));
         return ExitCode.Ok;
     }
 }

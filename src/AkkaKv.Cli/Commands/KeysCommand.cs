@@ -3,7 +3,6 @@ using AkkaKv.Api;
 using AkkaKv.Api.Spelling;
 using AkkaKv.Cli.Output;
 using AkkaKv.Cli.Shell;
-using AkkaKv.Client.Reports;
 
 namespace AkkaKv.Cli.Commands;
 

@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.CommandLine.Parsing;
 using AkkaKv.Api;
 using AkkaKv.Api.Strong;
+using AkkaKv.Arguments;
 using AkkaKv.Cli.Shell;
 
 namespace AkkaKv.Cli.Commands;
@@ -34,10 +35,8 @@ internal sealed class LockCommand(Terminal terminal, ConnectionFlags connection)
         HelpName = "DURATION",
         CustomParser = DurationOption.ParseWait,
     };
-    private readonly Option<bool> _passCredentials = new("--pass-credentials")
-    {
-        Description = $"The program also inherits {string.Join(", ", SecurityFlags.LoginVariables)}.",
-    };
+    private readonly Option<bool> _passCredentials =
+        CheckedOption.Flag("--pass-credentials", $"The program also inherits {string.Join(", ", SecurityFlags.LoginVariables)}.");
 
     public Command Build() => new Verb(
         "lock", "Runs a program under a lock, and kills it if the lock is lost. Exits with the program's code.", RunAsync)

@@ -1,7 +1,6 @@
 using AkkaKv.Api;
 using AkkaKv.Api.Overview;
 using AkkaKv.Client;
-using AkkaKv.Client.Reports;
 
 namespace AkkaKv.Cli.Commands;
 

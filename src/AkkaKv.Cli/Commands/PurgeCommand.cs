@@ -31,15 +31,12 @@ internal sealed class PurgeCommand(Terminal terminal, ConnectionFlags connection
         catch (OperationCanceledException) when (cancellation.IsCancellationRequested)
         {
             _progress.End();
-            terminal.Error.WriteLine("akkakv: stopped waiting. The purge continues in the cluster, and the dashboard shows its outcome");
-            return ExitCode.Interrupted;
+            return terminal.Fail(
+                ExitCode.Interrupted, "stopped waiting. The purge continues in the cluster, and the dashboard shows its outcome");
         }
 
         _progress.End();
-        if (connection.IsJson(parse))
-            JsonText.Print(terminal, status);
-        else
-            Print(status);
+        connection.PrintResult(parse, status, () => Print(status));
         return status.State == PurgeState.Clean ? ExitCode.Ok : ExitCode.PurgeIncomplete;
     }
 

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using AkkaKv.Api;
+using AkkaKv.Arguments;
 using AkkaKv.Cli.Shell;
 
 namespace AkkaKv.Cli.Commands;
@@ -11,24 +12,14 @@ internal sealed class PutCommand(Terminal terminal, ConnectionFlags connection)
     private readonly ValueSource _value = new(terminal);
     private readonly QuorumFlags _quorum = new();
     private readonly ContextFlags _context = new();
-    private readonly Option<string?> _contentType = new("--content-type")
-    {
-        Description = "The value's content type, such as application/json.",
-        HelpName = "TYPE",
-    };
+    private readonly Option<string?> _contentType =
+        CheckedOption.Text("--content-type", "TYPE", "The value's content type, such as application/json.");
     private readonly Option<TimeSpan?> _ttl = DurationOption.Of("--ttl", "The time until the value expires, such as 30s or 12h.");
-    private readonly Option<bool> _replace = new("--replace")
-    {
-        Description = "Replaces all values of the key, in turn with other such writes.",
-    };
-    private readonly Option<bool> _lww = new("--lww")
-    {
-        Description = "Last write wins: replaces all values of the coordinating replica, even unread ones.",
-    };
-    private readonly Option<bool> _noLww = new("--no-lww")
-    {
-        Description = "Keeps concurrent values, even in a bucket with LastWriteWins.",
-    };
+    private readonly Option<bool> _replace =
+        CheckedOption.Flag("--replace", "Replaces all values of the key, in turn with other such writes.");
+    private readonly Option<bool> _lww =
+        CheckedOption.Flag("--lww", "Last write wins: replaces all values of the coordinating replica, even unread ones.");
+    private readonly Option<bool> _noLww = CheckedOption.Flag("--no-lww", "Keeps concurrent values, even in a bucket with LastWriteWins.");
 
     public Command Build() => new Verb(
         "put", "Writes a value. Without --context or --replace, existing values are kept as siblings.", RunAsync)

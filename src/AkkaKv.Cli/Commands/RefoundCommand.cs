@@ -1,6 +1,7 @@
 using System.CommandLine;
 using AkkaKv.Api;
 using AkkaKv.Api.Overview;
+using AkkaKv.Arguments;
 using AkkaKv.Cli.Output;
 using AkkaKv.Cli.Shell;
 using AkkaKv.Client;
@@ -14,11 +15,8 @@ internal sealed class RefoundCommand(Terminal terminal, ConnectionFlags connecti
     // Includes the wait for silent members.
     private static readonly TimeSpan SkewMax = TimeSpan.FromMinutes(1);
 
-    private readonly Option<string?> _confirm = new("--confirm")
-    {
-        Description = "Carries out the plan with this id. Without it, the command only shows the plan.",
-        HelpName = "ID",
-    };
+    private readonly Option<string?> _confirm =
+        CheckedOption.Text("--confirm", "ID", "Carries out the plan with this id. Without it, the command only shows the plan.");
 
     public Command Build() =>
         new Verb("refound", "Founds the cluster from its survivors, after the loss of a majority or a founder.", RunAsync) { _confirm };

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using AkkaKv.Api;
+using AkkaKv.Arguments;
 using AkkaKv.Cli.Output;
 using AkkaKv.Cli.Shell;
 using AkkaKv.Client;
@@ -12,11 +13,8 @@ internal sealed class RepairCommand(Terminal terminal, ConnectionFlags connectio
 {
     private static readonly TimeSpan PollPause = TimeSpan.FromMilliseconds(500);
 
-    private readonly Option<string[]> _nodes = new("--node")
-    {
-        Description = "Only this member; repeat it for several. Default: all.",
-        HelpName = "NAME",
-    };
+    private readonly Option<string[]> _nodes =
+        CheckedOption.Optional<string[]>("--node", "NAME", "Only this member; repeat it for several. Default: all.");
 
     private readonly Option<bool> _noWait = new("--no-wait") { Description = "Starts the repair without waiting for its end." };
 
@@ -35,13 +33,13 @@ internal sealed class RepairCommand(Terminal terminal, ConnectionFlags connectio
             terminal.Error.WriteLine(run.Beginning());
         if (runs.TrueForAll(run => run.Failure is not null))
         {
-            Report(runs, connection.IsJson(parse));
+            Report(parse, runs);
             return ExitCode.Unavailable;
         }
 
         if (!parse.GetValue(_noWait) && !await FollowAsync(client, runs, cancellation))
             return ExitCode.Interrupted;
-        Report(runs, connection.IsJson(parse));
+        Report(parse, runs);
         return runs.Exists(run => run.IsUnfinished) ? ExitCode.RepairIncomplete : ExitCode.Ok;
     }
 
@@ -105,23 +103,8 @@ internal sealed class RepairCommand(Terminal terminal, ConnectionFlags connectio
             run.Miss(error.Detail);
     }
 
-    private void Report(List<RepairRun> runs, bool json)
-    {
-        if (json)
-        {
-            JsonText.Print(
-                terminal,
-                runs.Select(run => new
-                {
-                    node = run.Node,
-                    state = run.State,
-                    joined = run.Joined,
-                    repair = run.Repair,
-                    error = run.Failure,
-                }));
-            return;
-        }
-
-        ReportPrinter.Print(terminal, RepairReport.Of(runs));
-    }
+    private void Report(ParseResult parse, List<RepairRun> runs) => connection.PrintResult(
+        parse,
+        runs.Select(run => new { run.Node, run.State, run.Joined, run.Repair, error = run.Failure }),
+        () => ReportPrinter.Print(terminal, RepairReport.Of(runs)));
 }

@@ -5,6 +5,7 @@ using System.Text.Json.Nodes;
 using AkkaKv.Api;
 using AkkaKv.Api.Spelling;
 using AkkaKv.Api.Structures;
+using AkkaKv.Arguments;
 using AkkaKv.Cli.Shell;
 
 namespace AkkaKv.Cli.Commands;
@@ -24,16 +25,10 @@ internal sealed class UpdateCommand(Terminal terminal, ConnectionFlags connectio
         Description = "The amount, the members of a set, a time to live or 'never'; JSON for the others.",
         Arity = ArgumentArity.ZeroOrMore,
     };
-    private readonly Option<string> _path = new("--path")
-    {
-        Description = "A part of the value, such as /items/0. Default: the whole value.",
-        HelpName = "POINTER",
-    };
-    private readonly Option<string?> _id = new("--id")
-    {
-        Description = "Names the update, so that it can be repeated for 10 minutes without a second effect.",
-        HelpName = "TEXT",
-    };
+    private readonly Option<string> _path =
+        CheckedOption.Optional<string>("--path", "POINTER", "A part of the value, such as /items/0. Default: the whole value.");
+    private readonly Option<string?> _id =
+        CheckedOption.Text("--id", "TEXT", "Names the update, so that it can be repeated for 10 minutes without a second effect.");
 
     public Command Build() => new Verb(
         "update", "Changes a counter, a set, a list, a flag or a document. Concurrent changes are merged.", RunAsync)

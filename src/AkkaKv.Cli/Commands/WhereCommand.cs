@@ -19,10 +19,7 @@ internal sealed class WhereCommand(Terminal terminal, ConnectionFlags connection
         var key = _key.Read(parse);
         using var client = connection.Connect(parse);
         PlacementInfo placement = (await client.Diagnostics.PlacementAsync(key, new(parse.GetValue(_n)), cancellation)).Value;
-        if (connection.IsJson(parse))
-            JsonText.Print(terminal, Json(placement));
-        else
-            ReportPrinter.Print(terminal, PlacementReport.Of(placement));
+        connection.PrintResult(parse, Json(placement), () => ReportPrinter.Print(terminal, PlacementReport.Of(placement)));
         return ExitCode.Ok;
     }
 

@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Reflection;
 using System.Runtime.InteropServices;
 using AkkaKv.Api.Overview;
+using AkkaKv.Arguments;
 using AkkaKv.Cli.Output;
 using AkkaKv.Cli.Shell;
 using AkkaKv.Client;
@@ -14,16 +15,9 @@ namespace AkkaKv.Cli.Doctor;
 /// <summary><c>akkakv doctor</c>: prints the problems, and writes a file for a bug report, also when the cluster is down.</summary>
 internal sealed class DoctorCommand(Terminal terminal, ConnectionFlags connection)
 {
-    private readonly Option<string?> _to = new("--to")
-    {
-        Description = "The file to create. Default: akkakv-doctor-TIME.json.",
-        HelpName = "FILE",
-    };
-    private readonly Option<string[]> _attach = new("--attach")
-    {
-        Description = "Adds the end of a log or another text, and masks the secrets that it recognizes; repeat it for several.",
-        HelpName = "FILE",
-    };
+    private readonly Option<string?> _to = CheckedOption.Text("--to", "FILE", "The file to create. Default: akkakv-doctor-TIME.json.");
+    private readonly Option<string[]> _attach = CheckedOption.Optional<string[]>(
+        "--attach", "FILE", "Adds the end of a log or another text, and masks the secrets that it recognizes; repeat it for several.");
 
     public Command Build() =>
         new Verb("doctor", "Lists problems, and writes a file for a bug report, without credentials.", RunAsync) { _to, _attach };
@@ -46,10 +40,7 @@ internal sealed class DoctorCommand(Terminal terminal, ConnectionFlags connectio
         PrivateFile.Write(file, JsonText.Of(new { at, tool = Tool(options), problems, cluster, attachments }, mask), overwrite: false);
 
         int code = cluster.MembersError is { } error ? new ErrorPrinter(terminal, connection.IsJson(parse)).Print(error) : ExitCode.Ok;
-        if (connection.IsJson(parse))
-            JsonText.Print(terminal, new { file, problems });
-        else
-            Print(file, cluster, problems);
+        connection.PrintResult(parse, new { file, problems }, () => Print(file, cluster, problems));
         return code;
     }
 

@@ -1,7 +1,6 @@
 using System.CommandLine;
 using AkkaKv.Cli.Output;
 using AkkaKv.Cli.Shell;
-using AkkaKv.Client.Reports;
 
 namespace AkkaKv.Cli.Ids;
 

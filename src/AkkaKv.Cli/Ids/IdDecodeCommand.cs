@@ -46,16 +46,11 @@ internal sealed class IdDecodeCommand(Terminal terminal, ConnectionFlags connect
     private void Print(ParseResult parse, SnowflakeInfo info)
     {
         string id = info.Id.ToString(CultureInfo.InvariantCulture);
-        if (connection.IsJson(parse))
-        {
-            JsonText.Print(
-                terminal,
-                new { id, time = info.Time, datacenter = info.Datacenter, machine = info.Machine, sequence = info.Sequence });
-            return;
-        }
-
-        TablePrinter.ForOut(terminal).Print(
-            ["ID", "TIME", "DATACENTER", "MACHINE", "SEQUENCE"],
-            [[id, IdErrors.Moment(info.Time.ToUnixTimeMilliseconds()), $"{info.Datacenter}", $"{info.Machine}", $"{info.Sequence}"]]);
+        connection.PrintResult(
+            parse,
+            new { id, info.Time, info.Datacenter, info.Machine, info.Sequence },
+            () => TablePrinter.ForOut(terminal).Print(
+                ["ID", "TIME", "DATACENTER", "MACHINE", "SEQUENCE"],
+                [[id, IdErrors.Moment(info.Time.ToUnixTimeMilliseconds()), $"{info.Datacenter}", $"{info.Machine}", $"{info.Sequence}"]]));
     }
 }

@@ -2,7 +2,6 @@ using System.CommandLine;
 using System.Globalization;
 using AkkaKv.Cli.Output;
 using AkkaKv.Cli.Shell;
-using AkkaKv.Client.Reports;
 using AkkaKv.Ids;
 
 namespace AkkaKv.Cli.Ids;
@@ -23,10 +22,7 @@ internal sealed class IdLayoutCommand(Terminal terminal, ConnectionFlags connect
         double years = layout.MillisMax / MillisPerYear;
         if (IdErrors.HorizonWarning(layout, terminal.Time.GetUtcNow()) is { } warning)
             terminal.Error.WriteLine($"akkakv: {warning}");
-        if (connection.IsJson(parse))
-            JsonText.Print(terminal, Json(layout, years));
-        else
-            Print(layout, years);
+        connection.PrintResult(parse, Json(layout, years), () => Print(layout, years));
         return ExitCode.Ok;
     }
 

@@ -26,14 +26,7 @@ internal sealed class IdNextCommand(Terminal terminal, ConnectionFlags connectio
         IdBatch batch = (await client.Ids.NextAsync(scheme, count, cancellation)).Value;
         if (batch.Warning is { } warning)
             await terminal.Error.PrintLineAsync($"akkakv: {warning}");
-        if (connection.IsJson(parse))
-        {
-            JsonText.Print(terminal, new { scheme, ids = batch.Ids });
-            return ExitCode.Ok;
-        }
-
-        foreach (string id in batch.Ids)
-            terminal.OutText.WriteLine(id);
+        connection.PrintResult(parse, new { scheme, ids = batch.Ids }, () => batch.Ids.ToList().ForEach(terminal.OutText.WriteLine));
         return ExitCode.Ok;
     }
 }

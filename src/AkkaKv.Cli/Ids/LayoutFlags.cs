@@ -14,11 +14,8 @@ internal sealed class LayoutFlags
     private readonly Option<int?> _machine = Bits("--machine-bits", "Bits of the machine. Default 5.");
     private readonly Option<int?> _sequence = Bits("--sequence-bits", "Bits of the sequence within a millisecond. Default 12.");
 
-    private readonly Option<string?> _epoch = new("--epoch")
-    {
-        Description = "The start of the time: a date such as 2026-01-01, or milliseconds since 1970. Default 2026-01-01.",
-        HelpName = "DATE|MILLIS",
-    };
+    private readonly Option<string?> _epoch = CheckedOption.Text(
+        "--epoch", "DATE|MILLIS", "The start of the time: a date such as 2026-01-01, or milliseconds since 1970. Default 2026-01-01.");
 
     public Symbol[] All => [_time, _datacenter, _machine, _sequence, _epoch];
 

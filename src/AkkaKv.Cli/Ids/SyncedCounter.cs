@@ -7,19 +7,12 @@ namespace AkkaKv.Cli.Ids;
 /// <summary>
 /// The counter of a ticket server without the network: it issues numbers in blocks, and syncs each block before its first number.
 /// </summary>
-internal sealed class SyncedCounter : IDisposable
+internal sealed class SyncedCounter(string path, long step, int block) : IDisposable
 {
-    private readonly StepCounter _counter;
-    private readonly int _block;
-    private readonly SafeFileHandle _file;
+    private readonly StepCounter _counter = new(step, 0, 1);
 
-    public SyncedCounter(string path, long step, int block)
-    {
-        _counter = new StepCounter(step, 0, 1);
-        _block = block;
-        _file = File.OpenHandle(
-            path, FileMode.Create, FileAccess.ReadWrite, FileShare.None, FileOptions.WriteThrough | FileOptions.DeleteOnClose);
-    }
+    private readonly SafeFileHandle _file =
+        File.OpenHandle(path, FileMode.Create, FileAccess.ReadWrite, FileShare.None, FileOptions.WriteThrough | FileOptions.DeleteOnClose);
 
     public long Next()
     {
@@ -33,7 +26,7 @@ internal sealed class SyncedCounter : IDisposable
 
     private void Reserve()
     {
-        long bound = _counter.BoundFor(_block) ?? throw new InvalidOperationException("The counter has no more numbers.");
+        long bound = _counter.BoundFor(block) ?? throw new InvalidOperationException("The counter has no more numbers.");
         Span<byte> bytes = stackalloc byte[8];
         BinaryPrimitives.WriteInt64LittleEndian(bytes, bound);
         RandomAccess.Write(_file, bytes, 0);

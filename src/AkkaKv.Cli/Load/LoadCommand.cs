@@ -3,7 +3,6 @@ using AkkaKv.Api;
 using AkkaKv.Arguments;
 using AkkaKv.Cli.Output;
 using AkkaKv.Cli.Shell;
-using AkkaKv.Client;
 using AkkaKv.Client.Options;
 
 namespace AkkaKv.Cli.Load;
@@ -34,16 +33,10 @@ internal sealed class LoadCommand(Terminal terminal, ConnectionFlags connection)
         "--format",
         "jsonl|csv|failed",
         "failed: the file that an earlier load wrote with --failed. Default: by the file's name and content.");
-    private readonly Option<string?> _separator = new("--separator")
-    {
-        Description = "The separator of CSV. Default: the comma, semicolon, tab or bar of the header.",
-        HelpName = "CHARACTER",
-    };
-    private readonly Option<int?> _headerLine = new("--header-line")
-    {
-        Description = "The line of the CSV header. Default: the first that names the key.",
-        HelpName = "N",
-    };
+    private readonly Option<string?> _separator =
+        CheckedOption.Text("--separator", "CHARACTER", "The separator of CSV. Default: the comma, semicolon, tab or bar of the header.");
+    private readonly Option<int?> _headerLine =
+        CheckedOption.Optional<int?>("--header-line", "N", "The line of the CSV header. Default: the first that names the key.");
     private readonly EncodingOption _encoding = new();
     private readonly Option<string> _bucket = KeyFlags.BucketOption();
     private readonly QuorumFlags _quorum = new();
@@ -53,16 +46,10 @@ internal sealed class LoadCommand(Terminal terminal, ConnectionFlags connection)
         HelpName = "N",
         DefaultValueFactory = _ => 512,
     };
-    private readonly Option<string?> _failed = new("--failed")
-    {
-        Description = "The file for records that were not loaded. Default: FILE.failed.jsonl",
-        HelpName = "FILE",
-    };
-    private readonly Option<string?> _ackLog = new("--ack-log")
-    {
-        Description = "Writes the key of each acknowledged record to this file.",
-        HelpName = "FILE",
-    };
+    private readonly Option<string?> _failed =
+        CheckedOption.Text("--failed", "FILE", "The file for records that were not loaded. Default: FILE.failed.jsonl");
+    private readonly Option<string?> _ackLog =
+        CheckedOption.Text("--ack-log", "FILE", "Writes the key of each acknowledged record to this file.");
     private readonly Option<bool> _blind =
         new("--blind") { Description = "Writes without reading first: faster, but existing keys get a sibling." };
     private readonly Option<bool> _retryIndeterminate =
@@ -113,10 +100,7 @@ internal sealed class LoadCommand(Terminal terminal, ConnectionFlags connection)
             failures.WasWritten ? failures.Path : null, engine.Fault?.Message);
         if (summary.IsComplete)
             failures.Clear();
-        if (connection.IsJson(parse))
-            JsonText.Print(terminal, summary);
-        else
-            summary.Print(terminal);
+        connection.PrintResult(parse, summary, () => summary.Print(terminal));
         return summary.ExitCode;
     }
 

@@ -1,6 +1,4 @@
-using AkkaKv.Cli.Output;
 using AkkaKv.Cli.Shell;
-using AkkaKv.Client.Reports;
 
 namespace AkkaKv.Cli.Load;
 

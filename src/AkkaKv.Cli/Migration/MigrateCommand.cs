@@ -1,4 +1,5 @@
 using System.CommandLine;
+using AkkaKv.Arguments;
 using AkkaKv.Backup.Clusters;
 using AkkaKv.Cli.Export;
 using AkkaKv.Cli.Output;
@@ -24,10 +25,8 @@ internal sealed class MigrateCommand(Terminal terminal, ConnectionFlags connecti
         Description = "Shorten the writers' pause. A key that something else has changed in the cluster may then go unnoticed.",
     };
 
-    private readonly Option<bool> _replace = new("--replace")
-    {
-        Description = "Also take databases of the cluster that have keys. Those that Redis lacks are deleted.",
-    };
+    private readonly Option<bool> _replace =
+        CheckedOption.Flag("--replace", "Also take databases of the cluster that have keys. Those that Redis lacks are deleted.");
 
     private readonly Option<string?> _port = new("--redis-endpoint")
     {

@@ -1,4 +1,3 @@
-using AkkaKv.Api;
 using AkkaKv.Cli.Shell;
 
 namespace AkkaKv.Cli.Migration;

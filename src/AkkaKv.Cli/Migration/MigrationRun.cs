@@ -1,4 +1,3 @@
-using AkkaKv.Api;
 using AkkaKv.Backup.Clusters;
 
 namespace AkkaKv.Cli.Migration;

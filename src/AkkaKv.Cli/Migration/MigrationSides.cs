@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using AkkaKv.Api;
 using AkkaKv.Backup.Clusters;
 using AkkaKv.Cli.Rdb;
 using AkkaKv.Commands.Protocol;

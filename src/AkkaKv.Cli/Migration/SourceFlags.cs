@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Globalization;
+using AkkaKv.Arguments;
 using AkkaKv.Cli.Shell;
 using AkkaKv.Client.Options;
 
@@ -17,17 +18,11 @@ internal sealed class SourceFlags(Terminal terminal)
         Description = $"redis://[USER@]HOST[:PORT][/DATABASE], or rediss:// for TLS. Put the password into {PasswordVariable}.",
     };
 
-    private readonly Option<string?> _authority = new("--source-ca")
-    {
-        Description = "The authorities that Redis's certificate may have. Default: those of the system.",
-        HelpName = "FILE",
-    };
+    private readonly Option<string?> _authority =
+        CheckedOption.Text("--source-ca", "FILE", "The authorities that Redis's certificate may have. Default: those of the system.");
 
-    private readonly Option<string?> _certificate = new("--source-cert")
-    {
-        Description = "A certificate and its key in one PEM file, for a Redis that asks for one.",
-        HelpName = "FILE",
-    };
+    private readonly Option<string?> _certificate =
+        CheckedOption.Text("--source-cert", "FILE", "A certificate and its key in one PEM file, for a Redis that asks for one.");
 
     public Option<string?> Master { get; } = new("--master")
     {

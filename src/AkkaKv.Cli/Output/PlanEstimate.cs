@@ -1,6 +1,5 @@
 using System.Globalization;
 using AkkaKv.Api;
-using AkkaKv.Client.Reports;
 
 namespace AkkaKv.Cli.Output;
 

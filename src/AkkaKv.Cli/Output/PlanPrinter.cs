@@ -1,8 +1,6 @@
 using System.Globalization;
 using AkkaKv.Api;
-using AkkaKv.Cli.Commands;
 using AkkaKv.Cli.Shell;
-using AkkaKv.Client.Reports;
 
 namespace AkkaKv.Cli.Output;
 

@@ -1,3 +1,4 @@
+using System.CommandLine;
 using AkkaKv.Cli.Shell;
 using AkkaKv.Client.Reports;
 
@@ -14,6 +15,18 @@ internal static class ReportPrinter
             TablePrinter.ForOut(terminal).Print(report.Table.Columns, report.Table.Rows, optional);
         WriteLines(terminal, report.Foot);
     }
+
+    /// <summary>Prints a command's result as JSON if the user has asked for that, and otherwise as text.</summary>
+    public static void PrintResult<T>(this ConnectionFlags connection, ParseResult parse, T json, Action printText)
+    {
+        if (connection.IsJson(parse))
+            JsonText.Print(connection.Terminal, json);
+        else
+            printText();
+    }
+
+    public static void PrintResult<T>(this ConnectionFlags connection, ParseResult parse, T json, string line) =>
+        connection.PrintResult(parse, json, () => connection.Terminal.OutText.WriteLine(line));
 
     private static void WriteLines(Terminal terminal, IEnumerable<string> lines)
     {

@@ -1,5 +1,4 @@
 using AkkaKv.Api;
-using AkkaKv.Client.Reports;
 
 namespace AkkaKv.Cli.Output;
 

@@ -33,6 +33,8 @@ internal sealed class ConnectionFlags(Terminal terminal)
         Recursive = true,
     };
 
+    public Terminal Terminal => terminal;
+
     public SecurityFlags Security { get; } = new(terminal);
 
     public void AddTo(Command root)

@@ -2,23 +2,18 @@ using System.CommandLine;
 using System.Text;
 using AkkaKv.Api;
 using AkkaKv.Api.Spelling;
+using AkkaKv.Arguments;
 
 namespace AkkaKv.Cli.Shell;
 
 /// <summary>The causal context, given as text or in a file, and written to a file.</summary>
 internal sealed class ContextFlags
 {
-    private readonly Option<string?> _context = new("--context")
-    {
-        Description = "The context of an earlier response, or @FILE for a file that contains it.",
-        HelpName = "TOKEN|@FILE",
-    };
+    private readonly Option<string?> _context =
+        CheckedOption.Text("--context", "TOKEN|@FILE", "The context of an earlier response, or @FILE for a file that contains it.");
 
-    private readonly Option<string?> _contextOut = new("--context-out")
-    {
-        Description = "Writes the context of the response to this file, for a later --context @FILE.",
-        HelpName = "FILE",
-    };
+    private readonly Option<string?> _contextOut =
+        CheckedOption.Text("--context-out", "FILE", "Writes the context of the response to this file, for a later --context @FILE.");
 
     public Option In => _context;
 

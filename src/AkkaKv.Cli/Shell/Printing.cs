@@ -7,6 +7,6 @@ internal static class Printing
     {
         public Task PrintAsync(string? text) => writer.WriteAsync(text);
 
-        public Task PrintLineAsync(string? text = null) => writer.WriteLineAsync(text);
+        public Task PrintLineAsync(string? text) => writer.WriteLineAsync(text);
     }
 }

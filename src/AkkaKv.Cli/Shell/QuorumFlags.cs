@@ -18,11 +18,8 @@ internal sealed class QuorumFlags
     private readonly Option<TimeSpan?> _timeout =
         DurationOption.Of("--timeout", "The request's deadline in the cluster, such as 500ms or 2s.");
 
-    public static Option<int?> NewN() => new("--n")
-    {
-        Description = "Replicas of the key. Default: the bucket's, else the cluster's.",
-        HelpName = "N",
-    };
+    public static Option<int?> NewN() =>
+        CheckedOption.Optional<int?>("--n", "N", "Replicas of the key. Default: the bucket's, else the cluster's.");
 
     public static Option<int?> NewR() => Counting("--r", "R", "Replies a read waits for, or local.");
 

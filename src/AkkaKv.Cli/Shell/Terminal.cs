@@ -75,6 +75,13 @@ internal sealed record Terminal : IDisposable
     /// <summary>A variable of the environment; null when it is missing or empty.</summary>
     public string? Variable(string name) => Environment(name) is { Length: > 0 } value ? value : null;
 
+    /// <summary>Prints the reason to standard error, and returns the exit code.</summary>
+    public int Fail(int exitCode, string reason)
+    {
+        Error.WriteLine($"akkakv: {reason}");
+        return exitCode;
+    }
+
     /// <summary>Runs a command on these streams, and leaves exceptions and signals to the caller.</summary>
     public InvocationConfiguration Invocation() => new()
     {

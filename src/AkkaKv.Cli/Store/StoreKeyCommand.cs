@@ -25,18 +25,19 @@ internal sealed class StoreKeyCommand(Terminal terminal, ConnectionFlags connect
         Required = true,
     };
 
-    public Command Build()
+    public Command Build() => new("key", "Creates, rotates and retires the keys that encrypt values on disk.")
     {
-        var create = new Command("create", "Creates a key file with one key.") { _file };
-        create.SetAction(parse => Change(parse, Create, "Keep a copy on another machine: without the file, data and backups are lost."));
-        var rotate = new Command("rotate", "Adds a new current key. Nodes that read the file rewrite their data with it.") { _file };
-        rotate.SetAction(parse => Change(parse, Rotate, "Renew your copy of the file. 'akkakv store key retire' removes old keys."));
-        var retire = new Command("retire", "Moves the older keys to an archive, unless a node still needs one.") { _file, _data, _archive };
-        retire.SetAction(parse => Change(parse, Retire, "The archive has all keys. Keep it on another machine while backups need them."));
-        var list = new Command("list", "Lists the ids of the keys.") { _file };
-        list.SetAction(parse => Print(parse, FileOf(parse).Read()));
-        return new Command("key", "Creates, rotates and retires the keys that encrypt values on disk.") { create, rotate, retire, list };
-    }
+        new Verb("create", "Creates a key file with one key.", parse =>
+            Change(parse, Create, "Keep a copy on another machine: without the file, data and backups are lost.")) { _file },
+        new Verb("rotate", "Adds a new current key. Nodes that read the file rewrite their data with it.", parse =>
+            Change(parse, Rotate, "Renew your copy of the file. 'akkakv store key retire' removes old keys.")) { _file },
+        new Verb("retire", "Moves the older keys to an archive, unless a node still needs one.", parse =>
+            Change(parse, Retire, "The archive has all keys. Keep it on another machine while backups need them."))
+        {
+            _file, _data, _archive,
+        },
+        new Verb("list", "Lists the ids of the keys.", parse => Print(parse, FileOf(parse).Read())) { _file },
+    };
 
     private KeyFile FileOf(ParseResult parse) => KeyFileOption.FileAt(parse.GetRequiredValue(_file));
 

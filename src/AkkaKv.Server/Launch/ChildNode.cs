@@ -22,15 +22,13 @@ internal sealed class ChildNode(PlannedNode plan, SelfCommand self, LineWriter o
     public void Start()
     {
         process?.Dispose();
-        var start = new ProcessStartInfo(self.File)
+        var start = new ProcessStartInfo(self.File, [.. self.Prefix, .. plan.Arguments, "--exit-with-parent"])
         {
             RedirectStandardInput = true,
             RedirectStandardOutput = true,
             RedirectStandardError = true,
             UseShellExecute = false,
         };
-        foreach (var argument in self.Prefix.Concat(plan.Arguments).Append("--exit-with-parent"))
-            start.ArgumentList.Add(argument);
         start.Environment.Clear();
         foreach ((string name, string? value) in plan.Variables())
             start.Environment[name] = value;

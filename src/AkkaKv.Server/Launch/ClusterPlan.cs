@@ -134,25 +134,15 @@ internal static class ClusterPlan
         $"{setting} must be at most the number of nodes; found N = {n} and --nodes {nodes}. Lower N or start more nodes.";
 
     /// <summary>The ports of the plan that other programs use.</summary>
-    public static IReadOnlyList<TakenPort> TakenPorts(IEnumerable<PlannedNode> nodes)
-    {
-        var taken = new List<TakenPort>();
-        foreach (var node in nodes)
-        {
-            if (!IsFree(node.HttpPort))
-                taken.Add(new TakenPort(node.HttpPort, "--http-port", node.Name));
-            if (!IsFree(node.PeerPort))
-                taken.Add(new TakenPort(node.PeerPort, "--peer-port", node.Name));
-            if (node.RedisPort is { } redis && !IsFree(redis))
-                taken.Add(new TakenPort(redis, "--redis-port", node.Name));
-            if (node.SentinelPort is { } sentinel && !IsFree(sentinel))
-                taken.Add(new TakenPort(sentinel, "--sentinel-port", node.Name));
-            if (node.MemcachedPort is { } memcached && !IsFree(memcached))
-                taken.Add(new TakenPort(memcached, "--memcached-port", node.Name));
-        }
+    public static IReadOnlyList<TakenPort> TakenPorts(IEnumerable<PlannedNode> nodes) =>
+        [.. nodes.SelectMany(node => PortsOf(node).Where(static port => port.Number is { } number && !IsFree(number))
+            .Select(port => new TakenPort(port.Number!.Value, port.Flag, node.Name)))];
 
-        return taken;
-    }
+    private static (int? Number, string Flag)[] PortsOf(PlannedNode node) =>
+    [
+        (node.HttpPort, "--http-port"), (node.PeerPort, "--peer-port"), (node.RedisPort, "--redis-port"),
+        (node.SentinelPort, "--sentinel-port"), (node.MemcachedPort, "--memcached-port"),
+    ];
 
     /// <summary>The first port, in steps of ten, that begins a run of free ports.</summary>
     public static int FreeFrom(int first, int count)

@@ -115,13 +115,7 @@ internal static class Entry
     private static async Task ParentGoneAsync()
     {
         await using var input = Console.OpenStandardInput();
-        var ignored = new byte[64];
-        await Task.Run(() =>
-        {
-            while (input.Read(ignored) > 0)
-            {
-            }
-        });
+        await Task.Run(() => input.CopyTo(Stream.Null));
     }
 
     private static async Task<int> PrintAsync(string text, TextWriter output, TextWriter errors)

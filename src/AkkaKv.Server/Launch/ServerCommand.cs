@@ -1,6 +1,5 @@
 using System.CommandLine;
 using AkkaKv.Arguments;
-using AkkaKv.Node.Settings;
 
 namespace AkkaKv.Server.Launch;
 

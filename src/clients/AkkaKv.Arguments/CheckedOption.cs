@@ -36,12 +36,15 @@ public static class CheckedOption
     };
 
     /// <summary>Text that is used as it is.</summary>
-    public static Option<string?> Text(string name, string unit, string description) =>
+    public static Option<string?> Text(string name, string unit, string description) => Optional<string?>(name, unit, description);
+
+    /// <summary>Any value of the type, without a default.</summary>
+    public static Option<T> Optional<T>(string name, string unit, string description) =>
         new(name) { Description = description, HelpName = unit };
 
     /// <summary>One of the words of <paramref name="choices"/>, which are separated by bars.</summary>
     public static Option<T> Choice<T>(string name, string choices, string description) =>
-        new Option<T>(name) { Description = description, HelpName = choices }.AcceptOnlyFromAmong(choices.Split('|'));
+        Optional<T>(name, choices, description).AcceptOnlyFromAmong(choices.Split('|'));
 
     /// <summary>One of several words, with a default.</summary>
     public static Option<string> Choice(string name, string choices, string description, string otherwise) =>

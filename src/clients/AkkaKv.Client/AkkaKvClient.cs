@@ -1,6 +1,5 @@
 using System.Net;
 using AkkaKv.Api;
-using AkkaKv.Api.Spelling;
 using AkkaKv.Api.Strong;
 using AkkaKv.Api.Structures;
 using AkkaKv.Client.Http;

@@ -18,17 +18,4 @@ internal readonly record struct SnowflakeId(long UnixMillis, int Datacenter, int
             worker & ((1 << layout.MachineBits) - 1),
             (int)id & layout.SequenceMax);
     }
-
-    /// <summary>Puts it together.</summary>
-    /// <exception cref="InvalidOperationException">When a part has more bits than the layout gives it.</exception>
-    public long Encode(SnowflakeLayout layout)
-    {
-        long millis = UnixMillis - layout.EpochUnixMillis;
-        IdInvariant.Require(millis >= 0, "an id is not of before the epoch", UnixMillis);
-        IdInvariant.Require(millis <= layout.MillisMax, "an id is not of after the horizon", UnixMillis);
-        IdInvariant.Require(Datacenter >= 0 && Datacenter < 1 << layout.DatacenterBits, "the datacenter has its bits", Datacenter);
-        IdInvariant.Require(Machine >= 0 && Machine < 1 << layout.MachineBits, "the machine has its bits", Machine);
-        IdInvariant.Require(Sequence >= 0 && Sequence <= layout.SequenceMax, "the sequence has its bits", Sequence);
-        return layout.Compose(millis, (Datacenter << layout.MachineBits) | Machine, Sequence);
-    }
 }

@@ -8,24 +8,16 @@ namespace AkkaKv.Cli.Bench.Targets;
 /// The part of HTTP/1.1 that a keep-alive client needs: status, Content-Length or chunks, Connection: close. No
 /// allocation: the caller calls again with more bytes until the response is complete.
 /// </summary>
-internal readonly ref struct HttpAnswer
+internal readonly ref struct HttpAnswer(int status, ReadOnlySpan<byte> body, int consumed, bool closes)
 {
-    private HttpAnswer(int status, ReadOnlySpan<byte> body, int consumed, bool closes)
-    {
-        Status = status;
-        Body = body;
-        Consumed = consumed;
-        Closes = closes;
-    }
-
-    public int Status { get; }
+    public int Status { get; } = status;
 
     /// <summary>The body; of a chunked one with the chunks' sizes between.</summary>
-    public ReadOnlySpan<byte> Body { get; }
+    public ReadOnlySpan<byte> Body { get; } = body;
 
-    public int Consumed { get; }
+    public int Consumed { get; } = consumed;
 
-    public bool Closes { get; }
+    public bool Closes { get; } = closes;
 
     /// <returns>False while bytes are missing.</returns>
     /// <exception cref="FormatException">The bytes are not an HTTP/1.1 response.</exception>

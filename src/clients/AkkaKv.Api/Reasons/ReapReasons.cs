@@ -9,7 +9,6 @@ internal static class ReapReasons
     public const string Changing = "the members are being changed";
     public const string Differs = "an owner does not hold it yet, or holds something else";
     public const string Hinted = "a hint of the key waits for its delivery";
-    public const string StillAlive = "a member's clock says that it has not been expired for long enough";
     public const string Unsure = "a member did not answer, or does not reach every other";
 
     public static string Unreachable(IEnumerable<string> nodes) => $"not reachable: {string.Join(", ", nodes)}";

@@ -3,7 +3,6 @@ using System.Net;
 using System.Runtime.InteropServices;
 using System.Text.Json;
 using AkkaKv.Api;
-using AkkaKv.Api.Spelling;
 using AkkaKv.Api.Structures;
 using AkkaKv.Client.Sending;
 

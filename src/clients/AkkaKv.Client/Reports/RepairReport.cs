@@ -1,5 +1,3 @@
-using AkkaKv.Api;
-
 namespace AkkaKv.Client.Reports;
 
 /// <summary>The results of repairs on command, a row for each node.</summary>

@@ -35,15 +35,8 @@ internal static class RingReport
 
     public static List<RingShare> SharesOf(RingInfo ring)
     {
-        var replicas = new Dictionary<string, int>();
-        var first = new Dictionary<string, int>();
-        foreach (var owners in ring.Owners)
-        {
-            foreach (string owner in owners)
-                replicas[owner] = replicas.GetValueOrDefault(owner) + 1;
-            if (owners.Count > 0)
-                first[owners[0]] = first.GetValueOrDefault(owners[0]) + 1;
-        }
+        var replicas = ring.Owners.SelectMany(static owners => owners).CountBy(static owner => owner).ToDictionary();
+        var first = ring.Owners.SelectMany(static owners => owners.Take(1)).CountBy(static owner => owner).ToDictionary();
         double all = Math.Max(1, replicas.Values.Sum());
         double weights = Math.Max(double.Epsilon, ring.Members.Sum(member => member.Weight));
         return

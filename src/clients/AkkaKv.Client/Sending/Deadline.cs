@@ -10,12 +10,5 @@ internal sealed class Deadline(TimeSpan span, TimeProvider time)
     public bool HasPassed => Elapsed >= span;
 
     /// <summary>The remaining time, at least one millisecond, so that it can be a timer.</summary>
-    public TimeSpan Left
-    {
-        get
-        {
-            var left = span - Elapsed;
-            return left > TimeSpan.FromMilliseconds(1) ? left : TimeSpan.FromMilliseconds(1);
-        }
-    }
+    public TimeSpan Left => TimeSpan.FromTicks(Math.Max((span - Elapsed).Ticks, TimeSpan.TicksPerMillisecond));
 }

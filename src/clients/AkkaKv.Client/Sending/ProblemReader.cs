@@ -13,13 +13,14 @@ internal static class ProblemReader
 
     public static KvError Read(Received received, bool isRead)
     {
-        if (received.Body.Length > 0 && received.HasMediaType("application/") && TryParse(received.Body, received, isRead, out var error))
-            return error!;
+        if (received.Body.Length > 0 && received.HasMediaType("application/") && TryParse(received.Body, received, isRead) is { } error)
+            return error;
 
         // The response to a HEAD has no body.
         if (received.Header(KvHeaders.Problem) is { } header && new byte[header.Length] is var json
-            && Convert.TryFromBase64String(header, json, out int length) && TryParse(json.AsMemory(0, length), received, isRead, out error))
-            return error!;
+            && Convert.TryFromBase64String(header, json, out int length)
+            && TryParse(json.AsMemory(0, length), received, isRead) is { } sent)
+            return sent;
         return ClientErrors.OfStatus(received.Endpoint, received.Status, isRead);
     }
 
@@ -30,24 +31,17 @@ internal static class ProblemReader
             ? Parse(problem, type[TypePrefix.Length..], received, isRead)
             : throw new JsonException("the error of a key has no known type");
 
-    private static bool TryParse(ReadOnlyMemory<byte> json, Received received, bool isRead, out KvError? error)
+    private static KvError? TryParse(ReadOnlyMemory<byte> json, Received received, bool isRead)
     {
-        error = null;
         try
         {
             using var document = JsonDocument.Parse(json);
-            var root = document.RootElement;
-            if (root.ValueKind != JsonValueKind.Object
-                || root.Text("type") is not { } type
-                || !type.StartsWith(TypePrefix, StringComparison.Ordinal))
-                return false;
-            error = Parse(root, type[TypePrefix.Length..], received, isRead);
-            return true;
+            return Read(document.RootElement, received, isRead);
         }
         catch (Exception malformed) when (malformed is JsonException or InvalidOperationException)
         {
             // Text that is not UTF-8 is an InvalidOperationException.
-            return false;
+            return null;
         }
     }
 

@@ -9,9 +9,6 @@ namespace AkkaKv.ClusterClient.Sending;
 /// <summary>The requirements of a client on its actor system.</summary>
 internal static class SystemRequirements
 {
-    // A key, the longest context, the envelopes and the addresses.
-    private const int FrameOverheadBytes = 24 * 1024;
-
     /// <exception cref="InvalidOperationException">The actor system lacks a setting.</exception>
     public static void Check(ActorSystem system)
     {
