@@ -43,9 +43,6 @@ public sealed record EntrySnapshot(IReadOnlyList<Sibling> Siblings, CausalContex
 
     /// <summary>The result of <see cref="RequestOptions.Part"/>; null for other reads.</summary>
     public ValuePart? Part { get; init; }
-
-    /// <summary>A text that changes with each write, and when the value expires.</summary>
-    internal string Version => $"{Siblings.Count}:{Context}";
 }
 
 /// <summary>The state of a key without its values: enough for the next write.</summary>
