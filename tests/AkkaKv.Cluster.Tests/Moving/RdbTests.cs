@@ -62,7 +62,7 @@ public sealed class RdbTests(ITestOutputHelper output, SharedCluster shared)
         (await cluster.ExpectAsync(2, "import", path)).ShouldMatch("nothing was imported: .*its checksum is wrong");
         await File.WriteAllBytesAsync(path, whole[..(whole.Length / 2)]);
         (await cluster.ExpectAsync(2, "import", path)).ShouldContain("nothing was imported: it is truncated");
-        (int code, string text) = await ChildProcess.RunAsync(["sh", "-c", "cat \"$0\" | \"$@\"", path, .. cluster.Akkakv("import", "-")], cluster.Work.Path);
+        (int code, string text) = await ChildProcess.RunAsync(["sh", "-c", "cat \"$0\" | \"$@\"", path, .. cluster.Akkakv(["import", "-", .. flags])], cluster.Work.Path);
         code.ShouldBe(2, text);
         text.ShouldContain("it is truncated");
         (await cluster.ExpectAsync(2, "import", redis.File)).ShouldContain("add --partial");
@@ -83,7 +83,8 @@ public sealed class RdbTests(ITestOutputHelper output, SharedCluster shared)
         await PipeAsync(cluster, 0, $"cat {redis.File}; redis-cli -p {redis.Port} --rdb -");
 
         ours.Ask("mget first second both").ShouldBe("*3 $1 $2 $new");
-        (await PipeAsync(cluster, 7, $"cat {redis.File}; printf text")).ShouldContain("the last 4 bytes");
+        (await PipeAsync(cluster, 2, $"cat {redis.File}; printf text")).ShouldContain("the last 4 bytes");
+        (await PipeAsync(cluster, 7, $"cat {redis.File}; printf text", "--partial")).ShouldContain("the last 4 bytes");
     });
 
     [ToolFact(RealRedis.IsInstalled)]
@@ -147,9 +148,9 @@ public sealed class RdbTests(ITestOutputHelper output, SharedCluster shared)
         return text;
     }
 
-    private static async Task<string> PipeAsync(ProcessCluster cluster, int exitCode, string producer)
+    private static async Task<string> PipeAsync(ProcessCluster cluster, int exitCode, string producer, params string[] flags)
     {
-        (int code, string text) = await ChildProcess.RunAsync(["sh", "-c", $"({producer}) | \"$@\"", "sh", .. cluster.Akkakv("import", "-")], cluster.Work.Path);
+        (int code, string text) = await ChildProcess.RunAsync(["sh", "-c", $"({producer}) | \"$@\"", "sh", .. cluster.Akkakv(["import", "-", .. flags])], cluster.Work.Path);
         code.ShouldBe(exitCode, text);
         return text;
     }
