@@ -13,13 +13,18 @@ namespace AkkaKv.Cluster.Tests.Upgrades;
 public sealed class ReleasedDataTests(ITestOutputHelper output)
 {
     [Theory]
-    [InlineData("directory-1")]
+    [Trait(Tier.Name, Tier.Full)]
     [InlineData("directory-2")]
     [InlineData("directory-3")]
-    [InlineData("users-and-backups")]
     [InlineData("format-level-2")]
     [InlineData("format-level-3")]
     [InlineData("format-level-4")]
+    public Task A_cluster_continues_on_the_directories_of_a_release_in_between(string name) =>
+        A_cluster_continues_on_the_directories_of_a_release(name);
+
+    [Theory]
+    [InlineData("directory-1")]
+    [InlineData("users-and-backups")]
     [InlineData("level-4-encrypted")]
     [InlineData("format-level-5")]
     [InlineData("level-5-sizes")]
@@ -96,14 +101,19 @@ public sealed class ReleasedDataTests(ITestOutputHelper output)
     });
 
     [Theory]
-    [InlineData("users-and-backups", "restore", "backups")]
-    [InlineData("users-and-backups", "import", "export.jsonl")]
+    [Trait(Tier.Name, Tier.Full)]
     [InlineData("format-level-2", "restore", "backups")]
     [InlineData("format-level-2", "import", "export.jsonl")]
     [InlineData("format-level-3", "restore", "backups")]
     [InlineData("format-level-3", "import", "export.jsonl")]
     [InlineData("format-level-4", "restore", "backups")]
     [InlineData("format-level-4", "import", "export.jsonl")]
+    public Task A_new_cluster_takes_the_backup_and_the_export_of_a_release_in_between(string name, string command, string source) =>
+        A_new_cluster_takes_the_backup_and_the_export_of_a_release(name, command, source);
+
+    [Theory]
+    [InlineData("users-and-backups", "restore", "backups")]
+    [InlineData("users-and-backups", "import", "export.jsonl")]
     [InlineData("level-4-encrypted", "restore", "backups")]
     [InlineData("format-level-5", "restore", "backups")]
     [InlineData("continuous-backup", "restore", "backups")]
