@@ -62,7 +62,7 @@ public sealed class RdbTests(ITestOutputHelper output, SharedCluster shared)
         (await cluster.ExpectAsync(2, "import", path)).ShouldMatch("nothing was imported: .*its checksum is wrong");
         await File.WriteAllBytesAsync(path, whole[..(whole.Length / 2)]);
         (await cluster.ExpectAsync(2, "import", path)).ShouldContain("nothing was imported: it is truncated");
-        (int code, string text) = await ChildProcess.RunAsync(["sh", "-c", "cat \"$0\" | \"$@\"", path, .. cluster.Akkakv(["import", "-", .. flags])], cluster.Work.Path);
+        (int code, string text) = await ChildProcess.RunAsync(["sh", "-c", "cat \"$0\" | \"$@\"", path, .. cluster.Akkakv("import", "-")], cluster.Work.Path);
         code.ShouldBe(2, text);
         text.ShouldContain("it is truncated");
         (await cluster.ExpectAsync(2, "import", redis.File)).ShouldContain("add --partial");
