@@ -89,7 +89,9 @@ internal sealed class FeatureRun : IAsyncDisposable
         await _world.Cluster.Api.PurgeAsync();
 
         IEnumerable<string> live = _world.Model.Keys.Values.SelectMany(held => Held.MarksIn(held.Marks)).Concat(_world.Model.Events);
-        MarkedValues.TextsIn(_world.Cluster.DataDirectory).SelectMany(Held.MarksIn).Except(live, StringComparer.Ordinal).ShouldBeEmpty();
+        MarkedValues.TextsIn(_world.Cluster.DataDirectory)
+            .SelectMany(file => Held.MarksIn(file.Text).Except(live, StringComparer.Ordinal).Select(mark => $"{mark} in {file.Path}"))
+            .ShouldBeEmpty();
     }
 
     private async Task RestartAsync()

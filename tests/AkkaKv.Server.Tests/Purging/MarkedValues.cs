@@ -34,8 +34,8 @@ internal static class MarkedValues
     }
 
     /// <summary>Each file below the directory, with a character for each byte.</summary>
-    public static IEnumerable<string> TextsIn(string directory) =>
-        Directory.EnumerateFiles(directory, "*", SearchOption.AllDirectories).Select(path => Encoding.Latin1.GetString(Read(path)));
+    public static IEnumerable<(string Path, string Text)> TextsIn(string directory) =>
+        Directory.EnumerateFiles(directory, "*", SearchOption.AllDirectories).Select(path => (path, Encoding.Latin1.GetString(Read(path))));
 
     public static async Task RemoveAsync(LocalCluster cluster)
     {

@@ -64,7 +64,6 @@ internal sealed class PurgeRound(PurgeScope node, bool isCommanded)
 
     public async Task RunAsync(CancellationToken cancellation)
     {
-        long began = node.Clock.GetTimestamp();
         DateTimeOffset before = node.Clock.GetUtcNow() + node.ClockCorrection() + ClockError;
         if (node.Ring() is not { } ring)
         {
@@ -72,7 +71,7 @@ internal sealed class PurgeRound(PurgeScope node, bool isCommanded)
         }
         else if (node.HasLog || node.Store.Status.Backlog is not null)
         {
-            NodeId[] unreachable = await AwaitHintsAsync(ring, began, cancellation);
+            NodeId[] unreachable = await AwaitHintsAsync(ring, cancellation);
             await CompareAsync(ring, unreachable, cancellation);
             await PurgeKeysAsync(ring, before, cancellation);
             await SweepAsync(ring, cancellation);
@@ -105,9 +104,17 @@ internal sealed class PurgeRound(PurgeScope node, bool isCommanded)
     /// <summary>Waits for the earlier hints of all members: a delete may have reached no owner yet.</summary>
     /// <remarks>A hint may be the only copy of a write, so it is never dropped.</remarks>
     /// <returns>The members that could not be asked.</returns>
-    private async Task<NodeId[]> AwaitHintsAsync(RingSnapshot ring, long began, CancellationToken cancellation)
+    private async Task<NodeId[]> AwaitHintsAsync(RingSnapshot ring, CancellationToken cancellation)
     {
         NodeId[] peers = [.. ring.MembersInOrder.Select(static member => member.Node).Where(member => member != node.Self)];
+        if (peers.Length > 0)
+        {
+            // An earlier write whose owner stays silent leaves its hint only at its timeout.
+            Show("waits for the writes under way", percent: 0);
+            await Task.Delay(node.Plan.Actors.Gateway.Timeout + ClockError, node.Clock, cancellation);
+        }
+
+        long began = node.Clock.GetTimestamp();
         for ((long least, long advancedAt) = (long.MaxValue, began); ; await Task.Delay(HintsPoll, node.Clock, cancellation))
         {
             TimeSpan age = node.Clock.GetElapsedTime(began) - ClockError;
