@@ -43,6 +43,11 @@ internal sealed class WatchCommand(Terminal terminal, ConnectionFlags connection
                     break;
             }
         }
+        catch (AkkaKvException failure) when (failure.Error.Code == KvErrorCode.InvalidContext)
+        {
+            return new ErrorPrinter(terminal, connection.IsJson(parse))
+                .Print(failure.Error, "Give --cursor the text that an earlier 'akkakv watch' of the same keys has printed at its end");
+        }
         finally
         {
             if (cursor is not null)

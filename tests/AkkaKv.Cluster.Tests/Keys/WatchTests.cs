@@ -35,6 +35,17 @@ public sealed class WatchTests(ITestOutputHelper output)
             await NextAsync(events, one => one.Key?.NameText == "k-after");
         });
 
+    [Fact]
+    public Task The_command_line_explains_a_wrong_cursor() => ProcessCluster.RunAsync(output, new ClusterShape(), async cluster =>
+    {
+        (int code, string text) = await ChildProcess.RunAsync(
+            [Programs.Dotnet, "exec", Programs.CommandLineTool, "watch", "--cursor", "AAAA", "--endpoint", $"{cluster.Nodes[0].Url}"], cluster.Work.Path);
+
+        code.ShouldBe(Cli.Shell.ExitCode.Refused, text);
+        text.ShouldContain("Give --cursor the text that an earlier 'akkakv watch'");
+        text.ShouldNotContain("--context");
+    });
+
     private static AkkaKvClient ClientOf(IEnumerable<NodeProcess> nodes) =>
         new(new AkkaKvClientOptions { Endpoints = [.. nodes.Select(node => node.Url)] }, TimeProvider.System, new Random(1));
 
