@@ -1,6 +1,7 @@
 using AkkaKv.Api;
 using AkkaKv.Api.Structures;
 using AkkaKv.Commands.Collections;
+using AkkaKv.Commands.Values;
 using AkkaKv.Core.Structures;
 using AkkaKv.Core.Versions;
 
@@ -32,7 +33,11 @@ internal sealed class KeyWrites(RegisterRequest call, long version, int valueByt
 
     private long TrustedMillis => call.IsClockAhead ? 0 : call.NowMillis;
 
-    public static int WrittenBytesMaxOf(int valueBytesMax) => 3 * RegisterChange.BytesMaxOf(valueBytesMax);
+    // For values and intents that are stored already. The previous release took this much from clients.
+    private int StoredBytesMax => 3 * RegisterChange.BytesMaxOf(valueBytesMax);
+
+    /// <summary>The limit of the elements that a client's write adds, as in other buckets.</summary>
+    public static int AddedBytesMaxOf(int valueBytesMax) => Math.Max(2 * valueBytesMax, 3 << 20);
 
     /// <summary>An expiry is a write. So a value that one node has seen expire does not return through a node with another clock.</summary>
     public RegisterContent Expire(RegisterContent content)
@@ -89,8 +94,13 @@ internal sealed class KeyWrites(RegisterRequest call, long version, int valueByt
         ulong position = content.Tree.FirstPositionOf(step.Key, Dot);
         if (old is { Structure: null } && !isPlain)
             (effect, position) = (Parse(content, old), KeyTree.PositionsPerWrite);
+        int bytesMax = call.Work == WorkLimits.OfReplay ? StoredBytesMax : Math.Min(StoredBytesMax, AddedBytesMaxOf(valueBytesMax));
         if (effect.Refusal is null)
-            effect = (WriteOf(root, value) with { Changes = changes, FirstPosition = position }).ApplyTo(effect.Set);
+        {
+            effect = (WriteOf(root, value) with { Changes = changes, FirstPosition = position, WrittenBytesMax = bytesMax })
+                .ApplyTo(effect.Set);
+        }
+
         if (effect.Refusal is not null)
             return effect;
         DotView written = StructuredValue.VisibleOf(new DotView(effect.Set.Entries).Under(root.Path), TrustedMillis);
@@ -217,7 +227,7 @@ internal sealed class KeyWrites(RegisterRequest call, long version, int valueByt
             KeepsRedisTypes = RedisDatabases.Contains(call.Request.Bucket),
             DefaultExpiryMillis = call.DefaultExpiryMillis,
             UpdatedBytesMax = valueBytesMax,
-            WrittenBytesMax = WrittenBytesMaxOf(valueBytesMax),
+            WrittenBytesMax = StoredBytesMax,
             DenseBytesMax = call.Work.DenseBytesMax,
         };
 }

@@ -48,7 +48,7 @@ internal sealed class Proposer(int requestsMax, int valueBytesMax, int structure
 
     private RequestBound Bound => field ??= new(requestsMax);
 
-    private WorkLimits Work => field ??= WorkLimits.OfPrimary(KeyWrites.WrittenBytesMaxOf(Math.Max(1 << 20, structureBytesMax)));
+    private WorkLimits Work => field ??= WorkLimits.OfPrimary(KeyWrites.AddedBytesMaxOf(structureBytesMax));
 
     public void Receive(IActorContext context, Message message)
     {
