@@ -130,7 +130,6 @@ internal sealed class ChangeSet(int? onlyDatabase)
         "move" => [new(database, command[1]), new((int)command.Integer(2), command[1])],
         "rename" or "renamenx" => [new(database, command[1]), new(database, command[2])],
         "bitop" => [new(database, command[2])],
-        "hsetex" or "hgetex" or "hgetdel" => [new(database, command[1])],
         "sort" => command.Parts.Where((_, at) => at > 2 && command.Keyword(at - 1) == "store").Select(name => new RedisKey(database, name)),
         "copy" => Enumerable.Range(3, command.Count).Where(at => command.Keyword(at) == "db").Select(at => (int)command.Integer(at + 1))
             .DefaultIfEmpty(database).Select(other => new RedisKey(other, command[2])),

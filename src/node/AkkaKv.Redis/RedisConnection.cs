@@ -121,7 +121,7 @@ internal sealed class RedisConnection(
     {
         _batch.Clear();
         // A subscriber is silent but in use, so it must not be closed for a new connection.
-        if (!client.IsListening)
+        if (!client.IsListening && !client.IsKept)
             place.End();
     }
 }

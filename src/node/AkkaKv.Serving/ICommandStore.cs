@@ -30,6 +30,9 @@ internal interface ICommandStore
     /// <summary>True while this node records the events of its writes for a watcher.</summary>
     bool IsWatched { get; }
 
+    /// <summary>True from format level 6 on. No member runs the previous release then, and none can return to it.</summary>
+    bool IsUpgraded { get; }
+
     /// <summary>They follow the memory of this node, and the format level of the cluster.</summary>
     TransactionLimits TransactionLimits { get; }
 

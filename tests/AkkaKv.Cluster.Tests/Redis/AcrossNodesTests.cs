@@ -90,7 +90,7 @@ public sealed class AcrossNodesTests(ITestOutputHelper output, SharedCluster sha
     public Task Each_expired_key_has_one_event(int database) => RunAsync((first, second, _) =>
     {
         string[] keys = [.. Enumerable.Range(0, 20).Select(number => number % 2 == 0 ? $"brief{number}" : $"{{t}}{number}")];
-        first.Pipeline("config set notify-keyspace-events Ex", $"subscribe __keyevent@{database}__:expired");
+        first.Ask($"subscribe __keyevent@{database}__:expired");
 
         second.Pipeline([$"select {database}", "set {t}lasting 1", "set kept 1 px 900", "set kept 2", "sadd members 1", "pexpire members 900", .. keys.Select(key => $"set {key} 1 px 900")]);
 

@@ -8,6 +8,8 @@ namespace AkkaKv.Cluster.Tests.Redis;
 [Collection(nameof(SharedCluster))]
 public sealed class MemcachedTests(ITestOutputHelper output, SharedCluster shared)
 {
+    private const string Tool = "/usr/share/memcached/scripts/memcached-tool";
+
     // Each capital letter is drawn from its choices, and a semicolon ends a line. Numbers keep their length, because memcached pads them.
     private static readonly string[] Forms = """
         get K, get K K K, gat T K K, touch K T Q, S K F T 3 Q;V, cas K F T 3 99999999 Q;V, delete K Q, delete K 0, incr n D Q, decr n D,
@@ -59,6 +61,27 @@ public sealed class MemcachedTests(ITestOutputHelper output, SharedCluster share
             ["memccapable", "-t", "60", "-h", "127.0.0.1", "-p", $"{cluster.Nodes[1].ClientPort(RedisCluster.MemcachedListen)}"],
             cluster.Work.Path);
         exitCode.ShouldBe(0, text);
+    });
+
+    [ToolFact($"test -x {Tool}")]
+    [Trait(Tier.Name, Tier.Full)]
+    public Task The_tool_of_memcached_shows_the_stats_the_settings_and_the_items() => ProcessCluster.RunAsync(output, Shape, async cluster =>
+    {
+        using var client = new RawClient(cluster.Nodes[0].ClientPort());
+        Ask(client, "set a%b 7 0 3;tea;set c 0 0 1;x;delete c;get a%b c").ShouldBe("STORED;STORED;DELETED;VALUE a%b 7 3;tea;END");
+
+        (await ShowAsync("stats")).ShouldMatch(@"(?s) cmd_get +2\s.* cmd_set +2\s.* curr_items +1\s.* get_hits +1\s");
+        (await ShowAsync("settings")).ShouldMatch($@"(?s) evictions +off\s.* tcpport +{cluster.Nodes[0].ClientPort()}\s");
+        (await ShowAsync("display")).ShouldContain("Item_Size");
+        (await ShowAsync("sizes")).ShouldContain("Count");
+        (await ShowAsync("dump")).ShouldMatch(@"add a%b 7 0 3\s+tea");
+
+        async Task<string> ShowAsync(string mode)
+        {
+            (int exitCode, string text) = await ChildProcess.RunAsync([Tool, $"127.0.0.1:{cluster.Nodes[0].ClientPort()}", mode], cluster.Work.Path);
+            exitCode.ShouldBe(0, text);
+            return text;
+        }
     });
 
     [ToolFact("php -m | grep -x memcached")]

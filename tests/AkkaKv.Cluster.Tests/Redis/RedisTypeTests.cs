@@ -73,7 +73,9 @@ public sealed class RedisTypeTests(ITestOutputHelper output, SharedCluster share
         ProcessCluster.RunAsync(output, RedisCluster.Shape, async cluster =>
         {
             using RawClient subscriber = new(cluster.Nodes[0].ClientPort()), writer = new(cluster.Nodes[1].ClientPort());
-            subscriber.Pipeline("config set notify-keyspace-events KEA", "psubscribe __keyspace@0__:c* n*", "subscribe __keyevent@0__:del");
+            writer.Ask("config set notify-keyspace-events KEg$").ShouldBe("+OK");
+            subscriber.Pipeline("config get notify-keyspace-events", "psubscribe __keyspace@0__:c* n*", "subscribe __keyevent@0__:del")[0]
+                .ShouldBe("*2 $notify-keyspace-events $g$KE");
             subscriber.Read().ShouldBe("*3 $subscribe $__keyevent@0__:del :3");
 
             writer.Ask("sadd cart milk");

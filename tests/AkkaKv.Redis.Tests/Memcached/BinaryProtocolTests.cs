@@ -5,7 +5,7 @@ namespace AkkaKv.Redis.Tests.Memcached;
 
 public sealed class BinaryProtocolTests : SecurityTest
 {
-    private const byte Get = 0x00, Set = 0x01, Add = 0x02, Replace = 0x03, Delete = 0x04, Increment = 0x05, NoOp = 0x0A;
+    private const byte Get = 0x00, Set = 0x01, Add = 0x02, Replace = 0x03, Delete = 0x04, Increment = 0x05, NoOp = 0x0A, ShowVersion = 0x0B;
     private const byte GetKeyQuietly = 0x0D, Append = 0x0E, SetQuietly = 0x11, Touch = 0x1C, GetAndTouch = 0x1D, Mechanisms = 0x20, Login = 0x21;
     private const int NotFound = 1, Exists = 2, TooLarge = 3, Invalid = 4, NotStored = 5, NotANumber = 6, Refused = 0x20, Unknown = 0x81;
 
@@ -70,6 +70,23 @@ public sealed class BinaryProtocolTests : SecurityTest
             Packet.Of(Touch, "a", "", past), Packet.Of(Get, "a"), Packet.Of(Touch, "a", "", past)))
             .ShouldBe([0, 0, 0, 0, NotFound, NotFound]);
     }
+
+    [Fact]
+    public async Task A_touch_shows_the_version_and_the_flags_to_a_user_that_may_read()
+    {
+        await Users.SetUserAsync("shop", "write@memcached/a");
+
+        Packet[] responses = await AskAsync(
+            Node, LoginAs("admin"), Packet.Of(Set, "a", "value", [0, 0, 1, 2, 0, 0, 0, 0]), Packet.Of(Touch, "a", "", new byte[4]),
+            LoginAs("shop"), Packet.Of(Touch, "a", "", new byte[4]));
+
+        new[] { responses[2], responses[4] }.Select(one => (one.Status, one.Cas, Convert.ToHexString(one.Extras), one.Value))
+            .ShouldBe([(0, responses[1].Cas, "00000102", ""), (0, 0UL, "00000000", "")]);
+    }
+
+    [Fact]
+    public async Task The_version_needs_no_login() =>
+        (await AskAsync(Node, Packet.Of(ShowVersion))).Select(one => (one.Status, one.Value)).ShouldBe([(0, "1.6.27")]);
 
     [Fact]
     public async Task Each_refusal_has_its_status_and_keeps_the_connection() => (await StatusesAsync(

@@ -5,6 +5,20 @@ namespace AkkaKv.Redis.Tests.Protocol;
 
 public sealed class RequestParserTests
 {
+    [Theory]
+    [InlineData("*1\r\n$5\r\nmul", false)]
+    [InlineData("*2\r\n$6\r\nSELECT\r\n$1\r\n", false)]
+    [InlineData("*3\r\n$3\r\nset\r\n$1\r\nk\r\n$99999\r\n", true)]
+    public void A_lack_of_memory_never_drops_a_command_on_which_the_later_ones_rely(string start, bool isDropped)
+    {
+        var parser = new RequestParser(1 << 20) { DiscardsLarge = true };
+        var input = new System.Buffers.ReadOnlySequence<byte>(MemcachedText.BytesOf(start));
+
+        parser.Next(ref input).ShouldBeNull();
+
+        parser.TryShed().ShouldBe(isDropped);
+    }
+
     private const int BytesMax = 256;
 
     private static readonly ParserRuns Runs = new(() => new RequestParser(BytesMax), BytesMax);

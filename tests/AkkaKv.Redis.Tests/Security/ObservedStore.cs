@@ -29,9 +29,11 @@ internal sealed class ObservedStore : IAsyncDisposable
     /// <summary>Gets the name of each such call. One that reads or runs commands waits for its result.</summary>
     public Func<string, Task> Before { get; set; } = static _ => Task.CompletedTask;
 
-    public static async Task<ObservedStore> StartAsync()
+    public static async Task<ObservedStore> StartAsync(params (string Name, string Value)[] settings)
     {
         var options = new TestStoreOptions { Nodes = 1, Settings = { ["Limits:ValueBytesMax"] = $"{1 << 20}" } };
+        foreach ((string name, string value) in settings)
+            options.Settings[name] = value;
         return new(await TestStore.StartAsync(options));
     }
 

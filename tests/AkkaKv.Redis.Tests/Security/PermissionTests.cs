@@ -183,6 +183,10 @@ public sealed class PermissionTests : SecurityTest
     }
 
     [Fact]
+    public async Task Every_user_sees_whether_its_database_evicts() =>
+        (await Node.AskAsync($"{AsShop};info memory")).ShouldBe("+OK $39 # Memory maxmemory_policy:noeviction");
+
+    [Fact]
     public async Task Only_an_operator_sees_the_load_of_the_node()
     {
         (await Node.AskAsync($"{AsAdmin};info")).ShouldContain("used_memory");

@@ -12,6 +12,8 @@ internal sealed record Sample(string Name, string Lines, AccessRule Rule, bool I
     public static IEnumerable<Sample> Redis => AccessRules.ByName
         .Select(one => new Sample(one.Key.Replace('|', ' ').ToUpperInvariant(), RedisLineOf(one.Key), one.Value, IsMemcached: false))
         .Append(new("SET with GET", "set a 1 ex 9 GeT", AccessRules.ByName["set"], IsMemcached: false))
+        .Append(new("SET with IFEQ or its relatives", "set a 1 IfNe 2", AccessRules.ByName["set"], IsMemcached: false))
+        .Append(new("DELEX with a condition", "delex a ifeq 1", AccessRules.ByName["delex"], IsMemcached: false))
         .Append(new("ZADD with INCR", "zadd a ch INCR 1 1", AccessRules.ByName["zadd"], IsMemcached: false));
 
     public static IEnumerable<Sample> Memcached => MemcachedAccess.Rules
@@ -40,6 +42,7 @@ internal sealed record Sample(string Name, string Lines, AccessRule Rule, bool I
     private static string MemcachedLinesOf(string name) => name + name switch
     {
         "quit" or "mn" or "version" or "stats" or "flush_all" => "",
+        "lru_crawler" => " metadump all",
         "get" or "gets" => " a b",
         "gat" or "gats" => " 9 a b",
         "set" or "add" or "replace" or "append" or "prepend" => " a 0 0 1;1",
@@ -57,6 +60,8 @@ internal sealed record Sample(string Name, string Lines, AccessRule Rule, bool I
         "xgroup|create" or "xgroup|setid" or "xgroup|createconsumer" or "xgroup|delconsumer" => "a 1 1",
         "xread" => "streams a b 0 0",
         "xreadgroup" => "group 1 1 streams a b 0 0",
+        "hsetex" => "a fields 1 1 1",
+        "hgetex" => "a fields 1 1",
         "sort" => "a store b",
         "georadius" => "a 1 1 1 m store b",
         "georadiusbymember" => "a 1 1 m store b",

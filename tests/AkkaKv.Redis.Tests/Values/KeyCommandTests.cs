@@ -11,7 +11,7 @@ public sealed class KeyCommandTests
     private static readonly byte[][] Arguments =
     [
         .. ("|0|1|-1|7|9223372036854775807|-9223372036854775808|2147483647|-2147483648|4294967295|1e308|1e-400|0e999999999999|Infinity|NaN"
-            + "|ex|pxat|nx|get|bit|gt|usage|encoding|left|min|fields|rank|count|limit|weights|byscore|(1|[a|-|+|HYLL"
+            + "|ex|pxat|nx|get|bit|gt|usage|encoding|left|min|fields|rank|count|limit|weights|byscore|(1|[a|-|+|HYLL|ifeq|ifdne|fnx|keepttl"
             + "|*1\r\n$1\r\na\r\n|*2\r\n$1\r\na\r\n$1\r\n1\r\n|*9\r\n|*0\r\n")
             .Split('|').Select(Encoding.ASCII.GetBytes),
     ];
@@ -49,6 +49,20 @@ public sealed class KeyCommandTests
     [InlineData("set k 1 px 50;incr k;pexpiretime k;set k 1;ttl k", "+OK :2 :1050 +OK :-1")]
     [InlineData("set k 0.1;incrbyfloat k 0.2", "+OK $3 0.3")]
     public void Lifetimes_and_decimals_follow_Redis(string commands, string expected) => Absent().Send(commands).ShouldBe(expected);
+
+    [Theory]
+    [InlineData("zadd k -0 a;zscore k a;zrange k 0 0 withscores", ":1 $1 0 *2 $1 a $1 0")]
+    [InlineData("zincrby k -0 a;zpopmin k", "$2 -0 *2 $1 a $1 0")]
+    public void A_stored_score_is_never_the_negative_zero(string commands, string expected) => Absent().Send(commands).ShouldBe(expected);
+
+    [Theory]
+    [InlineData("hsetex k px 500 fields 2 a 1 b 2;hsetex k keepttl fields 1 a 3;hsetex k fields 1 b 4;hpttl k fields 2 a b", ":1 :1 :1 *2 :500 :-1")]
+    [InlineData("hset k a 1;hsetex k fnx fields 2 a 2 b 2;hsetex k fxx fields 2 a 2 b 2;hgetall k", ":1 :0 :0 *2 $1 a $1 1")]
+    [InlineData("hset k a 1;hgetex k ex 2 fields 2 a b;hpttl k fields 1 a;hgetex k pxat 1 fields 2 a a;exists k", ":1 *2 $1 1 $-1 *1 :2000 *2 $1 1 $-1 :0")]
+    [InlineData("hset k a 1 b 2;hgetdel k fields 2 a c;hlen k", ":2 *2 $1 1 $-1 :1")]
+    [InlineData("set k 1 ifeq 1;set k 1 ifne 1;set k 2 ifeq 0;set k 2 ifeq 1 get;delex k ifeq 1;delex k ifne 1", "$-1 +OK $-1 $1 1 :0 :1")]
+    [InlineData("set k '';digest k;delex k ifdne 2D06800538D394C2;delex k ifdeq 2d06800538d394c2", "+OK $16 2d06800538d394c2 :0 :1")]
+    public void The_commands_of_Redis_8_follow_their_conditions(string commands, string expected) => Absent().Send(commands).ShouldBe(expected);
 
     [Theory]
     [InlineData("rpush k a;blpop k soon;llen k", ":1 -ERR timeout is not a float or out of range :1")]

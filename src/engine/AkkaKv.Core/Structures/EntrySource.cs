@@ -82,8 +82,8 @@ internal sealed class EntrySource(CollectionType type, DotView container, long b
 
     private IEnumerable<Member> ScoredFrom(int rank)
     {
-        foreach ((ReadOnlyMemory<byte> key, ReadOnlyMemory<byte> payload) in ByScore.KeysFrom(rank))
-            yield return new(key[SortKey.ScoreBytes..].ToArray(), new([]) { Score = payload.IsEmpty ? SortKey.ScoreOf(key.Span) : -0.0 });
+        foreach ((ReadOnlyMemory<byte> key, _) in ByScore.KeysFrom(rank))
+            yield return new(key[SortKey.ScoreBytes..].ToArray(), new([]) { Score = SortKey.ScoreOf(key.Span) });
     }
 
     // Pops that wait together read neighbours. From the second one on they share a search.

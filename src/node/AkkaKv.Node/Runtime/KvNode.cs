@@ -25,6 +25,7 @@ using AkkaKv.Serving;
 using AkkaKv.Serving.Budget;
 using AkkaKv.Serving.Overview;
 using AkkaKv.Storage;
+using AkkaKv.Storage.Log;
 using AkkaKv.Wire.Codec;
 
 namespace AkkaKv.Node.Runtime;
@@ -131,6 +132,8 @@ internal sealed class KvNode : NodeService, IObservedNode, ILocalNode, IBackupRe
     KvResult<ICommandStore> IObservedNode.Commands => KvResult<ICommandStore>.Success(Peers.Commands);
 
     TimeSpan ILocalNode.ClockCorrection => Loops[0].ClockCorrection;
+
+    bool ILocalNode.SyncsWrites => _store.Status.Durability == Durability.Always;
 
     long ILocalNode.KeysEvicted => _runtime.CountedByActors[(int)Counter.KeysEvicted];
 

@@ -35,6 +35,8 @@ internal sealed class CommandService(
 
     public bool IsWatched => events.IsActive;
 
+    public bool IsUpgraded => ring()?.Formats >= FormatLevel.Sixth;
+
     public TransactionLimits TransactionLimits => _settings.Transactions;
 
     public bool OrdersReads(string bucket, RequestOptions options) =>

@@ -42,6 +42,8 @@ internal sealed class InProcessNode(NodeLifecycle lifecycle, ClientCalls? calls 
 
     public TimeSpan ClockCorrection => (Node as ILocalNode)?.ClockCorrection ?? TimeSpan.Zero;
 
+    bool ILocalNode.SyncsWrites => Node is ILocalNode { SyncsWrites: true };
+
     public long KeysEvicted => (Node as ILocalNode)?.KeysEvicted ?? 0;
 
     (long Used, long Max)? ILocalNode.StoreMemory => (Node as ILocalNode)?.StoreMemory;

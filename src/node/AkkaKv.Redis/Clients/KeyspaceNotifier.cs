@@ -9,7 +9,7 @@ namespace AkkaKv.Redis.Clients;
 /// Redis has no message for a gap. A subscriber expects one only after a disconnection, so it is disconnected when events are lost, and
 /// when a node stops responding.
 /// </remarks>
-internal sealed class KeyspaceNotifier(IKeyWatcher watcher, Subscriptions subscriptions)
+internal sealed class KeyspaceNotifier(IKeyWatcher watcher, Subscriptions subscriptions, KeyspaceEvents events)
 {
     private readonly Lock _lock = new();
     private Task<KvResult<KeyEventPage>>? _start;
@@ -45,8 +45,10 @@ internal sealed class KeyspaceNotifier(IKeyWatcher watcher, Subscriptions subscr
         if (RedisClient.DatabaseOf(key.Bucket) is not { } database)
             return;
         byte[] name = key.Name.ToArray(), prefix = Encoding.ASCII.GetBytes($"__keyspace@{database}__:");
-        subscriptions.Deliver([.. prefix, .. name], Encoding.ASCII.GetBytes(happened), key);
-        subscriptions.Deliver(Encoding.ASCII.GetBytes($"__keyevent@{database}__:{happened}"), name, key);
+        if (events.IsOn(happened, KeyspaceEvents.ByKey))
+            subscriptions.Deliver([.. prefix, .. name], Encoding.ASCII.GetBytes(happened), key);
+        if (events.IsOn(happened, KeyspaceEvents.ByEvent))
+            subscriptions.Deliver(Encoding.ASCII.GetBytes($"__keyevent@{database}__:{happened}"), name, key);
     }
 
     private async Task PublishAllAsync(Task<KvResult<KeyEventPage>> start)

@@ -4,7 +4,7 @@ using AkkaKv.Serving;
 
 namespace AkkaKv.Redis.Clients;
 
-/// <summary>Publishes "+switch-master" when a node dies or stops. Some clients never ask a Sentinel again. See ADR 117.</summary>
+/// <summary>Publishes "+sdown" and "+switch-master" when a node dies or stops. Some clients never ask again. See ADR 117.</summary>
 /// <remarks>Any node may have been named once, so each loss is announced. A return is not: the present master still works.</remarks>
 internal sealed class MasterAnnouncer
 {
@@ -28,6 +28,9 @@ internal sealed class MasterAnnouncer
         _node = node;
         node.Peers.Serve(SwitchCall, 2, call => [Request.Digits(Publish(call[1]))]);
     }
+
+    private IEnumerable<byte[]> Names =>
+        (_node.Sentinel?.Names ?? []).Select(Encoding.UTF8.GetBytes).Union(_node.LiveNodes.Names.ToArray(), BytesComparer.Instance);
 
     /// <summary>Subscribes once the live nodes are known, so that no later loss is missed.</summary>
     public async ValueTask SubscribeAsync(Action subscribe)
@@ -76,6 +79,13 @@ internal sealed class MasterAnnouncer
             && _node.Clients.Values.Except(_node.Subscriptions.SwitchListeners()).Any(static client => !client.IsSentinel));
     }
 
+    /// <summary>Makes the clients that listen only to this node ask again. It names no successor, so it misleads no others.</summary>
+    public void AnnounceCutOff()
+    {
+        if (_node.Sentinel is { } own)
+            PublishDown(Encoding.UTF8.GetBytes($"{own.Host} {own.RedisPort}"));
+    }
+
     private static byte[] AddressesOf(string host, long port, LiveNode next) =>
         Encoding.UTF8.GetBytes($"{host} {port} {next.Host} {next.RedisPort}");
 
@@ -122,7 +132,10 @@ internal sealed class MasterAnnouncer
         }
     }
 
-    private int Publish(byte[] addresses) => (_node.Sentinel?.Names ?? []).Select(Encoding.UTF8.GetBytes)
-        .Union(_node.LiveNodes.Names.ToArray(), BytesComparer.Instance)
-        .Sum(name => _node.Subscriptions.AnnounceSwitch([.. name, (byte)' ', .. addresses]));
+    private int Publish(byte[] addresses) =>
+        PublishDown(Encoding.UTF8.GetBytes(string.Join(' ', Encoding.UTF8.GetString(addresses).Split(' ').Take(2))))
+        + Names.Sum(name => _node.Subscriptions.Announce(Topic.SwitchMaster, [.. name, (byte)' ', .. addresses]));
+
+    private int PublishDown(byte[] address) =>
+        Names.Sum(name => _node.Subscriptions.Announce(Topic.MasterDown, [.. "master "u8, .. name, (byte)' ', .. address]));
 }

@@ -63,5 +63,6 @@ internal sealed class MasterRole(RedisNode node)
     {
         foreach (RedisClient client in node.Clients.Values.Where(static one => one.SpeaksRedis && !one.IsSentinel))
             client.Output.Abort();
+        node.Announcer.AnnounceCutOff();
     }
 }

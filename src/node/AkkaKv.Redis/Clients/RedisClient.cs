@@ -25,6 +25,9 @@ internal sealed class RedisClient(long id, RedisNode node, ConnectionContext con
 
     public string LocalAddress { get; } = $"{connection.LocalEndPoint}";
 
+    /// <summary>0 without a socket.</summary>
+    public int LocalPort { get; } = (connection.LocalEndPoint as IPEndPoint)?.Port ?? 0;
+
     public long ConnectedAt { get; } = node.Clock.GetTimestamp();
 
     public long UsedAt { get; set; } = node.Clock.GetTimestamp();
@@ -67,6 +70,9 @@ internal sealed class RedisClient(long id, RedisNode node, ConnectionContext con
 
     /// <summary>It waits for messages, so it is in use even while it is silent.</summary>
     public bool IsListening => Channels.Count > 0 || Tracking is not null || node.Monitors.Value!.Contains(this);
+
+    /// <summary>It has sent CLIENT NO-EVICT ON, so it is not closed for a new connection.</summary>
+    public bool IsKept { get; set; }
 
     public RespVersion Resp { get; set; }
 
@@ -152,7 +158,7 @@ internal sealed class RedisClient(long id, RedisNode node, ConnectionContext con
         StopTracking();
         ImmutableInterlocked.Update(ref node.Monitors.Value!, static (all, own) => all.Remove(own), this);
         Login.Reset();
-        (Resp, Database, Options, Name, RepliesToSkip) = (default, 0, RequestOptions.Default, "", 0);
+        (Resp, Database, Options, Name, RepliesToSkip, IsKept) = (default, 0, RequestOptions.Default, "", 0, false);
     }
 
     public void StopTracking()

@@ -33,7 +33,8 @@ internal sealed class RedisNode
         Router = new OperationRunner(Store, Commands, gate);
         SlowLog = new SlowLog(clock);
         Peers = new PeerNodes(peers, Subscriptions, gate, clusterEndpoint, clock);
-        Notifier = new KeyspaceNotifier(api, Subscriptions);
+        Events = new KeyspaceEvents(Peers, gate);
+        Notifier = new KeyspaceNotifier(api, Subscriptions, Events);
         IsCluster = clusterEndpoint is not null;
         Channels = new ClusterChannels(Peers, Subscriptions, IsCluster);
         Scripts = new NodeScripts(Peers, scripts ?? new(), clock);
@@ -104,6 +105,8 @@ internal sealed class RedisNode
 
     public KeyspaceCounts Keyspace { get; }
 
+    public KeyspaceEvents Events { get; }
+
     public KeyspaceNotifier Notifier { get; }
 
     /// <summary>The reply of a KEYS may take a quarter of the budget of responses. Many would fill it before any has ended.</summary>
@@ -122,8 +125,7 @@ internal sealed class RedisNode
     /// <summary>The bytes of all blocked commands.</summary>
     public StrongBox<long> LastingBytes { get; } = new();
 
-    /// <summary>The failed commands of memcached clients that asked for no reply.</summary>
-    public StrongBox<long> UnreportedErrors { get; } = new();
+    public ItemCounts ItemCounts { get; } = new();
 
     /// <summary>A larger command is refused without being kept in memory.</summary>
     public long RequestBytesMax => Api.Limits.ValueBytesMax + (7L << 20);

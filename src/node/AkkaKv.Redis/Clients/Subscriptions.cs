@@ -16,7 +16,18 @@ internal enum TopicKind
 /// <summary>A channel, or a pattern of channels.</summary>
 internal readonly record struct Topic(byte[] Name, TopicKind Kind)
 {
+    // The pattern to which node-redis subscribes at a Sentinel. It does not hear "+switch-master".
+    private static readonly Topic DownPattern = new([.. "[-+]sdown"u8], TopicKind.Pattern);
+
     public static Topic SwitchMaster { get; } = new([.. "+switch-master"u8], TopicKind.Channel);
+
+    public static Topic MasterDown { get; } = new([.. "+sdown"u8], TopicKind.Channel);
+
+    /// <summary>The channel of StackExchange.Redis for changes of its servers.</summary>
+    public static Topic RolesChanged { get; } = new([.. "__Booksleeve_MasterChanged"u8], TopicKind.Channel);
+
+    /// <summary>It is one of these three channels. StackExchange.Redis puts its channel prefix before them too.</summary>
+    public bool IsAnnounced => EndsWith(SwitchMaster) || EndsWith(MasterDown) || EndsWith(RolesChanged);
 
     public bool IsPattern => Kind == TopicKind.Pattern;
 
@@ -27,7 +38,9 @@ internal readonly record struct Topic(byte[] Name, TopicKind Kind)
     public ReadOnlySpan<byte> Prefix => IsPattern && Name.AsSpan().IndexOfAny(@"*?[\"u8) is >= 0 and var end ? Name.AsSpan(0, end) : Name;
 
     /// <summary>Such a subscription gets only a Sentinel's messages, and any other only those of applications.</summary>
-    public bool IsOfSentinel(RedisClient subscriber) => subscriber.IsSentinel || Equals(SwitchMaster);
+    public bool IsOfSentinel(RedisClient subscriber) => subscriber.IsSentinel || Equals(SwitchMaster) || Equals(DownPattern);
+
+    public bool EndsWith(Topic other) => Kind == other.Kind && Name.AsSpan().EndsWith(other.Name);
 
     public bool Equals(Topic other) => Kind == other.Kind && Name.SequenceEqual(other.Name);
 
@@ -49,32 +62,42 @@ internal sealed class Subscriptions
     private readonly Lock _lock = new();
     private readonly Dictionary<Topic, HashSet<RedisClient>> _clients = [];
     private readonly PatternIndex _patterns = new();
+    private readonly HashSet<Topic> _announced = [];
     private long _bytes;
     private int _keyspaceTopics;
 
     public bool HasKeyspace => Volatile.Read(ref _keyspaceTopics) > 0;
+
+    /// <summary>Checks all topics of a command before its first <see cref="Add"/>.</summary>
+    /// <exception cref="RedisException">A name is too long, or the node has no room for all.</exception>
+    public void RequireRoom(RedisClient client, IReadOnlyList<Topic> topics)
+    {
+        foreach (Topic topic in topics)
+        {
+            if (topic.IsPattern)
+                Glob.RequireLength(topic.Name);
+            else if (!topic.IsKeyspace)
+                RequireChannel(topic.Name);
+        }
+
+        _ = BytesWith(client, topics.Distinct().Sum(topic => BytesOf(client, topic)));
+    }
 
     /// <summary>Subscribes, and confirms it under the lock: no message precedes the confirmation, and none after it is missed.</summary>
     /// <exception cref="RedisException">The node has no room for another topic.</exception>
     /// <returns>The confirmation if it belongs into the reply of EXEC; else no reply.</returns>
     public Reply Add(RedisClient client, Topic topic)
     {
-        long bytes = client.Channels.Contains(topic) ? 0 : topic.Name.Length + TopicOverheadBytes;
-        long bytesMax = client.Node.Gate.Limits.ResponseBytesInFlightMax / 2;
-        if (topic.IsPattern)
-            Glob.RequireLength(topic.Name);
-        else if (!topic.IsKeyspace)
-            RequireChannel(topic.Name);
         lock (_lock)
         {
-            _bytes = _bytes + bytes <= bytesMax ? _bytes + bytes : throw new RedisException(
-                $"ERR the subscriptions of a node may have {bytesMax} bytes, with {TopicOverheadBytes} for each beside its name "
-                + "(half of Limits:ResponseBytesInFlightMax). Unsubscribe from some, or use another node.");
+            _bytes = BytesWith(client, BytesOf(client, topic));
             client.TopicCounts[(int)topic.Kind] += client.Channels.Add(topic) ? 1 : 0;
             _keyspaceTopics += _clients.TryAdd(topic, []) && topic.IsKeyspace ? 1 : 0;
             _clients[topic].Add(client);
             if (topic.IsPattern)
                 _patterns.Add(topic.Name);
+            if (topic.IsAnnounced)
+                _announced.Add(topic);
             string kind = topic.Kind switch { TopicKind.Pattern => "psubscribe", TopicKind.Shard => "ssubscribe", _ => "subscribe" };
             Reply confirmation = client.Resp.Push(kind, Reply.Bulk(topic.Name), client.CountOf(topic.Kind));
             if (client.Transaction.IsOpen)
@@ -110,6 +133,7 @@ internal sealed class Subscriptions
             if (_clients[topic].Count > 0)
                 return;
             _clients.Remove(topic);
+            _announced.Remove(topic);
             if (topic.IsPattern)
                 _patterns.Remove(topic.Name);
             _keyspaceTopics -= topic.IsKeyspace ? 1 : 0;
@@ -152,35 +176,43 @@ internal sealed class Subscriptions
             throw RedisException.Refused($"a channel must have at most {ChannelBytesMax} bytes; found {channel.Length}");
     }
 
-    /// <returns>The number of subscriptions that got the message.</returns>
-    public int AnnounceSwitch(byte[] message)
+    /// <summary>Sends the message of a Sentinel.</summary>
+    /// <returns>The number of subscriptions that got it.</returns>
+    public int Announce(Topic channel, byte[] message)
     {
-        (Reply name, Reply body) = (Reply.Bulk(Topic.SwitchMaster.Name), Reply.Bulk(message));
+        (Reply name, Reply body) = (Reply.Bulk(channel.Name), Reply.Bulk(message));
         lock (_lock)
         {
-            return Push(Topic.SwitchMaster, subject: null, "message", name, body)
-                + PatternsOf(Topic.SwitchMaster.Name)
-                    .Sum(pattern => Push(pattern, subject: null, "pmessage", Reply.Bulk(pattern.Name), name, body));
+            return EndingWith(channel).Sum(topic => Push(topic, subject: null, "message", Reply.Bulk(topic.Name), body))
+                + PatternsOf(channel.Name).Sum(pattern => Push(pattern, subject: null, "pmessage", Reply.Bulk(pattern.Name), name, body));
         }
     }
 
     /// <summary>Makes StackExchange.Redis check all its servers and their roles. Patterns and permissions do not apply.</summary>
+    /// <remarks>With a channel prefix, its version 2 knows the message only without that prefix, and version 3 only with it.</remarks>
     public void AnnounceRoles()
     {
-        var topic = new Topic([.. "__Booksleeve_MasterChanged"u8], TopicKind.Channel);
         lock (_lock)
         {
-            foreach (RedisClient client in _clients.GetValueOrDefault(topic)?.Where(static one => one.HeldMessages is null).ToArray() ?? [])
-                client.Output.Push(client.Resp.Push("message", Reply.Bulk(topic.Name), "*"));
+            (RedisClient Client, Topic Name)[] messages =
+            [
+                .. from topic in EndingWith(Topic.RolesChanged)
+                   from client in _clients[topic]
+                   where client.HeldMessages is null
+                   from name in new[] { topic, Topic.RolesChanged }.Distinct()
+                   select (client, name),
+            ];
+            foreach ((RedisClient client, Topic name) in messages)
+                client.Output.Push(client.Resp.Push("message", Reply.Bulk(name.Name), "*"));
         }
     }
 
-    /// <summary>The receivers of <see cref="AnnounceSwitch"/>.</summary>
+    /// <summary>The receivers of <see cref="Announce"/>.</summary>
     public RedisClient[] SwitchListeners()
     {
         lock (_lock)
         {
-            return [.. PatternsOf(Topic.SwitchMaster.Name).Append(Topic.SwitchMaster)
+            return [.. new[] { Topic.SwitchMaster, Topic.MasterDown }.SelectMany(one => PatternsOf(one.Name).Concat(EndingWith(one)))
                 .SelectMany(topic => _clients.GetValueOrDefault(topic)?.Where(topic.IsOfSentinel) ?? [])];
         }
     }
@@ -211,6 +243,19 @@ internal sealed class Subscriptions
             clients = [.. _clients.Where(static one => one.Key.IsKeyspace).SelectMany(static one => one.Value)];
         Array.ForEach(clients, static client => client.Output.Abort());
     }
+
+    private static long BytesOf(RedisClient client, Topic topic) =>
+        client.Channels.Contains(topic) ? 0 : topic.Name.Length + TopicOverheadBytes;
+
+    private long BytesWith(RedisClient client, long added)
+    {
+        (long bytes, long bytesMax) = (Volatile.Read(ref _bytes) + added, client.Node.Gate.Limits.ResponseBytesInFlightMax / 2);
+        return bytes <= bytesMax ? bytes : throw new RedisException(
+            $"ERR the subscriptions of a node may have {bytesMax} bytes, with {TopicOverheadBytes} for each beside its name "
+            + "(half of Limits:ResponseBytesInFlightMax). Unsubscribe from some, or use another node.");
+    }
+
+    private Topic[] EndingWith(Topic channel) => [.. _announced.Where(topic => topic.EndsWith(channel))];
 
     // A pattern that takes too many steps would keep the lock from all publishers. Its subscribers miss the message, so they must leave.
     private List<Topic> PatternsOf(byte[] channel, bool onlyKeyspace = false)

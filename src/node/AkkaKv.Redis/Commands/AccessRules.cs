@@ -23,7 +23,7 @@ internal static class AccessRules
     private static IEnumerable<KeyValuePair<string, AccessRule>>[] OnValues =>
     [
         OnKeys(Read).For("""
-            get mget strlen getrange substr lcs getbit bitcount bitpos pfcount kv.get watch
+            get mget strlen getrange substr lcs getbit bitcount bitpos pfcount digest kv.get watch
             exists touch type object|encoding object|refcount memory|usage ttl pttl expiretime pexpiretime
             hget hmget hgetall hlen hstrlen hexists hkeys hvals hscan hrandfield httl hpttl hexpiretime hpexpiretime
             llen lrange lindex lpos
@@ -33,7 +33,7 @@ internal static class AccessRules
             """),
         OnKeys(Write).For("""
             mset msetnx setex psetex setnx append setrange pfadd kv.set expire pexpire expireat pexpireat persist
-            hset hmset hsetnx hdel hexpire hpexpire hexpireat hpexpireat hpersist
+            hset hmset hsetnx hsetex hdel hexpire hpexpire hexpireat hpexpireat hpersist
             rpush lpush rpushx lpushx lset linsert lrem ltrim
             sadd srem zrem zremrangebyrank zremrangebyscore zremrangebylex
             """),
@@ -44,13 +44,14 @@ internal static class AccessRules
         OnKeys(Write).For("restore restore-asking geoadd"),
         OnKeys(Read, others: Write).For("sort georadius georadiusbymember"),
         OnKeys(Write, others: Read).For("bitop geosearchstore"),
-        (OnKeys(Write) with { OfOptions = static request => StringCommands.ShowsOldValue(request) ? Read : None }).For("set"),
+        (OnKeys(Write) with { OfOptions = static request => StringCommands.ReadsOldValue(request) ? Read : None }).For("set"),
         (OnKeys(Write) with { OfOptions = static request => SortedSetCommands.ShowsScore(request) ? Read : None }).For("zadd"),
         OnKeys(Read | Write).For("""
-            getset getex setbit incr decr incrby decrby incrbyfloat hincrby hincrbyfloat zincrby
+            getset getex setbit incr decr incrby decrby incrbyfloat hincrby hincrbyfloat hgetex hgetdel zincrby
             lpop rpop lmpop blpop brpop blmpop spop zpopmin zpopmax zmpop bzpopmin bzpopmax bzmpop
             """),
         OnKeys(Delete).For("del unlink"),
+        (OnKeys(Delete) with { OfOptions = static request => request.Count > 2 ? Read : None }).For("delex"),
         OnKeys(Read | Delete).For("getdel"),
         OnKeys(Read, others: Write).For("copy"),
         OnKeys(Read | Delete, others: Write).For("rename renamenx move"),
@@ -65,7 +66,7 @@ internal static class AccessRules
             ping echo select time info config|get kv.quorum multi exec discard unwatch unsubscribe punsubscribe script|load script|exists
             client|id client|getname client|setname client|setinfo client|info client|reply client|no-evict client|no-touch
             command command|count command|list command|info command|docs command|getkeys acl|whoami acl|cat acl|help
-            role wait sunsubscribe pubsub|channels pubsub|numsub pubsub|numpat pubsub|shardchannels pubsub|shardnumsub
+            role wait waitaof sunsubscribe pubsub|channels pubsub|numsub pubsub|numpat pubsub|shardchannels pubsub|shardnumsub
             readonly readwrite asking cluster|keyslot cluster|myid cluster|info cluster|slots cluster|shards cluster|nodes
             client|tracking client|caching client|getredir client|trackinginfo sentinel|get-master-addr-by-name
             sentinel|master sentinel|masters sentinel|replicas sentinel|slaves sentinel|sentinels sentinel|myid

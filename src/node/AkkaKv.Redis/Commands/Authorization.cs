@@ -117,9 +117,9 @@ internal static class Authorization
         : user.Has(Permissions.Read, Subscriptions.Bucket, topic.Prefix) || IsConfigurationChannel(topic);
 
     // Clients subscribe to these by themselves: when they connect, at a Sentinel, and for their cache.
-    private static bool IsConfigurationChannel(Topic topic) => Encoding.Latin1.GetString(topic.Name)
-        is "__Booksleeve_MasterChanged" or "+switch-master" or "+sentinel" or ClientTracking.Channel
-        or "+slave" or "+sdown" or "-sdown" or "+reboot" or "+slave-reconf-done" or "+replica-reconf-done";
+    private static bool IsConfigurationChannel(Topic topic) => topic.IsAnnounced || Encoding.Latin1.GetString(topic.Name)
+        is "+sentinel" or ClientTracking.Channel or "switch-master" or "[-+]sdown" or "[-+]odown"
+        or "+slave" or "-sdown" or "+reboot" or "+slave-reconf-done" or "+replica-reconf-done";
 
     private static bool HasOnSomeKeys(Principal user, Permissions needed, string bucket) =>
         user.Grants.Any(grant => grant.Permissions.HasFlag(needed) && (grant.Bucket ?? bucket) == bucket);

@@ -36,27 +36,42 @@ internal static class ChannelCommands
         _ => TopicKind.Channel,
     };
 
+    // Clients take an error to mean that they have none of its topics, and those that subscribe again after a reconnection ignore it.
+    // So a refusal precedes the first topic, and any later failure ends the connection.
     private static async ValueTask<Reply> SubscribeAsync(RedisClient client, Request request)
     {
-        List<Reply> confirmations = [];
-        foreach (Topic topic in TopicsOf(request))
+        (Topic[] topics, List<Reply> confirmations) = ([.. TopicsOf(request)], []);
+        client.Node.Subscriptions.RequireRoom(client, topics);
+        Array.ForEach(topics, client.Node.Events.RequireKnown);
+        try
         {
-            if (topic.IsOfSentinel(client))
-            {
-                await client.Node.Announcer.SubscribeAsync(() => confirmations.Add(client.Node.Subscriptions.Add(client, topic)));
-            }
-            else if (topic.IsKeyspace)
-            {
-                await client.Node.Notifier.SubscribeAsync(() => confirmations.Add(client.Node.Subscriptions.Add(client, topic)));
-                client.Node.Expiries.Start();
-            }
-            else
-            {
-                confirmations.Add(client.Node.Subscriptions.Add(client, topic));
-            }
+            foreach (Topic topic in topics)
+                await SubscribeAsync(client, topic, () => confirmations.Add(client.Node.Subscriptions.Add(client, topic)));
+        }
+        catch (RedisException)
+        {
+            client.IsQuitting = true;
+            throw;
         }
 
         return Reply.Join(confirmations);
+    }
+
+    private static async ValueTask SubscribeAsync(RedisClient client, Topic topic, Action add)
+    {
+        if (topic.IsOfSentinel(client))
+        {
+            await client.Node.Announcer.SubscribeAsync(add);
+        }
+        else if (topic.IsKeyspace)
+        {
+            await client.Node.Notifier.SubscribeAsync(add);
+            client.Node.Expiries.Start();
+        }
+        else
+        {
+            add();
+        }
     }
 
     private static Reply Unsubscribe(RedisClient client, Request request)

@@ -66,9 +66,7 @@ internal static class ClientCommands
             case ("reply", "off", 3): client.RepliesToSkip = long.MaxValue; break;
             case ("reply", "skip", 3): client.RepliesToSkip = Math.Max(client.RepliesToSkip, 2); break;
             case ("no-touch", "on" or "off", 3): client.Options = client.Options with { WithoutUse = request.Keyword(2) == "on" }; break;
-
-            // The node evicts no clients.
-            case ("no-evict", "on" or "off", 3): break;
+            case ("no-evict", "on" or "off", 3): client.IsKept = request.Keyword(2) == "on"; break;
             default: throw RedisException.Subcommand(request);
         }
 

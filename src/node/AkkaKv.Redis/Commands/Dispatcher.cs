@@ -150,6 +150,9 @@ internal sealed class Dispatcher(RedisClient client)
         if (client.IsBlocked)
             (startedAt, client.IsBlocked, client.IsWaiting) = (client.Node.Clock.GetTimestamp(), false, false);
         Reply reply = client.Node.Router.Hold(alone, lease, hadEffect);
+
+        // The subscriptions have changed, and their client could not tell messages from replies any more.
+        client.IsQuitting |= reply.IsError && !alone.IsError && (ChannelCommands.IsUnsubscribe(request) || client.HeldMessages is not null);
         await ReplyAsync(request, reply, startedAt);
 
         // A read may be refused after all its work. Only sending shows that its client has left, which spares that work for its next reads.
@@ -164,7 +167,7 @@ internal sealed class Dispatcher(RedisClient client)
     private KeyCommand? OnOneKey(Request request) => !client.Transaction.IsOpen && !client.IsOnlySubscriber
         && CommandTable.ByName.TryGetValue(request.Name, out Command? named)
         && named is KeyCommand command && command.Fits(request) && command.HasOneKey(request)
-        && Authorization.AllowsOneKey(client, command, request) ? command : null;
+        && Authorization.AllowsOneKey(client, command, request) && !CommandTable.AwaitsUpgrade(client, request) ? command : null;
 
     [AsyncMethodBuilder(typeof(ReusingTaskBuilder<>))]
     private async ValueTask<Reply> RunAloneAsync(Request request)
@@ -182,6 +185,7 @@ internal sealed class Dispatcher(RedisClient client)
                 return client.Resp.Null;
             Authorization.Require(client, request);
             Command command = CommandTable.Find(request);
+            CommandTable.RequireUpgrade(client, request);
             if (isQueued)
                 return TransactionCommands.Queue(client, command, request);
             if (client.IsOnlySubscriber && !ChannelCommands.IsForSubscribers(request))

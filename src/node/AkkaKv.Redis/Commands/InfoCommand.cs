@@ -1,4 +1,3 @@
-using System.Net;
 using System.Runtime.InteropServices;
 using AkkaKv.Api.Security;
 using AkkaKv.Commands.Protocol;
@@ -11,13 +10,14 @@ internal static class InfoCommand
 {
     private static readonly string RunId = Random.Shared.GetHexString(40, lowercase: true);
 
-    // Clients need the public sections when they connect.
+    // Clients need the public sections when they connect. Job queues warn unless they find the policy that never evicts.
     private static readonly (string Name, bool IsPublic, Func<RedisClient, IEnumerable<string>> Lines)[] Sections =
     [
         ("Server", true, ServerOf),
         ("Clients", false, static client => [
             $"connected_clients:{client.Node.Clients.Count}", $"blocked_clients:{client.Node.Clients.Count(one => one.Value.IsWaiting)}"]),
-        ("Memory", false, static client => MemoryOf(client)),
+        ("Memory", true, static client =>
+            client.Login.Allows(Permissions.Operator) ? MemoryOf(client) : [$"maxmemory_policy:{PolicyOf(client)}"]),
         ("Persistence", true, static _ => ["loading:0", "rdb_bgsave_in_progress:0", "aof_enabled:1", "aof_rewrite_in_progress:0"]),
         ("Stats", false, static client => StatsOf(client.Node)),
         ("Replication", true, static client => [$"role:{(client.Node.Role.IsMaster ? "master" : "slave")}", "connected_slaves:0"]),
@@ -69,8 +69,7 @@ internal static class InfoCommand
         [
             $"redis_version:{client.Node.Version}", $"redis_mode:{client.Mode}", "server_name:akkakv",
             $"akkakv_node:{client.Node.Members.Self}", $"os:{RuntimeInformation.RuntimeIdentifier}", $"arch_bits:{nint.Size * 8}",
-            $"process_id:{Environment.ProcessId}", $"run_id:{RunId}",
-            $"tcp_port:{(IPEndPoint.TryParse(client.LocalAddress, out IPEndPoint? local) ? local.Port : 0)}",
+            $"process_id:{Environment.ProcessId}", $"run_id:{RunId}", $"tcp_port:{client.LocalPort}",
             $"uptime_in_seconds:{(long)uptime.TotalSeconds}", $"uptime_in_days:{uptime.Days}",
         ];
     }

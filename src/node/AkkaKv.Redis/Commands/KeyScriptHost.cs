@@ -43,7 +43,7 @@ internal sealed class KeyScriptHost(RedisNode node)
 
     private static ValueTask<Reply> Call(RedisClient client, byte[] key, Request request, RespVersion resp, KeyScriptCall call)
     {
-        if (ScriptCalls.Allows(client, request) is not true)
+        if (ScriptCalls.Allows(client, request) is not true || CommandTable.AwaitsUpgrade(client, request))
             throw RedisException.NeedsTransaction;
         return CommandTable.Find(request) switch
         {

@@ -143,7 +143,8 @@ internal static class ScanCommands
             Exists = async key => await OfTypeAsync(client, [key], "none") is [],
         };
 
-    private static async IAsyncEnumerable<KeyList> PagesAsync(RedisClient client, KeyQuery first)
+    /// <exception cref="RedisException">The node is busy, or keys may be missing.</exception>
+    public static async IAsyncEnumerable<KeyList> PagesAsync(RedisClient client, KeyQuery first)
     {
         RedisNode node = client.Node;
         for (KeyQuery? next = first; next is { } query;)

@@ -10,14 +10,15 @@ namespace AkkaKv.Redis.Commands;
 internal static class ServerCommands
 {
     private const string SlowThreshold = "slowlog-log-slower-than";
-    private const string KeyspaceEvents = "notify-keyspace-events";
+    private const string EventClasses = "notify-keyspace-events";
 
     public static NodeCommand[] All =>
     [
         new("info", -1, InfoCommand.RunAsync),
         NodeCommand.Immediate("role", 1, static (client, _) => SentinelCommands.RoleOf(client)),
         NodeCommand.Immediate("wait", 3, CountCopies),
-        NodeCommand.Immediate("config", -2, Config),
+        NodeCommand.Immediate("waitaof", 4, CountSyncedCopies),
+        new("config", -2, ConfigAsync),
         NodeCommand.Immediate("time", 1, Time),
         NodeCommand.Immediate("slowlog", -2, ShowSlowLog),
     ];
@@ -29,7 +30,20 @@ internal static class ServerCommands
         return client.Node.Commands.CopiesOf(client.Bucket, client.Options) - 1;
     }
 
-    private static Reply Config(RedisClient client, Request request)
+    // The store syncs before it acknowledges, or it never learns when a write was synced.
+    private static Reply CountSyncedCopies(RedisClient client, Request request)
+    {
+        if (request.Integer(1) is not ((0 or 1) and var local))
+            throw new RedisException("ERR value is out of range, value must between 0 and 1");
+        _ = (request.Natural(2), StreamRead.TimeoutOf(request[3]));
+        if (client.Node.Gate.Local is { SyncsWrites: true })
+            return Reply.Array(1, client.Node.Commands.CopiesOf(client.Bucket, client.Options) - 1);
+        return local == 0
+            ? Reply.Array(0, 0)
+            : Reply.Error("ERR WAITAOF cannot be used when numlocal is set but appendonly is disabled. It needs Store:Durability=always.");
+    }
+
+    private static async ValueTask<Reply> ConfigAsync(RedisClient client, Request request)
     {
         switch (request.Keyword(1), request.Count)
         {
@@ -41,11 +55,9 @@ internal static class ServerCommands
             case ("set", 4) when request.Keyword(2) == SlowThreshold:
                 client.Node.SlowLog.ThresholdMicros = request.Integer(3);
                 return Changed(client, SlowThreshold);
-            case ("set", 4) when request.Keyword(2) == KeyspaceEvents:
-                bool evicts = InfoCommand.EvictionSizeOf(client) is not null;
-                return !request[3].All(flag => "KEAg$lshztx"u8.Contains(flag) || (flag == 'e' && !evicts))
-                    ? Reply.Error("ERR AkkaKv reports writes, deletes and expiries, but no evictions, misses or new keys. Use KEA.")
-                    : Changed(client, KeyspaceEvents);
+            case ("set", 4) when request.Keyword(2) == EventClasses:
+                await client.Node.Events.SetAsync(Encoding.Latin1.GetString(request[3]), client.Bucket);
+                return Changed(client, EventClasses);
             case ("set", _):
                 return Reply.Error($"ERR Unknown option or number of arguments for CONFIG SET - '{request.Shown(2)}'");
             default:
@@ -64,7 +76,7 @@ internal static class ServerCommands
         ("databases", RedisClient.Buckets.Count), ("timeout", 0), ("save", ""), ("appendonly", "yes"),
         ("maxmemory", node.Gate.Local?.StoreMemory?.Max ?? 0),
         ("maxmemory-policy", policy), ("proto-max-bulk-len", node.Api.Limits.ValueBytesMax),
-        (SlowThreshold, node.SlowLog.ThresholdMicros), ("slowlog-max-len", SlowLog.EntriesMax), (KeyspaceEvents, "KEg$lshztx"),
+        (SlowThreshold, node.SlowLog.ThresholdMicros), ("slowlog-max-len", SlowLog.EntriesMax), (EventClasses, node.Events.Classes),
         ("lua-time-limit", node.Scripts.Runner.Options.Timeout.TotalMilliseconds),
     ];
 

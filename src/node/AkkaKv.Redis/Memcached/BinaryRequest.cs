@@ -1,6 +1,8 @@
 using System.Buffers.Binary;
+using AkkaKv.Api.Security;
 using AkkaKv.Commands.Protocol;
 using AkkaKv.Commands.Values;
+using AkkaKv.Redis.Clients;
 
 namespace AkkaKv.Redis.Memcached;
 
@@ -41,12 +43,14 @@ internal sealed class BinaryRequest(Request request)
             : Request.Of(Command.Name, Key);
     }
 
+    /// <param name="login">A touch shows the version and the flags only to a user that may read them.</param>
     /// <returns>Null when the request is not one for an item.</returns>
     /// <exception cref="RedisException">The key is invalid.</exception>
-    public ItemRequest? OnItem() => Command.Name switch
+    public ItemRequest? OnItem(ClientLogin login) => Command.Name switch
     {
         "gets" => Item(ItemCommands.Fetch, "c", "v"),
         "gats" => Item(ItemCommands.Touch, "c", "v", $"T{ExpiryAt(0)}"),
+        "touch" when login.Allows(Permissions.Read, MemcachedDispatcher.Bucket, Key) => Item(ItemCommands.Touch, "c", $"T{ExpiryAt(0)}"),
         "touch" => Item(ItemCommands.Touch, $"T{ExpiryAt(0)}"),
         "set" => Storage("MS"),
         "add" => Storage("ME"),

@@ -64,6 +64,7 @@ internal static class BinaryResponse
         return request.Command.Name switch
         {
             "gets" or "gats" => OfItem(request, reply),
+            "touch" => OfTouch(header, FieldsOf(reply.Start)),
             "set" or "add" or "replace" or "append" or "prepend" => header.Response(BinaryStatus.Success, cas: VersionOf(reply)),
             "incr" or "decr" => header.Response(BinaryStatus.Success, NumberOf(reply), VersionOf(reply)),
             "version" => header.Response(BinaryStatus.Success, FieldsOf(reply.Start)[1]),
@@ -82,6 +83,11 @@ internal static class BinaryResponse
         (uint flags, ulong version) = (uint.Parse(fields[0], provider: null), ulong.Parse(fields[2], provider: null));
         return request.Header.Response(BinaryStatus.Success, value, version, request.Command.ReturnsKey ? request.Key : [], flags);
     }
+
+    // HD version flags. A primary of the previous release leaves out both.
+    private static Reply OfTouch(BinaryHeader header, string[] fields) => fields is [_, var version, var flags]
+        ? header.Response(BinaryStatus.Success, default, ulong.Parse(version, provider: null), [], uint.Parse(flags, provider: null))
+        : header.Response(BinaryStatus.Success, default, cas: 0, [], flags: 0);
 
     // Each figure is a response, and an empty one is the end.
     private static Reply OfStatistics(BinaryHeader header, Reply reply) => Reply.Join(

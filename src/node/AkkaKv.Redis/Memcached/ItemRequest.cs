@@ -28,6 +28,10 @@ internal sealed record ItemRequest(KeyCommand Command, byte[][] Keys, byte[][] F
         _ => false,
     };
 
+    /// <summary>Whether it is an mg with the flag q. Clients send many of these, and then an mn.</summary>
+    public static bool IsQuietGet(Request request) =>
+        request is { Name: "mg", Count: > 2 } && Array.FindIndex(request.Parts, 2, static flag => flag is [(byte)'q']) > 0;
+
     /// <returns>Null when the request is not one for items.</returns>
     /// <exception cref="RedisException">An argument is malformed.</exception>
     public static ItemRequest? Of(Request request) => (request.Name, request.Count - (HasNoReply(request) ? 1 : 0)) switch

@@ -24,6 +24,7 @@ internal static class MemcachedAccess
         new AccessRule(AccessScope.Keys, Write).For("set add replace append prepend cas touch ms"),
         new AccessRule(AccessScope.Keys, Read | Write).For("gat gats incr decr ma"),
         new AccessRule(AccessScope.Keys, Delete).For("delete md"),
+        new AccessRule(AccessScope.Database, Read).For("lru_crawler"),
         new AccessRule(AccessScope.Database, Delete).For("flush_all"),
     }.SelectMany(static group => group).ToDictionary(StringComparer.Ordinal).ToFrozenDictionary(StringComparer.Ordinal);
 

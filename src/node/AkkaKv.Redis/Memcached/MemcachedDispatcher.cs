@@ -14,14 +14,15 @@ internal sealed class MemcachedDispatcher(RedisClient client)
     public const string Bucket = "memcached";
 
     // Clients choose their commands by this number.
-    private const string Version = "1.6.18";
+    public const string Version = "1.6.27";
 
     // Checking more keys would delay the other work of an event loop.
     private const int InlineKeysMax = 256;
 
     private static readonly FrozenSet<string> CommandNames =
-        "get gets gat gats set add replace append prepend cas delete incr decr touch mg ms md ma me mn stats version flush_all quit login"
-            .Split(' ').ToFrozenSet(StringComparer.Ordinal);
+        MemcachedAccess.Rules.Keys.Append(BinaryCommand.Login).ToFrozenSet(StringComparer.Ordinal);
+
+    private static readonly Reply VersionLine = MemcachedText.Line($"VERSION {Version}");
 
     private readonly CommandMetrics _metrics = new(client, "memcached", CommandNames.Contains);
     private readonly ReplyBatch _replies = new(client.Output);
@@ -32,6 +33,9 @@ internal sealed class MemcachedDispatcher(RedisClient client)
     private bool _isNew = true;
     private bool _dropsReplies;
 
+    // The first error of the quiet gets that await the end of their batch; null for none.
+    private Reply? _heldError;
+
     public async ValueTask RunAsync(IReadOnlyList<Request> requests)
     {
         client.UsedAt = client.Node.Clock.GetTimestamp();
@@ -39,7 +43,7 @@ internal sealed class MemcachedDispatcher(RedisClient client)
         {
             ReplyForm form = BinaryRequest.IsOne(request)
                 ? new(request.Name, HasNoReply: false, new BinaryRequest(request))
-                : new(request.Name, ItemRequest.HasNoReply(request), Binary: null);
+                : new(request.Name, ItemRequest.HasNoReply(request), Binary: null) { IsQuietGet = ItemRequest.IsQuietGet(request) };
             try
             {
                 await TakeRequestAsync(form.Binary?.AsText() ?? request, form);
@@ -68,7 +72,9 @@ internal sealed class MemcachedDispatcher(RedisClient client)
 
         if (request.Count > InlineKeysMax)
             await Task.Yield();
-        ItemRequest? onItems = client.Login.IsMissing ? null : form.Binary is { } binary ? binary.OnItem() : ItemRequest.Of(request);
+        ItemRequest? onItems = client.Login.IsMissing ? null
+            : form.Binary is { } binary ? binary.OnItem(client.Login)
+            : ItemRequest.Of(request);
         if (onItems is not null)
         {
             _waiting.Enqueue(new Pending(form, onItems, Authorize(request, onItems))
@@ -79,9 +85,14 @@ internal sealed class MemcachedDispatcher(RedisClient client)
         }
 
         await RunWaitingAsync();
-        await FinishAsync(form, form.Binary is { Command.Name: BinaryCommand.ListMechanisms or BinaryCommand.Login } sasl
-            ? await MemcachedAccess.RunSaslAsync(client, sasl)
-            : await RunAloneAsync(request, request.Count - (form.HasNoReply ? 1 : 0)));
+
+        // As in memcached, only the binary protocol shows the version before a login.
+        await FinishAsync(form, form.Binary?.Command.Name switch
+        {
+            BinaryCommand.ListMechanisms or BinaryCommand.Login => await MemcachedAccess.RunSaslAsync(client, form.Binary!),
+            "version" => VersionLine,
+            _ => await RunAloneAsync(request, request.Count - (form.HasNoReply ? 1 : 0)),
+        });
     }
 
     private Permissions Authorize(Request request, ItemRequest? onItems) =>
@@ -119,6 +130,8 @@ internal sealed class MemcachedDispatcher(RedisClient client)
         }
 
         _running.Dequeue();
+        client.Node.ItemCounts.Add(pending.Request.Command, reply);
+
         // For the client an error is the end of the reply.
         if (pending.HasFailed)
             return;
@@ -142,9 +155,10 @@ internal sealed class MemcachedDispatcher(RedisClient client)
         {
             ("quit", _) => Reply.None,
             ("mn", 1) => MemcachedText.Line("MN"),
-            ("version", _) => MemcachedText.Line($"VERSION {Version}"),
+            ("version", _) => VersionLine,
             ("verbosity", 2) => MemcachedText.Line("OK"),
-            ("stats", 1) => Statistics(),
+            ("stats", 1 or 2) => await ReportCommands.StatsAsync(client, request.Keyword(1)),
+            ("lru_crawler", _) => await ReportCommands.DumpAsync(client, request, _replies),
             ("flush_all", 2) when request.Keyword(1) != "0" =>
                 throw MemcachedText.ClientError("flush_all takes no delay in AkkaKv. Send it when the items must go."),
             ("flush_all", 1 or 2) => MemcachedText.Line((await FlushCommands.EmptyAsync(client, "flush_all", [Bucket])).UnlessError().Text),
@@ -152,31 +166,27 @@ internal sealed class MemcachedDispatcher(RedisClient client)
         };
     }
 
-    private Reply Statistics()
-    {
-        RedisNode node = client.Node;
-        string[] figures =
-        [
-            $"pid {Environment.ProcessId}", $"uptime {(long)node.Clock.GetElapsedTime(node.StartedAt).TotalSeconds}",
-            $"time {node.Store.Now / 1000}", $"version {Version}", $"curr_connections {node.Clients.Count}",
-            $"evictions {node.Gate.Local?.KeysEvicted ?? 0}",
-            $"bytes {node.Gate.Local?.StoreMemory?.Used ?? 0}", $"limit_maxbytes {node.Gate.Local?.StoreMemory?.Max ?? 0}",
-            $"akkakv_node {node.Members.Self}", $"akkakv_reachable_nodes {node.Members.ReachablePeers.Count + 1}",
-            $"akkakv_siblings_replaced {node.Store.SiblingsReplaced}", $"akkakv_noreply_errors {node.UnreportedErrors.Value}",
-        ];
-        return MemcachedText.Line(string.Concat(figures.Select(static figure => $"STAT {figure}\r\n")) + "END");
-    }
-
     private ValueTask FinishAsync(ReplyForm form, Reply last)
     {
         _metrics.Record(form.Name, last, client.Node.Clock.GetElapsedTime(client.UsedAt));
+
+        // Tools and clients read these replies up to the end of their list, and would wait past an error.
+        client.IsQuitting |= form.Name is "stats" or "lru_crawler" && last.IsError && last.Text != MemcachedText.UnknownCommand.Message;
         return ReplyAsync(form, last);
     }
 
     private ValueTask ReplyAsync(ReplyForm form, Reply reply)
     {
+        if (form.IsQuietGet && reply.IsError)
+        {
+            _heldError ??= reply;
+            return default;
+        }
+
+        if (_heldError is { } error && !form.IsQuietGet)
+            return EndFailedBatchAsync(error, form, reply);
         if (form.HasNoReply && reply.IsError)
-            Interlocked.Increment(ref client.Node.UnreportedErrors.Value);
+            client.Node.ItemCounts.Add(ItemCount.UnreportedErrors);
         if (form.HasNoReply || _dropsReplies || (reply.Bytes.IsEmpty && form is not { Name: "quit", Binary: not null }))
             return default;
         if (form.Binary is not { } binary)
@@ -188,10 +198,25 @@ internal sealed class MemcachedDispatcher(RedisClient client)
         return _replies.AddAsync(BinaryResponse.Of(binary, reply));
     }
 
+    // Dalli before 5.2.1 takes an error for the end of its batch, and what follows for the replies to its next requests. So the error
+    // follows all values, in one write with the MN, and the connection ends. Other versions skip the error and need that MN: without it
+    // they repeat the batch, some of them without a limit.
+    private async ValueTask EndFailedBatchAsync(Reply error, ReplyForm form, Reply reply)
+    {
+        (_heldError, client.IsQuitting) = (null, true);
+        await _replies.FlushAsync();
+        await _replies.AddAsync(MemcachedText.ErrorOf(error));
+        await ReplyAsync(form, reply);
+    }
+
     /// <summary>The form in which a request expects its reply.</summary>
     /// <param name="Name">Its command, for the metrics.</param>
     /// <param name="Binary">Null in the text protocol.</param>
-    private readonly record struct ReplyForm(string Name, bool HasNoReply, BinaryRequest? Binary);
+    private readonly record struct ReplyForm(string Name, bool HasNoReply, BinaryRequest? Binary)
+    {
+        /// <summary>Only in the text protocol.</summary>
+        public bool IsQuietGet { get; init; }
+    }
 
     private sealed record Pending(ReplyForm Form, ItemRequest Request, Permissions Needed)
     {

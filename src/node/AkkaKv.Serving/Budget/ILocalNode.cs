@@ -6,6 +6,9 @@ internal interface ILocalNode
     /// <summary>The cluster's time minus this machine's. A lifetime starts at the cluster's time.</summary>
     TimeSpan ClockCorrection { get; }
 
+    /// <summary>The store has a write on its disk before it acknowledges it.</summary>
+    bool SyncsWrites { get; }
+
     long KeysEvicted { get; }
 
     long KeysExpired { get; }

@@ -5,7 +5,8 @@ namespace AkkaKv.Commands.Collections;
 /// <summary>A field's value, a member, an element, or a counter. Each new instance is a change, also when its value is the same.</summary>
 internal sealed record Item(byte[] Value)
 {
-    public double Score { get; init; }
+    /// <summary>Never the negative zero, as in the usual encoding of Redis.</summary>
+    public double Score { get; init => field = value == 0 ? 0 : value; }
 
     /// <summary>Unix milliseconds; null for never.</summary>
     public long? ExpiresAt { get; init; }

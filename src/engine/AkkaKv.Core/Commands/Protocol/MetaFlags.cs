@@ -42,7 +42,7 @@ internal sealed class MetaFlags(byte[][] flags)
         switch (letter)
         {
             case 'N' or 'R' or 'T': Number<int>(letter); break;
-            case 'C' or 'D' or 'J': Number<ulong>(letter); break;
+            case 'C' or 'D' or 'E' or 'J': Number<ulong>(letter); break;
             case 'F': Number<uint>(letter); break;
             case 'O' when bytes > OpaqueBytesMax: throw MemcachedText.ClientError("opaque token too long");
             case not ('L' or 'M' or 'O' or 'P') when bytes > 0: throw MemcachedText.ClientError(BadToken);

@@ -53,6 +53,10 @@ internal sealed class RequestParser(long requestBytesMax) : IRequestParser
     {
         if (!DiscardsLarge || _partsMissing <= 0)
             return false;
+
+        // Without one of these commands, the rest of its pipeline would run outside of its transaction, or in another database.
+        if (_discardedBytes is null && (_parts is [] || new Request(_parts[0]).Name is "multi" or "exec" or "discard" or "select"))
+            return false;
         DropParts();
         (_isShed, _discardedBytes, HeldBytes) = (_isShed || _discardedBytes is null, _discardedBytes ?? 0, 0);
         return true;

@@ -32,6 +32,9 @@ internal static class CommonSubsequence
     // The last one first.
     private static List<Match> MatchesOf(ReadOnlySpan<byte> left, ReadOnlySpan<byte> right)
     {
+        // The product does not bound the table of an empty string.
+        if (left.IsEmpty || right.IsEmpty)
+            return [];
         ushort[,] lengths = LengthsOf(left, right);
         var matches = new List<Match>();
         for (int row = left.Length, column = right.Length; row > 0 && column > 0;)
@@ -52,7 +55,7 @@ internal static class CommonSubsequence
 
     private static ushort[,] LengthsOf(ReadOnlySpan<byte> left, ReadOnlySpan<byte> right)
     {
-        long cells = (left.Length + 1L) * (right.Length + 1L);
+        long cells = (long)left.Length * right.Length;
         if (cells > CellsMax)
             throw RedisException.Refused($"the product of the lengths must be at most {CellsMax} for LCS; found {cells}");
         var lengths = new ushort[left.Length + 1, right.Length + 1];

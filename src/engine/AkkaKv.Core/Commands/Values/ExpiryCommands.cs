@@ -51,7 +51,7 @@ internal static class ExpiryCommands
         return given >= long.MinValue && millis <= long.MaxValue ? Math.Min((long)millis, LatestMillis) : throw InvalidTime(request);
     }
 
-    private static RedisException InvalidTime(Request request) => new($"ERR invalid expire time in '{request.Name}' command");
+    public static RedisException InvalidTime(Request request) => new($"ERR invalid expire time in '{request.Name}' command");
 
     private static Reply Show(KeyState key, long since, int unitMillis) => key.Value switch
     {

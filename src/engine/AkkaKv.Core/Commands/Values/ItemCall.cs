@@ -28,7 +28,9 @@ internal sealed class ItemCall(KeyState key, Request request)
     public bool HasOtherCas => Flags.Number<ulong>('C') is { } expected && expected != Item?.Cas;
 
     /// <summary>Versions of an item grow. The time and the random part tell them from those of a deleted item or another primary.</summary>
-    public ulong NextCas => Math.Max((Item?.Cas ?? 0) + 1, (ulong)key.Now << RandomBits) + (ulong)request.Integer(3);
+    /// <remarks>With the flag E the client chooses any version. The next one then starts again if it could overflow.</remarks>
+    public ulong NextCas => Flags.Number<ulong>('E')
+        ?? (Math.Max(Item is { Cas: <= long.MaxValue } ? Item.Cas + 1 : 1, (ulong)key.Now << RandomBits) + (ulong)request.Integer(3));
 
     /// <summary>Seconds; -1 for an item that never expires.</summary>
     public long TimeToLive => Item?.ExpiresAt is { } end ? (Math.Max(0, end - key.Now) + 999) / 1000 : -1;

@@ -7,7 +7,7 @@ internal static class ItemCommands
 {
     // The opaque token, quiet mode, the key, a key in base64, and two hints for proxies.
     private const string CommonFlags = "OqkbPL";
-    private const string GetFlags = "cfstuvNRT";
+    private const string GetFlags = "cfstuvENRT";
 
     /// <summary>The reply of <see cref="Peek"/> when the client may be the one to refresh the item. Run <see cref="Get"/> then.</summary>
     public static Reply NeedsPrimary { get; } = MemcachedText.Line("OWNER");
@@ -17,11 +17,11 @@ internal static class ItemCommands
 
     public static KeyCommand Get { get; } = Define("get", writes: true, GetFlags, GetItem);
 
-    public static KeyCommand Set { get; } = Define("set", writes: true, "csCFIMNT", SetItem);
+    public static KeyCommand Set { get; } = Define("set", writes: true, "csCEFIMNT", SetItem);
 
-    public static KeyCommand Delete { get; } = Define("delete", writes: true, "CIT", DeleteItem);
+    public static KeyCommand Delete { get; } = Define("delete", writes: true, "xCEFIT", DeleteItem);
 
-    public static KeyCommand Arithmetic { get; } = Define("arithmetic", writes: true, "ctvCDJMNT", ChangeNumber);
+    public static KeyCommand Arithmetic { get; } = Define("arithmetic", writes: true, "ctvCDEJMNT", ChangeNumber);
 
     public static KeyCommand Debug { get; } = Define("debug", writes: false, "", static call => MemcachedText.Line(
         call.Item is { } item ? $"ME {call.Key} exp={call.TimeToLive} cas={item.Cas} size={item.Bytes.Length}" : "EN"));
@@ -53,7 +53,9 @@ internal static class ItemCommands
             return call.Status("EN");
         call.Store(item with { ExpiresAt = call.ExpiryOf('T', item.ExpiresAt) });
         string cas = call.Flags.Has('c') ? $" {item.Cas}" : "";
-        return call.Flags.Has('v') ? call.WithValue($"VALUE {call.Key} {item.Flags} {item.Bytes.Length}{cas}") : call.Status("HD");
+        return call.Flags.Has('v')
+            ? call.WithValue($"VALUE {call.Key} {item.Flags} {item.Bytes.Length}{cas}")
+            : call.Status(cas == "" ? "HD" : $"HD{cas} {item.Flags}");
     }
 
     private static Reply GetItem(ItemCall call)
@@ -95,9 +97,15 @@ internal static class ItemCommands
     {
         if (call.Item is not { } item || call.HasOtherCas)
             return call.Status(call.Item is null ? "NF" : "EX");
+
+        // The flag x leaves an empty item, which keeps only the version.
+        CacheItem? emptied = call.Flags.Has('x')
+            ? new(default, call.Flags.Number<uint>('F') ?? 0, call.Flags.Number<ulong>('E') ?? item.Cas, call.ExpiryOf('T'))
+            : null;
+        item = emptied ?? item;
         call.Store(call.Flags.Has('I')
             ? item with { Cas = call.NextCas, ExpiresAt = call.ExpiryOf('T', item.ExpiresAt), IsStale = true, IsClaimed = false }
-            : null);
+            : emptied);
         return call.Status("HD");
     }
 

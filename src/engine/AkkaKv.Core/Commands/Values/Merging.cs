@@ -22,7 +22,7 @@ internal static class Merging
 
     /// <summary>True for a delete without a condition.</summary>
     public static bool Deletes(Request request) => request.Name is "del" or "unlink"
-        || (request.Name == "item.delete" && FlagsOf(request) is var flags && !flags.Has('C') && !flags.Has('I'));
+        || (request.Name == "item.delete" && FlagsOf(request) is var flags && !flags.Has('C') && !flags.Has('I') && !flags.Has('x'));
 
     private static MetaFlags FlagsOf(Request request) => new(request.Parts[ItemCall.FixedParts..]);
 

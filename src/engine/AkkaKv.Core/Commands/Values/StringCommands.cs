@@ -1,3 +1,4 @@
+using System.IO.Hashing;
 using System.Text;
 using AkkaKv.Commands.Protocol;
 
@@ -6,11 +7,13 @@ namespace AkkaKv.Commands.Values;
 internal static class StringCommands
 {
     private const int FewBytesMax = 32 << 10;
+    private const int DigestDigits = 16;
 
     public static KeyCommand[] All =>
     [
         KeyCommand.Read("get", 2, static (key, _) => key.StringOrNull),
         KeyCommand.Read("strlen", 2, static (key, _) => key.String.Length),
+        KeyCommand.Read("digest", 2, static (key, _) => key.Value is null ? key.Resp.Null : DigestOf(key)),
         KeyCommand.Read("getrange", 4, GetRange),
         KeyCommand.Read("substr", 4, GetRange),
         KeyCommand.Read("mget", -2, static (key, _) => Reply.Array(key.Value is { IsString: true } ? key.StringOrNull : key.Resp.Null)) with
@@ -29,6 +32,7 @@ internal static class StringCommands
         KeyCommand.Write("setnx", 3, static (key, request) => key.Value is null ? Replace(key, new StoredValue(request[2]), 1) : 0),
         KeyCommand.Write("getset", 3, static (key, request) => Replace(key, new StoredValue(request[2]), key.StringOrNull)),
         KeyCommand.Write("getdel", 2, static (key, _) => Replace(key, null, key.StringOrNull)),
+        KeyCommand.Write("delex", -2, DeleteIf),
         KeyCommand.Write("getex", -2, GetWithExpiry),
         KeyCommand.Write("append", 3, static (key, request) => key.Overwrite(key.String.Length, request[2])),
         KeyCommand.Write("setrange", 4, SetRange),
@@ -42,8 +46,13 @@ internal static class StringCommands
         return first > last ? (0, 0) : ((int)first, (int)(last - first + 1));
     }
 
-    /// <summary>Whether a SET has the option GET.</summary>
-    public static bool ShowsOldValue(Request set) => Array.FindIndex(set.Parts, 3, static one => Ascii.EqualsIgnoreCase(one, "get"u8)) > 0;
+    /// <summary>Whether a SET has the option GET, or <see cref="Compares"/>.</summary>
+    public static bool ReadsOldValue(Request set) =>
+        Compares(set) || Array.FindIndex(set.Parts, 3, static one => Ascii.EqualsIgnoreCase(one, "get"u8)) > 0;
+
+    /// <summary>Whether a SET has IFEQ, IFNE, IFDEQ or IFDNE. No other option begins with an I.</summary>
+    public static bool Compares(Request set) =>
+        set.Count > 4 && Array.FindIndex(set.Parts, 3, static one => one is [(byte)'i' or (byte)'I', (byte)'f' or (byte)'F', ..]) > 0;
 
     private static KeyCommand SetWithExpiry(string name, string unit) => KeyCommand.Write(name, 4, (key, request) =>
         Replace(key, new StoredValue(request[3], null, ExpiryCommands.PositiveTimeOf(key, request, 2, unit)), Reply.Ok)) with
@@ -61,10 +70,40 @@ internal static class StringCommands
     {
         var options = SetOptions.Parse(request, first: 3);
         long? expiresAt = options.Expiry == "keepttl" ? key.Value?.ExpiresAt : options.TimeOf(key, request);
-        bool applies = options.Condition != (key.Value is null ? "xx" : "nx");
+        bool applies = options.ComparedIndex == 0
+            ? options.Condition != (key.Value is null ? "xx" : "nx")
+            : Holds(key, options.Condition!, request[options.ComparedIndex]);
         Reply reply = options.Gets ? key.StringOrNull : applies ? Reply.Ok : key.Resp.Null;
         return applies ? Replace(key, new StoredValue(request[2], null, expiresAt), reply) : reply;
     }
+
+    private static Reply DeleteIf(KeyState key, Request request)
+    {
+        if (request.Count is not (2 or 4))
+            throw RedisException.Arity(request.Name);
+        if (request.Count == 2 || key.Value is null)
+            return Replace(key, null, key.Value is null ? 0 : 1);
+        if (!key.Value.IsString)
+            throw new RedisException("ERR Key should be of string type if conditions are specified");
+        if (!IsComparison(request.Keyword(2)))
+            throw new RedisException("ERR Invalid condition. Use IFEQ, IFNE, IFDEQ, or IFDNE");
+        return Holds(key, request.Keyword(2), request[3]) ? Replace(key, null, 1) : 0;
+    }
+
+    private static bool IsComparison(string word) => word is "ifeq" or "ifne" or "ifdeq" or "ifdne";
+
+    // An absent key equals nothing.
+    private static bool Holds(KeyState key, string comparison, byte[] given)
+    {
+        bool isEqual = key.Value is not null && (comparison is "ifeq" or "ifne" ? key.String.Span.SequenceEqual(given) : HasDigest());
+        return comparison is "ifeq" or "ifdeq" ? isEqual : !isEqual;
+
+        bool HasDigest() => DigestOf(key) is var digest && given.Length == DigestDigits
+            ? Ascii.EqualsIgnoreCase(given, digest)
+            : throw new RedisException($"ERR must be exactly {DigestDigits} hexadecimal characters");
+    }
+
+    private static string DigestOf(KeyState key) => $"{XxHash3.HashToUInt64(key.String.Span):x16}";
 
     private static Reply GetWithExpiry(KeyState key, Request request)
     {
@@ -97,7 +136,8 @@ internal static class StringCommands
 
     /// <summary>The options of SET and GETEX.</summary>
     /// <param name="TimeIndex">The position of the expiry's number; 0 without one.</param>
-    private readonly record struct SetOptions(string? Condition, bool Gets, string? Expiry, int TimeIndex)
+    /// <param name="ComparedIndex">The position of the value or the digest that the condition compares; 0 without one.</param>
+    private readonly record struct SetOptions(string? Condition, bool Gets, string? Expiry, int TimeIndex, int ComparedIndex)
     {
         public static SetOptions Parse(Request request, int first)
         {
@@ -109,6 +149,8 @@ internal static class StringCommands
                 options = word switch
                 {
                     "nx" or "xx" when isSet && (options.Condition ?? word) == word => options with { Condition = word },
+                    _ when isSet && IsComparison(word) && (options.Condition ?? word) == word && at + 1 < request.Count =>
+                        options with { Condition = word, ComparedIndex = ++at },
                     "get" when isSet => options with { Gets = true },
                     _ when (options.Expiry ?? word) != word => throw RedisException.Syntax,
                     "ex" or "px" or "exat" or "pxat" when at + 1 < request.Count => options with { Expiry = word, TimeIndex = ++at },
