@@ -76,7 +76,7 @@ public sealed class FailoverTests(ITestOutputHelper output)
         // A node that stalls on a busy machine is announced as lost too.
         const string Switch = "*4 $pmessage $* $+switch-master $mymaster 127.0.0.1 ";
         while (sentinel.Read() is var heard && !heard.StartsWith($"{Switch}{master.ClientPort()} 127.0.0.1 ", StringComparison.Ordinal))
-            heard.ShouldStartWith(Switch);
+            heard.ShouldStartWith(heard.Contains("+sdown", StringComparison.Ordinal) ? "*4 $pmessage $* $+sdown $master mymaster " : Switch);
         old.Pipeline("sentinel get-master-addr-by-name mymaster", "publish news 2", "quit")[0].ShouldMatch($@"^\*2 \S+ \$(?!{master.ClientPort()})");
         (app.Read(), app.Read()).ShouldBe(("*4 $pmessage $* $news $1", "*4 $pmessage $* $news $2"));
         await stopping;
