@@ -247,7 +247,7 @@ public sealed class SameAsRedisTests(ITestOutputHelper output, SharedCluster sha
 
     private static string EvalOf(string script) => $"eval \"{Regex.Replace(script, @"[""\\]", @"\$0")}\" 2 k1 k2 10 4";
 
-    private static void Compare(string[] commands, RawClient redis, RawClient ours)
+    internal static void Compare(string[] commands, RawClient redis, RawClient ours)
     {
         (string[] expected, string[] found) = (redis.Pipeline(commands), ours.Pipeline(commands));
         commands.Index().Where(one => Ordered(one.Item, expected[one.Index]) != Ordered(one.Item, found[one.Index])).Take(10)
