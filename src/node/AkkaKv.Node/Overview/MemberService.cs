@@ -47,7 +47,7 @@ internal sealed class MemberService(NodeService node, NodePlan plan, INodeStore 
         { Key: { } key } => await ReadAsync(key),
         { Backup: { } order } => ResponseOf(await node.OwnBackups.ServeAsync(order)),
         { Purge: { Begins: true, Id: { } id } } => new(Purge: Purges.Begin(id)),
-        { Purge: { } asked } => new(Purge: Purges.StatusOf(asked.Id)),
+        { Purge: { } asked } => new(Purge: Purges.StatusOf(asked.Id), PurgeTimes: Purges.Times),
         { WantsReport: true } => new(Report: await ReportAsync()),
         { WantsPast: true } => new(Past: _recorder?.Read()),
         { Action: null } => new(Sample: await SampleAsync()),

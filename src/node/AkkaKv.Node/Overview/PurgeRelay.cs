@@ -23,15 +23,24 @@ internal sealed class PurgeRelay(INodeDiagnostics node, MemberCalls members)
         await Task.Yield();
         if (known.Count == 0)
             return NodeErrors.NoRing();
-        return new PurgeStatus(order.Id, await Task.WhenAll(known.Select(member => AskAsync(member.Name, order))));
+        MemberResponse[] responses =
+            await Task.WhenAll(known.Select(member => members.CallAsync(member.Name, new MemberRequest { Purge = order }, CallTimeout)));
+        PurgeTimes? newest = responses.Select(static response => response.PurgeTimes).MaxBy(static times => times?.CommandedAt);
+        return new PurgeStatus(order.Id, [.. known.Zip(responses, (member, response) => PurgeOf(member.Name, response, order, newest))]);
     }
 
-    private async Task<MemberPurge> AskAsync(string member, PurgeOrder order) =>
-        await members.CallAsync(member, new MemberRequest { Purge = order }, CallTimeout) switch
-        {
-            { Purge: { } purge } => purge,
-            var silent when silent == MemberCalls.Unreachable => MemberPurge.Failed(
-                member, "It is unreachable, so its files keep deleted values. Start it, or replace it and wipe its disk."),
-            var slow => new MemberPurge(member, PurgeState.Running, 0, $"is silent: {slow.Failure}", []),
-        };
+    private static MemberPurge PurgeOf(string member, MemberResponse response, PurgeOrder order, PurgeTimes? newest) => response switch
+    {
+        { Purge.State: PurgeState.Clean, PurgeTimes: { } own } when order.Id is null && HasMissed(own, newest) =>
+            MemberPurge.Failed(member, "It has missed the latest purge, so its files may keep deleted values."),
+        { Purge: { } purge } => purge,
+        _ when response == MemberCalls.Unreachable => MemberPurge.Failed(
+            member, "It is unreachable, so its files keep deleted values. Start it, or replace it and wipe its disk."),
+        _ when order.Id is null => MemberPurge.Failed(member, $"Its state is unknown. {response.Failure}"),
+        _ => new MemberPurge(member, PurgeState.Running, 0, $"is silent: {response.Failure}", []),
+    };
+
+    // A later scheduled round does the work of a missed command.
+    private static bool HasMissed(PurgeTimes own, PurgeTimes? newest) =>
+        own.CommandId != newest?.CommandId && own.BeganAt < newest?.CommandedAt;
 }

@@ -1,6 +1,7 @@
 using AkkaKv.Api;
 using AkkaKv.Core.Versions;
 using AkkaKv.Node.Events;
+using AkkaKv.Serving.Overview;
 
 namespace AkkaKv.Node.Purging;
 
@@ -26,6 +27,9 @@ internal sealed class MemberPurges(PurgeScope node)
     private PurgeRound? _latest;
     private PurgeRound? _waiting;
     private Action? _endScheduled;
+    private volatile PurgeTimes _times = new();
+
+    public PurgeTimes Times => _times;
 
     /// <summary>A repeated id begins nothing.</summary>
     public MemberPurge Begin(string id)
@@ -33,7 +37,11 @@ internal sealed class MemberPurges(PurgeScope node)
         lock (_gate)
         {
             if (!_byId.ContainsKey(id))
+            {
                 _byId.Add(id, _waiting ??= new PurgeRound(node, isCommanded: true));
+                _times = _times with { CommandId = id, CommandedAt = node.Clock.GetUtcNow() };
+            }
+
             if (_byId.Count > RememberedIdsMax)
                 _byId.RemoveAt(0);
             if (_waiting is not null)
@@ -83,6 +91,7 @@ internal sealed class MemberPurges(PurgeScope node)
         lock (_gate)
         {
             (round, _waiting) = (_waiting ?? new PurgeRound(node, isCommanded: false), null);
+            _times = _times with { BeganAt = node.Clock.GetUtcNow() };
             (_latest, _endScheduled) = (round, round.IsCommanded ? null : () => replaced.TrySetResult());
         }
 

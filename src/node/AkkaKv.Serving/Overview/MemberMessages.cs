@@ -30,7 +30,11 @@ internal sealed record MemberResponse(
     BackupReceipt? Backup = null,
     KvError? Error = null,
     MemberPurge? Purge = null,
-    NodeReport? Report = null);
+    NodeReport? Report = null,
+    PurgeTimes? PurgeTimes = null);
+
+/// <summary>The last purge on command that a member has received, and the begin of its latest round, by its own clock.</summary>
+internal sealed record PurgeTimes(string? CommandId = null, DateTimeOffset? CommandedAt = null, DateTimeOffset? BeganAt = null);
 
 /// <summary>One member's share of an overview.</summary>
 internal sealed record MemberSample(
