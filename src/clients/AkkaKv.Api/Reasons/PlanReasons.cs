@@ -17,6 +17,9 @@ internal static class PlanReasons
     public static Reason LeaverUnreachable(string node) =>
         new($"{node} is to leave and can't be reached. The change will wait for it. If it will not return, declare it dead.");
 
+    public static Reason MoverResponds(string node, string endpoint) =>
+        new($"{node} still responds, but is to move to {endpoint}. It is cut off from the members unless it listens there.");
+
     public static Reason JoinerSilent(string node) => new(
         $"{node} is to join and has not contacted this node. The change will wait for it. Start it, or check its address.");
 }

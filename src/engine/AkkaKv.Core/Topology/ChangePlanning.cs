@@ -111,6 +111,10 @@ public static class ChangePlanning
         {
             if (!isReachable(member.Node) && !StagedChanges.Has(before.Members, member.Node))
                 warnings.Add(PlanReasons.JoinerSilent(member.Node.Name));
+
+            // The others cannot reach a member that has started at its new address already.
+            if (isReachable(member.Node) && before.Members.Any(old => old.Node == member.Node && old.Endpoint != member.Endpoint))
+                warnings.Add(PlanReasons.MoverResponds(member.Node.Name, member.Endpoint));
         }
     }
 }
