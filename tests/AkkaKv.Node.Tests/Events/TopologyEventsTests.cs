@@ -37,4 +37,23 @@ public sealed class TopologyEventsTests
             "The change has ended. Members: a, c. Epoch 6, phase settled.",
         ]);
     }
+
+    [Fact]
+    public void An_abort_is_logged_before_and_after_the_commit()
+    {
+        RingMember a = new(new NodeId("a")), b = new(new NodeId("b"));
+        var staged = new ClusterConfiguration(2, 1, 8, 1, [a, b]) { Staged = [new StagedChange(ChangeKind.Leave, b.Node, null, false)] };
+        ClusterConfiguration reverting =
+            staged with { Epoch = 4, RingEpoch = 4, Staged = [], Phase = TopologyPhase.WriteNew, Next = [a], IsTakenBack = true };
+        var texts = new List<string>();
+
+        new TopologyEvents(staged, logged => texts.Add(logged.Text)).Observe(staged with { Epoch = 3, Staged = [] });
+        new TopologyEvents(reverting, logged => texts.Add(logged.Text)).Observe(ConfigurationSteps.Advance(reverting));
+
+        texts.ShouldBe(
+        [
+            "The staged change was aborted. Members: a, b. Epoch 3, phase settled.",
+            "The change was aborted. Members: a, b. Epoch 5, phase settled.",
+        ]);
+    }
 }

@@ -10,15 +10,19 @@ internal sealed class TopologyEvents(ClusterConfiguration? known, Action<NodeEve
 {
     private (long OwnersEpoch, TopologyPhase Phase) _logged = (known?.OwnersEpoch ?? 1, known?.Phase ?? TopologyPhase.Settled);
     private FormatLevel? _formats = known?.Formats.Active;
+    private ClusterConfiguration? _previous = known;
 
-    /// <summary>A node may skip epochs, so each text depends on one configuration only.</summary>
+    /// <summary>A node may skip epochs, so a text says only what this configuration and the previous one prove.</summary>
     public void Observe(ClusterConfiguration decided)
     {
         ObserveFormats(decided.Formats);
-        if (_logged == (decided.OwnersEpoch, decided.Phase))
+        string? news = _logged != (decided.OwnersEpoch, decided.Phase) ? TextOf(decided, _previous)
+            : _previous is { Staged.Count: > 0 } && decided.Staged.Count == 0 ? $"The staged change was aborted. {MembersOf(decided)}"
+            : null;
+        (_logged, _previous) = ((decided.OwnersEpoch, decided.Phase), decided);
+        if (news is null)
             return;
-        _logged = (decided.OwnersEpoch, decided.Phase);
-        string text = $"{TextOf(decided)} Epoch {decided.Epoch}, phase {EnumText.Of(decided.Phase)}.";
+        string text = $"{news} Epoch {decided.Epoch}, phase {EnumText.Of(decided.Phase)}.";
         log(new NodeEvent(NodeEventId.TopologyChanged, NodeEventLevel.Information, text));
     }
 
@@ -36,9 +40,14 @@ internal sealed class TopologyEvents(ClusterConfiguration? known, Action<NodeEve
         _formats = formats.Active;
     }
 
-    private static string TextOf(ClusterConfiguration decided) => decided.Phase switch
+    private static string MembersOf(ClusterConfiguration decided) =>
+        $"Members: {string.Join(", ", decided.Members.Select(one => one.Node.Name))}.";
+
+    private static string TextOf(ClusterConfiguration decided, ClusterConfiguration? previous) => decided.Phase switch
     {
-        TopologyPhase.Settled => $"The change has ended. Members: {string.Join(", ", decided.Members.Select(one => one.Node.Name))}.",
+        TopologyPhase.Settled when previous is { IsTakenBack: true } && previous.Members.SequenceEqual(decided.Members) =>
+            $"The change was aborted. {MembersOf(decided)}",
+        TopologyPhase.Settled => $"The change has ended. {MembersOf(decided)}",
         _ when decided.IsTakenBack => $"The change is being aborted ({ChangesOf(decided)}). Reads go to the old owners.",
         TopologyPhase.WriteBothReadOld => $"A change is committed ({ChangesOf(decided)}). The new owners fetch their partitions.",
         TopologyPhase.WriteBothReadNew => "The new owners have their partitions, and serve the reads.",
