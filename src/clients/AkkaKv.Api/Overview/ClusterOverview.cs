@@ -26,6 +26,12 @@ internal sealed record ClusterOverview(
     /// <summary>Null for a cluster without datacenters.</summary>
     public IReadOnlyList<DatacenterState>? Datacenters { get; init; }
 
+    /// <summary>The node has just restarted and is still connecting, so it cannot judge the members yet.</summary>
+    public bool IsStarting { get; init; }
+
+    /// <summary>Null for a node that was not made from settings.</summary>
+    public JoinSettings? Join { get; init; }
+
     /// <summary>Leaves out the keys that the user may not read, because a key may be a secret.</summary>
     public ClusterOverview VisibleTo(Principal user)
     {
@@ -69,6 +75,12 @@ internal sealed record KeyLoad(string Bucket, string Key, ReadOnlyMemory<byte> K
 
 /// <summary>The time at which the Snowflake layout runs out, and how many worker numbers it has.</summary>
 internal sealed record IdsOverview(DateTimeOffset Horizon, int Workers);
+
+/// <summary>The settings that a new member must share with the collecting node.</summary>
+/// <param name="Flags">Those that are no defaults and no secrets, as flags of the server.</param>
+/// <param name="Secrets">The names of the secret ones.</param>
+/// <param name="Certificates">The node's directory of certificates; null without TLS.</param>
+internal sealed record JoinSettings(IReadOnlyList<string> Flags, IReadOnlyList<string> Secrets, string? Certificates);
 
 /// <summary>A line of a node's log.</summary>
 internal sealed record LoggedEvent(DateTimeOffset At, string Node, int Id, string Name, string Level, string Text, bool NamesKey);

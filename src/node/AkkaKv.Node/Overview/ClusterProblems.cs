@@ -18,6 +18,9 @@ internal static class ClusterProblems
     public static ClusterProblem[] Of(
         ClusterOverview overview, MemberDetails own, IReadOnlyList<NodeAnswer> answers, KvError? noPlan, NodeOptions options)
     {
+        if (overview.IsStarting)
+            return [new(Info, overview.Node, $"{overview.Node} has just started, and is connecting to the members.", "Wait some seconds.")];
+
         // The members close their connections to a node that has left, which says nothing about them.
         if (!overview.Members.Any(static one => one.Member.Self || one.Member.Reachable))
             return [new(Warning, overview.Node, $"{overview.Node} is not a member, and reaches none.", overview.Changes.Waiting)];
@@ -32,6 +35,12 @@ internal static class ClusterProblems
             .. OfRing(overview, options.Gateway.Quorum.NeededOf(overview.Changes.N)),
             .. OfChange(overview.Changes, noPlan),
         ];
+        if (overview.Members.Where(static one => one.Member.Reachable).All(static one => one.Details is { Draining: true }))
+        {
+            problems.Add(new(Error, null, "Every reachable member is drained.",
+                "Load balancers have no node for their clients. End a drain with 'akkakv drain NODE --undo'."));
+        }
+
         if (options.Ids is { Layout.HorizonUnixMillis: <= ValueContent.LastMillis } ids
             && IdErrors.HorizonWarning(ids.Layout, overview.At) is { } horizon)
             problems.Add(Split(Warning, null, horizon));

@@ -21,6 +21,9 @@ internal sealed class OverviewBuilder(
 
     private static readonly TimeSpan SampleTimeout = TimeSpan.FromSeconds(3);
 
+    // The members dial a node that was away only every few seconds.
+    private static readonly TimeSpan ConnectingMax = TimeSpan.FromSeconds(15);
+
     private readonly RingViews _rings = new(admin, clock);
 
     private NodeOptions Options => node.Actors;
@@ -61,12 +64,24 @@ internal sealed class OverviewBuilder(
         NodeAnswer[] answers = [.. members.Select(
             one => new NodeAnswer(one.Member, one.Details?.Health, byName[one.Member.Name].Sample?.Details.Report, Error: null))];
         DatacenterState[] datacenters = DatacenterState.Of(seen, [.. samples.SelectMany(static one => one.Details.Report.Hints)]);
-        return overview with
+        MemberDetails own = byName[self].Sample!.Details;
+        overview = overview with
         {
-            Problems = ClusterProblems.Of(overview, byName[self].Sample!.Details, answers, plan.Error, Options),
             Datacenters = datacenters.Length > 0 ? datacenters : null,
+            IsStarting = HasJustRestarted(own) && IsConnecting(status, own, samples),
+            Join = node.Shared,
         };
+        return overview with { Problems = ClusterProblems.Of(overview, own, answers, plan.Error, Options) };
     }
+
+    private bool HasJustRestarted(MemberDetails own) =>
+        node is { IsJoining: false, Actors.Configuration.ClusterId: not 0 } && clock.GetUtcNow() - own.StartedAt < ConnectingMax;
+
+    // A member that this node has reached and lost again is a real fault.
+    private static bool IsConnecting(ClusterStatus status, MemberDetails own, MemberSample[] samples) =>
+        !own.Report.Members.Any(static member => member.Health?.State is MemberState.Disconnected or MemberState.Suspected)
+        && (status.NoMajority is not null || own is { Health.Ready: false, Draining: false } || samples.Length < own.Report.Members.Count
+            || samples.Any(static sample => sample.Details.Report.Members.Any(static member => !member.Reachable)));
 
     private static IdsOverview? IdsOf(NodeOptions options) => options.Ids?.Layout is { } ids
         ? new(DateTimeOffset.FromUnixTimeMilliseconds(Math.Min(ids.HorizonUnixMillis, ValueContent.LastMillis)), ids.WorkerMax + 1)

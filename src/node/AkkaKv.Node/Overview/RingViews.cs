@@ -1,5 +1,6 @@
 using AkkaKv.Api;
 using AkkaKv.Api.Overview;
+using AkkaKv.Api.Reasons;
 using AkkaKv.Core.Ring;
 using AkkaKv.Core.Topology;
 
@@ -11,6 +12,11 @@ internal sealed class RingViews(IClusterAdmin admin, TimeProvider clock)
     // The warnings of a plan also depend on which nodes are reachable.
     private static readonly TimeSpan PlanLifetime = TimeSpan.FromSeconds(10);
 
+    // A node stages its join before it opens its store and its peer port.
+    private static readonly TimeSpan JoinerStartMax = TimeSpan.FromSeconds(15);
+
+    // For each staged joiner: the warning that it is silent, and when an overview first had its join.
+    private Dictionary<string, long> _joinersSince = [];
     private (long Epoch, RingOverview? Value) _rings;
     private (long Epoch, long At, KvResult<ChangePlanInfo> Value) _plan;
 
@@ -34,17 +40,29 @@ internal sealed class RingViews(IClusterAdmin admin, TimeProvider clock)
     /// <returns>Neither a plan nor an error when nothing is staged.</returns>
     public async Task<KvResult<ChangePlanInfo>> PlanAsync(ClusterStatus status)
     {
+        _joinersSince = status.Staged.Where(static change => change.Kind is ChangeKind.Join or ChangeKind.Replace)
+            .Select(static change => PlanReasons.JoinerSilent(change.Member!.Name).Text).Distinct(StringComparer.Ordinal)
+            .ToDictionary(static text => text, text => _joinersSince.GetValueOrDefault(text, clock.GetTimestamp()), StringComparer.Ordinal);
         if (status.Staged.Count == 0)
             return default;
-        if (_plan.Epoch != status.Epoch || clock.GetElapsedTime(_plan.At) > PlanLifetime)
+        bool awaitsJoiner = _plan.Value.ValueOrDefault?.Warnings.Any(_joinersSince.ContainsKey) == true;
+        if (_plan.Epoch != status.Epoch || clock.GetElapsedTime(_plan.At) > (awaitsJoiner ? PlanLifetime / 10 : PlanLifetime))
         {
             _plan = (status.Epoch, clock.GetTimestamp(), await admin.PlanAsync());
             await Task.Yield();
         }
 
+        if (_plan.Value.ValueOrDefault is not { } plan)
+            return _plan.Value;
+
         // An operator must not commit a newer plan than the picture shows.
-        return _plan.Value.ValueOrDefault?.Epoch > status.Epoch ? default : _plan.Value;
+        if (plan.Epoch > status.Epoch)
+            return default;
+        return plan with { Warnings = [.. plan.Warnings.Where(warning => !IsPremature(warning))] };
     }
+
+    private bool IsPremature(string warning) =>
+        _joinersSince.TryGetValue(warning, out long since) && clock.GetElapsedTime(since) < JoinerStartMax;
 
     private static RingOverview Place(ClusterConfiguration known)
     {

@@ -1,5 +1,6 @@
 using System.Net;
 using AkkaKv.Api;
+using AkkaKv.Api.Overview;
 using AkkaKv.Node.Security;
 using AkkaKv.Storage.Log;
 using Microsoft.Extensions.Logging;
@@ -38,6 +39,9 @@ internal sealed record NodeSettings
 
     /// <summary>The settings of access control.</summary>
     public SecurityOptions Security { get; init; } = new();
+
+    /// <summary>The settings that a new member needs too.</summary>
+    public required JoinSettings Shared { get; init; }
 
     public required LogLevel LogLevel { get; init; }
 

@@ -35,6 +35,7 @@ internal sealed class OptionsBuilder(IReadOnlyDictionary<string, SettingValue> v
             Akka = AkkaSettings.Of(values),
             Security = SecuritySettings.Of(values, cluster),
             Buckets = Buckets(),
+            Shared = SharedSettings.Of(values),
             LogLevel = values.Get<LogLevel>("Log:Level"),
         };
         errors.AddRange(OptionsChecks.Of(options));

@@ -68,6 +68,7 @@ internal static class SettingsPlan
         string? directory = settings.Store.Kind == StoreKind.Memory ? null : settings.Node.DataDirectory;
         return new NodePlan(ActorsOf(settings, self, loops), loops, store, directory, settings.Limits.SiblingsWarn, log)
         {
+            Shared = settings.Shared,
             PurgeInterval = TimeSpan.FromHours(settings.Store.PurgeIntervalHours),
             TakesCommands = settings.Node.RedisListen is not null || settings.Node.MemcachedListen is not null,
             ServesHttps = settings.Tls is not null

@@ -1,3 +1,4 @@
+using AkkaKv.Api.Overview;
 using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Node;
@@ -42,6 +43,9 @@ internal sealed record NodePlan(
 
     /// <summary>The last events of <see cref="Log"/>; null when they are not kept.</summary>
     internal RecentEvents? RecentEvents { get; init; }
+
+    /// <summary>The settings that a new member needs too; null for a plan that was not made from settings.</summary>
+    internal JoinSettings? Shared { get; init; }
 
     /// <summary>The node has TLS, and its settings list its members with https only.</summary>
     internal bool ServesHttps { get; init; }
