@@ -34,6 +34,15 @@ public sealed class BrowserTests(ITestOutputHelper output)
     [ToolFact(Tools)]
     public Task A_bucket_gets_a_history_and_shows_its_changes_live() => RunAsync("history.mjs");
 
+    [ToolFact(Tools)]
+    public Task The_page_writes_only_what_the_user_has_changed_beside_another_client() => RunAsync("concurrent.mjs");
+
+    [ToolFact(Tools)]
+    public Task Banners_follow_the_cluster_and_raise_no_false_alarm() => RunAsync("present.mjs");
+
+    [ToolFact(Tools)]
+    public Task Every_screen_fits_every_width_without_breaking_a_word() => RunAsync("screens.mjs");
+
     private async Task RunAsync(string script)
     {
         using var work = new TempDirectory();

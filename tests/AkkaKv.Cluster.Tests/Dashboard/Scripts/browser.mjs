@@ -20,7 +20,7 @@ const errors = [];
 page.on('pageerror', error => errors.push(error.stack));
 page.on('console', message => message.type() === 'error' && errors.push(`${message.text()} ${message.location().url}`));
 if (options.files)
-  await page.route(/\/ui\/./, route => route.fulfill({ path: join(options.files, route.request().url().split('/ui/')[1]) }));
+  await page.context().route(/\/ui\/./, route => route.fulfill({ path: join(options.files, route.request().url().split('/ui/')[1]) }));
 
 const folder = join(options.record, basename(process.argv[1], '.mjs'));
 rmSync(folder, { recursive: true, force: true });
@@ -34,23 +34,49 @@ export async function record(title) {
   appendFileSync(join(folder, 'README.md'), `## ${title}\n\n![${title}](${file})\n\n`);
 }
 
-/** Runs the steps in order. An error in the console fails a step, unless the step returns a pattern that matches it. */
-export async function run(steps) {
-  const passed = [];
+/** An error in the console fails a step, unless the step returns a pattern that matches it. Resolves to whether it has passed. */
+async function passes(title, step) {
   try {
-    for (const [title, step] of Object.entries(steps)) {
-      const expected = await step();
-      assert.deepEqual(errors.splice(0).filter(error => !expected?.test(error)), []);
-      passed.push(`ok at ${process.uptime().toFixed(1)} s: ${title}`);
-    }
+    const expected = await step(title);
+    assert.deepEqual(errors.splice(0).filter(error => !expected?.test(error)), []);
+    console.log(`ok at ${process.uptime().toFixed(1)} s: ${title}`);
+    return true;
   } catch (error) {
     process.exitCode = 1;
-    console.log(`FAILED ${Object.keys(steps)[passed.length]}\n${error.stack}\n${errors.join('\n')}`);
-    console.log((await page.locator('body').innerText()).replace(/\s+/g, ' ').slice(0, 3000), `\n${logs()}`);
-    await record('Failure');
+    console.log(`FAILED ${title}\n${error.stack}\n${errors.splice(0).join('\n')}`);
+    console.log((await page.locator('body').innerText()).replace(/\s+/g, ' ').slice(0, 3000));
+    await record(`Failure of ${title}`);
+    return false;
+  }
+}
+
+async function stop() {
+  if (process.exitCode) console.log(logs());
+  await Promise.all([browser.close(), stopNodes()]);
+}
+
+/** Runs steps that build on each other, until one fails. */
+export async function run(steps) {
+  try {
+    for (const [title, step] of Object.entries(steps)) if (!await passes(title, step)) break;
   } finally {
-    console.log(passed.join('\n'));
-    await Promise.all([browser.close(), stopNodes()]);
+    await stop();
+  }
+}
+
+/** Runs independent cases in one cluster and one tab. `--only` selects some of them. */
+export async function runCases(setUp, cases) {
+  try {
+    const chosen = Object.entries(cases).filter(([title]) => new RegExp(options.only).test(title));
+    assert.ok(chosen.length > 0, `No case matches ${options.only}.`);
+    if (!await passes('Setup', setUp)) return;
+    for (const [title, step] of chosen) {
+      const hasPassed = await passes(title, step);
+      await page.unrouteAll();
+      if (!hasPassed) await page.reload();
+    }
+  } finally {
+    await stop();
   }
 }
 

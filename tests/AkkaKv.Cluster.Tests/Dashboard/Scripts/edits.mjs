@@ -119,14 +119,16 @@ await run({
     await act('Resolve with this value', /Saved/);
   },
 
-  async 'A delete that leaves a newer value says so, and an unusual name needs a plain word'() {
+  async 'A delete is refused for a newer value, and an unusual name needs a plain word'() {
     await node.send('PUT', '/kv/shop/th%C3%A9%20vert', 'old');
     await jump('Keys', '/shop/th%c3%a9%20vert');
     await see(/old/, card('Values'));
     await node.send('PUT', '/kv/shop/th%C3%A9%20vert', 'newer');
     await press('Delete');
-    await confirm('delete');
-    await see(/The key still exists/, named('status', 'Result'));
+    await type('Type delete to confirm', 'delete');
+    await press('Confirm');
+    await see(/Nothing was deleted/, dialog());
+    await press('Cancel');
     assert.equal(await stored('/shop/th%C3%A9%20vert'), 'newer');
   },
 

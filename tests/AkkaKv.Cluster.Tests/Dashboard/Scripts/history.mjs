@@ -28,12 +28,12 @@ await run({
   },
 
   async 'A history is set, and the other settings stay'() {
-    await press('Set the history');
+    await press('Settings');
     await setHistory('soon');
-    await see(/a number with its unit/, page.locator('dialog'));
+    await see(/must be empty, or a value such as 24h/, page.locator('dialog'));
     await audit('History of a bucket');
     await setHistory('24h');
-    await see(/shop keeps its changes for 24h/, named('status', 'Result'));
+    await see(/The settings of shop were saved/, named('status', 'Result'));
     await see(/History (24 h|1 d)/);
     assert.deepEqual(await settings(), { lastWriteWins: true, history: '86400000ms' });
   },
@@ -58,8 +58,8 @@ await run({
 
   async 'The history is removed'() {
     await press('Show changes as they happen', 'checkbox');
-    await press('Set the history');
-    await setHistory('none');
+    await press('Settings');
+    await setHistory('');
     await see(/History none/);
     assert.deepEqual(await settings(), { lastWriteWins: true });
   },

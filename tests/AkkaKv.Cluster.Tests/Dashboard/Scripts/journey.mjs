@@ -187,7 +187,7 @@ await run({
     await press('Abort');
     await press('spare will never respond: do not wait for it', 'checkbox');
     await confirm('akkakv');
-    await see(/has ended, and all is as before.*No change is staged/);
+    await see(/The change was aborted.*No change is staged/);
     assert.equal((await first.json('GET', '/cluster/changes')).members.length, 3);
   },
 
@@ -203,7 +203,7 @@ await run({
       .observe(document.body, { childList: true, subtree: true }));
     await press('Commit');
     await confirm('akkakv');
-    await see(/The change is complete. The members are node-1, node-2, node-3, node-4.*No change is staged/);
+    await see(/The change has ended. Members: node-1, node-2, node-3, node-4.*No change is staged/);
     assert.equal(await page.evaluate(() => window.hasWarned), false);
     await go('Overview');
     await see(/All is well.*4 of 4/);
@@ -231,7 +231,7 @@ await run({
   async 'A node that has left says so, and nothing about the others'() {
     await first.json('POST', '/cluster/changes', { kind: 'leave', node: fourth.name });
     await first.json('POST', '/cluster/commit', { epoch: (await first.json('GET', '/cluster/plan')).epoch });
-    await see(/The members are node-1, node-2, node-3\./);
+    await see(/The change has ended. Members: node-1, node-2, node-3\./);
     await open(fourth);
     await see(/node-4 is not a member.*node-4 left the cluster.*Open the dashboard of node-1 node-2 node-3/);
     assert.doesNotMatch(await page.locator('main').innerText(), /unreachable/);

@@ -85,7 +85,7 @@ await run({
       ['xadd', 'orders', '31-2', 'item', '<b>thé</b>', 'raw', Buffer.from([255, 13, 10])],
       'xgroup create orders packers 0', 'xreadgroup group packers ann count 11 streams orders >', 'xack orders packers 1-1');
     await jump('Keys', '/db0/orders');
-    await see(/31 items.*31-2.* item: <b>thé<\/b> raw: %ff%0d%0a Remove 1 30-1.* item: tea/, card('Entries'));
+    await see(/31 entries.*31-2.* item: <b>thé<\/b> raw: %ff%0d%0a Remove 1 30-1.* item: tea/, card('Entries'));
     await see(/packers 1 10 20 11-1/, card('Consumer groups'));
     assert.equal(await page.locator('textarea').count(), 0);
     await audit('A stream');

@@ -20,16 +20,20 @@ export const { values: options } = parseArgs({
     files: { type: 'string' },
     // Audits and photographs each view in both themes, instead of in alternating ones.
     all: { type: 'boolean' },
+    // Of independent cases, runs only those whose names match this pattern.
+    only: { type: 'string', default: '' },
+    // The milliseconds after which a wait fails.
+    wait: { type: 'string', default: '90000' },
   },
 });
 
 /** Ends the wait for a broken product; it is not a timing assertion. */
-export const waitMillisMax = 90_000;
+export const waitMillisMax = Number(options.wait);
 
-export async function until(what, holds) {
+export async function until(what, holds, pauseMillis = 40) {
   const deadline = Date.now() + waitMillisMax;
   if (await holds()) return;
-  for await (const _ of setInterval(40)) {
+  for await (const _ of setInterval(pauseMillis)) {
     if (await holds()) return;
     assert.ok(Date.now() < deadline, `Timed out waiting until: ${what}`);
   }
@@ -43,25 +47,28 @@ const commonFlags = [
 ];
 const started = new Set();
 
+/** Runs the command line in the folder of the nodes. */
+export const runTool = flags => execFileSync(options.dotnet, [resolve(options.cli), ...flags], { cwd: directory });
+
 /** Creates the folder for `--certs=certs`. Neither this script nor the browser checks the certificates. */
 export function createCertificates() {
-  execFileSync(options.dotnet, [resolve(options.cli), 'cert', 'init'], { cwd: directory });
+  runTool(['cert', 'init']);
   process.env.NODE_TLS_REJECT_UNAUTHORIZED = '0';
 }
 
 export class Node {
   log = '';
 
-  constructor(number, headers = {}, { scheme = 'http', prefix = '' } = {}) {
+  constructor(number, headers = {}, { scheme = 'http', prefix = '', name = `node-${number}` } = {}) {
     const port = Number(options.port) + number - 1;
     const url = `${scheme}://127.0.0.1:${port}${prefix}`;
-    Object.assign(this, { name: `node-${number}`, url, endpoint: `127.0.0.1:${port + 5}`, headers });
+    Object.assign(this, { name, url, endpoint: `127.0.0.1:${port + 5}`, headers });
     this.member = `--member=name=${this.name},endpoint=${this.endpoint},http=${this.url}`;
   }
 
   start(flags = this.flags) {
     this.flags = flags;
-    this.#spawn(options.server, ['--exit-with-parent', ...flags, ...commonFlags]);
+    this.#spawn(options.server, ['--exit-with-parent', ...flags, ...commonFlags.filter(flag => !flags.includes(flag))]);
   }
 
   /** Starts samples/Embedded as a cluster of one. `settings` are flags as the server takes them. */

@@ -59,6 +59,19 @@ await run({
   async 'Another visit shows the latest purge of each member'() {
     await page.reload();
     await see(/node-1 clean ended .* nothing.*node-3 clean ended/, card('Purge'));
-    assert.equal(await outcome().innerText(), '');
+    await see(/All members are clean/, outcome());
+  },
+
+  async 'A later purge of another client shows, with the frozen member that has missed it'() {
+    last.process.kill('SIGSTOP');
+    await until('node-3 is unreachable', () => reaches(2));
+    await first.send('DELETE', '/kv/people/bob');
+    const { id } = await first.json('POST', '/cluster/purge');
+    await until('the purge has failed', async () => (await first.json('GET', `/cluster/purge/${id}`)).state === 'incomplete');
+    last.process.kill('SIGCONT');
+    await see(/Deleted values may remain.*node-3 incomplete It has missed the latest purge/, card('Purge'));
+    await page.reload();
+    await see(/Deleted values may remain.*node-3 incomplete It has missed the latest purge/, card('Purge'));
+    assert.ok(filesWith('kept-address').some(file => file.includes('node-3')));
   },
 });

@@ -82,7 +82,7 @@ await run({
     await type('Content', 'mine');
     await redis('hset user plain theirs');
     await press('Save the row');
-    await see(/The row may have changed/, dialog());
+    await see(/Nothing was changed, because another client/, dialog());
     assert.equal(await dialog().locator('textarea').inputValue(), 'mine');
     await audit('A row');
     await press('Cancel');
@@ -92,7 +92,6 @@ await run({
     await see(/exists already/, dialog());
     await press('Cancel');
     assert.deepEqual(await strings('hget user plain'), ['theirs']);
-    return /409/;
   },
 
   async 'A list is searched by its text, and a moved element is not removed in the place of another'() {
@@ -108,7 +107,7 @@ await run({
     await press('Remove element 1');
     await redis('lpop jobs');
     await press('Remove the row');
-    await see(/The row may have changed/, dialog());
+    await see(/Nothing was changed, because another client/, dialog());
     await press('Cancel');
     assert.deepEqual([...await strings('lrange jobs 0 2'), ...await strings('lindex jobs 1499'), ...await strings('lindex jobs -1')],
       ['job 0;', 'job 1;', 'job 3;', 'changed', 'last']);

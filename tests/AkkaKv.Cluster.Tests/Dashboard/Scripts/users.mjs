@@ -79,11 +79,13 @@ await run({
   },
 
   async 'A save keeps the bytes and the content type'() {
-    const values = { '%00%ff': [0, 255, 13], lines: 'a\r\nb', mark: '\ufeffa', large: `${'x'.repeat(69)}\n`.repeat(1000) };
+    const values = { '%00%ff': [0, 255, 13], lines: 'a\rb', windows: 'a\r\nb\n', mark: '\ufeffa', large: `${'x'.repeat(69)}\n`.repeat(1000) };
     for (const [key, value] of Object.entries(values)) {
-      await node.send('PUT', `/kv/raw?key=${key}`, Buffer.from(value), 'application/x-own');
+      // The editor writes an unchanged value only to resolve a conflict.
+      for (let copy = 0; copy < 2; copy++) await node.send('PUT', `/kv/raw?key=${key}`, Buffer.from(value), 'application/x-own');
       await jump('Keys', `/raw/${key}`);
-      await act('Save', /Saved/);
+      await act('Resolve with this value', /Saved/);
+      await act('Save', /Nothing was changed/);
       const { bytes, headers } = await stored(`/raw?key=${key}`);
       assert.deepEqual([bytes, headers.get('Content-Type')], [Buffer.from(value), 'application/x-own']);
     }
@@ -94,7 +96,7 @@ await run({
     await choose('Type', 'text');
     await act('Save', /does not convert/);
     await choose('Type', 'bytes');
-    assert.equal((await stored('/raw/lines')).text, 'a\r\nb');
+    assert.equal((await stored('/raw/lines')).text, 'a\rb');
     await node.send('PUT', '/kv/raw?key=%20a%20b%20', 'cafe', 'text/csv; charset=iso-8859-1');
     await jump('Keys', '/raw/%20a%20b%20');
     await see(/raw \/ \\u\{20\}a b\\u\{20\}/);
@@ -173,7 +175,8 @@ await run({
     await see(/Watching/);
     await node.send('PUT', '/kv/demo/session?lww=true', 'theirs');
     await see(/theirs.*has changed since you began.* put /);
-    await act('Save', /Saved/);
+    await act('Save', /Nothing was saved/);
+    await act('Save as a conflict', /Saved/);
     await see(/Conflict: 2(?=.*mine)(?=.*theirs)/, card('Values'));
     await press('Delete');
     await confirm('session');

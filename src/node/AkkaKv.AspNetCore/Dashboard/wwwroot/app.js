@@ -5,6 +5,7 @@ import { delay } from './core/http.js';
 import { hasToken, loadSession, logOut, refusal } from './core/session.js';
 import { refresh, state } from './core/state.js';
 import { button, checkbox, select } from './parts/controls.js';
+import { followDialogs } from './parts/dialog.js';
 import { badge, banner, empty, link, prose, row } from './parts/layout.js';
 import { akkaView } from './views/akka.js';
 import { changesView } from './views/changes.js';
@@ -45,6 +46,7 @@ function draw() {
   const isOperator = Boolean(session?.user) && !refusal('operator');
   if (session && !isOperator) Object.assign(state, { overview: undefined, samples: [], failure: undefined });
   followOverview(isOperator && !settings.isPaused);
+  followDialogs();
   followKey(session?.user ? location.hash : '');
 
   const view = session && !session.user ? 'Log in' : viewOf(location.hash);
@@ -71,10 +73,10 @@ function content(view) {
   if (refusal('operator')) return banner('warning', refusal('operator'), h('p', link('keys', 'Open the keys that you may read')));
   if (!state.overview) return empty('Waiting for the first report…');
 
-  // A node that has left knows nothing about the members.
-  const { members, problems: [outside] } = state.overview;
-  if (members.some(({ member }) => member.self || member.reachable)) return views[view](state.overview);
-  return banner('warning', outside.text, prose(outside.advice), otherDashboards('Open the dashboard of', state.overview));
+  // A node that starts, or has left, knows nothing about the members.
+  const { members, isStarting, problems: [outside] } = state.overview;
+  if (!isStarting && members.some(({ member }) => member.self || member.reachable)) return views[view](state.overview);
+  return banner(outside.severity, outside.text, prose(outside.advice), otherDashboards('Open the dashboard of', state.overview));
 }
 
 function otherDashboards(text, overview) {

@@ -1,6 +1,6 @@
 import { sum } from './format.js';
 import { call, subscribe } from './http.js';
-import { notify, refresh, state } from './state.js';
+import { refresh, state } from './state.js';
 
 const historyMillis = 600_000;
 const samplesMax = 300;
@@ -23,20 +23,8 @@ function fail({ message, isSilent }) {
   refresh({ failure: isSilent && state.overview ? `${state.overview.node} does not respond to this page.` : message });
 }
 
-// A short change may begin and end between two overviews.
-function reportEnd(before, after) {
-  const layoutOf = ({ members, n, datacenters }) => JSON.stringify([n, datacenters,
-    members.map(({ name, endpoint, zone, datacenter, weight }) => [name, endpoint, zone, datacenter, weight])]);
-  const hasChanged = layoutOf(before) !== layoutOf(after);
-  if (after.phase !== 'settled' || (before.phase === 'settled' && !hasChanged)) return;
-  const names = after.members.map(({ name }) => name).join(', ');
-  state.endedChange = `The change ${hasChanged ? 'is complete' : 'has ended, and all is as before'}. The members are ${names}.`;
-  if (state.notice?.tone !== 'error') notify('good', state.endedChange);
-}
-
 function receive(overview, isFirst) {
   const { members, operations, changes } = overview;
-  if (state.overview) reportEnd(state.overview.changes, changes);
   const sample = {
     at: Date.parse(overview.at),
     followsGap: isFirst,

@@ -33,16 +33,25 @@ export async function request(method, path, { json, body, headers, signal = Abor
 export const call = async (method, path, options) => (await request(method, path, options)).json();
 
 /**
- * Follows a stream of server-sent events while the page is visible, and reconnects. EventSource cannot send a token.
+ * Follows a stream of server-sent events while the page is visible, and resumes after its last id. EventSource cannot send a token.
  * Returns a function that stops it.
  */
 export function subscribe(path, onEvent, onFailure) {
+  const position = {};
   let current;
+
+  // The node refuses a cursor that it cannot continue, as after a change of the bucket's history.
+  function fail(error) {
+    if (error.status !== 400 || !position.cursor) return onFailure(error);
+    position.cursor = undefined;
+    onEvent({ kind: 'lost' }, false);
+  }
+
   async function follow() {
     current?.abort();
     const { signal } = current = new AbortController();
     while (!signal.aborted && !document.hidden) {
-      await readEvents(path, signal, onEvent).catch(error => signal.aborted || onFailure(error));
+      await readEvents(path, position, signal, onEvent).catch(error => signal.aborted || fail(error));
       await delay(retryMillis);
     }
   }
@@ -55,14 +64,15 @@ export function subscribe(path, onEvent, onFailure) {
   };
 }
 
-async function readEvents(path, stopped, onEvent) {
+async function readEvents(path, position, stopped, onEvent) {
   // A frozen node or a cut network does not close the connection.
   const ended = new AbortController();
   const watchSilence = () => setTimeout(() => ended.abort(), silenceMillisMax);
   let timer = watchSilence();
   try {
     const signal = AbortSignal.any([stopped, ended.signal]);
-    const response = await request('GET', path, { signal, headers: { Accept: 'text/event-stream' } });
+    const headers = { Accept: 'text/event-stream', ...position.cursor && { 'Last-Event-ID': position.cursor } };
+    const response = await request('GET', path, { signal, headers });
     const reader = response.body.pipeThrough(new TextDecoderStream()).getReader();
     for (let rest = '', isFirst = true; ;) {
       const { value } = await reader.read().catch(() => ({}));
@@ -71,7 +81,9 @@ async function readEvents(path, stopped, onEvent) {
       timer = watchSilence();
       const lines = (rest + value).split('\n');
       rest = lines.pop();
-      for (const line of lines.filter(text => text.startsWith('data:'))) {
+      for (const line of lines) {
+        if (line.startsWith('id:')) position.cursor = line.slice('id:'.length).trim();
+        if (!line.startsWith('data:')) continue;
         onEvent(JSON.parse(line.slice('data:'.length)), isFirst);
         isFirst = false;
       }

@@ -11,8 +11,6 @@ export const state = {
   samples: [],
   /** Why the overview is not live. */
   failure: undefined,
-  /** How the last change of the members has ended, if this page has seen that. */
-  endedChange: undefined,
   /** The result of the last action. */
   notice: undefined,
 };

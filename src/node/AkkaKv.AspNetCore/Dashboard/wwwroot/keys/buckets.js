@@ -6,6 +6,7 @@ import { button } from '../parts/controls.js';
 import { card, row, table } from '../parts/layout.js';
 import { Pager } from '../parts/pager.js';
 import { listingHashOf } from './address.js';
+import { quorumText } from './settings.js';
 
 /**
  * @typedef {{ name: string, keys?: number, bytes?: number, n: number, r: number, w: number, lastWriteWins: boolean,
@@ -24,7 +25,7 @@ export function bucketLink(name) {
 export const bucketFigures = {
   Keys: bucket => number(bucket.keys),
   Size: ({ bytes: size, settings }) => bytes(size) + (settings?.evictAboveBytes ? `, evicts above ${bytes(settings.evictAboveBytes)}` : ''),
-  'N / R / W': ({ n, r, w }) => `${n} / ${r} / ${w}`,
+  'N / R / W': ({ n, r, w }) => [n, r, w].map(quorumText).join(' / '),
   Conflicts: ({ name, lastWriteWins }) => name.startsWith('strong:') ? 'none' : lastWriteWins ? 'last wins' : 'kept',
   'Default expiry': ({ settings }) => settings?.defaultTtl ? duration(settings.defaultTtl) : 'none',
   History: ({ settings }) => settings?.history ? duration(settings.history) : 'none',

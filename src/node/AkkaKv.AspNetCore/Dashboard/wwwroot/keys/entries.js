@@ -3,6 +3,7 @@ import { call } from '../core/http.js';
 import { button, input, textarea } from '../parts/controls.js';
 import { openDialog } from '../parts/dialog.js';
 import { row } from '../parts/layout.js';
+import { expiryOf, mayHaveDefaultLifetime, operation, write } from './write.js';
 
 /** @typedef {import('./entry.js').Entry} Entry */
 
@@ -11,11 +12,16 @@ import { row } from '../parts/layout.js';
  * @param {() => Promise<{ id: string }>} send
  */
 async function change(entry, send) {
-  const expiry = await entry.keepingExpiry();
+  const mayGetDefault = !expiryOf((await entry.readPart('')).siblings) && await mayHaveDefaultLifetime(entry);
   const { id } = await send().finally(() => entry.read());
 
   // A command cannot decline the default lifetime of its bucket, so that is removed afterwards.
-  if (expiry.length > 0 && (await entry.keepingExpiry()).length === 0) await entry.update(expiry);
+  if (mayGetDefault) {
+    await write(entry, async () => {
+      const read = await entry.readPart('');
+      return expiryOf(read.siblings) ? { read, operations: [operation('expire', '', { ttl: 'null' })], merging: 'any' } : undefined;
+    });
+  }
   return id;
 }
 
@@ -34,7 +40,8 @@ export function addEntry(entry) {
     return `The entry ${await change(entry, () => call('POST', `streams/${entry.bucket}${entry.query}`, { json }))} was added.`;
   }
 
-  return openDialog({ title: 'New entry', content, verb: 'Add', action });
+  const hasEdits = () => pairs.some(({ name, value }) => name || value);
+  return openDialog({ title: 'New entry', subject: entry.subject, content, verb: 'Add', hasEdits, action });
 }
 
 /**
@@ -43,6 +50,7 @@ export function addEntry(entry) {
  */
 export const removeEntry = (entry, id) => openDialog({
   title: `Remove ${id}`,
+  subject: entry.subject,
   content: () => 'This removes the entry. It cannot be undone.',
   verb: 'Remove the row',
   action: async () => `The entry ${await change(entry, () => call('DELETE', `streams/${entry.bucket}/${id}${entry.query}`))} was removed.`,

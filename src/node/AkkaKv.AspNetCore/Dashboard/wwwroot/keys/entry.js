@@ -1,28 +1,32 @@
-import { fromBase64, toBase64, toPercent } from '../core/bytes.js';
+import { fromBase64, keyText, toBase64, toPercent } from '../core/bytes.js';
 import { count } from '../core/format.js';
 import { call, delay, request, subscribe } from '../core/http.js';
 import { refresh } from '../core/state.js';
 import { Items } from './items.js';
 import { indented, parsePage } from './json.js';
-import { Stream } from './stream.js';
-import { decode, structuredType } from './types.js';
+import { Stream, streamSize } from './stream.js';
+import { decode } from './types.js';
+import { areSame } from './write.js';
 
 const writesMax = 10;
 const rereadMillis = 500;
 const unpagedBytesMax = 400;
 
+/** Describes a part that is a collection with items; undefined for any other. */
+export const sizeOf = part => part.count > 0 ? `a ${part.kind.replace('-', ' ')} of ${count(part.count, 'item')}` : undefined;
+
 // A large structured value comes without its data.
 function described(value) {
   if (!value.data) return { ...value, type: 'document', text: '', isPaged: true, isCollection: true };
-  const { type, text } = decode(value);
+  const { type, text, original } = decode(value);
   const shown = ['JSON', 'document', 'text'].includes(type) && /^\s*[{[]/.test(text) ? indented(text) : text;
   const isCollection = ['set', 'list'].includes(type) || (type === 'document' && /^[{[]/.test(text));
-  return { ...value, type, text, shown, isCollection, isPaged: isCollection && value.data.length > unpagedBytesMax };
+  return { ...value, type, text, original, shown, isCollection, isPaged: isCollection && value.data.length > unpagedBytesMax };
 }
 
 /**
  * The key that is open in the explorer.
- * An edited draft keeps the context of the values that it started from, so a save never replaces a value that arrived later.
+ * An edited draft keeps the values that it started from as `seen`, so a save never replaces a value that arrived later.
  */
 export class Entry {
   writes = [];
@@ -37,6 +41,7 @@ export class Entry {
     Object.assign(this, { key, isStrong: bucket.startsWith('strong:') });
     this.bucket = bucket;
     this.query = `?key=${toPercent(key)}`;
+    this.subject = `The key ${keyText(key)} in ${bucket}`;
 
     // In these buckets a write without a context replaces the value, instead of making a sibling.
     this.isOrdered = this.isStrong || /^(db(\d|1[0-5])|memcached)$/.test(bucket);
@@ -62,16 +67,30 @@ export class Entry {
   }
 
   get hasEdits() {
-    const { base, type, text, ttl } = this.draft ?? {};
-    return base !== undefined && (ttl !== '' || type !== base.type || text !== base.text);
+    return this.hasEditedValue || Boolean(this.draft?.ttl);
   }
 
-  /** Starts a draft from the chosen value. Without a choice it may become a merge, so it lives as long as the longest-lived value. */
+  get hasEditedValue() {
+    const { base, type, text } = this.draft ?? {};
+    return base !== undefined && (type !== base.type || text !== base.text);
+  }
+
+  get isDraftOutdated() {
+    return !areSame(this.draft.seen, this.values);
+  }
+
+  /** Starts a draft from the chosen value. Without a choice it may become a merge of all values. */
   edit(chosen) {
     const base = chosen ?? this.values[0] ?? { type: 'text', text: '' };
-    const expiries = (chosen ? [chosen] : this.values).map(value => value.expiresAt);
-    const expiresAt = expiries.every(Boolean) ? expiries.sort((one, other) => Date.parse(other) - Date.parse(one))[0] : undefined;
-    this.draft = { type: base.type, text: base.text, ttl: '', expiresAt, base, context: this.context, isChosen: Boolean(chosen) };
+    this.draft = { type: base.type, text: base.text, ttl: '', base, seen: this.values, isChosen: Boolean(chosen) };
+  }
+
+  /** A draft follows the key until the user edits or chooses a value. */
+  renewDraft() {
+    const { ttl = '', isChosen } = this.draft ?? {};
+    if (this.hasEditedValue || isChosen) return;
+    this.edit();
+    this.draft.ttl = ttl;
   }
 
   async read() {
@@ -80,7 +99,7 @@ export class Entry {
     try {
       // The replicas come first, because reading the value repairs them.
       found.placement = await this.#readPlacement();
-      const { context, siblings } = await this.#readValues();
+      const { context, siblings } = await this.readValues();
       const values = siblings.map(described);
       const map = values.find(value => value.type === 'document' && (!value.data || value.text.startsWith('{"$stream":')));
       const isStream = map !== undefined && await Stream.isAt(this.target);
@@ -95,58 +114,30 @@ export class Entry {
     if (!this.values?.some(value => value.isCollection)) this.items = undefined;
     else if (this.items instanceof Pages) this.items.read();
     else this.items = new Pages(this);
-    if (!found.failure) this.#renewDraft();
+    if (!found.failure) this.renewDraft();
     refresh();
   }
 
-  /** Resolves to the number of values that the key has afterwards. */
-  async write(method, { context, ttl, headers, body }) {
-    const path = `${this.target}${ttl ? `&ttl=${encodeURIComponent(ttl)}` : ''}`;
-    const response = await request(method, path, { body, headers: { ...headers, ...context && { 'X-AkkaKv-Context': context } } });
-    await response.arrayBuffer();
-    return Number(response.headers.get('X-AkkaKv-Siblings'));
-  }
-
-  /** Runs operations, each as JSON, and resolves to their results as one JSON array. */
-  async update(operations, context) {
-    const headers = { 'Content-Type': 'application/json', ...context && { 'X-AkkaKv-Context': context } };
-    try {
-      return await (await request('POST', this.target, { body: `[${operations}]`, headers })).text();
-    } finally {
-      await this.read();
-    }
-  }
-
-  /** The operation that keeps the bucket's default lifetime from a value that has no expiry now; none if it has one. */
-  async keepingExpiry() {
-    const whole = await this.partAt('');
-    if (!whole) throw new Error('The key has been deleted, or has expired. Nothing was changed.');
-    return whole.siblings.some(value => value.expiresAt) ? [] : ['{"op":"expire","path":"","ttl":null}'];
-  }
-
-  /** The kind and the count of the part at a path, or its value as JSON; undefined if there is none. */
-  async partAt(path) {
-    try {
-      const part = parsePage(await (await request('GET', `${this.target}&limit=0${path && `&path=${encodeURIComponent(path)}`}`)).text());
-      return path && part.kind === 'absent' ? undefined : part;
-    } catch (error) {
-      if (error.status === 404) return undefined;
-      throw error;
-    }
+  /**
+   * A page of the part at a path, or its value as JSON. It also has the context and the siblings of the key.
+   * @param {string} path
+   * @param {Record<string, string | number | undefined>} query
+   */
+  async readPart(path, query = { limit: 0 }) {
+    const parts = Object.entries({ path: path || undefined, ...query })
+      .map(([name, text]) => text === undefined ? '' : `&${name}=${encodeURIComponent(text)}`);
+    const response = await request('GET', this.target + parts.join('')).catch(error => {
+      throw error.status === 404 ? new Error('The key has been deleted, or has expired.') : error;
+    });
+    const page = { ...parsePage(await response.text()), context: response.headers.get('X-AkkaKv-Context') ?? undefined };
+    for (const item of page.items) item.origin = { context: page.context, count: page.count };
+    return page;
   }
 
   /** Describes the collection that is at a path now; undefined for anything else. */
   async sizeAt(path) {
-    const part = this.values.length === 1 && this.values[0].isCollection && !this.isStream && await this.partAt(path);
-    return part?.count > 0 ? `a ${part.kind.replace('-', ' ')} of ${count(part.count, 'item')}` : undefined;
-  }
-
-  // An edit stays valid while the key has the value from which it started, as after a change of the expiry.
-  #renewDraft() {
-    const { draft, context, values: [only, other] } = this;
-    if (!this.hasEdits && !draft?.isChosen) this.edit();
-    else if (only?.data && !other && only.type === draft.base.type && only.text === draft.base.text)
-      Object.assign(draft, { context, base: only, expiresAt: only.expiresAt });
+    if (this.values.length !== 1 || !this.values[0].isCollection) return undefined;
+    return this.isStream ? `a stream of ${await streamSize(this.target)}` : sizeOf(await this.readPart(path));
   }
 
   async #readPlacement() {
@@ -156,7 +147,7 @@ export class Entry {
   }
 
   // A batch reports an absent key without an error status, but refuses large values.
-  async #readValues() {
+  async readValues() {
     const withData = ({ valueBase64, ...rest }) => ({ ...rest, data: valueBase64 === undefined ? undefined : fromBase64(valueBase64) });
     const [result] = await call('POST', 'batch/get', { json: [{ bucket: this.bucket, keyBase64: toBase64(this.key) }] });
     if (!result.error) return { context: result.context, siblings: result.siblings.map(withData) };

@@ -3,24 +3,30 @@ import { Pager } from '../parts/pager.js';
 
 /** @typedef {{ text: string, start: number }} Sought */
 
+export const itemsMax = 25;
 export const scanLimit = 250;
 const scanPagesMax = 80;
 
 /**
- * Reads pages until one has a match. It gives up after a while, and its cursor then continues the search.
+ * Reads until it has a full page of matches. It gives up after a while, and its cursor then continues the search.
  * @template Item
  * @template {{ items?: Item[], nextCursor?: string }} Page
  * @param {(cursor?: string) => Promise<Page>} read
  * @param {(item: Item) => boolean} isMatch
- * @param {string} [cursor]
+ * @param {string} [cursor] The number of matches to skip, a colon, and the store's cursor of the page that has them.
  * @returns {Promise<Page>}
  */
-export async function scan(read, isMatch, cursor) {
-  for (let pages = 1; ; pages++) {
-    const page = await read(cursor);
-    const items = page.items?.filter(isMatch) ?? [];
-    cursor = page.nextCursor;
-    if (items.length > 0 || !cursor || pages === scanPagesMax) return { ...page, items };
+export async function scan(read, isMatch, cursor = '0:') {
+  /** @type {Item[]} */
+  const items = [];
+  let from = cursor.slice(cursor.indexOf(':') + 1);
+  for (let pages = 1, start = parseInt(cursor); ; pages++, start = 0) {
+    const page = await read(from || undefined);
+    const [matches, end] = [page.items?.filter(isMatch) ?? [], start + itemsMax - items.length];
+    items.push(...matches.slice(start, end));
+    if (matches.length > end) return { ...page, items, nextCursor: `${end}:${from}` };
+    if (!page.nextCursor || pages === scanPagesMax) return { ...page, items, nextCursor: page.nextCursor && `0:${page.nextCursor}` };
+    from = page.nextCursor;
   }
 }
 

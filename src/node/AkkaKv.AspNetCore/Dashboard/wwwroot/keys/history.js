@@ -1,10 +1,9 @@
 import { fromText, keyText, toPercent, visible } from '../core/bytes.js';
 import { h } from '../core/dom.js';
 import { bytes, count, time, unknown } from '../core/format.js';
-import { call, subscribe } from '../core/http.js';
+import { subscribe } from '../core/http.js';
 import { refresh } from '../core/state.js';
-import { checkbox, input } from '../parts/controls.js';
-import { openDialog } from '../parts/dialog.js';
+import { checkbox } from '../parts/controls.js';
 import { card, note, table } from '../parts/layout.js';
 import { keyLink, nameOf } from './address.js';
 
@@ -21,32 +20,6 @@ const drawMillis = 100;
 
 /** @type {Record<string, string>} */
 const kinds = { lost: 'changes may be missing', emptied: 'the bucket was emptied', keys: 'keys of the tag' };
-
-/**
- * Asks for the history of a bucket, and keeps its other settings.
- * @param {string} bucket
- * @returns {Promise<string | undefined>} A sentence about the result; undefined if the user cancels.
- */
-export async function editHistory(bucket) {
-  const typed = { history: '' };
-  const result = await openDialog({
-    title: `History of ${bucket}`,
-    content: () => [
-      'A watch can continue for this long. A shorter history, or none, ends the cursors that are older.',
-      input('Keep changes for', typed, 'history', { autofocus: true, placeholder: '24h, 7d or none' }),
-    ],
-    verb: 'Save',
-    isReady: () => typed.history.trim() !== '',
-    async action() {
-      const history = typed.history.trim();
-      if (!/^(none|\d+(\.\d+)?(ms|s|m|h|d))$/.test(history)) throw new Error('Enter a number with its unit, such as 24h or 7d, or none.');
-      const { settings } = await call('GET', `buckets/${bucket}`);
-      await call('PUT', `buckets/${bucket}/settings`, { json: { ...settings, history: history === 'none' ? undefined : history } });
-      return history === 'none' ? `${bucket} has no history now.` : `${bucket} keeps its changes for ${history}.`;
-    },
-  });
-  return typeof result === 'string' ? result : undefined;
-}
 
 /** @param {Value} sibling */
 function valueText({ value, valueBase64, omittedBytes }) {
@@ -65,7 +38,6 @@ export class LiveChanges {
   #seen = 0;
   #withValues = false;
   #isDrawDue = false;
-  #hasConnected = false;
 
   /** @param {{ bucket: string, prefix: string }} address */
   constructor({ bucket, prefix }) {
@@ -81,9 +53,8 @@ export class LiveChanges {
     this.#stop?.();
     this.#state = 'Connecting…';
     const path = `watch/${this.bucket}?prefix=${toPercent(fromText(this.prefix))}&wait=4s&values=${this.#withValues}`;
-    const onChange = (/** @type {Change} */ change, /** @type {boolean} */ isFirst) => this.#receive(change, isFirst);
+    const onChange = (/** @type {Change} */ change) => this.#receive(change);
     this.#stop = isWanted ? subscribe(path, onChange, (/** @type {Error} */ error) => this.#show(error.message)) : undefined;
-    this.#hasConnected = false;
   }
 
   /** @param {boolean} hasHistory */
@@ -114,14 +85,9 @@ export class LiveChanges {
     return (row.key ?? row.keyBase64) === undefined ? unknown : keyLink(this.bucket, row);
   }
 
-  /**
-   * @param {Change} change
-   * @param {boolean} isFirst A new connection begins now, so the changes since the last one are missing.
-   */
-  #receive(change, isFirst) {
-    const added = change.kind !== 'progress' ? change : isFirst && this.#hasConnected ? { kind: 'lost' } : undefined;
-    if (added) this.#rows = [{ ...added, number: ++this.#seen, at: Date.now() }, ...this.#rows].slice(0, rowsMax);
-    this.#hasConnected = true;
+  /** @param {Change} change */
+  #receive(change) {
+    if (change.kind !== 'progress') this.#rows = [{ ...change, number: ++this.#seen, at: Date.now() }, ...this.#rows].slice(0, rowsMax);
     const missing = change.missingNodes;
     this.#show(!missing ? this.#state : missing.length > 0 ? `Watching. No response from ${missing.join(', ')}.` : 'Watching.');
   }

@@ -1,22 +1,20 @@
 import { exactText, visible } from '../core/bytes.js';
 import { h } from '../core/dom.js';
 import { count, number } from '../core/format.js';
-import { request } from '../core/http.js';
 import { refusal } from '../core/session.js';
 import { button } from '../parts/controls.js';
 import { badge, card, row, table } from '../parts/layout.js';
 import { expiryBadge } from './expiry.js';
-import { Finder, scan, scanLimit } from './finder.js';
-import { parsePage } from './json.js';
+import { Finder, itemsMax, scan, scanLimit } from './finder.js';
 import { nouns, Rows, stepOf } from './rows.js';
 
 /**
  * @typedef {import('./rows.js').Item} Item
  * @typedef {{ kind: string, count: number, value?: string, items?: Item[], nextCursor?: string, context?: string }} Read
+ * @typedef {{ token: string, isPosition: boolean }} Step
  * @typedef {Read & { next?: string, isByName?: boolean }} Page
  */
 
-const itemsMax = 25;
 const lettersMax = 200;
 
 /** @param {string} text */
@@ -25,9 +23,12 @@ const shortened = text => text.length > lettersMax ? `${text.slice(0, lettersMax
 /** @param {Item} item A string is shown as its text, and anything else as JSON. */
 const textOf = ({ value = '' }) => value.startsWith('"') ? JSON.parse(value) : value;
 
+/** @param {Step[]} steps */
+const pathOf = steps => steps.map(step => step.token).join('');
+
 /** A structured value, one collection and one page at a time. */
 export class Items {
-  /** @type {string[]} */
+  /** @type {Step[]} */
   #steps = [];
   #entry;
   #finder;
@@ -45,32 +46,31 @@ export class Items {
   view() {
     const steps = this.#steps;
     return card('Items',
-      steps.length > 0 && row(button('Up', () => this.#open(steps.slice(0, -1))), h('code', visible(steps.join('')))),
+      steps.length > 0 && row(button('Up', () => this.#open(steps.slice(0, -1))), h('code', visible(pathOf(steps)))),
       this.#finder.view(page => page.value === undefined ? this.#table(page) : h('pre', visible(page.value))));
   }
 
   /** @param {Page} page */
   #table(page) {
     const { kind, items = [], isByName } = page;
-    const path = this.#steps.join('');
-    const has = async (/** @type {string} */ member) => Boolean((await this.#read(path, { member })).items?.length);
-    const rows = nouns[kind] === undefined ? undefined : new Rows(this.#entry, kind, path, has);
+    const place = { path: pathOf(this.#steps), isInElement: this.#steps.some(step => step.isPosition) };
+    const rows = nouns[kind] === undefined ? undefined : new Rows(this.#entry, kind, place);
     const refused = refusal('write', this.#entry);
 
     /** @type {Record<string, (item: Item) => unknown>} */
     const cells = {};
     if (!isByName) cells.Position = ({ rank }) => number(rank);
-    if (kind !== 'list' && rows) cells.Name = ({ name = '' }) => h('span.prose', shortened(exactText(name)));
+    if (kind !== 'list' && rows) cells.Name = ({ name = '' }) => h('span.prose.identifier', shortened(exactText(name)));
     if (kind !== 'set') cells[kind === 'sorted-set' ? 'Score' : 'Value'] = item => this.#valueOf(kind, item);
     if (rows) {
       cells.Actions = item => row(
         !item.omitted && button('Edit', () => rows.edit(item), { label: `Edit ${rows.nameOf(item)}`, refusal: refused }),
-        button('Remove', () => rows.remove(item, page), { label: `Remove ${rows.nameOf(item)}`, refusal: refused }));
+        button('Remove', () => rows.remove(item), { label: `Remove ${rows.nameOf(item)}`, refusal: refused }));
     }
     return [
       h('div.row.spread',
         row(badge(rows ? 'info' : 'warning', kind.replace('-', ' ')), count(page.count, 'item')),
-        rows && button(`New ${nouns[kind]}`, () => rows.add(), { refusal: refused })),
+        rows && button(`New ${nouns[kind]}`, () => rows.add(page), { refusal: refused })),
       rows && h('div.finder', this.#finder.controls(kind === 'list' ? 'any part' : 'start of a name')),
       h('div.items', table(items, cells, { whenEmpty: this.#finder.whenEmpty, keyOf: ({ name, rank }) => name ?? rank })),
     ];
@@ -82,7 +82,7 @@ export class Items {
    */
   #valueOf(kind, item) {
     const { rank, name, value = '', omitted, expiresAt } = item;
-    const step = `${kind === 'conflict' ? '/$conflict' : ''}${stepOf(name ?? `${rank}`)}`;
+    const step = { token: `${kind === 'conflict' ? '/$conflict' : ''}${stepOf(name ?? `${rank}`)}`, isPosition: name === undefined };
     const opens = omitted || value.length > lettersMax || /^(\[|{(?!"\$(counter|flag)"))/.test(value);
     return row(
       !omitted && (value.startsWith('"') ? h('span.prose', shortened(exactText(textOf(item)))) : h('code', shortened(visible(value)))),
@@ -90,10 +90,10 @@ export class Items {
       opens && kind !== 'sorted-set' && button('Open', () => this.#open([...this.#steps, step]), { label: `Open ${name ?? rank}` }));
   }
 
-  /** @param {string[]} steps */
+  /** @param {Step[]} steps */
   #open(steps) {
     this.#steps = steps;
-    this.#finder = this.#finderOf(steps.join(''));
+    this.#finder = this.#finderOf(pathOf(steps));
   }
 
   /**
@@ -131,10 +131,7 @@ export class Items {
    * @param {Record<string, string | number | undefined>} query
    * @returns {Promise<Read>}
    */
-  async #read(path, query) {
-    const parts = Object.entries({ path: path || undefined, ...query })
-      .map(([name, text]) => text === undefined ? '' : `&${name}=${encodeURIComponent(text)}`);
-    const response = await request('GET', this.#entry.target + parts.join(''));
-    return { ...parsePage(await response.text()), context: response.headers.get('X-AkkaKv-Context') ?? undefined };
+  #read(path, query) {
+    return this.#entry.readPart(path, query);
   }
 }

@@ -9,12 +9,14 @@ import { badge, card, link, row, table, tiles } from '../parts/layout.js';
 import { Pager } from '../parts/pager.js';
 import { hashOf, keyLink, nameOf } from './address.js';
 import { bucketFigures } from './buckets.js';
-import { editHistory, LiveChanges } from './history.js';
+import { LiveChanges } from './history.js';
+import { editSettings } from './settings.js';
+import { Stream, streamSize } from './stream.js';
 import { structuredType } from './types.js';
 
 /**
  * @typedef {{ contentType: string | null, expiresAt: string | null, valueBytes?: number }} Sibling
- * @typedef {{ key?: string, keyBase64?: string, kind?: string, count?: number, siblings: Sibling[], failure?: string }} Row
+ * @typedef {{ key?: string, keyBase64?: string, kind?: string, count?: number, size?: string, siblings: Sibling[], failure?: string }} Row
  */
 
 const rowsMax = 50;
@@ -24,8 +26,8 @@ const collections = ['map', 'list', 'set', 'sorted-set'];
 const cells = {
   Type: ({ kind = '', siblings, failure }) => h('span.prose', failure ?? [...new Set(siblings.map(({ contentType }) =>
     contentType === structuredType ? kind.replace('-', ' ') : contentType?.split(';')[0] ?? 'untyped'))].join(', ')),
-  Size: ({ kind = '', count: items = 0, siblings }) =>
-    collections.includes(kind) ? count(items, 'item') : bytes(sum(siblings.map(({ valueBytes }) => valueBytes)) || undefined),
+  Size: ({ kind = '', count: items = 0, size, siblings }) =>
+    size ?? (collections.includes(kind) ? count(items, 'item') : bytes(sum(siblings.map(({ valueBytes }) => valueBytes)) || undefined)),
   Expires({ siblings }) {
     // The key lives as long as its longest-lived value.
     const end = Math.max(...siblings.map(({ expiresAt }) => expiresAt ? Date.parse(expiresAt) : Infinity));
@@ -37,6 +39,13 @@ const cells = {
     return values > 1 ? badge('warning', count(values, 'value')) : unknown;
   },
 };
+
+/** @param {string} target The store shows a stream as a map with one field. */
+async function describe(target) {
+  const part = await call('GET', `${target}&limit=0`);
+  const isStream = part.kind === 'map' && part.count === 1 && await Stream.isAt(target);
+  return isStream ? { ...part, kind: 'stream', size: await streamSize(target) } : part;
+}
 
 /** The keys of one bucket in the order of their bytes. */
 export class KeyListing {
@@ -60,7 +69,7 @@ export class KeyListing {
     return [
       h('div.row.spread', h('h2', link('keys', 'Buckets'), ` / ${bucket}`), row(
         button('Read again', () => this.read()),
-        button('Set the history', () => this.#setHistory(), {
+        button('Settings', () => this.#configure(), {
           refusal: refusal('operator') ?? refusal('write', { bucket, key: [] }) ?? refusal('delete', { bucket, key: [] }),
         }),
         button('Empty the bucket', () => this.#empty(), { style: 'danger', refusal: refusal('delete', { bucket, key: [] }) }))),
@@ -91,14 +100,14 @@ export class KeyListing {
     ]);
     const rows = await Promise.all(page.keys.map(async (/** @type {Row} */ key) => ({
       ...key,
-      ...await call('GET', `kv/${bucket}?key=${toPercent(nameOf(key))}&limit=0`).catch(error => ({ siblings: [], failure: error.message })),
+      ...await describe(`kv/${bucket}?key=${toPercent(nameOf(key))}`).catch(error => ({ siblings: [], failure: error.message })),
     })));
     this.changes.setHistory(Boolean(info?.settings?.history));
     return { rows, info, next: page.nextCursor };
   }
 
-  async #setHistory() {
-    const result = await editHistory(this.bucket);
+  async #configure() {
+    const result = await editSettings(this.bucket);
     if (result) await this.read();
     return result;
   }

@@ -1,13 +1,19 @@
-// Adds, edits and removes one row of a collection. Each change names the value that the user saw, so it never hits another one.
-import { exactText } from '../core/bytes.js';
+// Adds, edits and removes one row of a collection.
+import { exactText, visible } from '../core/bytes.js';
+import { count } from '../core/format.js';
 import { input, select, textarea } from '../parts/controls.js';
 import { openDialog } from '../parts/dialog.js';
-import { checked, checkedJson, isEditable } from './types.js';
+import { checked, checkedJson, isEditable, withLineEndsOf, withoutReturns } from './types.js';
+import { keepingExpiry, operation, Outdated, write } from './write.js';
 
 /**
  * @typedef {import('./entry.js').Entry} Entry
- * @typedef {{ rank: number, name?: string, value?: string, expiresAt?: string, omitted?: boolean }} Item
+ * @typedef {import('./write.js').Plan} Plan
+ * @typedef {{ context?: string, count: number }} Origin The read that has shown a row, and the size of its collection then.
+ * @typedef {{ rank: number, name?: string, value?: string, expiresAt?: string, omitted?: boolean, origin: Origin }} Item
+ * @typedef {import('./write.js').Read & Origin & { kind: string, items?: Item[] }} Read
  * @typedef {{ name: string, position: string, format: string, text: string }} Draft
+ * @typedef {{ item?: Item, origin: Origin }} Seen What the user knows. A refusal tells the user more, and so updates it.
  */
 
 /** @type {Record<string, string | undefined>} */
@@ -16,21 +22,19 @@ export const nouns = { map: 'field', list: 'element', set: 'member', 'sorted-set
 /** @param {string} name */
 export const stepOf = name => `/${name.replaceAll('~', '~0').replaceAll('/', '~1')}`;
 
-/**
- * An operation of an update as JSON.
- * @param {string} op
- * @param {string} path
- * @param {Record<string, string>} [members] Each value is JSON.
- */
-export const operation = (op, path, members = {}) =>
-  `{"op":"${op}","path":${JSON.stringify(path)}${Object.entries(members).map(([name, json]) => `,"${name}":${json}`).join('')}}`;
-
 /** @param {string} name */
 const fieldName = name => JSON.stringify(/^\$+(conflict|counter|set|flag|expires|value)$/.test(name) ? `$${name}` : name);
 
 /** @param {string} text */
+const shortened = text => text.replace(/(?<=^.{60}).+/su, '…');
+
+/** @param {Item} item */
+const isScalar = ({ value }) => value !== undefined && !/^[{[]/.test(value);
+
+/** @param {string} text */
 function scoreOf(text) {
   const score = checked(text, /^(-?(0|[1-9]\d*)(\.\d+)?([eE][+-]?\d+)?|-?inf)$/, 'a number such as 1.5, inf or -inf');
+  if (Math.abs(Number(score)) === Infinity) throw new Error('The score is too large for a number. Write inf or -inf.');
   return score.endsWith('inf') ? JSON.stringify(score) : score;
 }
 
@@ -39,58 +43,74 @@ export class Rows {
   #entry;
   #kind;
   #path;
+  #rowsPath;
   #noun;
-  #has;
+  #isInElement;
 
   /**
    * @param {Entry} entry
    * @param {string} kind
-   * @param {string} path
-   * @param {(name: string) => Promise<boolean>} has Whether the collection has this name now.
+   * @param {{ path: string, isInElement: boolean }} place A path through an element leads elsewhere once its list has changed.
    */
-  constructor(entry, kind, path, has) {
+  constructor(entry, kind, { path, isInElement }) {
     this.#entry = entry;
     this.#kind = kind;
-    this.#path = kind === 'sorted-set' ? `${path}/$sorted` : path;
+    this.#path = path;
+    this.#rowsPath = kind === 'sorted-set' ? `${path}/$sorted` : path;
     this.#noun = nouns[kind];
-    this.#has = has;
+    this.#isInElement = isInElement;
   }
 
-  add() {
+  /** @param {Origin} origin */
+  add(origin) {
+    const seen = { origin };
     const draft = { name: '', position: '', format: 'text', text: '' };
     const content = () => [
       this.#kind === 'list' ? input('Before position', draft, 'position', { type: 'number', min: 0, placeholder: 'at the end' })
         : this.#kind !== 'set' && input('Name', draft, 'name'),
       this.#inputs(draft),
     ];
-    return openDialog({ title: `New ${this.#noun}`, content, verb: 'Add', action: () => this.#add(draft) });
+    const action = () => this.#add(seen, draft, this.#jsonOf(draft));
+    const hasEdits = () => draft.name !== '' || draft.text !== '';
+    return openDialog({ title: `New ${this.#noun}`, subject: this.#subject, content, verb: 'Add', hasEdits, action });
   }
 
   /** @param {Item} item */
   edit(item) {
+    /** @type {Seen} */
+    const seen = { item, origin: item.origin };
     const json = item.value ?? JSON.stringify(item.name);
     const text = json.startsWith('"') ? JSON.parse(json) : undefined;
-    const first = text !== undefined && isEditable(text) ? { format: 'text', text } : { format: 'JSON', text: json };
-    const draft = { name: '', position: '', ...first };
-    const action = async () => draft.text === first.text && draft.format === first.format
-      ? 'Nothing was changed.'
-      : this.#replace(item, this.#jsonOf(draft));
-    return openDialog({ title: `Edit ${this.nameOf(item)}`, content: () => this.#inputs(draft), verb: 'Save the row', action });
+    const first = text !== undefined && isEditable(text) ? { format: 'text', text: withoutReturns(text) } : { format: 'JSON', text: json };
+    const draft = { name: item.name ?? '', position: '', ...first };
+    const hasEdits = () => draft.text !== first.text || draft.format !== first.format;
+    const action = async () => {
+      if (!hasEdits()) return 'Nothing was changed.';
+      const edited = this.#jsonOf({ ...draft, text: withLineEndsOf(text ?? '', draft.text) });
+      return seen.item ? this.#replace(seen, seen.item, edited) : this.#add(seen, draft, edited);
+    };
+    const content = () => this.#inputs(draft);
+    return openDialog({ title: `Edit ${this.nameOf(item)}`, subject: this.#subject, content, verb: 'Save the row', hasEdits, action });
   }
 
-  /**
-   * @param {Item} item
-   * @param {{ count: number, context?: string }} page The read that has shown it.
-   */
-  async remove(item, page) {
-    const size = this.#kind !== 'set' && /^[{[]|^$/.test(item.value ?? '') && await this.#entry.sizeAt(this.#pathOf(item));
-    const content = () => `This removes the ${this.#noun}${size ? `, which is ${size}` : ''}. It cannot be undone.`;
-    return openDialog({ title: `Remove ${this.nameOf(item)}`, content, verb: 'Remove the row', action: () => this.#remove(item, page) });
+  /** @param {Item} item */
+  async remove(item) {
+    const view = location.href;
+    /** @type {Seen} */
+    const seen = { item, origin: item.origin };
+    const size = this.#kind !== 'set' && !isScalar(item) && await this.#entry.sizeAt(this.#pathOf(item));
+    const content = () => `This removes the ${this.#noun}${size && seen.item === item ? `, which is ${size}` : ''}. It cannot be undone.`;
+    const action = async () => seen.item ? this.#remove(seen, seen.item) : `Nothing was changed, because the ${this.#noun} is gone.`;
+    return openDialog({ title: `Remove ${this.nameOf(item)}`, subject: this.#subject, content, verb: 'Remove the row', view, action });
   }
 
   /** @param {Item} item */
   nameOf({ name, rank }) {
-    return name === undefined ? `element ${rank}` : exactText(name).replace(/(?<=^.{60}).+/su, '…');
+    return name === undefined ? `element ${rank}` : shortened(exactText(name));
+  }
+
+  get #subject() {
+    return `${this.#entry.subject}${this.#path && `, at ${visible(this.#path)}`}`;
   }
 
   /** @param {Draft} draft */
@@ -109,61 +129,75 @@ export class Rows {
 
   /** @param {Item} item */
   #pathOf({ name, rank }) {
-    return this.#path + stepOf(name ?? `${rank}`);
+    return this.#rowsPath + stepOf(name ?? `${rank}`);
   }
 
-  /** @param {Draft} draft */
-  async #add(draft) {
-    const json = this.#jsonOf(draft);
-    if (this.#kind === 'list') {
-      await this.#run([operation('add', `${this.#path}/${draft.position === '' ? '-' : Number(draft.position)}`, { value: json })]);
-    } else {
-      await this.#requireAbsent(this.#kind === 'set' ? JSON.parse(json) : draft.name);
-      await this.#run([this.#kind === 'set'
-        ? operation('include', this.#path, { values: `[${json}]` })
-        : operation('assign', this.#path, { value: `{${fieldName(draft.name)}:${json}}` })]);
-    }
+  /**
+   * @param {Seen} seen
+   * @param {Draft} draft
+   * @param {string} json
+   */
+  async #add(seen, { name, position }, json) {
+    await this.#write(seen, async () => {
+      if (this.#kind === 'list') {
+        if (position === '') return { operations: [operation('push', this.#path, { values: `[${json}]` })], merging: 'any' };
+        if (Number(position) > seen.origin.count) throw new Error(`The list has only ${count(seen.origin.count, 'element')}.`);
+        return { ...this.#splice(seen, `${Number(position)},0,${json}`), merging: 'read' };
+      }
+      await this.#requireAbsent(this.#kind === 'set' ? JSON.parse(json) : name);
+      return this.#kind === 'set'
+        ? { operations: [operation('include', this.#path, { values: `[${json}]` })], merging: 'any' }
+        : { operations: [operation('assign', this.#rowsPath, { value: `{${fieldName(name)}:${json}}` })], merging: 'read' };
+    });
     return `The ${this.#noun} was added.`;
   }
 
   /**
+   * @param {Seen} seen
    * @param {Item} item
    * @param {string} json
    */
-  async #replace(item, json) {
-    const path = this.#pathOf(item);
-    if (this.#kind === 'set') {
-      await this.#requireAbsent(JSON.parse(json));
-      if (!await this.#has(item.name ?? '')) throw new Error('Another client has removed this member. Nothing was changed.');
-      await this.#run([this.#exclusionOf(item), operation('include', this.#path, { values: `[${json}]` })]);
-    } else {
-      const expiry = item.expiresAt ? [operation('expire', path, { at: JSON.stringify(item.expiresAt) })] : [];
-      await this.#run([this.#testOf(item), operation('replace', path, { value: json }), ...expiry]);
-    }
+  async #replace(seen, item, json) {
+    await this.#write(seen, async read => {
+      if (this.#kind === 'set') {
+        await this.#requireAbsent(JSON.parse(json));
+        return { operations: [this.#exclusionOf(item), operation('include', this.#path, { values: `[${json}]` })], merging: 'read' };
+      }
+      const path = this.#pathOf(item);
+      const expiry = keepingExpiry(path, read.items?.[0] ?? {});
+      const { operations, context } = this.#kind === 'list' ? this.#splice(seen, `${item.rank},1,${json}`)
+        : { operations: [...this.#testOf(item), operation('replace', path, { value: json })], context: undefined };
+      return { operations: [...operations, ...expiry], context, merging: expiry.length > 0 ? undefined : 'read' };
+    });
     return `The ${this.#noun} was saved.`;
   }
 
   /**
+   * @param {Seen} seen
    * @param {Item} item
-   * @param {{ count: number, context?: string }} page
    */
-  async #remove(item, { count: length, context }) {
-    if (this.#kind === 'set') {
-      if ((await this.#run([this.#exclusionOf(item)])).startsWith('[0')) return 'Nothing was changed, because the member was gone already.';
-    } else if (!item.omitted) {
-      await this.#run([this.#testOf(item), operation('remove', this.#pathOf(item))]);
-    } else {
-      // The page does not have so large a value, so the context of its read names it.
-      await this.#run([this.#kind === 'list'
-        ? operation('splice', this.#path, { length: `${length}`, ranges: `[[${item.rank},1]]` })
-        : operation('remove', this.#pathOf(item))], context);
-    }
+  async #remove(seen, item) {
+    await this.#write(seen, async () => {
+      if (this.#kind === 'list') return { ...this.#splice(seen, `${item.rank},1`), merging: 'read' };
+      if (this.#kind === 'set') return { operations: [this.#exclusionOf(item)], merging: 'read' };
+      return { operations: [...this.#testOf(item), operation('remove', this.#pathOf(item))], merging: item.omitted ? undefined : 'read' };
+    });
     return `The ${this.#noun} was removed.`;
+  }
+
+  /**
+   * Equal elements differ only by their positions. With the context of the page's read, the store counts as the page did.
+   * @param {Seen} seen
+   * @param {string} range
+   */
+  #splice({ origin }, range) {
+    const operations = [operation('splice', this.#path, { length: `${origin.count}`, ranges: `[[${range}]]` })];
+    return { operations, context: origin.context };
   }
 
   /** @param {Item} item */
   #testOf(item) {
-    return operation('test', this.#pathOf(item), { value: item.value ?? 'null' });
+    return item.value === undefined ? [] : [operation('test', this.#pathOf(item), { value: item.value })];
   }
 
   /** @param {Item} item */
@@ -173,18 +207,54 @@ export class Rows {
 
   /** @param {string} name */
   async #requireAbsent(name) {
-    if (await this.#has(name)) throw new Error(`The ${this.#noun} ${exactText(name)} exists already. Nothing was changed.`);
+    if ((await this.#entry.readPart(this.#path, { member: name })).items?.length)
+      throw new Error(`The ${this.#noun} ${exactText(name)} exists already. Nothing was changed.`);
   }
 
   /**
-   * @param {string[]} operations
-   * @param {string} [context]
-   * @returns {Promise<string>}
+   * @param {Item} [item]
+   * @returns {Promise<Read>} The collection with the row that now has this item's name or position.
    */
-  async #run(operations, context) {
-    return this.#entry.update([...operations, ...await this.#entry.keepingExpiry()], context).catch(error => {
-      const isOutdated = (error.status === 409 || error.status === 412) && (context || operations[0].startsWith('{"op":"test"'));
-      throw isOutdated ? new Error(`The row may have changed since the page read it. ${error.message}`) : error;
-    });
+  async #read(item) {
+    const query = !item ? { limit: 0 } : item.name === undefined ? { start: item.rank, limit: 1 } : { member: item.name };
+    const read = await this.#entry.readPart(this.#path, query);
+    if (read.kind !== this.#kind) throw new Error('Another client has removed or replaced this collection. Nothing was changed.');
+    return read;
+  }
+
+  /**
+   * @param {Seen} seen
+   * @param {Read} read
+   */
+  #isAsSeen({ item, origin }, { context, items: [present] = [] }) {
+    if (context === origin.context) return !item || present !== undefined;
+    if (this.#isInElement || item?.omitted) return false;
+    if (!item) return true;
+    return this.#kind === 'list' ? isScalar(item) && !item.expiresAt : present !== undefined && present.value === item.value;
+  }
+
+  /**
+   * @param {Seen} seen
+   * @param {(read: Read) => Promise<Omit<Plan, 'read'>>} planOf
+   */
+  async #write(seen, planOf) {
+    try {
+      await write(this.#entry, async () => {
+        const read = await this.#read(seen.item);
+        if (!this.#isAsSeen(seen, read)) throw new Outdated();
+        const plan = { read, ...await planOf(read) };
+        return this.#isInElement ? { ...plan, merging: undefined } : plan;
+      });
+    } catch (error) {
+      if (!(error instanceof Outdated)) throw error;
+      const { item } = seen;
+      const read = await this.#read(item);
+      const present = read.items?.[0];
+      Object.assign(seen, { item: present, origin: read });
+      const state = !present ? 'is gone' : present.value === undefined ? 'may be another one' : `is ${shortened(visible(present.value))}`;
+      const news = item ? `The ${this.#noun} ${item.name === undefined ? `at ${item.rank} ` : ''}${state} now.` : 'Rows may have moved.';
+      throw new Error(`Nothing was changed, because another client has written to the key. ${news} Submit again if you still mean it.`,
+        { cause: error });
+    }
   }
 }

@@ -1,21 +1,20 @@
 // Reads the rows of a stream of Redis through the pages of its map. StreamRows.cs describes them.
 import { fromBase64, fromText, keyText } from '../core/bytes.js';
 import { h } from '../core/dom.js';
-import { count, date, number } from '../core/format.js';
+import { date, number } from '../core/format.js';
 import { request } from '../core/http.js';
 import { refusal } from '../core/session.js';
 import { button } from '../parts/controls.js';
 import { card, row, table } from '../parts/layout.js';
 import { Pager } from '../parts/pager.js';
 import { addEntry, removeEntry } from './entries.js';
-import { Finder, scan, scanLimit } from './finder.js';
+import { Finder, itemsMax, scan, scanLimit } from './finder.js';
 
 /**
  * @typedef {{ rank: number, name: string, value: unknown }} Row
  * @typedef {{ kind: string, count: number, items?: Row[], nextCursor?: string }} Page
  */
 
-const entriesMax = 25;
 const groupsMax = 10;
 const fieldsMax = 20;
 const bytesMax = 200;
@@ -26,6 +25,22 @@ async function readPage(target, query) {
   const parts = Object.entries(query).map(([name, text]) => text === undefined ? '' : `&${name}=${encodeURIComponent(text)}`);
   return (await request('GET', target + parts.join(''))).json();
 }
+
+/**
+ * The difference of two ranks. They come from two reads, so it is approximate while clients write.
+ * @type {(target: string, from: string, to: string) => Promise<number>}
+ */
+async function countRows(target, from, to) {
+  const [first, last] = await Promise.all(['false', 'true'].map(async reverse =>
+    (await readPage(target, { path: '/$stream', from, to, reverse, limit: '1' })).items?.[0]));
+  return first && last ? Math.max(1, last.rank - first.rank + 1) : 0;
+}
+
+/** @param {number} length */
+const entriesText = length => `${number(length)} ${length === 1 ? 'entry' : 'entries'}`;
+
+/** @param {string} target */
+export const streamSize = async target => entriesText(await countRows(target, 'e/', 'e/~'));
 
 /** @param {bigint} id */
 const idText = id => `${id >> 64n}-${BigInt.asUintN(64, id)}`;
@@ -90,7 +105,7 @@ export class Stream {
     return [
       card('Entries', this.#entries.view(({ length, newest, entries }) => [
         h('div.row.spread',
-          h('p', `${count(length, 'item')}, newest first`), button('New entry', () => addEntry(this.#entry), { refusal: refused })),
+          h('p', `${entriesText(length)}, newest first`), button('New entry', () => addEntry(this.#entry), { refusal: refused })),
         h('div.finder', this.#entries.controls('id or any part')),
         h('div.items', table(entries, {
           Position: ({ rank }) => number(Math.max(0, newest - rank)),
@@ -117,7 +132,7 @@ export class Stream {
   async #readEntries({ text, start }, cursor) {
     const all = { from: 'e/', to: 'e/~', reverse: 'true' };
     const { items = [], nextCursor } = await (text === ''
-      ? this.#readRows({ ...all, limit: `${entriesMax}`, ...cursor ? { cursor } : { start: `${start}` } })
+      ? this.#readRows({ ...all, limit: `${itemsMax}`, ...cursor ? { cursor } : { start: `${start}` } })
       : scan(from => this.#readRows({ ...all, limit: `${scanLimit}`, cursor: from }), matcherOf(text), cursor));
     const newest = (await this.#readRows({ ...all, limit: '1' })).items?.[0]?.rank ?? 0;
     return { entries: items.map(entryOf), newest, length: await this.#count('e/', 'e/~'), next: nextCursor };
@@ -142,14 +157,11 @@ export class Stream {
   }
 
   /**
-   * The difference of two ranks. They come from two reads, so it is approximate while clients write.
    * @param {string} from
    * @param {string} to
    */
-  async #count(from, to) {
-    const [first, last] = await Promise.all(['false', 'true'].map(async reverse =>
-      (await this.#readRows({ from, to, reverse, limit: '1' })).items?.[0]));
-    return first && last ? Math.max(1, last.rank - first.rank + 1) : 0;
+  #count(from, to) {
+    return countRows(this.#entry.target, from, to);
   }
 
   /** @param {Record<string, string | undefined>} query */

@@ -24,8 +24,38 @@ export function checkedLifetime(text) {
   throw new Error(`"${text}" is no lifetime. Write a number above 0 and its unit, as in 30s, 10m, 12h or 7d. Nothing was changed.`);
 }
 
-/** A textarea would change control characters such as CR. */
-export const isEditable = text => !/[^\P{Cc}\n\t]/u.test(text);
+/** A textarea has only LF as the end of a line. */
+export const withoutReturns = text => text.replaceAll('\r\n', '\n');
+
+/** A textarea would change control characters, such as a CR that does not end a line. */
+export const isEditable = text => !/[^\P{Cc}\n\t]/u.test(withoutReturns(text));
+
+/** Gives each line of an edit the end that it has in the original. A new or changed line ends like the original's first one. */
+export function withLineEndsOf(original, edited) {
+  if (!original.includes('\r\n')) return edited;
+  const ends = Map.groupBy(original.split(/(?<=\n)/).filter(line => line.endsWith('\n')).reverse(), withoutReturns);
+  const [usual] = /\r?\n/.exec(original);
+  return edited.split(/(?<=\n)/).map(line => ends.get(line)?.pop() ?? line.replace('\n', usual)).join('');
+}
+
+const isMap = value => typeof value === 'object' && value !== null && !Array.isArray(value);
+
+const isScore = score => isMap(score) ? [score.$counter ?? score.$value ?? score.$conflict].flat().every(isScore)
+  : Number.isFinite(score) || (typeof score === 'string' && /^[+-]?(inf|\d+(\.\d+)?(e[+-]?\d\d?)?)$/i.test(score));
+
+/** Why this JSON has the notation of a sorted set, but would be none; undefined for any other text. */
+export function sortedSetFault(text) {
+  let value;
+  try {
+    value = JSON.parse(text);
+  } catch {
+    return undefined;
+  }
+  if (value?.$sorted === undefined) return undefined;
+  if (Object.keys(value).length > 1 || !isMap(value.$sorted)) return 'A sorted set must have only "$sorted", with a score for each name.';
+  const [name, score] = Object.entries(value.$sorted).find(([, one]) => !isScore(one)) ?? [];
+  return name === undefined ? undefined : `The score of "${name}" must be a number such as 2.5, or "inf"; found ${JSON.stringify(score)}.`;
+}
 
 // A character that reorders text would garble the editor.
 const jsonEscape = text => text.replace(/[^]/g, unit => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`);
@@ -56,5 +86,5 @@ export function decode({ data, contentType = '' }) {
     return Object.entries(types).map(([type, { show }]) => ({ type, text: show?.(text) })).find(shown => shown.text !== undefined);
   }
   if (text === undefined || !isEditable(text)) return { type: 'bytes', text: toBase64(data) };
-  return { type: /[/+]json\b/.test(contentType) ? 'JSON' : 'text', text };
+  return { type: /[/+]json\b/.test(contentType) ? 'JSON' : 'text', text: withoutReturns(text), original: text };
 }

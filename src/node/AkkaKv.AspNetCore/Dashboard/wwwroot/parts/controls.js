@@ -53,6 +53,6 @@ export const textarea = (label, model, name, placeholder) =>
   labelled(label, h('textarea', { ...verbatim, rows: 4, placeholder, ...bind(model, name) }));
 
 export const select = (label, model, name, options) =>
-  labelled(label, h('select', bind(model, name), options.map(value => h('option', { key: value, value }, value))));
+  labelled(label, h('select', bind(model, name), options.map(value => h('option', { key: value, value }, value || 'not set'))));
 
 export const checkbox = (label, model, name) => h('label.check', h('input', { type: 'checkbox', ...bind(model, name, 'checked') }), label);

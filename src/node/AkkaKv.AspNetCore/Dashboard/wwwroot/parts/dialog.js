@@ -1,18 +1,38 @@
 import { h, patch } from '../core/dom.js';
-import { banner, row } from './layout.js';
+import { banner, prose, row } from './layout.js';
+
+/**
+ * @template Result
+ * @typedef {object} Question
+ * @property {string} title
+ * @property {string} [subject] The key that it is about.
+ * @property {() => unknown} content
+ * @property {string} verb The text of the button that submits it.
+ * @property {string} [view] The page's address when the user asked for it. Needed if the caller has waited since then.
+ * @property {() => boolean} [isReady]
+ * @property {() => boolean} [hasEdits] While it has, only its buttons close it.
+ * @property {() => Promise<Result>} [action]
+ */
+
+/** @type {Set<{ view: string, hasEdits: () => boolean, leave: () => boolean }>} */
+const open = new Set();
+
+export const hasUnsavedDialog = () => [...open].some(dialog => dialog.hasEdits());
+
+/** Ends the questions of a view that the user has left. One with typed text or a running action brings its view back instead. */
+export function followDialogs() {
+  for (const { view, leave } of open) if (view !== location.href && !leave()) history.pushState(null, '', view);
+}
 
 /**
  * A modal form. It stays open until its action has succeeded, so a failure loses nothing that was typed.
  * @template [Result=true]
- * @param {object} options
- * @param {string} options.title
- * @param {() => unknown} options.content
- * @param {string} options.verb The text of the button that submits it.
- * @param {() => boolean} [options.isReady]
- * @param {() => Promise<Result>} [options.action]
+ * @param {Question<Result>} question
  * @returns {Promise<Result | true | undefined>} The result of the action, true without one, and undefined if the user cancels.
  */
-export function openDialog({ title, content, verb, isReady = () => true, action }) {
+export async function openDialog({ title, subject, content, verb, view = location.href, action, ...checks }) {
+  if (view !== location.href) return undefined;
+  const { isReady = () => true, hasEdits = () => false } = checks;
   const dialog = document.body.appendChild(document.createElement('dialog'));
   /** @type {Result | true | undefined} */
   let result;
@@ -34,24 +54,41 @@ export function openDialog({ title, content, verb, isReady = () => true, action 
     draw();
   }
 
+  function leave() {
+    if (!isRunning && !hasEdits()) dialog.close();
+    else if (!isRunning) failure = `Your text is not saved. Choose "${verb}" or "Cancel".`;
+    draw();
+    return !dialog.open;
+  }
+
   const draw = () => patch(dialog, [h('form', { onsubmit },
     h('h2', title),
-    h('div.stack', { id: 'consequences' }, content()),
+    h('div.stack', { id: 'consequences' }, subject && h('p.muted', prose(subject)), content()),
     failure && h('div', { role: 'alert' }, banner('error', failure)),
     row(
       h('button.primary', { 'aria-disabled': !isReady() }, verb),
       h('button', { type: 'button', onclick: () => isRunning || dialog.close() }, 'Cancel')))]);
 
-  // A running action can neither be cancelled nor take further text.
-  for (const name of ['cancel', 'beforeinput']) dialog.addEventListener(name, event => isRunning && event.preventDefault());
+  // A browser ignores the second refusal of "cancel", so the key itself is refused too.
+  /** @param {Event} event */
+  function dismiss(event) {
+    event.preventDefault();
+    leave();
+  }
+
+  const entry = { view, hasEdits, leave };
+  dialog.addEventListener('cancel', dismiss);
+  dialog.addEventListener('keydown', event => event.key === 'Escape' && dismiss(event));
+  dialog.addEventListener('beforeinput', event => isRunning && event.preventDefault());
   dialog.setAttribute('aria-label', title);
   dialog.setAttribute('aria-describedby', 'consequences');
   document.addEventListener('statechange', draw);
+  open.add(entry);
   draw();
   dialog.showModal();
-  return new Promise(resolve => dialog.addEventListener('close', () => {
-    document.removeEventListener('statechange', draw);
-    dialog.remove();
-    resolve(result);
-  }));
+  await new Promise(resolve => dialog.addEventListener('close', resolve));
+  open.delete(entry);
+  document.removeEventListener('statechange', draw);
+  dialog.remove();
+  return result;
 }

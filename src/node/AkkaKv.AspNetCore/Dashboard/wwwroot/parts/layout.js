@@ -36,6 +36,17 @@ export function nodeTone(name) {
   return index < 0 ? 'absent' : `series-${index}`;
 }
 
+const textOf = content => [content].flat(Infinity).map(child => child?.tag ? textOf(child.children) : child || '').join('');
+
+// A text that may break anywhere claims no width in a table. So the style sheet measures a hidden copy, which breaks only between words.
+function withMeasures(content) {
+  for (const child of [content].flat(Infinity).filter(one => one?.tag)) {
+    if (child.tag === 'code' || child.attributes.class?.startsWith('prose')) child.attributes['data-measure'] = textOf(child).slice(0, 400);
+    else withMeasures(child.children);
+  }
+  return content;
+}
+
 /**
  * @template Row
  * @param {Row[]} rows
@@ -45,9 +56,10 @@ export function nodeTone(name) {
 export function table(rows, cells, { whenEmpty = 'None.', keyOf } = {}) {
   if (rows.length === 0) return empty(whenEmpty);
   const [[, header], ...others] = Object.entries(cells);
-  return h(others.length > 5 ? 'table.wide' : others.length > 1 ? 'table.medium' : 'table',
+  const size = others.length > 5 ? '.wide' : others.length > 3 ? '.broad' : others.length > 1 ? '.medium' : '';
+  return h(`table${size}`,
     h('thead', h('tr', Object.keys(cells).map(name => h('th', { scope: 'col' }, name)))),
     h('tbody', rows.map(item => h('tr', { key: keyOf?.(item) },
-      h('th', { scope: 'row' }, header(item)),
-      others.map(([name, cell]) => h('td', { 'data-label': name }, cell(item)))))));
+      h('th', { scope: 'row' }, withMeasures(header(item))),
+      others.map(([name, cell]) => h('td', { 'data-label': name }, withMeasures(cell(item))))))));
 }

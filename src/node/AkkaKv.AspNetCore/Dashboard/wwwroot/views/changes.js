@@ -1,5 +1,5 @@
 import { h } from '../core/dom.js';
-import { bytes, count, number, percent } from '../core/format.js';
+import { bytes, count, date, number, percent } from '../core/format.js';
 import { call } from '../core/http.js';
 import { refusal } from '../core/session.js';
 import { state } from '../core/state.js';
@@ -22,7 +22,7 @@ export function changesView(overview) {
   const { changes, ring, plan } = overview;
   const isRunning = changes.phase !== 'settled';
   return [
-    !isRunning && changes.staged.length === 0 && state.endedChange && banner('good', state.endedChange),
+    !isRunning && changes.staged.length === 0 && lastChange(overview),
     isRunning ? runningCard(overview) : stagedCard(overview),
     ring.next && columns(
       card('Before', ringPicture({ owners: ring.owners }), plan && loadTable(plan.before)),
@@ -34,6 +34,12 @@ export function changesView(overview) {
     }, { whenEmpty: 'No data moves.' })),
     !isRunning && columns(joinCard(overview), stageCard(overview)),
   ];
+}
+
+// The log of the serving node agrees with the state that the same node reports.
+function lastChange({ events, node }) {
+  const last = events.find(event => event.node === node && event.name === 'TopologyChanged');
+  return last && banner('info', last.text, note(`Logged by ${node}, ${date(last.at)}.`));
 }
 
 const loadTable = loads => table(loads, {
@@ -62,9 +68,10 @@ function stagedCard(overview) {
 
 // The epoch is that of the plan in the dialog, so the node refuses the commit if another operator has changed the plan since.
 async function commit(name) {
+  const view = location.href;
   const plan = await call('GET', 'cluster/plan');
   const content = () => [h('ul', plan.staged.map(change => h('li', describeChange(change)))), planSummary(plan)];
-  return await confirmByName({ title: 'Commit the plan', name, content })
+  return await confirmByName({ title: 'Commit the plan', name, content, view })
     && (await call('POST', 'cluster/commit', { json: { epoch: plan.epoch } })).detail;
 }
 
@@ -92,6 +99,9 @@ function runningCard(overview) {
     row(abortButton(overview)));
 }
 
+const contentOf = ({ staged, next }) =>
+  JSON.stringify([staged.map(describeChange), next?.map(({ name, endpoint, zone, weight }) => [name, endpoint, zone, weight])]);
+
 function abortButton({ cluster, changes }) {
   const joining = (changes.next ?? []).filter(({ name }) => !changes.members.some(member => member.name === name));
   async function abort() {
@@ -101,8 +111,8 @@ function abortButton({ cluster, changes }) {
       choices.map(choice => checkbox(`${choice.name} will never respond: do not wait for it`, choice, 'isDead')),
     ];
     if (!await confirmByName({ title: 'Abort the change', name: cluster, content })) return undefined;
-    if (changes.phase === 'settled' && state.overview.changes.phase !== 'settled')
-      throw new Error('The change was committed meanwhile, so it was not aborted. Review it first.');
+    if (contentOf(await call('GET', 'cluster/changes')) !== contentOf(changes))
+      throw new Error('Another operator has changed or committed the plan meanwhile, so nothing was aborted. Review it first.');
     const dead = choices.filter(choice => choice.isDead).map(choice => choice.name);
     return (await call('POST', 'cluster/abort', { json: { dead } })).detail;
   }

@@ -9,6 +9,7 @@ import { Entry } from '../keys/entry.js';
 import { GrantedKeys } from '../keys/grants.js';
 import { KeyListing } from '../keys/listing.js';
 import { button, fields, form, input, submit } from '../parts/controls.js';
+import { hasUnsavedDialog } from '../parts/dialog.js';
 import { banner, card } from '../parts/layout.js';
 
 const bucketRule = 'A bucket has 1 to 64 letters, digits, dots, hyphens and underscores.';
@@ -22,7 +23,7 @@ let lastListing;
 
 let isAsking = false;
 
-export const hasUnsavedText = () => Boolean(shown.entry?.hasEdits || document.querySelector('dialog textarea'));
+export const hasUnsavedText = () => Boolean(shown.entry?.hasEdits) || hasUnsavedDialog();
 
 /** Opens what the page's address names, and closes the key before. */
 export function followKey(hash) {

@@ -6,7 +6,7 @@ import { state } from '../core/state.js';
 import { chart } from '../parts/chart.js';
 import { confirmByName } from '../parts/confirm.js';
 import { button } from '../parts/controls.js';
-import { badge, card, columns, nodeName, nodeTone, note, row, table } from '../parts/layout.js';
+import { badge, banner, card, columns, nodeName, nodeTone, note, prose, row, table } from '../parts/layout.js';
 
 const actions = {
   Repair: {
@@ -16,6 +16,8 @@ const actions = {
   Drain: {
     method: 'POST', path: 'drain', permission: 'members',
     text: 'The member reports that it is not ready, so load balancers move its clients away. It keeps its data. A restart ends the drain.',
+    warning: name => !state.overview?.members.some(({ member, details }) => member.name !== name && details?.health.ready)
+      && 'No other member is ready, so load balancers will have no node for their clients.',
   },
   Resume: { method: 'DELETE', path: 'drain', permission: 'members', text: 'The drain ends, so load balancers send clients again.' },
 };
@@ -30,7 +32,7 @@ export function membersView(overview) {
     })),
     overview.datacenters && card('Datacenters', note(`Replicas: ${overview.changes.datacenters ?? 'changing'}. ${overview.changes.datacenterRisk ?? ''}`),
       table(overview.datacenters, {
-        Datacenter: ({ name }) => name,
+        Datacenter: ({ name }) => prose(name),
         Reachable: one => badge(one.reachable < one.members ? 'error' : 'good', `${one.reachable} of ${one.members}`),
         [`Round trip from ${node}`]: ({ roundTrip }) => duration(roundTrip),
         'Behind by': ({ hints, behind }) => hints > 0 ? `${count(hints, 'write')}, ${duration(behind)}` : 'nothing',
@@ -65,7 +67,7 @@ export function memberTable({ members, at }, moreCells) {
       freeBytes === undefined ? ['in memory'] : [bytes(logBytes), `${bytes(freeBytes)} free`]),
     Version: ({ details }) => pair(details, ({ version, startedAt }) => [version, `up ${between(startedAt, at)}`]),
     [place]: ({ member }) => pair(member, ({ datacenter, zone, weight }) =>
-      [[datacenter, zone].filter(Boolean).join('/') || 'none', `weight ${weight}`]),
+      [prose([datacenter, zone].filter(Boolean).join('/') || 'none'), `weight ${weight}`]),
     ...moreCells,
   }, { keyOf: ({ member }) => member.name });
 }
@@ -79,9 +81,10 @@ function healthBadge({ member, details, silence }) {
 }
 
 export function memberAction(verb, { name }) {
-  const { method, path, permission, text } = actions[verb];
+  const { method, path, permission, text, warning } = actions[verb];
   const title = `${verb} ${name}`;
-  const run = async () => await confirmByName({ title, name, content: () => text })
+  const content = () => [text, warning?.(name) && banner('warning', warning(name))];
+  const run = async () => await confirmByName({ title, name, content })
     && (await call(method, `cluster/members/${encodeURIComponent(name)}/${path}`)).detail;
   return button(verb, run, { label: title, refusal: refusal(permission) });
 }

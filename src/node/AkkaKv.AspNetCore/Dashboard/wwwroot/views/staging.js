@@ -53,7 +53,9 @@ async function stage() {
   return detail;
 }
 
-export function joinCard({ cluster, changes: { members, staged } }) {
+const quoted = text => /^[\w@%+=:,./-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;
+
+export function joinCard({ join: { flags = [], secrets = [], certificates } = {}, changes: { members, staged } }) {
   // A server joins only at a URL without a path. The path of this page may come from a proxy.
   const seed = [new URL('..', location).href, ...members.map(member => member.http)].find(url => /^https?:\/\/[^/]+\/?$/.test(url));
   const inProgram = 'If the nodes are embedded in your program, start another instance with Akka:Join. Then commit its join here.';
@@ -66,16 +68,25 @@ export function joinCard({ cluster, changes: { members, staged } }) {
   const [peer, http] = isLocal ? ['endpoint', 'http'].map(part => `127.0.0.1:${portAfter(part)}`) : ['HOST:7101', 'HOST:7001'];
   const { protocol } = new URL(seed);
   const datacenter = taken.findLast(member => member.datacenter)?.datacenter;
+  const certs = protocol === 'https:' && quoted(isLocal && certificates ? certificates : 'certs');
   const command = [
     `akkakv-server --node node-${index}`,
     `--member name=node-${index},endpoint=${peer},http=${protocol}//${http}${datacenter ? `,datacenter=${datacenter}` : ''}`,
-    `--join ${seed}`,
-    cluster !== 'akkakv' && `--Cluster:Name=${cluster}`,
-    protocol === 'https:' ? '--certs certs' : !isLocal && '--insecure',
+    `--join ${quoted(seed)}`,
+    certs ? `--certs ${certs}` : !isLocal && '--insecure',
+    !isLocal && '--Node:PeerListen=0.0.0.0:7101 --Node:HttpListen=0.0.0.0:7001',
+    ...flags.map(quoted),
+    ...secrets.map(name => `--${name}=file:PATH`),
   ];
   return card('Add a node',
-    h('p', 'Start it with the settings of the other members. It stages its own join, which you then commit here.'),
+    certs && [
+      h('p', `Create its certificate where ca.key is.${isLocal ? '' : ` Copy it and ca.crt into the new machine's folder ${certs}.`}`),
+      h('pre', `akkakv cert issue ${certs} --node node-${index}${isLocal ? '' : ' --host HOST'}`),
+    ],
+    h('p', 'Start it with an empty data directory. It stages its own join, which you then commit here.'),
     h('pre', command.filter(Boolean).join(' \\\n  ')),
+    !isLocal && note('Replace HOST with the name at which the members and the clients reach it.'),
+    secrets.length > 0 && note('Replace PATH with a file that has the secret of the other members.'),
     datacenter && note(`Replace ${datacenter} if the node is in another datacenter.`),
     note('In a checkout, the program is: dotnet run -c Release --project src/AkkaKv.Server --'),
     note(inProgram));
