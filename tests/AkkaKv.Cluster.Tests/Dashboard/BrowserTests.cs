@@ -38,19 +38,22 @@ public sealed class BrowserTests(ITestOutputHelper output)
     public Task The_page_writes_only_what_the_user_has_changed_beside_another_client() => RunAsync("concurrent.mjs");
 
     [ToolFact(Tools)]
-    public Task Banners_follow_the_cluster_and_raise_no_false_alarm() => RunAsync("present.mjs");
+    public Task Banners_follow_drains_restarts_aborts_and_moves() => RunAsync("present.mjs", only: "^(?!.*new node)");
+
+    [ToolFact(Tools)]
+    public Task The_commands_for_a_new_node_work_with_TLS_and_raise_no_alarm() => RunAsync("present.mjs", only: "new node");
 
     [ToolFact(Tools)]
     public Task Every_screen_fits_every_width_without_breaking_a_word() => RunAsync("screens.mjs");
 
-    private async Task RunAsync(string script)
+    private async Task RunAsync(string script, string only = ".")
     {
         using var work = new TempDirectory();
         await using var node = ChildProcess.Start(
             [
                 "node", Path.Combine(AppContext.BaseDirectory, "Dashboard", "Scripts", script),
                 $"--dotnet={Programs.Dotnet}", $"--server={Programs.Server}", $"--port={FreePorts.TakeRow(2 * NodesMax)}",
-                $"--cli={Programs.CommandLineTool}", $"--program={Programs.Embedded}",
+                $"--cli={Programs.CommandLineTool}", $"--program={Programs.Embedded}", $"--only={only}",
                 $"--record={Path.Combine(AppContext.BaseDirectory, "Dashboard", "Recordings")}",
             ],
             work.Path);

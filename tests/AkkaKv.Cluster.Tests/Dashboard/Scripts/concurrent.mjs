@@ -293,10 +293,10 @@ await runCases(setUp, {
     await type('Search', 'needle');
     await page.keyboard.press('Enter');
     const pages = [];
-    for (const number of [1, 2, 3]) {
-      await see(new RegExp(`needle.*Page ${number}`), card('Items'));
+    for (const last of [2407, 4907, 5607]) {
+      await see(new RegExp(`needle ${last} `), card('Items'));
       pages.push(await card('Items').locator('td .prose').allInnerTexts());
-      if (number < 3) await press('Next page');
+      if (pages.length < 3) await press('Next page');
     }
     assert.deepEqual(pages.map(rows => rows.length), [25, 25, 7]);
     assert.deepEqual(pages.flat(), (await strings('lrange haystack 0 -1')).filter(text => text !== 'hay'));

@@ -117,7 +117,7 @@ await run({
       Members: /node-3 \S+ unreachable/,
       Ring: /Under-replicated 64.*node-3 \(unreachable\)/,
       Changes: /No change is staged/,
-      Maintenance: /Figures of node-3 are missing.*waits for node-3 to return/,
+      Maintenance: /Figures of node-3 are missing.*node-1 node-3 .*waits for its return/,
       Traffic: /Large keys/,
       Ids: /node-3 \d+ –/,
       Akka: /Shards(?!.*node-3)/,

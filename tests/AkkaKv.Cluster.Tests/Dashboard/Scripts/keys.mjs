@@ -34,7 +34,7 @@ await run({
 
   async 'Buckets show their keys, sizes and settings'() {
     await jump('Keys');
-    await see(/sessions 0 0 B, evicts above 512 MiB 1 \/ 1 \/ 1 last wins 30 min none shop 75 \d+ KiB .* kept none none strong:names 1 /, card('Buckets'));
+    await see(/sessions 0 0 B evicts above 512 MiB 1 \/ 1 \/ 1 last wins 30 min none shop 75 \d+ KiB .* kept none none strong:names 1 /, card('Buckets'));
     await audit('Buckets');
     await record('Buckets');
   },

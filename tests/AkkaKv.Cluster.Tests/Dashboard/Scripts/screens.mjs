@@ -19,7 +19,7 @@ function brokenWords() {
   const texts = document.createTreeWalker(document.body, NodeFilter.SHOW_TEXT);
   for (let text = texts.nextNode(); text; text = texts.nextNode()) {
     const parent = text.parentElement;
-    const room = parent.closest('.wide') ? 130 : Math.max(96, (parent.closest('.card, dialog')?.clientWidth ?? 0) / 5);
+    const room = parent.closest('.wide') ? 120 : Math.max(90, (parent.closest('.card, dialog')?.clientWidth ?? 0) / 5);
     for (const { 0: word, index } of text.data.slice(0, 300).matchAll(/[^\s\-–?|]{2,}/g)) {
       const span = new Range();
       span.setStart(text, index);

@@ -4,7 +4,12 @@ const silenceMillisMax = 10_000;
 
 export const delay = millis => new Promise(resolve => setTimeout(resolve, millis));
 
-/** Sends a request to the node of this page. A failure is an Error with a text for the user, and a response's `status` and `outcome`. */
+/**
+ * Sends a request to the node of this page. A failure is an Error with a text for the user, and a response's `status` and `outcome`.
+ * @param {string} method
+ * @param {string} path
+ * @param {{ json?: object, body?: BodyInit, headers?: Record<string, string>, signal?: AbortSignal }} [options]
+ */
 export async function request(method, path, { json, body, headers, signal = AbortSignal.timeout(requestMillisMax) } = {}) {
   const token = sessionStorage.getItem('akkakv.token');
   const message = new Request(`../${path}`, {

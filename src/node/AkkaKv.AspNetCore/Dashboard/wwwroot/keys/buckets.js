@@ -3,7 +3,7 @@ import { bytes, count, duration, number } from '../core/format.js';
 import { call } from '../core/http.js';
 import { readablePrefixes, refusal } from '../core/session.js';
 import { button } from '../parts/controls.js';
-import { card, row, table } from '../parts/layout.js';
+import { card, note, row, table } from '../parts/layout.js';
 import { Pager } from '../parts/pager.js';
 import { listingHashOf } from './address.js';
 import { quorumText } from './settings.js';
@@ -21,10 +21,10 @@ export function bucketLink(name) {
   return h('a.prose', { href: listingHashOf(granted ?? { bucket: name, prefix: '' }) }, name);
 }
 
-/** @type {Record<string, (bucket: Bucket) => string>} */
+/** @type {Record<string, (bucket: Bucket) => unknown>} */
 export const bucketFigures = {
   Keys: bucket => number(bucket.keys),
-  Size: ({ bytes: size, settings }) => bytes(size) + (settings?.evictAboveBytes ? `, evicts above ${bytes(settings.evictAboveBytes)}` : ''),
+  Size: ({ bytes: size, settings }) => [bytes(size), settings?.evictAboveBytes && note(`evicts above ${bytes(settings.evictAboveBytes)}`)],
   'N / R / W': ({ n, r, w }) => [n, r, w].map(quorumText).join(' / '),
   Conflicts: ({ name, lastWriteWins }) => name.startsWith('strong:') ? 'none' : lastWriteWins ? 'last wins' : 'kept',
   'Default expiry': ({ settings }) => settings?.defaultTtl ? duration(settings.defaultTtl) : 'none',

@@ -3,7 +3,7 @@ import { h } from '../core/dom.js';
 import { bytes, count, date, time, unknown } from '../core/format.js';
 import { state } from '../core/state.js';
 import { button, checkbox } from '../parts/controls.js';
-import { badge, banner, card, empty, link, nodeName, note, row, table } from '../parts/layout.js';
+import { badge, banner, card, columns, empty, link, nodeName, note, row, table } from '../parts/layout.js';
 import { pageButtons } from '../parts/pager.js';
 import { ringPicture } from '../parts/ring.js';
 import { bucketLink } from './buckets.js';
@@ -23,7 +23,7 @@ export function entryDetails(entry) {
       h('h2', link('keys', 'Buckets'), ' / ', bucketLink(entry.bucket), ` / ${keyText(entry.key)}`),
       button('Read again', () => entry.read())),
     failure && h('div', { role: 'alert' }, banner('error', 'The key could not be read.', failure)),
-    placement ? h('div.entry',
+    placement ? columns(
       values && h('div.stack', valuesCard(entry), entry.items?.view(), editorCard(entry),
         values.length === 1 && updateCard(entry)),
       h('div.stack', placementCard(entry), watchCard(entry))) : !failure && empty('Reading…'),

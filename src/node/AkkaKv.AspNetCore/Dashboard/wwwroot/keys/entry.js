@@ -38,7 +38,8 @@ export class Entry {
   #isRereading = false;
 
   constructor({ bucket, key }) {
-    Object.assign(this, { key, isStrong: bucket.startsWith('strong:') });
+    this.key = key;
+    this.isStrong = bucket.startsWith('strong:');
     this.bucket = bucket;
     this.query = `?key=${toPercent(key)}`;
     this.subject = `The key ${keyText(key)} in ${bucket}`;

@@ -36,7 +36,7 @@ const cells = {
   },
   Conflicts: ({ kind, count: inner = 1, siblings }) => {
     const values = siblings.length + (kind === 'conflict' ? inner - 1 : 0);
-    return values > 1 ? badge('warning', count(values, 'value')) : unknown;
+    return values > 1 ? badge('warning', `${values}\u00a0values`) : unknown;
   },
 };
 

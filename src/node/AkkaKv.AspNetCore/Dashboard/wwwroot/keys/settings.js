@@ -54,8 +54,8 @@ const lifetime = {
 
 /** @type {Record<string, Setting>} */
 const settings = {
-  r: { ...quorum, label: 'R', hint: '1 to N, or local', harm: 'Before you lower R, raise W and repair. Otherwise reads may miss writes.' },
-  w: { ...quorum, label: 'W', hint: '1 to N, local or each' },
+  r: { ...quorum, label: 'R', hint: '2 or local', harm: 'Before you lower R, raise W and repair. Otherwise reads may miss writes.' },
+  w: { ...quorum, label: 'W', hint: '2, local or each' },
   lastWriteWins: {
     label: 'Last write wins', hint: 'yes or no', choices: ['', 'yes', 'no'],
     show: value => value ? 'yes' : 'no',

@@ -109,7 +109,7 @@ export class Stream {
         h('div.finder', this.#entries.controls('id or any part')),
         h('div.items', table(entries, {
           Position: ({ rank }) => number(Math.max(0, newest - rank)),
-          Id: ({ id }) => [h('code', idText(id)), id >> 64n <= lastMillis && h('small', date(Number(id >> 64n)))],
+          Id: ({ id }) => [h('code.identifier', idText(id)), id >> 64n <= lastMillis && h('small', date(Number(id >> 64n)))],
           Fields: ({ parts }) => fieldsOf(parts),
           Actions: ({ id }) =>
             row(button('Remove', () => removeEntry(this.#entry, idText(id)), { label: `Remove ${idText(id)}`, refusal: refused })),
@@ -120,7 +120,7 @@ export class Stream {
         Consumers: group => number(group.consumers),
         Pending: group => number(group.pending),
         Lag: group => number(group.lag),
-        'Last delivered': group => h('code', idText(group.delivered)),
+        'Last delivered': group => h('code.identifier', idText(group.delivered)),
       }))),
     ];
   }

@@ -14,9 +14,9 @@ export const note = text => h('small', prose(text));
 export const link = (view, text) => h('a', { href: `#/${view}` }, text);
 export const tiles = figures => h('dl.tiles', Object.entries(figures).map(([name, value]) => h('div', h('dt', name), h('dd', value))));
 export const banner = (tone, title, ...content) => h(`div.banner.${tone}`, h('strong', prose(title)), content);
-export const legend = entries => h('ul.legend', entries.map(([tone, text]) => h('li', h(`span.swatch.${tone}`), text)));
+export const legend = entries => h('ul.legend', entries.map(([tone, text]) => h('li', h(`span.swatch.${tone}`), h('span', text))));
 export const seriesTone = index => `series-${index % colours}`;
-export const nodeName = name => h('span.name', h(`span.swatch.${nodeTone(name)}`), name);
+export const nodeName = name => h('span.name', h(`span.swatch.${nodeTone(name)}`), h('span.prose.identifier', name));
 
 /** A sentence of the node, with its quoted commands as code. */
 export const prose = text => h('span.prose', text.split(/'(akkakv [^']+)'/).map((part, index) => index % 2 ? h('code', part) : part));

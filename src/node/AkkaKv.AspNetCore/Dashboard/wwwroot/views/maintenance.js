@@ -31,7 +31,7 @@ function hintsCard(hints, members) {
     For: hint => nodeName(hint.target),
     Remaining: hint => [`${count(hint.keys, 'key')}, ${bytes(hint.bytes)}`, note(`oldest ${duration(hint.oldestAge)}`)],
     Progress: hintProgress,
-    State: ({ target }) => isReachable(target) ? badge('info', 'delivering') : badge('warning', `waits for ${target} to return`),
+    State: ({ target }) => isReachable(target) ? badge('info', 'delivering') : [badge('warning', 'waits'), note('for its return')],
   }, { whenEmpty: 'No hints wait. A hint is a write that is kept for an unreachable owner.' }));
 }
 
