@@ -123,7 +123,7 @@ await run({
     await node.send('PUT', '/kv/shop/th%C3%A9%20vert', 'old');
     await jump('Keys', '/shop/th%c3%a9%20vert');
     await see(/old/, card('Values'));
-    await node.send('PUT', '/kv/shop/th%C3%A9%20vert', 'newer');
+    await node.send('PUT', '/kv/shop/th%C3%A9%20vert?lww=true', 'newer');
     await press('Delete');
     await type('Type delete to confirm', 'delete');
     await press('Confirm');
