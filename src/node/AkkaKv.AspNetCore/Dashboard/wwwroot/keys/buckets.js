@@ -25,7 +25,7 @@ export function bucketLink(name) {
 export const bucketFigures = {
   Keys: bucket => number(bucket.keys),
   Size: ({ bytes: size, settings }) => [bytes(size), settings?.evictAboveBytes && note(`evicts above ${bytes(settings.evictAboveBytes)}`)],
-  'N / R / W': ({ n, r, w }) => [n, r, w].map(quorumText).join(' / '),
+  'N / R / W': ({ n, r, w }) => [n, r, w].map(quorumText).join('\u00a0/\u00a0'),
   Conflicts: ({ name, lastWriteWins }) => name.startsWith('strong:') ? 'none' : lastWriteWins ? 'last wins' : 'kept',
   'Default expiry': ({ settings }) => settings?.defaultTtl ? duration(settings.defaultTtl) : 'none',
   History: ({ settings }) => settings?.history ? duration(settings.history) : 'none',

@@ -68,7 +68,7 @@ function preview(value) {
 // A structured value keeps the version of its last ordered write as a tombstone, which deletes nothing of it.
 const heldBy = ({ versions = [], entries }) => versions.length === 0 && !entries ? unknown : [
   versions.filter(version => !(entries && version.deleted))
-    .map(version => h('div', h('code', version.tag), version.deleted && ' (deleted)')),
+    .map(version => h('div', h('code.identifier', version.tag), version.deleted && ' (deleted)')),
   entries > 0 && `a structured value of ${count(entries, 'part')}`,
 ];
 

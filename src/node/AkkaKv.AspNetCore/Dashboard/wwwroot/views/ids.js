@@ -24,5 +24,5 @@ export function idsView({ at, ids, changes: { workers }, members }) {
 
 function remaining({ until }, at) {
   if (!until) return 'assigned by hand';
-  return Date.parse(until) > Date.parse(at) ? badge('good', `${between(at, until)} left`) : badge('error', 'expired');
+  return Date.parse(until) > Date.parse(at) ? badge('good', `${between(at, until)}\u00a0left`) : badge('error', 'expired');
 }
