@@ -50,6 +50,16 @@ public sealed class TagChangesTests
         _content.ToValue(Owner.Start).IsTombstone.ShouldBeTrue();
     }
 
+    [Fact]
+    public void A_request_from_a_node_whose_clock_is_behind_does_not_shorten_that_time()
+    {
+        Run(Minute with { NowMillis = Owner.Start + 3_600_000 }, Put("1", "{t}a"), Step(StepKind.Delete, "{t}a"));
+
+        _version += 360_000;
+
+        ChangesSince(0).Names.ShouldBe(["{t}a"]);
+    }
+
     [Theory]
     [InlineData(4, 1)]
     [InlineData(6, 0)]

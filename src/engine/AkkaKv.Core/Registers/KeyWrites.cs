@@ -69,7 +69,7 @@ internal sealed class KeyWrites(RegisterRequest call, long version, int valueByt
         else if (step.FencingToken is null)
             return content;
         if (old is not null && key is null && call.Retention.MillisIn(content) is > 0 and var keptMillis)
-            content = WithRemoval(content, step.Key, call.NowMillis + keptMillis);
+            content = WithRemoval(content, step.Key, Math.Max(call.NowMillis, call.Retention.NowMillis) + keptMillis);
 
         // A register may be freed at its last expiry without running a request, so a key that will expire leaves its token at once.
         return token == 0 || value is { ExpiresAtMillis: 0 }

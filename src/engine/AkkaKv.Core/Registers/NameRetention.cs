@@ -14,8 +14,9 @@ namespace AkkaKv.Core.Registers;
 /// </remarks>
 /// <param name="Catalog">The epoch of the buckets' settings that it is from.</param>
 /// <param name="Millis">0 without a history, and for a register that is no tag.</param>
+/// <param name="NowMillis">The proposer's time. That of a request is behind if its node has just started with a wrong clock.</param>
 [StructLayout(LayoutKind.Auto)]
-internal readonly record struct NameRetention(long Catalog, long Millis)
+internal readonly record struct NameRetention(long Catalog, long Millis, long NowMillis = 0)
 {
     // Beside the 0 of RemovalMarks.
     private const ulong NoNode = 1;
@@ -23,11 +24,12 @@ internal readonly record struct NameRetention(long Catalog, long Millis)
     // The clock that ends a name may be a little ahead of the one that judges a cursor.
     private const long ClockErrorMillis = 10_000;
 
-    public static NameRetention Of(BucketCatalog buckets, StoreKey key) => new(
+    public static NameRetention Of(BucketCatalog buckets, StoreKey key, DateTimeOffset now) => new(
         buckets.Epoch,
         buckets.RetentionOf(key) is { } kept && !StrongNames.TagOf(key.Name.Span).IsEmpty
             ? (long)kept.TotalMilliseconds + ClockErrorMillis
-            : 0);
+            : 0,
+        now.ToUnixTimeMilliseconds());
 
     /// <summary>The time that counts for this content: that of its mark, if the mark is newer.</summary>
     public long MillisIn(RegisterContent content) => MarkOf(content) is var mark && mark.Catalog > Catalog ? mark.Millis : Millis;

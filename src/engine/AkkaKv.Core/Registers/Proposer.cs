@@ -117,7 +117,7 @@ internal sealed class Proposer(int requestsMax, int valueBytesMax, int structure
             call = call with { NowMillis = now };
         if (Ring?.Buckets.DefaultExpiryOf(call.Key, call.NowMillis) is > 0 and long end)
             call = call with { DefaultExpiryMillis = end };
-        call = call with { Work = Work, Retention = Ring is null ? default : NameRetention.Of(Ring.Buckets, call.Key) };
+        call = call with { Work = Work, Retention = Ring is null ? default : NameRetention.Of(Ring.Buckets, call.Key, context.ClusterNow) };
         if (!_proposals.TryGetValue(call.Key, out Proposal? proposal))
         {
             var batch = new RequestBatch(this, call.Key, Bound, valueBytesMax);
