@@ -36,9 +36,9 @@ internal sealed class MemberPurges(PurgeScope node)
     {
         lock (_gate)
         {
-            if (!_byId.ContainsKey(id))
+            if (!_byId.TryGetValue(id, out PurgeRound? round))
             {
-                _byId.Add(id, _waiting ??= new PurgeRound(node, isCommanded: true));
+                _byId.Add(id, round = _waiting ??= new PurgeRound(node, isCommanded: true));
                 _times = _times with { CommandId = id, CommandedAt = node.Clock.GetUtcNow() };
             }
 
@@ -46,7 +46,7 @@ internal sealed class MemberPurges(PurgeScope node)
                 _byId.RemoveAt(0);
             if (_waiting is not null)
                 _endScheduled?.Invoke();
-            return _byId[id].Status;
+            return round.Status;
         }
     }
 

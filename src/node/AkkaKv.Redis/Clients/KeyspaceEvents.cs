@@ -44,7 +44,7 @@ internal sealed class KeyspaceEvents
     /// <exception cref="RedisException">The events of a class would never come.</exception>
     public Task SetAsync(string classes, string bucket)
     {
-        if (classes.AsSpan().ContainsAnyExcept(AllClasses) || (classes.Contains('e', StringComparison.Ordinal) && Evicts(bucket)))
+        if (classes.Except(AllClasses).Any() || (classes.Contains('e', StringComparison.Ordinal) && Evicts(bucket)))
             throw new RedisException($"ERR AkkaKv has only the events {Known}. They are on by default; to choose, use some of KEg$x.");
         string chosen = string.Concat(AllClasses.Where(one => classes.Contains(one, StringComparison.Ordinal)));
         return _peers.AskAllAsync(Request.Of(SetCall, Encoding.Latin1.GetBytes(chosen)));
