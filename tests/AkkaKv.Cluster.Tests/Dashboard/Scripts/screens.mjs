@@ -1,8 +1,8 @@
 // Every screen with long names and large collections, from a phone to a desktop. With --all it keeps a picture of each.
 import assert from 'node:assert/strict';
 import { views } from './audit.mjs';
-import { card, jump, open, page, press, record, runCases, see, viewport } from './browser.mjs';
-import { Node, options } from './nodes.mjs';
+import { act, card, jump, open, page, press, record, runCases, see, type, viewport } from './browser.mjs';
+import { createCertificates, Node, options } from './nodes.mjs';
 import { redis, redisPort } from './redis.mjs';
 
 const names = ['node-1', 'warehouse-frankfurt-rack12-node2', 'storagenodewithaverylongnamethathasnohyphen'];
@@ -99,4 +99,18 @@ await runCases(setUp, {
     await screen('Overview', '', /is unreachable/)(title);
   },
   'Maintenance with hints': screen('Maintenance', '', /Purge now.*Remains/),
+  async 'The login'(title) {
+    const guarded = new Node(4, {}, { scheme: 'https', name: 'node-2' });
+    createCertificates();
+    guarded.start([
+      `--node=${guarded.name}`, guarded.member, '--certs=certs', '--Security:AdminPassword=correct-horse-battery',
+      '--Cluster:N=1', '--Cluster:R=1', '--Cluster:W=1',
+    ]);
+    await guarded.waitFor('/ready');
+    await open(guarded);
+    await type('Token', 'wrong');
+    await act('Use token', /The token is wrong/);
+    await check(title);
+    return /401.*security\/login/;
+  },
 });
