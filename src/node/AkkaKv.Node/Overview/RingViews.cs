@@ -52,8 +52,13 @@ internal sealed class RingViews(IClusterAdmin admin, TimeProvider clock)
             await Task.Yield();
         }
 
+        // After a commit in the meantime, the refusal concerns another state than the picture shows.
         if (_plan.Value.ValueOrDefault is not { } plan)
-            return _plan.Value;
+        {
+            bool isOutdated = (await admin.StatusAsync()).ValueOrDefault?.Epoch > status.Epoch;
+            await Task.Yield();
+            return isOutdated ? default : _plan.Value;
+        }
 
         // An operator must not commit a newer plan than the picture shows.
         if (plan.Epoch > status.Epoch)
