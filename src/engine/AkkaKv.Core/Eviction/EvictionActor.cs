@@ -51,6 +51,7 @@ internal sealed class EvictionActor(EvictionScope scope, GatewayOptions gateway)
     private RingSnapshot? _ring;
     private ReachabilitySnapshot? _reachability;
     private TimerId? _timer;
+    private bool _awaitsPages;
 
     private bool HasWork => _caches.Length > 0 || scope == EvictionScope.AllBuckets;
 
@@ -67,6 +68,7 @@ internal sealed class EvictionActor(EvictionScope scope, GatewayOptions gateway)
             case RingChanged changed: OnRing(context, changed.Ring); break;
             case ReachabilityChanged changed: OnReachability(context, changed.Snapshot); break;
             case StoreEvictionDue: Review(context); break;
+            case PagesDue: _awaitsPages = false; Review(context); break;
             case ReviewDue: OnReviewDue(context); break;
             case EvictionEnded ended: OnEnded(context, ended); break;
             case UsesNoted: context.StartTimer(ReportDelay, new ReportDue()); break;
@@ -163,24 +165,38 @@ internal sealed class EvictionActor(EvictionScope scope, GatewayOptions gateway)
             return;
         }
 
-        (long reviewBytes, long aboveSizes, long aboveSpace) = (ReviewBytesMax, 0, 0);
+        (long reviewBytes, long aboveSizes) = (ReviewBytesMax, 0);
         for (int at = 0; at < _caches.Length; at++)
         {
             aboveSizes += Shrink(context, _caches[at].Bucket, ofCaches[at], (double)_caches[at].Bytes / _ring!.Partitions);
             reviewBytes = Math.Min(reviewBytes, _caches[at].Bytes / _ring.Partitions);
         }
 
-        // The store's figures still include the keys whose deletes are under way.
-        if (index.ExcessShare is > 0 and var excess && asPrimary.All.Count > 0)
-        {
-            long held = index.SizeOf(bucket: null, asPrimary.All).Bytes + _windows.Sum(static window => window.UnderWay.Bytes);
-            aboveSpace = Shrink(context, bucket: null, asPrimary, held * (1 - Math.Min(excess, ExcessShareMax)) / asPrimary.All.Count);
-        }
-
         // The reserve above the node's limit is too small to wait for a rise.
-        bool lagsForSize = _aboveSizes.HaveRisenTo(aboveSizes);
-        index.Lag = aboveSpace > 0 ? EvictionLag.Space : lagsForSize ? EvictionLag.Size : EvictionLag.None;
+        bool lagsForSpace = MakeSpace(context, asPrimary), lagsForSize = _aboveSizes.HaveRisenTo(aboveSizes);
+        index.Lag = lagsForSpace ? EvictionLag.Space : lagsForSize ? EvictionLag.Size : EvictionLag.None;
         index.NotifyAfter(reviewBytes, context.Self);
+    }
+
+    /// <returns>Whether new writes must wait for the evictions.</returns>
+    private bool MakeSpace(IActorContext context, RankedPartitions ranked)
+    {
+        IEvictionIndex index = IndexOf(context);
+        if (index.ExcessShare is not (> 0 and var excess) || ranked.All.Count == 0)
+            return false;
+
+        // The store's figures still include the keys whose deletes are under way, and the pages of deleted ones.
+        long held = index.SizeOf(bucket: null, ranked.All).Bytes + _windows.Sum(static window => window.UnderWay.Bytes);
+        double share = Math.Min(excess - ((double)index.FreeingBytes / Math.Max(1, held)), ExcessShareMax);
+        if (Shrink(context, bucket: null, ranked, held * (1 - share) / ranked.All.Count) > 0)
+            return true;
+
+        // A few large values fill the reserve before they fill a window. The end of a sweep causes no review.
+        bool lags = excess > ExcessShareMax && (index.FreeingBytes > 0 || Array.Exists(_windows, static one => one.UnderWay.Keys > 0));
+        if (lags && !_awaitsPages)
+            context.StartTimer(SearchPause, new PagesDue());
+        _awaitsPages |= lags;
+        return lags;
     }
 
     /// <param name="bucket">Null makes space in all buckets. One bucket keeps its last key, which may exceed a whole share.</param>
@@ -220,4 +236,6 @@ internal sealed class EvictionActor(EvictionScope scope, GatewayOptions gateway)
     private sealed record ReviewDue : Message;
 
     private sealed record ReportDue : Message;
+
+    private sealed record PagesDue : Message;
 }

@@ -12,6 +12,9 @@ public interface IEvictionIndex
     /// <summary>Set by the actor that evicts, for those that begin writes.</summary>
     EvictionLag Lag { get; set; }
 
+    /// <summary>The pages of deleted values that sweeps are removing. <see cref="ExcessShare"/> still includes them.</summary>
+    long FreeingBytes { get; set; }
+
     /// <summary>Whether a write that stores a value in this key should wait a moment.</summary>
     bool Slows(StoreKey key) => Lag == EvictionLag.Space || (Lag == EvictionLag.Size && Tracks(key.Span));
 

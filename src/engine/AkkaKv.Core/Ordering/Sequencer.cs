@@ -321,6 +321,7 @@ internal sealed class Sequencer(PartitionView view, Election election)
     private bool AwaitsEvictions(IActorContext context, KeyQueue queue) =>
         context.Store.Eviction?.Slows(queue.Key) is true && !election.IsHandingOver
         && queue.Waiting[0].Operation is CommandOperation { IsRead: false, Deletes: false } or WriteOperation { Content.IsTombstone: false }
+            or StepAccess { Request.Step.Verb: TransactionVerb.Execute or TransactionVerb.Commit, IsReadingStep: false }
         && queue.Waiting[0].Deadline - context.Now > view.Gateway.Timeout / 2;
 
     private void Continue(IActorContext context, KeyQueue queue)

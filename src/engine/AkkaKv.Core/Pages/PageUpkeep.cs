@@ -71,13 +71,13 @@ internal sealed class PageUpkeep(PageOptions options, Func<IActorContext, StoreK
         StartTimer(context);
     }
 
-    /// <summary>Sweeps at once and without grace, because the node evicts other keys until the pages are gone.</summary>
-    public void Free(IActorContext context, StoreKey key)
+    /// <summary>Sweeps at once and without grace, because a cache needs the space of these pages.</summary>
+    public void Free(IActorContext context, StoreKey key, long bytes)
     {
         if (!maySweep(context, key))
             Sweep(context, key);
         else
-            BeginSweep(context, key, suspect: null, grace: TimeSpan.Zero);
+            BeginSweep(context, key, suspect: null, grace: TimeSpan.Zero, freedBytes: bytes);
     }
 
     public void SweepNow(IActorContext context, SweepRequest request)
@@ -144,11 +144,13 @@ internal sealed class PageUpkeep(PageOptions options, Func<IActorContext, StoreK
         }
     }
 
-    private void BeginSweep(IActorContext context, StoreKey key, StoreKey? suspect, TimeSpan grace, SweepRequest? request = null)
+    private void BeginSweep(
+        IActorContext context, StoreKey key, StoreKey? suspect, TimeSpan grace, SweepRequest? request = null, long freedBytes = 0)
     {
         _marking++;
         _unusedBytes.Remove(key);
-        var sweep = new SweepCoordinator(PageStore.Of(context), key, suspect, grace, context.Self) { Request = request };
+        context.Store.Eviction?.FreeingBytes += freedBytes;
+        SweepCoordinator sweep = new(PageStore.Of(context), key, suspect, grace, context.Self) { Request = request, Bytes = freedBytes };
         context.Spawn(ActorRole.Pages, sweep);
     }
 

@@ -51,6 +51,9 @@ internal sealed class SweepCoordinator(PageStore pages, StoreKey key, StoreKey? 
     /// <summary>Null when no actor waits for the sweep.</summary>
     public SweepRequest? Request { get; init; }
 
+    /// <summary>Its part of <see cref="IEvictionIndex.FreeingBytes"/>.</summary>
+    public long Bytes { get; init; }
+
     public override void Start(IActorContext context) => Receive(context, new StepDue(Begin));
 
     public override void Receive(IActorContext context, Message message)
@@ -193,6 +196,7 @@ internal sealed class SweepCoordinator(PageStore pages, StoreKey key, StoreKey? 
 
     private void End(IActorContext context, bool isComplete)
     {
+        context.Store.Eviction?.FreeingBytes -= Bytes;
         if (Request is not null)
             context.Send(Request.ReplyTo, new SweepResponse(key, isComplete));
         context.Stop();

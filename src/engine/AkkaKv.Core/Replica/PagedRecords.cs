@@ -104,7 +104,7 @@ internal sealed class PagedRecords(ReplicaPages pages, PageUpkeep upkeep)
             Store.NoteDamage(key, page: null);
         if (before is { IsPaged: true } && !write.Record.IsPaged
             && context.Store.Eviction is { ExcessShare: > -NearlyFullShare } eviction && eviction.Tracks(key.Span))
-            upkeep.Free(context, key);
+            upkeep.Free(context, key, before.StoredEntries.Bytes);
         else if (before is null ? context.Store.HasPages : before.IsPaged && !write.Record.IsPaged)
             upkeep.Sweep(context, key);
         else if (isReplaced && before is { IsPaged: true })

@@ -40,6 +40,8 @@ internal sealed class EvictionIndex(KeyIndex index, IndexEntries entries, int pa
 
     public EvictionLag Lag { get; set; }
 
+    public long FreeingBytes { get; set; }
+
     public double ExcessShare => _isTracking ? MeasureExcess() : -1;
 
     public void Track(IReadOnlyList<string> buckets, bool tracksAll)
