@@ -22,7 +22,7 @@ public sealed class ShellCompletionTests
     [ToolFact("tmux -V && command -v pwsh")]
     public Task PowerShell_completes() => CompleteAsync(
         "akkakv completion pwsh | Out-String | Invoke-Expression; function prompt { '$ ' }",
-        "POWERSHELL_TELEMETRY_OPTOUT=1 POWERSHELL_UPDATECHECK=Off pwsh -NoLogo -NoProfile -NoExit -Command '. ./profile.ps1'",
+        "DOTNET_ROLL_FORWARD=Major POWERSHELL_TELEMETRY_OPTOUT=1 POWERSHELL_UPDATECHECK=Off pwsh -NoLogo -NoProfile -NoExit -Command '. ./profile.ps1'",
         "profile.ps1");
 
     private static Task CompleteAsync(string setup, string shell, string file) => Tmux.RunAsync(async tmux =>
