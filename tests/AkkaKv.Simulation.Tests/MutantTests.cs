@@ -19,14 +19,14 @@ public sealed class MutantTests(ITestOutputHelper output)
     {
         ["proposes another value than the accepted one"] = 452,
         ["never accepts writes again after its disk was full"] = 430,
-        ["does not fence"] = 313,
+        ["does not fence"] = 793,
         ["ages the ids of updates by leaps of the time"] = 204,
         ["takes a full disk for a broken one"] = 174,
         ["overwrites with hints"] = 145,
         ["acknowledges what its full disk refused"] = 132,
         ["empties a replaced file that a backup still reads"] = 130,
         ["pipelines: answers from its own pages whatever the other owners have"] = 115,
-        ["scenario: repeats commands after two disks were lost in turn"] = 105,
+        ["scenario: repeats commands after two disks were lost in turn"] = 417,
         ["transfers: reads past an intent"] = 103,
         ["touches the sequence before it looks for a rollback"] = 97,
         ["transfers: does not confirm the keys that it has only read"] = 90,
@@ -58,7 +58,7 @@ public sealed class MutantTests(ITestOutputHelper output)
         ["forgets removals when it compacts"] = 29,
         ["history: reaps deleted keys within the history"] = 29,
         ["ordered: a new primary takes a missed key for new"] = 29,
-        ["ordered: a new primary pops from its own copy"] = 27,
+        ["ordered: a new primary pops from its own copy"] = 92,
         ["strong: reuses a ballot"] = 27,
         ["never raises its heartbeat"] = 26,
         ["ordered: a new primary sets on its own copy"] = 24,
@@ -126,7 +126,7 @@ public sealed class MutantTests(ITestOutputHelper output)
         ["ordered: tests at any owner"] = 5,
         ["pipelines: keeps its early writer id after a crash"] = 5,
         ["pushes a structured element before the earlier one has arrived"] = 5,
-        ["strong: commits with a majority of one ring only"] = 5,
+        ["strong: commits with a majority of one ring only"] = 143,
         ["transfers: aborts a staged transaction that has all its intents"] = 5,
         ["transfers: commits a staged transaction that lacks an intent"] = 5,
         ["transfers: forgets its consent"] = 5,
@@ -173,7 +173,7 @@ public sealed class MutantTests(ITestOutputHelper output)
     {
         var others = new SortedDictionary<string, int>(StringComparer.Ordinal);
         int first = 0;
-        foreach (int seed in Enumerable.Range(1, SeedsMax).OrderBy(seed => seed != KnownSeeds.GetValueOrDefault(mutant.Name)))
+        foreach (int seed in Enumerable.Range(1, SeedsMax).Prepend(KnownSeeds.GetValueOrDefault(mutant.Name, 1)).Distinct())
         {
             SimulationOptions options = mutant.Scenario(new((ulong)seed) { Changes = mutant.Changes, Structures = mutant.Structures });
             options = mutant.Ordered ? options with { Ordered = true, NoWatches = !mutant.Watches, Operations = 20, Ids = Occurrence.Never } : options;

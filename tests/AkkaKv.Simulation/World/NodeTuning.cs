@@ -66,7 +66,8 @@ internal static class NodeTuning
             Transfer = Moving,
             AntiEntropy = Comparisons(shape),
             Hints = shape.Churns ? Churning(HintsOf(shape), world.Streams.Of("hints")) : HintsOf(shape),
-            Reaping = new ReapOptions(new TimeSpan(shape.Grace), TimeSpan.FromSeconds(1), BatchKeysMax: 3)
+            // As in the settings, the grace has a second at least. Without one, a node that lacks space would sweep without a pause.
+            Reaping = new ReapOptions(new TimeSpan(Math.Max(shape.Grace, Second)), TimeSpan.FromSeconds(1), BatchKeysMax: 3)
             {
                 AnswerTimeout = TimeSpan.FromSeconds(1),
                 IdLifetimeMax = new TimeSpan(shape.Grace),
