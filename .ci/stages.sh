@@ -64,8 +64,7 @@ run_tier() {
   start_idle_simulators
   mapfile -t others < <(dotnet sln AkkaKv.sln list | grep -o '^tests/.*\.Tests/' | grep -vFf <(printf '%s\n' "${last[@]}"))
   run_tests "$1" "${others[@]}" || status=1
-  run_tests "$1" "${last[0]} -p:TestShare=First" "${last[@]:1}" "${last[0]} -p:TestShare=Second" || status=1
-  run_tests "$1" "${last[0]} -p:TestShare=Alone" && return "$status"
+  run_tests "$1" "${last[0]} -p:TestHalf=First" "${last[@]:1}" "${last[0]} -p:TestHalf=Second" && return "$status"
 }
 
 # Arguments: the stage, and a prefix for the command. Fresh seeds follow from the commit, so a repeated run begins with the same ones.

@@ -129,6 +129,23 @@ public sealed class SizeTests(ITestOutputHelper output, DefaultSizeCluster nodes
         client.Pipeline(Resp(["sadd", "s", .. members]), "scard s", $"sismember s {members[777]}").ShouldBe([":70000", ":70000", ":1"]);
     });
 
+    // Only this test depends on the speed of the machine.
+    [Fact]
+    [Trait(Tier.Name, Tier.Full)]
+    public async Task The_largest_requests_end_within_the_default_timeout()
+    {
+        await using var defaults = new DefaultSizeCluster { Settings = [] };
+        await defaults.InitializeAsync();
+        var tests = new SizeTests(output, defaults);
+        foreach (int database in new[] { 0, 16 })
+        {
+            await tests.A_backlog_is_read_and_renamed_in_a_transaction(database);
+            await tests.Members_and_fields_have_more_than_a_mebibyte_of_any_bytes(database, '\xff');
+            await tests.A_string_has_16_MiB_and_a_larger_one_keeps_its_connection(database);
+            await tests.One_SADD_takes_70000_members(database);
+        }
+    }
+
     [Fact]
     [Trait(Tier.Name, Tier.Full)]
     public Task A_reply_in_a_transaction_or_a_script_has_60_MiB() => RunAsync(0, client =>
@@ -156,7 +173,9 @@ public sealed class DefaultSizeCluster : IAsyncLifetime
 {
     internal ProcessCluster Cluster { get; private set; } = null!;
 
-    public async ValueTask InitializeAsync() => Cluster = await ProcessCluster.StartAsync(RedisCluster.Shape with { Settings = [] });
+    internal string[] Settings { get; init; } = ["--Limits:RequestTimeoutMillis=30000"];
+
+    public async ValueTask InitializeAsync() => Cluster = await ProcessCluster.StartAsync(RedisCluster.Shape with { Settings = Settings });
 
     public async ValueTask DisposeAsync() => await Cluster.DisposeAsync();
 }
