@@ -63,7 +63,8 @@ public sealed class BackupTests(ITestOutputHelper output) : IDisposable
     }
 
     [Fact]
-    public Task A_backup_and_an_export_undo_later_writes_in_the_same_cluster() => ProcessCluster.RunAsync(output, Small, async cluster =>
+    public Task A_backup_and_an_export_undo_later_writes_in_the_same_cluster() =>
+        ProcessCluster.RunAsync(output, Small with { HasLongTimeout = true }, async cluster =>
     {
         KvHttp http = cluster.Nodes[0].Http;
         await WriteSpecialKeysAsync(cluster);

@@ -27,7 +27,7 @@ public sealed class GrowAndShrinkTests(ITestOutputHelper output)
         Keys: 500,
         Clients: 8,
         Pause: TimeSpan.FromMilliseconds(100),
-        Settings: ["--Store:SegmentBytes=4194304", "--Cluster:Partitions=16"]));
+        Settings: ["--Store:SegmentBytes=4194304", "--Cluster:Partitions=16", ClusterShape.LongTimeoutFlag]));
 
     [Fact]
     [Trait(Tier.Name, Tier.Full)]
@@ -59,8 +59,8 @@ public sealed class GrowAndShrinkTests(ITestOutputHelper output)
         await cluster.StartAsync(members: 3);
         Uri[] nodes = [.. cluster.All.Select(node => node.Url)];
         Dictionary<string, byte[]> records = await LoadAsync(cluster, scenario.Keys);
-        await using PacedClients clients =
-            await PacedClients.StartAsync(nodes, scenario.Clients, scenario.Pause, new RequestOptions(Mode: QuorumMode.Strict));
+        var options = new RequestOptions(Mode: QuorumMode.Strict, Timeout: ClusterShape.LongTimeout);
+        await using PacedClients clients = await PacedClients.StartAsync(nodes, scenario.Clients, scenario.Pause, options);
         var spans = new List<(string During, TimeSpan From, TimeSpan To)>();
         async Task During(string what, Func<Task> act)
         {

@@ -7,7 +7,7 @@ public sealed class SkewedExpiryTests(ITestOutputHelper output)
 {
     [FaketimeFact]
     public Task Lifetimes_are_the_same_on_nodes_whose_clocks_differ() =>
-        ProcessCluster.RunAsync(output, RedisCluster.Shape with { Wrapper = Skewed }, async cluster =>
+        ProcessCluster.RunAsync(output, RedisCluster.Shape with { Wrapper = Skewed, HasLongTimeout = true }, async cluster =>
         {
             await cluster.Nodes[0].WaitFoundedAsync();
             using RawClient a = new(cluster.Nodes[0].ClientPort()), b = new(cluster.Nodes[1].ClientPort()), c = new(cluster.Nodes[2].ClientPort());

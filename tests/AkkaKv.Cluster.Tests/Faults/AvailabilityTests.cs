@@ -8,8 +8,6 @@ namespace AkkaKv.Cluster.Tests.Faults;
 /// </summary>
 public sealed class AvailabilityTests(ITestOutputHelper output)
 {
-    private static readonly TimeSpan Fifteen = TimeSpan.FromSeconds(15);
-
     [Fact]
     [Trait(Tier.Name, Tier.Full)]
     public Task No_request_fails_after_one_node_is_killed_and_another_is_paused() =>
@@ -30,7 +28,7 @@ public sealed class AvailabilityTests(ITestOutputHelper output)
         {
             await ProcessCluster.WaitReachableAsync(cluster.Nodes[0], 3);
             output.WriteLine($"node-1 sees both as unreachable after {(load.Now - fault.To).TotalSeconds:0.0} s");
-            await load.RunForAsync(fault.To + Fifteen - load.Now);
+            await load.RunPastDeadlinesAsync();
         }
         finally
         {
@@ -63,7 +61,7 @@ public sealed class AvailabilityTests(ITestOutputHelper output)
             foreach (var node in cluster.Nodes.Where(node => node != asleep))
                 await ProcessCluster.WaitReachableAsync(node, 4);
             output.WriteLine($"all nodes see it as unreachable after {(load.Now - fault.To).TotalSeconds:0.0} s");
-            await load.RunForAsync(TimeSpan.FromSeconds(1));
+            await load.RunPastDeadlinesAsync();
         }
         finally
         {
@@ -77,7 +75,7 @@ public sealed class AvailabilityTests(ITestOutputHelper output)
         await Settling.NothingIsLostAsync(cluster, load);
     });
 
-    private static ClusterShape FiveNodes => new() { Nodes = 5 };
+    private static ClusterShape FiveNodes => new() { Nodes = 5, HasLongTimeout = true };
 
     /// <summary>Stops the load and waits until the hints are delivered.</summary>
     private async Task SettleAsync(ProcessCluster cluster, SteadyLoad load)

@@ -20,7 +20,7 @@ public sealed class FaultyNodeTests(ITestOutputHelper output)
 
     [Fact]
     public Task Damaged_records_and_garbage_from_a_peer_fail_no_request() =>
-        ProcessCluster.RunAsync(output, new ClusterShape(), async cluster =>
+        ProcessCluster.RunAsync(output, new ClusterShape { HasLongTimeout = true }, async cluster =>
     {
         NodeProcess faulty = cluster.Nodes[0];
         foreach (string key in Keys)

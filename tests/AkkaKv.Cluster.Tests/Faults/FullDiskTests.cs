@@ -1,3 +1,4 @@
+using AkkaKv.Api;
 using AkkaKv.Cluster.Tests.Faults.Disks;
 using AkkaKv.Cluster.Tests.Faults.Loads;
 using AkkaKv.Cluster.Tests.Http;
@@ -26,6 +27,7 @@ public sealed class FullDiskTests(ITestOutputHelper output)
         {
             Nodes = 4,
             HasQuickHints = true,
+            HasLongTimeout = true,
             Settings = SmallSegments,
             Prepare = node => node.DataDirectory = node.Name == "node-4" ? Path.Combine(disk.Path, "data") : node.DataDirectory,
         };
@@ -118,7 +120,7 @@ public sealed class FullDiskTests(ITestOutputHelper output)
         string refusal = failed.Refusal!;
         bool isReadOnly = refusal.Contains("urn:akkakv:problem:store-read-only", StringComparison.Ordinal);
         (isReadOnly || refusal.Contains("did not respond within", StringComparison.Ordinal)).ShouldBeTrue(refusal);
-        if (!isReadOnly || failed.Took < LoadFigures.Deadline)
+        if (!isReadOnly || failed.Took < new KvLimits().RequestTimeout)
             refusal.ShouldContain("\"outcome\":\"indeterminate\"");
     }
 

@@ -9,7 +9,7 @@ namespace AkkaKv.Cluster.Tests.Faults;
 [Trait(Tier.Name, Tier.Full)]
 public sealed class NetworkPartitionTests(ITestOutputHelper output)
 {
-    private static readonly ClusterShape QuickHints = new() { HasQuickHints = true };
+    private static readonly ClusterShape QuickHints = new() { HasQuickHints = true, HasLongTimeout = true };
 
     private const string Minority = "minority";
 
@@ -34,7 +34,7 @@ public sealed class NetworkPartitionTests(ITestOutputHelper output)
             var owners = await Settling.OwnersAsync(cluster);
             await StrictQuorumsCountOwnersAsync(few, owners);
             IReadOnlyList<string> written = await WriteOnTheMinoritySideAsync(few[0], few, owners);
-            await load.RunForAsync(TimeSpan.FromSeconds(1));
+            await load.RunPastDeadlinesAsync();
 
             TimeSpan healed = load.Now;
             mesh.Heal();
@@ -83,7 +83,7 @@ public sealed class NetworkPartitionTests(ITestOutputHelper output)
             var fault = new FaultInstant(from, load.Now);
             await ProcessCluster.WaitReachableAsync(cluster.Nodes[0], 3);
             output.WriteLine($"node-1 sees node-2 as unreachable after {(load.Now - fault.To).TotalSeconds:0.0} s");
-            await load.RunForAsync(TimeSpan.FromSeconds(1));
+            await load.RunPastDeadlinesAsync();
             mesh.Heal();
             await cluster.WaitWholeAsync();
             await load.StopAsync();
@@ -109,7 +109,7 @@ public sealed class NetworkPartitionTests(ITestOutputHelper output)
             foreach (var node in others)
                 await ProcessCluster.WaitReachableAsync(node, others.Length);
             output.WriteLine($"all others see node-4 as unreachable after {(load.Now - fault.To).TotalSeconds:0.0} s");
-            await load.RunForAsync(TimeSpan.FromSeconds(2));
+            await load.RunPastDeadlinesAsync();
 
             TimeSpan plugged = load.Now;
             network.Plug(3);

@@ -8,7 +8,8 @@ namespace AkkaKv.Cluster.Tests.Formation;
 public sealed class FormationTests(ITestOutputHelper output)
 {
     [Fact]
-    public Task Three_processes_form_a_cluster() => ProcessCluster.RunAsync(output, new ClusterShape(), async cluster =>
+    public Task Three_processes_form_a_cluster() =>
+        ProcessCluster.RunAsync(output, new ClusterShape { HasLongTimeout = true }, async cluster =>
     {
         await WhatOneStoresTheOthersRead(cluster);
         await AllAgreeOnMembersRingAndPlacement(cluster);

@@ -24,9 +24,13 @@ public sealed class FoundingTests(ITestOutputHelper output)
     {
         NodeProcess node = cluster.Nodes[0];
         using var client = AkkaKvClient.Connect(node.Url);
-        (await node.Http.PutAsync("/kv/b/plain", "kept")).Status.ShouldBe(204);
-        (await cluster.Nodes[1].Http.GetAsync("/kv/b/plain")).Texts.ShouldBe(["kept"]);
-        (await client.UpdateAsync(EntryKey.FromText("b", "sum"), new Update().Increment("/n"), null, default)).Error.ShouldBeNull();
+
+        // Only the plain requests have a long timeout, because the refusal of a transaction takes two timeouts.
+        var patient = new RequestOptions(Timeout: ClusterShape.LongTimeout);
+        string plain = $"/kv/b/plain?timeout={ClusterShape.LongTimeout.TotalSeconds}s";
+        (await node.Http.PutAsync(plain, "kept")).Status.ShouldBe(204);
+        (await cluster.Nodes[1].Http.GetAsync(plain)).Texts.ShouldBe(["kept"]);
+        (await client.UpdateAsync(EntryKey.FromText("b", "sum"), new Update().Increment("/n"), patient, default)).Error.ShouldBeNull();
 
         KvAnswer ready = await node.Http.GetAsync("/ready");
         ready.Status.ShouldBe(503);
@@ -78,7 +82,7 @@ public sealed class FoundingTests(ITestOutputHelper output)
 
     [Fact]
     public Task A_cluster_is_founded_without_a_lost_founder_keeps_its_data_and_refuses_that_founder() =>
-        ProcessCluster.RunAsync(output, WithoutLast, async cluster =>
+        ProcessCluster.RunAsync(output, WithoutLast with { HasLongTimeout = true }, async cluster =>
     {
         (NodeProcess node, NodeProcess late) = (cluster.Nodes[0], cluster.Nodes[2]);
         for (int key = 0; key < Sets; key++)

@@ -12,7 +12,8 @@ public sealed class LauncherProcessTests(ITestOutputHelper output)
 
     [FactExcept(Systems.Windows, "needs SIGTERM and /bin/sh")]
     [Trait(Tier.Name, Tier.Quick)]
-    public Task The_banner_is_correct_and_SIGTERM_stops_everything_cleanly() => Launcher.RunAsync(output, [], async launcher =>
+    public Task The_banner_is_correct_and_SIGTERM_stops_everything_cleanly() =>
+        Launcher.RunAsync(output, [ClusterShape.LongTimeoutFlag], async launcher =>
     {
         string text = launcher.Process.Text;
         foreach (int port in Enumerable.Range(launcher.HttpPort, 3))

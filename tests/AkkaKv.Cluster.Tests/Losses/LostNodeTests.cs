@@ -13,7 +13,7 @@ public sealed class LostNodeTests(ITestOutputHelper output)
     [Fact]
     [Trait(Tier.Name, Tier.Quick)]
     public Task Two_of_three_nodes_serve_and_one_alone_refuses_quorum_requests() =>
-        ProcessCluster.RunAsync(output, new ClusterShape(), async cluster =>
+        ProcessCluster.RunAsync(output, new ClusterShape { HasLongTimeout = true }, async cluster =>
     {
         await PutAllAsync(cluster.Nodes[0], "whole");
         await cluster.Nodes[2].KillAsync();
@@ -46,7 +46,7 @@ public sealed class LostNodeTests(ITestOutputHelper output)
 
     [Fact]
     public Task A_node_that_missed_writes_catches_up_without_reads() =>
-        ProcessCluster.RunAsync(output, new ClusterShape { HasQuickHints = true }, async cluster =>
+        ProcessCluster.RunAsync(output, new ClusterShape { HasQuickHints = true, HasLongTimeout = true }, async cluster =>
     {
         await cluster.Nodes[2].KillAsync();
         await PutAllAsync(cluster.Nodes[0], "missed");

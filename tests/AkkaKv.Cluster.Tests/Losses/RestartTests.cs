@@ -11,7 +11,7 @@ public sealed class RestartTests(ITestOutputHelper output)
 
     [Fact]
     public Task Acknowledged_values_survive_killing_all_nodes_at_once() =>
-        ProcessCluster.RunAsync(output, new ClusterShape(), async cluster =>
+        ProcessCluster.RunAsync(output, new ClusterShape { HasLongTimeout = true }, async cluster =>
     {
         await Parallel.ForEachAsync(
             Enumerable.Range(0, Keys), new ParallelOptions { MaxDegreeOfParallelism = WritersAtOnce }, async (number, _) =>

@@ -84,7 +84,8 @@ public sealed class FailoverTests(ITestOutputHelper output)
     });
 
     [ToolFact("node -e \"require('ioredis'); require('redis')\" && /usr/bin/python3 -c 'import redis'")]
-    public Task Caches_follow_all_writes_and_Sentinel_clients_survive_their_node() => ProcessCluster.RunAsync(output, Shape, async cluster =>
+    public Task Caches_follow_all_writes_and_Sentinel_clients_survive_their_node() =>
+        ProcessCluster.RunAsync(output, Shape with { HasLongTimeout = true }, async cluster =>
     {
         string[] ports = [.. cluster.Nodes.Select(node => $"{node.ClientPort()}")];
         (int code, string text) = await ChildProcess.RunAsync(

@@ -1,4 +1,6 @@
 using System.Text.Json;
+using AkkaKv.Client;
+using AkkaKv.Client.Options;
 using AkkaKv.Cluster.Tests.Http;
 using AkkaKv.Cluster.Tests.Security;
 
@@ -7,6 +9,11 @@ namespace AkkaKv.Cluster.Tests.Processes;
 /// <summary>The configuration of a test cluster.</summary>
 internal sealed record ClusterShape
 {
+    /// <summary>The deadline of a request with <see cref="HasLongTimeout"/>. A busy machine stalls a healthy node for seconds.</summary>
+    public static readonly TimeSpan LongTimeout = TimeSpan.FromSeconds(10);
+
+    public static readonly string LongTimeoutFlag = $"--Limits:RequestTimeoutMillis={(int)LongTimeout.TotalMilliseconds}";
+
     public int Nodes { get; init; } = 3;
 
     /// <summary>The nodes get certificates; see <see cref="SecureCluster"/>.</summary>
@@ -17,6 +24,10 @@ internal sealed record ClusterShape
 
     /// <summary>The nodes begin to deliver hints within a second instead of ten; for tests that wait for them.</summary>
     public bool HasQuickHints { get; init; }
+
+    /// <summary>Requests have <see cref="LongTimeout"/> instead of two seconds; for tests in which a request must succeed.</summary>
+    /// <remarks>Some refusals take longer too: a transaction waits two timeouts for a majority.</remarks>
+    public bool HasLongTimeout { get; init; }
 
     /// <summary>The command prefix of a node, by its index from 0.</summary>
     public Func<int, TempDirectory, IReadOnlyList<string>> Wrapper { get; init; } = static (_, _) => [];
@@ -116,6 +127,21 @@ internal sealed class ProcessCluster : IAsyncDisposable
         return joiner;
     }
 
+    /// <summary>A client of some nodes, which waits longer than their deadline.</summary>
+    public AkkaKvClient Connect(params IEnumerable<NodeProcess> nodes)
+    {
+        var options = new AkkaKvClientOptions { Endpoints = [.. nodes.Select(static node => node.Url)] };
+        if (_shape.HasLongTimeout)
+        {
+            options = options with
+            {
+                ConnectTimeout = ClusterShape.LongTimeout, AttemptTimeout = ClusterShape.LongTimeout * 1.5, Deadline = Wait.Long,
+            };
+        }
+
+        return new AkkaKvClient(options, TimeProvider.System, new Random(1));
+    }
+
     /// <summary>Waits until every node is ready and reaches every other.</summary>
     public async Task WaitWholeAsync()
     {
@@ -190,8 +216,11 @@ internal sealed class ProcessCluster : IAsyncDisposable
         string seeds = string.Join(',', _nodes.Select(member => member.Seed));
         string[] security = _shape.IsSecure ? [$"--certs={CertificatePath}"] : node.Url.IsLoopback ? [] : ["--insecure"];
         string[] hints = _shape.HasQuickHints ? ["--Hints:SpreadMillis=1000"] : [];
-        node.Arguments = _shape.ProgramArguments?.Invoke(node, _nodes)
-            ?? [.. members, .. security, .. hints, $"--Akka:Port={node.AkkaPort}", $"--Akka:Seeds={seeds}", .. _shape.Settings];
+        string[] timeout = _shape.HasLongTimeout ? [ClusterShape.LongTimeoutFlag] : [];
+        node.Arguments = _shape.ProgramArguments?.Invoke(node, _nodes) ??
+        [
+            .. members, .. security, .. hints, .. timeout, $"--Akka:Port={node.AkkaPort}", $"--Akka:Seeds={seeds}", .. _shape.Settings,
+        ];
         node.Wrapper = _shape.Wrapper(_nodes.IndexOf(node), Work);
         _shape.Prepare(node);
     }

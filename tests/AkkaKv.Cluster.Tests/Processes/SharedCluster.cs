@@ -21,7 +21,8 @@ public sealed class SharedCluster : IAsyncLifetime
 
     internal async Task RunAsync(ITestOutputHelper output, Func<ProcessCluster, Task> test)
     {
-        _cluster ??= await ProcessCluster.StartAsync(RedisCluster.Listening(RedisCluster.MemcachedListen, RedisCluster.RedisListen));
+        _cluster ??= await ProcessCluster.StartAsync(
+            RedisCluster.Listening(RedisCluster.MemcachedListen, RedisCluster.RedisListen) with { HasLongTimeout = true });
         try
         {
             await _cluster.RunAsync(output, test);

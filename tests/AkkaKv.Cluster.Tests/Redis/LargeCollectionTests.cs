@@ -83,7 +83,7 @@ public sealed class SmallHeapCluster : IAsyncLifetime
 
     internal ProcessCluster Cluster { get; private set; } = null!;
 
-    public async ValueTask InitializeAsync() => Cluster = await ProcessCluster.StartAsync(Shape);
+    public async ValueTask InitializeAsync() => Cluster = await ProcessCluster.StartAsync(Shape with { HasLongTimeout = true });
 
     public async ValueTask DisposeAsync() => await Cluster.DisposeAsync();
 }

@@ -44,7 +44,12 @@ public sealed class NodeLimitTests(ITestOutputHelper output)
     });
 
     private Task RunAsync(string[] settings, Action<int> test) => ProcessCluster.RunAsync(
-        output, RedisCluster.Shape with { Nodes = 1, Settings = ["--Cluster:N=1", "--Cluster:R=1", "--Cluster:W=1", .. settings] }, cluster =>
+        output,
+        RedisCluster.Shape with
+        {
+            Nodes = 1, HasLongTimeout = true, Settings = ["--Cluster:N=1", "--Cluster:R=1", "--Cluster:W=1", .. settings],
+        },
+        cluster =>
         {
             test(cluster.Nodes[0].ClientPort());
             return Task.CompletedTask;

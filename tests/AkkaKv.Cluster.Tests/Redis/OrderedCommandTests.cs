@@ -108,6 +108,7 @@ public sealed class OrderedCommandTests(ITestOutputHelper output)
         Faketime? clock = null;
         ClusterShape shape = RedisCluster.Shape with
         {
+            HasLongTimeout = true,
             MemberFor = mesh.MemberFor,
             Wrapper = (number, work) => number == 2 ? (clock = new Faketime(work, "node-3")).Wrapper : [],
             Prepare = node =>

@@ -50,7 +50,7 @@ public sealed class SplitClusterTests(ITestOutputHelper output)
     public Task Conditions_hold_in_a_split_and_plain_puts_succeed_on_both_sides() => RunAsync(nodes: 5, [], async (cluster, mesh) =>
     {
         NodeProcess[] sides = [cluster.Nodes[0], cluster.Nodes[2]];
-        using AkkaKvClient two = Connect(sides[0]), three = Connect(sides[1]);
+        using AkkaKvClient two = cluster.Connect(sides[0]), three = cluster.Connect(sides[1]);
         AkkaKvClient[] clients = [two, three];
         await ForEachKeyAsync(key => two.Bucket<int>("counts").PutAsync($"{key}", 5).AsTask());
         await SplitAsync(cluster, mesh, 2);
@@ -150,11 +150,12 @@ public sealed class SplitClusterTests(ITestOutputHelper output)
     private static (string Pair, string Names) ChangeTwoKeys(NodeProcess[] sides, int key)
     {
         using RawClient two = new(sides[0].ClientPort()), three = new(sides[1].ClientPort());
-        string[] replies =
-        [
-            KindOf(two.Pipeline("select 1", $"mset x{key} a y{key} a")[1]),
-            .. three.Pipeline("select 1", $"mset x{key} b y{key} b", $"rename old{key} new{key}")[1..].Select(KindOf),
-        ];
+
+        // A refusal takes two timeouts, so both sides wait at the same time.
+        two.Send("select 1", $"mset x{key} a y{key} a");
+        string[] ofThree = three.Pipeline("select 1", $"mset x{key} b y{key} b", $"rename old{key} new{key}");
+        two.Read().ShouldBe("+OK");
+        string[] replies = [KindOf(two.Read()), .. ofThree[1..].Select(KindOf)];
         replies.ShouldBeSubsetOf(["+OK", Refused]);
         replies[..2].ShouldContain(Refused);
         string value = replies[0] != Refused ? "$a" : replies[1] != Refused ? "$b" : "$-1";
@@ -184,8 +185,6 @@ public sealed class SplitClusterTests(ITestOutputHelper output)
         reads.ShouldBeGreaterThan(20);
     }
 
-    private static AkkaKvClient Connect(NodeProcess node) => new(new() { Endpoints = [node.Url] }, TimeProvider.System, new Random(1));
-
     private static string KindOf(string reply) => reply.Split(' ')[0];
 
     private static string Ask(NodeProcess node, params string[] commands)
@@ -212,13 +211,19 @@ public sealed class SplitClusterTests(ITestOutputHelper output)
     {
         await using var mesh = new PeerMesh();
         ClusterShape shape = RedisCluster.Listening(RedisCluster.MemcachedListen, RedisCluster.RedisListen);
-        shape = shape with { Nodes = nodes, MemberFor = mesh.MemberFor, Settings = [.. shape.Settings, "--Cluster:Partitions=64", .. settings] };
+        shape = shape with
+        {
+            Nodes = nodes,
+            HasLongTimeout = true,
+            MemberFor = mesh.MemberFor,
+            Settings = [.. shape.Settings, "--Cluster:Partitions=64", .. settings],
+        };
         await ProcessCluster.RunAsync(output, shape, async cluster =>
         {
             // A new directory votes only when it has heard all other owners.
             foreach (NodeProcess node in cluster.Nodes)
             {
-                using AkkaKvClient client = Connect(node);
+                using AkkaKvClient client = cluster.Connect(node);
                 await Wait.UntilAsync($"{node.Name} has caught up", async () => (await client.Diagnostics.HealthAsync()).Value.Warnings is []);
             }
 

@@ -103,6 +103,7 @@ public sealed class StartTests(ITestOutputHelper output)
     internal static ClusterShape SingleNode { get; } = new()
     {
         Nodes = 1,
+        HasLongTimeout = true,
         Settings = ["--Cluster:N=1", "--Cluster:R=1", "--Cluster:W=1", "--Store:SegmentBytes=4194304"],
     };
 

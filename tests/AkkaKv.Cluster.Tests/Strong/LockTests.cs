@@ -26,7 +26,7 @@ public sealed class LockTests(ITestOutputHelper output)
 
     [Fact]
     public Task A_paused_holder_is_refused_by_its_fencing_token_and_a_leader_has_one_successor() =>
-        ProcessCluster.RunAsync(output, new ClusterShape(), async cluster =>
+        ProcessCluster.RunAsync(output, new ClusterShape { HasLongTimeout = true }, async cluster =>
         {
             using AkkaKvClient client = await cluster.ConnectVotersAsync();
             IStrongBucket locks = client.StrongBucket(StrongBuckets.Locks);

@@ -9,7 +9,7 @@ internal static class StrongCluster
     /// <summary>Waits until every node votes, and makes a client of all of them.</summary>
     public static async Task<AkkaKvClient> ConnectVotersAsync(this ProcessCluster cluster)
     {
-        var client = AkkaKvClient.Connect([.. cluster.Nodes.Select(static node => node.Url)]);
+        AkkaKvClient client = cluster.Connect(cluster.Nodes);
         foreach (NodeProcess node in cluster.Nodes)
         {
             await Wait.UntilAsync($"{node.Name} votes", async () =>

@@ -17,7 +17,7 @@ public sealed class StrongKeyTests(ITestOutputHelper output)
 {
     [Fact]
     public Task Strong_keys_have_one_winner_and_survive_a_lost_disk_a_kill_and_a_restore() =>
-        ProcessCluster.RunAsync(output, new ClusterShape { Nodes = 4 }, async cluster =>
+        ProcessCluster.RunAsync(output, new ClusterShape { Nodes = 4, HasLongTimeout = true }, async cluster =>
         {
             using AkkaKvClient client = await cluster.ConnectVotersAsync();
             IStrongBucket tickets = client.StrongBucket("strong:tickets");

@@ -20,6 +20,7 @@ public sealed class FailingDiskTests(ITestOutputHelper output)
         var shape = new ClusterShape
         {
             Nodes = 1,
+            HasLongTimeout = true,
             Settings = ["--Cluster:N=1", "--Cluster:R=1", "--Cluster:W=1", "--Store:SegmentBytes=4194304"],
             Wrapper = (_, _) => FailingSync,
         };

@@ -47,6 +47,7 @@ public sealed class SyncOrderTests(ITestOutputHelper output)
         var shape = new ClusterShape
         {
             Nodes = 1,
+            HasLongTimeout = true,
             Settings = ["--Cluster:N=1", "--Cluster:R=1", "--Cluster:W=1", $"--Store:Durability={durability}",
                 "--Store:SegmentBytes=4194304"],
             Wrapper = (_, work) =>

@@ -123,7 +123,7 @@ public sealed class ReleasedDataTests(ITestOutputHelper output)
     public Task A_new_cluster_takes_the_backup_and_the_export_of_a_release(string name, string command, string source)
     {
         var fixture = Fixture.Of(name);
-        ClusterShape shape = RedisCluster.Shape;
+        ClusterShape shape = RedisCluster.Shape with { HasLongTimeout = true };
         shape = shape with { Nodes = 1, Settings = [.. shape.Settings, "--Cluster:N=1", "--Cluster:R=1", "--Cluster:W=1"] };
         return ProcessCluster.RunAsync(output, shape, async cluster =>
         {

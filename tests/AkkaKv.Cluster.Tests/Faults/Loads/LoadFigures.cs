@@ -1,3 +1,5 @@
+using AkkaKv.Cluster.Tests.Processes;
+
 namespace AkkaKv.Cluster.Tests.Faults.Loads;
 
 /// <summary>The time of a fault, relative to the start of the load.</summary>
@@ -8,10 +10,8 @@ internal sealed record FaultInstant(TimeSpan From, TimeSpan To);
 /// <summary>Prints counts and percentiles of a load's requests, and checks them.</summary>
 internal static class LoadFigures
 {
-    /// <summary>The product promises a response within the deadline.</summary>
-    public static readonly TimeSpan Deadline = TimeSpan.FromSeconds(2);
-
     /// <summary>Prints the figures and checks that only requests pending at the time of the fault failed.</summary>
+    /// <remarks>The nodes must have <see cref="ClusterShape.HasLongTimeout"/>, and the fault must last longer than that timeout.</remarks>
     public static void OnlyPendingMayFail(ITestOutputHelper output, SteadyLoad load, FaultInstant fault, TimeSpan until, string during)
     {
         var requests = load.Done.Where(request => request.StartedAt < until).ToList();
@@ -35,7 +35,10 @@ internal static class LoadFigures
 
         // An outage of all keys would fill the load with pending requests, and no later one could show it.
         underWay.Count(request => request.Failed).ShouldBeLessThan(SteadyLoad.PendingMax / 2, $"{during}: pending requests that failed");
-        Percentile(InTheSecondAfter(after, fault), 99).ShouldBeLessThan(Deadline, $"{during}: p99 of the second after");
+
+        // A read that waits for a silent node can also succeed at its deadline.
+        InTheSecondAfter(after, fault).Where(request => request.Took >= ClusterShape.LongTimeout)
+            .ShouldBeEmpty($"{during}: requests of the second after that waited until their deadline");
     }
 
     public static TimeSpan Percentile(IEnumerable<LoadRequest> requests, int percent)

@@ -93,6 +93,12 @@ internal sealed class SteadyLoad : IAsyncDisposable
         return Wait.UntilAsync($"the load runs for {duration.TotalSeconds:0} s", () => Now >= end);
     }
 
+    /// <summary>
+    /// Runs for one <see cref="ClusterShape.LongTimeout"/>. Call it when a fault has been detected, before it ends. An earlier request that
+    /// waits for a silent node then fails, and a write that such a node has missed leaves its hint.
+    /// </summary>
+    public Task RunPastDeadlinesAsync() => RunForAsync(ClusterShape.LongTimeout);
+
     /// <summary>Sends no further requests and waits for the pending ones.</summary>
     public async Task StopAsync()
     {
