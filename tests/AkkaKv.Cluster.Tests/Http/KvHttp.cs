@@ -34,7 +34,7 @@ internal sealed class KvHttp(HttpClient client, Uri node)
         {
             return await GetAsync(target);
         }
-        catch (HttpRequestException)
+        catch (Exception failure) when (failure is HttpRequestException or OperationCanceledException { InnerException: TimeoutException })
         {
             return null;
         }

@@ -17,13 +17,15 @@ internal static class Programs
 
     public static string Dotnet { get; } = File.Exists(Path.Combine(DotnetRoot, "dotnet")) ? Path.Combine(DotnetRoot, "dotnet") : "dotnet";
 
+    // A project may name another directory than its own, relative to that.
     private static string Beside(string name)
     {
-        string path = Path.Combine(AppContext.BaseDirectory, name);
+        string directory = AppContext.GetData("AkkaKv.Tests.Programs") as string ?? "";
+        string path = Path.GetFullPath(Path.Combine(AppContext.BaseDirectory, directory, name));
         string runtimeConfig = Path.ChangeExtension(path, ".runtimeconfig.json");
         return File.Exists(path) && File.Exists(runtimeConfig)
             ? path
             : throw new InvalidOperationException(
-                $"{path} and {runtimeConfig} must be beside the tests. Build the test project, which references these programs.");
+                $"{path} and {runtimeConfig} must exist. Build the test project, which references these programs.");
     }
 }

@@ -25,6 +25,16 @@ internal sealed record MultiNodeConfig
     /// <summary>HOCON with which only the spec downs members.</summary>
     public const string NoDowning = """akka.cluster.downing-provider-class = "Akka.Cluster.NoDowning, Akka.Cluster" """;
 
+    /// <summary>HOCON for the servers and the controller. By default the steps of an actor system's start have 5 to 20 s.</summary>
+    public static readonly string PatientStart = $$"""
+        akka {
+          logger-startup-timeout = {{Wait.Long.TotalSeconds}}s
+          actor.creation-timeout = {{Wait.Long.TotalSeconds}}s
+          remote.startup-timeout = {{Wait.Long.TotalSeconds}}s
+          test.startup-timeout = {{Wait.Long.TotalSeconds}}s
+        }
+        """;
+
     /// <summary>The number of servers at the start.</summary>
     public int Roles { get; init; } = 3;
 
@@ -63,9 +73,9 @@ internal sealed record MultiNodeConfig
             sharding.distributed-data.majority-min-cap = 1
           }
         }
-        """).WithFallback(Hocon).WithFallback(AkkaKvConfig.Base);
+        """).WithFallback(Hocon).WithFallback(PatientStart).WithFallback(AkkaKvConfig.Base);
 
-    /// <summary>The processes. Their deadline is long, because a new node compiles its code during the first requests.</summary>
+    /// <summary>The processes. Their deadline is long, because a busy machine stalls a new node for seconds.</summary>
     public ClusterShape ShapeWith(string hoconFile) => new()
     {
         Nodes = Roles,

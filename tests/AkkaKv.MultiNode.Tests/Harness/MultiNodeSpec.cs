@@ -45,7 +45,7 @@ public abstract class MultiNodeSpec : TestKit
     private protected async Task RunAsync(params Func<Task>[] steps)
     {
         using var files = new TempDirectory();
-        await File.WriteAllTextAsync(files.Of("spec.conf"), _config.Hocon);
+        await File.WriteAllTextAsync(files.Of("spec.conf"), $"{MultiNodeConfig.PatientStart}\n{_config.Hocon}");
         await ProcessCluster.RunAsync(Output, Adapt(_config.ShapeWith(files.Of("spec.conf"))), async servers =>
         {
             using TestConductor conductor = TestConductor = new TestConductor(this, servers);

@@ -34,12 +34,17 @@ internal sealed class Role(NodeProcess process, TestProbe probe, INodeDiagnostic
     }
 
     /// <summary>Waits until an actor exists, and the connections to its system carry messages in both directions.</summary>
-    public Task AwaitActorAsync(ActorPath path) => Wait.UntilAsync($"{path} responds", async () =>
+    /// <remarks>A question may be lost, so it is repeated. A late response to an earlier one counts too.</remarks>
+    public Task AwaitActorAsync(ActorPath path)
     {
-        Task resolving = probe.Sys.ActorSelection(path).ResolveOne(TimeSpan.FromMilliseconds(500));
-        await resolving.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        return resolving.IsCompletedSuccessfully;
-    });
+        List<Task> questions = [];
+        return Wait.UntilAsync($"{path} responds", async () =>
+        {
+            questions.Add(probe.Sys.ActorSelection(path).ResolveOne(Wait.Long));
+            await questions[^1].WaitAsync(TimeSpan.FromMilliseconds(500)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            return questions.Exists(static question => question.IsCompletedSuccessfully);
+        });
+    }
 
     public async Task<NodeReport> ReportAsync() => await Wait.ForAsync(
         $"{Name} reports", async () => (await diagnostics.ReportAsync()).ValueOrDefault is { IsComplete: true } report ? report : null);
