@@ -14,6 +14,9 @@ internal sealed class CacheWriter(int id, int valueBytes)
 
     // For each key, its last acknowledged version. A later write with an unknown outcome may show too.
     private readonly List<int> _versions = [];
+
+    // No read may find these.
+    private readonly HashSet<(int Key, int Version)> _overtaken = [];
     private int _lastVersion;
     private long _bytes;
 
@@ -26,6 +29,10 @@ internal sealed class CacheWriter(int id, int valueBytes)
     /// <summary>The replies to writes that were not OK.</summary>
     public List<string> Errors { get; } = [];
 
+    /// <summary>Whether a write was refused to keep the order of its pipeline.</summary>
+    public static bool IsOvertaken(string reply) => reply.StartsWith("-TRYAGAIN", StringComparison.Ordinal)
+        && reply.Contains("a later one of the pipeline may have run", StringComparison.Ordinal);
+
     /// <summary>Sends mostly new keys, and writes and reads some earlier ones.</summary>
     public void RunPipeline(RawClient redis)
     {
@@ -33,7 +40,8 @@ internal sealed class CacheWriter(int id, int valueBytes)
         int[] written = [.. Enumerable.Range(known, PipelineKeys), .. Earlier(known)];
         _versions.AddRange(new int[PipelineKeys]);
         string value = $"{version:d8}{_padding}";
-        foreach ((int key, string reply) in written.Zip(redis.Pipeline([.. written.Select(key => $"set {NameOf(key)} {value}")])))
+        string[] replies = redis.Pipeline([.. written.Select(key => $"set {NameOf(key)} {value}")]);
+        foreach ((int key, string reply) in written.Zip(replies))
         {
             if (reply == "+OK")
                 _versions[key] = version;
@@ -41,6 +49,8 @@ internal sealed class CacheWriter(int id, int valueBytes)
                 Errors.Add(reply);
         }
 
+        // A pipeline may write a key twice.
+        _overtaken.UnionWith(written.Except(written.Where((_, at) => !IsOvertaken(replies[at]))).Select(key => (key, version)));
         Interlocked.Add(ref _bytes, (long)PipelineKeys * valueBytes);
         Read(redis, Earlier(known));
     }
@@ -67,7 +77,9 @@ internal sealed class CacheWriter(int id, int valueBytes)
             }
             else if (reply[0] == '$')
             {
-                int.Parse(reply.AsSpan(1, VersionDigits), CultureInfo.InvariantCulture).ShouldBeGreaterThanOrEqualTo(_versions[key], NameOf(key));
+                int version = int.Parse(reply.AsSpan(1, VersionDigits), CultureInfo.InvariantCulture);
+                version.ShouldBeGreaterThanOrEqualTo(_versions[key], NameOf(key));
+                _overtaken.Contains((key, version)).ShouldBeFalse($"{NameOf(key)} has the value of a refused write");
                 Hits++;
             }
         }

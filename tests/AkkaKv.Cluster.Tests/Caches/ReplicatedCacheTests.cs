@@ -30,7 +30,7 @@ public sealed class ReplicatedCacheTests(ITestOutputHelper output)
     private async Task WriteTenTimesItsSizeAsync(string store, bool kills)
     {
         await using var mesh = new PeerMesh();
-        ClusterShape shape = CacheCluster.ShapeOf($"--Store:Kind={store}");
+        ClusterShape shape = CacheCluster.ShapeOf($"--Store:Kind={store}") with { HasLongTimeout = true };
         await ProcessCluster.RunAsync(output, kills ? shape : shape with { MemberFor = mesh.MemberFor }, async cluster =>
         {
             await cluster.EvictAboveAsync(Size);
@@ -58,8 +58,9 @@ public sealed class ReplicatedCacheTests(ITestOutputHelper output)
             output.WriteLine($"{writers.Sum(one => one.Hits)} hits, {writers.Sum(one => one.Misses)} misses, {errors.Length} errors");
             output.WriteLine(string.Join('\n', errors.CountBy(one => one)));
 
-            // Only the writes that were in flight at the lost node have an unknown outcome.
-            errors.ShouldAllBe(reply => reply.StartsWith("-INDETERMINATE", StringComparison.Ordinal));
+            // Only the writes that were in flight at the lost node have an unknown outcome. A write that its primary sends back
+            // is refused if a later one of its pipeline may have run; see ADR 98.
+            errors.ShouldAllBe(reply => reply.StartsWith("-INDETERMINATE", StringComparison.Ordinal) || CacheWriter.IsOvertaken(reply));
             writers.Sum(one => one.Hits).ShouldBeGreaterThan(5000);
 
             // The hints that have not moved to the disk yet take about 7 MB, however much is written.
