@@ -101,9 +101,12 @@ public sealed class SentinelClientTests(ITestOutputHelper output, SentinelClient
                     output.WriteLine($"{client.Key} writes again after {clock.Elapsed.TotalSeconds:F1} s");
                     return client.Key.StartsWith("StackExchange", StringComparison.Ordinal) ? clock.Elapsed - moreForDotnet : clock.Elapsed;
                 }));
+                KeyValuePair<string, ChildProcess>[] ofDotnet =
+                    [.. clients.Where(one => one.Key.StartsWith("StackExchange", StringComparison.Ordinal))];
+                await Task.WhenAll(ofDotnet.Select(client => MakePatientAsync(client.Value)));
                 await recover(Cut, master);
                 await cluster.WaitWholeAsync();
-                await RequireOrderAsync(master, [.. clients.Where(client => client.Key.StartsWith("StackExchange", StringComparison.Ordinal))]);
+                await RequireOrderAsync(master, ofDotnet);
                 outages.ShouldAllBe(outage => outage < OutageMax);
             }
             finally
@@ -119,12 +122,26 @@ public sealed class SentinelClientTests(ITestOutputHelper output, SentinelClient
         });
     }
 
+    // The short connectTimeout serves the failover, which is over. On a busy machine it would break the order:
+    // 1. Version 2 reconnects to the former master, and checks all servers to choose one.
+    // 2. A server that takes longer than the timeout is left out, so it is not marked as a redundant master.
+    // 3. The next heartbeat makes that server usable again. The client uses it and the chosen one in turn, until its next check.
+    private static Task<string> MakePatientAsync(ChildProcess client)
+    {
+        client.WriteLine("");
+        return client.WaitForTextAsync("It is patient.");
+    }
+
     // The clients reconnect to the former master by themselves. Version 2 then used to send its commands to two nodes in turn.
     private static async Task RequireOrderAsync(NodeProcess returned, KeyValuePair<string, ChildProcess>[] clients)
     {
         using var observer = new RawClient(returned.ClientPort());
         await Wait.UntilAsync("version 2 has reconnected", () => observer.Ask("client list").Split('\n').Any(line =>
             line.Contains($"laddr=127.0.0.1:{returned.ClientPort()}") && line.Contains("SE.Redis-v2")));
+
+        // The node lists a connection before its handshake has ended, and the client chooses a server only after that.
+        ChildProcess second = clients.Single(client => client.Key.EndsWith(DotnetClients.Versions[0], StringComparison.Ordinal)).Value;
+        await Wait.UntilAsync("version 2 has ended its handshakes", () => second.Text.EndsWith(", 3 connected", StringComparison.Ordinal));
         await Task.WhenAll(clients.Select(async client =>
         {
             await WaitForWritesAsync(client.Key, client.Value, 40);

@@ -4,7 +4,7 @@ using System.Diagnostics;
 namespace AkkaKv.Cluster.Tests.Processes;
 
 /// <summary>
-/// A process whose output is kept. Its standard input stays open and unused, so a node started with --exit-with-parent
+/// A process whose output is kept. Its standard input stays open, so a node started with --exit-with-parent
 /// stops when the tests die. Disposing ends the process and all of its children. The environment names a proxy that does not exist,
 /// because no program may use one to reach a node.
 /// </summary>
@@ -109,6 +109,8 @@ internal sealed class ChildProcess : IAsyncDisposable
     }
 
     public void Signal(int signal) => Signals.Send(Id, signal);
+
+    public void WriteLine(string line) => _process.StandardInput.WriteLine(line);
 
     /// <summary>Closes the standard input, as the death of a launcher would.</summary>
     public void EndInput() => _process.StandardInput.Close();
