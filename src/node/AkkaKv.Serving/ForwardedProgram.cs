@@ -1,3 +1,5 @@
+using AkkaKv.Api;
+
 namespace AkkaKv.Serving;
 
 /// <summary>A transaction of another node's client. The facade makes one attempt of it.</summary>

@@ -39,12 +39,10 @@ internal interface ICommandStore
     /// <summary>False where a read of one key asks only one replica.</summary>
     bool OrdersReads(string bucket, RequestOptions options);
 
-    /// <summary>Plans the first attempt of a transaction.</summary>
-    /// <param name="keys">The distinct keys that it will probably use.</param>
-    AttemptPlan Plan(TransactionTraits traits, EntryKey[] keys);
-
-    /// <summary>Plans the attempt that follows a refused one.</summary>
-    AttemptPlan After(AttemptPlan last, RefusedAttempt refused, EntryKey[] keys, RequestOptions options);
+    /// <summary>Runs the attempts of a transaction.</summary>
+    /// <returns>The final error, and whether it ends a wait for a primary or a majority. No error after a success.</returns>
+    ValueTask<(KvError? Error, bool IsOutage)> TransactAsync(
+        ITransactionBody body, TransactionTraits traits, AttemptOptions options, TimeProvider clock);
 
     /// <summary>Whether a command on one key, which has been sent so many times, runs again after this error.</summary>
     bool Repeats(KvError error, int tries, string bucket, RequestOptions options);

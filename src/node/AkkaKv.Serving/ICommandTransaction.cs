@@ -9,44 +9,11 @@ internal readonly record struct CommandStep(EntryKey Key, byte[][]? Parts, bool 
     public object? Parsed { get; init; }
 }
 
-/// <summary>The settings of one attempt of a transaction.</summary>
-/// <param name="BeganAt">The cluster's time at the first attempt. The older of two transactions goes first.</param>
-internal sealed record AttemptOptions(RequestOptions Options, DateTimeOffset BeganAt)
+/// <summary>A protocol's part of a transaction: it runs the attempts that the core decides.</summary>
+internal interface ITransactionBody
 {
-    /// <summary>A transaction with a larger program or result runs on its client's node, which has reserved memory for it.</summary>
-    public const int ProgramBytesMax = 256 << 10;
-
-    /// <summary>It only reads, holds no key, and fails if one changes.</summary>
-    public bool IsOptimistic { get; init; }
-
-    public bool IsRepeated { get; init; }
-
-    /// <summary>Larger replies to one call give <see cref="KvErrorCode.ObjectTooLarge"/>.</summary>
-    public long ReplyBytesMax { get; init; } = 1 << 20;
-
-    /// <summary>The keys that it will probably use. The primary of the first one runs its <see cref="Program"/>.</summary>
-    public IReadOnlyList<EntryKey> Keys { get; init; } = [];
-
-    /// <summary>It chooses each command from the replies so far.</summary>
-    public bool IsInteractive { get; init; }
-
-    /// <summary>Copies of its values would save it no message.</summary>
-    public bool IsBlind { get; init; }
-
-    /// <summary>It may share its commit and defer its writes, so it must run again alone after a refusal.</summary>
-    public bool MayShare { get; init; }
-
-    /// <summary>What the facade of another node needs to run it; empty when it must run here.</summary>
-    public ReadOnlyMemory<byte> Program { get; init; }
-
-    /// <summary>Its program may write, and names one key. It saves a round trip, and its outcome is unknown if its primary dies.</summary>
-    public bool WritesOneKey { get; init; }
-
-    /// <summary>Its keys are registers. The result of its commit ends with their versions.</summary>
-    public bool ReportsVersions { get; init; }
-
-    /// <summary>The node's handle of a <see cref="ForwardedProgram"/>; null for a client of this node.</summary>
-    public object? Origin { get; init; }
+    /// <returns>Null once the transaction has its result. An exception also ends the transaction.</returns>
+    ValueTask<FailedAttempt?> AttemptAsync(AttemptOptions options);
 }
 
 /// <summary>One attempt of a transaction. It takes one call at a time; disposing it aborts it.</summary>

@@ -38,10 +38,9 @@ internal sealed class ObservedCommands(ICommandStore inner, Func<string, Task> b
 
     public bool OrdersReads(string bucket, RequestOptions options) => inner.OrdersReads(bucket, options);
 
-    public AttemptPlan Plan(TransactionTraits traits, EntryKey[] keys) => inner.Plan(traits, keys);
-
-    public AttemptPlan After(AttemptPlan last, RefusedAttempt refused, EntryKey[] keys, RequestOptions options) =>
-        inner.After(last, refused, keys, options);
+    public ValueTask<(KvError? Error, bool IsOutage)> TransactAsync(
+        ITransactionBody body, TransactionTraits traits, AttemptOptions options, TimeProvider clock) =>
+        inner.TransactAsync(body, traits, options, clock);
 
     public bool Repeats(KvError error, int tries, string bucket, RequestOptions options) => inner.Repeats(error, tries, bucket, options);
 

@@ -44,7 +44,7 @@ internal sealed class DeleteDrill(SimWorld world, SimNetwork network, Bank bank)
     {
         BookingStep[] steps = [new(_deleted, verb, number: 1), new(_kept, verb, number: 1)];
         OperationOutcome outcome = world.Await<OperationOutcome>(done =>
-            bank.Transactions.Run(node, steps, new AttemptPlan(), bank.Options, (ended, _) => done(ended)));
+            bank.Transactions.Run(node, steps, new AttemptOptions(bank.Options, node.ClusterNow), (ended, _) => done(ended)));
         return outcome == OperationOutcome.Ok ? steps : null;
     }
 

@@ -97,24 +97,20 @@ internal sealed class Bank : IWorldObserver
             Stores?.Invoke(node);
     }
 
-    /// <param name="retries">Follows the core's plan after a refusal. Each attempt is a booking of its own.</param>
+    /// <param name="retries">Continues the core's loop after a refusal. Each attempt is a booking of its own.</param>
     public void Transact(SimNode node, IEnumerable<(Account, StepVerb)> steps, Action<Booking> done, bool retries = false)
     {
-        ((Account, StepVerb)[] all, long began) = ([.. steps], _world.Now);
-        Attempt(planned: null);
+        (Account, StepVerb)[] all = [.. steps];
+        Booking? last = null;
+        new SimAttempts(_world, _random).Run(Transactions.LoopOf(all), Attempt, () => done(last!));
 
-        void Attempt(AttemptPlan? planned)
+        void Attempt(AttemptOptions planned, Action<KvError?> ended)
         {
-            Booking booking = Begin("a transaction", node, all);
-            AttemptPlan plan = planned ?? Transactions.First(booking.Steps);
-            Transactions.Run(node, booking.Steps, plan, Options, (outcome, error) =>
+            Booking booking = last = Begin("a transaction", node, all);
+            Transactions.Run(node, booking.Steps, planned with { Options = Options }, (outcome, error) =>
             {
                 End(booking, outcome, error);
-                if (retries && Excuse is null && error is { Outcome: KvOutcome.NotAttempted, Code: var code }
-                    && TransactionClient.After(plan, new(code, new(_world.Now - began)), booking.Steps) is { IsOver: false } next)
-                    _world.After(next.Pause.Ticks + _random.Micros(10, 1_000), () => Attempt(next));
-                else
-                    done(booking);
+                ended(retries && Excuse is null ? error : null);
             });
         }
     }

@@ -8,11 +8,13 @@ using AkkaKv.Simulation.World;
 
 namespace AkkaKv.Simulation.Workload;
 
-/// <summary>Makes one attempt of a strong request as a node's host does: at the gateway for one register, else as a transaction.</summary>
+/// <summary>Sends a strong request as a node's host does: at the gateway for one register, else as a transaction.</summary>
 /// <remarks>The versions in the result of a transaction are still pending. A result without a value or an error is a lost reply.</remarks>
 internal sealed class StrongRequests(SimWorld world, RandomSource random)
 {
     private const long PatienceTicks = 4 * TimeSpan.TicksPerSecond;
+
+    private static readonly TimeSpan RequestTimeout = new KvLimits().RequestTimeout;
 
     public void Send(SimNode node, StrongRequest request, Action<KvResult<StrongResult>> done)
     {
@@ -28,17 +30,29 @@ internal sealed class StrongRequests(SimWorld world, RandomSource random)
 
     private void Transact(SimNode node, Address coordinator, RegisterParts parts, Action<KvResult<StrongResult>> done)
     {
-        bool mayShare = !parts.Request.IsRead && random.Chance(0.6);
-        var attempt = new TransactionAttempt(random.NextUInt64(), node.ClusterNow.UtcTicks, RequestOptions.Default)
+        var options = new AttemptOptions(RequestOptions.Default, node.ClusterNow) { Keys = parts.Registers };
+        var loop = new AttemptLoop(parts.Traits with { HasOwnOptions = random.Chance(0.4) }, options, RequestTimeout);
+        KvResult<StrongResult> last = default;
+        new SimAttempts(world, random).Run(
+            loop,
+            (planned, ended) => Attempt(node, coordinator, parts, planned, result => ended((last = result).Error)),
+            () => done(loop.Error is { } error ? error : last));
+    }
+
+    private void Attempt(
+        SimNode node, Address coordinator, RegisterParts parts, AttemptOptions planned, Action<KvResult<StrongResult>> done)
+    {
+        var attempt = new TransactionAttempt(random.NextUInt64(), planned.BeganAt.UtcTicks, planned.Options)
         {
-            Keys = parts.Registers,
+            Keys = planned.Keys,
             Style = TransactionStyle.Blind,
             ReportsVersions = true,
-            MayShare = mayShare,
-            IsRepeated = !mayShare && random.Chance(0.5),
+            MayShare = planned.MayShare,
+            IsOptimistic = planned.IsOptimistic,
+            IsRepeated = planned.IsRepeated,
         };
         bool isFirst = true;
-        if (mayShare)
+        if (planned.MayShare)
             Ask(TransactionAction.Begin, [], _ => Ask(TransactionAction.Run, parts.Tries, OnTried));
         else
             Ask(TransactionAction.Run, parts.Tries, OnTried);

@@ -20,28 +20,24 @@ internal sealed class TransactionClient(SimWorld world)
     private readonly RandomSource _drafts = world.Streams.Of("large-drafts");
     private readonly ScriptHost _scripts = new(world);
 
-    /// <summary>Draws the traits of a transaction, and lets the core plan its first attempt.</summary>
-    public AttemptPlan First(BookingStep[] steps)
+    /// <summary>Draws the traits of a transaction.</summary>
+    public AttemptLoop LoopOf((Account Account, StepVerb Verb)[] steps)
     {
         bool onlyReads = Array.TrueForAll(steps, static step => step.Verb == StepVerb.Read) && _random.Chance(0.5);
-        var traits = new TransactionTraits
+        var options = new AttemptOptions(RequestOptions.Default, BeganAt: default)
         {
-            OnlyReads = onlyReads,
-            IsScript = true,
+            Keys = [.. steps.Select(static step => step.Account.Key).Distinct()],
+            IsInteractive = true,
             UsesPieces = !onlyReads && world.Shape.HasTinyPages && _drafts.Chance(0.2),
-            HasOwnOptions = _random.Chance(0.4),
         };
-        return AttemptPolicy.First(traits, KeysOf(steps));
+        return new(new() { OnlyReads = onlyReads, HasOwnOptions = _random.Chance(0.4) }, options, RetryTimeout);
     }
 
-    public static AttemptPlan After(AttemptPlan last, RefusedAttempt refused, BookingStep[] steps) =>
-        AttemptPolicy.After(last, refused, KeysOf(steps), RequestOptions.Default, RetryTimeout);
-
     /// <summary>Runs the steps as one attempt, and gives them the replies that it gets.</summary>
-    public void Run(SimNode node, BookingStep[] steps, AttemptPlan planned, RequestOptions options, Action<OperationOutcome, KvError?> done)
+    public void Run(SimNode node, BookingStep[] steps, AttemptOptions planned, Action<OperationOutcome, KvError?> done)
     {
         // Drills make only first attempts, and must cover repeated ones too.
-        TransactionAttempt attempt = AttemptOf(node, options) with
+        TransactionAttempt attempt = AttemptOf(node, planned.Options) with
         {
             IsOptimistic = planned.IsOptimistic,
             IsRepeated = planned.IsRepeated || _random.Chance(0.4),
@@ -85,8 +81,6 @@ internal sealed class TransactionClient(SimWorld world)
         Block(node, attempt, step, _ => Ask(node, attempt, TransactionAction.Execute, [step], isFirst: false, reply =>
             done(reply is { Error: null, Replies: [var only] } ? only : default)));
     }
-
-    private static EntryKey[] KeysOf(BookingStep[] steps) => [.. steps.Select(static step => step.Account.Key).Distinct()];
 
     // With tiny pages, the draft of a short statement is saved, copied and sealed like that of a large collection.
     private void RunOnLargeDrafts(SimNode node, TransactionAttempt attempt, BookingStep[] steps, Action<OperationOutcome, KvError?> done)

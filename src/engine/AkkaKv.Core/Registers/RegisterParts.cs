@@ -43,6 +43,15 @@ internal sealed class RegisterParts
     /// <summary>One for each part.</summary>
     public EntryKey[] Registers { get; }
 
+    public TransactionTraits Traits => new()
+    {
+        IsOnRegisters = true,
+        ClientRepeats = true,
+        OnlyReads = Request.IsRead,
+        HasOwnOptions = Request.Timeout is not null,
+        IsLarge = Request.Steps.Sum(static step => step.Key.Length + step.Value.Length) > AttemptOptions.ProgramBytesMax,
+    };
+
     /// <summary>The first steps of an attempt.</summary>
     public IEnumerable<PartStep> Tries => Parts.Select(static part => new PartStep(part, StepsMode.Try));
 

@@ -42,10 +42,9 @@ internal sealed class CommandService(
     public bool OrdersReads(string bucket, RequestOptions options) =>
         ring() is { } known && OrderPolicy.Of(SettingsOf(known), known, bucket, options).Reads != OrderNeed.None;
 
-    public AttemptPlan Plan(TransactionTraits traits, EntryKey[] keys) => AttemptPolicy.First(traits, keys);
-
-    public AttemptPlan After(AttemptPlan last, RefusedAttempt refused, EntryKey[] keys, RequestOptions options) =>
-        AttemptPolicy.After(last, refused, keys, options, _settings.Limits.RequestTimeout);
+    public ValueTask<(KvError? Error, bool IsOutage)> TransactAsync(
+        ITransactionBody body, TransactionTraits traits, AttemptOptions options, TimeProvider clock) =>
+        AttemptDriver.RunAsync(body, new AttemptLoop(traits, options, _settings.Limits.RequestTimeout), clock);
 
     public bool Repeats(KvError error, int tries, string bucket, RequestOptions options) =>
         RetryPolicy.RepeatsCommand(error, tries, bucket, options);

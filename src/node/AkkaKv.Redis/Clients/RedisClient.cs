@@ -6,7 +6,6 @@ using AkkaKv.Api.Security;
 using AkkaKv.Commands.Protocol;
 using AkkaKv.Commands.Values;
 using AkkaKv.Redis.Execution;
-using AkkaKv.Serving;
 using Microsoft.AspNetCore.Connections;
 
 namespace AkkaKv.Redis.Clients;

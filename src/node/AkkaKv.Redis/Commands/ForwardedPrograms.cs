@@ -33,7 +33,7 @@ internal sealed class ForwardedPrograms(RedisNode node)
         catch (RedisException error)
         {
             // An error before the attempt, such as an unknown script, is one of this node.
-            return error.Refusal == KvErrorCode.PreconditionFailed ? (ProgramOutcome.Conflict, default)
+            return error.Refusal?.Code == KvErrorCode.PreconditionFailed ? (ProgramOutcome.Conflict, default)
                 : error.Refusal is not null || client.Forwarded is not null ? (ProgramOutcome.Declined, default)
                 : error.IsIndeterminate ? (ProgramOutcome.Unknown, default)
                 : (ProgramOutcome.Done, error.Reply.Bytes);

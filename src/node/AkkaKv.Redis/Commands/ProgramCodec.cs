@@ -1,10 +1,10 @@
 using System.Net;
 using System.Text;
+using AkkaKv.Api;
 using AkkaKv.Api.Security;
 using AkkaKv.Commands.Protocol;
 using AkkaKv.Redis.Clients;
 using AkkaKv.Redis.Execution;
-using AkkaKv.Serving;
 
 namespace AkkaKv.Redis.Commands;
 

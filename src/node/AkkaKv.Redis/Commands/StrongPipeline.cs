@@ -48,7 +48,7 @@ internal static class StrongPipeline
         catch (RedisException error)
         {
             // In an outage, each command alone would wait for its own timeout.
-            bool isOutage = error.Refusal is KvErrorCode.NotEnoughReplicas or KvErrorCode.QuorumNotReached or KvErrorCode.NotReady;
+            bool isOutage = error.Refusal?.Code is KvErrorCode.NotEnoughReplicas or KvErrorCode.QuorumNotReached or KvErrorCode.NotReady;
             return error.IsIndeterminate || isOutage ? Array.ConvertAll(operations, _ => error.Reply) : null;
         }
     }

@@ -56,7 +56,7 @@ internal sealed class KeyTransaction(ICommandTransaction core, AttemptOptions op
     public required TransactionLimits Limits { get; init; }
 
     /// <summary>It has a command that needs pieces, or many writes of one key. It is alone.</summary>
-    public required bool UsesPieces { get; init; }
+    public bool UsesPieces => options.UsesPieces;
 
     /// <summary>False when a listing could miss an earlier transaction, or wait for one behind the holds of this one.</summary>
     /// <remarks>A repeated attempt gets a key only after the intent of its predecessor is applied.</remarks>

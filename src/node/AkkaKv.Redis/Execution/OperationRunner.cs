@@ -187,7 +187,7 @@ internal sealed class OperationRunner(KeyStore store, ICommandStore commands, Re
             (reading.State.Resp, reading.State.SharesValue) = (operation.Resp, true);
             return KeyCommand.ByName[request.Name].Apply(reading.State, request);
         }
-        catch (RedisException error) when (error.Refusal == KvErrorCode.CollectionTooLarge && !readsPart)
+        catch (RedisException error) when (error.Refusal?.Code == KvErrorCode.CollectionTooLarge && !readsPart)
         {
             // The command decides what a value of another type means.
             return await store.TryRunAtOwnerAsync(operation, lease) is { Bytes.IsEmpty: false } typed ? typed : error.Reply;

@@ -23,8 +23,8 @@ internal sealed class RedisException(string message) : Exception(message)
     /// <summary>Ends a script that runs as one operation. Its client never sees this error.</summary>
     public static RedisException NeedsTransaction => Refused("the script needs a transaction");
 
-    /// <summary>The reason for which the store has refused a request without any effect; null for all other errors.</summary>
-    public KvErrorCode? Refusal { get; private init; }
+    /// <summary>The error with which the store has refused a request without any effect; null for all other errors.</summary>
+    public KvError? Refusal { get; private init; }
 
     /// <summary>Redis would have run the command. Programs rely on that, so the whole transaction or script is aborted.</summary>
     public bool EndsTransaction { get; private init; }
@@ -67,7 +67,7 @@ internal sealed class RedisException(string message) : Exception(message)
 
     public static RedisException Of(KvError error) => new($"{KindOf(error)} {error.Detail}")
     {
-        Refusal = error.Outcome == KvOutcome.Indeterminate ? null : error.Code,
+        Refusal = error.Outcome == KvOutcome.Indeterminate ? null : error,
         EndsTransaction = true,
         IsIndeterminate = error.Outcome == KvOutcome.Indeterminate,
         AsksForPieces = error.Cause == KvErrorCause.NeedsPieces,
