@@ -16,6 +16,7 @@ public sealed class CoreRoomTests
         ["Versions"] = [],
         ["Structures"] = ["Versions"],
         ["Agreement"] = [],
+        ["Raft"] = [],
         ["Ring"] = [],
         ["Membership"] = [],
         ["Topology"] = ["Agreement", "Ring", "Membership"],

@@ -1,0 +1,244 @@
+using AkkaKv.Core.Kernel;
+
+namespace AkkaKv.Core.Raft;
+
+/// <summary>A member's part as the leader of one term. The host runs requests on its newest state, and proposes their effects.</summary>
+/// <remarks>
+/// Invariants: the leader has every entry that an earlier term has committed, and never drops an entry. It counts copies only for
+/// entries of its own term, which then commit all before them (Ongaro and Ousterhout 2014, figure 8). A recovering member counts for
+/// nothing.
+/// </remarks>
+internal sealed class Leader
+{
+    private readonly MemberState _state;
+    private readonly Replicator _replicator;
+
+    // Of all other members, in the order of their ranks.
+    private readonly Progress[] _others;
+
+    // The unanimous election that has made this leader; else null.
+    private readonly Campaign? _unanimous;
+
+    // The round that the latest read needs, and whether its heartbeats must still be sent.
+    private ulong _readRound;
+    private bool _isRoundDue;
+
+    // While a majority has written more than the leader: its own index, and since when it has that. Else null.
+    private (long Index, TimeSpan Since)? _lag;
+    private bool _isDeposed;
+
+    // The member that takes over, and when the leader gives that up; null for none.
+    private (Progress To, TimeSpan Until)? _transfer;
+    private bool _hasSentTimeoutNow;
+
+    public Leader(MemberState state, Campaign won)
+    {
+        (_state, _replicator, _unanimous) = (state, new Replicator(state), won.Result == CampaignResult.Unanimous ? won : null);
+        _others = [.. Enumerable.Range(0, Options.Members).Except([Options.Self]).Select(rank => new Progress(rank, Log.Last))];
+        Requests = state.Requests.Copy();
+        foreach (LogEntry entry in Log.Tail)
+            Requests.Add(entry);
+        Invariant.Require(_unanimous is not null || !state.IsRecovering, "a recovering member needs all votes", Options.Self);
+        state.EndRecovery();
+        FirstIndex = Append(EntryKind.NoOp);
+    }
+
+    /// <summary>The no-op that begins the term. Until it is committed, a later leader may lack any entry of the tail.</summary>
+    public long FirstIndex { get; }
+
+    /// <summary>Has the requests of the whole log. The host adds each request that it runs, also one that changes nothing.</summary>
+    public RequestTable Requests { get; }
+
+    /// <summary>False after the term or the seal, during a transfer, and while too many bytes wait for their commit.</summary>
+    public bool TakesProposals => !_isDeposed && !Log.HasSeal && _transfer is null && Log.TailBytes < Options.TailBytesMax;
+
+    /// <summary>Up to this index a majority has written the log. Only a power cut can still lose these entries.</summary>
+    public long Acknowledged { get; private set; }
+
+    /// <summary>No later term had committed anything when this round began.</summary>
+    public ulong ConfirmedRound { get; private set; }
+
+    /// <summary>Null while the leader waits for nothing.</summary>
+    public TimeSpan? Deadline { get; private set; }
+
+    /// <summary>The leader cannot serve. While it leads, the members that still hear it would elect no other.</summary>
+    public bool MustStepDown => !HasQuorum || HasHungDisk;
+
+    // The followers commit without the leader's disk, but the leader cannot apply and free these entries.
+    private bool HasHungDisk => Log.TailBytes >= Options.TailBytesMax && _state.Now - _lag?.Since >= Options.QuorumTimeout;
+
+    private bool HasQuorum =>
+        Options.IsMajority(MaskOf(this, static (self, one) => self._state.Reaches(one.Member)
+            && !(self._state.Now - one.SilentSince >= self.Options.QuorumTimeout)
+            && (!one.Responder.IsRecovering || self.AdmissionOf(one) is not null)) | Options.SelfMask);
+
+    private RaftLog Log => _state.Log;
+
+    private RaftOptions Options => _state.Options;
+
+    /// <summary>Appends the effects of the requests of one pass.</summary>
+    /// <returns>The index for which their replies wait.</returns>
+    public long Propose(ReadOnlyMemory<byte> body, RequestOutcome[] outcomes, bool needsSync)
+    {
+        Invariant.Require(TakesProposals, "the host asks before it runs requests", Log.Last);
+        Log.Append([new LogEntry(NextId(), EntryKind.Data, body, outcomes) { NeedsSync = needsSync }]);
+        return Log.Last.Index;
+    }
+
+    /// <summary>Ends the log. The host then refuses reads too, because a successor may have begun.</summary>
+    public void Seal()
+    {
+        if (!Log.HasSeal)
+            Append(EntryKind.Seal);
+    }
+
+    /// <summary>Confirms the term for a read that has just arrived. All reads of a pass share one round (Ongaro 2014, 6.4).</summary>
+    /// <param name="witnesses">Members that had this term after the read began, and were not recovering: the sender, if it is one.</param>
+    /// <returns>The <see cref="ConfirmedRound"/> for which the reply waits. It also waits for the entries that the read has seen.</returns>
+    public ulong BeginRead(uint witnesses = 0)
+    {
+        Invariant.Require(!_isDeposed, "only a leader reads", _state.Term);
+        if (Options.IsMajority(witnesses | Options.SelfMask))
+            return 0;
+        BeginRound();
+        return _readRound;
+    }
+
+    /// <summary>Has the next flush send a heartbeat to all members.</summary>
+    public void BeginRound() => (_readRound, _isRoundDue) = (_replicator.Round + 1, true);
+
+    /// <summary>The members that have stored an entry, for a reply that asks for more than a majority.</summary>
+    public uint HoldersOf(long index, bool isSynced) =>
+        MaskOf((index, isSynced), static (ask, one) =>
+            !one.Responder.IsRecovering && (ask.isSynced ? one.Synced : one.Written) >= ask.index)
+        | ((isSynced ? Log.Synced : Log.Written) >= index ? Options.SelfMask : 0);
+
+    /// <summary>Hands the log over to another voter once that has all entries. The leader continues if that takes too long.</summary>
+    public void TransferTo(int voter)
+    {
+        Invariant.Require(voter != Options.Self && voter < Options.Voters, "another voter takes over", voter);
+        if (_transfer is null)
+            (_transfer, _hasSentTimeoutNow) = ((ProgressOf(voter), _state.Now + (2 * Options.Timeout)), false);
+    }
+
+    public void OnResponse(int from, AppendResponse response)
+    {
+        Invariant.Require(response.Written <= Log.Last.Index, "a follower acknowledges only the leader's entries", response);
+        Progress progress = ProgressOf(from);
+        if (progress.OnResponse(response))
+            progress.RetryAt = null;
+        _replicator.OnResponse(progress, response);
+    }
+
+    public void OnEntriesRead(ReadEntries request, EntriesRead? read) =>
+        _replicator.OnEntriesRead(ProgressOf(request.Member), request, read);
+
+    /// <summary>Counts the responses of the pass.</summary>
+    public void Advance()
+    {
+        // A recovering member may have voted for a rival before its loss. A commit of an entry that is newer than the loss, by a
+        // majority without that member, shows that no such rival has won, and that none can still win.
+        foreach (Progress progress in _others)
+        {
+            if (progress is { Responder.IsRecovering: true, AdmissionIndex: 0 })
+                progress.AdmissionIndex = Append(EntryKind.NoOp);
+        }
+
+        if (QuorumOf(Log.Synced, static one => one.Synced) is var synced && synced >= FirstIndex)
+            Log.CommitUpTo(synced);
+        if (QuorumOf(Log.Written, static one => one.Written) is var written && written >= FirstIndex)
+            Acknowledged = Math.Max(Acknowledged, written);
+        ConfirmedRound = Math.Max(ConfirmedRound, (ulong)QuorumOf((long)_replicator.Round, static one => (long)one.Round));
+        _lag = Log.Written >= Acknowledged ? null : _lag?.Index == Log.Written ? _lag : (Log.Written, _state.Now);
+    }
+
+    public void Depose() => _isDeposed = true;
+
+    /// <summary>Sends the messages of the pass.</summary>
+    public void Flush()
+    {
+        if (_isRoundDue)
+            _replicator.BeginRound();
+        ContinueTransfer();
+        (Deadline, long neededAfter) = (_transfer?.Until, long.MaxValue);
+        foreach (Progress progress in _others)
+        {
+            if (!_state.Reaches(progress.Member))
+            {
+                (progress.RetryAt, progress.SilentSince) = (null, null);
+                continue;
+            }
+
+            Flush(progress);
+            Deadline = Deadline is null || progress.RetryAt < Deadline ? progress.RetryAt : Deadline;
+            neededAfter = progress.State == ProgressState.Snapshot ? neededAfter : Math.Min(neededAfter, progress.Written);
+        }
+
+        _isRoundDue = false;
+        Log.Trim(neededAfter, Options.CacheBytesMax);
+    }
+
+    private void Flush(Progress progress)
+    {
+        _replicator.SendEntries(progress);
+        bool isWaiting = progress.Synced < Log.Last.Index || progress.Round < _readRound || progress.Responder.IsRecovering
+            || progress.SilentSince is not null;
+        bool isLate = isWaiting && _state.Now >= progress.RetryAt;
+        if (isLate)
+            _replicator.Retry(progress);
+        if (isLate || _isRoundDue || progress.CommitSent < Log.Commit)
+            _replicator.SendHeartbeat(progress, needsResponse: isLate || _isRoundDue, AdmissionOf(progress));
+        isWaiting |= _isRoundDue;
+        progress.RetryAt = !isWaiting ? null : isLate || progress.RetryAt is null ? _state.Now + Options.RetryPeriod : progress.RetryAt;
+    }
+
+    // A unanimous election has ended every earlier campaign, so the processes that have voted in it need no commit.
+    private Admission? AdmissionOf(Progress progress)
+    {
+        (ulong incarnation, bool isRecovering) = progress.Responder;
+        bool hasVoted = progress.Member < Options.Voters && _unanimous?.IncarnationOf(progress.Member) == incarnation;
+        return isRecovering && (hasVoted || Log.Commit >= progress.AdmissionIndex) ? new(incarnation, progress.AdmissionIndex) : null;
+    }
+
+    private void ContinueTransfer()
+    {
+        _transfer = _state.Now >= _transfer?.Until ? null : _transfer;
+        if (_transfer is not { To: var next } || _hasSentTimeoutNow || next.Written < Log.Last.Index || next.Responder.IsRecovering)
+            return;
+        _hasSentTimeoutNow = true;
+        _state.Output.Send(next.Member, new TimeoutNow(_state.Term, _replicator.Round));
+    }
+
+    /// <summary>The highest number that a majority of the voters has reached.</summary>
+    private long QuorumOf(long own, Func<Progress, long> numberOf)
+    {
+        Span<long> numbers = stackalloc long[Options.Voters];
+        numbers[Options.Self] = own;
+        foreach (Progress voter in _others.AsSpan(0, Options.Voters - 1))
+            numbers[voter.Member] = voter.Responder.IsRecovering ? 0 : numberOf(voter);
+        numbers.Sort();
+        return numbers[^Options.Majority];
+    }
+
+    private uint MaskOf<TState>(TState argument, Func<TState, Progress, bool> includes)
+    {
+        uint members = 0;
+        foreach (Progress progress in _others)
+            members |= includes(argument, progress) ? 1u << progress.Member : 0;
+        return members;
+    }
+
+    private Progress ProgressOf(int member) => _others[member < Options.Self ? member : member - 1];
+
+    private EntryId NextId()
+    {
+        Invariant.Require(!_isDeposed, "only a leader makes entries", _state.Term);
+        return new EntryId(_state.Term, Log.Last.Index + 1);
+    }
+
+    private long Append(EntryKind kind)
+    {
+        Log.Append([new LogEntry(NextId(), kind, Body: default, Outcomes: [])]);
+        return Log.Last.Index;
+    }
+}

@@ -1,0 +1,48 @@
+namespace AkkaKv.Core.Raft;
+
+/// <summary>The name of an entry. Two logs that have the same name are equal up to it (the log matching property).</summary>
+/// <param name="Term">The term of the leader that has made the entry.</param>
+/// <param name="Index">Its place in the log. Index 1 is the start, which is a state and no entry. The default names an empty log.</param>
+internal readonly record struct EntryId(ulong Term, long Index)
+{
+    public const long StartIndex = 1;
+
+    /// <summary>False for the start, and for an empty log.</summary>
+    public bool IsEntry => Index > StartIndex;
+
+    /// <summary>True when a log that ends here is less up to date than one that ends there.</summary>
+    /// <remarks>No election has given a start its term. So a start never outranks an entry, which may be committed.</remarks>
+    public bool Precedes(EntryId other) => (IsEntry, Term, Index).CompareTo((other.IsEntry, other.Term, other.Index)) < 0;
+
+    public override string ToString() => $"{Term}.{Index}";
+}
+
+internal enum EntryKind : byte
+{
+    /// <summary>The effects of some requests.</summary>
+    Data,
+
+    /// <summary>Changes nothing. A leader needs one to commit the entries of earlier terms, and to admit a recovering member.</summary>
+    NoOp,
+
+    /// <summary>Ends the log. Only no-ops follow it.</summary>
+    Seal,
+}
+
+/// <param name="Body">The changed records, which the log does not read.</param>
+/// <param name="Outcomes">The requests that have made these changes.</param>
+internal sealed record LogEntry(EntryId Id, EntryKind Kind, ReadOnlyMemory<byte> Body, RequestOutcome[] Outcomes)
+{
+    // So that empty entries count against the limits too.
+    private const int OverheadBytes = 32;
+
+    /// <summary>Each member syncs it at once, at any durability, because something waits for its commit.</summary>
+    public bool NeedsSync { get; init; } = true;
+
+    public long Bytes { get; } = OverheadBytes + Body.Length + Outcomes.Sum(static one => (long)OverheadBytes + one.Reply.Length);
+}
+
+/// <summary>What a member remembers of the entries that its state includes.</summary>
+/// <param name="Last">The last of these entries. It is committed.</param>
+/// <param name="SealTerm">The term of the seal among them; 0 for none.</param>
+internal readonly record struct LogPrefix(EntryId Last, ulong SealTerm = 0);
