@@ -1,11 +1,12 @@
 using AkkaKv.Simulation.Measuring;
 using AkkaKv.Simulation.Membership;
+using AkkaKv.Simulation.Raft;
 using AkkaKv.Simulation.Running;
 using AkkaKv.Simulation.Shrink;
 
 try
 {
-    return CommandLine.Run(args, Run, MeasuringCommand.Build(), MembershipCommand.Build(), HistoryCommand.Build());
+    return CommandLine.Run(args, Run, MeasuringCommand.Build(), MembershipCommand.Build(), HistoryCommand.Build(), LogCommand.Build());
 }
 catch (UsageException error)
 {
