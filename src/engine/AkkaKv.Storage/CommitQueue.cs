@@ -9,7 +9,7 @@ namespace AkkaKv.Storage;
 /// </summary>
 /// <remarks>
 /// Invariant: the writes of a key are taken in the order they were sent. So a small batch with a key of a waiting large one waits behind
-/// it.
+/// it. The same holds for the writes of a <see cref="PortSequence"/>.
 /// </remarks>
 /// <param name="bytesMax">The limit of pending bytes. A 256th of it makes a batch large; a commit ends past a 16th of it.</param>
 internal sealed class CommitQueue(long bytesMax)
@@ -23,6 +23,9 @@ internal sealed class CommitQueue(long bytesMax)
 
     // By the hash of its key, how often a key occurs in the large batches.
     private readonly Dictionary<ulong, int> _largeKeys = [];
+
+    // The number of large batches that have a part of a sequence.
+    private int _largeSequenced;
     private (WritePause State, Func<TimeSpan> Clock)? _pause;
     private bool _stopping;
     private long _pendingBytes;
@@ -152,6 +155,8 @@ internal sealed class CommitQueue(long bytesMax)
     {
         if (_large.Count == 0)
             return false;
+        if (batch.Sequence is not null && _largeSequenced > 0)
+            return true;
         foreach (ref StagedOperation operation in batch.Operations)
         {
             if (TryHash(operation, out ulong hash) && _largeKeys.ContainsKey(hash))
@@ -164,6 +169,7 @@ internal sealed class CommitQueue(long bytesMax)
     private void AddLarge(StoreCompletion batch)
     {
         _large.Enqueue(batch);
+        _largeSequenced += batch.Sequence is null ? 0 : 1;
         foreach (ref StagedOperation operation in batch.Operations)
         {
             if (TryHash(operation, out ulong hash))
@@ -174,6 +180,7 @@ internal sealed class CommitQueue(long bytesMax)
     private StoreCompletion TakeLarge()
     {
         StoreCompletion batch = _large.Dequeue();
+        _largeSequenced -= batch.Sequence is null ? 0 : 1;
         foreach (ref StagedOperation operation in batch.Operations)
         {
             if (TryHash(operation, out ulong hash) && --CollectionsMarshal.GetValueRefOrAddDefault(_largeKeys, hash, out _) == 0)

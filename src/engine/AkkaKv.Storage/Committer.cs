@@ -4,7 +4,9 @@ using System.Text;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Replica;
 using AkkaKv.Storage.Compaction;
+using AkkaKv.Storage.Disk;
 using AkkaKv.Storage.Encryption;
+using AkkaKv.Storage.Identity;
 using AkkaKv.Storage.Index;
 using AkkaKv.Storage.Log;
 
@@ -18,6 +20,8 @@ namespace AkkaKv.Storage;
 /// </summary>
 internal sealed class Committer(LogEngine engine, StoreOptions options, ulong dotsInUse, DiskSpace space, RecordEncryptor? encryptor)
 {
+    // Those with writes since the last sync.
+    private readonly List<PortSequence> _unsyncedSequences = [];
     private ulong _nextDot = dotsInUse + 1;
     private ulong _dotsReserved = dotsInUse;
     private bool _mustSync;
@@ -39,6 +43,11 @@ internal sealed class Committer(LogEngine engine, StoreOptions options, ulong do
     public string? Fault => _fault;
 
     public required TimeMarkWriter Marks { get; init; }
+
+    public required ManifestFile Manifest { get; init; }
+
+    /// <summary>An unsynced write must be synced within the interval, at every durability level.</summary>
+    public bool HasPromisedSync { get; private set; }
 
     public int DotsPerBlock => options.DotsPerBlock;
 
@@ -72,11 +81,13 @@ internal sealed class Committer(LogEngine engine, StoreOptions options, ulong do
         }
     }
 
+    private bool WaitsForInterval => _unsyncedWrites && (options.Durability == Durability.Interval || HasPromisedSync);
+
     private TimeSpan? LogDelay
     {
         get
         {
-            if (options.Durability == Durability.Interval && _unsyncedWrites)
+            if (WaitsForInterval)
                 return Remaining(_unsyncedSince, options.SyncInterval);
             return _markWanted && !_unsyncedWrites ? Remaining(_lastCommit, options.MarkDelay) : null;
         }
@@ -117,7 +128,7 @@ internal sealed class Committer(LogEngine engine, StoreOptions options, ulong do
     public void RunIdle(CommitQueue queue) => Guard("syncing", () =>
     {
         StartTiming();
-        if (options.Durability == Durability.Interval && SyncIsDue())
+        if (SyncIsDue())
             Sync();
         if (engine.CanPrepare)
             engine.Prepare(idle: true);
@@ -154,7 +165,7 @@ internal sealed class Committer(LogEngine engine, StoreOptions options, ulong do
         foreach (StoreCompletion batch in batches)
         {
             _mustSync |= batch.MustSync;
-            Append(batch.Operations);
+            Append(batch.Operations, batch.Sequence);
             if (batch.SealsSegment)
                 engine.Seal();
         }
@@ -198,7 +209,7 @@ internal sealed class Committer(LogEngine engine, StoreOptions options, ulong do
     }
 
     [SuppressMessage("Design", "CA1517", Justification = "The loop writes the results into the span.")]
-    private void Append(Span<StagedOperation> operations)
+    private void Append(Span<StagedOperation> operations, PortSequence? sequence)
     {
         foreach (ref StagedOperation operation in operations)
         {
@@ -215,13 +226,40 @@ internal sealed class Committer(LogEngine engine, StoreOptions options, ulong do
                 continue;
             }
 
-            RecordType type = operation.Kind == StagedKind.Put
-                ? RecordTypes.PutIn(operation.Space)
-                : RecordTypes.RemovedIn(operation.Space);
-            Append(ref operation, type, operation.Key!.Span);
+            if (operation.Number == 0 || sequence!.Admits(ref operation))
+                AppendKey(ref operation, sequence);
+        }
+    }
 
-            // A vote is a promise to other nodes, like a fact.
-            _mustSync |= operation.Key is { IsStrong: true } or { IsDecision: true } && !operation.IsRefused;
+    private void AppendKey(ref StagedOperation operation, PortSequence? sequence)
+    {
+        RecordType type = operation.Kind == StagedKind.Put ? RecordTypes.PutIn(operation.Space) : RecordTypes.RemovedIn(operation.Space);
+        operation.IsRefused = operation.Space == StoreSpace.Entries && !TryRaiseManifest();
+        if (!operation.IsRefused)
+            Append(ref operation, type, operation.Key!.Span);
+        if (operation.IsRefused)
+            return;
+
+        // A vote is a promise to other nodes, like a fact.
+        _mustSync |= operation is { Sync: SyncNeed.Now } or { Sync: SyncNeed.Default, Key: { IsStrong: true } or { IsDecision: true } };
+        HasPromisedSync |= operation.Sync == SyncNeed.Later || operation.Number != 0;
+        if (operation.Number == 0)
+            return;
+        if (!sequence!.HasUnsynced)
+            _unsyncedSequences.Add(sequence);
+        sequence.OnWritten(operation);
+    }
+
+    private bool TryRaiseManifest()
+    {
+        try
+        {
+            Manifest.RaiseTo(Identity.Manifest.EntriesVersion);
+            return true;
+        }
+        catch (DiskFullException)
+        {
+            return false;
         }
     }
 
@@ -242,7 +280,7 @@ internal sealed class Committer(LogEngine engine, StoreOptions options, ulong do
         if (operation.IsRefused)
             return;
         Records++;
-        NoteWritten();
+        NoteWritten(operation.Sync);
     }
 
     // Facts are synced at every durability level: other nodes rely on what this node has promised.
@@ -278,24 +316,32 @@ internal sealed class Committer(LogEngine engine, StoreOptions options, ulong do
         return true;
     }
 
-    private void NoteWritten()
+    private void NoteWritten(SyncNeed sync = SyncNeed.Default)
     {
         _markWanted = true;
-        _mustSync |= options.Durability == Durability.Always;
+        _mustSync |= options.Durability == Durability.Always && sync != SyncNeed.Later;
         if (_unsyncedWrites)
             return;
         _unsyncedWrites = true;
         _unsyncedSince = options.Time.GetTimestamp();
     }
 
-    private bool SyncIsDue() =>
-        options.Durability == Durability.Interval && _unsyncedWrites && Remaining(_unsyncedSince, options.SyncInterval) == TimeSpan.Zero;
+    private bool SyncIsDue() => WaitsForInterval && Remaining(_unsyncedSince, options.SyncInterval) == TimeSpan.Zero;
 
     private void Sync()
     {
         engine.Sync();
         _mustSync = false;
         _unsyncedWrites = false;
+        ReportSync(isDone: true);
+    }
+
+    private void ReportSync(bool isDone)
+    {
+        foreach (PortSequence sequence in _unsyncedSequences)
+            sequence.OnSyncEnded(isDone);
+        _unsyncedSequences.Clear();
+        HasPromisedSync = false;
     }
 
     // A mark is not synced: it states what is already true, and the system writes it to disk in its own time. On a full disk there may
@@ -336,6 +382,7 @@ internal sealed class Committer(LogEngine engine, StoreOptions options, ulong do
             _fault = $"{what} the log failed ({failure.Message}). " +
                 "Check the disk and its free space, then restart the node.";
             options.BecameReadOnly?.Invoke(_fault);
+            ReportSync(isDone: false);
         }
     }
 }

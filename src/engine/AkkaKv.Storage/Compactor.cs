@@ -30,7 +30,6 @@ internal sealed class Compactor
     private readonly MissingIndexes _indexes;
     private IEnumerator<CompactionStep> _steps;
     private RunRewrite? _rewrite;
-    private Manifest _manifest;
     private Thread? _thread;
     private volatile uint _sealed;
     private volatile int _awaited;
@@ -41,7 +40,7 @@ internal sealed class Compactor
     public Compactor(
         OpenedLog log, StoreOptions options, Func<ulong, int> loopOfHash, CommitQueue queue, Committer committer, DiskSpace space)
     {
-        (_log, _options, _queue, _committer, _space, _manifest) = (log, options, queue, committer, space, log.Manifest);
+        (_log, _options, _queue, _committer, _space) = (log, options, queue, committer, space);
         Damaged = new DamagedFiles(log.Identity.Directory, log.Engine.Segments, options.FoundDamage);
         _planner = new RunPlanner(log, options, space, Damaged);
         _pace = new CompactionPace(options.Time, options.SegmentBytes / 64);
@@ -235,13 +234,7 @@ internal sealed class Compactor
 
     private IEnumerable<CompactionStep> Rewrite(IReadOnlyList<LogFile> run, Salvage? salvage, uint lastSealed, RunEncryption? keys = null)
     {
-        if (_manifest.FormatVersion < Manifest.CompactedVersion)
-        {
-            Manifest newer = _manifest with { FormatVersion = Manifest.CompactedVersion };
-            newer.Save(_log.Disk);
-            _manifest = newer;
-        }
-
+        _log.Manifest.RaiseTo(Manifest.CompactedVersion);
         _report.Begin(run);
         _rewrite = new RunRewrite(_scope, run, salvage, lastSealed, keys ?? Rotation?.ForCopyOf(run) ?? default);
         foreach (CompactionStep step in _rewrite.Steps())

@@ -29,7 +29,7 @@ internal sealed class LogBackend(
 
     /// <summary>As <see cref="IEvictionIndex.ExcessShare"/>, for the disk alone.</summary>
     public double ExcessShare => space.ExcessShareOf(
-        liveBytes: log.Indexes.Sum(static loop => loop.LiveBytes + loop.Of(StoreSpace.Hints).LiveBytes),
+        liveBytes: log.Indexes.Sum(static loop => loop.AllLiveBytes),
         evictableBytes: log.Indexes.Sum(static loop => loop.Eviction.Lists.Bytes));
 
     public long SizeOf(StoreKey key, ReadOnlyMemory<byte> stored) =>

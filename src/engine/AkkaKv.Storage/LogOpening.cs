@@ -157,11 +157,12 @@ internal sealed class LogOpening : IDisposable
         {
             VoterId = VoterIdOf(manifest),
         };
-        return new OpenedLog(held, _disk, manifest, engine, identity, session, _indexes, _facts, _dotsInUse, tail.CutBytes)
+        var manifestFile = ManifestFile.Open(_disk, manifest);
+        return new OpenedLog(held, _disk, manifestFile, engine, identity, session, _indexes, _facts, _dotsInUse, tail.CutBytes)
         {
             Marks = _marks,
             SinceCrash = _options.Durability == Durability.Always ? sinceCrash : 0,
-            Encryption = keys is null ? null : new StoreEncryption(_disk, manifest, keys, _options.Encryption!),
+            Encryption = keys is null ? null : new StoreEncryption(_disk, manifestFile, keys, _options.Encryption!),
         };
     }
 
@@ -192,7 +193,7 @@ internal sealed class LogOpening : IDisposable
 
     private Manifest Fence(Manifest manifest, SegmentTable segments)
     {
-        if (manifest.FormatVersion == Manifest.FencedVersion)
+        if (manifest.FormatVersion >= Manifest.FencedVersion)
             return manifest;
         Manifest fenced = manifest with { FormatVersion = Manifest.FencedVersion };
         Save(fenced, segments);

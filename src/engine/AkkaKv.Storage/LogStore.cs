@@ -45,6 +45,7 @@ public sealed class LogStore : INodeStore
         _committer = new Committer(log.Engine, options, log.DotsInUse, _space, log.Encryption?.NewEncryptor())
         {
             Marks = new TimeMarkWriter(log, options.Time),
+            Manifest = log.Manifest,
         };
         _ports = new StorePort?[log.Indexes.Length];
         _compactor = new Compactor(log, options, loopOfHash, _queue, _committer, _space);
@@ -202,7 +203,7 @@ public sealed class LogStore : INodeStore
     public void RunIdle()
     {
         RequireInline();
-        _committer.RunIdle(_queue);
+        WorkBetweenCommits();
     }
 
     /// <summary>
@@ -231,7 +232,7 @@ public sealed class LogStore : INodeStore
 
     // The manifest lists the keys of all files: it is read before they are held, and no file gets a newer key before the next commit.
     private StoreCheckpoint MakeCheckpoint() =>
-        new(_log.Disk, _log.Encryption?.Manifest ?? _log.Manifest, _log.Engine, () => _queue.Pause(_options.Time))
+        new(_log.Disk, _log.Manifest.Saved, _log.Engine, () => _queue.Pause(_options.Time))
         {
             PurgeStamp = _compactor.Purge.FinishedAtMillis,
         };
@@ -266,8 +267,17 @@ public sealed class LogStore : INodeStore
             if (WriteWaiting())
                 FinishCommit();
             else
-                _committer.RunIdle(_queue);
+                WorkBetweenCommits();
         }
+    }
+
+    // Where writes are synced, a history ends at the last sync. So it gets the writes that have not waited for one only now.
+    private void WorkBetweenCommits()
+    {
+        bool hadPromised = _committer.HasPromisedSync;
+        _committer.RunIdle(_queue);
+        if (hadPromised && !_committer.HasPromisedSync && _committer.Fault is null)
+            _changes.OnCommitted();
     }
 
     private bool WriteWaiting()

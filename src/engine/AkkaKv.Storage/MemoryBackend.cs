@@ -14,14 +14,16 @@ internal sealed class MemoryBackend(LoopIndex index, CommitQueue pending, Func<u
     private readonly MemoryObjects _objects = new();
     private readonly MemoryObjects _hints = new();
     private readonly MemoryObjects _pages = new();
+    private readonly MemoryObjects _entries = new();
 
     // Such a hint mostly ends with the object that this node has itself. It then keeps only its head, and finds that object here by
     // its number. Otherwise a cache would take twice its size while a member is away.
     private readonly Dictionary<int, byte[]> _hintedObjects = [];
     private long _batches;
 
-    public (long Bytes, long IdleBytes) ObjectMemory =>
-        (_objects.Bytes + _hints.Bytes + _pages.Bytes, _objects.IdleBytes + _hints.IdleBytes + _pages.IdleBytes);
+    public (long Bytes, long IdleBytes) ObjectMemory => (
+        _objects.Bytes + _hints.Bytes + _pages.Bytes + _entries.Bytes,
+        _objects.IdleBytes + _hints.IdleBytes + _pages.IdleBytes + _entries.IdleBytes);
 
     public bool IsReadOnly => false;
 
@@ -64,8 +66,11 @@ internal sealed class MemoryBackend(LoopIndex index, CommitQueue pending, Func<u
         {
             if (operation.Kind == StagedKind.Dots)
                 operation.FirstDot = takeDots();
+            else if (operation.Number != 0 && batch.Sequence!.Admits(ref operation))
+                batch.Sequence.OnWritten(operation);
         }
 
+        batch.Sequence?.OnSyncEnded(isDone: true);
         batch.Outcome = StoreOutcome.Done;
         pending.Release(batch.Bytes);
         Volatile.Write(ref _batches, _batches + 1);
@@ -122,6 +127,11 @@ internal sealed class MemoryBackend(LoopIndex index, CommitQueue pending, Func<u
 
     private int NumberOf(StoreSpace space, StoreKey key) => index.Of(space).NumberOf(key.Span, key.Hash);
 
-    private MemoryObjects ObjectsOf(StoreSpace space) =>
-        space == StoreSpace.Objects ? _objects : space == StoreSpace.Hints ? _hints : _pages;
+    private MemoryObjects ObjectsOf(StoreSpace space) => space switch
+    {
+        StoreSpace.Objects => _objects,
+        StoreSpace.Hints => _hints,
+        StoreSpace.Pages => _pages,
+        _ => _entries,
+    };
 }

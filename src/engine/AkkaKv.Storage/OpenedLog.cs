@@ -9,7 +9,7 @@ namespace AkkaKv.Storage;
 internal sealed record OpenedLog(
     IDisposable Held,
     IStoreDisk Disk,
-    Manifest Manifest,
+    ManifestFile Manifest,
     LogEngine Engine,
     StoreIdentity Identity,
     SessionRecord Session,
@@ -23,6 +23,6 @@ internal sealed record OpenedLog(
     /// <inheritdoc cref="Core.Kernel.StoreReserveDotsResponse.Session"/>
     public ulong SinceCrash { get; init; }
 
-    /// <summary>Null without encryption. Its manifest is newer than that of the opening.</summary>
+    /// <summary>Null without encryption.</summary>
     public StoreEncryption? Encryption { get; init; }
 }

@@ -30,6 +30,9 @@ public sealed class StoreCompletion
     /// <summary>The log must be synced with this batch, whatever the durability level.</summary>
     internal bool MustSync { get; init; }
 
+    /// <summary>That of the port; null unless an operation has a <see cref="StagedOperation.Number"/>.</summary>
+    internal PortSequence? Sequence { get; set; }
+
     /// <summary>The active segment must be sealed after this batch.</summary>
     internal bool SealsSegment { get; init; }
 
@@ -45,7 +48,8 @@ public sealed class StoreCompletion
 
     internal Span<StagedOperation> Operations => _operations.AsSpan(0, Count);
 
-    internal StoreOutcome OutcomeOf(in StagedOperation operation) => operation.IsRefused ? StoreOutcome.InsufficientStorage : Outcome;
+    internal StoreOutcome OutcomeOf(in StagedOperation operation) =>
+        operation.IsRefused ? StoreOutcome.InsufficientStorage : operation.IsOutOfOrder ? StoreOutcome.Busy : Outcome;
 
     internal void Add(in StagedOperation operation, long bytes)
     {
@@ -60,6 +64,7 @@ public sealed class StoreCompletion
         Operations.Clear();
         Count = 0;
         Bytes = 0;
+        Sequence = null;
     }
 }
 
@@ -85,6 +90,11 @@ internal record struct StagedOperation(
 
     public RecordLife Life { get; init; }
 
+    public SyncNeed Sync { get; init; }
+
+    /// <inheritdoc cref="StoreWriteRequest.Number"/>
+    public ulong Number { get; init; }
+
     public LogPosition At { get; set; }
 
     public int RecordBytes { get; set; }
@@ -93,4 +103,7 @@ internal record struct StagedOperation(
 
     /// <summary>The disk had no space for the record, so it was not written.</summary>
     public bool IsRefused { get; set; }
+
+    /// <summary>Its number is not the next one of the sequence, so it was not written.</summary>
+    public bool IsOutOfOrder { get; set; }
 }

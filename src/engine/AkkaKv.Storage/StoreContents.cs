@@ -15,11 +15,12 @@ internal sealed class StoreContents(LoopIndex[] indexes, bool areValuesInMemory)
     {
         long own = indexes.Sum(static index => index.Counts.System);
         long live = indexes.Sum(static index => index.Of(StoreSpace.Objects).Count - index.Counts.Dead);
-        long bytes = indexes.Sum(static index => index.LiveBytes + index.Of(StoreSpace.Hints).LiveBytes);
+        long bytes = indexes.Sum(static index => index.AllLiveBytes);
         (long Count, string Kind)[] parts =
         [
             (live - own, "user key"), (CountIn(StoreSpace.Objects) - live, "dead key"), (own, "internal record"),
             (CountIn(StoreSpace.Pages), "collection page"), (CountIn(StoreSpace.Hints), "hint"),
+            (CountIn(StoreSpace.Entries), "log record"),
         ];
         IEnumerable<string> largestFirst = parts.Where(static part => part.Count > 0).OrderByDescending(static part => part.Count)
             .Select(static one => string.Create(CultureInfo.InvariantCulture, $"{one.Count:N0} {one.Kind}{(one.Count > 1 ? "s" : "")}"));

@@ -7,10 +7,10 @@ namespace AkkaKv.Storage;
 
 /// <summary>The keys and the manifest of an open, encrypted store. The compaction's thread changes them; any thread reads them.</summary>
 /// <remarks>Invariant: the ring has every key that the manifest lists, and the manifest is durable.</remarks>
-internal sealed class StoreEncryption(IStoreDisk disk, Manifest manifest, KeyRing keys, EncryptionOptions options) : IDisposable
+internal sealed class StoreEncryption(IStoreDisk disk, ManifestFile file, KeyRing keys, EncryptionOptions options) : IDisposable
 {
     private readonly ConcurrentQueue<IDisposable> _ciphers = new();
-    private volatile Snapshot _now = new(manifest, keys);
+    private volatile Snapshot _now = new(file.Saved, keys);
 
     // After a failed save the disk may list a key that is not in use, and the next opening would ask for it.
     private bool _isSaveUnfinished;
@@ -45,9 +45,8 @@ internal sealed class StoreEncryption(IStoreDisk disk, Manifest manifest, KeyRin
 
     public void Save(KeyUse use)
     {
-        Manifest changed = Manifest with { Keys = use };
         _isSaveUnfinished = true;
-        changed.Save(disk);
+        Manifest changed = file.Change(saved => saved with { Keys = use });
         _isSaveUnfinished = false;
         _now = new Snapshot(changed, _now.Keys);
     }

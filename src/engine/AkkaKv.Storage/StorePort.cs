@@ -23,6 +23,7 @@ internal sealed class StorePort(
     private const int IdleSpillSteps = 512;
 
     private readonly Stack<StoreCompletion> _free = new();
+    private readonly PortSequence _sequence = new(loop, completed);
     private StoreCompletion? _turn;
     private (long Bytes, long IdleBytes, long EvictableBytes) _reported;
 
@@ -54,6 +55,8 @@ internal sealed class StorePort(
                 var put = new StagedOperation(StagedKind.Put, write.Space, write.Key, write.Object, write.Ticket, write.ReplyTo)
                 {
                     Life = write.Life,
+                    Sync = write.Sync,
+                    Number = write.Number,
                 };
                 if (write.Whole is not null)
                     put = put with { Space = StoreSpace.Pages, Key = ObjectPatches.KeyOf(write.Key) };
@@ -61,7 +64,7 @@ internal sealed class StorePort(
                 break;
             case StoreRemoveRequest remove:
                 var removal = new StagedOperation(StagedKind.Remove, remove.Space, remove.Key, default, remove.Ticket, remove.ReplyTo);
-                Stage(removal, backend.HasSpace(freesSpace: true), send);
+                Stage(removal with { Sync = remove.Sync, Number = remove.Number }, backend.HasSpace(freesSpace: true), send);
                 break;
             case StoreScanRequest scan:
                 send(scan.ReplyTo, Scan(scan));
@@ -255,7 +258,7 @@ internal sealed class StorePort(
         long bytes = backend.SizeOf(key, operation.Object);
         if (backend.IsReadOnly)
             send(operation.ReplyTo, new StoreWriteResponse(operation.Ticket, StoreOutcome.ReadOnly));
-        else if (operation.Kind == StagedKind.Remove && IsSurelyAbsent(operation.Space, key))
+        else if (operation is { Kind: StagedKind.Remove, Number: 0, Sync: not SyncNeed.Now } && IsSurelyAbsent(operation.Space, key))
             send(operation.ReplyTo, new StoreWriteResponse(operation.Ticket, StoreOutcome.Done));
         else if (!hasSpace)
             Refuse(operation, StoreOutcome.InsufficientStorage, send);
@@ -306,6 +309,8 @@ internal sealed class StorePort(
     {
         _turn ??= _free.TryPop(out StoreCompletion? free) ? free : new StoreCompletion(loop, completed);
         _turn.Add(operation, bytes);
+        if (operation.Number != 0)
+            _turn.Sequence = _sequence;
         _underWay++;
         if (operation.Kind == StagedKind.Put && IsPatch(operation))
             index.Patches.OnStaged(PageKeys.OwnerOf(operation.Key!));

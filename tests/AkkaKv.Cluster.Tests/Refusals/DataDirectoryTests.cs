@@ -33,7 +33,7 @@ public sealed class DataDirectoryTests(ITestOutputHelper output)
         }),
         "node-1",
         [],
-        "has format version 9; this program reads versions up to 4",
+        "has format version 9; this program reads versions up to 5",
         "Start the version that wrote it");
 
     [Fact]

@@ -10,7 +10,7 @@ namespace AkkaKv.Core.Tests.Harness;
 internal sealed class TestStore(TestWorld world, NodeId node, ulong actorId) : IStoreReader
 {
     private readonly Dictionary<StoreSpace, Dictionary<StoreKey, ReadOnlyMemory<byte>>> _spaces =
-        new() { [StoreSpace.Objects] = [], [StoreSpace.Hints] = [], [StoreSpace.Pages] = [] };
+        new() { [StoreSpace.Objects] = [], [StoreSpace.Hints] = [], [StoreSpace.Pages] = [], [StoreSpace.Entries] = [] };
 
     private readonly Queue<Message> _held = new();
     private readonly HashSet<(StoreSpace, StoreKey)> _damaged = [];

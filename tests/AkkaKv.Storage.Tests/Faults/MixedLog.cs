@@ -2,7 +2,7 @@ using AkkaKv.Core.Kernel;
 
 namespace AkkaKv.Storage.Tests.Faults;
 
-/// <summary>A small directory with every kind of file and record, and the values that it must have.</summary>
+/// <summary>A small directory with every kind of file and of record that a node writes, and the values that it must have.</summary>
 internal sealed class MixedLog
 {
     private readonly Dictionary<(string Key, StoreSpace Space), byte[]?> _values = [];
@@ -18,7 +18,7 @@ internal sealed class MixedLog
         // Each segment is nearly all live, so it stays, and it removes records of the one before.
         for (int segment = 2; segment <= 4; segment++)
         {
-            foreach (StoreSpace space in Enum.GetValues<StoreSpace>())
+            foreach (StoreSpace space in new[] { StoreSpace.Objects, StoreSpace.Hints, StoreSpace.Pages })
             {
                 Set(driver, $"small-{segment}", [(byte)segment], space);
                 Set(driver, $"small-{segment - 1}", null, space);

@@ -122,7 +122,7 @@ public class IdentityTests
     }
 
     [Theory]
-    [InlineData("manifest", 5)]
+    [InlineData("manifest", 6)]
     [InlineData("segment-0000000001.log", 3)]
     public void A_newer_format_is_refused_as_newer_and_not_as_corrupt(string name, byte version)
     {

@@ -34,7 +34,7 @@ internal static class NodeLocal
         typeof(PeersAdmitted), typeof(CeilingChanged),
         typeof(NextProgramsRequest), typeof(NextProgramsResponse), typeof(ProgramEnded),
         typeof(TransactionRequest), typeof(TransactionResponse), typeof(TransactionAborted), typeof(DraftCall), typeof(IntentAbandoned), typeof(IntentDue), typeof(SettleRequest), typeof(SettleResponse),
-        typeof(StoreRemoveRequest), typeof(StoreScanRequest), typeof(StoreScanResponse), typeof(StoreLogRequest), typeof(StoreLogResponse),
+        typeof(StoreRemoveRequest), typeof(StoreSyncEnded), typeof(StoreScanRequest), typeof(StoreScanResponse), typeof(StoreLogRequest), typeof(StoreLogResponse),
         typeof(HintsStatusRequest), typeof(HintsStatusResponse), typeof(ReapStatusRequest), typeof(ReapStatusResponse), typeof(ReplicaForgetRequest), typeof(ReplicaForgetResponse),
         typeof(RequestEnded), typeof(DiskWasFull), typeof(WriteHandBack), typeof(RingNewer), typeof(RingConfirmed), typeof(RingAdoptedByAll),
         typeof(ReplicaPutRequest), typeof(ReplicaPutResponse),

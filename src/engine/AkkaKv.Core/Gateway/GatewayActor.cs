@@ -260,6 +260,9 @@ public sealed class GatewayActor : Actor
 
     private void OnDamaged(IActorContext context, StoreRecordDamaged damaged)
     {
+        // No replica can heal the record of a replicated log.
+        if (damaged.Space == StoreSpace.Entries)
+            return;
         ActorRole role = damaged.Space == StoreSpace.Hints ? ActorRole.Hints : ActorRole.Replica;
         if (Adoption.Ring is { } ring)
             context.Send(new Address(context.Self.Node, role, (ulong)ring.PartitionOf(damaged.Key)), damaged);

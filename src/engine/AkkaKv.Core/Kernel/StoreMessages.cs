@@ -36,6 +36,26 @@ public enum StoreSpace : byte
 
     /// <summary>The pages of large values, under keys from <see cref="StoreKey.OfPage"/>.</summary>
     Pages = 2,
+
+    /// <summary>The entries and heads of replicated logs, under keys from <see cref="StoreKey.OfPage"/>.</summary>
+    Entries = 3,
+}
+
+/// <summary>Whether the response to a write waits for a sync.</summary>
+public enum SyncNeed : byte
+{
+    /// <summary>The store's durability decides.</summary>
+    Default = 0,
+
+    /// <summary>It waits at every durability.</summary>
+    Now = 1,
+
+    /// <summary>
+    /// It waits at no durability, and the store syncs within its interval. Reads see the write before that, so the sender must be able
+    /// to repeat it after a power cut. It must have no dot of this store, because its loss does not renew the writer id. A removal
+    /// without a <see cref="StoreWriteRequest.Number"/> trusts the index as a read does, so it must not follow such a removal of its key.
+    /// </summary>
+    Later = 2,
 }
 
 /// <summary>Reads the newest durable object of a key. Answered by <see cref="StoreReadResponse"/>.</summary>
@@ -76,6 +96,15 @@ public sealed record StoreWriteRequest(
 
     public RecordLife Life { get; init; }
 
+    public SyncNeed Sync { get; init; }
+
+    /// <summary>
+    /// The place in the <em>sequence</em> of its port, from 1 in each process; 0 for a write that keeps only the order of its key.
+    /// A crash keeps a prefix of the sequence. So after a refused write, later numbers are <see cref="StoreOutcome.Busy"/> until the
+    /// sender repeats that write. <see cref="StoreSyncEnded"/> follows within the store's interval, at every durability.
+    /// </summary>
+    public ulong Number { get; init; }
+
     /// <summary>
     /// Set for a patch: the object then lacks a payload that the stored one and all writes under way have. It encodes the whole object.
     /// </summary>
@@ -87,11 +116,21 @@ public sealed record StoreWriteRequest(
 
 public sealed record StoreWriteResponse(ulong Ticket, StoreOutcome Outcome) : Message;
 
+/// <summary>A sync has covered a port's sequence up to a number. This message may overtake the responses of these writes.</summary>
+/// <param name="IsDone">False when the store has become read-only instead.</param>
+public sealed record StoreSyncEnded(ulong Number, bool IsDone) : Message;
+
 /// <summary>
 /// Removes a key, in order with the writes of that key. Answered by <see cref="StoreWriteResponse"/> once it is durable; removing
 /// a key that does not exist succeeds.
 /// </summary>
-public sealed record StoreRemoveRequest(StoreKey Key, ulong Ticket, Address ReplyTo, StoreSpace Space = StoreSpace.Objects) : Message;
+public sealed record StoreRemoveRequest(StoreKey Key, ulong Ticket, Address ReplyTo, StoreSpace Space = StoreSpace.Objects) : Message
+{
+    public SyncNeed Sync { get; init; }
+
+    /// <inheritdoc cref="StoreWriteRequest.Number"/>
+    public ulong Number { get; init; }
+}
 
 /// <summary>
 /// Lists the keys of a range of hashes, a bounded part at a time. Answered by <see cref="StoreScanResponse"/>. A key that exists

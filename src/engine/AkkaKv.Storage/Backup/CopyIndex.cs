@@ -24,6 +24,7 @@ internal enum CopyKind : byte
     Hint,
     Patch,
     Page,
+    Entry,
 }
 
 /// <summary>A record of a node's log.</summary>

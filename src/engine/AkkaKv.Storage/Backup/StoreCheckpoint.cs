@@ -29,7 +29,9 @@ public sealed class StoreCheckpoint : IDisposable
     internal StoreCheckpoint(IStoreDisk disk, Manifest manifest, LogEngine engine, Func<Func<bool>> pause)
     {
         (_disk, _log, _floor, _pause) = (disk, engine.Segments.Hold(), engine.Floor, pause);
-        byte[] manifestBytes = (manifest with { FormatVersion = Manifest.CompactedVersion }).ToBytes();
+        // An earlier release would skip the entries of replicated logs, so it must refuse a copy that has them.
+        uint version = manifest.FormatVersion >= Manifest.EntriesVersion ? manifest.FormatVersion : Manifest.CompactedVersion;
+        byte[] manifestBytes = (manifest with { FormatVersion = version }).ToBytes();
         _manifestHash = StableHash.Of(manifestBytes);
         _small =
         [

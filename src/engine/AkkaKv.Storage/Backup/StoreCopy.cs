@@ -54,8 +54,13 @@ internal sealed class StoreCopy : IRecordReader, IDisposable
     /// <summary>The objects and the hints, in the order of their <see cref="KeyPrint"/>.</summary>
     public IEnumerable<CopyEntry> Entries => _index.Entries.Where(static entry => entry.Kind <= CopyKind.Hint);
 
-    public static CopyKind KindOf(StoreSpace space) =>
-        space switch { StoreSpace.Objects => CopyKind.Object, StoreSpace.Hints => CopyKind.Hint, _ => CopyKind.Page };
+    public static CopyKind KindOf(StoreSpace space) => space switch
+    {
+        StoreSpace.Objects => CopyKind.Object,
+        StoreSpace.Hints => CopyKind.Hint,
+        StoreSpace.Pages => CopyKind.Page,
+        _ => CopyKind.Entry,
+    };
 
     /// <summary>Empty when the node has no such fact.</summary>
     public ReadOnlyMemory<byte> FactOf(string name) => _facts.GetValueOrDefault(name);

@@ -36,11 +36,13 @@ internal sealed class DamagedKeys(FileCheck check, int loops)
                 Search(loop, index, StoreSpace.Objects, first);
                 Search(loop, index, StoreSpace.Hints, first);
                 Search(loop, index, StoreSpace.Pages, first);
+                Search(loop, index, StoreSpace.Entries, first);
             });
         }
 
         // The backlogs come last, because an entry that keeps its record moves only in their direction.
-        foreach (StoreSpace space in _hasBacklog ? Enum.GetValues<StoreSpace>() : [])
+        StoreSpace[] withBacklogs = _hasBacklog ? [StoreSpace.Objects, StoreSpace.Hints, StoreSpace.Pages] : [];
+        foreach (StoreSpace space in withBacklogs)
         {
             ulong?[] next = [.. Enumerable.Repeat<ulong?>(0, loops)];
             while (Array.Exists(next, static hash => hash is not null))

@@ -136,6 +136,7 @@ internal sealed class NeededRecords(CompactionScope scope, CompactedFile target,
         RecordType.Put or RecordType.Removed => StoreSpace.Objects,
         RecordType.HintPut or RecordType.HintRemoved => StoreSpace.Hints,
         RecordType.PagePut or RecordType.PageRemoved => StoreSpace.Pages,
+        RecordType.EntryPut or RecordType.EntryRemoved => StoreSpace.Entries,
         _ => null,
     };
 

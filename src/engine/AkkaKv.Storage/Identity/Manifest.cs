@@ -26,6 +26,9 @@ internal sealed record Manifest(ulong StoreId, ulong WriterId, long CreatedUnixM
     /// <summary>The format of a directory that earlier releases must refuse, whatever its cluster's format level says.</summary>
     public const uint FencedVersion = 4;
 
+    /// <summary>The format of a directory that has had a record of <see cref="StoreSpace.Entries"/>.</summary>
+    public const uint EntriesVersion = 5;
+
     private const int FixedBytes = 40;
     private const int LengthMax = 1 << 16;
 
@@ -96,8 +99,8 @@ internal sealed record Manifest(ulong StoreId, ulong WriterId, long CreatedUnixM
         if (!whole)
             throw StoreErrors.Corrupt(path, 0, "the manifest is incomplete or does not match its checksum");
         uint version = BinaryPrimitives.ReadUInt32LittleEndian(bytes[8..]);
-        if (version > FencedVersion)
-            throw StoreErrors.NewerFormat(path, version, FencedVersion);
+        if (version > EntriesVersion)
+            throw StoreErrors.NewerFormat(path, version, EntriesVersion);
         ReadOnlySpan<byte> names = bytes[FixedBytes..];
         string node = ReadName(ref names);
         string cluster = ReadName(ref names);
@@ -109,7 +112,7 @@ internal sealed record Manifest(ulong StoreId, ulong WriterId, long CreatedUnixM
             cluster)
         {
             FormatVersion = version,
-            Keys = version < EncryptedVersion || (version == FencedVersion && names.Length == sizeof(uint))
+            Keys = version < EncryptedVersion || (version >= FencedVersion && names.Length == sizeof(uint))
                 ? null
                 : KeyUse.Read(names[..^4]) ?? throw StoreErrors.Corrupt(path, 0, "the manifest has no valid list of keys"),
         };

@@ -20,6 +20,10 @@ internal sealed class LoopIndex
     private readonly KeyIndex _objects;
     private readonly KeyIndex _hints;
     private readonly KeyIndex _pages;
+    private readonly KeyIndex _entries;
+
+    // The memory of the empty index of entries. A store without replicated logs does not count it.
+    private readonly long _unusedBytes;
     private Spiller[] _spillers = [];
 
     /// <param name="partitions">Q of the ring.</param>
@@ -31,6 +35,8 @@ internal sealed class LoopIndex
         _objects = new KeyIndex(Files, partitions: isOrdered ? partitions : 0) { Clock = Clock, Counts = Counts };
         _hints = new KeyIndex(Files) { Clock = Clock, AllWait = true };
         _pages = new KeyIndex(Files) { Clock = Clock };
+        _entries = new KeyIndex(Files) { Clock = Clock };
+        _unusedBytes = _entries.Bytes;
         Patches = new ObjectPatches(_objects, _pages);
         Eviction = _objects.TrackUses(Math.Max(1, partitions));
     }
@@ -59,10 +65,13 @@ internal sealed class LoopIndex
     /// <summary>The dead keys and hints on the disk, without pages. Safe to read from any thread.</summary>
     public long BacklogKeys => (_objects.Backlog?.Count ?? 0) + (_hints.Backlog?.Count ?? 0);
 
-    public long Bytes => _objects.Bytes + _hints.Bytes + _pages.Bytes;
+    public long Bytes => _objects.Bytes + _hints.Bytes + _pages.Bytes + _entries.Bytes - _unusedBytes;
 
     /// <summary>The bytes of the newest records of objects and their pages.</summary>
     public long LiveBytes => _objects.LiveBytes + _pages.LiveBytes;
+
+    /// <summary>The bytes of the newest records of all spaces.</summary>
+    public long AllLiveBytes => LiveBytes + _hints.LiveBytes + _entries.LiveBytes;
 
     /// <summary>What the keys count against the limit of the memory.</summary>
     public long ChargedBytes => Bytes + _hints.Bytes - _hints.IdleBytes + (_hints.CountInMemory * HintOverheadBytes);
@@ -70,7 +79,7 @@ internal sealed class LoopIndex
     private long SpilledBytes => (_objects.Backlog?.RecordBytes ?? 0) + (_pages.Backlog?.RecordBytes ?? 0);
 
     /// <inheritdoc cref="KeyIndex.IdleBytes"/>
-    public long IdleBytes => _objects.IdleBytes + _hints.IdleBytes + _pages.IdleBytes;
+    public long IdleBytes => _objects.IdleBytes + _hints.IdleBytes + _pages.IdleBytes + _entries.IdleBytes;
 
     /// <summary>Lets dead keys, their pages and hints leave the memory. The index must still be empty.</summary>
     /// <param name="memoryBytesMax">This loop's share of the store's memory.</param>
@@ -156,6 +165,7 @@ internal sealed class LoopIndex
         StoreSpace.Objects => _objects,
         StoreSpace.Hints => _hints,
         StoreSpace.Pages => _pages,
-        _ => throw new InvariantException($"the space must be objects, hints or pages; found {(byte)space}"),
+        StoreSpace.Entries => _entries,
+        _ => throw new InvariantException($"the space must be objects, hints, pages or entries; found {(byte)space}"),
     };
 }

@@ -23,7 +23,7 @@ public sealed record DirectoryPreview(bool IsFenced, ReadOnlyMemory<byte> Fact)
             var disk = new ReadOnlyDisk(directory);
             using IDisposable held = disk.Lock();
             var manifest = Manifest.Load(disk);
-            bool isFenced = manifest.FormatVersion == Manifest.FencedVersion;
+            bool isFenced = manifest.FormatVersion >= Manifest.FencedVersion;
             return new(isFenced, isFenced ? default : Newest(disk, manifest.StoreId, Encoding.ASCII.GetBytes(fact)));
         }
         catch (Exception unreadable) when (unreadable is StoreOpenException or IOException)

@@ -60,18 +60,29 @@ internal enum RecordType : byte
 
     /// <summary>A <see cref="PagePut"/> whose object is encrypted.</summary>
     EncryptedPagePut = 15,
+
+    /// <summary>An entry or the head of a replicated log.</summary>
+    EntryPut = 16,
+
+    /// <summary>The entry or head no longer exists.</summary>
+    EntryRemoved = 17,
+
+    /// <summary>An <see cref="EntryPut"/> whose object is encrypted.</summary>
+    EncryptedEntryPut = 18,
 }
 
 /// <summary>Maps record types to spaces.</summary>
 internal static class RecordTypes
 {
     /// <summary>The newest type that this program knows.</summary>
-    public const RecordType Newest = RecordType.EncryptedPagePut;
+    public const RecordType Newest = RecordType.EncryptedEntryPut;
 
-    public static bool IsRemoval(RecordType type) => type is RecordType.Removed or RecordType.HintRemoved or RecordType.PageRemoved;
+    public static bool IsRemoval(RecordType type) =>
+        type is RecordType.Removed or RecordType.HintRemoved or RecordType.PageRemoved or RecordType.EntryRemoved;
 
-    /// <summary>Whether the record has an object, a hint or a page, plain or encrypted.</summary>
-    public static bool IsPut(RecordType type) => PlainOf(type) is RecordType.Put or RecordType.HintPut or RecordType.PagePut;
+    /// <summary>Whether the record has an object, a hint, a page or an entry, plain or encrypted.</summary>
+    public static bool IsPut(RecordType type) =>
+        PlainOf(type) is RecordType.Put or RecordType.HintPut or RecordType.PagePut or RecordType.EntryPut;
 
     public static bool IsEncrypted(RecordType type) => PlainOf(type) != type;
 
@@ -80,6 +91,7 @@ internal static class RecordTypes
         RecordType.EncryptedPut => RecordType.Put,
         RecordType.EncryptedHintPut => RecordType.HintPut,
         RecordType.EncryptedPagePut => RecordType.PagePut,
+        RecordType.EncryptedEntryPut => RecordType.EntryPut,
         _ => type,
     };
 
@@ -87,7 +99,9 @@ internal static class RecordTypes
     {
         RecordType.Put => RecordType.EncryptedPut,
         RecordType.HintPut => RecordType.EncryptedHintPut,
-        _ => RecordType.EncryptedPagePut,
+        RecordType.PagePut => RecordType.EncryptedPagePut,
+        RecordType.EntryPut => RecordType.EncryptedEntryPut,
+        _ => throw new InvariantException($"only a put is encrypted; found {put}"),
     };
 
     public static RecordType PutIn(StoreSpace space) => space switch
@@ -95,6 +109,7 @@ internal static class RecordTypes
         StoreSpace.Objects => RecordType.Put,
         StoreSpace.Hints => RecordType.HintPut,
         StoreSpace.Pages => RecordType.PagePut,
+        StoreSpace.Entries => RecordType.EntryPut,
         _ => throw new InvariantException($"the space must have record types; found {(byte)space}"),
     };
 
@@ -103,6 +118,7 @@ internal static class RecordTypes
         StoreSpace.Objects => RecordType.Removed,
         StoreSpace.Hints => RecordType.HintRemoved,
         StoreSpace.Pages => RecordType.PageRemoved,
+        StoreSpace.Entries => RecordType.EntryRemoved,
         _ => throw new InvariantException($"the space must have record types; found {(byte)space}"),
     };
 }
