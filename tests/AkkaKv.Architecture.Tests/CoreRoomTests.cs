@@ -17,6 +17,7 @@ public sealed class CoreRoomTests
         ["Structures"] = ["Versions"],
         ["Agreement"] = [],
         ["Raft"] = [],
+        ["Groups"] = ["Raft"],
         ["Ring"] = [],
         ["Membership"] = [],
         ["Topology"] = ["Agreement", "Ring", "Membership"],

@@ -1,0 +1,146 @@
+using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Raft;
+
+namespace AkkaKv.Core.Groups;
+
+internal enum LoadState : byte
+{
+    /// <summary>The keys or the tails of the logs are being read. No log may be opened.</summary>
+    Loading,
+
+    /// <summary>Each log may be opened once.</summary>
+    Loaded,
+
+    /// <summary>A newer release has written a log. That log is left as it is, and the host must not start.</summary>
+    Newer,
+}
+
+/// <summary>All replicated logs behind one port of the store. A process has one for each port that it uses for logs.</summary>
+/// <remarks>
+/// The host works in passes. It passes the store's messages to <see cref="Receive"/>, gives each member its
+/// <see cref="DurableLog.Report"/>, begins the members' effects, and sends the requests of <see cref="EndPass"/> to the store in their
+/// order. It also makes a pass at the deadline of <see cref="Writes"/>.
+/// </remarks>
+internal sealed class GroupStore
+{
+    private readonly Address _self;
+    private readonly long _keptBytesMax;
+    private readonly RecordReads _reads;
+
+    // Each log with records, until the removal of its head has begun.
+    private readonly List<DurableLog> _logs = [];
+
+    // What the opening has found of the logs that are not open yet.
+    private readonly Dictionary<LogName, StoredLog> _unopened = [];
+
+    // The keys of the scan so far, by log. Empty after the scan.
+    private readonly OrderedDictionary<LogName, List<long>> _scanned = [];
+
+    // Where the scan continues with the next pass; null while a part is awaited, and after the last one.
+    private long? _cursor = 0;
+
+    // The number of logs whose loader has not ended.
+    private int _loading;
+
+    /// <param name="self">Receives the store's responses. It sends no other write, read or scan to the store.</param>
+    /// <param name="keptBytesMax">The first <see cref="DurableLog.KeptBytesMax"/> of each log.</param>
+    public GroupStore(Address self, long keptBytesMax) =>
+        (_self, _keptBytesMax, _reads, Writes) = (self, keptBytesMax, new RecordReads(self), new WriteSequence(self));
+
+    /// <summary>The host adds the keys of applied entries and of snapshots here, with <see cref="SyncNeed.Later"/>.</summary>
+    public WriteSequence Writes { get; }
+
+    public LoadState State { get; private set; }
+
+    /// <summary>The logs that exist, also those of earlier rings.</summary>
+    public IEnumerable<LogName> Names => _logs.Where(static log => !log.IsRemoved).Select(static log => log.Name);
+
+    /// <returns>The log, and what its member begins with. A log without records is empty.</returns>
+    public (DurableLog Log, StoredLog Stored) Open(LogName name)
+    {
+        Invariant.Require(State == LoadState.Loaded, "a log is opened after the loading", State);
+        if (Find(name) is null)
+            Add(new LoadedLog(name, Head: default, Indexes: [], Tail: [], IsDamaged: false));
+        Invariant.Require(_unopened.Remove(name, out StoredLog? stored), "a log is opened once, and not after its removal", name);
+        return (Find(name)!, stored);
+    }
+
+    public void Receive(Message message)
+    {
+        switch (message)
+        {
+            case StoreWriteResponse response: Writes.OnResponse(response); break;
+            case StoreSyncEnded sync: Writes.OnSyncEnded(sync); break;
+            case StoreReadResponse response: _reads.OnResponse(response); break;
+            case StoreScanResponse part: OnScanned(part); break;
+            case StoreRecordDamaged damaged: OnDamaged(damaged.Key); break;
+            default: throw new InvariantException($"the store of the logs does not handle {message.GetType().Name}");
+        }
+    }
+
+    /// <returns>The requests for the store.</returns>
+    public List<Message> EndPass(TimeSpan now)
+    {
+        List<Message> requests = [];
+        if (_cursor is { } cursor)
+            requests.Add(new StoreScanRequest(0, ulong.MaxValue, cursor, Ticket: 0, _self, StoreSpace.Entries));
+        _cursor = null;
+        _logs.RemoveAll(static log => log.CollectGarbage());
+        _reads.Flush(requests);
+        Writes.Flush(now, requests);
+        return requests;
+    }
+
+    private DurableLog? Find(LogName name) => _logs.Find(log => log.Name == name);
+
+    private void OnScanned(StoreScanResponse part)
+    {
+        foreach ((LogName name, long index) in part.Keys.Select(LogName.Of))
+        {
+            if (!_scanned.TryGetValue(name, out List<long>? indexes))
+                _scanned.Add(name, indexes = []);
+            if (index != LogName.HeadIndex)
+                indexes.Add(index);
+        }
+
+        if (part.NextCursor >= 0)
+            _cursor = part.NextCursor;
+        else
+            BeginLoading();
+    }
+
+    private void BeginLoading()
+    {
+        (_loading, State) = (_scanned.Count, _scanned.Count == 0 ? LoadState.Loaded : LoadState.Loading);
+        foreach ((LogName name, List<long> indexes) in _scanned)
+        {
+            indexes.Sort();
+            new LogLoader(name, indexes, _reads, OnLoaded).Begin();
+        }
+
+        _scanned.Clear();
+    }
+
+    private void OnLoaded(LoadedLog? loaded)
+    {
+        if (loaded is null)
+            State = LoadState.Newer;
+        else
+            Add(loaded);
+        if (--_loading == 0 && State == LoadState.Loading)
+            State = LoadState.Loaded;
+    }
+
+    private void Add(LoadedLog loaded)
+    {
+        _logs.Add(new DurableLog(loaded, _keptBytesMax, Writes, _reads));
+        if (!loaded.Head.IsRemoved)
+            _unopened.Add(loaded.Name, new StoredLog(loaded.Head.State, loaded.Head.Applied, loaded.Tail));
+    }
+
+    private void OnDamaged(StoreKey key)
+    {
+        (LogName name, long index) = LogName.Of(key);
+        Find(name)?.OnDamaged(index);
+    }
+}

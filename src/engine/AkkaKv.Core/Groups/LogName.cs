@@ -1,0 +1,35 @@
+using System.Buffers.Binary;
+using AkkaKv.Core.Kernel;
+
+namespace AkkaKv.Core.Groups;
+
+/// <summary>Names a log among those of one store.</summary>
+/// <remarks>
+/// The key of a record is that of a page in the first partition. Its name has the epoch and the entry's index, in 8 bytes each. So all
+/// records of a log belong to one event loop.
+/// </remarks>
+/// <param name="Epoch">That of the ring which the log serves.</param>
+/// <param name="FirstPartition">The top 16 bits of the first hash of its first partition.</param>
+internal readonly record struct LogName(ulong Epoch, ushort FirstPartition)
+{
+    /// <summary>No entry has this index, so the key of the <see cref="HeadRecord"/> takes it.</summary>
+    public const long HeadIndex = 0;
+
+    private const int PartitionShift = 48;
+
+    public static (LogName Log, long Index) Of(StoreKey key)
+    {
+        var reader = new ByteReader(key.Name);
+        (ulong hash, ulong epoch, ulong index) = (reader.UInt64(), reader.UInt64(), reader.UInt64());
+        Invariant.Require(reader.IsComplete, "the space of entries has only the keys of logs", key);
+        return (new LogName(epoch, (ushort)(hash >> PartitionShift)), (long)index);
+    }
+
+    public StoreKey KeyOf(long index)
+    {
+        Span<byte> name = stackalloc byte[2 * sizeof(ulong)];
+        BinaryPrimitives.WriteUInt64LittleEndian(name, Epoch);
+        BinaryPrimitives.WriteInt64LittleEndian(name[sizeof(ulong)..], index);
+        return StoreKey.OfPage((ulong)FirstPartition << PartitionShift, name);
+    }
+}
