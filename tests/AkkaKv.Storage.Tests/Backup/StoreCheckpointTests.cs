@@ -106,7 +106,7 @@ public class StoreCheckpointTests
         return checkpoint.ShouldNotBeNull();
     }
 
-    private static FakeDisk CopyOf(StoreCheckpoint checkpoint)
+    internal static FakeDisk CopyOf(StoreCheckpoint checkpoint)
     {
         var disk = new FakeDisk();
         foreach ((string name, long bytes, _) in checkpoint.Files())
