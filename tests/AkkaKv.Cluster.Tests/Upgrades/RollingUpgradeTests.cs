@@ -30,7 +30,7 @@ public sealed class RollingUpgradeTests(ITestOutputHelper output)
     public Task An_upgrade_with_TLS_logins_weak_buckets_and_a_rollback_loses_no_data() =>
         ProcessCluster.RunAsync(output, PreviousRelease.Shape(WeakDatabases).Secured(), async cluster =>
         {
-            using AkkaKvClient client = cluster.Connect(cluster.Nodes);
+            using AkkaKvClient client = cluster.ConnectAsAdmin(cluster.Nodes);
             (var data, var ids) = (new UpgradeData(cluster), new UpgradeIds(cluster, client));
             await WaitUntilSafeAsync(cluster);
             await data.WriteAndCheckAsync();
@@ -197,7 +197,7 @@ public sealed class RollingUpgradeTests(ITestOutputHelper output)
     {
         foreach (NodeProcess node in cluster.Nodes)
         {
-            using AkkaKvClient client = cluster.Connect(node);
+            using AkkaKvClient client = cluster.ConnectAsAdmin(node);
             await WaitForLevelAsync(client, (int)FormatLevels.Previous);
         }
 

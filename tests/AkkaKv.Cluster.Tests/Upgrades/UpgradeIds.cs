@@ -26,7 +26,7 @@ internal sealed class UpgradeIds(ProcessCluster cluster, AkkaKvClient client)
         long epoch = changes.Max(answer => answer.Json.GetProperty("epoch").GetInt64());
         foreach (NodeProcess node in cluster.Nodes)
         {
-            using AkkaKvClient direct = cluster.Connect(node);
+            using AkkaKvClient direct = cluster.ConnectAsAdmin(node);
             IdBatch batch = await Wait.ForAsync(
                 $"{node.Name} issues ids", async () => (await direct.Ids.NextAsync(IdScheme.Snowflake, 100)).ValueOrDefault);
             batch.Ids.Count(_ids.Add).ShouldBe(100, "all ids are new");

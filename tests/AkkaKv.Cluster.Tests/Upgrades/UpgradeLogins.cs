@@ -22,7 +22,7 @@ internal static class UpgradeLogins
     public static string[] ToolLogin(this ProcessCluster cluster) =>
         ["--ca", cluster.Certificates().AuthorityPath, "--cert", cluster.Certificates().ClientPath("admin")];
 
-    public static AkkaKvClient Connect(this ProcessCluster cluster, params IEnumerable<NodeProcess> nodes) => new(
+    public static AkkaKvClient ConnectAsAdmin(this ProcessCluster cluster, params IEnumerable<NodeProcess> nodes) => new(
         new AkkaKvClientOptions { Endpoints = [.. nodes.Select(node => node.Url)], Security = cluster.Login() },
         TimeProvider.System,
         new Random(1));
