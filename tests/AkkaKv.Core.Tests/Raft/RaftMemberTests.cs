@@ -46,6 +46,17 @@ public sealed class RaftMemberTests
         member.EndPass().OfType<SendMessage>().Single().Message.ShouldBeOfType<VoteResponse>().IsGranted.ShouldBeFalse();
     }
 
+    [Fact]
+    public void A_recovering_member_asks_a_leader_that_only_reports_a_commit()
+    {
+        RaftMember member = Open(isRecovering: true);
+        member.OnStored(writtenTicket: 1, syncedTicket: 1);
+        Pass(member, new Heartbeat(Term: 2, Round: 1, Last.Index, NeedsResponse: false));
+
+        member.BeginPass(member.Deadline.ShouldNotBeNull());
+        member.EndPass().ShouldHaveSingleItem().ShouldBe(new SendMessage(To: 0, new LeaderQuery(Term: 2)));
+    }
+
     private static RaftMember Open(bool isRecovering)
     {
         var stored = new StoredLog(new HardState(Term: 2, isRecovering), new LogPrefix(Last), Tail: []);

@@ -35,9 +35,9 @@ public sealed class RequestTableTests
     public void The_requests_of_a_forgotten_origin_are_unknown_and_not_new()
     {
         for (int origin = 0; origin <= RequestTable.OriginsMax; origin++)
-            _table.Add(new RequestOutcome(new RequestId((ulong)origin, 1, 1), default), new EntryId(2, origin + 2));
+            _table.Add(new RequestOutcome(new RequestId((ulong)origin, 1, 1), default), new EntryId(2, Index: origin == 1 ? 0 : 9));
 
-        _table.Find(new RequestId(0, 1, 1), Early).Verdict.ShouldBe(RequestVerdict.Unknown);
+        _table.Find(new RequestId(0, 1, 1), Early with { Commit = 9 }).Verdict.ShouldBe(RequestVerdict.Unknown);
         _table.Find(new RequestId(1, 1, 1), Early).Verdict.ShouldBe(RequestVerdict.Repeated);
     }
 }

@@ -38,7 +38,7 @@ internal static class LogMutants
 
     private static LogMutant[] OfElections =>
     [
-        new("forgets its vote at a restart", LogPromise.OneLeader, 4, new()
+        new("forgets its vote at a restart", LogPromise.OneLeader, 1, new()
         {
             Opens = static stored => stored with
             {
@@ -49,42 +49,42 @@ internal static class LogMutants
             message is VoteResponse vote && vote.Term == host.Member.Term ? vote with { IsGranted = true } : message)),
         new("votes for a shorter log", LogPromise.SameEntries, 1, Receiving(static (_, message) =>
             message is VoteRequest vote ? vote with { Last = new EntryId(ulong.MaxValue, long.MaxValue) } : message)),
-        new("compares logs by their length", LogPromise.SameEntries, 4, Receiving(static (host, message) =>
+        new("compares logs by their length", LogPromise.SameEntries, 48, Receiving(static (host, message) =>
             message is VoteRequest vote ? vote with { Last = vote.Last with { Term = host.Member.Log.Last.Term } } : message)),
-        new("lets a late start outrank entries", LogPromise.SameEntries, 161, Receiving(static (_, message) =>
+        new("lets a late start outrank entries", LogPromise.SameEntries, 297, Receiving(static (_, message) =>
             message is VoteRequest { Last.Index: EntryId.StartIndex } vote ? vote with { Last = vote.Last with { Index = 2 } } : message)),
         new("never rests", LogPromise.Silence, 1, new() { AfterPass = static (_, host) => host.Node.After(Ticks.Second, () => host.Post(host.Member.SuspectLeader)) }),
     ];
 
     private static LogMutant[] OfReplication =>
     [
-        new("commits before the sync", LogPromise.SameEntries, 1, new() { SkipsSyncs = true }),
-        new("applies entries before their commit", LogPromise.SameEntries, 1, Receiving(static (_, message) =>
+        new("commits before the sync", LogPromise.SameEntries, 8, new() { SkipsSyncs = true }),
+        new("applies entries before their commit", LogPromise.SameEntries, 4, Receiving(static (_, message) =>
             message is AppendRequest append ? append with { Commit = append.Previous.Index + append.Entries.Length } : message)),
-        new("does not check the previous entry", LogPromise.SameEntries, 5, Receiving(static (host, message) =>
+        new("does not check the previous entry", LogPromise.SameEntries, 1, Receiving(static (host, message) =>
             message is AppendRequest append && host.Member.Log.IdAt(append.Previous.Index) is { } own ? append with { Previous = own } : message)),
-        new("counts a follower of a later term", LogPromise.SameEntries, 6, Receiving(static (host, message) =>
+        new("counts a follower of a later term", LogPromise.SameEntries, 1, Receiving(static (host, message) =>
             message is AppendResponse { Round: 0 } && host.Member.Leader is not null
                 ? new AppendResponse(host.Member.Term, 1, new Responder(1, false), host.Member.Log.Last.Index, host.Member.Log.Last.Index)
                 : message)),
-        new("commits an entry of an earlier term by its copies", LogPromise.SameEntries, 9, new() { AfterPass = CommitByCopies })
+        new("commits an entry of an earlier term by its copies", LogPromise.SameEntries, 8, new() { AfterPass = CommitByCopies })
         {
             Faults = [LogFault.Kill, LogFault.Isolation],
         },
-        new("counts a learner as a voter", LogPromise.NothingLost, 4, new()
+        new("counts a learner as a voter", LogPromise.NothingLost, 796, new()
         {
             Releases = static (host, reply, isStored, isConfirmed) => isConfirmed
                 && (isStored || (host.Plan.Members.Length > host.Plan.Voters
                     && uint.PopCount(host.Member.Leader!.HoldersOf(reply.Index, isSynced: true)) > host.Plan.Voters / 2)),
         }),
-        new("installs a snapshot without its keys", LogPromise.OneOrder, 1, new() { SkipsCopies = true }),
+        new("installs a snapshot without its keys", LogPromise.OneOrder, 9, new() { SkipsCopies = true }),
     ];
 
     private static LogMutant[] OfLostDisks =>
     [
-        new("votes after losing its disk", LogPromise.SameEntries, 1, Receiving(static (_, message) =>
+        new("votes after losing its disk", LogPromise.SameEntries, 4, Receiving(static (_, message) =>
             message is VoteResponse vote ? vote with { Responder = vote.Responder with { IsRecovering = false } } : message)),
-        new("admits a member before it has the log", LogPromise.SameEntries, 316, Receiving(static (_, message) =>
+        new("admits a member before it has the log", LogPromise.SameEntries, 438, Receiving(static (_, message) =>
             message is Heartbeat { Admission: { } admission } beat ? beat with { Admission = admission with { Index = 0 } } : message)),
         new("counts a member that has forgotten its term", LogPromise.SameEntries, 1, Receiving(static (_, message) =>
             message is AppendResponse response ? response with { Responder = response.Responder with { IsRecovering = false } } : message))
@@ -96,31 +96,31 @@ internal static class LogMutants
         {
             Drill = WriteThroughOldLeaderAndNewDisk,
         },
-        new("never admits a member", LogPromise.Convergence, 14, Receiving(static (_, message) =>
+        new("never admits a member", LogPromise.Convergence, 7, Receiving(static (_, message) =>
             message is Heartbeat beat ? beat with { Admission = null } : message)),
         new("takes a lost start for the real one", LogPromise.OneOrder, 61, new() { StartsAt = static (_, term) => term == 0 ? 1 : term }),
     ];
 
     private static LogMutant[] OfRequests =>
     [
-        new("replies before a majority has the entry", LogPromise.NothingLost, 27, new()
+        new("replies before a majority has the entry", LogPromise.NothingLost, 2, new()
         {
             Releases = static (host, reply, _, isConfirmed) => isConfirmed && host.Member.Log.Synced >= reply.Index,
         }),
-        new("reads uncommitted entries", LogPromise.NothingLost, 10, new()
+        new("reads uncommitted entries", LogPromise.NothingLost, 9, new()
         {
             Releases = static (_, reply, isStored, isConfirmed) => isConfirmed && (isStored || !reply.Request.Call.Writes),
         }),
-        new("reads without confirming its term", LogPromise.FreshReads, 65, new() { Releases = static (_, _, isStored, _) => isStored }),
+        new("reads without confirming its term", LogPromise.FreshReads, 13, new() { Releases = static (_, _, isStored, _) => isStored }),
         new("takes any sender as a witness", LogPromise.FreshReads, 1, new() { TrustsAnyWitness = true })
         {
             Drill = ReadThroughOldRoute,
         },
         new("runs a repeated request again", LogPromise.ExactlyOnce, 1, Judging(RequestVerdict.Repeated)),
-        new("runs a request that it may have forgotten", LogPromise.ExactlyOnce, 6, Judging(RequestVerdict.Unknown)),
-        new("runs a request that its origin has abandoned", LogPromise.ExactlyOnce, 2, Judging(RequestVerdict.Abandoned)),
-        new("forgets a request that has changed nothing", LogPromise.ExactlyOnce, 2, new() { ForgetsIdleRequests = true }),
-        new("runs a request that was sent for an earlier term", LogPromise.ExactlyOnce, 2, new() { RunsOldRequests = true }),
+        new("runs a request that it may have forgotten", LogPromise.ExactlyOnce, 2, Judging(RequestVerdict.Unknown)),
+        new("runs a request that its origin has abandoned", LogPromise.ExactlyOnce, 1, Judging(RequestVerdict.Abandoned)),
+        new("forgets a request that has changed nothing", LogPromise.ExactlyOnce, 1, new() { ForgetsIdleRequests = true }),
+        new("runs a request that was sent for an earlier term", LogPromise.ExactlyOnce, 77, new() { RunsOldRequests = true }),
         new("replies before its term's first entry is stored", LogPromise.NothingLost, 11, new()
         {
             Releases = static (host, reply, isStored, isConfirmed) => isConfirmed && (isStored || reply.Index == host.Member.Leader!.FirstIndex),
@@ -129,7 +129,7 @@ internal static class LogMutants
         {
             Drill = FailConditionAtOldLeader,
         },
-        new("takes a reply from an earlier term", LogPromise.ExactlyOnce, 215, new() { TakesOldReplies = true })
+        new("takes a reply from an earlier term", LogPromise.ExactlyOnce, 121, new() { TakesOldReplies = true })
         {
             Faults = [LogFault.Transfer, LogFault.OneWayCut],
         },
@@ -137,10 +137,10 @@ internal static class LogMutants
 
     private static LogMutant[] OfSeals =>
     [
-        new("begins a successor before the seal", LogPromise.OneOrder, 4, new() { StartsAt = static (host, term) => term ?? (ulong)(1000 * host.Plan.Ring) }),
-        new("begins a successor below the seal's term", LogPromise.OneOrder, 2, new() { StartsAt = static (_, term) => term > 0 ? 1 : term }),
+        new("begins a successor before the seal", LogPromise.OneOrder, 1, new() { StartsAt = static (host, term) => term ?? (ulong)(1000 * host.Plan.Ring) }),
+        new("begins a successor below the seal's term", LogPromise.OneOrder, 1, new() { StartsAt = static (_, term) => term > 0 ? 1 : term }),
         new("reads after the seal", LogPromise.FreshReads, 20, new() { ReadsPastSeal = true }),
-        new("denies a request before the seal is committed", LogPromise.ExactlyOnce, 264, new()
+        new("denies a request before the seal is committed", LogPromise.ExactlyOnce, 1, new()
         {
             Releases = static (_, reply, isStored, isConfirmed) => (isStored && isConfirmed) || reply.Outcome == LogOutcome.Sealed,
         })

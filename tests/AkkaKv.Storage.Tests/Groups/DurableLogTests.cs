@@ -53,6 +53,24 @@ public class DurableLogTests
     }
 
     [Fact]
+    public void After_a_loss_each_earlier_log_opens_as_recovering_until_it_is_admitted()
+    {
+        var loss = new DiskLoss(Id: 7, LogRig.Name.Epoch);
+        var rig = new LogRig(new FakeDisk());
+        rig.Fill(last: 4, applied: 2);
+
+        rig = new LogRig(rig.Disk.Restart(Survival.Nothing), loss: loss);
+        rig.Groups.Open(LogRig.Name with { FirstPartition = 0 }).Stored.State.IsRecovering.ShouldBeTrue("a log without records");
+        rig.Groups.Open(LogRig.Name with { Epoch = loss.Epoch + 1 }).Stored.State.IsRecovering.ShouldBeFalse("a log of a later ring");
+        (DurableLog log, StoredLog stored) = rig.Groups.Open(LogRig.Name);
+        stored.State.ShouldBe(new HardState(1, IsRecovering: true));
+        log.Write(new SaveState(1, new HardState(1, IsRecovering: false)));
+        rig.Settle();
+
+        new LogRig(rig.Disk.Restart(Survival.Nothing), loss: loss).Groups.Open(LogRig.Name).Stored.State.IsRecovering.ShouldBeFalse();
+    }
+
+    [Fact]
     public void The_mark_of_a_seal_is_stored_at_once()
     {
         var rig = new LogRig(new FakeDisk());

@@ -6,7 +6,7 @@ namespace AkkaKv.Storage.Tests.Groups;
 public class LogCodecTests
 {
     private const string EntryBytes = "010200" + "07ac0206" + "01" + "0807060504030201" + "0504" + "024f4b" + "03aabbcc";
-    private const string HeadBytes = "0101" + "09" + "07ac0207" + "64" + "e807";
+    private const string HeadBytes = "0101" + "09" + "07ac0207" + "64" + "e807" + "05";
 
     [Fact]
     public void An_entry_keeps_its_bytes()
@@ -23,7 +23,7 @@ public class LogCodecTests
     [Fact]
     public void A_head_keeps_its_bytes()
     {
-        var head = new HeadRecord(new HardState(9, IsRecovering: true), new LogPrefix(new EntryId(7, 300), SealTerm: 7), 100, 1000);
+        var head = new HeadRecord(new HardState(9, IsRecovering: true), new LogPrefix(new EntryId(7, 300), SealTerm: 7), 100, 1000) { Loss = 5 };
         Convert.ToHexStringLower(LogCodec.Encode(head).Span).ShouldBe(HeadBytes);
         LogCodec.DecodeHead(Convert.FromHexString(HeadBytes)).ShouldBe(head);
         LogCodec.Encode(head with { IsRemoved = true }).Span[1].ShouldBe((byte)3);

@@ -16,12 +16,12 @@ internal sealed class LogRig
     private readonly INodeStore _store;
 
     /// <param name="disk">Null for a memory store.</param>
-    public LogRig(FakeDisk? disk, StoreOptions? options = null, long keptBytesMax = long.MaxValue)
+    public LogRig(FakeDisk? disk, StoreOptions? options = null, long keptBytesMax = long.MaxValue, DiskLoss loss = default)
     {
         (Disk, Options) = (disk ?? new FakeDisk(), options ?? StoreDriver.Options());
         _store = disk is null ? new MemoryStore(Options, 1, static _ => 0) : LogStore.OpenInline(disk, Options, 1, static _ => 0);
         Port = _store.OpenPort(0, _completions.Enqueue);
-        Groups = new GroupStore(Self, keptBytesMax);
+        Groups = new GroupStore(Self, keptBytesMax, loss);
         while (Groups.State == LoadState.Loading)
             Pass();
     }

@@ -3,6 +3,11 @@ using AkkaKv.Core.Raft;
 
 namespace AkkaKv.Core.Groups;
 
+/// <summary>The last time that the data directory was lost, or went back in time. The default is never.</summary>
+/// <param name="Id">Differs for each loss. The host gives the same one at each opening until the next.</param>
+/// <param name="Epoch">The node may have voted in the logs of rings up to this one.</param>
+internal readonly record struct DiskLoss(ulong Id, ulong Epoch);
+
 internal enum LoadState : byte
 {
     /// <summary>The keys or the tails of the logs are being read. No log may be opened.</summary>
@@ -25,6 +30,7 @@ internal sealed class GroupStore
 {
     private readonly Address _self;
     private readonly long _keptBytesMax;
+    private readonly DiskLoss _loss;
     private readonly RecordReads _reads;
 
     // Each log with records, until the removal of its head has begun.
@@ -44,8 +50,8 @@ internal sealed class GroupStore
 
     /// <param name="self">Receives the store's responses. It sends no other write, read or scan to the store.</param>
     /// <param name="keptBytesMax">The first <see cref="DurableLog.KeptBytesMax"/> of each log.</param>
-    public GroupStore(Address self, long keptBytesMax) =>
-        (_self, _keptBytesMax, _reads, Writes) = (self, keptBytesMax, new RecordReads(self), new WriteSequence(self));
+    public GroupStore(Address self, long keptBytesMax, DiskLoss loss) =>
+        (_self, _keptBytesMax, _loss, _reads, Writes) = (self, keptBytesMax, loss, new RecordReads(self), new WriteSequence(self));
 
     /// <summary>The host adds the keys of applied entries and of snapshots here, with <see cref="SyncNeed.Later"/>.</summary>
     public WriteSequence Writes { get; }
@@ -133,6 +139,10 @@ internal sealed class GroupStore
 
     private void Add(LoadedLog loaded)
     {
+        // Each head names the loss that it knows. So no crash can come between a loss and the marks of its logs.
+        bool hasForgotten = loaded.Head.Loss != _loss.Id && loaded.Name.Epoch <= _loss.Epoch;
+        HardState state = loaded.Head.State with { IsRecovering = loaded.Head.State.IsRecovering || hasForgotten };
+        loaded = loaded with { Head = loaded.Head with { State = state, Loss = _loss.Id } };
         _logs.Add(new DurableLog(loaded, _keptBytesMax, Writes, _reads));
         if (!loaded.Head.IsRemoved)
             _unopened.Add(loaded.Name, new StoredLog(loaded.Head.State, loaded.Head.Applied, loaded.Tail));

@@ -8,7 +8,11 @@ namespace AkkaKv.Core.Groups;
 /// <param name="KeptAfter">The records up to this index are no part of the log, and wait for their removal. At most the mark.</param>
 /// <param name="KeptBytes">What the entries from there to the mark count against the budget.</param>
 /// <param name="IsRemoved">All records of the log wait for their removal.</param>
-internal readonly record struct HeadRecord(HardState State, LogPrefix Applied, long KeptAfter, long KeptBytes, bool IsRemoved = false);
+internal readonly record struct HeadRecord(HardState State, LogPrefix Applied, long KeptAfter, long KeptBytes, bool IsRemoved = false)
+{
+    /// <summary>The <see cref="DiskLoss.Id"/> that the state takes into account.</summary>
+    public ulong Loss { get; init; }
+}
 
 /// <summary>An entry with the name of the one before it, so that a reader needs no second record for that.</summary>
 internal sealed record StoredEntry(EntryId Previous, LogEntry Entry);
@@ -17,7 +21,8 @@ internal sealed record StoredEntry(EntryId Previous, LogEntry Entry);
 /// <remarks>
 /// An entry: the kind; 1 if it needs a sync at once, else 0; term, index and the previous term; the number of outcomes, and of each its
 /// origin (8 bytes), number, <see cref="RequestId.DoneBelow"/> and reply; the body.
-/// A head: flags (1 recovering, 2 removed); the term; term, index and seal's term of the applied mark; the two numbers of kept entries.
+/// A head: flags (1 recovering, 2 removed); the term; term, index and seal's term of the applied mark; the two numbers of kept entries;
+/// the id of the loss.
 /// </remarks>
 internal static class LogCodec
 {
@@ -70,6 +75,7 @@ internal static class LogCodec
         writer.VarInt(head.Applied.SealTerm);
         writer.VarInt((ulong)head.KeptAfter);
         writer.VarInt((ulong)head.KeptBytes);
+        writer.VarInt(head.Loss);
         return writer.Written;
     }
 
@@ -80,7 +86,10 @@ internal static class LogCodec
         (byte version, int flags) = (reader.Byte(), reader.Count(max: Recovering | Removed));
         var state = new HardState(reader.VarInt(), (flags & Recovering) != 0);
         var applied = new LogPrefix(new EntryId(reader.VarInt(), (long)reader.VarInt()), reader.VarInt());
-        var head = new HeadRecord(state, applied, (long)reader.VarInt(), (long)reader.VarInt(), (flags & Removed) != 0);
+        var head = new HeadRecord(state, applied, (long)reader.VarInt(), (long)reader.VarInt(), (flags & Removed) != 0)
+        {
+            Loss = reader.VarInt(),
+        };
         bool isValid = reader.IsComplete && version == Version && head.KeptAfter >= 0 && head.KeptAfter <= applied.Last.Index;
         return isValid ? head : null;
     }

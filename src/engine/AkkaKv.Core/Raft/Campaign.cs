@@ -55,7 +55,7 @@ internal sealed class Campaign(RaftOptions options, CampaignStage stage, ulong t
     public void Grant(int voter, Responder responder)
     {
         _incarnations[voter] = responder.Incarnation;
-        _remembering |= responder.IsRecovering ? 0 : 1u << voter;
+        _remembering = responder.IsRecovering ? _remembering & ~(1u << voter) : _remembering | (1u << voter);
         bool isSteady = stage == CampaignStage.PreVote || preVote?.IncarnationOf(voter) == responder.Incarnation;
         _steady = isSteady ? _steady | (1u << voter) : _steady & ~(1u << voter);
     }

@@ -8,6 +8,9 @@ internal sealed class Elector(MemberState state, RandomSource random)
     // The pause grows with each attempt, so that a member that cannot win sends little. The longest one is 16 timeouts.
     private const int DoublingsMax = 4;
 
+    // A sync that has stalled once says little about the next.
+    private const int SyncTimeoutsMax = 64;
+
     // A rival with a longer log campaigns in answer to each pre-vote, also if it cannot win. So a member yields only a few times.
     private const int YieldsMax = 8;
 
@@ -39,6 +42,9 @@ internal sealed class Elector(MemberState state, RandomSource random)
 
     private RaftOptions Options => state.Options;
 
+    // A new attempt would depose this member just when it wins.
+    private bool AwaitsVotes => Vote is not null && PreVote is null;
+
     private bool MayCampaign => state.IsVoter && state.Log.HasStart
         && (state.IsRecovering ? (~state.Reachable & Options.VoterMask) == 0 : Options.IsMajority(state.Reachable));
 
@@ -49,7 +55,7 @@ internal sealed class Elector(MemberState state, RandomSource random)
     public void Hurry()
     {
         _attempts = 0;
-        if (Vote is null)
+        if (!AwaitsVotes)
             _nextAttemptAt = TimeSpan.Zero;
     }
 
@@ -59,7 +65,7 @@ internal sealed class Elector(MemberState state, RandomSource random)
     /// <summary>A member without a leader has got a pre-vote. Of two rivals only the better one continues, so no vote is split.</summary>
     public void OnRival(int rival, VoteRequest preVote, bool isGranted)
     {
-        if (Vote is not null)
+        if (AwaitsVotes)
             return;
         if (preVote.Last.Precedes(state.Log.Last))
             _nextAttemptAt = TimeSpan.Zero;
@@ -87,7 +93,7 @@ internal sealed class Elector(MemberState state, RandomSource random)
     public void CountSync()
     {
         if (state.Output.IsStateSynced && _syncingSince is { } since && _nextAttemptAt != TimeSpan.Zero)
-            _nextAttemptAt += 3 * (state.Now - since);
+            _nextAttemptAt += Options.Timeout * Math.Min(3 * (state.Now - since) / Options.Timeout, SyncTimeoutsMax);
         _syncingSince = state.Output.IsStateSynced ? null : _syncingSince ?? state.Now;
     }
 

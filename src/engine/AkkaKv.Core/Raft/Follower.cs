@@ -3,7 +3,7 @@ using AkkaKv.Core.Kernel;
 namespace AkkaKv.Core.Raft;
 
 /// <summary>A member's part as a follower, in one term. It copies the leader's log, and notices when that leader has gone.</summary>
-/// <remarks>An idle leader is silent. So a follower doubts it only for a reason: an uncommitted entry, or a call of the host.</remarks>
+/// <remarks>An idle leader is silent. So a follower doubts it only while it lacks something, or when the host asks.</remarks>
 internal sealed class Follower(MemberState state)
 {
     // The highest round and the highest commit index that the leader has sent.
@@ -31,8 +31,7 @@ internal sealed class Follower(MemberState state)
     public int? Leader { get; private set; }
 
     /// <summary>When the leader is asked or given up; null while there is no reason for either.</summary>
-    public TimeSpan? Deadline =>
-        Leader is null ? null : (_queriedAt ?? (Log.Commit < Log.Last.Index ? _heardAt : null)) + state.Options.Timeout;
+    public TimeSpan? Deadline => Leader is { } leader ? (_queriedAt ?? (Doubts(leader) ? _heardAt : null)) + state.Options.Timeout : null;
 
     private RaftLog Log => state.Log;
 
@@ -104,6 +103,9 @@ internal sealed class Follower(MemberState state)
         else if (state.Now >= Deadline)
             Suspect();
     }
+
+    // The leader may believe that this member has everything, because an earlier process had.
+    private bool Doubts(int leader) => Log.Commit < Math.Max(Log.Last.Index, _leaderCommit) || state.IsRecovering || !state.Reaches(leader);
 
     private void OnAppend(int leader, AppendRequest append)
     {

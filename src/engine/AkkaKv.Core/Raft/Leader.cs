@@ -62,10 +62,10 @@ internal sealed class Leader
     public TimeSpan? Deadline { get; private set; }
 
     /// <summary>The leader cannot serve. While it leads, the members that still hear it would elect no other.</summary>
-    public bool MustStepDown => !HasQuorum || HasHungDisk;
+    public bool MustStepDown => !HasQuorum || _state.Now >= HungDiskAt;
 
     // The followers commit without the leader's disk, but the leader cannot apply and free these entries.
-    private bool HasHungDisk => Log.TailBytes >= Options.TailBytesMax && _state.Now - _lag?.Since >= Options.QuorumTimeout;
+    private TimeSpan? HungDiskAt => Log.TailBytes >= Options.TailBytesMax ? _lag?.Since + Options.QuorumTimeout : null;
 
     private bool HasQuorum =>
         Options.IsMajority(MaskOf(this, static (self, one) => self._state.Reaches(one.Member)
@@ -160,7 +160,7 @@ internal sealed class Leader
         if (_isRoundDue)
             _replicator.BeginRound();
         ContinueTransfer();
-        (Deadline, long neededAfter) = (_transfer?.Until, long.MaxValue);
+        (Deadline, long neededAfter) = (_transfer?.Until ?? HungDiskAt, long.MaxValue);
         foreach (Progress progress in _others)
         {
             if (!_state.Reaches(progress.Member))

@@ -31,9 +31,10 @@ internal enum RequestVerdict : byte
 
 /// <summary>The replies for which origins may still ask, so that a repeated request runs once (Ongaro 2014, 6.3).</summary>
 /// <remarks>
-/// Invariant: the table has each request of the entries after <see cref="CompleteAfter"/>, unless its origin has abandoned it. It is
-/// only in memory, so a restart and a snapshot move that entry.
+/// Invariant: the table has each request of the entries after its beginning, unless its origin has abandoned it or was forgotten. It is
+/// only in memory, so it begins again after a restart and after a snapshot.
 /// </remarks>
+/// <param name="completeAfter">The last entry before its beginning.</param>
 internal sealed class RequestTable(EntryId completeAfter)
 {
     /// <summary>Each start of a node adds an origin for each event loop. Past this number, the one that was silent longest goes.</summary>
@@ -41,9 +42,13 @@ internal sealed class RequestTable(EntryId completeAfter)
 
     private readonly SortedDictionary<ulong, Origin> _origins = [];
 
-    public EntryId CompleteAfter { get; private set; } = completeAfter;
+    // The number of outcomes so far, which orders the origins by their last request.
+    private long _arrivals;
 
-    /// <param name="first">Null when the request is sent for the first time.</param>
+    // The highest term in which a forgotten origin had a request; 0 for none.
+    private ulong _forgottenTerm;
+
+    /// <param name="first">Null when the request is sent for the first time. The host drops such a request after its deadline.</param>
     public (RequestVerdict Verdict, long Index, ReadOnlyMemory<byte> Reply) Find(RequestId request, FirstSending? first)
     {
         Origin? origin = _origins.GetValueOrDefault(request.Origin);
@@ -51,8 +56,8 @@ internal sealed class RequestTable(EntryId completeAfter)
             return (RequestVerdict.Abandoned, 0, default);
         if (origin is not null && origin.Replies.TryGetValue(request.Number, out (long Index, ReadOnlyMemory<byte> Reply) done))
             return (RequestVerdict.Repeated, done.Index, done.Reply);
-        bool isCovered = first is not var (term, commit) || !CompleteAfter.IsEntry || term > CompleteAfter.Term
-            || commit >= CompleteAfter.Index;
+        bool isCovered = first is not var (term, commit)
+            || (term > _forgottenTerm && (!completeAfter.IsEntry || term > completeAfter.Term || commit >= completeAfter.Index));
         return (isCovered ? RequestVerdict.New : RequestVerdict.Unknown, 0, default);
     }
 
@@ -73,7 +78,7 @@ internal sealed class RequestTable(EntryId completeAfter)
             _origins.Add(name, origin = new Origin());
         }
 
-        (origin.DoneBelow, origin.Last) = (Math.Max(origin.DoneBelow, doneBelow), Beyond(origin.Last, entry));
+        (origin.DoneBelow, origin.Last) = (Math.Max(origin.DoneBelow, doneBelow), (++_arrivals, entry.Term));
         if (origin.Replies.TryAdd(number, (entry.Index, outcome.Reply)))
             origin.Numbers.Enqueue(number);
         while (origin.Numbers.TryPeek(out ulong oldest) && oldest < origin.DoneBelow)
@@ -82,7 +87,7 @@ internal sealed class RequestTable(EntryId completeAfter)
 
     public RequestTable Copy()
     {
-        var copy = new RequestTable(CompleteAfter);
+        var copy = new RequestTable(completeAfter) { _arrivals = _arrivals, _forgottenTerm = _forgottenTerm };
         foreach ((ulong name, Origin origin) in _origins)
         {
             var same = new Origin { DoneBelow = origin.DoneBelow, Last = origin.Last };
@@ -98,12 +103,10 @@ internal sealed class RequestTable(EntryId completeAfter)
         return copy;
     }
 
-    private static EntryId Beyond(EntryId one, EntryId other) => new(Math.Max(one.Term, other.Term), Math.Max(one.Index, other.Index));
-
     private void ForgetOldest()
     {
-        (ulong name, Origin oldest) = _origins.MinBy(static one => one.Value.Last.Index);
-        CompleteAfter = Beyond(CompleteAfter, oldest.Last);
+        (ulong name, Origin oldest) = _origins.MinBy(static one => one.Value.Last.Arrival);
+        _forgottenTerm = Math.Max(_forgottenTerm, oldest.Last.Term);
         _origins.Remove(name);
     }
 
@@ -116,6 +119,6 @@ internal sealed class RequestTable(EntryId completeAfter)
 
         public ulong DoneBelow { get; set; }
 
-        public EntryId Last { get; set; }
+        public (long Arrival, ulong Term) Last { get; set; }
     }
 }
