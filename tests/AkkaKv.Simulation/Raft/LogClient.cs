@@ -121,7 +121,7 @@ internal sealed class LogClient(LogWorld world, int origin, int node)
     {
         LogHost? own = world.Nodes[node].HostOf(call.Log);
         bool isWitness = own is not null && ((own.Member.Term == term && !own.Member.IsRecovering) || world.Mutation.TrustsAnyWitness);
-        var id = new RequestId((ulong)origin, call.Number, DoneBelow: _pending.Min(static one => one.Number));
+        var id = new LogRequestId((ulong)origin, call.Number, DoneBelow: _pending.Min(static one => one.Number));
         var request = new LogRequest(call, id, term, call.First, isWitness ? 1u << own!.Rank : 0);
         (call.Term, call.First) = (term, call.First ?? new FirstSending(term, _knownCommits.GetValueOrDefault(call.Log)));
         world.Network.Send(node, leader, () => world.Nodes[leader].HostOf(call.Log)?.OnRequest(request));

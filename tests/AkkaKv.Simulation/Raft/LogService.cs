@@ -6,7 +6,7 @@ namespace AkkaKv.Simulation.Raft;
 /// <summary>A client's call, as it is sent to the leader of one term.</summary>
 /// <param name="First">See <see cref="RequestTable.Find"/>.</param>
 /// <param name="Witnesses">See <see cref="Leader.BeginRead"/>.</param>
-internal sealed record LogRequest(LogCall Call, RequestId Id, ulong Term, FirstSending? First, uint Witnesses);
+internal sealed record LogRequest(LogCall Call, LogRequestId Id, ulong Term, FirstSending? First, uint Witnesses);
 
 internal enum LogOutcome : byte
 {

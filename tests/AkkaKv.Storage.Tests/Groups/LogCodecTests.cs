@@ -11,7 +11,7 @@ public class LogCodecTests
     [Fact]
     public void An_entry_keeps_its_bytes()
     {
-        var outcome = new RequestOutcome(new RequestId(0x0102030405060708, 5, 4), "OK"u8.ToArray());
+        var outcome = new RequestOutcome(new LogRequestId(0x0102030405060708, 5, 4), "OK"u8.ToArray());
         var entry = new LogEntry(new EntryId(7, 300), EntryKind.Seal, new byte[] { 0xaa, 0xbb, 0xcc }, [outcome]) { NeedsSync = false };
         Convert.ToHexStringLower(LogCodec.Encode(entry, previousTerm: 6).Span).ShouldBe(EntryBytes);
 

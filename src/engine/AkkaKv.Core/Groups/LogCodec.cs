@@ -20,7 +20,7 @@ internal sealed record StoredEntry(EntryId Previous, LogEntry Entry);
 /// <summary>The records of a log. Each begins with the version 1. Numbers are varints, and bytes follow their length.</summary>
 /// <remarks>
 /// An entry: the kind; 1 if it needs a sync at once, else 0; term, index and the previous term; the number of outcomes, and of each its
-/// origin (8 bytes), number, <see cref="RequestId.DoneBelow"/> and reply; the body.
+/// origin (8 bytes), number, <see cref="LogRequestId.DoneBelow"/> and reply; the body.
 /// A head: flags (1 recovering, 2 removed); the term; term, index and seal's term of the applied mark; the two numbers of kept entries;
 /// the id of the loss.
 /// </remarks>
@@ -40,7 +40,7 @@ internal static class LogCodec
         writer.VarInt((ulong)entry.Id.Index);
         writer.VarInt(previousTerm);
         writer.VarInt((ulong)entry.Outcomes.Length);
-        foreach ((RequestId request, ReadOnlyMemory<byte> reply) in entry.Outcomes)
+        foreach ((LogRequestId request, ReadOnlyMemory<byte> reply) in entry.Outcomes)
         {
             writer.UInt64(request.Origin);
             writer.VarInt(request.Number);
@@ -95,5 +95,5 @@ internal static class LogCodec
     }
 
     private static RequestOutcome ReadOutcome(ref ByteReader reader) =>
-        new(new RequestId(reader.UInt64(), reader.VarInt(), reader.VarInt()), reader.Block(reader.Left));
+        new(new LogRequestId(reader.UInt64(), reader.VarInt(), reader.VarInt()), reader.Block(reader.Left));
 }

@@ -10,7 +10,7 @@ namespace AkkaKv.Core.Groups;
 /// </remarks>
 /// <param name="Epoch">That of the ring which the log serves.</param>
 /// <param name="FirstPartition">The top 16 bits of the first hash of its first partition.</param>
-internal readonly record struct LogName(ulong Epoch, ushort FirstPartition)
+public readonly record struct LogName(ulong Epoch, ushort FirstPartition)
 {
     /// <summary>No entry has this index, so the key of the <see cref="HeadRecord"/> takes it.</summary>
     public const long HeadIndex = 0;

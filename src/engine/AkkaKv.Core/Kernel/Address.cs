@@ -68,6 +68,12 @@ public enum ActorRole : byte
     /// <summary>Coordinates transactions. Its number is the event loop.</summary>
     Transactions = 42,
 
+    /// <summary>Hosts this node's members of the replicated logs, and serves requests where they lead. Its number is always 0.</summary>
+    Groups = 44,
+
+    /// <summary>Brings commands and transactions to the leaders of their groups. Its number is the event loop.</summary>
+    Origin = 45,
+
     /// <summary>Frees the expired values of a partition. Its number is the partition.</summary>
     Expiry = 20,
 

@@ -4,15 +4,15 @@ namespace AkkaKv.Core.Raft;
 /// <param name="Origin">One event loop of one process.</param>
 /// <param name="Number">Rises with each request of that origin.</param>
 /// <param name="DoneBelow">The origin waits for no request with a lower number, so their replies may be forgotten.</param>
-internal readonly record struct RequestId(ulong Origin, ulong Number, ulong DoneBelow);
+public readonly record struct LogRequestId(ulong Origin, ulong Number, ulong DoneBelow);
 
 /// <summary>A request that has run. The host bounds the size of its reply.</summary>
-internal readonly record struct RequestOutcome(RequestId Request, ReadOnlyMemory<byte> Reply);
+internal readonly record struct RequestOutcome(LogRequestId Request, ReadOnlyMemory<byte> Reply);
 
 /// <summary>What bounds the entries in which a repeated request can be: none has an earlier term, and all follow this commit.</summary>
 /// <param name="Term">That for which the request was first sent. A leader runs a request only in the term that it names.</param>
 /// <param name="Commit">A commit index that its origin knew before that.</param>
-internal readonly record struct FirstSending(ulong Term, long Commit);
+public readonly record struct FirstSending(ulong Term, long Commit);
 
 internal enum RequestVerdict : byte
 {
@@ -49,7 +49,7 @@ internal sealed class RequestTable(EntryId completeAfter)
     private ulong _forgottenTerm;
 
     /// <param name="first">Null when the request is sent for the first time. The host drops such a request after its deadline.</param>
-    public (RequestVerdict Verdict, long Index, ReadOnlyMemory<byte> Reply) Find(RequestId request, FirstSending? first)
+    public (RequestVerdict Verdict, long Index, ReadOnlyMemory<byte> Reply) Find(LogRequestId request, FirstSending? first)
     {
         Origin? origin = _origins.GetValueOrDefault(request.Origin);
         if (request.Number < origin?.DoneBelow)

@@ -1,0 +1,11 @@
+using AkkaKv.Core.Groups;
+using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Raft;
+
+namespace AkkaKv.Core.Replication;
+
+/// <summary>A message for the member of one log.</summary>
+internal readonly record struct RaftEnvelope(LogName Log, RaftMessage Message);
+
+/// <summary>The messages of one pass, from the <see cref="ActorRole.Groups"/> actor of one node to that of another.</summary>
+internal sealed record RaftEnvelopes(NodeId From, RaftEnvelope[] Envelopes) : Message;
