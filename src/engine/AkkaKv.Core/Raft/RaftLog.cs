@@ -46,6 +46,9 @@ internal sealed class RaftLog
     /// <summary>The entries up to this index survive a power cut.</summary>
     public long Synced => _synced.Index;
 
+    /// <summary>The host may apply the entries up to this index: they are committed, and precede their keys in the store.</summary>
+    public long Applicable => Math.Min(Commit, Written);
+
     /// <summary>False until the member has the state from which the log begins.</summary>
     public bool HasStart => Last.Index >= EntryId.StartIndex;
 
@@ -61,6 +64,9 @@ internal sealed class RaftLog
     public EntryId? IdAt(long index) => index == Base.Index ? Base : index > Base.Index && index <= Last.Index ? At(index).Id : null;
 
     public bool Contains(EntryId id) => IdAt(id.Index) == id;
+
+    /// <summary>An entry after the base. All entries after the applied one are in memory.</summary>
+    public LogEntry At(long index) => _entries[CountUpTo(index) - 1];
 
     /// <summary>The entries after an index in memory, until they have so many bytes.</summary>
     public LogEntry[] After(long index, long bytesMax)
@@ -107,7 +113,7 @@ internal sealed class RaftLog
     /// <returns>Null when there is none.</returns>
     public LogEntry? ApplyNext()
     {
-        if (Applied.Last.Index >= Math.Min(Commit, Written))
+        if (Applied.Last.Index >= Applicable)
             return null;
         LogEntry entry = At(Applied.Last.Index + 1);
         Applied = new LogPrefix(entry.Id, entry.Kind == EntryKind.Seal ? entry.Id.Term : Applied.SealTerm);
@@ -127,8 +133,6 @@ internal sealed class RaftLog
     }
 
     private int CountUpTo(long index) => (int)(index - Base.Index);
-
-    private LogEntry At(long index) => _entries[CountUpTo(index) - 1];
 
     private void Add(LogEntry entry)
     {
