@@ -57,6 +57,10 @@ public sealed record HoldTask(TransactionId Transaction, LogStep[] Steps) : Tran
 public sealed record CommitTask(TransactionId Transaction, LogStep[] Steps) : TransactionTask(Transaction, Steps)
 {
     /// <summary>The written groups, if there are several; else empty. The changes are then only <em>prepared</em>, and the keys stay held.</summary>
+    /// <remarks>
+    /// A prepare must continue holds that were all taken before the first prepare was sent, if need be by a hold without steps. An
+    /// inquiry ends these holds, and only so keeps a late prepare out.
+    /// </remarks>
     public LogAddress[] Participants { get; init; } = [];
 
     /// <summary>For the group that has handed a program to its host: the ticket of that program. Else 0.</summary>
