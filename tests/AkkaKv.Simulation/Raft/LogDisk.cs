@@ -91,9 +91,9 @@ internal sealed class LogDisk
                 image.Entries.Clear();
                 (image.Base, image.Applied, image.CompactedUpTo) = (reset.Prefix.Last, reset.Prefix, 0);
                 break;
-            case ApplyEntry { Entry: var entry }:
+            case MarkApplied { Entry: var entry }:
                 Cell.Decode(entry.Body).ForEach(cell => cell.MergeInto(Cells));
-                image.Applied = new LogPrefix(entry.Id, entry.Kind == EntryKind.Seal ? entry.Id.Term : image.Applied.SealTerm);
+                image.Applied = image.Applied.With(entry);
                 break;
             case CopiedKey copied:
                 copied.Cell.MergeInto(Cells);

@@ -16,6 +16,7 @@ internal sealed class LogHost
     private (ulong Written, ulong Synced) _stored;
     private LogService? _service;
     private bool _isPassDue;
+    private bool _isMerging;
     private long _timerAt = long.MaxValue;
 
     public LogHost(LogWorld world, LogNode node, LogPlan plan, RandomSource random)
@@ -84,7 +85,23 @@ internal sealed class LogHost
             _world.Checker.OnLeader(this);
         Service()?.SendReplies();
         _world.Mutation.AfterPass(_world, this);
+        Merge();
         StartTimer();
+    }
+
+    // The replicas take a moment for the entries, during which the log continues.
+    private void Merge()
+    {
+        (long index, int resets) = (Member.Log.Applicable, Member.Log.Resets);
+        if (_isMerging || index <= Member.Log.Applied.Last.Index)
+            return;
+        _isMerging = true;
+        Node.After(_random.Micros(10, 300), () => Post(() =>
+        {
+            _isMerging = false;
+            if (resets == Member.Log.Resets)
+                Member.OnApplied(index);
+        }));
     }
 
     // A node that has lost its disk has lost the keys from before the first log too.
@@ -123,7 +140,7 @@ internal sealed class LogHost
                 if (write is ResetLog { Prefix.SealTerm: > 0 })
                     Node.Wake();
                 break;
-            case ApplyEntry apply:
+            case MarkApplied apply:
                 _world.Checker.OnApplied(this, apply.Entry);
                 Node.Store(Plan, apply);
                 if (apply.Entry.Kind == EntryKind.Seal)
@@ -150,6 +167,7 @@ internal sealed class LogHost
             host.Post(() =>
             {
                 (int from, RaftMessage message) = _world.Mutation.Receives(host, Rank, send.Message);
+                Invariant.Require(host.Member.Accepts(from, message), "a member accepts the messages of the others", message);
                 host.Member.Receive(from, message);
             });
         });

@@ -58,6 +58,7 @@ public class StoredMemberTests
                 member.OnReachable((reachable >> rank & 1) == 1 ? reachable : 0);
                 member.OnStart(term: 1);
                 log.Report(member);
+                member.OnApplied(member.Log.Applicable);
                 foreach ((int from, SendMessage send) in messages.Where(message => message.Send.To == rank))
                     member.Receive(from, send.Message);
                 foreach (RaftEffect effect in member.EndPass())
@@ -81,7 +82,7 @@ public class StoredMemberTests
             case ReadEntries read:
                 log.Read(read);
                 break;
-            case ApplyEntry { Entry: var entry }:
+            case MarkApplied { Entry: var entry }:
                 if (entry.Body.Span is [var value])
                     rig.WriteKey($"key-{value}", [value]);
                 log.OnApplied(entry);

@@ -32,6 +32,7 @@ public sealed class AntiEntropyActor(AntiEntropyOptions options, TreeShape shape
     private RepairRun? _repair;
     private CompareRun? _compare;
     private CompareRun? _purge;
+    private CompareRun? _snapshots;
     private Reason _lastFailure = Reason.None;
 
     /// <summary>Null in a node whose replicas always count as complete.</summary>
@@ -117,8 +118,8 @@ public sealed class AntiEntropyActor(AntiEntropyOptions options, TreeShape shape
     {
         _tick = null;
 
-        // An urgent refill neither waits for other comparisons nor gives way to clients.
-        while (HasRoomForUrgent && Refill!.Run?.Take(context, _ring, IsReachable) is { } urgent)
+        // Snapshots and an urgent refill neither wait for other comparisons nor give way to clients.
+        while (HasRoomForUrgent && TakeUrgent(context) is { } urgent)
             Begin(context, urgent, new ExchangePace(options.PauseMin, options.PauseMax));
         bool onSchedule = options.Window is not { } window || window.Contains(context.WallNow);
         while (_exchanges.Count < ExchangesMax
@@ -129,6 +130,9 @@ public sealed class AntiEntropyActor(AntiEntropyOptions options, TreeShape shape
         if (_exchanges.Count < ExchangesMax || HasRoomForUrgent)
             TickIn(context, DelayOfNext(context.Now, onSchedule));
     }
+
+    private PairState? TakeUrgent(IActorContext context) =>
+        _snapshots?.Take(context, _ring, IsReachable) ?? (Refill is { IsUrgent: true } ? Refill.Run?.Take(context, _ring, IsReachable) : null);
 
     private void Begin(IActorContext context, PairState state, ExchangePace pace)
     {
@@ -231,7 +235,7 @@ public sealed class AntiEntropyActor(AntiEntropyOptions options, TreeShape shape
 
     private void OnCompareStart(IActorContext context, CompareStartRequest start)
     {
-        ref CompareRun? run = ref start.IsOfPurge ? ref _purge : ref _compare;
+        ref CompareRun? run = ref start.IsOfPurge ? ref _purge : ref start.IsOfSnapshots ? ref _snapshots : ref _compare;
         if (run?.Number != start.Run)
         {
             run?.Abandon();
@@ -305,12 +309,14 @@ public sealed class AntiEntropyActor(AntiEntropyOptions options, TreeShape shape
     // An exchange with another datacenter mostly waits for responses.
     private int ExchangesMax => options.ExchangesMax * (_ring is { HasFarLinks: true } ? 8 : 1);
 
-    private TimeSpan Pause => Refill is { IsUrgent: true } ? options.PauseMin : _pace.Pause;
+    private bool IsUrgent => Refill is { IsUrgent: true } || _snapshots is { Left: > 0 };
 
-    private bool HasRoomForUrgent => Refill is { IsUrgent: true } && _exchanges.Count < ExchangesMax + UrgentExchangesMax;
+    private TimeSpan Pause => IsUrgent ? options.PauseMin : _pace.Pause;
+
+    private bool HasRoomForUrgent => IsUrgent && _exchanges.Count < ExchangesMax + UrgentExchangesMax;
 
     private bool HasWaiting => _schedule.HasWaiting || _compare is { HasWaiting: true } || _purge is { HasWaiting: true }
-        || Refill?.Run is { HasWaiting: true };
+        || _snapshots is { HasWaiting: true } || Refill?.Run is { HasWaiting: true };
 
     private bool IsReachable(NodeId peer) => _reachability is { } snapshot && snapshot.IsReachable(peer);
 

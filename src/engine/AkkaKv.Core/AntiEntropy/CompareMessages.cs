@@ -23,6 +23,9 @@ public sealed record CompareStartRequest(
 
     /// <summary>The run of a purge has a place of its own, so it replaces no transfer's. A repeated request gets its progress.</summary>
     internal bool IsOfPurge { get; init; }
+
+    /// <summary>The run that copies the states of leaders has a place of its own too, and precedes all others.</summary>
+    internal bool IsOfSnapshots { get; init; }
 }
 
 /// <param name="Done">The pairs that were compared since the last response.</param>

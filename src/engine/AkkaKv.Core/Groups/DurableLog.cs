@@ -30,6 +30,9 @@ internal sealed class DurableLog
     // The member's writes that have not reached a stage, each with the number of its last record.
     private readonly Queue<(ulong Ticket, ulong Number)> _unwritten = new();
     private readonly Queue<(ulong Ticket, ulong Number)> _unsynced = new();
+
+    // The heads that are not written, each with the number of its record.
+    private readonly Queue<(long Mark, ulong Number)> _marks = new();
     private readonly Queue<(ReadEntries Request, EntriesRead? Read)> _finishedReads = new();
 
     // The indexes of the records that a head has given up, and whose removal has not begun.
@@ -52,7 +55,7 @@ internal sealed class DurableLog
     public DurableLog(LoadedLog loaded, long keptBytesMax, WriteSequence writes, RecordReads reads)
     {
         (Name, _head, KeptBytesMax, _writes, _reads) = (loaded.Name, loaded.Head, keptBytesMax, writes, reads);
-        _entries = new EntryTable(_head.KeptAfter);
+        (_entries, Marked) = (new EntryTable(_head.KeptAfter), Applied);
         long kept = Applied - _head.KeptAfter;
         for (long left = kept, bytes = _head.KeptBytes; left > 0; bytes -= bytes / left, left--)
             _entries.Add(term: 0, bytes / left);
@@ -77,6 +80,18 @@ internal sealed class DurableLog
 
     /// <summary>True while the removal of an entry that the log has given up is not synced.</summary>
     public bool HasGarbage => _garbage.Count > 0 || _writes.Synced < _lastRemoval;
+
+    /// <summary>The applied mark of the newest written head, as of the last <see cref="TakeProgress"/>.</summary>
+    public long Marked { get; private set; }
+
+    /// <summary>A new head would raise the mark, or give up entries.</summary>
+    public bool IsMarkDue => !IsRemoved && (_unmarked.Entries > 0 || _entries.After < Math.Min(_released, Applied));
+
+    /// <summary>A write or a read has ended since the last <see cref="Report"/>.</summary>
+    public bool HasNews => _finishedReads.Count > 0
+        || (_unwritten.TryPeek(out (ulong Ticket, ulong Number) write) && write.Number <= _writes.Written)
+        || (_unsynced.TryPeek(out write) && write.Number <= _writes.Synced)
+        || (_marks.TryPeek(out (long Mark, ulong Number) head) && head.Number <= _writes.Written);
 
     private long Applied => _head.Applied.Last.Index;
 
@@ -104,15 +119,14 @@ internal sealed class DurableLog
         _unsynced.Enqueue((write.Ticket, _writes.Last));
     }
 
-    /// <summary>Ends an <see cref="ApplyEntry"/>. The host has added all keys of the entry to the <see cref="WriteSequence"/>.</summary>
+    /// <summary>Carries out a <see cref="MarkApplied"/>. The store has written all keys of the entry.</summary>
     public void OnApplied(LogEntry entry)
     {
         Invariant.Require(!IsRemoved, "a removed log applies nothing", Name);
         Invariant.Require(entry.Id.Index == Applied + 1, "entries are applied in their order", entry.Id);
         (ulong term, long bytes) = _entries[entry.Id.Index];
         Invariant.Require(term == entry.Id.Term, "the applied entry is the stored one", entry.Id);
-        var applied = new LogPrefix(entry.Id, entry.Kind == EntryKind.Seal ? term : _head.Applied.SealTerm);
-        _head = _head with { Applied = applied, KeptBytes = _head.KeptBytes + bytes };
+        _head = _head with { Applied = _head.Applied.With(entry), KeptBytes = _head.KeptBytes + bytes };
         _unmarked = (_unmarked.Entries + 1, _unmarked.Bytes + bytes);
 
         // The start of a successor relies on the seal, so the mark precedes it.
@@ -157,6 +171,8 @@ internal sealed class DurableLog
             _stored.Written = _unwritten.Dequeue().Ticket;
         while (_unsynced.TryPeek(out (ulong Ticket, ulong Number) write) && write.Number <= _writes.Synced)
             _stored.Synced = _unsynced.Dequeue().Ticket;
+        while (_marks.TryPeek(out (long Mark, ulong Number) head) && head.Number <= _writes.Written)
+            Marked = _marks.Dequeue().Mark;
         return _stored;
     }
 
@@ -165,6 +181,13 @@ internal sealed class DurableLog
 
     /// <summary>All members have the entries up to an index. They are removed with the next mark, so the call costs no write.</summary>
     public void Release(long index) => _released = Math.Max(_released, index);
+
+    /// <summary>Stores the mark if that is due.</summary>
+    public void Mark()
+    {
+        if (IsMarkDue)
+            WriteHead(SyncNeed.Later);
+    }
 
     /// <summary>Stores the mark, and removes all applied entries. The store's purge may begin when <see cref="HasGarbage"/> ends.</summary>
     public void Purge()
@@ -274,6 +297,7 @@ internal sealed class DurableLog
         GiveUp(after);
         (_head, _unmarked) = (_head with { KeptAfter = after, KeptBytes = bytes }, default);
         WriteRecord(LogName.HeadIndex, LogCodec.Encode(_head), sync);
+        _marks.Enqueue((Applied, _writes.Last));
     }
 
     private void WriteRecord(long index, ReadOnlyMemory<byte> record, SyncNeed sync) =>

@@ -16,6 +16,7 @@ using AkkaKv.Core.Ordering;
 using AkkaKv.Core.Reaping;
 using AkkaKv.Core.Recovery;
 using AkkaKv.Core.Replica;
+using AkkaKv.Core.Replication;
 using AkkaKv.Core.Ring;
 using AkkaKv.Core.Runs;
 using AkkaKv.Core.Topology;
@@ -148,6 +149,7 @@ public static class NodeBuilder
             plans.Add(new ActorPlan(ActorRole.Expiry, (ulong)partition, () => new ExpiryActor(interval, options.Gateway)));
         plans.AddRange(BoundToDirectory(options, first));
         plans.AddRange(options.Votes ? OrderingOf(options, byLoop) : []);
+        plans.AddRange(options.Gateway.UsesLog ? LogsOf(options) : []);
         for (int loop = 0; loop < loops && options.Eviction is { } scope; loop++)
             plans.Add(new ActorPlan(ActorRole.Eviction, (ulong)loop, () => new EvictionActor(scope, options.Gateway)));
         return plans;
@@ -202,6 +204,13 @@ public static class NodeBuilder
         .. byLoop.Select((loop, number) => new ActorPlan(
             ActorRole.Transactions, (ulong)number, () => new TransactionActor(options.Gateway, loop))),
     ];
+
+    private static List<ActorPlan> LogsOf(NodeOptions options)
+    {
+        Invariant.Require(options.Votes && options.Gateway.Gateways == 1, "a node with logs votes, and has one gateway", options.Self);
+        List<ActorPlan> plans = [new(ActorRole.Groups, 0, () => new GroupActor(options.Gateway, options.Replica))];
+        return plans;
+    }
 
     private static Refill? RefillOf(NodeOptions options, ClusterConfiguration first)
     {

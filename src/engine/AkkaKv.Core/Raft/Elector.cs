@@ -69,8 +69,8 @@ internal sealed class Elector(MemberState state, RandomSource random)
             return;
         if (preVote.Last.Precedes(state.Log.Last))
             _nextAttemptAt = TimeSpan.Zero;
-        else if (isGranted && !preVote.IsRecovering && IsBetter(rival, preVote) && MayYield())
-            Yield();
+        else if (isGranted && !preVote.IsRecovering && IsBetter(rival, preVote) && _yields < YieldsMax)
+            YieldToRival();
     }
 
     /// <summary>Two members campaign for this term, and neither may get a majority. The better one soon tries again.</summary>
@@ -125,7 +125,11 @@ internal sealed class Elector(MemberState state, RandomSource random)
     private bool IsBetter(int rival, VoteRequest request) =>
         request.Last == state.Log.Last ? rival < Options.Self : state.Log.Last.Precedes(request.Last);
 
-    private bool MayYield() => (_yields = Math.Min(_yields + 1, YieldsMax + 1)) <= YieldsMax;
+    private void YieldToRival()
+    {
+        _yields++;
+        Yield();
+    }
 
     private TimeSpan NextPause() => Options.Timeout * (1 << Math.Min(_attempts, DoublingsMax)) * (1 + (random.NextDouble() / 2));
 }

@@ -33,10 +33,10 @@ internal sealed class Follower(MemberState state)
     /// <summary>When the leader is asked or given up; null while there is no reason for either.</summary>
     public TimeSpan? Deadline => Leader is { } leader ? (_queriedAt ?? (Doubts(leader) ? _heardAt : null)) + state.Options.Timeout : null;
 
-    private RaftLog Log => state.Log;
+    /// <summary>Up to this index the log is the leader's. An entry of this term is the leader's, and so are all before it.</summary>
+    public long Matched => Log.Last.IsEntry && Log.Last.Term == state.Term ? Log.Last.Index : _checked;
 
-    // An entry of this term is the leader's, and so are all before it.
-    private long Matched => Log.Last.IsEntry && Log.Last.Term == state.Term ? Log.Last.Index : _checked;
+    private RaftLog Log => state.Log;
 
     private (long Written, long Synced) Stored => (Math.Min(Matched, Log.Written), Math.Min(Matched, Log.Synced));
 
@@ -110,6 +110,10 @@ internal sealed class Follower(MemberState state)
     private void OnAppend(int leader, AppendRequest append)
     {
         _leaderCommit = Math.Max(_leaderCommit, append.Commit);
+
+        // The disk or the replicas lag, so the request is lost as in a network. A tail without a commit has the leader's own bound.
+        if (Log.TailBytes >= state.Options.TailBytesMax && Log.Applied.Last.Index < Log.Commit)
+            return;
         if (append.Previous.Index < Log.Commit || !Log.Contains(append.Previous))
         {
             Reject(leader, append);

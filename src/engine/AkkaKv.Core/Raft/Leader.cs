@@ -58,6 +58,18 @@ internal sealed class Leader
     /// <summary>No later term had committed anything when this round began.</summary>
     public ulong ConfirmedRound { get; private set; }
 
+    /// <summary>All other members have synced the log up to this index, and it is committed.</summary>
+    public long HeldByAll
+    {
+        get
+        {
+            long index = Log.Commit;
+            foreach (Progress progress in _others)
+                index = Math.Min(index, progress.Synced);
+            return index;
+        }
+    }
+
     /// <summary>Null while the leader waits for nothing.</summary>
     public TimeSpan? Deadline { get; private set; }
 

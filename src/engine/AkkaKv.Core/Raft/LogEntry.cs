@@ -39,10 +39,30 @@ internal sealed record LogEntry(EntryId Id, EntryKind Kind, ReadOnlyMemory<byte>
     /// <summary>Each member syncs it at once, at any durability, because something waits for its commit.</summary>
     public bool NeedsSync { get; init; } = true;
 
-    public long Bytes { get; } = OverheadBytes + Body.Length + Outcomes.Sum(static one => (long)OverheadBytes + one.Reply.Length);
+    public long Bytes { get; } = OverheadBytes + Body.Length + BytesOf(Outcomes);
+
+    public static long BytesOf(ReadOnlySpan<LogEntry> entries)
+    {
+        long bytes = 0;
+        foreach (LogEntry entry in entries)
+            bytes += entry.Bytes;
+        return bytes;
+    }
+
+    private static long BytesOf(RequestOutcome[] outcomes)
+    {
+        long bytes = 0;
+        foreach (RequestOutcome outcome in outcomes)
+            bytes += OverheadBytes + outcome.Reply.Length;
+        return bytes;
+    }
 }
 
 /// <summary>What a member remembers of the entries that its state includes.</summary>
 /// <param name="Last">The last of these entries. It is committed.</param>
 /// <param name="SealTerm">The term of the seal among them; 0 for none.</param>
-internal readonly record struct LogPrefix(EntryId Last, ulong SealTerm = 0);
+internal readonly record struct LogPrefix(EntryId Last, ulong SealTerm = 0)
+{
+    /// <summary>The prefix that also has the next entry.</summary>
+    public LogPrefix With(LogEntry next) => new(next.Id, next.Kind == EntryKind.Seal ? next.Id.Term : SealTerm);
+}

@@ -66,9 +66,9 @@ internal sealed class MemberState
         Requests = new RequestTable(prefix.Last);
     }
 
-    public void Apply()
+    public void ApplyUpTo(long index)
     {
-        while (Log.ApplyNext() is { } entry)
+        while (Log.Applied.Last.Index < index && Log.ApplyNext() is { } entry)
             Requests.Add(entry);
     }
 

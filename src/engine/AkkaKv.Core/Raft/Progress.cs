@@ -61,7 +61,7 @@ internal sealed class Progress(int member, EntryId sent)
 
     public void OnSent(LogEntry[] entries)
     {
-        long bytes = entries.Sum(static entry => entry.Bytes);
+        long bytes = LogEntry.BytesOf(entries);
         _inFlight.Enqueue((entries[^1].Id.Index, bytes));
         (State, Sent, InFlightBytes) = (ProgressState.Replicate, entries[^1].Id, InFlightBytes + bytes);
     }

@@ -37,8 +37,8 @@ internal sealed record SaveEntries(ulong Ticket, LogEntry[] Entries) : StoreWrit
 /// <summary>Drops all stored entries, because the state includes this prefix without them.</summary>
 internal sealed record ResetLog(ulong Ticket, LogPrefix Prefix) : StoreWrite(Ticket);
 
-/// <summary>Merges a committed entry into the state. A key that has a later ballot keeps it, so a repetition changes nothing.</summary>
-internal sealed record ApplyEntry(LogEntry Entry) : RaftEffect;
+/// <summary>The state includes an entry, as the host has reported to <see cref="RaftMember.OnApplied"/>. The store may record that.</summary>
+internal sealed record MarkApplied(LogEntry Entry) : RaftEffect;
 
 /// <summary>Reads applied entries for a lagging member. The host must answer with <see cref="RaftMember.OnEntriesRead"/>.</summary>
 /// <param name="After">The index before the first entry.</param>

@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using AkkaKv.Core.Kernel;
 
 namespace AkkaKv.Core.Raft;
@@ -60,6 +61,12 @@ internal sealed class RaftLog
 
     public long TailBytes { get; private set; }
 
+    /// <summary>How often the log has begun again. An index from before the last time may name another entry.</summary>
+    public int Resets { get; private set; }
+
+    /// <param name="index">At least that of the applied entry.</param>
+    public bool HasSealUpTo(long index) => Applied.SealTerm != 0 || (_openSeal != 0 && _openSeal <= index);
+
     /// <returns>Null before the base and after the last entry.</returns>
     public EntryId? IdAt(long index) => index == Base.Index ? Base : index > Base.Index && index <= Last.Index ? At(index).Id : null;
 
@@ -74,7 +81,7 @@ internal sealed class RaftLog
         (int first, int end) = (CountUpTo(index), CountUpTo(index));
         for (long bytes = 0; end < _entries.Count && bytes < bytesMax; end++)
             bytes += _entries[end].Bytes;
-        return [.. _entries[first..end]];
+        return CollectionsMarshal.AsSpan(_entries)[first..end].ToArray();
     }
 
     /// <summary>Appends entries, in the place of all from their first index on.</summary>
@@ -90,6 +97,7 @@ internal sealed class RaftLog
     public void Reset(LogPrefix prefix)
     {
         _entries.Clear();
+        Resets++;
         (Base, Applied, Commit, TailBytes, _cachedBytes, _openSeal) = (prefix.Last, prefix, prefix.Last.Index, 0, 0, 0);
         _written.DropAfter(0);
         _synced.DropAfter(0);
@@ -109,17 +117,17 @@ internal sealed class RaftLog
         Commit = Math.Max(Commit, index);
     }
 
-    /// <summary>Has the host apply the next committed entry. The state points into the files, so the entry must be written.</summary>
+    /// <summary>Counts the next applicable entry as applied.</summary>
     /// <returns>Null when there is none.</returns>
     public LogEntry? ApplyNext()
     {
         if (Applied.Last.Index >= Applicable)
             return null;
         LogEntry entry = At(Applied.Last.Index + 1);
-        Applied = new LogPrefix(entry.Id, entry.Kind == EntryKind.Seal ? entry.Id.Term : Applied.SealTerm);
+        Applied = Applied.With(entry);
         (TailBytes, _cachedBytes) = (TailBytes - entry.Bytes, _cachedBytes + entry.Bytes);
         _openSeal = entry.Kind == EntryKind.Seal ? 0 : _openSeal;
-        _output.Add(new ApplyEntry(entry));
+        _output.Add(new MarkApplied(entry));
         return entry;
     }
 
@@ -151,7 +159,7 @@ internal sealed class RaftLog
             return;
         Invariant.Require(index >= Commit, "a committed entry is never dropped", index + 1);
         int kept = CountUpTo(index);
-        TailBytes -= _entries.Skip(kept).Sum(static entry => entry.Bytes);
+        TailBytes -= LogEntry.BytesOf(CollectionsMarshal.AsSpan(_entries)[kept..]);
         _entries.RemoveRange(kept, _entries.Count - kept);
         _openSeal = _openSeal > index ? 0 : _openSeal;
         _written.DropAfter(index);

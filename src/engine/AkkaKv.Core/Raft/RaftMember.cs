@@ -47,6 +47,16 @@ internal sealed class RaftMember
 
     public void BeginPass(TimeSpan now) => _state.Now = now;
 
+    /// <summary>False for a message that no correct member sends. <see cref="Receive"/> takes only the others.</summary>
+    public bool Accepts(int from, RaftMessage message) => MessageRules.IsWellFormed(Options, from, message) && message switch
+    {
+        _ when message.Term < Term => true,
+        LeaderMessage when message.Term == Term && LeaderRank is { } leader && leader != from => false,
+        AppendRequest append => MessageRules.Fits(append, Log, matched: message.Term == Term ? _follower.Matched : 0),
+        AppendResponse response => message.Term > Term || Leader is null || response.Written <= Log.Last.Index,
+        _ => true,
+    };
+
     public void Receive(int from, RaftMessage message)
     {
         Invariant.Require(from >= 0 && from < Options.Members && from != Options.Self, "another member sends a message", from);
@@ -119,6 +129,30 @@ internal sealed class RaftMember
         _state.Output.OnSynced(syncedTicket);
     }
 
+    /// <summary>The host has merged the entries up to an index into the state. It merges only <see cref="RaftLog.Applicable"/> ones.</summary>
+    public void OnApplied(long index)
+    {
+        Invariant.Require(index <= Math.Max(Log.Applicable, Log.Applied.Last.Index), "only applicable entries are applied", index);
+        _state.ApplyUpTo(index);
+    }
+
+    /// <summary>Ends all terms up to a floor, so that the next leader has a higher one.</summary>
+    public void RaiseTerm(ulong floor)
+    {
+        if (Term > floor || (Term == floor && Leader is null))
+            return;
+        if (Term < floor)
+            BecomeFollower(floor);
+        Resign();
+    }
+
+    /// <summary>The leader ends its term. It may be elected again.</summary>
+    public void Resign()
+    {
+        StepDown();
+        _elector.Hurry();
+    }
+
     /// <inheritdoc cref="Replicator.OnEntriesRead"/>
     public void OnEntriesRead(ReadEntries request, EntriesRead? read) => Leader?.OnEntriesRead(request, read);
 
@@ -136,7 +170,6 @@ internal sealed class RaftMember
         if (LeaderRank is null)
             ContinueElection();
         _elector.CountSync();
-        _state.Apply();
         if (Leader is { } leader)
             leader.Flush();
         else

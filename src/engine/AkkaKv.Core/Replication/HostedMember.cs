@@ -1,0 +1,246 @@
+using AkkaKv.Core.Groups;
+using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Leaders;
+using AkkaKv.Core.Raft;
+using AkkaKv.Core.Ring;
+using AkkaKv.Core.Versions;
+
+namespace AkkaKv.Core.Replication;
+
+/// <summary>This node's member of one log: it connects the protocol with the store, the replicas, the peers and the requests.</summary>
+/// <remarks>Invariant between calls: it has a leadership exactly while the protocol has a leader, and for the same term.</remarks>
+internal sealed class HostedMember
+{
+    // An idle log stores its applied mark after this time, so that a restart applies little again.
+    private static readonly TimeSpan MarkDelay = TimeSpan.FromSeconds(1);
+
+    private readonly MemberServices _node;
+    private readonly RaftOptions _options;
+
+    // It serves the log since that many resets.
+    private EntryApplier _applier;
+    private int _resets;
+
+    // Null unless the member leads.
+    private (Leader Leader, Leadership Requests, Handover Handover)? _leading;
+
+    // The ranks that the failure detector trusts.
+    private uint _reachable;
+
+    // What the node's origins have last heard.
+    private (ulong Term, int? Leader) _announced;
+
+    // When the applied mark is stored; null while the newest head has it.
+    private TimeSpan? _markAt;
+
+    // An input has arrived since the last pass.
+    private bool _hasNews = true;
+    private bool _isClosed;
+
+    public HostedMember(IActorContext context, MemberServices node, Group group, DurableLog records, StoredLog stored)
+    {
+        (_node, Group, Records, _applier) = (node, group, records, new EntryApplier(group));
+        var options = new RaftOptions(group.RankOf(context.Self.Node), group.Voters, group.Members.Length - group.Voters);
+        _options = options with { Timeout = options.Timeout + node.Ring.FarPatience };
+        Raft = new RaftMember(_options, stored, context.Random, node.EstimateTerm);
+    }
+
+    public Group Group { get; }
+
+    public RaftMember Raft { get; }
+
+    public DurableLog Records { get; }
+
+    /// <summary>A later ring has other groups, so the leader seals this log as soon as it may.</summary>
+    public bool IsEnding { get; set; }
+
+    /// <inheritdoc cref="Leadership.FurtherHolders"/>
+    public QuorumHalf FurtherHolders { get; set; }
+
+    /// <summary>When the member needs a pass without any input; null while it is idle.</summary>
+    public TimeSpan? Deadline { get; private set; }
+
+    /// <summary>The member leads, and another voter could take over.</summary>
+    public bool MayHandOver => _leading is not null && (_reachable & _options.VoterMask & ~_options.SelfMask) != 0;
+
+    // When a leader counts its applier as stuck; null while that has no work.
+    private TimeSpan? StuckAt => _applier.BusySince + _options.QuorumTimeout;
+
+    public static TimeSpan? Earlier(TimeSpan? one, TimeSpan? other) => one is null || other < one ? other : one;
+
+    /// <param name="haveLeadersNews">A message for the leaderships has arrived, which does not name its group.</param>
+    public bool NeedsPass(TimeSpan now, bool haveLeadersNews) => _hasNews || Records.HasNews || now >= Deadline
+        || _applier.Merged > Raft.Log.Applied.Last.Index || (haveLeadersNews && _leading is not null);
+
+    /// <summary>Something that the node's members share has changed.</summary>
+    public void Wake() => _hasNews = true;
+
+    public void OnReachable(IReadOnlySet<NodeId> reachable)
+    {
+        _reachable = _options.SelfMask;
+        for (int rank = 0; rank < Group.Members.Length; rank++)
+            _reachable |= reachable.Contains(Group.Members[rank]) ? 1u << rank : 0;
+        Raft.OnReachable(_reachable);
+        Wake();
+    }
+
+    /// <inheritdoc cref="RaftMember.OnStart"/>
+    public void OnStart(IActorContext context, ulong term)
+    {
+        BeginInput(context);
+        Raft.OnStart(term);
+    }
+
+    public void OnEnvelope(IActorContext context, NodeId sender, in RaftEnvelope envelope)
+    {
+        (int from, RaftMessage message) = (Group.RankOf(sender), envelope.Message);
+        if (message.Term >= OrderBallot.TermMax || !Raft.Accepts(from, message) || (message is TimeoutNow && IsUnfit(context.Now)))
+            return;
+        BeginInput(context);
+        Raft.Receive(from, message);
+        if (message is LeaderMessage && message.Term == Raft.Term)
+            Records.Release(envelope.HeldByAll);
+        FollowRole(context);
+    }
+
+    /// <returns>Null when the leadership has taken the request, and else the response.</returns>
+    public LeaderResponse? OnRequest(IActorContext context, LeaderRequest request, Address replyTo)
+    {
+        BeginInput(context);
+        if (_leading is { } leading && request.Term == Raft.Term)
+        {
+            leading.Requests.Receive(context, request, replyTo);
+            return null;
+        }
+
+        if (request.Task is LocateTask { Suspects: true })
+            Raft.SuspectLeader();
+
+        // Only the leader can tell whether an earlier sending has run.
+        LeaderOutcome outcome = Raft.Log.Applied.SealTerm != 0 && !Refusals.MayHaveRun(request) ? LeaderOutcome.Sealed
+            : Raft.LeaderRank is null && !_options.IsMajority(_reachable) ? LeaderOutcome.CutOff
+            : LeaderOutcome.NotLeader;
+        return new LeaderResponse(request.Id.Number, outcome, Raft.Term) { Leader = NodeOf(Raft.LeaderRank), Commit = Raft.Log.Commit };
+    }
+
+    /// <summary>False when the copy's source may have lost its state since, or the member no longer waits for it.</summary>
+    public bool MayCopy(CopySnapshot copy) => !_isClosed && copy.Term == Raft.Term && (_reachable & (1u << copy.From)) != 0;
+
+    public void OnSnapshotCopied(CopySnapshot copy, bool isComplete)
+    {
+        Raft.OnSnapshotCopied(copy, isComplete);
+        Wake();
+    }
+
+    /// <returns>True when the pass has made work for another one.</returns>
+    public bool Pass(IActorContext context)
+    {
+        Raft.BeginPass(context.Now);
+        Records.Report(Raft);
+        RenewApplier(context);
+        Raft.OnApplied(_applier.Merged);
+        Raft.RaiseTerm(_node.TermFloor);
+        FollowRole(context);
+        Propose(context);
+
+        bool tookProposals = Raft.Leader is { TakesProposals: true };
+        RunEffects(context, Raft.EndPass());
+        FollowRole(context);
+        _applier.Follow(context, Raft.Log, Records.Marked, NodeOf(Raft.LeaderRank));
+        _leading?.Requests.Respond(context);
+        Mark(context.Now);
+
+        TimeSpan? stuckAt = _leading is not null && StuckAt > context.Now ? StuckAt : null;
+        Deadline = Earlier(Earlier(Raft.Deadline, _markAt), Earlier(stuckAt, _leading?.Handover.Deadline));
+        return _hasNews = Records.HasNews || (!tookProposals && Raft.Leader is { TakesProposals: true });
+    }
+
+    /// <summary>Ends the member. Its records stay.</summary>
+    public void Close(IActorContext context)
+    {
+        _leading?.Requests.End(context);
+        _applier.End(context);
+        (_leading, _isClosed) = (null, true);
+    }
+
+    private NodeId? NodeOf(int? rank) => rank is { } known ? Group.Members[known] : null;
+
+    private bool IsUnfit(TimeSpan now) => _node.IsDraining || _node.Store.Writes.State >= SequenceState.Full || now >= StuckAt;
+
+    private void BeginInput(IActorContext context)
+    {
+        Raft.BeginPass(context.Now);
+        Wake();
+    }
+
+    // After a reset the same indexes may name other entries.
+    private void RenewApplier(IActorContext context)
+    {
+        if (_resets == Raft.Log.Resets)
+            return;
+        _applier.End(context);
+        (_applier, _resets) = (new EntryApplier(Group), Raft.Log.Resets);
+    }
+
+    private void FollowRole(IActorContext context)
+    {
+        if (_leading?.Leader != Raft.Leader)
+        {
+            _leading?.Requests.End(context);
+            _leading = Raft.Leader is { } leader
+                ? (leader, _node.Leaderships.Begin(context, Group, Raft), new Handover(Group, _options, context.Now))
+                : null;
+            _leading?.Requests.FurtherHolders = FurtherHolders;
+        }
+
+        if (_announced == (Raft.Term, Raft.LeaderRank))
+            return;
+        _announced = (Raft.Term, Raft.LeaderRank);
+        var changed = new LeaderChanged(Group.Name, Raft.Term, NodeOf(Raft.LeaderRank));
+        for (int loop = 0; loop < _node.Leaderships.Gateway.Gateways; loop++)
+            context.Send(new Address(context.Self.Node, ActorRole.Origin, (ulong)loop), changed);
+    }
+
+    private void Propose(IActorContext context)
+    {
+        if (_leading is not var (leader, requests, handover))
+            return;
+        (requests.IsClosing, requests.FurtherHolders) = (IsEnding, FurtherHolders);
+        requests.Propose(context);
+        if (IsEnding && leader.TakesProposals && requests.MaySeal)
+            leader.Seal();
+
+        uint candidates = _reachable & leader.HoldersOf(Raft.Log.Commit, isSynced: false);
+        if (requests.NeedsNewTerm)
+            Raft.Resign();
+        else if (handover.Choose(context.Now, _node.Ring, IsUnfit(context.Now), candidates) is { } successor)
+            leader.TransferTo(successor);
+    }
+
+    private void RunEffects(IActorContext context, IReadOnlyList<RaftEffect> effects)
+    {
+        long heldByAll = Raft.Leader?.HeldByAll ?? 0;
+        Records.Release(heldByAll);
+        for (int at = 0; at < effects.Count; at++)
+        {
+            switch (effects[at])
+            {
+                case SendMessage send:
+                    _node.Envelopes.Add(context, Group.Members[send.To], new(Group.Name, send.Message) { HeldByAll = heldByAll });
+                    break;
+                case StoreWrite write: Records.Write(write); break;
+                case MarkApplied applied: Records.OnApplied(applied.Entry); break;
+                case ReadEntries read: Records.Read(read); break;
+                case CopySnapshot copy: _node.Snapshots.Begin(this, copy); break;
+                default: throw new InvariantException($"a member's host does not handle {effects[at].GetType().Name}");
+            }
+        }
+    }
+
+    private void Mark(TimeSpan now)
+    {
+        if (now >= _markAt)
+            Records.Mark();
+        _markAt = Records.IsMarkDue ? _markAt ?? now + MarkDelay : null;
+    }
+}
