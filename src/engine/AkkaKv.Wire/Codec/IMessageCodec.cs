@@ -31,6 +31,9 @@ public interface IMessageCodec
     /// </summary>
     MessageClass ClassOf(Message message);
 
+    /// <summary>The part of a message that must not wait behind large ones; null for none. Its receiver may get it twice.</summary>
+    Message? UrgentPartOf(Message message) => null;
+
     /// <summary>Appends the body.</summary>
     /// <param name="sender">The encoding node: its name is left out of the addresses in the message.</param>
     /// <exception cref="InvariantException">The message is of a kind that never leaves its node.</exception>

@@ -8,12 +8,14 @@ using AkkaKv.Core.Histories;
 using AkkaKv.Core.Holds;
 using AkkaKv.Core.Ids;
 using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Leaders;
 using AkkaKv.Core.Membership;
 using AkkaKv.Core.Ordering;
 using AkkaKv.Core.Pages;
 using AkkaKv.Core.Reaping;
 using AkkaKv.Core.Registers;
 using AkkaKv.Core.Replica;
+using AkkaKv.Core.Replication;
 using AkkaKv.Core.Runs;
 using AkkaKv.Core.Topology;
 using AkkaKv.Core.Transactions;
@@ -30,7 +32,7 @@ namespace AkkaKv.Wire.Codec;
 internal static class MessageTable
 {
     public static readonly MessageRegistration[] All =
-        [.. OrdinaryKeys, .. Consensus, .. Transactions, .. Maintenance, .. Cluster, .. Facades];
+        [.. OrdinaryKeys, .. Consensus, .. Transactions, .. Logs, .. Maintenance, .. Cluster, .. Facades];
 
     private static MessageRegistration[] OrdinaryKeys =>
     [
@@ -124,6 +126,16 @@ internal static class MessageTable
         Of<ConsentRequest>(ActorRole.Transactions).AnsweredBy<ConsentResponse>().SizedBy(request => request.Result.Length)
             .Packed(ProgramMessages.Pack, ProgramMessages.UnpackConsentRequest),
         Of<ConsentResponse>(ActorRole.Transactions).Packed(ProgramMessages.Pack, ProgramMessages.UnpackConsentResponse),
+    ];
+
+    private static MessageRegistration[] Logs =>
+    [
+        // Appends of any size take one connection, because a member rejects one that overtakes another.
+        Of<RaftEnvelopes>(ActorRole.Groups).SentBy(batch => batch.From).Packed(RaftMessages.Pack, RaftMessages.UnpackEnvelopes),
+        Of<LeaderRequests>(ActorRole.Groups).AnsweredBy<LeaderResponses>().SizedBy(LeaderMessages.BytesOf)
+            .Packed(LeaderMessages.Pack, LeaderMessages.UnpackRequests),
+        Of<LeaderResponses>(ActorRole.Origin).SizedBy(LeaderMessages.BytesOf).Packed(LeaderMessages.Pack, LeaderMessages.UnpackResponses),
+        Of<ClientWoken>(ActorRole.Origin).Packed(LeaderMessages.Pack, LeaderMessages.UnpackClientWoken),
     ];
 
     private static MessageRegistration[] Maintenance =>

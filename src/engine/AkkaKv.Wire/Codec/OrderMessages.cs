@@ -79,6 +79,11 @@ internal static class OrderMessages
     public static void PackCommand(ref PackedWriter writer, CommandOperation command)
     {
         writer.Count(command.Parts.Length);
+        PackParts(ref writer, command);
+    }
+
+    public static void PackParts(ref PackedWriter writer, CommandOperation command)
+    {
         foreach (byte[] part in command.Parts)
             writer.Block(part);
         writer.Flag(command.IsResp3);
@@ -101,24 +106,26 @@ internal static class OrderMessages
 
     public static OrderRequest UnpackOrderRequest(ref PackedReader reader) => UnpackAfterRoute(ref reader, reader.Route());
 
-    private static V1.OrderedOperation OperationOf(OrderRequest request)
+    public static V1.WriteOperation ToProto(WriteOperation write)
     {
-        if (request.Operation is not WriteOperation write)
-            return new() { Transaction = TransactionMessages.ToProto((TransactionOperation)request.Operation, request.Route.Origin) };
         var proto = new V1.WriteOperation { Content = GatewayMessages.ToProto(write.Content), Requires = (uint)write.Requires };
         Fields.AddVector(write.Context, proto.Context);
-        return new() { Write = proto };
+        return proto;
     }
 
-    private static OrderedOperation OperationOf(V1.OrderedOperation request, StoreKey key, NodeId origin)
+    public static WriteOperation FromProto(V1.WriteOperation? write)
     {
-        if (request.Transaction is { } step)
-            return TransactionMessages.FromProto(step, key, origin);
-        Fields.Require(request.Write?.Content is not null, "an operation is complete", request.OperationCase);
-        var requires =
-            (WriteRequirement)Fields.IntOf(request.Write!.Requires, 0, (int)WriteRequirement.Read, "a requirement is known");
-        return new WriteOperation(GatewayMessages.FromProto(request.Write.Content!), Fields.VectorOf(request.Write.Context), requires);
+        Fields.Require(write?.Content is not null, "an operation is complete", "none");
+        var requires = (WriteRequirement)Fields.IntOf(write.Requires, 0, (int)WriteRequirement.Read, "a requirement is known");
+        return new WriteOperation(GatewayMessages.FromProto(write.Content), Fields.VectorOf(write.Context), requires);
     }
+
+    private static V1.OrderedOperation OperationOf(OrderRequest request) => request.Operation is WriteOperation write
+        ? new() { Write = ToProto(write) }
+        : new() { Transaction = TransactionMessages.ToProto((TransactionOperation)request.Operation, request.Route.Origin) };
+
+    private static OrderedOperation OperationOf(V1.OrderedOperation request, StoreKey key, NodeId origin) =>
+        request.Transaction is { } step ? TransactionMessages.FromProto(step, key, origin) : FromProto(request.Write);
 
     public static void Pack(ref PackedWriter writer, OrderResponse response)
     {

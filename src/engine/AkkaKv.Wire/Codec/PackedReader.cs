@@ -22,6 +22,8 @@ internal ref struct PackedReader(ReadOnlySpan<byte> bytes, NodeId sender)
 
     public readonly ReadOnlySpan<byte> Rest => _bytes[_at..];
 
+    public readonly NodeId Sender => sender;
+
     public ulong Number()
     {
         ReadOnlySpan<byte> rest = Rest;
@@ -44,6 +46,11 @@ internal ref struct PackedReader(ReadOnlySpan<byte> bytes, NodeId sender)
 
     /// <summary>The length of a list, each of whose items has at least one byte.</summary>
     public int Length(int min = 0, int max = int.MaxValue) => Count(min, Math.Min(max, Rest.Length), "a length is within its bounds");
+
+    /// <summary>An array with the <see cref="Length"/> of a list.</summary>
+    public T[] ArrayOf<T>(int max = int.MaxValue) => Length(max: max) is > 0 and var length ? new T[length] : [];
+
+    public TimeSpan Duration() => Fields.TimeOf((long)Number());
 
     public bool Flag() => Within(0, 1, "a flag is 0 or 1") == 1;
 
@@ -103,7 +110,7 @@ internal ref struct PackedReader(ReadOnlySpan<byte> bytes, NodeId sender)
 
     private static string Remember(ReadOnlySpan<byte> name) => s_lastName = Fields.NodeNameOf(Encoding.UTF8.GetString(name));
 
-    private ulong Within(ulong min, ulong max, string rule)
+    public ulong Within(ulong min, ulong max, string rule)
     {
         ulong value = Number();
         Fields.Require(value >= min && value <= max, rule, value);

@@ -29,6 +29,9 @@ internal ref struct PackedWriter(IBufferWriter<byte> output, NodeId sender)
 
     public void Count(int value) => Number((ulong)value);
 
+    /// <summary>A time that has run out is 0, and an endless one is very long.</summary>
+    public void Duration(TimeSpan time) => Number((ulong)Math.Clamp(time.Ticks, 0, (1L << 60) - 1));
+
     public void Flag(bool value) => Number(value ? 1u : 0u);
 
     public void Fixed(ulong value)

@@ -76,10 +76,10 @@ internal static class StepMessages
 
     private static TransactionOperation UnpackStep(ref PackedReader reader)
     {
-        CommandOperation[] commands = ArrayOf<CommandOperation>(reader.Length());
+        CommandOperation[] commands = reader.ArrayOf<CommandOperation>();
         for (int at = 0; at < commands.Length; at++)
             commands[at] = OrderMessages.UnpackCommand(ref reader, reader.Length(min: 1));
-        StoreKey[] keys = ArrayOf<StoreKey>(reader.Length(max: TransactionLimits.ListedKeysMax));
+        StoreKey[] keys = reader.ArrayOf<StoreKey>(TransactionLimits.ListedKeysMax);
         for (int at = 0; at < keys.Length; at++)
             keys[at] = reader.Key();
         var verb = (TransactionVerb)reader.Count(0, (int)TransactionVerb.Fence, "a step of a transaction is known");
@@ -97,8 +97,6 @@ internal static class StepMessages
             Waited = Fields.TimeOf((long)reader.Number()),
         };
     }
-
-    private static T[] ArrayOf<T>(int length) => length == 0 ? [] : new T[length];
 
     public static void Pack(ref PackedWriter writer, StepsResponse response)
     {

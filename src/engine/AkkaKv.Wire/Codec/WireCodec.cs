@@ -2,6 +2,7 @@ using System.Buffers;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Ordering;
 using AkkaKv.Core.Replica;
+using AkkaKv.Core.Replication;
 using Google.Protobuf;
 
 namespace AkkaKv.Wire.Codec;
@@ -18,6 +19,9 @@ public sealed class WireCodec : IMessageCodec
     /// <inheritdoc/>
     public MessageClass ClassOf(Message message) =>
         message is TracedRequest traced ? ClassOf(traced.Request) : MessageRegistry.Of(message).ClassOf(message);
+
+    /// <inheritdoc/>
+    public Message? UrgentPartOf(Message message) => message is RaftEnvelopes batch ? RaftMessages.UrgentPartOf(batch) : null;
 
     /// <inheritdoc/>
     public void Encode(NodeId sender, ActorRole role, ulong number, Message message, IBufferWriter<byte> output)

@@ -96,8 +96,18 @@ internal sealed class PeerLink(PeerEndpoint endpoint, int index, RuntimeHooks ho
     {
         MessageClass group = codec.ClassOf(message);
         PeerSender? sender = Volatile.Read(ref _senders[(int)group]);
-        if (sender is not null && (IsAdmitted || PeersAdmitted.IsExempt(message)))
-            sender.Add(role, number, message);
+        if (sender is null || !(IsAdmitted || PeersAdmitted.IsExempt(message)))
+            return group;
+
+        sender.Add(role, number, message);
+
+        // A log's heartbeats and responses share the write of its appends, which is cheaper, until they would wait behind those.
+        if (sender.UnsentBytes > WireCodec.BulkObjectBytes && codec.UrgentPartOf(message) is { } urgent)
+        {
+            Volatile.Read(ref _senders[(int)MessageClass.Control])?.Add(role, number, urgent);
+            Flush(MessageClass.Control);
+        }
+
         return group;
     }
 

@@ -39,6 +39,9 @@ internal sealed class PeerSender(
     /// <summary>When the network last took bytes.</summary>
     public long ProgressAt => Volatile.Read(ref _progressAt);
 
+    /// <summary>The bytes of the finished frames that the network has not taken yet.</summary>
+    public long UnsentBytes => Volatile.Read(ref _counted);
+
     /// <summary>Why a write has failed; null if none has.</summary>
     public Exception? Failure => _failure;
 
