@@ -16,11 +16,15 @@ internal sealed class StoreChecker(SimWorld world) : IWorldObserver
     private readonly Dictionary<(Address, ulong), Place> _underWay = [];
 
     public void WriteStaged(SimNode node, NodeStore store, StoreWriteRequest write) =>
-        Stage(node, store, new Place(write.Space, write.Key), new Change(write.Object, write.Ticket, write.ReplyTo));
+        Stage(node, store, new Place(write.Space, write.Key), new(write.Object, write.Ticket, write.ReplyTo, write.Sync, write.Number));
 
     /// <summary>An object that was removed reads as nothing.</summary>
     public void RemovalStaged(SimNode node, NodeStore store, StoreRemoveRequest remove) =>
-        Stage(node, store, new Place(remove.Space, remove.Key), new Change(default, remove.Ticket, remove.ReplyTo));
+        Stage(node, store, new Place(remove.Space, remove.Key), new(default, remove.Ticket, remove.ReplyTo, remove.Sync, remove.Number));
+
+    public void SequenceSynced(SimNode node, ulong number) => _twins[node.Index].Synced = Math.Max(_twins[node.Index].Synced, number);
+
+    public void PowerLost(SimNode node) => _twins[node.Index].HasLostPower = true;
 
     public void DataLost(SimNode node) => _twins[node.Index] = new Twin { MayHoldMore = true };
 
@@ -34,12 +38,15 @@ internal sealed class StoreChecker(SimWorld world) : IWorldObserver
             StoreReadResponse found = store.Look(place.Key, place.Space);
             if (found.Outcome == StoreOutcome.Corrupt && node.IsRotten)
                 continue;
-            if (found.Outcome != StoreOutcome.Done || !expected.Allows(found.Object))
+            bool isAllowed = expected.Allows(found.Object) || (twin.HasLostPower && expected.WasBeforeUnsynced(found.Object, twin.Synced));
+            if (found.Outcome != StoreOutcome.Done || !isAllowed)
                 Fail(node, place, found, "after it was opened");
             if (!found.Object.IsEmpty && !told.Contains(place))
                 world.Fail(Promise, $"the store of {node.Id} holds {place}, but no scan returns it");
             expected.Settle(found.Object);
         }
+
+        (twin.Synced, twin.HasLostPower) = (0, false);
     }
 
     /// <summary>Compares what a running store serves with the model.</summary>
@@ -74,7 +81,7 @@ internal sealed class StoreChecker(SimWorld world) : IWorldObserver
             return;
         int at = expected.UnderWay.FindIndex(change => change.Ticket == done.Ticket && change.ReplyTo == to);
         if (at >= 0)
-            expected.Complete(at, done.Outcome);
+            expected.Complete(at, done.Outcome, _twins[node.Index].Synced);
     }
 
     // The keys that the scans of both spaces return: each once, and none that was never written.
@@ -108,7 +115,7 @@ internal sealed class StoreChecker(SimWorld world) : IWorldObserver
     }
 
     /// <summary>A write; a removal has an empty object.</summary>
-    private readonly record struct Change(ReadOnlyMemory<byte> Object, ulong Ticket, Address ReplyTo);
+    private readonly record struct Change(ReadOnlyMemory<byte> Object, ulong Ticket, Address ReplyTo, SyncNeed Sync, ulong Number);
 
     private sealed class Twin
     {
@@ -117,6 +124,12 @@ internal sealed class StoreChecker(SimWorld world) : IWorldObserver
 
         /// <summary>The store may hold data that the model had to forget.</summary>
         public bool MayHoldMore { get; init; }
+
+        /// <summary>The number up to which the last process has synced its sequence.</summary>
+        public ulong Synced { get; set; }
+
+        /// <summary>The power has failed since the store was last opened.</summary>
+        public bool HasLostPower { get; set; }
     }
 
     /// <summary>The values that a key may hold: the last acknowledged one, or one of those written later.</summary>
@@ -126,16 +139,22 @@ internal sealed class StoreChecker(SimWorld world) : IWorldObserver
         private const int RecordSlackBytesMax = 7 + 44;
 
         private readonly List<ReadOnlyMemory<byte>> _unsure = [];
+
+        // What each acknowledged write without a sync has replaced, and the number of that write; 0 for one outside of the sequence.
+        private readonly List<(ReadOnlyMemory<byte> Object, ulong Number)> _replaced = [];
         private ReadOnlyMemory<byte> _sure;
 
         public List<Change> UnderWay { get; } = [];
 
-        public void Complete(int at, StoreOutcome outcome)
+        public void Complete(int at, StoreOutcome outcome, ulong synced)
         {
             Change change = UnderWay[at];
             UnderWay.RemoveAt(at);
             if (outcome == StoreOutcome.Done)
             {
+                _replaced.RemoveAll(one => change.Sync != SyncNeed.Later || (one.Number != 0 && one.Number <= synced));
+                if (change.Sync == SyncNeed.Later)
+                    _replaced.Add((_sure, change.Number));
                 _sure = change.Object;
                 _unsure.Clear();
             }
@@ -156,10 +175,14 @@ internal sealed class StoreChecker(SimWorld world) : IWorldObserver
             || _unsure.Exists(candidate => candidate.Span.SequenceEqual(found.Span))
             || UnderWay.Exists(change => change.Object.Span.SequenceEqual(found.Span));
 
+        public bool WasBeforeUnsynced(ReadOnlyMemory<byte> found, ulong synced) =>
+            _replaced.Exists(one => (one.Number == 0 || one.Number > synced) && one.Object.Span.SequenceEqual(found.Span));
+
         public void Settle(ReadOnlyMemory<byte> found)
         {
             _sure = found.ToArray();
             _unsure.Clear();
+            _replaced.Clear();
             UnderWay.Clear();
         }
     }

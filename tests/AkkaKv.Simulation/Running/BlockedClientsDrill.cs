@@ -1,5 +1,6 @@
 using AkkaKv.Api;
 using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Leaders;
 using AkkaKv.Core.Registers;
 using AkkaKv.Simulation.Workload;
 using AkkaKv.Simulation.World;
@@ -28,6 +29,12 @@ internal sealed class BlockedClientsDrill(SimWorld world, Bank bank) : IWorldObs
     {
         if (write.Key.Equals(_term))
             _excuse ??= "the primary changed";
+    }
+
+    public void MessageSent(NodeLifecycle process, Address from, Address to, Message message, int operation)
+    {
+        if (message is LeaderChanged)
+            _excuse ??= "a leader changed";
     }
 
     public void Run()

@@ -78,7 +78,7 @@ internal sealed class HistoryWriters(SimWorld world, OpenSteps steps)
     private void Transact(SimNode node, TransactionStep[] all)
     {
         var attempt = new TransactionAttempt(_random.NextUInt64(), node.ClusterNow.UtcTicks, RequestOptions.Default);
-        var coordinator = new Address(node.Id, ActorRole.Transactions, 0);
+        Address coordinator = world.Shape.CoordinatorOf(node, all[0].Key);
         Step(TransactionAction.Run, all, reply =>
         {
             if (reply is TransactionResponse { Error: null })

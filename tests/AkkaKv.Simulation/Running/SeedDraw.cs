@@ -41,7 +41,7 @@ internal sealed record SeedDraw
         {
             Nodes = streams.Of("draw-nodes").Of(3, 3, 3, 4, 4, 5, 5, 5, 6, 7),
             Loops = Given.Loops ?? streams.Of("draw-loops").Between(1, 4),
-            Formats = Given.Datacenters ? FormatScenario.Newest : Formats ?? FormatsOf(streams.Of("draw-formats").Next(100)),
+            Formats = Given.Datacenters || Given.Log ? FormatScenario.Newest : Formats ?? FormatsOf(streams.Of("draw-formats").Next(100)),
             Changes = Decided(Given.Changes, streams.Of("draw-changes").Chance(0.25)),
             Ids = Decided(Given.Ids, streams.Of("draw-ids").Chance(0.15)),
         };

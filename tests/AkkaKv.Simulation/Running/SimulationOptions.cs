@@ -97,6 +97,9 @@ public sealed record SimulationOptions(ulong Seed, int Nodes = 5, int Operations
     /// <summary>A drill founds a further cluster with a late, a lost or a slow founder.</summary>
     public bool Founders { get; init; }
 
+    /// <summary>Replicated logs order the ordinary keys. It overrides <see cref="Loops"/> and <see cref="Formats"/>.</summary>
+    public bool Log { get; init; }
+
     /// <summary>Leaves out the drills that write and restore a backup.</summary>
     public bool NoRestore { get; init; }
 

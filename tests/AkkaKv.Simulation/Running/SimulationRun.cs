@@ -82,7 +82,9 @@ public sealed class SimulationRun
             options.Stock ? new StockWorkload(_world, ticks) : null,
             transfers,
             options.Ordered ? new OrderedWorkload(_world, _network, ticks, isolates: options.Seed % 2 == 1) : null,
-            options.Backups ? new InstantWorkload(_world, transfers?.Bank, ticks) : null,
+
+            // A node with logs refuses a backup of one instant.
+            options is { Backups: true, Log: false } ? new InstantWorkload(_world, transfers?.Bank, ticks) : null,
             options.Purges ? new PurgeWorkload(_world, ticks) : null,
         ];
     }
@@ -95,8 +97,10 @@ public sealed class SimulationRun
         if (options.Resize || options.Changes == Occurrence.Always || (options.Changes == Occurrence.Sometimes && changes))
             shape = WithChanges(shape, random, streams);
         options = (options.Buckets || options.Caches) && !options.Ordered ? options with { Ordered = true, NoWatches = true } : options;
+        options = options.Log ? options with { Loops = 1, Formats = FormatScenario.Newest } : options;
         return shape with
         {
+            UsesLog = options.Log,
             Watches = options is { Ordered: true, NoWatches: false } or { History: true },
             LoopsMax = options.Loops ?? shape.LoopsMax,
             PendingBytesMax = options.Roomy ? 1 << 20 : shape.PendingBytesMax,
@@ -112,7 +116,7 @@ public sealed class SimulationRun
             WritesAlone = options is { Refuse: false, Datacenters: false } && streams.Of("alone").Chance(0.3),
             HasLargerN = options.Changes == Occurrence.Never && streams.Of("larger").Chance(0.5),
             Ids = IdShape.Draw(streams.Of("ids"), shape, options.Resets ? Occurrence.Always : options.Ids),
-            Strong = options.Strong || options.Stock || options.Transfers || options.Ordered || options.History,
+            Strong = options.Strong || options.Stock || options.Transfers || options.Ordered || options.History || options.Log,
             Formats = options.Formats,
         };
     }

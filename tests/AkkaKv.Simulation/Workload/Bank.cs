@@ -30,7 +30,9 @@ internal sealed class Bank : IWorldObserver
     public Bank(SimWorld world)
     {
         (_world, _random, Transactions) = (world, world.Streams.Of("bank"), new TransactionClient(world));
-        int strong = _random.Of(0, 0, 0, 0, 2, 4);
+
+        // No transaction has both strong keys and those of a log.
+        int strong = _random.Of(0, 0, 0, 0, world.Shape.UsesLog ? 0 : 2, 4);
         AccountKind[] kinds = [AccountKind.Text, AccountKind.List, AccountKind.Text, _random.Of(AccountKind.Text, AccountKind.Stream)];
         Accounts = [.. kinds.Select((kind, at) => new Account(at, KeyOf(at), kind))];
         _copies = Array.ConvertAll(Accounts, one => VoterCopies.OfOrdered(world, one.Stored));
@@ -55,7 +57,7 @@ internal sealed class Bank : IWorldObserver
 
     public KvError? LastError { get; private set; }
 
-    /// <summary>Is called when a node is about to store an account or a decision.</summary>
+    /// <summary>Is called when a node is about to store an account, a decision or the entry of a log.</summary>
     public Action<SimNode>? Stores { get; set; }
 
     /// <summary>Majorities. Where the cluster refuses, they are sloppy as those of Redis: no fallback may decide a reply.</summary>
@@ -93,7 +95,8 @@ internal sealed class Bank : IWorldObserver
     {
         foreach (VoterCopies copies in write.Key.IsDecision ? _copies : [])
             copies.Add(write.Key);
-        if (write.Space == StoreSpace.Objects && (write.Key.IsDecision || Array.Exists(Accounts, one => one.Stored.Equals(write.Key))))
+        bool isOfBank = write.Key.IsDecision || Array.Exists(Accounts, one => one.Stored.Equals(write.Key));
+        if (write.Space == StoreSpace.Entries || (write.Space == StoreSpace.Objects && isOfBank))
             Stores?.Invoke(node);
     }
 

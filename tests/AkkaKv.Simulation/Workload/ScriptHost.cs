@@ -24,6 +24,8 @@ internal sealed class ScriptHost(SimWorld world)
         {
             for (int loop = 0; loop < life.Loops; loop++)
                 Serve(life.Node, new Address(life.Node.Id, ActorRole.Transactions, (ulong)loop));
+            if (world.Shape.UsesLog)
+                Serve(life.Node, new Address(life.Node.Id, ActorRole.Groups, 0));
         }
 
         // Scripts that begin with the same key meet in a group. They may also use keys that they have not declared.
@@ -39,7 +41,7 @@ internal sealed class ScriptHost(SimWorld world)
         };
         var program = new TransactionProgram(BitConverter.GetBytes(_scripts.Count), HasOneKey: declared.Length == 1);
         _scripts.Add((steps, attempt));
-        var coordinator = new Address(node.Id, ActorRole.Transactions, node.Life?.GatewayOf(declared[0].Stored).Number ?? 0);
+        Address coordinator = world.Shape.CoordinatorOf(node, declared[0].Key, node.Life?.GatewayOf(declared[0].Stored).Number ?? 0);
         Attempt(node, coordinator, steps, attempt with { Program = mayForward ? program : null }, (outcome, error, result) =>
         {
             int versionBytes = attempt.ReportsVersions ? sizeof(ulong) * declared.Length : 0;
@@ -64,7 +66,8 @@ internal sealed class ScriptHost(SimWorld world)
     private void Execute(SimNode node, Address executor, ProgramRequest program)
     {
         (BookingStep[] steps, TransactionAttempt attempt) = _scripts[BitConverter.ToInt32(program.Body.Span)];
-        Attempt(node, executor, steps, attempt with { Number = _random.NextUInt64(), Origin = program }, (outcome, error, result) =>
+        Address coordinator = world.Shape.CoordinatorOf(node, attempt.Keys[0], executor.Number);
+        Attempt(node, coordinator, steps, attempt with { Number = _random.NextUInt64(), Origin = program }, (outcome, error, result) =>
         {
             ProgramState state = outcome == OperationOutcome.Ok ? ProgramState.Done
                 : outcome == OperationOutcome.Indeterminate ? ProgramState.Unknown
@@ -99,20 +102,23 @@ internal sealed class ScriptHost(SimWorld world)
                 replies.AddRange((response?.Replies ?? []).Select(static one => new CommandResult(one)));
                 if (response is null)
                     node.Life?.Post(coordinator, new TransactionAborted(attempt.Number), 0);
-                if (response?.Workspace is { } workspace)
-                    world.After(_random.Chance(0.01) ? _random.Micros(1, 700_000) : 0, () => Continue(workspace));
+                bool isOpen = coordinator.Role == ActorRole.Origin
+                    ? action != TransactionAction.Commit && response is { Error: null, Result: null }
+                    : response?.Workspace is not null;
+                if (isOpen)
+                    world.After(_random.Chance(0.01) ? _random.Micros(1, 700_000) : 0, () => Continue(response!.Workspace));
                 else
                     ended(Bank.OutcomeOf(response, response?.Error), response?.Error, response?.Result ?? request.Result);
             });
         }
 
-        void Continue(Workspace workspace)
+        void Continue(Workspace? workspace)
         {
             foreach (BookingStep next in steps.Skip(replies.Count))
             {
                 TransactionStep[] step = [new(next.Account.Key, next.Command)];
-                bool isDeferred = next.Verb != StepVerb.Read && _random.Chance(0.5) && workspace.TryDefer(step);
-                if ((isDeferred ? [default] : workspace.TryRun(step)) is not [var reply])
+                bool isDeferred = next.Verb != StepVerb.Read && _random.Chance(0.5) && workspace?.TryDefer(step) is true;
+                if ((isDeferred ? [default] : workspace?.TryRun(step)) is not [var reply])
                 {
                     Send(TransactionAction.Run, step);
                     return;

@@ -46,6 +46,8 @@ internal sealed class DamagedRecords(SimWorld world) : IWorldObserver
 
     public bool HasAny(SimNode node, IReadOnlySet<StoreKey> keys) => _all.Exists(one => one.Node == node && keys.Contains(one.Key));
 
+    public bool HasRecordOfLog(SimNode node) => _all.Exists(one => one.Node == node && one.Space == StoreSpace.Entries);
+
     /// <summary>How many copies of a key were damaged in an interval.</summary>
     public int HowMany(StoreKey key, long from, long to) =>
         _all.Count(record => record.Key.Equals(key) && record.NoticedAt >= from && record.At <= to);

@@ -43,6 +43,16 @@ internal interface IWorldObserver
     {
     }
 
+    /// <summary>A store reports that its sequence is synced up to a number.</summary>
+    void SequenceSynced(SimNode node, ulong number)
+    {
+    }
+
+    /// <summary>A node's disk has lost what was not synced.</summary>
+    void PowerLost(SimNode node)
+    {
+    }
+
     /// <summary>A process has opened its store; its actors have not started yet.</summary>
     void StoreOpened(SimNode node, NodeStore store)
     {

@@ -238,6 +238,8 @@ internal sealed class NodeStore
             World.Observers.Notify(observer => observer.ReadAnswered(_life.Node, read, found));
         else if (message is StoreWriteResponse done)
             World.Observers.Notify(observer => observer.WriteAnswered(_life.Node, to, done));
+        else if (message is StoreSyncEnded { IsDone: true } sync)
+            World.Observers.Notify(observer => observer.SequenceSynced(_life.Node, sync.Number));
         _life.SendFromStore(to, message);
     }
 }

@@ -37,6 +37,7 @@ internal static class NodeTuning
                 Places = [],
                 Quorum = new QuorumDefaults(shape.Replicas, quorum, quorum),
                 Gateways = loops,
+                UsesLog = shape.UsesLog,
                 WithoutMajority = shape.RefusesByDefault ? null : shape.Refuses ? WithoutMajority.Refuse : WithoutMajority.Accept,
                 Buckets = BucketsOf(shape),
                 DigestAboveBytes = world.Streams.Of("digests").Of(0, 0, 0, 0, 1, 80),

@@ -1,5 +1,7 @@
 using AkkaKv.Core.AntiEntropy;
 using AkkaKv.Core.Directories;
+using AkkaKv.Core.Groups;
+using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Recovery;
 using AkkaKv.Core.Replica;
 
@@ -12,7 +14,8 @@ internal static class Recoveries
         world.Persists(() => !world.Members.All(isReady), secondsMax * Second, Second);
 
     public static bool HasCaughtUp(SimNode node) => node.IsUp
-        && node.Life!.Store.Log.TryReadFact(RecoveryActor.FactName, out ReadOnlyMemory<byte> voter) && voter.Length == sizeof(ulong);
+        && node.Life!.Store.Log.TryReadFact(RecoveryActor.FactName, out ReadOnlyMemory<byte> voter) && voter.Length == sizeof(ulong)
+        && !(node.Life.World.Shape.UsesLog && HasRecoveringMember(node.Life.Store));
 
     /// <summary>Null while the node is down, or has stored none.</summary>
     public static DirectoryRecord? DirectoryOf(SimNode node) =>
@@ -23,4 +26,8 @@ internal static class Recoveries
     public static bool IsRefilled(SimNode node) => HasCaughtUp(node)
         && (!node.Life!.Store.Log.TryReadFact(RefillRecord.FactName, out ReadOnlyMemory<byte> record)
             || RefillRecord.Decode(record).Completeness != Completeness.Refilling);
+
+    private static bool HasRecoveringMember(NodeStore store) => store.KeysOf(StoreSpace.Entries).Exists(key =>
+        LogName.Of(key).Index == LogName.HeadIndex
+        && LogCodec.DecodeHead(store.Look(key, StoreSpace.Entries).Object) is { State.IsRecovering: true, IsRemoved: false });
 }

@@ -87,6 +87,7 @@ internal sealed class SimDisks(SimWorld world)
     public void LosePower(SimNode node)
     {
         node.Disk.LosePower();
+        world.Observers.Notify(observer => observer.PowerLost(node));
         if (world.Shape.Durability != Durability.Always)
             LoseData(node);
     }

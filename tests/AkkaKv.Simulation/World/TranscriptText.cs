@@ -88,7 +88,7 @@ internal static class TranscriptText
         OrderVoteRequest vote => $"order vote {vote.Ticket:x}: {vote.Kind} {vote.Key} in term {vote.Term}: {Object(vote.Object)}",
         OrderVoteResponse vote => $"order vote {vote.Ticket:x}: {vote.Outcome} in term {vote.Promised}: {Object(vote.Object)}",
         PrimaryResponse found => $"order by {found.Route}: {found.Answer}, {found.Primary} in term {found.Term}",
-        _ => message.GetType().Name,
+        _ => LogTranscript.Of(message),
     };
 
     private static string Quorum(AkkaKv.Api.RequestOptions options) => $"N {options.N} R {options.R} W {options.W} {options.Mode}";
