@@ -189,7 +189,8 @@ public sealed class GatewayActor : Actor
             return;
         }
 
-        RequestPlan plan = _planner.PlanOf(context, key, quorum, request.ReplyTo, content: write.Content);
+        Address replyTo = way == WriteWay.Plain ? ReceiverOfPlainWrite(context, request, key, quorum) : request.ReplyTo;
+        RequestPlan plan = _planner.PlanOf(context, key, quorum, replyTo, content: write.Content);
         if (way != WriteWay.Plain)
         {
             OrderNeed need = OrderPolicy.NeedOf(Options, request, way, plan);
@@ -207,6 +208,14 @@ public sealed class GatewayActor : Actor
             Adoption.Begin(context, new CopyCheckCoordinator(request.Key, plan, plain));
         else
             _router.Route(context, plan, plain);
+    }
+
+    private Address ReceiverOfPlainWrite(IActorContext context, IKeyRequest request, StoreKey key, Quorum quorum)
+    {
+        if (!Options.IsLogged(key) || !Ring.IsFounded || !RedisDatabases.TakesCommands(request.Key.Bucket))
+            return request.ReplyTo;
+        (Address origin, TimeSpan deadline) = (CoordinatorOf(context, key), context.Now + quorum.Timeout);
+        return context.Spawn(ActorRole.Request, new PlainWriteCoordinator(Ring.Buckets.Current(key), request.ReplyTo, origin, deadline));
     }
 
     private void OnOperation(IActorContext context, GatewayOperationRequest request)
@@ -239,7 +248,7 @@ public sealed class GatewayActor : Actor
         foreach ((StoreKey key, CommandOperation command) in run.Commands)
             _uses.Note(context, key, command, run.Options);
         Adoption.Begin();
-        context.Send(context.Self with { Role = ActorRole.Runs }, new OrderedRun(run, _runs));
+        context.Send(CoordinatorOf(context, run.Commands[0].Key), new OrderedRun(run, _runs));
     }
 
     private void Order(IActorContext context, OrderedCall call)
@@ -253,16 +262,24 @@ public sealed class GatewayActor : Actor
 
         TimeSpan deadline = context.Now + call.Plan.Quorum.Timeout;
         if (call.Need != OrderNeed.None && _planner.HasPrimaryFor(call.Plan.Quorum))
-            context.Send(context.Self with { Role = ActorRole.Runs }, call);
+            context.Send(CoordinatorOf(context, call.Plan.Key), call);
         else
             context.Spawn(ActorRole.Request, new UnorderedCoordinator(call, Options, deadline));
     }
+
+    private Address CoordinatorOf(IActorContext context, StoreKey key) =>
+        context.Self with { Role = Options.IsLogged(key) ? ActorRole.Origin : ActorRole.Runs };
 
     private void OnDamaged(IActorContext context, StoreRecordDamaged damaged)
     {
         // No replica can heal the record of a replicated log.
         if (damaged.Space == StoreSpace.Entries)
+        {
+            if (Options.UsesLog)
+                context.Send(new Address(context.Self.Node, ActorRole.Groups, 0), damaged);
             return;
+        }
+
         ActorRole role = damaged.Space == StoreSpace.Hints ? ActorRole.Hints : ActorRole.Replica;
         if (Adoption.Ring is { } ring)
             context.Send(new Address(context.Self.Node, role, (ulong)ring.PartitionOf(damaged.Key)), damaged);

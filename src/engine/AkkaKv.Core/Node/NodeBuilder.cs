@@ -13,6 +13,7 @@ using AkkaKv.Core.Ids;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Membership;
 using AkkaKv.Core.Ordering;
+using AkkaKv.Core.Origins;
 using AkkaKv.Core.Reaping;
 using AkkaKv.Core.Recovery;
 using AkkaKv.Core.Replica;
@@ -149,6 +150,7 @@ public static class NodeBuilder
             plans.Add(new ActorPlan(ActorRole.Expiry, (ulong)partition, () => new ExpiryActor(interval, options.Gateway)));
         plans.AddRange(BoundToDirectory(options, first));
         plans.AddRange(options.Votes ? OrderingOf(options, byLoop) : []);
+        plans.AddRange(options.Gateway.UsesLog ? [new ActorPlan(ActorRole.Origin, 0, () => new OriginActor(options.Gateway))] : []);
         plans.AddRange(options.Gateway.UsesLog ? LogsOf(options) : []);
         for (int loop = 0; loop < loops && options.Eviction is { } scope; loop++)
             plans.Add(new ActorPlan(ActorRole.Eviction, (ulong)loop, () => new EvictionActor(scope, options.Gateway)));

@@ -73,6 +73,8 @@ public sealed class Workspace
     /// <summary>False when a command on a draft could overtake an unsent write in waking blocked clients.</summary>
     internal bool MayUseDrafts => DefersWrites && Failure is null && (_withBlockedClients.Count == 0 || _unsent.Count == 0);
 
+    internal bool HasUnsent => _unsent.Count > 0;
+
     internal bool HasUntakenWrites => _taken < _keys.Count && _unsent.Count > 0;
 
     /// <summary>The keys on which a result depends; null for all.</summary>

@@ -1,0 +1,313 @@
+using AkkaKv.Api;
+using AkkaKv.Commands.Protocol;
+using AkkaKv.Core.Gateway;
+using AkkaKv.Core.Holds;
+using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Leaders;
+using AkkaKv.Core.Transactions;
+
+namespace AkkaKv.Core.Origins;
+
+/// <summary>One attempt of a client's transaction, from its first request to its last response. It has one request at a time.</summary>
+internal sealed class ClientTransaction(ClientTransactions all, TransactionId id, TransactionAttempt attempt)
+{
+    // Longer than a script may run.
+    private static readonly TimeSpan IdleTimeMax = TimeSpan.FromSeconds(70);
+    private static readonly TimeSpan RenewalPeriod = RenewTask.Lease / 3;
+
+    private GroupParts _parts = new(all.Calls, id, attempt);
+    private Stage _stage;
+
+    // The request without a response; null while the client works.
+    private TransactionRequest? _request;
+
+    // The client has it between two requests, and leaves its deferred writes there. Null before the first response that lends it.
+    private Workspace? _workspace;
+
+    // The first steps of the present request are deferred writes. An error among their replies aborts.
+    private int _deferred;
+
+    // The wait and its commands, from the block until a key has woken the client.
+    private (BlockedClient Client, TransactionRequest Request, TimeSpan Since)? _blocked;
+
+    // The position of the step whose key has woken the client; null before that.
+    private int? _ready;
+
+    // Set only in the stage Failed.
+    private KvError? _failure;
+    private TimeSpan _idleSince;
+    private TimeSpan? _renewAt;
+
+    private enum Stage
+    {
+        /// <summary>It keeps its holds or its waits, and has no request.</summary>
+        Idle,
+
+        /// <summary>The steps of a request are at their leaders.</summary>
+        Running,
+
+        /// <summary>It takes its places among the blocked clients.</summary>
+        Blocking,
+
+        /// <summary>It waits until one of its keys is held for it.</summary>
+        Blocked,
+
+        /// <summary>It may have an effect, so only its commit can abort it.</summary>
+        Committing,
+
+        /// <summary>It has aborted between two requests, and has no holds. The next request gets the error.</summary>
+        Failed,
+
+        Ended,
+    }
+
+    public void OnRequest(IActorContext context, TransactionRequest request)
+    {
+        Invariant.Require(_request is null, "a transaction has one request at a time", id.Number);
+        _request = request;
+        if (_failure is not null)
+        {
+            End(context, _failure);
+            return;
+        }
+
+        switch (request.Action)
+        {
+            case TransactionAction.Begin: TakeDeclared(context); break;
+            case TransactionAction.Block: Block(context, request, context.Now - request.Waited, Stage.Blocking); break;
+            case TransactionAction.Await: _stage = Stage.Blocked; RespondToWait(context); break;
+            case TransactionAction.Run: Run(context, request.Steps, isOrdered: all.OrdersHolds(context, attempt)); break;
+            default: Close(context, request); break;
+        }
+    }
+
+    public void OnCall(IActorContext context, DraftCall call)
+    {
+        Invariant.Require(_request is null, "a client calls only between its requests", id.Number);
+        if (_failure is not null || call.Steps.Count == 0 || _workspace is { HasUnsent: true } || _blocked is not null)
+            return;
+        _deferred = call.DropsReplies ? call.Steps.Count : 0;
+        KvError? error = _parts.Distribute(call.Steps);
+        if (error is null && (_parts.OnlyAsked() is not { } only || !HoldRound.TryAtOnce(context, _parts, only, out error)))
+            return;
+        _idleSince = context.Now;
+        if ((error ?? RefusalOfDeferred()) is not { } failure)
+        {
+            call.Ran(_parts.RepliesFrom(0));
+            return;
+        }
+
+        Fail(context, failure);
+        call.Ran(failure);
+    }
+
+    /// <returns>False when the transaction has no use for the hold.</returns>
+    public bool OnWoken(IActorContext context, ClientWoken woken)
+    {
+        if (_stage == Stage.Failed || _parts.Find(woken.Log) is not { } part)
+            return false;
+        if (_blocked is not var (_, request, _) || (uint)woken.Step >= part.Steps.Count)
+            return true;
+
+        // The steps without commands were left out.
+        int[] probes = [.. Enumerable.Range(0, request.Steps.Count).Where(at => request.Steps[at].Command is not null)];
+        (_ready, _blocked, part.HasHolds) = (probes[part.Positions[woken.Step]], null, true);
+        _parts.Release(context, kept: part);
+        RespondToWait(context);
+        return true;
+    }
+
+    public void OnAborted(IActorContext context)
+    {
+        if (_stage != Stage.Committing)
+            End(context, _failure ?? TransactionErrors.Conflict);
+    }
+
+    public void OnTick(IActorContext context)
+    {
+        if (_stage is Stage.Idle or Stage.Failed && context.Now - _idleSince > IdleTimeMax)
+        {
+            End(context, TransactionErrors.Conflict);
+        }
+        else if (_blocked is var (client, request, since))
+        {
+            if (_parts.IsOutdated)
+                Block(context, request, since, _stage);
+            else
+                client.Announce(context);
+        }
+        else if (context.Now >= (_renewAt ??= context.Now + RenewalPeriod))
+        {
+            _renewAt = null;
+            _parts.Renew(context);
+        }
+    }
+
+    // A script at the leader of its keys takes each with its first command, within the handler that also commits it.
+    private void TakeDeclared(IActorContext context)
+    {
+        bool needsNone = attempt.CallsDrafts;
+        for (int at = 0; needsNone && at < attempt.Keys.Count; at++)
+            needsNone = all.LeaderOf(context, attempt.Keys[at])?.Leader == context.Self.Node;
+        Run(context, needsNone ? [] : [.. attempt.Keys.Select(static key => new TransactionStep(key, Command: null))], isOrdered: true);
+    }
+
+    private void Run(IActorContext context, IReadOnlyList<TransactionStep> steps, bool isOrdered)
+    {
+        if (!TryDistribute(context, steps))
+            return;
+        if (attempt.CallsDrafts && _parts.OnlyAsked() is { } only && HoldRound.TryAtOnce(context, _parts, only, out KvError? error))
+            OnRan(context, error);
+        else
+            new HoldRound(_parts, isOrdered, OnRan).Begin(context);
+    }
+
+    private void OnRan(IActorContext context, KvError? error)
+    {
+        if ((error ?? RefusalOfDeferred()) is { } failure)
+        {
+            End(context, failure);
+            return;
+        }
+
+        GatewayOptions options = all.Calls.View.Options;
+        _workspace ??= new Workspace(options.Limits.ValueBytesMax, options.Transactions, new RandomSource(id.Number))
+        {
+            DefersWrites = attempt.MayShare,
+        };
+        ReadOnlyMemory<byte>[] replies = _request!.Action == TransactionAction.Begin ? [] : _parts.RepliesFrom(_deferred);
+        Respond(context, Stage.Idle, new TransactionResponse(Error: null) { Replies = replies, Workspace = _workspace });
+    }
+
+    // Runs the last steps, and commits.
+    private void Close(IActorContext context, TransactionRequest request)
+    {
+        bool needsReplies = request.Action == TransactionAction.Execute;
+        if (!TryDistribute(context, request.Steps))
+            return;
+        _deferred = needsReplies ? _deferred : _parts.Results.Length;
+        GroupPart? ofProgram = attempt.Origin is { } program ? _parts.PartOf(program.Key) : null;
+        ofProgram?.IsWritten = true;
+        var commit = new TransactionCommit(_parts, all.Settlements, End)
+        {
+            OfProgram = ofProgram,
+            Result = request.Result,
+            HasEffects = request.HasEffects,
+        };
+        if (_parts.All is [{ HasHolds: false } only] && ofProgram is null && (!needsReplies || _deferred == 0))
+        {
+            _stage = Stage.Committing;
+            commit.Execute(context, only, abortsAtError: !needsReplies);
+        }
+        else if (_parts.All.Count <= 1 && !needsReplies)
+        {
+            _stage = Stage.Committing;
+            commit.Begin(context);
+        }
+        else
+        {
+            HoldAllAndCommit(context, commit);
+        }
+    }
+
+    private void HoldAllAndCommit(IActorContext context, TransactionCommit commit)
+    {
+        // An inquiry prevents a prepare by ending its holds, so each group needs one.
+        if (commit.OfProgram is { HasHolds: false, Steps: [] } bare)
+            GroupParts.AddHold(bare, attempt.Origin!.Key);
+        new HoldRound(_parts, all.OrdersHolds(context, attempt), (then, error) =>
+        {
+            if ((error ?? RefusalOfDeferred()) is { } failure)
+            {
+                End(then, failure);
+                return;
+            }
+
+            _stage = Stage.Committing;
+            commit.Begin(then);
+        }).Begin(context);
+    }
+
+    // The wait begins again under each new ring, whose logs have other leaders.
+    private void Block(IActorContext context, TransactionRequest request, TimeSpan since, Stage stage)
+    {
+        _parts.Release(context);
+        (_parts, _stage) = (new GroupParts(all.Calls, id, attempt), stage);
+        if (_parts.Distribute([.. request.Steps.Where(static step => step.Command is not null)]) is { } invalid)
+        {
+            _blocked = null;
+            Fail(context, invalid);
+            return;
+        }
+
+        _blocked = (new BlockedClient(_parts, since, RespondToWait), request, since);
+        _blocked.Value.Client.Announce(context);
+    }
+
+    private void RespondToWait(IActorContext context)
+    {
+        if (_stage == Stage.Blocking || (_stage == Stage.Blocked && _ready is not null))
+            Respond(context, Stage.Idle, new TransactionResponse(Error: null) { Ready = _ready ?? 0 });
+    }
+
+    // The deferred writes go first.
+    private bool TryDistribute(IActorContext context, IReadOnlyList<TransactionStep> steps)
+    {
+        Invariant.Require(_blocked is null, "a blocked client only waits", id.Number);
+        List<TransactionStep>? earlier = _workspace is { HasUnsent: true } ? _workspace.TakeUnsent() : null;
+        (_stage, _deferred) = (Stage.Running, earlier?.Count ?? 0);
+        earlier?.AddRange(steps);
+        if ((_workspace?.Refusal ?? _parts.Distribute(earlier ?? steps)) is not { } invalid)
+            return true;
+        End(context, invalid);
+        return false;
+    }
+
+    private KvError? RefusalOfDeferred()
+    {
+        for (int at = 0; at < _deferred; at++)
+        {
+            if (new Reply(_parts.Results[at].Reply) is { Bytes.IsEmpty: false, IsError: true } refusal)
+                return TransactionErrors.Refused(refusal.Text);
+        }
+
+        return null;
+    }
+
+    private void Fail(IActorContext context, KvError error)
+    {
+        if (_request is not null)
+        {
+            End(context, error);
+            return;
+        }
+
+        (_stage, _failure, _idleSince) = (Stage.Failed, error, context.Now);
+        _parts.Release(context);
+    }
+
+    private void End(IActorContext context, KvError? error)
+    {
+        Invariant.Require(_stage != Stage.Ended, "a transaction ends once", id.Number);
+        _parts.Release(context);
+        all.OnEnded(id.Number);
+        if (_stage is Stage.Running or Stage.Committing && error?.Code == KvErrorCode.PreconditionFailed)
+            all.OnConflict(context);
+        bool isAborted = error?.Outcome == KvOutcome.NotAttempted;
+        context.Count(Counter.TransactionsAborted, isAborted && _blocked is null && _ready is null ? 1 : 0);
+        context.Count(Counter.TransactionsCommitted, error is null ? 1 : 0);
+        context.Count(Counter.QuorumFailures, error?.Code == KvErrorCode.QuorumNotReached ? 1 : 0);
+        Respond(context, Stage.Ended, new TransactionResponse(error)
+        {
+            Replies = error is null ? _parts.RepliesFrom(_deferred) : [],
+            Changes = isAborted ? [] : _parts.Changes.All,
+        });
+    }
+
+    private void Respond(IActorContext context, Stage next, TransactionResponse response)
+    {
+        if (_request is not null)
+            context.Send(_request.ReplyTo, response);
+        (_stage, _request, _idleSince) = (next, null, context.Now);
+    }
+}

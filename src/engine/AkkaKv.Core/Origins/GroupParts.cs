@@ -1,0 +1,207 @@
+using AkkaKv.Api;
+using AkkaKv.Core.Coordination;
+using AkkaKv.Core.Gateway;
+using AkkaKv.Core.Groups;
+using AkkaKv.Core.Holds;
+using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Leaders;
+using AkkaKv.Core.Operations;
+using AkkaKv.Core.Transactions;
+
+namespace AkkaKv.Core.Origins;
+
+/// <summary>The groups of one transaction, and its steps, holds and changes in each.</summary>
+/// <remarks>Invariant: all its keys are placed by one ring. So no key is held in two logs, and a seal only aborts it.</remarks>
+internal sealed class GroupParts(LeaderCalls calls, TransactionId id, TransactionAttempt attempt)
+{
+    private const int NoPosition = -1;
+
+    private readonly GroupMap _groups = calls.View.Groups;
+    private readonly List<GroupPart> _all = [];
+    private readonly HashSet<StoreKey> _keys = [];
+    private IReadOnlyList<TransactionStep> _steps = [];
+    private long _nameBytes;
+
+    public LeaderCalls Calls => calls;
+
+    public TransactionId Id => id;
+
+    public TransactionAttempt Attempt => attempt;
+
+    /// <summary>In the order of their logs' names, which is the same on each node.</summary>
+    public IReadOnlyList<GroupPart> All => _all;
+
+    /// <summary>One for each step of the present request; null until that has run.</summary>
+    public OperationResult[] Results { get; private set; } = [];
+
+    public KeyChanges Changes { get; } = new();
+
+    /// <summary>The time of each round.</summary>
+    public TimeSpan Timeout { get; set; } = attempt.Options.Timeout ?? calls.View.Options.Timeout;
+
+    /// <summary>The ring has changed since the transaction began.</summary>
+    public bool IsOutdated => _groups.Ring.Epoch != calls.View.Ring.Epoch;
+
+    /// <returns>The key with the generation of its bucket, or the reason why a transaction cannot use it.</returns>
+    public KvResult<StoreKey> KeyOf(EntryKey name, bool stores) =>
+        RequestChecks.CheckKey(name, calls.View.Options.Limits, stores)
+        ?? (StrongNames.IsStrong(name.Bucket) ? OriginErrors.StrongKey(name.Bucket) : null)
+        ?? (KvResult<StoreKey>)_groups.Ring.Buckets.Current(StoreKey.Of(name.Bucket, name.Name.Span));
+
+    public Group GroupOf(StoreKey key) => _groups.Of(key);
+
+    public GroupPart? Find(LogName log)
+    {
+        foreach (GroupPart part in _all)
+        {
+            if (part.Group.Name == log)
+                return part;
+        }
+
+        return null;
+    }
+
+    public GroupPart PartOf(StoreKey key)
+    {
+        (Group group, int at) = (_groups.Of(key), 0);
+        while (at < _all.Count && _all[at].Group.Name.FirstPartition < group.Name.FirstPartition)
+            at++;
+        if (at == _all.Count || !ReferenceEquals(_all[at].Group, group))
+            _all.Insert(at, new GroupPart(group));
+        return _all[at];
+    }
+
+    /// <summary>Begins a request, and gives each group its steps.</summary>
+    /// <returns>The error of an invalid key or quorum, or of one key too many.</returns>
+    public KvError? Distribute(IReadOnlyList<TransactionStep> steps)
+    {
+        DropSteps();
+        _keys.EnsureCapacity(steps.Count);
+        (_steps, Results) = (steps, steps.Count == 0 ? [] : new OperationResult[steps.Count]);
+        for (int at = 0; at < steps.Count; at++)
+        {
+            (EntryKey name, CommandOperation? command) = steps[at];
+            bool stores = command is { Command.Writes: true, Deletes: false };
+            if (!KeyOf(name, stores).TryGetValue(out StoreKey? key, out KvError? error))
+                return error;
+            if ((calls.View.Resolve(name.Bucket, attempt.Options, out Quorum quorum) ?? Count(key)) is { } refusal)
+                return refusal;
+            GroupPart part = PartOf(key);
+            WriteHolders holders = calls.View.HoldersOf(quorum, part.Group);
+            part.Holders = new(Math.Max(part.Holders.W, holders.W), part.Holders.NeedsEachDatacenter || holders.NeedsEachDatacenter);
+            part.Steps.Add(new LogStep(key, command));
+            part.Positions.Add(at);
+        }
+
+        return null;
+    }
+
+    /// <summary>Lets a group without steps take a key, beside the steps of the request.</summary>
+    public static void AddHold(GroupPart part, StoreKey key)
+    {
+        part.Steps.Add(new LogStep(key, Operation: null));
+        part.Positions.Add(NoPosition);
+    }
+
+    /// <summary>The only group with steps; null for none and for several.</summary>
+    public GroupPart? OnlyAsked()
+    {
+        GroupPart? only = null;
+        foreach (GroupPart part in _all)
+        {
+            if (part.Steps.Count > 0 && only is not null)
+                return null;
+            only = part.Steps.Count > 0 ? part : only;
+        }
+
+        return only;
+    }
+
+    public HoldTask HoldOf(GroupPart part) =>
+        new(id, [.. part.Steps]) { Continues = part.HasHolds, WithoutContext = true, ReplyBytesMax = attempt.ReplyBytesMax };
+
+    /// <summary>Ends the steps of a group.</summary>
+    public void Take(GroupPart part, OperationResult[] results)
+    {
+        Invariant.Require(results.Length == part.Steps.Count, "each step has a result", results.Length);
+        for (int at = 0; at < results.Length; at++)
+        {
+            if (part.Positions[at] == NoPosition)
+                continue;
+            TransactionStep step = _steps[part.Positions[at]];
+            Results[part.Positions[at]] = results[at];
+            if (results[at].Change is not { } kind || step.Command is null)
+                continue;
+            part.IsWritten = true;
+            Changes.Note(step, kind);
+        }
+
+        part.Steps.Clear();
+        part.Positions.Clear();
+        part.HasHolds = true;
+    }
+
+    /// <summary>The outcome of a group's steps is unknown, so each write among them counts as a change.</summary>
+    public void TakeUnknown(GroupPart part)
+    {
+        foreach (int at in part.Positions)
+        {
+            if (_steps[at].Command is { IsRead: false })
+                Changes.Note(_steps[at], KeyEventKind.Put);
+        }
+    }
+
+    public ReadOnlyMemory<byte>[] RepliesFrom(int first)
+    {
+        ReadOnlyMemory<byte>[] replies = first == Results.Length ? [] : new ReadOnlyMemory<byte>[Results.Length - first];
+        for (int at = 0; at < replies.Length; at++)
+            replies[at] = Results[first + at].Reply;
+        return replies;
+    }
+
+    public void Renew(IActorContext context)
+    {
+        foreach (GroupPart part in _all)
+        {
+            if (part.NeedsRelease)
+                calls.Tell(context, part.Group.Name, new RenewTask(id.Number));
+        }
+    }
+
+    /// <summary>Gives up the open calls, and ends the holds and the waits.</summary>
+    /// <param name="kept">Null for none.</param>
+    public void Release(IActorContext context, GroupPart? kept = null)
+    {
+        foreach (GroupPart part in _all)
+        {
+            part.Call?.IsAbandoned = true;
+            part.Call = null;
+            if (part.NeedsRelease && part != kept)
+                calls.Tell(context, part.Group.Name, new ReleaseTask(id.Number));
+            part.NeedsRelease &= part == kept;
+        }
+
+        _all.RemoveAll(part => kept is not null && part != kept);
+    }
+
+    private void DropSteps()
+    {
+        foreach (GroupPart part in _all)
+        {
+            Invariant.Require(part.Call is null, "a transaction has one request at a time", id.Number);
+            part.Steps.Clear();
+            part.Positions.Clear();
+        }
+
+        // A call on the drafts may have named a group, and then not have run.
+        _all.RemoveAll(static part => !part.HasHolds && !part.NeedsRelease);
+    }
+
+    // A script may use keys that are no part of its request.
+    private KvError? Count(StoreKey key)
+    {
+        TransactionLimits limits = calls.View.Options.Transactions;
+        _nameBytes += _keys.Add(key) ? key.Name.Length : 0;
+        return _keys.Count > limits.Keys ? limits.TooManyKeys() : _nameBytes > limits.Bytes ? limits.TooManyBytes() : null;
+    }
+}

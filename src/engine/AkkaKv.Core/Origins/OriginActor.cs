@@ -1,0 +1,90 @@
+using AkkaKv.Core.Gateway;
+using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Leaders;
+using AkkaKv.Core.Membership;
+using AkkaKv.Core.Ring;
+using AkkaKv.Core.Transactions;
+
+namespace AkkaKv.Core.Origins;
+
+/// <summary>Brings the commands and the transactions of one event loop's clients to the leaders of their groups.</summary>
+/// <remarks>One timer serves all deadlines, and runs only while there is work.</remarks>
+internal sealed class OriginActor(GatewayOptions options) : Actor
+{
+    private static readonly TimeSpan TickPeriod = TimeSpan.FromMilliseconds(20);
+
+    // The gateway's requests that have come before this actor's first ring. The gateway bounds them.
+    private readonly Queue<Message> _early = new();
+    private OriginView _view = null!;
+    private RequestSender _sender = null!;
+    private LeaderCalls _calls = null!;
+    private ClientTransactions _transactions = null!;
+    private bool _isTicking;
+
+    public override void Start(IActorContext context)
+    {
+        Invariant.Require(context.Shared.Find<RingAdoption>() is not null, "the gateway of a loop starts first");
+        _view = new OriginView(options, context.Shared.Find<RingAdoption>()!, context.Shared.Find<GatewaySeal>()!);
+        _sender = new RequestSender(context.Random.NextUInt64() & ~1UL);
+        _calls = new LeaderCalls(_view, _sender);
+        _transactions = new ClientTransactions(_calls);
+        context.Send(new Address(context.Self.Node, ActorRole.Membership, 0), new SubscribeReachability(context.Self));
+        context.Send(new Address(context.Self.Node, ActorRole.RingManager, 0), new RingSubscribe(context.Self));
+    }
+
+    public override void Receive(IActorContext context, Message message)
+    {
+        Dispatch(context, message);
+        _calls.EndHandler(context);
+        if (!_isTicking && _calls.Count + _transactions.Count > 0)
+        {
+            _isTicking = true;
+            context.StartTimer(TickPeriod, new Tick());
+        }
+    }
+
+    private void Dispatch(IActorContext context, Message message)
+    {
+        switch (message)
+        {
+            case LeaderResponses responses: _calls.OnResponses(context, responses); break;
+            case OrderedRun or OrderedCall or PlainWriteStored when !_view.IsKnown: _early.Enqueue(message); break;
+            case OrderedRun run: new Pipeline(_transactions, run, context.Now).Begin(context); break;
+            case OrderedCall call: new SingleOperation(_calls, call, context.Now).Send(context); break;
+            case PlainWriteStored write: new PlainWriteMerge(_calls, write).Send(context); break;
+            case DraftCall call: _transactions.OnCall(context, call); break;
+            case TransactionRequest request: _transactions.OnRequest(context, request); break;
+            case TransactionAborted aborted: _transactions.OnAborted(context, aborted.Number); break;
+            case OutboxDue: _sender.Flush(context); break;
+            case ClientWoken woken: _transactions.OnWoken(context, woken); break;
+            case PrepareAbandoned when !_view.IsKnown: break; // The leader repeats it.
+            case PrepareAbandoned prepare: _transactions.Settlements.OnAbandoned(context, prepare); break;
+            case LeaderChanged changed: _calls.OnLeaderChanged(context, changed); break;
+            case RingChanged changed: _view.Adopt(changed.Ring); OnView(context); break;
+            case ReachabilityChanged changed: _view.Reachability = changed.Snapshot; OnView(context); break;
+
+            // The gateway counts the commits that have no outcome yet.
+            case GatewayDrainRequest ask: context.Send(ask.ReplyTo, new GatewayDrainResponse(_transactions.Settlements.Count)); break;
+            case Tick: OnTick(context); break;
+            default: throw new InvariantException($"an origin does not handle {message.GetType().Name}");
+        }
+    }
+
+    private void OnView(IActorContext context)
+    {
+        if (!_view.IsKnown)
+            return;
+        _calls.OnView(context);
+        while (_early.TryDequeue(out Message? early))
+            Dispatch(context, early);
+    }
+
+    private void OnTick(IActorContext context)
+    {
+        _isTicking = false;
+        _calls.OnTick(context);
+        _transactions.OnTick(context);
+    }
+
+    private sealed record Tick : Message;
+}

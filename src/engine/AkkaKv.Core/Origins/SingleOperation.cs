@@ -1,0 +1,56 @@
+using AkkaKv.Api;
+using AkkaKv.Core.Gateway;
+using AkkaKv.Core.Groups;
+using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Leaders;
+using AkkaKv.Core.Operations;
+
+namespace AkkaKv.Core.Origins;
+
+/// <summary>Runs an <see cref="OrderedCall"/> at the leader of its key, or leaves it to a coordinator that needs none.</summary>
+internal sealed class SingleOperation(LeaderCalls calls, OrderedCall request, TimeSpan startedAt)
+{
+    private TimeSpan Deadline => startedAt + request.Plan.Quorum.Timeout;
+
+    public void Send(IActorContext context)
+    {
+        Group group = calls.View.Groups.Of(request.Plan.Key);
+        bool writes = request.Operation is not CommandOperation { IsRead: true };
+        calls.Begin(context, group.Address, new LeaderCall(new PipelineTask([new LogStep(request.Plan.Key, request.Operation)]), OnEnded)
+        {
+            Writes = writes,
+            Holders = writes ? calls.View.HoldersOf(request.Plan.Quorum, group) : default,
+            BeginBy = Deadline,
+        });
+    }
+
+    private void OnEnded(IActorContext context, LeaderCall call)
+    {
+        KvResult<StepResults> reply = call.Results();
+        KvError? error = reply.Error ?? call.Error;
+        if (reply.ValueOrDefault is { Results: [var done] })
+            request.Succeed(context, done, call.Leader!.Value, context.Now - startedAt);
+        else if (error is null || call.Outcome == CallOutcome.Sealed)
+            Send(context);
+        else if (error is { Code: KvErrorCode.NotEnoughReplicas, Outcome: KvOutcome.NotAttempted })
+            Decline(context);
+        else
+            Fail(context, error);
+    }
+
+    private void Decline(IActorContext context)
+    {
+        if (request.DatacenterRefusal() is { } refusal)
+            Fail(context, refusal);
+        else if (WideWriteCoordinator.Serves(request))
+            context.Spawn(ActorRole.Request, new WideWriteCoordinator(request, Deadline));
+        else
+            context.Spawn(ActorRole.Request, new UnorderedCoordinator(request, calls.View.Options, Deadline));
+    }
+
+    private void Fail(IActorContext context, KvError error)
+    {
+        context.Count(Counter.QuorumFailures, error.Code == KvErrorCode.QuorumNotReached ? 1 : 0);
+        request.Fail(context, error);
+    }
+}
