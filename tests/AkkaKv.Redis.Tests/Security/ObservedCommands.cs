@@ -12,6 +12,8 @@ internal sealed class ObservedCommands(ICommandStore inner, Func<string, Task> b
 
     public TransactionLimits TransactionLimits => inner.TransactionLimits;
 
+    public bool IsLogged(string bucket) => inner.IsLogged(bucket);
+
     public async ValueTask<KvResult<CommandReply>> RunAsync(EntryKey key, byte[][] command, bool isResp3, RequestOptions options)
     {
         await before(nameof(RunAsync));

@@ -75,6 +75,7 @@ public static class HandshakeCodec
         MessageClass = (uint)hello.Class,
         ClusterId = hello.ClusterId,
         Process = hello.Process,
+        UsesLog = hello.UsesLog,
     };
 
     private static Hello FromProto(V1.Hello hello)
@@ -92,6 +93,7 @@ public static class HandshakeCodec
             hello.ClusterId)
         {
             Process = hello.Process,
+            UsesLog = hello.UsesLog,
         };
     }
 

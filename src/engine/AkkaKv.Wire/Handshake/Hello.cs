@@ -25,6 +25,12 @@ public sealed record Hello(
     /// <summary>Drawn by the process at its start, so that two processes with one name are told apart; 0 while unknown.</summary>
     public ulong Process { get; init; }
 
+    /// <summary>Replicated logs order its ordinary keys.</summary>
+    public bool UsesLog { get; init; }
+
+    /// <summary>The environment variable whose value 1 sets <see cref="UsesLog"/>.</summary>
+    public const string LogVariable = "AKKAKV_INTERNAL_LOG";
+
     /// <summary>The protocol version of this release. It adds the cause of an error to the previous one.</summary>
     public const int ProtocolVersion = 11;
 
@@ -92,6 +98,12 @@ public sealed record Hello(
         {
             return $"{Node} has a ring of {RingPartitions} partitions; {other.Node} has one of {other.RingPartitions}. "
                 + "The number is fixed for a cluster's life: correct the setting of the newer node.";
+        }
+
+        if (other.UsesLog != UsesLog)
+        {
+            return $"{(UsesLog ? Node : other.Node)} runs with {LogVariable}=1, and {(UsesLog ? other.Node : Node)} without it. "
+                + "The value is fixed for a cluster's life: correct the environment of the newer node.";
         }
 
         return null;

@@ -60,7 +60,8 @@ internal sealed class CallTable(int callsMax, bool runAsynchronously, ulong seed
         TState state,
         Func<TState, Address, Message> makeRequest,
         CancellationToken cancellation,
-        out ValueTask<Message> reply)
+        out ValueTask<Message> reply,
+        bool isAtOnce = false)
     {
         reply = default;
         PendingCall? call = TryOpen(out ulong number);
@@ -68,7 +69,8 @@ internal sealed class CallTable(int callsMax, bool runAsynchronously, ulong seed
             return false;
         ValueTask<Message> task = call.Task;
         call.CancelWith( cancellation);
-        bool isPosted = host.TryPost(to, RequestSpan.Attach(makeRequest(state, caller with { Number = number })));
+        Message request = RequestSpan.Attach(makeRequest(state, caller with { Number = number }));
+        bool isPosted = isAtOnce ? host.TryPostAtOnce(to, request, number) : host.TryPost(to, request);
 
         // If something else has ended the call meanwhile, it has its result, and it can be reused only after it was awaited.
         if (!isPosted && call.TryWithdraw(number))

@@ -30,7 +30,18 @@ internal interface INodeRuntime
 
     /// <summary>Runs an actor's handler at once, for a caller that has got a reply on the thread of that actor.</summary>
     /// <returns>False on any other thread.</returns>
+    /// <remarks>On a node with logs, any caller on that thread may do so between two handlers.</remarks>
     internal bool TryCall(Address to, Message message) => false;
+
+    /// <summary>As <see cref="TryAsk"/>, but for the actors of logs it first tries <see cref="TryCall"/>.</summary>
+    /// <param name="reply">It is complete on return if the handler has replied, so the caller continues before any other.</param>
+    internal bool TryAskAtOnce<TState>(
+        Address to, TState state, Func<TState, Address, Message> make, CancellationToken cancellation, out ValueTask<Message> reply) =>
+        TryAsk(to, state, make, cancellation, out reply);
+
+    /// <summary>As <see cref="TryPost"/>, but for the actors of logs it first tries <see cref="TryCall"/>.</summary>
+    /// <param name="call">The number of the caller that waits for the reply; 0 for none.</param>
+    internal bool TryPostAtOnce(Address to, Message message, ulong call = 0) => TryPost(to, message);
 
     /// <summary>
     /// Sends a request to an actor of this node. The request contains the address for the reply, which may come from any node.

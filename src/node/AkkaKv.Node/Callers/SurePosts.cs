@@ -12,6 +12,10 @@ internal static class SurePosts
             await PauseAsync();
     }
 
+    /// <summary>The same through <see cref="INodeRuntime.TryPostAtOnce"/>.</summary>
+    public static Task PostAtOnceAsync(this INodeRuntime runtime, Address to, Message message) =>
+        runtime.TryPostAtOnce(to, message) ? Task.CompletedTask : runtime.PostAsync(to, message);
+
     /// <summary>Gives a full inbox time to empty.</summary>
     public static Task PauseAsync() => Task.Delay(TimeSpan.FromMilliseconds(10), TimeProvider.System);
 }

@@ -57,7 +57,7 @@ internal sealed class EventLoop : IActorHost
         _peers = new PeerTurn(world.Peers);
         _requests = new RequestBatcher(batch => Dispatch(new Delivery(ActorRole.Gateway, (ulong)index, batch)));
         _actors = new ActorTable(options.Self, index, ActorNumbers.From(Random, options.Loops), Timers, this);
-        Callers = new LoopCallers(world, _actors);
+        Callers = new LoopCallers(world, _actors, Handle);
         _tracer = new LoopTracer(options.Self, _actors, world.Clock);
         _store = world.Hooks.MakeStore?.Invoke(new LoopPort(index, Send, Inbox.PostCompletion));
         _thread = new Thread(Run) { Name = $"{options.Self.Name}-loop-{index}", IsBackground = true };
@@ -193,6 +193,8 @@ internal sealed class EventLoop : IActorHost
             foreach (ActorCell cell in _unstarted)
                 _actors.Start(cell);
             _unstarted.Clear();
+            if (_options is { UsesLog: true, RunCallersAsynchronously: false })
+                Callers.OpenPermanently();
             while (!_stopping)
             {
                 RunTurn();
@@ -217,7 +219,7 @@ internal sealed class EventLoop : IActorHost
     [MethodImpl(MethodImplOptions.NoInlining)]
     private void Poll()
     {
-        bool isIdle = _taken is null && _local.Count == 0;
+        bool isIdle = _taken is null && _local.Count == 0 && !Callers.NeedsTurn;
         if (isIdle && YieldForInput())
             return;
         int millis = isIdle ? MillisUntil(Timers.NextDue) : 0;
@@ -247,7 +249,7 @@ internal sealed class EventLoop : IActorHost
     {
         Poller.Wait(0);
         Poller.RunReaders();
-        return Inbox.HasMail;
+        return Inbox.HasMail || Callers.NeedsTurn;
     }
 
     private int MillisUntil(long dueTicks)
@@ -338,6 +340,7 @@ internal sealed class EventLoop : IActorHost
 
     private void RunLocal()
     {
+        Callers.NeedsTurn = false;
         for (int run = 0; run < _options.TurnMessagesMax && _local.Count > 0; run++)
             Dispatch(_local.Dequeue());
     }

@@ -6,37 +6,48 @@ using AkkaKv.Node.Callers;
 namespace AkkaKv.Node.Loops;
 
 /// <summary>Gives the callers of an event loop their replies. One that continues on the loop's thread may call its actors.</summary>
-internal sealed class LoopCallers(LoopWorld world, ActorTable actors)
+/// <param name="handle">Runs one handler.</param>
+internal sealed class LoopCallers(LoopWorld world, ActorTable actors, Action<ActorCell, Message> handle)
 {
-    // Set while this thread is between two handlers of that loop.
+    // Set while the callers on this thread may call the actors of that loop.
     [ThreadStatic]
-    private static LoopCallers? s_completing;
+    private static LoopCallers? s_open;
 
     private readonly List<(ulong Call, Message Reply)> _replies = [];
     private ExceptionDispatchInfo? _failure;
+    private bool _isAlwaysOpen;
+
+    /// <summary>A call has run a handler, whose messages and writes leave only at the end of a turn.</summary>
+    public bool NeedsTurn { get; set; }
+
+    /// <summary>Lets all callers on this thread call, such as the readers of sockets. The loop's own thread does that.</summary>
+    public void OpenPermanently() => (s_open, _isAlwaysOpen) = (this, true);
 
     public void Add(ulong call, Message reply) => _replies.Add((call, reply));
 
     /// <summary>Comes last in a turn, so that peers, other loops and the disk have their work while the callers continue.</summary>
     public void Complete()
     {
-        s_completing = this;
+        s_open = this;
         for (int at = 0; at < _replies.Count; at++)
             world.Calls.Complete(_replies[at].Call, _replies[at].Reply);
-        s_completing = null;
+        s_open = _isAlwaysOpen ? this : null;
         _replies.Clear();
         _failure?.Throw();
     }
 
     /// <inheritdoc cref="INodeRuntime.TryCall"/>
-    public bool TryCall(Address to, Message message)
+    /// <param name="call">A caller that gets its reply at once, if the handler sends it; 0 for none.</param>
+    public bool TryCall(Address to, Message message, ulong call = 0)
     {
-        if (s_completing != this || _failure is not null || actors.Find(to.Role, to.Number) is not { } cell)
+        if (s_open != this || _failure is not null || actors.Current is not null || actors.Find(to.Role, to.Number) is not { } cell)
             return false;
+        int earlier = _replies.Count;
+        if (_isAlwaysOpen)
+            (actors.NowTicks, NeedsTurn) = (world.NowTicks(), true);
         try
         {
-            actors.Handle(cell, message);
-            return true;
+            handle(cell, message);
         }
         catch (Exception cause)
         {
@@ -44,5 +55,14 @@ internal sealed class LoopCallers(LoopWorld world, ActorTable actors)
             _failure = ExceptionDispatchInfo.Capture(cause);
             return false;
         }
+
+        // The reply stays in the list, because a call ignores a second one.
+        for (int at = earlier; call != 0 && at < _replies.Count; at++)
+        {
+            if (_replies[at].Call == call)
+                world.Calls.Complete(call, _replies[at].Reply);
+        }
+
+        return true;
     }
 }

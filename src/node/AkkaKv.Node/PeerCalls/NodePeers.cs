@@ -91,7 +91,8 @@ internal sealed class NodePeers(
         int partitions = options.Votes ? options.Topology.Partitions : 0;
         IEnumerable<Address> actors = Enumerable.Range(0, options.Gateway.Gateways).Select(loop => gateways.Of(loop))
             .SelectMany(gateway => options.Votes ? [gateway, gateway with { Role = ActorRole.Transactions }] : new[] { gateway })
-            .Concat(Enumerable.Range(0, partitions).Select(partition => new Address(options.Self, ActorRole.Order, (ulong)partition)));
+            .Concat(Enumerable.Range(0, partitions).Select(partition => new Address(options.Self, ActorRole.Order, (ulong)partition)))
+            .Concat(gateways.UsesLog ? [new(options.Self, ActorRole.Origin, 0), new(options.Self, ActorRole.Groups, 0)] : []);
         GatewayDrainResponse?[] answers = await Task.WhenAll(actors.Select(actor =>
             gateways.AskAsync<GatewayDrainResponse>(actor, static to => new GatewayDrainRequest(to), cancellationToken).AsTask()));
         return Array.TrueForAll(answers, static done => done is { UnderWay: 0 });

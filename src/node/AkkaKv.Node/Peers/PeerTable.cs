@@ -51,6 +51,7 @@ internal sealed class PeerTable
         new(ProtocolMin, Hello.ProtocolVersion, options.Cluster, options.Self.Name, peer, options.RingPartitions, group, ClusterId)
         {
             Process = Process,
+            UsesLog = options.UsesLog,
         };
 
     /// <summary>Takes the cluster id of a node that has answered at a member's address.</summary>

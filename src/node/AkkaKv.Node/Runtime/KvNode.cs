@@ -103,7 +103,7 @@ internal sealed class KvNode : NodeService, IObservedNode, ILocalNode, IBackupRe
     internal IFacadeHost Peers { get; }
 
     /// <summary>The clients of other nodes may have writes in flight here.</summary>
-    internal bool HasBeenPrimary => _runtime.CountedByActors[(int)Counter.TermsWon] > 0;
+    internal bool HasBeenPrimary => Gateways.UsesLog || _runtime.CountedByActors[(int)Counter.TermsWon] > 0;
 
     /// <summary>This node's name.</summary>
     public NodeId Self { get; }
@@ -180,6 +180,8 @@ internal sealed class KvNode : NodeService, IObservedNode, ILocalNode, IBackupRe
         _ = Task.Run(() => Member.Purges.RunAsync(Stopped));
         for (int loop = 0; _votes && loop < Loops.Count; loop++)
             _ = Programs.ServeAsync(new Address(Self, ActorRole.Transactions, (ulong)loop));
+        if (Gateways.UsesLog)
+            _ = Programs.ServeAsync(new Address(Self, ActorRole.Groups, 0));
     }
 
     /// <summary>Waits until the peers have checked the data directory, or until none has answered in time.</summary>

@@ -20,7 +20,7 @@ internal sealed record KvNodePlan(NodePlan Node, RuntimeOptions Runtime)
         NodePlan node = Node.With(store);
         RuntimeOptions runtime = RuntimeIn(node.Actors.Configuration);
         runtime = runtime with { NamedPeers = Runtime.Peers, AwaitsAdmission = Node.Actors.Directories is not null };
-        return this with { Node = node, Runtime = runtime };
+        return this with { Node = node, Runtime = runtime with { UsesLog = Node.Actors.Gateway.UsesLog } };
     }
 
     /// <summary>The options of the runtime in a cluster with this configuration; null for that of the settings.</summary>

@@ -160,6 +160,13 @@ internal sealed class NodeRuntime : INodeRuntime, IAsyncDisposable
 
     bool INodeRuntime.TryCall(Address to, Message message) => _loops[LoopOf(to.Role, to.Number)].Callers.TryCall(to, message);
 
+    bool INodeRuntime.TryAskAtOnce<TState>(
+        Address to, TState state, Func<TState, Address, Message> make, CancellationToken cancellation, out ValueTask<Message> reply) =>
+        _calls.TryAsk(this, to, new Address(_options.Self, ActorRole.Caller, 0), state, make, cancellation, out reply, isAtOnce: true);
+
+    bool INodeRuntime.TryPostAtOnce(Address to, Message message, ulong call) =>
+        (to.Role is ActorRole.Origin or ActorRole.Groups && _loops[0].Callers.TryCall(to, message, call)) || TryPost(to, message);
+
     bool INodeRuntime.IsInProgram => _options.RunCallersAsynchronously;
 
     /// <inheritdoc/>

@@ -39,6 +39,8 @@ internal sealed class CommandService(
 
     public TransactionLimits TransactionLimits => _settings.Transactions;
 
+    public bool IsLogged(string bucket) => gateways.IsLogged(bucket);
+
     public bool OrdersReads(string bucket, RequestOptions options) =>
         ring() is { } known && OrderPolicy.Of(SettingsOf(known), known, bucket, options).Reads != OrderNeed.None;
 
@@ -129,7 +131,7 @@ internal sealed class CommandService(
     }
 
     public ICommandTransaction Begin(AttemptOptions attempt) =>
-        new NodeTransaction(runtime, gateways, attempt with { Options = ForEvents(attempt.Options) }, ObserverOf(attempt));
+        new NodeTransaction(runtime, gateways, attempt, ForEvents(attempt.Options), ObserverOf(attempt));
 
     public void Serve(ProgramRunner run) => Programs.RunOfFacade = run;
 

@@ -12,12 +12,13 @@ using AkkaKv.Serving;
 namespace AkkaKv.Node.Services;
 
 /// <inheritdoc/>
+/// <param name="quorums">They replace <see cref="AttemptOptions.Options"/>.</param>
 /// <param name="ended">Gets the response to its commit, before the client does.</param>
 internal sealed class NodeTransaction(
-    INodeRuntime runtime, GatewayCalls gateways, AttemptOptions options, Action<TransactionResponse> ended)
+    INodeRuntime runtime, GatewayCalls gateways, AttemptOptions options, RequestOptions quorums, Action<TransactionResponse> ended)
     : ICommandTransaction
 {
-    private readonly TransactionAttempt _attempt = new((ulong)Random.Shared.NextInt64(), options.BeganAt.UtcTicks, options.Options)
+    private readonly TransactionAttempt _attempt = new((ulong)Random.Shared.NextInt64(), options.BeganAt.UtcTicks, quorums)
     {
         IsOptimistic = options.IsOptimistic,
         IsRepeated = options.IsRepeated,
@@ -87,7 +88,7 @@ internal sealed class NodeTransaction(
     {
         // The coordinator renews its holds and its waits until it gets this.
         if (!_isOver && _coordinator is { } coordinator)
-            _ = runtime.PostAsync(coordinator, new TransactionAborted(_attempt.Number));
+            _ = runtime.PostAtOnceAsync(coordinator, new TransactionAborted(_attempt.Number));
         _isOver = true;
         _span?.Dispose();
     }
@@ -101,8 +102,8 @@ internal sealed class NodeTransaction(
         for (int at = 0; at < all.Length; at++)
         {
             all[at] = new(steps[at].Key, steps[at] is { Parts: { } parts } one ? new(parts, one.IsResp3, one.Parsed) : null);
-            if (all[at].Command is { } command && KeyUses.IsUse(command, options.Options))
-                (_used ??= []).Add(steps[at].Key);
+            if (all[at].Command is { } command && KeyUses.IsUse(command, _attempt.Options))
+                (_used ??= new(all.Length)).Add(steps[at].Key);
         }
 
         return all;
@@ -113,7 +114,8 @@ internal sealed class NodeTransaction(
 
     private KvResult<ReadOnlyMemory<byte>[]>? CallDrafts(TransactionStep[] steps, bool dropsReplies)
     {
-        if (!_attempt.CallsDrafts || _workspace is null)
+        bool hasTurn = _workspace is not null || (_coordinator is { Role: ActorRole.Origin } && !_isOver);
+        if (!_attempt.CallsDrafts || !hasTurn)
             return null;
         _ofDrafts = null;
         var call = new DraftCall(_attempt.Number, steps, dropsReplies, _takeOfDrafts ??= ran => _ofDrafts = ran);
@@ -132,8 +134,8 @@ internal sealed class NodeTransaction(
         bool commits = request.Action is TransactionAction.Commit or TransactionAction.Execute;
         if (request is { IsFirst: true, Action: not TransactionAction.Block } && RequestSpan.IsWanted)
             _span = TransactionTraces.StartSpan(_attempt, FirstKeyOf(request));
-        _coordinator ??= gateways.Of(GatewayCalls.HashOf(FirstKeyOf(request))) with { Role = ActorRole.Transactions };
-        if (!runtime.TryAsk(_coordinator.Value, request, static (ask, to) => ask with { ReplyTo = to }, cancellation, out var reply))
+        _coordinator ??= gateways.CoordinatorOf(FirstKeyOf(request));
+        if (!runtime.TryAskAtOnce(_coordinator.Value, request, static (ask, to) => ask with { ReplyTo = to }, cancellation, out var reply))
             return new(gateways.Busy());
         try
         {

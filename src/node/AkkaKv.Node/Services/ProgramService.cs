@@ -21,7 +21,7 @@ internal sealed class ProgramService(INodeRuntime runtime, ProgramRunner runOnRe
         {
             while (!runtime.Stopped.IsCompleted)
             {
-                if (!runtime.TryAsk(executor, 0, static (_, to) => new NextProgramsRequest(to), CancellationToken.None, out var reply))
+                if (!runtime.TryAskAtOnce(executor, 0, static (_, to) => new NextProgramsRequest(to), default, out var reply))
                 {
                     await SurePosts.PauseAsync();
                     continue;
@@ -53,7 +53,7 @@ internal sealed class ProgramService(INodeRuntime runtime, ProgramRunner runOnRe
         }
         finally
         {
-            await runtime.PostAsync(executor, new ProgramEnded(request.Ticket, StateOf(outcome), result));
+            await runtime.PostAtOnceAsync(executor, new ProgramEnded(request.Ticket, StateOf(outcome), result));
         }
     }
 

@@ -48,7 +48,7 @@ internal sealed class StrongTransaction(INodeRuntime runtime, GatewayCalls gatew
     {
         _pending = null;
         options = options with { IsBlind = true, ReportsVersions = true, Program = options.MayForward ? parts.ToProgram() : default };
-        using var transaction = new NodeTransaction(runtime, gateways, options, ended: static _ => { });
+        using var transaction = new NodeTransaction(runtime, gateways, options, options.Options, ended: static _ => { });
 
         // With a result, another node has run the request.
         (ReadOnlyMemory<byte>? result, KvError? error) = options.MayShare ? await transaction.BeginAsync() : default;

@@ -3,6 +3,7 @@ using AkkaKv.Api;
 using AkkaKv.Api.Overview;
 using AkkaKv.Node.Security;
 using AkkaKv.Storage.Log;
+using AkkaKv.Wire.Handshake;
 using Microsoft.Extensions.Logging;
 
 namespace AkkaKv.Node.Settings;
@@ -12,6 +13,9 @@ internal sealed record NodeSettings
 {
     /// <summary>The node has no peers, and opens no port for them.</summary>
     internal bool IsSingle { get; init; }
+
+    /// <summary>Replicated logs order the ordinary keys. It is an unfinished feature, so no setting has it.</summary>
+    internal bool UsesLog { get; init; } = Environment.GetEnvironmentVariable(Hello.LogVariable) == "1";
 
     public required ClusterOptions Cluster { get; init; }
 

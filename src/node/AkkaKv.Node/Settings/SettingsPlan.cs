@@ -33,7 +33,9 @@ internal static class SettingsPlan
     public static NodePlan Of(NodeSettings settings, Action<NodeEvent> log)
     {
         var self = new NodeId(settings.Node.Name!);
-        int loops = settings.Node.Loops == 0 ? Environment.ProcessorCount : settings.Node.Loops;
+
+        // A leader reads all replicas within one handler.
+        int loops = settings.UsesLog ? 1 : settings.Node.Loops == 0 ? Environment.ProcessorCount : settings.Node.Loops;
         var store = new StoreOptions
         {
             Node = self.Name,
@@ -190,6 +192,7 @@ internal static class SettingsPlan
             RequestsMax = settings.Limits.RequestsPerLoopMax,
             Transactions = TransactionLimits.Of(NodeBudget.OfProcess.MemoryBytes, bytesMin: settings.Limits.RequestBytesInFlightMax / 4),
             Gateways = loops,
+            UsesLog = settings.UsesLog,
             CommandsNeedMajority = settings.Node.CommandsNeedMajority,
             WithoutMajority = cluster.WithoutMajority,
         };

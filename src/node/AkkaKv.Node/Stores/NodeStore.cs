@@ -2,6 +2,7 @@ using AkkaKv.Core.Ring;
 using AkkaKv.Core.Topology;
 using AkkaKv.Storage;
 using AkkaKv.Storage.Disk;
+using AkkaKv.Wire.Handshake;
 
 namespace AkkaKv.Node.Stores;
 
@@ -47,6 +48,13 @@ internal sealed class NodeStore(INodeStore store, ClusterConfiguration? configur
         INodeStore store = Open(plan, partitions);
         try
         {
+            if (!plan.Actors.Gateway.UsesLog && store.Status.LogRecords > 0)
+            {
+                throw new StoreOpenException(
+                    $"{store.Identity.Directory} has replicated logs, and their writes would be lost without them. "
+                    + $"Start the node with {Hello.LogVariable}=1, or with an empty directory.");
+            }
+
             ClusterConfiguration? configuration = ConfigurationIn(store);
             if (configuration is null || configuration.Partitions == partitions)
                 return new NodeStore(store, configuration, partitions);

@@ -12,10 +12,14 @@ namespace AkkaKv.Redis.Commands;
 /// <param name="keys">The keys that it will probably use.</param>
 internal sealed class Attempts(RedisClient client, IEnumerable<EntryKey> keys) : ITransactionBody
 {
+    private const int ComparedKeysMax = 12;
+
     private readonly HashSet<EntryKey> _used = [];
     private readonly int _database = client.Database;
     private Func<KeyTransaction, ValueTask<Reply>> _body = null!;
-    private ResponseLease _lease = null!;
+    
+    // Null until an attempt has needed more than the usual size of replies.
+    private ResponseLease? _lease;
     private Reply _reply;
 
     // Those of the present attempt.
@@ -67,12 +71,21 @@ internal sealed class Attempts(RedisClient client, IEnumerable<EntryKey> keys) :
     {
         if (client.Running is { } running)
             return await body(running);
-        EntryKey[] distinct = [.. new HashSet<EntryKey>(keys.Where(static key => key.CanExist))];
+        EntryKey[] distinct = DistinctOf(keys);
         _options = (client.Forwarded ?? OptionsOf(client)) with { Keys = distinct, IsInteractive = IsScript, UsesPieces = UsesPieces };
         using IDisposable? turn = distinct.Length > TransactionLimits.RoundCommandsMax ? await AwaitTurnAsync(distinct.Length) : null;
-        using ResponseLease lease = Node.Gate.Responses.Open();
-        (_body, _lease, client.Forwarded) = (body, lease, null);
-        (KvError? error, bool isOutage) = await Node.Commands.TransactAsync(this, Traits, _options, Node.Clock);
+        (_body, client.Forwarded) = (body, null);
+        KvError? error;
+        bool isOutage;
+        try
+        {
+            (error, isOutage) = await Node.Commands.TransactAsync(this, Traits, _options, Node.Clock);
+        }
+        finally
+        {
+            _lease?.Dispose();
+        }
+
         if (isOutage)
             client.GaveUpAt = Node.Clock.GetTimestamp();
         if (error?.Code == KvErrorCode.ObjectTooLarge && _options.Origin is null)
@@ -84,7 +97,8 @@ internal sealed class Attempts(RedisClient client, IEnumerable<EntryKey> keys) :
     public async ValueTask<FailedAttempt?> AttemptAsync(AttemptOptions options)
     {
         if (options.ReplyBytesMax > _options.ReplyBytesMax
-            && !await Node.Gate.Responses.TryHoldInTurnAsync(_lease, options.ReplyBytesMax, client.Options.Timeout))
+            && !await Node.Gate.Responses.TryHoldInTurnAsync(
+                _lease ??= Node.Gate.Responses.Open(), options.ReplyBytesMax, client.Options.Timeout))
             throw RedisException.Of(Node.Gate.Responses.NoTurn(client.Options.Timeout));
 
         // An element that is taken for a client that has left is lost.
@@ -107,6 +121,16 @@ internal sealed class Attempts(RedisClient client, IEnumerable<EntryKey> keys) :
         }
     }
 
+    private static EntryKey[] DistinctOf(IEnumerable<EntryKey> keys)
+    {
+        // Most transactions have a few keys, and each of them once. Comparing these is cheaper than hashing them.
+        EntryKey[] all = keys as EntryKey[] ?? [.. keys];
+        bool areDistinct = all.Length <= ComparedKeysMax;
+        for (int at = 0; at < all.Length && areDistinct; at++)
+            areDistinct = all[at].CanExist && Array.IndexOf(all, all[at], 0, at) < 0;
+        return areDistinct ? all : [.. new HashSet<EntryKey>(all.Where(static key => key.CanExist))];
+    }
+
     private ValueTask<IDisposable> AwaitTurnAsync(int keyCount)
     {
         TransactionLimits limits = Node.Commands.TransactionLimits;
@@ -120,13 +144,15 @@ internal sealed class Attempts(RedisClient client, IEnumerable<EntryKey> keys) :
     {
         using GatePlace place = Node.Admit();
         client.Database = _database;
+        bool isOneRequest = _options.MayShare && Writes?.Length == all.Length;
+        bool hasProgram = _options.MayForward && !(isOneRequest && Node.Commands.IsLogged(all[0].Bucket));
         AttemptOptions options = _options with
         {
             // Its first round takes all of these. A larger transaction takes its keys in further rounds.
             Keys = all.Length <= TransactionLimits.RoundCommandsMax ? all : all[..1],
             IsBlind = IsBlind,
-            WritesOneKey = all.Length == 1 && Program?.Requests.All(ScriptCommands.MayWriteOneKey) is true,
-            Program = _options.MayForward && Program is var (kind, requests) ? ProgramCodec.Encode(client, kind, requests) : default,
+            WritesOneKey = hasProgram && all.Length == 1 && Program?.Requests.All(ScriptCommands.MayWriteOneKey) is true,
+            Program = hasProgram && Program is var (kind, requests) ? ProgramCodec.Encode(client, kind, requests) : default,
         };
         ICommandTransaction core = (options.IsRepeated ? null : Woken) ?? Node.Commands.Begin(options);
         using var transaction = new KeyTransaction(core, options, Node.Api.Limits.ValueBytesMax)
@@ -138,8 +164,8 @@ internal sealed class Attempts(RedisClient client, IEnumerable<EntryKey> keys) :
         };
         if (!options.MayShare && (!IsScript || all.Length == 0))
             return await CommitAsync(transaction);
-        if (options.MayShare && Writes?.Length == all.Length)
-            return await transaction.WriteAsync(Writes);
+        if (isOneRequest)
+            return await transaction.WriteAsync(Writes!);
         if (await transaction.BeginAsync() is { Bytes.IsEmpty: false } ofOtherNode)
             return await Node.Channels.Committed.UnpackAsync(ofOtherNode);
 
