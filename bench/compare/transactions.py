@@ -6,9 +6,12 @@ write before a replica has it. Build the server first.
 
 A second table has the processor time of ten writes: as a pipeline, as MSET, and in MULTI. redis-benchmark cannot send MULTI with its
 commands, so this program is the client for all three.
+
+With --base, another build of the server takes the place of Redis, and the two run in turns.
 """
 
 import argparse
+import contextlib
 import os
 import random
 import selectors
@@ -135,6 +138,19 @@ def compare_ten_writes(system: compare.System, options: argparse.Namespace) -> N
         print_row(name, statistics.median(one[name] for one in rounds), statistics.median(one[name] / one["pipeline"] for one in rounds))
 
 
+def compare_workloads(system: compare.System, other: compare.System, options: argparse.Namespace) -> None:
+    name = "Base" if options.base else "Redis"
+    print_head("Workload", "AkkaKv requests/s", "µs of processor each", f"{name} requests/s", f"AkkaKv ÷ {name}",
+               *(["Base µs of processor each"] if options.base else []))
+    for workload in options.workloads:
+        command = WORKLOADS[workload]
+        sizes = [(one, int(options.seconds * warm_up(one, command, seconds)))
+                 for one, seconds in ((system, options.warm_up), (other, options.warm_up if options.base else 0.5))]
+        rounds = [[measure(one, command, size) for one, size in sizes] for _ in range(options.rounds)]
+        rows = [(ours, cost, theirs, ours / theirs, *([spent] if options.base else [])) for (ours, cost), (theirs, spent) in rounds]
+        print_row(workload, *(statistics.median(column) for column in zip(*rows, strict=True)))
+
+
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--server", default=BUILT_SERVER)
@@ -144,22 +160,21 @@ def main() -> None:
     parser.add_argument("--seconds", type=float, default=3, help="of a round")
     parser.add_argument("--warm-up", type=float, default=30, help="seconds for each workload, while the nodes compile")
     parser.add_argument("--workloads", nargs="*", choices=WORKLOADS, default=list(WORKLOADS))
+    parser.add_argument("--base", help="the server of another build, to compare with")
+    parser.add_argument("--variables", nargs="*", default=[], metavar="NAME=VALUE", help="for the environment of --server")
+    parser.add_argument("--no-ten-writes", action="store_true", help="leaves out the second table")
     options = parser.parse_args()
-    with scratch_directory() as data:
-        redis = compare.start_redis(options, "redis-always", f"{data}/redis")[0]
-        try:
-            with Cluster(options.server, f"{data}/akkakv", options.nodes, [f"--Node:Loops={options.loops}"]) as cluster:
-                print_head("Workload", "AkkaKv requests/s", "µs of processor each", "Redis requests/s", "AkkaKv ÷ Redis")
-                for name in options.workloads:
-                    command = WORKLOADS[name]
-                    sizes = [(one, int(options.seconds * warm_up(one, command, seconds)))
-                             for one, seconds in ((cluster.resp, options.warm_up), (redis, 0.5))]
-                    rounds = [[measure(one, command, size) for one, size in sizes] for _ in range(options.rounds)]
-                    rows = [(ours, cost, theirs, ours / theirs) for (ours, cost), (theirs, _) in rounds]
-                    print_row(name, *(statistics.median(column) for column in zip(*rows, strict=True)))
-                compare_ten_writes(cluster.resp, options)
-        finally:
-            redis.stop()
+    settings = [f"--Node:Loops={options.loops}"]
+    with scratch_directory() as data, contextlib.ExitStack() as running:
+        if options.base:
+            other = running.enter_context(Cluster(options.base, f"{data}/base", options.nodes, settings)).resp
+        else:
+            other = compare.start_redis(options, "redis-always", f"{data}/redis")[0]
+            running.callback(other.stop)
+        cluster = running.enter_context(Cluster(options.server, f"{data}/akkakv", options.nodes, settings, options.variables))
+        compare_workloads(cluster.resp, other, options)
+        if not options.no_ten_writes:
+            compare_ten_writes(cluster.resp, options)
 
 
 if __name__ == "__main__":
