@@ -168,7 +168,7 @@ internal sealed class MessageGenerator(ulong seed)
             IsRewound = g.Flip(),
             HasDamage = g.Flip(),
         }),
-        g => new RaftEnvelopes(Sender, g.Some(() => new RaftEnvelope(g.Log(), g.OfLog(g.Term())))),
+        g => new RaftEnvelopes(Sender, g.Some(() => new RaftEnvelope(g.Log(), g.OfLog(g.Term())) { HeldByAll = g.Epoch() })),
         g => new LeaderRequests(g.Some(g.ForLeader), g.Reply()),
         g => new LeaderResponses(g.Random.NextUInt64(), g.Some(g.OfLeader)),
         g => new ClientWoken(g.Random.NextUInt64(), g.Log(), g.Term(), g.Random.Next(999)),

@@ -32,6 +32,17 @@ public sealed class HandshakeTests
     }
 
     [Fact]
+    public void A_node_with_logs_and_one_without_refuse_each_other()
+    {
+        var a = new Hello(Hello.ProtocolVersion, Hello.ProtocolVersion, "c", "a", "b", 256, MessageClass.Data);
+        Hello b = HandshakeCodec.ReadHello(Written(buffer => HandshakeCodec.Write(a with { Node = "b", ExpectedPeer = "a", UsesLog = true }, buffer)));
+
+        a.RefusalOf(b).ShouldStartWith("b runs with AKKAKV_INTERNAL_LOG=1, and a without it.");
+        b.RefusalOf(a).ShouldBe(a.RefusalOf(b));
+        b.RefusalOf(a with { UsesLog = true }).ShouldBeNull();
+    }
+
+    [Fact]
     public void It_is_found_only_when_it_is_whole()
     {
         byte[] whole = Written(buffer => HandshakeCodec.Write(FromB, buffer));

@@ -33,11 +33,12 @@ internal static class RaftMessages
     public static void Pack(ref PackedWriter writer, RaftEnvelopes batch)
     {
         writer.Count(batch.Envelopes.Length);
-        foreach ((LogName log, RaftMessage message) in batch.Envelopes)
+        foreach (ref readonly RaftEnvelope envelope in batch.Envelopes.AsSpan())
         {
-            Pack(ref writer, log);
-            writer.Number(message.Term);
-            PackAfterTerm(ref writer, message);
+            Pack(ref writer, envelope.Log);
+            writer.Number(envelope.Message.Term);
+            PackAfterTerm(ref writer, envelope.Message);
+            writer.Number((ulong)envelope.HeldByAll);
         }
     }
 
@@ -45,7 +46,11 @@ internal static class RaftMessages
     {
         var envelopes = new RaftEnvelope[reader.Length()];
         foreach (ref RaftEnvelope envelope in envelopes.AsSpan())
-            envelope = new(UnpackLog(ref reader), UnpackAfterTerm(ref reader, UnpackTerm(ref reader)));
+        {
+            (LogName log, ulong term) = (UnpackLog(ref reader), UnpackTerm(ref reader));
+            envelope = new(log, UnpackAfterTerm(ref reader, term)) { HeldByAll = UnpackIndex(ref reader) };
+        }
+
         return new(reader.Sender, envelopes);
     }
 
