@@ -92,7 +92,6 @@ internal sealed class LogDisk
                 (image.Base, image.Applied, image.CompactedUpTo) = (reset.Prefix.Last, reset.Prefix, 0);
                 break;
             case MarkApplied { Entry: var entry }:
-                Cell.Decode(entry.Body).ForEach(cell => cell.MergeInto(Cells));
                 image.Applied = image.Applied.With(entry);
                 break;
             case CopiedKey copied:

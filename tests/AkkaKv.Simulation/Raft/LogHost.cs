@@ -99,8 +99,11 @@ internal sealed class LogHost
         Node.After(_random.Micros(10, 300), () => Post(() =>
         {
             _isMerging = false;
-            if (resets == Member.Log.Resets)
-                Member.OnApplied(index);
+            if (resets != Member.Log.Resets)
+                return;
+            foreach (Cell cell in Member.Log.Tail.TakeWhile(entry => entry.Id.Index <= index).SelectMany(static one => Cell.Decode(one.Body)))
+                Node.Store(Plan, new CopiedKey(cell));
+            Member.OnApplied(index);
         }));
     }
 

@@ -43,6 +43,8 @@ internal sealed class LossWatch
             context.Send(new Address(view.Self, ActorRole.Order, partition), new FloorsRaised(loss.Floors));
         }
 
+        if (loss.Round > _published.Round && view.Configuration.Generation > 0)
+            context.Send(new Address(view.Self, ActorRole.Groups, 0), new FloorsRaised(loss.Floors));
         if (loss.Round > _published.Round)
             context.Send(new Address(view.Self, ActorRole.History, 0), new FloorsRaised(loss.Floors) { IsOfLoss = true });
         NodeId[] uninformed =

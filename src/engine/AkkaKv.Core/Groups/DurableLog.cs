@@ -50,6 +50,9 @@ internal sealed class DurableLog
 
     // The number of the newest removal of garbage.
     private ulong _lastRemoval;
+
+    // The last index that a purge has given up, and the number of the newest removal up to it.
+    private (long Index, ulong Removal) _purged;
     private (ulong Written, ulong Synced) _stored;
 
     public DurableLog(LoadedLog loaded, long keptBytesMax, WriteSequence writes, RecordReads reads)
@@ -80,6 +83,9 @@ internal sealed class DurableLog
 
     /// <summary>True while the removal of an entry that the log has given up is not synced.</summary>
     public bool HasGarbage => _garbage.Count > 0 || _writes.Synced < _lastRemoval;
+
+    /// <summary>As <see cref="HasGarbage"/>, but only for the entries of the last purge. So it also ends under load.</summary>
+    public bool IsPurging => (_garbage.TryPeek(out long index) && index <= _purged.Index) || _writes.Synced < _purged.Removal;
 
     /// <summary>The applied mark of the newest written head, as of the last <see cref="TakeProgress"/>.</summary>
     public long Marked { get; private set; }
@@ -189,12 +195,12 @@ internal sealed class DurableLog
             WriteHead(SyncNeed.Later);
     }
 
-    /// <summary>Stores the mark, and removes all applied entries. The store's purge may begin when <see cref="HasGarbage"/> ends.</summary>
+    /// <summary>Stores the mark, and removes all applied entries. The store's purge may begin when <see cref="IsPurging"/> ends.</summary>
     public void Purge()
     {
         Release(Applied);
-        if (!IsRemoved)
-            WriteHead(SyncNeed.Later);
+        Mark();
+        _purged = (_entries.After, _lastRemoval);
     }
 
     /// <summary>Removes the whole log, also across a restart. That forgets its term, so no member may have its name again.</summary>
@@ -223,7 +229,11 @@ internal sealed class DurableLog
         if (_writes.Written < _lastRemoval)
             return false;
         for (int count = 0; count < RemovalsMax && _garbage.TryDequeue(out long index); count++)
+        {
             _lastRemoval = RemoveRecord(index);
+            _purged.Removal = index <= _purged.Index ? _lastRemoval : _purged.Removal;
+        }
+
         if (!IsRemoved || _garbage.Count > 0)
             return false;
         _lastRemoval = RemoveRecord(LogName.HeadIndex);

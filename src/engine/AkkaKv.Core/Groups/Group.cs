@@ -18,6 +18,15 @@ internal sealed record Group(LogAddress Address, NodeId[] Members, int[] Partiti
 
     /// <returns>−1 for a node that is no member.</returns>
     public int RankOf(NodeId node) => Array.IndexOf(Members, node);
+
+    /// <summary>The members among some nodes, as a mask.</summary>
+    public uint RanksOf(IReadOnlyCollection<NodeId> nodes)
+    {
+        uint ranks = 0;
+        for (int rank = 0; rank < Members.Length; rank++)
+            ranks |= nodes.Contains(Members[rank]) ? 1u << rank : 0;
+        return ranks;
+    }
 }
 
 /// <summary>The groups of one ring. Every node computes the same ones. Immutable.</summary>
@@ -27,13 +36,15 @@ internal sealed class GroupMap
 
     public GroupMap(RingSnapshot ring)
     {
-        (Ring, _byPartition) = (ring, new Group[ring.Partitions]);
+        (Ring, Generation, _byPartition) = (ring, (ulong)Math.Max(1, ring.Topology.Generation), new Group[ring.Partitions]);
+        (RingSnapshot voting, Next) = ring.Topology.IsSecondOlder ? (ring.Second!, ring) : (ring, ring.Second);
         List<Group> all = [];
-        foreach (IGrouping<string, int> same in Enumerable.Range(0, ring.Partitions).GroupBy(at => string.Join(' ', PrimaryOrder.Of(ring, at))))
+        foreach (IGrouping<string, int> same in Enumerable.Range(0, ring.Partitions).GroupBy(at => NameOf(voting, at) + NameOf(Next, at)))
         {
-            NodeId[] voters = PrimaryOrder.Of(ring, same.First());
-            var name = new LogName((ulong)ring.OwnersEpoch, (ushort)(Token.FirstOf(same.First(), ring.Partitions).Value >> 48));
-            all.Add(new Group(new LogAddress(name, voters), voters, [.. same]));
+            int first = same.First();
+            NodeId[] voters = PrimaryOrder.Of(voting, first);
+            var name = new LogName(Generation, (ushort)(Token.FirstOf(first, ring.Partitions).Value >> 48));
+            all.Add(new Group(new LogAddress(name, voters), [.. voters.Union(Next is null ? [] : PrimaryOrder.Of(Next, first))], [.. same]));
             foreach (int partition in same)
                 _byPartition[partition] = all[^1];
         }
@@ -41,9 +52,21 @@ internal sealed class GroupMap
         All = all;
     }
 
+    /// <summary>The <see cref="LogName.Epoch"/> of all its logs.</summary>
+    public ulong Generation { get; }
+
+    /// <summary>In both joint phases of a change: the half with the new owners. Those that do not vote are the learners. Else null.</summary>
+    public RingSnapshot? Next { get; }
+
     public RingSnapshot Ring { get; }
 
     public IReadOnlyList<Group> All { get; }
 
     public Group Of(StoreKey key) => _byPartition[Ring.PartitionOf(key)];
+
+    public Group Of(int partition) => _byPartition[partition];
+
+    // The lengths keep any two lists of names apart.
+    private static string NameOf(RingSnapshot? half, int partition) =>
+        half is null ? "" : string.Concat(PrimaryOrder.Of(half, partition).Select(static node => $"{node.Name.Length}:{node.Name}")) + "/";
 }

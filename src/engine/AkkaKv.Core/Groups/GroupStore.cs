@@ -5,7 +5,7 @@ namespace AkkaKv.Core.Groups;
 
 /// <summary>The last time that the data directory was lost, or went back in time. The default is never.</summary>
 /// <param name="Id">Differs for each loss. The host gives the same one at each opening until the next.</param>
-/// <param name="Epoch">The node may have voted in the logs of rings up to this one.</param>
+/// <param name="Epoch">The node may have voted in the logs up to this generation.</param>
 internal readonly record struct DiskLoss(ulong Id, ulong Epoch);
 
 internal enum LoadState : byte
@@ -30,7 +30,6 @@ internal sealed class GroupStore
 {
     private readonly Address _self;
     private readonly long _keptBytesMax;
-    private readonly DiskLoss _loss;
     private readonly RecordReads _reads;
 
     // Each log with records, until the removal of its head has begun.
@@ -51,12 +50,18 @@ internal sealed class GroupStore
     /// <param name="self">Receives the store's responses. It sends no other write, read or scan to the store.</param>
     /// <param name="keptBytesMax">The first <see cref="DurableLog.KeptBytesMax"/> of each log.</param>
     public GroupStore(Address self, long keptBytesMax, DiskLoss loss) =>
-        (_self, _keptBytesMax, _loss, _reads, Writes) = (self, keptBytesMax, loss, new RecordReads(self), new WriteSequence(self));
+        (_self, _keptBytesMax, Loss, _reads, Writes) = (self, keptBytesMax, loss, new RecordReads(self), new WriteSequence(self));
 
     /// <summary>The host adds the keys of applied entries and of snapshots here, with <see cref="SyncNeed.Later"/>.</summary>
     public WriteSequence Writes { get; }
 
     public LoadState State { get; private set; }
+
+    /// <summary>It counts for the logs that are loaded or created from now on. Only its epoch may change.</summary>
+    public DiskLoss Loss { get; set; }
+
+    /// <summary>True until the removals of the last <see cref="Purge"/> are synced.</summary>
+    public bool IsPurging => _logs.Exists(static log => log.IsPurging);
 
     /// <summary>The logs that exist, also those of earlier rings.</summary>
     public IEnumerable<LogName> Names => _logs.Where(static log => !log.IsRemoved).Select(static log => log.Name);
@@ -70,6 +75,19 @@ internal sealed class GroupStore
         Invariant.Require(_unopened.Remove(name, out StoredLog? stored), "a log is opened once, and not after its removal", name);
         return (Find(name)!, stored);
     }
+
+    /// <summary>Removes the logs of earlier generations. None of them may have a member.</summary>
+    public void RemoveBefore(ulong epoch)
+    {
+        foreach (DurableLog log in _logs.Where(log => log.Name.Epoch < epoch))
+        {
+            _unopened.Remove(log.Name);
+            log.Remove();
+        }
+    }
+
+    /// <summary>Removes the applied entries of all logs.</summary>
+    public void Purge() => _logs.ForEach(static log => log.Purge());
 
     public void Receive(Message message)
     {
@@ -140,9 +158,9 @@ internal sealed class GroupStore
     private void Add(LoadedLog loaded)
     {
         // Each head names the loss that it knows. So no crash can come between a loss and the marks of its logs.
-        bool hasForgotten = loaded.Head.Loss != _loss.Id && loaded.Name.Epoch <= _loss.Epoch;
+        bool hasForgotten = loaded.Head.Loss != Loss.Id && loaded.Name.Epoch <= Loss.Epoch;
         HardState state = loaded.Head.State with { IsRecovering = loaded.Head.State.IsRecovering || hasForgotten };
-        loaded = loaded with { Head = loaded.Head with { State = state, Loss = _loss.Id } };
+        loaded = loaded with { Head = loaded.Head with { State = state, Loss = Loss.Id } };
         _logs.Add(new DurableLog(loaded, _keptBytesMax, Writes, _reads));
         if (!loaded.Head.IsRemoved)
             _unopened.Add(loaded.Name, new StoredLog(loaded.Head.State, loaded.Head.Applied, loaded.Tail));

@@ -8,7 +8,7 @@ namespace AkkaKv.Core.Groups;
 /// The key of a record is that of a page in the first partition. Its name has the epoch and the entry's index, in 8 bytes each. So all
 /// records of a log belong to one event loop.
 /// </remarks>
-/// <param name="Epoch">That of the ring which the log serves.</param>
+/// <param name="Epoch">The generation of the log. Each change of the members begins two.</param>
 /// <param name="FirstPartition">The top 16 bits of the first hash of its first partition.</param>
 public readonly record struct LogName(ulong Epoch, ushort FirstPartition)
 {

@@ -150,8 +150,7 @@ public static class NodeBuilder
             plans.Add(new ActorPlan(ActorRole.Expiry, (ulong)partition, () => new ExpiryActor(interval, options.Gateway)));
         plans.AddRange(BoundToDirectory(options, first));
         plans.AddRange(options.Votes ? OrderingOf(options, byLoop) : []);
-        plans.AddRange(options.Gateway.UsesLog ? [new ActorPlan(ActorRole.Origin, 0, () => new OriginActor(options.Gateway))] : []);
-        plans.AddRange(options.Gateway.UsesLog ? LogsOf(options) : []);
+        plans.AddRange(options.Gateway.UsesLog ? LogsOf(options, first) : []);
         for (int loop = 0; loop < loops && options.Eviction is { } scope; loop++)
             plans.Add(new ActorPlan(ActorRole.Eviction, (ulong)loop, () => new EvictionActor(scope, options.Gateway)));
         return plans;
@@ -180,6 +179,7 @@ public static class NodeBuilder
     {
         Recovers = options.Votes,
         Subscriber = DirectoriesOf(options),
+        Logs = options.Gateway.UsesLog ? new Address(options.Self, ActorRole.Groups, 0) : null,
         Buckets = [.. options.Gateway.Buckets.Where(static one => one.Value.N is not null)
             .OrderBy(static one => one.Key, StringComparer.Ordinal).Select(static one => (one.Key, one.Value.N!.Value))],
     };
@@ -207,11 +207,14 @@ public static class NodeBuilder
             ActorRole.Transactions, (ulong)number, () => new TransactionActor(options.Gateway, loop))),
     ];
 
-    private static List<ActorPlan> LogsOf(NodeOptions options)
+    private static List<ActorPlan> LogsOf(NodeOptions options, ClusterConfiguration first)
     {
         Invariant.Require(options.Votes && options.Gateway.Gateways == 1, "a node with logs votes, and has one gateway", options.Self);
-        List<ActorPlan> plans = [new(ActorRole.Groups, 0, () => new GroupActor(options.Gateway, options.Replica))];
-        return plans;
+        return
+        [
+            new(ActorRole.Origin, 0, () => new OriginActor(options.Gateway)),
+            new(ActorRole.Groups, 0, () => new GroupActor(options.Gateway, options.Replica, first, options.StoreId)),
+        ];
     }
 
     private static Refill? RefillOf(NodeOptions options, ClusterConfiguration first)
@@ -229,6 +232,7 @@ public static class NodeBuilder
     [
         .. Enumerable.Range(0, options.Topology.Partitions).Select(at => new Address(options.Self, ActorRole.Replica, (ulong)at)),
         .. Enumerable.Range(0, options.Gateway.Gateways).Select(at => new Address(options.Self, ActorRole.Gateway, (ulong)at)),
+        .. options.TopologyOptions.Logs is { } logs ? [logs] : (Address[])[],
     ];
 
     private static ActorPlan HintsOf(NodeOptions options, int partition)

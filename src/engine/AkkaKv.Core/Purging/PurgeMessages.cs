@@ -23,6 +23,9 @@ internal sealed record PurgeKeysRequest(int Partition, long BeforeMillis, TimeSp
 /// <summary>Removes the unused pages of a partition; sent only within a node. Answered by <see cref="PurgeResponse"/>.</summary>
 internal sealed record PurgePagesRequest(int Partition, Address ReplyTo) : Message;
 
+/// <summary>Removes the applied entries of the replicated logs; sent only within a node. Answered by <see cref="PurgeResponse"/>.</summary>
+internal sealed record PurgeEntriesRequest(Address ReplyTo) : Message;
+
 /// <param name="Left">The keys that are not clean, in one group for each obstacle.</param>
 internal sealed record PurgeResponse(IReadOnlyList<KeysLeft> Left) : Message;
 

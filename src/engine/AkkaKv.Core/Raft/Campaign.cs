@@ -1,3 +1,5 @@
+using System.Numerics;
+
 namespace AkkaKv.Core.Raft;
 
 internal enum CampaignStage : byte
@@ -47,8 +49,8 @@ internal sealed class Campaign(RaftOptions options, CampaignStage stage, ulong t
         : _steady == options.VoterMask ? CampaignResult.Unanimous
         : CampaignResult.Open;
 
-    /// <summary>So many of all voters are recovering that a majority may have had an entry, or a term, that none remembers.</summary>
-    public bool HasLostMajority => options.IsMajority(~_remembering);
+    /// <summary>So many of all voters are recovering or dead that a majority may have had an entry, or a term, that none remembers.</summary>
+    public bool HasLostMajority => options.Voters - BitOperations.PopCount(_remembering) > options.Voters / 2;
 
     public ulong IncarnationOf(int voter) => _incarnations[voter];
 

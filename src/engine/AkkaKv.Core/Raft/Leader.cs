@@ -227,7 +227,7 @@ internal sealed class Leader
         Span<long> numbers = stackalloc long[Options.Voters];
         numbers[Options.Self] = own;
         foreach (Progress voter in _others.AsSpan(0, Options.Voters - 1))
-            numbers[voter.Member] = voter.Responder.IsRecovering ? 0 : numberOf(voter);
+            numbers[voter.Member] = voter.Responder.IsRecovering || (Options.Dead & (1u << voter.Member)) != 0 ? 0 : numberOf(voter);
         numbers.Sort();
         return numbers[^Options.Majority];
     }

@@ -21,7 +21,7 @@ internal sealed class MemberState
             Output.Save(_hard);
     }
 
-    public RaftOptions Options { get; }
+    public RaftOptions Options { get; set; }
 
     public RaftOutput Output { get; } = new();
 

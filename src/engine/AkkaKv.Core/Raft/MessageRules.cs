@@ -9,7 +9,7 @@ internal static class MessageRules
     /// <summary>The rules that need no state of the receiver.</summary>
     public static bool IsWellFormed(RaftOptions receiver, int from, RaftMessage message)
     {
-        if (from < 0 || from >= receiver.Members || from == receiver.Self)
+        if (from < 0 || from >= receiver.Members || from == receiver.Self || (receiver.Dead & (1u << from)) != 0)
             return false;
         return message switch
         {

@@ -37,6 +37,8 @@ internal sealed class RaftMember
 
     public ulong Incarnation => _state.Responder.Incarnation;
 
+    public bool ReachesMajority => Options.IsMajority(_state.Reachable);
+
     /// <summary>Only to be read.</summary>
     public RaftLog Log => _state.Log;
 
@@ -117,6 +119,21 @@ internal sealed class RaftMember
         _state.Reachable = members | Options.SelfMask;
         if (_follower.Leader is { } leader && !_state.Reaches(leader))
             _follower.ForgetLeader();
+    }
+
+    /// <summary>An operator has given up these members. Elections and commits no longer need them, so what only they have is lost.</summary>
+    /// <remarks>A member that is itself among them keeps its quorums. The others ignore it.</remarks>
+    public void OnDead(uint members)
+    {
+        if ((members & ~Options.Dead) == 0 || (members & Options.SelfMask) != 0)
+            return;
+        _state.Options = Options with { Dead = Options.Dead | members };
+        _elector.Yield();
+        _elector.Hurry();
+
+        // No leader will come, and any entry may have been acknowledged.
+        if (Options.VoterMask == 0)
+            Log.CommitUpTo(Log.Last.Index);
     }
 
     /// <summary>A request has waited too long for the leader, which may hang.</summary>
@@ -237,7 +254,7 @@ internal sealed class RaftMember
 
     private void BecomeCandidate(Campaign? preVote)
     {
-        bool mayRepeatTerm = preVote is { Result: CampaignResult.Unanimous, HasLostMajority: true };
+        bool mayRepeatTerm = preVote is { HasLostMajority: true };
         BecomeFollower(Math.Max(preVote?.Term ?? Term + 1, mayRepeatTerm ? _estimateTerm() : 0));
         _elector.BeginVote(preVote);
     }

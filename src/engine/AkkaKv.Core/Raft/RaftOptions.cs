@@ -28,9 +28,14 @@ internal sealed record RaftOptions(int Self, int Voters, int Learners = 0)
 
     public int Members => Voters + Learners;
 
-    public int Majority => (Voters / 2) + 1;
+    /// <summary>The members that an operator has given up, with all that only they have. It only grows.</summary>
+    public uint Dead { get; init; }
 
-    public uint VoterMask => (uint)((1UL << Voters) - 1);
+    /// <summary>If most voters are dead, a quorum needs all the others.</summary>
+    public int Majority => Math.Clamp(BitOperations.PopCount(VoterMask), 1, (Voters / 2) + 1);
+
+    /// <summary>The voters that are not dead.</summary>
+    public uint VoterMask => (uint)((1UL << Voters) - 1) & ~Dead;
 
     public uint SelfMask => 1u << Self;
 

@@ -3,9 +3,9 @@ using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Groups;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Leaders;
-using AkkaKv.Core.Membership;
+using AkkaKv.Core.Purging;
 using AkkaKv.Core.Replica;
-using AkkaKv.Core.Ring;
+using AkkaKv.Core.Topology;
 
 namespace AkkaKv.Core.Replication;
 
@@ -14,36 +14,35 @@ namespace AkkaKv.Core.Replication;
 /// A handler only gives its message to the members. One <em>pass</em> follows all waiting messages, so that these share their entries,
 /// their writes and their messages.
 /// </remarks>
-internal sealed class GroupActor(GatewayOptions gateway, ReplicaOptions replica) : Actor
+/// <param name="first">The configuration at the start.</param>
+/// <param name="directory">The id of the data directory.</param>
+internal sealed class GroupActor(GatewayOptions gateway, ReplicaOptions replica, ClusterConfiguration first, ulong directory) : Actor
 {
     // A node that stops waits so long for other voters to take over. They may all be stopping too.
     private static readonly TimeSpan DrainPatience = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan SpaceCheckInterval = TimeSpan.FromSeconds(1);
 
     private readonly Leaderships _leaderships = new(gateway, replica);
     private readonly MemberTable _members = new();
-
-    // Null until the cluster is founded.
-    private MemberServices? _node;
-    private IReadOnlySet<NodeId> _reachable = new SortedSet<NodeId>();
-    private ulong _lossFloor;
-    private TimeSpan? _drainingSince;
 
     // A Pass is in the inbox.
     private bool _isPassDue;
     private bool _haveLeadersNews;
 
-    // The ring, the reachable nodes or the loaded logs have changed since the members last saw them.
-    private bool _hasViewChanged;
-
     // The one timer. It may be earlier than any member needs it.
     private (TimerId Id, TimeSpan At)? _timer;
+
+    // The caller that waits for the end of a purge; null for none. A node runs one purge at a time.
+    private Address? _purger;
+    private TimeSpan _spaceCheckAt;
+
+    private NodeView View => field ??= new NodeView(_members, _leaderships, first, directory);
 
     public override void Start(IActorContext context)
     {
         context.Shared.Add(_members.Shared);
         context.Shared.Add(_leaderships);
-        context.Send(context.Self with { Role = ActorRole.RingManager }, new RingSubscribe(context.Self));
-        context.Send(context.Self with { Role = ActorRole.Membership }, new SubscribeReachability(context.Self));
+        View.Start(context);
     }
 
     public override void Receive(IActorContext context, Message message)
@@ -59,10 +58,9 @@ internal sealed class GroupActor(GatewayOptions gateway, ReplicaOptions replica)
             case StoreWriteResponse or StoreSyncEnded or StoreReadResponse or StoreScanResponse or StoreRecordDamaged:
                 OnStore(message);
                 break;
-            case RingChanged changed: OnRing(context, changed.Ring); break;
-            case ReachabilityChanged changed: (_reachable, _hasViewChanged) = (changed.Snapshot.Reachable, true); break;
-            case FloorsRaised raised: (_lossFloor, _hasViewChanged) = (Math.Max(_lossFloor, raised.Floors.Term), true); break;
-            case CompareResponse compared: _node?.Snapshots.OnCompared(compared); break;
+            case var _ when View.TryReceive(context, message): break;
+            case CompareResponse compared: View.Node?.Snapshots.OnCompared(compared); break;
+            case PurgeEntriesRequest purge: OnPurge(purge); break;
             case GatewayDrainRequest drain: OnDrain(context, drain); break;
 
             // A peer may send any message to this address, and a response may outlive the leadership that has asked for it.
@@ -78,7 +76,7 @@ internal sealed class GroupActor(GatewayOptions gateway, ReplicaOptions replica)
         {
             LeaderResponse? refusal = _members.Find(request.Log) is { } member
                 ? member.OnRequest(context, request, requests.ReplyTo)
-                : Refusals.WithoutMember(request, _members.IsOver(request.Log));
+                : Refusals.WithoutMember(request, isOver: request.Log.Epoch < _members.FirstOpen);
             if (refusal is { } response && Refusals.HasResponse(request))
                 _leaderships.Respond(requests.ReplyTo, request.Id.Origin, response);
         }
@@ -92,27 +90,28 @@ internal sealed class GroupActor(GatewayOptions gateway, ReplicaOptions replica)
 
     private void OnStore(Message message)
     {
-        if (_node?.Store is not { } store)
+        if (View.Node?.Store is not { } store)
             return;
         (LoadState loading, bool wasFull) = (store.State, store.Writes.State >= SequenceState.Full);
         store.Receive(message);
         Invariant.Require(store.State != LoadState.Newer, "no newer release has written the replicated logs of this directory");
-        _hasViewChanged |= store.State != loading || wasFull != store.Writes.State >= SequenceState.Full;
+        View.HasChanged |= store.State != loading || wasFull != store.Writes.State >= SequenceState.Full;
     }
 
-    private void OnRing(IActorContext context, RingSnapshot ring)
+    // The caller asks again if the logs are not loaded yet.
+    private void OnPurge(PurgeEntriesRequest purge)
     {
-        if (!ring.IsFounded)
+        if (View.Node?.Store is not { State: LoadState.Loaded } store)
             return;
-        _node ??= new MemberServices(new GroupStore(context.Self, MemberTable.KeptBytesMax, loss: default), _leaderships, ring);
-        (_node.Ring, _hasViewChanged) = (ring, true);
+        _purger = purge.ReplyTo;
+        store.Purge();
     }
 
     private void OnDrain(IActorContext context, GatewayDrainRequest drain)
     {
-        (_drainingSince, _hasViewChanged) = (_drainingSince ?? context.Now, true);
-        int leading = context.Now < _drainingSince + DrainPatience ? _members.All.Count(static member => member.MayHandOver) : 0;
-        context.Send(drain.ReplyTo, new GatewayDrainResponse(leading));
+        (View.DrainingSince, View.HasChanged) = (View.DrainingSince ?? context.Now, true);
+        bool waits = context.Now < View.DrainingSince + DrainPatience;
+        context.Send(drain.ReplyTo, new GatewayDrainResponse(waits ? _members.All.Count(static member => member.MayHandOver) : 0));
     }
 
     private void RequestPass(IActorContext context)
@@ -125,31 +124,40 @@ internal sealed class GroupActor(GatewayOptions gateway, ReplicaOptions replica)
     private void RunPass(IActorContext context)
     {
         _isPassDue = false;
-        if (_node is { } node)
+        View.Apply(context);
+        if (View.Node is { } node)
         {
             node.NowMillis = context.ClusterNow.ToUnixTimeMilliseconds();
-            if (_hasViewChanged)
-                AdoptView(context, node);
             node.Snapshots.Report();
             TimeSpan? deadline = PassMembers(context);
+            if (_members.GiveStarts(context))
+                RequestPass(context);
             node.Envelopes.Flush(context);
             node.Snapshots.Flush(context, node.Ring.Epoch);
-            foreach (Message request in node.Store.EndPass(context.Now))
-                context.SendToStore(request);
+            PassStore(context, node.Store);
             StartTimer(context, HostedMember.Earlier(deadline, node.Store.Writes.Deadline));
         }
 
         _leaderships.Flush(context);
+        View.Confirm(context);
     }
 
-    private void AdoptView(IActorContext context, MemberServices node)
+    private void PassStore(IActorContext context, GroupStore store)
     {
-        (_hasViewChanged, node.LossFloor, node.IsDraining) = (false, _lossFloor, _drainingSince is not null);
-        _leaderships.Adopt(node.Ring, _reachable);
-        if (node.Store.State == LoadState.Loaded)
-            _members.Adopt(context, node);
-        foreach (HostedMember member in _members.All)
-            member.OnReachable(_reachable);
+        // Applied entries only spare a lagging member its snapshot, so they give way to the users' data.
+        if (context.Now >= _spaceCheckAt && store.State == LoadState.Loaded)
+        {
+            _spaceCheckAt = context.Now + SpaceCheckInterval;
+            if (context.Store.Shortage is not null)
+                store.Purge();
+        }
+
+        foreach (Message request in store.EndPass(context.Now))
+            context.SendToStore(request);
+        if (_purger is not { } purger || store.IsPurging)
+            return;
+        _purger = null;
+        context.Send(purger, new PurgeResponse([]));
     }
 
     /// <returns>The earliest deadline of a member.</returns>

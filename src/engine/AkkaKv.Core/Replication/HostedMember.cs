@@ -2,7 +2,6 @@ using AkkaKv.Core.Groups;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Leaders;
 using AkkaKv.Core.Raft;
-using AkkaKv.Core.Ring;
 using AkkaKv.Core.Versions;
 
 namespace AkkaKv.Core.Replication;
@@ -23,6 +22,8 @@ internal sealed class HostedMember
 
     // Null unless the member leads.
     private (Leader Leader, Leadership Requests, Handover Handover)? _leading;
+
+    private MemberPlan _plan;
 
     // The ranks that the failure detector trusts.
     private uint _reachable;
@@ -51,11 +52,13 @@ internal sealed class HostedMember
 
     public DurableLog Records { get; }
 
-    /// <summary>A later ring has other groups, so the leader seals this log as soon as it may.</summary>
-    public bool IsEnding { get; set; }
+    public bool IsLearner => _options.Self >= _options.Voters;
 
-    /// <inheritdoc cref="Leadership.FurtherHolders"/>
-    public QuorumHalf FurtherHolders { get; set; }
+    /// <summary>All voters are declared dead, so the log gets no seal.</summary>
+    public bool IsVoid => (_options.VoterMask & ~_plan.Dead) == 0;
+
+    /// <summary>The term above which the successors begin; 0 until the state has all that the log will ever commit.</summary>
+    public ulong EndTerm => Math.Max(Raft.Log.Applied.SealTerm, IsVoid && Raft.Log.TailBytes == 0 ? 1u : 0u);
 
     /// <summary>When the member needs a pass without any input; null while it is idle.</summary>
     public TimeSpan? Deadline { get; private set; }
@@ -72,22 +75,27 @@ internal sealed class HostedMember
     public bool NeedsPass(TimeSpan now, bool haveLeadersNews) => _hasNews || Records.HasNews || now >= Deadline
         || _applier.Merged > Raft.Log.Applied.Last.Index || (haveLeadersNews && _leading is not null);
 
-    /// <summary>Something that the node's members share has changed.</summary>
-    public void Wake() => _hasNews = true;
-
+    /// <summary>Follows <see cref="Adopt"/>.</summary>
     public void OnReachable(IReadOnlySet<NodeId> reachable)
     {
-        _reachable = _options.SelfMask;
-        for (int rank = 0; rank < Group.Members.Length; rank++)
-            _reachable |= reachable.Contains(Group.Members[rank]) ? 1u << rank : 0;
+        _reachable = (Group.RanksOf(reachable) & ~_plan.Dead) | _options.SelfMask;
         Raft.OnReachable(_reachable);
         Wake();
     }
 
-    /// <inheritdoc cref="RaftMember.OnStart"/>
-    public void OnStart(IActorContext context, ulong term)
+    public void Adopt(MemberPlan plan)
+    {
+        _plan = plan;
+        Raft.OnDead(plan.Dead);
+        Wake();
+    }
+
+    /// <param name="term">See <see cref="RaftMember.OnStart"/>.</param>
+    /// <param name="followsLoss">A predecessor has no seal, so its terms are unknown.</param>
+    public void OnStart(IActorContext context, ulong term, bool followsLoss)
     {
         BeginInput(context);
+        Raft.RaiseTerm(followsLoss ? _node.EstimateTerm() : 0);
         Raft.OnStart(term);
     }
 
@@ -118,7 +126,7 @@ internal sealed class HostedMember
 
         // Only the leader can tell whether an earlier sending has run.
         LeaderOutcome outcome = Raft.Log.Applied.SealTerm != 0 && !Refusals.MayHaveRun(request) ? LeaderOutcome.Sealed
-            : Raft.LeaderRank is null && !_options.IsMajority(_reachable) ? LeaderOutcome.CutOff
+            : Raft.LeaderRank is null && !Raft.ReachesMajority ? LeaderOutcome.CutOff
             : LeaderOutcome.NotLeader;
         return new LeaderResponse(request.Id.Number, outcome, Raft.Term) { Leader = NodeOf(Raft.LeaderRank), Commit = Raft.Log.Commit };
     }
@@ -135,6 +143,7 @@ internal sealed class HostedMember
     /// <returns>True when the pass has made work for another one.</returns>
     public bool Pass(IActorContext context)
     {
+        _hasNews = false;
         Raft.BeginPass(context.Now);
         Records.Report(Raft);
         RenewApplier(context);
@@ -146,13 +155,14 @@ internal sealed class HostedMember
         bool tookProposals = Raft.Leader is { TakesProposals: true };
         RunEffects(context, Raft.EndPass());
         FollowRole(context);
+        RenewApplier(context);
         _applier.Follow(context, Raft.Log, Records.Marked, NodeOf(Raft.LeaderRank));
         _leading?.Requests.Respond(context);
         Mark(context.Now);
 
         TimeSpan? stuckAt = _leading is not null && StuckAt > context.Now ? StuckAt : null;
         Deadline = Earlier(Earlier(Raft.Deadline, _markAt), Earlier(stuckAt, _leading?.Handover.Deadline));
-        return _hasNews = Records.HasNews || (!tookProposals && Raft.Leader is { TakesProposals: true });
+        return _hasNews |= Records.HasNews || (!tookProposals && Raft.Leader is { TakesProposals: true });
     }
 
     /// <summary>Ends the member. Its records stay.</summary>
@@ -166,6 +176,8 @@ internal sealed class HostedMember
     private NodeId? NodeOf(int? rank) => rank is { } known ? Group.Members[known] : null;
 
     private bool IsUnfit(TimeSpan now) => _node.IsDraining || _node.Store.Writes.State >= SequenceState.Full || now >= StuckAt;
+
+    private void Wake() => _hasNews = true;
 
     private void BeginInput(IActorContext context)
     {
@@ -190,7 +202,7 @@ internal sealed class HostedMember
             _leading = Raft.Leader is { } leader
                 ? (leader, _node.Leaderships.Begin(context, Group, Raft), new Handover(Group, _options, context.Now))
                 : null;
-            _leading?.Requests.FurtherHolders = FurtherHolders;
+            _leading?.Requests.FurtherHolders = _plan.FurtherHolders;
         }
 
         if (_announced == (Raft.Term, Raft.LeaderRank))
@@ -205,9 +217,9 @@ internal sealed class HostedMember
     {
         if (_leading is not var (leader, requests, handover))
             return;
-        (requests.IsClosing, requests.FurtherHolders) = (IsEnding, FurtherHolders);
+        (requests.IsClosing, requests.FurtherHolders) = (_plan.IsEnding, _plan.FurtherHolders);
         requests.Propose(context);
-        if (IsEnding && leader.TakesProposals && requests.MaySeal)
+        if (_plan.IsEnding && leader.TakesProposals && requests.MaySeal)
             leader.Seal();
 
         uint candidates = _reachable & leader.HoldersOf(Raft.Log.Commit, isSynced: false);
@@ -231,10 +243,20 @@ internal sealed class HostedMember
                 case StoreWrite write: Records.Write(write); break;
                 case MarkApplied applied: Records.OnApplied(applied.Entry); break;
                 case ReadEntries read: Records.Read(read); break;
-                case CopySnapshot copy: _node.Snapshots.Begin(this, copy); break;
+                case CopySnapshot copy: Copy(copy); break;
                 default: throw new InvariantException($"a member's host does not handle {effects[at].GetType().Name}");
             }
         }
+    }
+
+    // A new owner needs no copy here, because its transfer compares with the leader once the log has begun. So the replies wait for
+    // no transfer, although they need the new owners.
+    private void Copy(CopySnapshot copy)
+    {
+        if (IsLearner && _plan.IsFetching && !Raft.Log.HasStart)
+            OnSnapshotCopied(copy, isComplete: true);
+        else
+            _node.Snapshots.Begin(this, copy);
     }
 
     private void Mark(TimeSpan now)

@@ -2,10 +2,11 @@ using AkkaKv.Core.Groups;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Leaders;
 using AkkaKv.Core.Raft;
+using AkkaKv.Core.Topology;
 
 namespace AkkaKv.Core.Replication;
 
-/// <summary>The open members of this node.</summary>
+/// <summary>Opens and closes the members of this node as the configurations change, and gives them their starts.</summary>
 internal sealed class MemberTable
 {
     /// <summary>The applied entries that a node keeps for lagging members: about a million small writes, each in its own entry.</summary>
@@ -13,30 +14,111 @@ internal sealed class MemberTable
 
     private readonly Dictionary<LogName, HostedMember> _byName = [];
 
+    // The members without a start, each with this node's members of the logs that had its partitions before.
+    private readonly List<(HostedMember Member, HostedMember[] Predecessors)> _unstarted = [];
+
+    // The configuration that the members follow, and its newest generation; the default before the first.
+    private (long RingEpoch, long WorkEpoch) _adopted;
+    private ulong _newest;
+
+    /// <summary>The older generations come first.</summary>
     public List<HostedMember> All { get; } = [];
 
     public OwnMembers Shared { get; } = new();
 
+    /// <summary>The logs of earlier generations are sealed, and all their successors have begun. It never falls.</summary>
+    public ulong FirstOpen { get; private set; }
+
     public HostedMember? Find(LogName name) => _byName.GetValueOrDefault(name);
 
-    /// <summary>True when all successors of the log have begun.</summary>
-    public bool IsOver(LogName name) => All is [var first, ..] && name.Epoch < first.Group.Name.Epoch;
+    /// <summary>True when the node no longer needs any log from before this generation, also after a power cut.</summary>
+    public bool HasBegun(long generation) => _newest == (ulong)generation
+        && All.TrueForAll(member => member.Group.Name.Epoch < _newest || member.Raft.Log.Synced >= EntryId.StartIndex || member.IsVoid);
 
-    /// <summary>Opens the members of the founding's ring.</summary>
-    public void Adopt(IActorContext context, MemberServices node)
+    /// <param name="configuration">That of the ring in <paramref name="node"/>.</param>
+    public void Adopt(IActorContext context, MemberServices node, ClusterConfiguration configuration)
     {
-        if (All.Count > 0)
+        if (_adopted == (configuration.RingEpoch, configuration.WorkEpoch))
             return;
-        Group[] own = [.. new GroupMap(node.Ring).All.Where(group => group.RankOf(context.Self.Node) >= 0)];
-        foreach (Group group in own)
+        Invariant.Require(configuration.Generation > 0, "a cluster with logs was founded with them", configuration.Epoch);
+        GroupMap[] maps = Generations.Of(configuration, node.Ring);
+        (_adopted, _newest) = ((configuration.RingEpoch, configuration.WorkEpoch), maps[^1].Generation);
+        CloseBefore(context, maps[0].Generation);
+        if (Generations.IsAborted(configuration))
+            Close(context, static member => member.IsLearner);
+
+        foreach ((int at, GroupMap map) in maps.Index().Where(one => one.Item.Generation >= FirstOpen))
         {
-            (DurableLog records, StoredLog stored) = node.Store.Open(group.Name);
-            records.KeptBytesMax = KeptBytesMax / own.Length;
-            var member = new HostedMember(context, node, group, records, stored);
-            member.OnStart(context, term: member.Raft.IsRecovering ? 0u : 1u);
-            All.Add(member);
-            _byName.Add(group.Name, member);
-            Shared.ByName.Add(group.Name, (group, member.Raft));
+            foreach (Group group in map.All)
+            {
+                int rank = group.RankOf(context.Self.Node);
+                if (rank < 0 || (rank >= group.Voters && Generations.IsAborted(configuration)))
+                    continue;
+                HostedMember member = Find(group.Name) ?? Open(context, node, group, at > 0 ? maps[at - 1] : null);
+                member.Adopt(Generations.PlanOf(configuration, map, group));
+            }
+        }
+
+        foreach (HostedMember member in All)
+            member.Records.KeptBytesMax = KeptBytesMax / All.Count;
+    }
+
+    public void CloseBefore(IActorContext context, ulong generation)
+    {
+        FirstOpen = Math.Max(FirstOpen, generation);
+        Close(context, member => member.Group.Name.Epoch < FirstOpen);
+    }
+
+    /// <returns>True when a member has got its start.</returns>
+    public bool GiveStarts(IActorContext context)
+    {
+        bool hasStarted = false;
+        foreach ((HostedMember member, HostedMember[] predecessors) in _unstarted)
+        {
+            if (member.Raft.Log.HasStart || StartOf(member, predecessors) is not { } term)
+                continue;
+            member.OnStart(context, term, followsLoss: Array.Exists(predecessors, static before => before.IsVoid));
+            hasStarted = true;
+        }
+
+        _unstarted.RemoveAll(static one => one.Member.Raft.Log.HasStart);
+        return hasStarted;
+    }
+
+    /// <returns>The term of the start; null while the member waits for seals, or for a snapshot.</returns>
+    private static ulong? StartOf(HostedMember member, HostedMember[] predecessors)
+    {
+        if (predecessors.Length > 0 && Array.TrueForAll(predecessors, static before => before.EndTerm > 0))
+            return predecessors.Max(static before => before.EndTerm);
+        if (!member.Raft.IsRecovering)
+            return ClusterConfiguration.IsFirst((long)member.Group.Name.Epoch) ? 1 : null;
+
+        // The other nodes may already have removed a log that this one has lost.
+        return predecessors.Length == 0 || Array.Exists(predecessors, static before => before.Raft.Log.Last.Term == 0) ? 0 : null;
+    }
+
+    private HostedMember Open(IActorContext context, MemberServices node, Group group, GroupMap? before)
+    {
+        (DurableLog records, StoredLog stored) = node.Store.Open(group.Name);
+        var member = new HostedMember(context, node, group, records, stored);
+        All.Add(member);
+        _byName.Add(group.Name, member);
+        Shared.ByName.Add(group.Name, (group, member.Raft));
+
+        HostedMember?[] predecessors = before is null ? [] : [.. group.Partitions.Select(at => Find(before.Of(at).Name)).Distinct()];
+        _unstarted.Add((member, predecessors.Contains(null) ? [] : [.. predecessors.OfType<HostedMember>()]));
+        return member;
+    }
+
+    private void Close(IActorContext context, Predicate<HostedMember> which)
+    {
+        foreach (HostedMember member in All.FindAll(which))
+        {
+            member.Close(context);
+            All.Remove(member);
+            _byName.Remove(member.Group.Name);
+            Shared.ByName.Remove(member.Group.Name);
+            _unstarted.RemoveAll(one => one.Member == member);
         }
     }
 }

@@ -94,6 +94,12 @@ public sealed record RingTopology(long Epoch, int Partitions, int ReplicaCount, 
     /// <summary>The epoch of the last change of the owners: before <see cref="Epoch"/> if only formats or floors rose since.</summary>
     public long OwnersEpoch { get => field == 0 ? Epoch : field; init => field = value == Epoch ? 0 : value; }
 
+    /// <summary>Names the replicated logs of this ring; 0 in a cluster without them.</summary>
+    internal long Generation { get; init; }
+
+    /// <summary>The second half has the owners before the change.</summary>
+    internal bool IsSecondOlder { get; init; }
+
     /// <summary>Limits the length of a preference list, and so the size of version vectors.</summary>
     public const int ReplicaCountMax = 15;
 
@@ -110,6 +116,7 @@ public sealed record RingTopology(long Epoch, int Partitions, int ReplicaCount, 
             ReplicaCount = SecondReplicaCount ?? ReplicaCount,
             Datacenters = DatacentersOfSecond,
             SecondMembers = null,
+            IsSecondOlder = false,
             SecondReplicaCount = null,
             SecondDatacenters = null,
         }

@@ -15,6 +15,9 @@ namespace AkkaKv.Core.Topology;
 /// <param name="Members">The members before the change, ordered by name.</param>
 public sealed record ClusterConfiguration(long Epoch, ulong ClusterId, int Partitions, int ReplicaCount, IReadOnlyList<RingMember> Members)
 {
+    // A history of configurations that abandons a change takes the next block of generations.
+    private const long GenerationsPerHistory = 1 << 20;
+
     public TopologyPhase Phase { get; init; }
 
     /// <summary>The members after the change, ordered by name; null when settled.</summary>
@@ -115,10 +118,24 @@ public sealed record ClusterConfiguration(long Epoch, ulong ClusterId, int Parti
         TopologyPhase.WriteBothReadNew => NextRing() with
         {
             SecondMembers = Members, SecondReplicaCount = NextReplicaCount is null ? null : ReplicaCount, SecondDatacenters = Datacenters,
+            IsSecondOlder = true,
         },
         TopologyPhase.WriteNew => IsTakenBack ? RingOf(Members, ReplicaCount) : NextRing(),
         _ => throw new InvariantException($"every phase has a ring; {Phase} has none"),
     };
+
+    /// <summary>Names the replicated logs; 0 in a cluster without them. It rises at a commit, and again with the last phase.</summary>
+    internal long Generation { get; init; }
+
+    internal long NextGeneration => Generation == 0 ? 0 : Generation + 1;
+
+    /// <summary>For a new history. Its settled ring continues the present logs, unless a change has left these between two rings.</summary>
+    internal long RefoundedGeneration => Generation == 0 || Phase == TopologyPhase.Settled
+        ? Generation
+        : (((Generation / GenerationsPerHistory) + 1) * GenerationsPerHistory) + 1;
+
+    /// <summary>True for a generation whose logs have no predecessors.</summary>
+    internal static bool IsFirst(long generation) => generation % GenerationsPerHistory == 1;
 
     /// <summary>The topology at the end of the change, unless that is aborted.</summary>
     public RingTopology NextRing() =>
@@ -140,6 +157,6 @@ public sealed record ClusterConfiguration(long Epoch, ulong ClusterId, int Parti
         new(RingEpoch, Partitions, replicaCount, members)
         {
             Formats = Formats.Active, OwnersEpoch = OwnersEpoch, Floors = Floors, Buckets = Buckets, Datacenters = Datacenters,
-            IsFounded = ClusterId != 0, Secret = Secret,
+            IsFounded = ClusterId != 0, Secret = Secret, Generation = Generation,
         };
 }

@@ -25,6 +25,7 @@ namespace AkkaKv.Core.Topology;
 /// Version 9 appends the <see cref="ClusterSecret"/> (16 bytes), if there is one.
 /// Version 10 precedes the secret by 1, or has 0 in its place, and appends the sizes of the buckets that evict, if there are any.
 /// Version 11 appends the histories of the buckets, if there are any.
+/// Version 12 appends the generation of the replicated logs (varint), in a cluster that has them.
 /// If the highest bit of the version byte is set, the three <see cref="NumberFloors"/> (varints) follow that byte.
 /// </remarks>
 public static class ConfigurationCodec
@@ -50,6 +51,7 @@ public static class ConfigurationCodec
     private const byte WithSecret = 9;
     private const byte WithCaches = 10;
     private const byte WithHistories = 11;
+    private const byte WithLogs = 12;
 
     public static ReadOnlyMemory<byte> Encode(ClusterConfiguration configuration)
     {
@@ -109,6 +111,8 @@ public static class ConfigurationCodec
             BucketCodec.WriteSizes(ref writer, configuration.Buckets);
         if (version >= WithHistories)
             BucketCodec.WriteHistories(ref writer, configuration.Buckets);
+        if (version >= WithLogs)
+            writer.VarInt((ulong)configuration.Generation);
         return writer.Written;
     }
 
@@ -120,7 +124,7 @@ public static class ConfigurationCodec
             return false;
         var reader = new ByteReader(bytes);
         (byte version, NumberFloors floors) = ReadHead(ref reader);
-        if (version is < WithoutLeases or > WithHistories)
+        if (version is < WithoutLeases or > WithLogs)
             return false;
         ClusterConfiguration read = Read(ref reader) with { Floors = floors };
         if (version == WithLeases || (version >= WithMoves && reader.Byte() != 0))
@@ -143,6 +147,8 @@ public static class ConfigurationCodec
             read = read with { Buckets = BucketCodec.ReadSizes(ref reader, read.Buckets) };
         if (version >= WithHistories)
             read = read with { Buckets = BucketCodec.ReadHistories(ref reader, read.Buckets) };
+        if (version >= WithLogs)
+            read = read with { Generation = (long)reader.VarInt() };
         if (!reader.IsComplete || ConfigurationRules.Problems(read).Count > 0)
             return false;
 
@@ -199,6 +205,8 @@ public static class ConfigurationCodec
 
     private static byte VersionOf(ClusterConfiguration configuration)
     {
+        if (configuration.Generation != 0)
+            return WithLogs;
         if (configuration.Buckets.HasHistories)
             return WithHistories;
         if (configuration.Buckets.HasCaches)

@@ -20,6 +20,8 @@ public static class ConfigurationRules
             problems.Add(ConfigurationReasons.Epoch(EpochMax, configuration.Epoch));
         if (configuration.RingEpoch < 1 || configuration.RingEpoch > configuration.Epoch)
             problems.Add(ConfigurationReasons.RingEpoch(configuration.Epoch, configuration.RingEpoch));
+        if (configuration.Generation is < 0 or > EpochMax)
+            problems.Add(ConfigurationReasons.Epoch(EpochMax, configuration.Generation));
         bool isSettled = configuration.Phase == TopologyPhase.Settled;
         if (configuration.Phase > TopologyPhase.WriteNew)
             problems.Add(ConfigurationReasons.Phase((byte)configuration.Phase));
@@ -98,7 +100,7 @@ public static class ConfigurationRules
             || !AreAlike(news.Ring.SecondMembers, current.Ring.SecondMembers) || news.Ring.ReplicaCount != current.Ring.ReplicaCount
             || news.Ring.SecondReplicaCount != current.Ring.SecondReplicaCount || news.Ring.Datacenters != current.Ring.Datacenters;
         bool isOfSameOwners = news.OwnersEpoch <= current.RingEpoch;
-        if (news.RingEpoch < current.RingEpoch || (isOfSameOwners && isOtherRing))
+        if (news.RingEpoch < current.RingEpoch || news.Generation < current.Generation || (isOfSameOwners && isOtherRing))
             return ConfigurationReasons.OtherRing();
         if (!news.Floors.Covers(current.Floors))
             return FloorReasons.WrongStep();
@@ -171,7 +173,10 @@ public static class ConfigurationRules
     {
         if (after.ClusterId == 0 || !AreAlike(before.Members, after.Members) || after.Members.Any(static member => member.StoreId == 0))
             return false;
-        ClusterConfiguration founded = before.Following() with { ClusterId = after.ClusterId, Members = after.Members };
+        ClusterConfiguration founded = before.Following() with
+        {
+            ClusterId = after.ClusterId, Members = after.Members, Generation = Math.Min(after.Generation, 1),
+        };
         if (!IsSameRing(before, after))
             return AreEqual(SecretRules.Founded(FormatRules.FoundedAt(founded, after.Formats.Required), after.Secret), after);
 

@@ -95,6 +95,7 @@ public static class ConfigurationSteps
         return ConfigurationStep.To(before.Following() with
         {
             RingEpoch = before.Epoch + 1,
+            Generation = before.NextGeneration,
             Phase = TopologyPhase.WriteBothReadOld,
             Next = DatacenterRules.Assign(before, outcome.Members),
             NextDatacenters = DatacenterRules.WantedIn(before),
@@ -119,8 +120,10 @@ public static class ConfigurationSteps
         {
             TopologyPhase.WriteBothReadOld =>
                 before.Following() with { RingEpoch = before.Epoch + 1, Phase = TopologyPhase.WriteBothReadNew, Next = next },
-            TopologyPhase.WriteBothReadNew =>
-                before.Following() with { RingEpoch = before.Epoch + 1, Phase = TopologyPhase.WriteNew, Next = next },
+            TopologyPhase.WriteBothReadNew => before.Following() with
+            {
+                RingEpoch = before.Epoch + 1, Generation = before.NextGeneration, Phase = TopologyPhase.WriteNew, Next = next,
+            },
             _ => Settle(before, next),
         };
     }
@@ -154,7 +157,7 @@ public static class ConfigurationSteps
 
     /// <summary>Aborts: reads and writes go to the members before the change only; the other nodes clear what they fetched.</summary>
     internal static ClusterConfiguration ClearAway(ClusterConfiguration before, IReadOnlyList<NodeId> dead) =>
-        GoBack(before, dead) with { Phase = TopologyPhase.WriteNew };
+        GoBack(before, dead) with { Generation = before.NextGeneration, Phase = TopologyPhase.WriteNew };
 
     private static ClusterConfiguration Settle(ClusterConfiguration before, IReadOnlyList<RingMember> members) => before.Following() with
     {

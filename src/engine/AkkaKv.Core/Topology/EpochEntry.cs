@@ -56,6 +56,8 @@ internal sealed class EpochEntry(TopologyOptions options, ulong storeId, Configu
     {
         if (options.Subscriber is { } follower)
             context.Send(follower, new ConfigurationResponse(Current));
+        if (options.Logs is { } logs)
+            context.Send(logs, new ConfigurationResponse(Current));
         foreach (Address subscriber in Current.Floors == before.Floors ? [] : options.FloorSubscribers)
             context.Send(subscriber, new FloorsRaised(Current.Floors));
         bool isReplaced = Current.KnowsOther(context.Self.Node, storeId);
@@ -116,6 +118,10 @@ internal sealed class EpochEntry(TopologyOptions options, ulong storeId, Configu
         if (_sentToTransfer is { } sent && sent.Configuration.Epoch == Current.Epoch && sent.AllEntered == HaveAllEntered)
             return;
         _sentToTransfer = new EpochEntered(Current, ring, HaveAllEntered);
+
+        // First, so that no old log applies an entry to a partition that is being cleared.
+        if (options.Logs is { } logs)
+            context.Send(logs, _sentToTransfer);
         context.Send(TransferOf(context), _sentToTransfer);
     }
 

@@ -44,6 +44,7 @@ public static class Refounding
         var settled = new ClusterConfiguration(epoch, id, ring.Partitions, ring.ReplicaCount, members)
         {
             RingEpoch = epoch,
+            Generation = old.RefoundedGeneration,
             Formats = old.Formats,
             Secret = SecretRules.Withheld(old).Secret,
             Workers = old.Workers,

@@ -101,7 +101,7 @@ public sealed class TopologyActor : Actor
             case FactReadResponse vote: OnOwnVote(context, vote); break;
             case ConfigurationRequest request: context.Send(request.ReplyTo, new ConfigurationResponse(Current)); break;
             case TopologyViewRequest request: OnViewRequest(context, request.ReplyTo); break;
-            case RefoundRequest request: Refounding.Adopt(context, request, _store, _storeId, _reports.View(context)); break;
+            case RefoundRequest request: OnRefound(context, request); break;
             case TopologyPlanRequest request: context.Send(request.ReplyTo, _reports.Plan(context)); break;
             case TopologyStageRequest request: OnChangeRequest(context, request, request.ReplyTo); break;
             case TopologyCommitRequest request: OnChangeRequest(context, request, request.ReplyTo); break;
@@ -244,7 +244,7 @@ public sealed class TopologyActor : Actor
 
         if (IsDriver(context) && !IsBusy
             && DriverRules.NextOf(Current, Everyone, _statuses, _options.TermsAt(context.Now), context.Random, _options.Secret) is { } next)
-            _proposing.Begin(context, Current, next, null);
+            _proposing.Begin(context, Current, WithLogs(next), null);
     }
 
     private void OnOwnVote(IActorContext context, FactReadResponse vote)
@@ -253,6 +253,15 @@ public sealed class TopologyActor : Actor
             && _abandoned.CloserOf(vote, Current, context.Now) is { } closer)
             _proposing.Begin(context, Current, closer, null);
     }
+
+    // A founding begins the logs. One that gives up some founders has already committed their leave.
+    private ClusterConfiguration WithLogs(ClusterConfiguration next) =>
+        Current.ClusterId == 0 && next.Generation == 0 && _options.Logs is not null
+            ? next with { Generation = next.Next is null ? 1 : 2 }
+            : next;
+
+    private void OnRefound(IActorContext context, RefoundRequest request) => Refounding.Adopt(
+        context, request with { Configuration = WithLogs(request.Configuration) }, _store, _storeId, _reports.View(context));
 
     private bool IsBusy => _proposing.IsUnderWay || _store.IsWriting;
 

@@ -75,6 +75,7 @@ internal sealed class PurgeRound(PurgeScope node, bool isCommanded)
             await CompareAsync(ring, unreachable, cancellation);
             await PurgeKeysAsync(ring, before, cancellation);
             await SweepAsync(ring, cancellation);
+            await PurgeEntriesAsync(cancellation);
             if (ring.Second is not null || node.Ring()!.Epoch != ring.Epoch)
                 _remains.Add(PurgeRemains.MembersChange);
         }
@@ -227,6 +228,21 @@ internal sealed class PurgeRound(PurgeScope node, bool isCommanded)
             done => Show("frees the old pages of large values", 45 + (5 * done / ring.Partitions)),
             cancellation);
         _remains.AddRange(KeysLeft.Sum(left.SelectMany(static keys => keys)).Select(PurgeRemains.Of));
+    }
+
+    // The entries of the replicated logs have the values that were written, also those that were deleted since.
+    private async Task PurgeEntriesAsync(CancellationToken cancellation)
+    {
+        for (long began = node.Clock.GetTimestamp(); node.Plan.Actors.Gateway.UsesLog; await Task.Delay(Poll, node.Clock, cancellation))
+        {
+            Show("removes the applied entries of its logs", percent: 50);
+            if (await node.Actors.AskAsync<PurgeResponse>(ActorRole.Groups, static to => new PurgeEntriesRequest(to), cancellation) is { })
+                return;
+            if (!HasWaited(began, Patience))
+                continue;
+            _remains.Add(PurgeRemains.EntriesKept);
+            return;
+        }
     }
 
     private async Task AskEachAsync(
