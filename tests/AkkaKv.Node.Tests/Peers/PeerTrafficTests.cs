@@ -44,6 +44,26 @@ public sealed class PeerTrafficTests(ITestOutputHelper output)
     }
 
     [Fact]
+    public async Task The_urgent_part_of_a_message_is_sent_apart_only_behind_many_bytes()
+    {
+        const int Between = 10_000;
+        await using var a = new TestNode("a", ["b"]);
+        await using var b = new TestNode("b", ["a"]);
+        var receiver = new CollectingActor(Between + 3);
+        b.Runtime.Spawn(ActorRole.Groups, 0, () => receiver);
+        a.Runtime.Spawn(ActorRole.Groups, 0, () => new ScriptActor((context, _) =>
+        {
+            for (int at = 0; at < Between + 2; at++)
+                context.Send(b.At(ActorRole.Groups, 0), new Note(at is 0 or Between + 1 ? TestCodec.UrgentSender : 1, at));
+        }));
+        await TestCluster.StartAsync(a, b);
+
+        a.Runtime.TryPost(a.At(ActorRole.Groups, 0), new Go()).ShouldBeTrue();
+
+        (await receiver.All).OfType<Go>().Count().ShouldBe(1);
+    }
+
+    [Fact]
     public async Task A_caller_is_answered_by_an_actor_of_another_node()
     {
         await using var a = new TestNode("a", ["b"]);

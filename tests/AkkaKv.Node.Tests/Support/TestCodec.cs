@@ -10,6 +10,9 @@ namespace AkkaKv.Node.Tests.Support;
 /// <summary>The test's own messages on the wire: a kind byte, the address, the rest.</summary>
 internal sealed class TestCodec : IMessageCodec
 {
+    /// <summary>A note of this sender has a <see cref="Go"/> as its urgent part.</summary>
+    public const int UrgentSender = -7;
+
     private const int HeaderBytes = 10;
 
     public MessageClass ClassOf(Message message) => message switch
@@ -18,6 +21,8 @@ internal sealed class TestCodec : IMessageCodec
         Go => MessageClass.Control,
         _ => MessageClass.Data,
     };
+
+    public Message? UrgentPartOf(Message message) => message is Note { Sender: UrgentSender } ? new Go() : null;
 
     public void Encode(NodeId sender, ActorRole role, ulong number, Message message, IBufferWriter<byte> output)
     {
