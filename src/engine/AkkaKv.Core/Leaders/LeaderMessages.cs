@@ -48,6 +48,7 @@ public enum LeaderOutcome : byte
     Deposed = 4,
 
     /// <summary>The log has a committed seal. No sending has run, and none will. The request needs the groups of a newer ring.</summary>
+    /// <remarks>With the term 0 it is from no leader, and speaks only for this sending. A later one may have overtaken that.</remarks>
     Sealed = 5,
 
     /// <summary>The request may have run, and no leader can find that out or repeat its reply.</summary>

@@ -110,7 +110,8 @@ internal sealed class LeaderCall(LeaderTask task, Action<IActorContext, LeaderCa
             : TransactionErrors.Unreadable() with { Outcome = Writes ? KvOutcome.Indeterminate : KvOutcome.NotAttempted };
     }
 
-    private static int BytesOf(LeaderTask task)
+    /// <inheritdoc cref="Bytes"/>
+    public static int BytesOf(LeaderTask task)
     {
         long bytes = task switch { ProgramTask program => program.Body.Length, CommitTask commit => commit.Result.Length, _ => 0 };
         foreach (LogStep step in (task as StepsTask)?.Steps ?? (task as BlockTask)?.Steps ?? [])

@@ -27,7 +27,8 @@ internal sealed class LeaderCalls
     // The calls whose owners get their outcomes at the end of this handler.
     private readonly Queue<LeaderCall> _ended = new();
 
-    public LeaderCalls(OriginView view, RequestSender sender) => (View, _sender, _routes) = (view, sender, new LogRoutes(view, sender));
+    public LeaderCalls(OriginView view, RequestSender sender, NodeId self) =>
+        (View, _sender, _routes) = (view, sender, new LogRoutes(view, sender, self));
 
     public OriginView View { get; }
 
@@ -64,16 +65,12 @@ internal sealed class LeaderCalls
 
     public void OnResponses(IActorContext context, LeaderResponses all)
     {
-        foreach (ref readonly LeaderResponse response in _sender.IsOwn(all.Origin) ? all.Responses.AsSpan() : [])
+        foreach (ref readonly LeaderResponse response in all.Responses.AsSpan())
         {
             if (_open.TryGetValue(response.Number, out LeaderCall? call))
                 OnResponse(context, call, response);
-            else if (_routes.FindLocating(response.Number) is not { } route)
-                continue; // The call has ended.
-            else if (response.Outcome == LeaderOutcome.Sealed)
-                OnSealed(context, route);
-            else if (_routes.Learn(route, response.Term, response.Leader))
-                AdvanceAll(context, route);
+            else if (_routes.FindLocating(response.Number) is { } route)
+                OnLocated(context, route, response);
         }
     }
 
@@ -120,6 +117,15 @@ internal sealed class LeaderCalls
         _sender.DeliverOwn(context);
     }
 
+    private void OnLocated(IActorContext context, LogRoute route, in LeaderResponse response)
+    {
+        bool isNew = _routes.Learn(route, response.Term, response.Leader);
+        if (response.Outcome == LeaderOutcome.Sealed && !route.IsSealed)
+            OnSealed(context, route);
+        else if (isNew)
+            AdvanceAll(context, route);
+    }
+
     private void OnResponse(IActorContext context, LeaderCall call, in LeaderResponse response)
     {
         LogRoute route = call.Route;
@@ -138,7 +144,9 @@ internal sealed class LeaderCalls
             case LeaderOutcome.Pending: route.HeardAt = call.HeardAt = context.Now; break;
             case LeaderOutcome.Unknown: GiveUp(call); break;
             case LeaderOutcome.Sealed:
-                (call.OpenSendings, call.First, call.IsSent) = (0, null, false);
+                // Only a leader names its term. Another member speaks for one sending, which a later one may have overtaken.
+                call.OpenSendings = response.Term == 0 && call.Writes ? Math.Max(0, call.OpenSendings - 1) : 0;
+                (call.First, call.IsSent) = (call.OpenSendings == 0 ? null : call.First, false);
                 OnSealed(context, route);
                 break;
             default: OnTurnedBack(context, call, response); break;
@@ -190,6 +198,10 @@ internal sealed class LeaderCalls
         TimeSpan silenceMax = NearSilenceMax + (2 * View.Ring.FarPatience) + TimeSpan.FromMilliseconds(call.Bytes / BytesPerMilli);
         if (call.IsSent && route.Leader is not null && now - call.HeardAt > silenceMax && now - route.HeardAt > silenceMax)
             _routes.Locate(context, route, suspects: true);
+
+        // An unreachable leader is more often dead than behind a cut link.
+        if (route.Via is not null)
+            _routes.Locate(context, route, suspects: false);
         Advance(context, call, isLate: call.IsSent && now - call.SentAt > silenceMax);
     }
 

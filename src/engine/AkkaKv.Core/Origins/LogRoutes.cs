@@ -4,7 +4,7 @@ using AkkaKv.Core.Kernel;
 namespace AkkaKv.Core.Origins;
 
 /// <summary>Finds and remembers the leaders of the logs that an origin uses.</summary>
-internal sealed class LogRoutes(OriginView view, RequestSender sender)
+internal sealed class LogRoutes(OriginView view, RequestSender sender, NodeId self)
 {
     // An election takes a few round trips and a sync.
     private static readonly TimeSpan LocatePause = TimeSpan.FromMilliseconds(40);
@@ -52,7 +52,9 @@ internal sealed class LogRoutes(OriginView view, RequestSender sender)
     {
         if (leader is not { } named || term < route.Term || (term == route.Term && route.Leader is not null))
             return false;
-        (route.Term, route.Leader) = (term, view.Reachability.IsReachable(named) ? named : null);
+        bool isDirect = view.Reachability.IsReachable(named);
+        route.Via = isDirect ? null : NextRelayOf(route);
+        (route.Term, route.Leader) = (term, isDirect || route.Via is not null ? named : null);
         return route.Leader is not null;
     }
 
@@ -79,7 +81,24 @@ internal sealed class LogRoutes(OriginView view, RequestSender sender)
     {
         NodeId[] voters = route.Address.Voters;
         (route.HasMajority, route.IsCurrent) = (view.CountReachable(voters) > voters.Length / 2, _current.Contains(route.Name));
-        if (route.Leader is { } leader && !view.Reachability.IsReachable(leader))
+        if (route.Leader is { } leader && view.Reachability.IsReachable(leader))
+            route.Via = null;
+        else if (route.Via is not { } relay || !view.Reachability.IsReachable(relay))
             route.Leader = null;
+    }
+
+    // The voters take turns, because the last one may not have reached the leader either.
+    private NodeId? NextRelayOf(LogRoute route)
+    {
+        NodeId[] voters = route.Address.Voters;
+        int last = route.Via is { } relay ? Array.IndexOf(voters, relay) : -1;
+        for (int step = 1; step <= voters.Length; step++)
+        {
+            NodeId voter = voters[(last + step) % voters.Length];
+            if (voter != self && view.Reachability.IsReachable(voter))
+                return voter;
+        }
+
+        return null;
     }
 }

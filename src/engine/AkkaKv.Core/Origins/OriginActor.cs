@@ -19,14 +19,15 @@ internal sealed class OriginActor(GatewayOptions options) : Actor
     private RequestSender _sender = null!;
     private LeaderCalls _calls = null!;
     private ClientTransactions _transactions = null!;
+    private Relay _relay = null!;
     private bool _isTicking;
 
     public override void Start(IActorContext context)
     {
         Invariant.Require(context.Shared.Find<RingAdoption>() is not null, "the gateway of a loop starts first");
         _view = new OriginView(options, context.Shared.Find<RingAdoption>()!, context.Shared.Find<GatewaySeal>()!);
-        _sender = new RequestSender(context.Random.NextUInt64() & ~1UL);
-        _calls = new LeaderCalls(_view, _sender);
+        _sender = new RequestSender(RequestSender.ProcessOf(context.Random.NextUInt64()));
+        (_calls, _relay) = (new LeaderCalls(_view, _sender, context.Self.Node), new Relay(_view, _sender));
         _transactions = new ClientTransactions(_calls);
         context.Send(new Address(context.Self.Node, ActorRole.Membership, 0), new SubscribeReachability(context.Self));
         context.Send(new Address(context.Self.Node, ActorRole.RingManager, 0), new RingSubscribe(context.Self));
@@ -47,7 +48,7 @@ internal sealed class OriginActor(GatewayOptions options) : Actor
     {
         switch (message)
         {
-            case LeaderResponses responses: _calls.OnResponses(context, responses); break;
+            case LeaderResponses own when _sender.IsOwn(own.Origin): _calls.OnResponses(context, own); break;
             case OrderedRun or OrderedCall or PlainWriteStored when !_view.IsKnown: _early.Enqueue(message); break;
             case OrderedRun run: new Pipeline(_transactions, run, context.Now).Begin(context); break;
             case OrderedCall call: new SingleOperation(_calls, call, context.Now).Send(context); break;
@@ -56,8 +57,11 @@ internal sealed class OriginActor(GatewayOptions options) : Actor
             case TransactionRequest request: _transactions.OnRequest(context, request); break;
             case TransactionAborted aborted: _transactions.OnAborted(context, aborted.Number); break;
             case OutboxDue: _sender.Flush(context); break;
+            case ClientWoken woken when _relay.TryPassOn(context, woken): break;
             case ClientWoken woken: _transactions.OnWoken(context, woken); break;
-            case PrepareAbandoned when !_view.IsKnown: break; // The leader repeats it.
+            case PrepareAbandoned or LeaderRequests when !_view.IsKnown: break; // The sender repeats it.
+            case LeaderRequests requests: _relay.OnRequests(context, requests); break;
+            case LeaderResponses responses: _relay.OnResponses(context, responses); break;
             case PrepareAbandoned prepare: _transactions.Settlements.OnAbandoned(context, prepare); break;
             case LeaderChanged changed: _calls.OnLeaderChanged(context, changed); break;
             case RingChanged changed: _view.Adopt(changed.Ring); OnView(context); break;

@@ -17,10 +17,13 @@ internal sealed class RequestSender(ulong origin)
     private OwnMembers? _members;
     private ulong _lastNumber;
 
+    /// <summary>The same for both ids of an origin.</summary>
+    public static ulong ProcessOf(ulong id) => id & ~1UL;
+
     public ulong NextNumber() => ++_lastNumber;
 
-    /// <summary>False for the id of an earlier process.</summary>
-    public bool IsOwn(ulong id) => (id & ~1UL) == origin;
+    /// <summary>False for the id of an earlier process, or of another node.</summary>
+    public bool IsOwn(ulong id) => ProcessOf(id) == origin;
 
     /// <returns>Null when this node has no member of the log.</returns>
     public (Group Group, RaftMember Member)? MemberOf(IActorContext context, LogName log) =>
@@ -41,7 +44,7 @@ internal sealed class RequestSender(ulong origin)
             IsWitness = MemberOf(context, route.Name) is ({ } group, { IsRecovering: false } member) && member.Term == route.Term
                 && group.RankOf(context.Self.Node) < group.Voters,
         };
-        Add(context, route.Leader!.Value, request, call.Bytes);
+        Add(context, WayOf(route), request, call.Bytes);
         if (call.Writes)
             call.First ??= new FirstSending(route.Term, route.Commit);
         if (!call.IsSent || call.Term != route.Term)
@@ -54,14 +57,18 @@ internal sealed class RequestSender(ulong origin)
     public void Tell(IActorContext context, LogRoute route, LeaderTask task)
     {
         var request = new LeaderRequest(route.Name, route.Term, new LogRequestId(origin, NextNumber(), DoneBelow: 0), task);
-        Add(context, route.Leader!.Value, request, bytes: 0);
+        Add(context, WayOf(route), request, bytes: 0);
     }
 
     public void Locate(IActorContext context, LogRoute route, NodeId voter, bool suspects)
     {
         var id = new LogRequestId(origin, route.LocateNumber, DoneBelow: 0);
-        Add(context, voter, new LeaderRequest(route.Name, Term: 0, id, new LocateTask(suspects)), bytes: 0);
+        Add(context, voter, new LeaderRequest(route.Name, Term: 0, id, new LocateTask(suspects)));
     }
+
+    /// <summary>Sends a request to a member.</summary>
+    public void Add(IActorContext context, NodeId member, LeaderRequest request) =>
+        Add(context, new Address(member, ActorRole.Groups, 0), request, LeaderCall.BytesOf(request.Task));
 
     /// <summary>Ends a handler. A leader on this node runs its requests now, so no other client meets the holds that they end.</summary>
     public void DeliverOwn(IActorContext context)
@@ -76,9 +83,12 @@ internal sealed class RequestSender(ulong origin)
     /// <summary>Follows <see cref="OutboxDue"/>.</summary>
     public void Flush(IActorContext context) => _outbox.Flush(context);
 
-    private void Add(IActorContext context, NodeId to, LeaderRequest request, int bytes)
+    private static Address WayOf(LogRoute route) =>
+        route.Via is { } relay ? new(relay, ActorRole.Origin, 0) : new(route.Leader!.Value, ActorRole.Groups, 0);
+
+    private void Add(IActorContext context, Address to, LeaderRequest request, int bytes)
     {
-        if (to == context.Self.Node)
+        if (to.Node == context.Self.Node)
         {
             _own.Add(request);
             return;
@@ -86,6 +96,6 @@ internal sealed class RequestSender(ulong origin)
 
         if (_outbox.IsEmpty)
             context.Send(context.Self, OutboxDue.Instance);
-        _outbox.Add(new Address(to, ActorRole.Groups, 0), request, bytes);
+        _outbox.Add(to, request, bytes);
     }
 }

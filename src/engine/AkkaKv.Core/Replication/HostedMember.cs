@@ -128,7 +128,8 @@ internal sealed class HostedMember
         LeaderOutcome outcome = Raft.Log.Applied.SealTerm != 0 && !Refusals.MayHaveRun(request) ? LeaderOutcome.Sealed
             : Raft.LeaderRank is null && !Raft.ReachesMajority ? LeaderOutcome.CutOff
             : LeaderOutcome.NotLeader;
-        return new LeaderResponse(request.Id.Number, outcome, Raft.Term) { Leader = NodeOf(Raft.LeaderRank), Commit = Raft.Log.Commit };
+        ulong term = outcome == LeaderOutcome.Sealed && request.Task is not LocateTask ? 0 : Raft.Term;
+        return new LeaderResponse(request.Id.Number, outcome, term) { Leader = NodeOf(Raft.LeaderRank), Commit = Raft.Log.Commit };
     }
 
     /// <summary>False when the copy's source may have lost its state since, or the member no longer waits for it.</summary>

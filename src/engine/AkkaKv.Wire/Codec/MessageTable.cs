@@ -132,7 +132,7 @@ internal static class MessageTable
     [
         // Appends of any size take one connection, because a member rejects one that overtakes another.
         Of<RaftEnvelopes>(ActorRole.Groups).SentBy(batch => batch.From).Packed(RaftMessages.Pack, RaftMessages.UnpackEnvelopes),
-        Of<LeaderRequests>(ActorRole.Groups).AnsweredBy<LeaderResponses>().SizedBy(LeaderMessages.BytesOf)
+        Of<LeaderRequests>(ActorRole.Groups, ActorRole.Origin).AnsweredBy<LeaderResponses>().SizedBy(LeaderMessages.BytesOf)
             .Packed(LeaderMessages.Pack, LeaderMessages.UnpackRequests),
         Of<LeaderResponses>(ActorRole.Origin).SizedBy(LeaderMessages.BytesOf).Packed(LeaderMessages.Pack, LeaderMessages.UnpackResponses),
         Of<ClientWoken>(ActorRole.Origin).Packed(LeaderMessages.Pack, LeaderMessages.UnpackClientWoken),
