@@ -15,4 +15,9 @@ internal static class RedisDatabases
 
     /// <summary>True also for the bucket of memcached.</summary>
     public static bool TakesCommands(string bucket) => bucket == "memcached" || Contains(bucket);
+
+    /// <summary>The same for the name of an ordinary bucket in ASCII.</summary>
+    public static bool TakesCommands(ReadOnlySpan<byte> bucket) =>
+        bucket is [(byte)'d', (byte)'b', >= (byte)'0' and <= (byte)'9'] or [(byte)'d', (byte)'b', (byte)'1', >= (byte)'0' and <= (byte)'5']
+        || bucket.SequenceEqual("memcached"u8);
 }

@@ -1,4 +1,3 @@
-using System.Runtime.InteropServices;
 using AkkaKv.Api;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Operations;
@@ -86,6 +85,4 @@ internal abstract record HeldValue
 
     /// <summary>The commands for an intent, given those that have led to this value.</summary>
     public virtual IReadOnlyList<CommandOperation> Condense(IReadOnlyList<CommandOperation> commands) => commands;
-
-    protected static ulong Mix(ulong hash, ulong next) => StableHash.Of(MemoryMarshal.AsBytes(new ReadOnlySpan<ulong>(in next)), hash);
 }

@@ -13,7 +13,7 @@ namespace AkkaKv.Core.Ordering;
 /// its promise finds it here again (ADR 61). Times and reachability decide only who tries.
 /// </remarks>
 /// <param name="confirmed">Is called when writes may begin again.</param>
-internal sealed class Election(PartitionView view, Action<IActorContext> confirmed)
+internal sealed class Election(PartitionView view, Action<IActorContext> confirmed) : IBallots
 {
     private const int AskersMax = 256;
 

@@ -26,21 +26,7 @@ internal sealed record OrderedValue(PartitionView View, Election Election, Order
     /// <summary>Describes the latest write of its commands.</summary>
     public OperationResult Written { get; private init; } = OperationResult.Nothing;
 
-    // Each change leaves a new dot. A later ballot alone is no change, and neither is the tombstone that carries it for an absent key.
-    public override ulong Version
-    {
-        get
-        {
-            ulong hash = Set.Entries.Digest;
-            foreach (VersionedValue value in Set.Plain)
-            {
-                if (value is not { IsOrdered: true, Content: { IsTombstone: true, Yields: true } })
-                    hash = Mix(Mix(hash, value.Dot.Writer), value.Dot.Counter);
-            }
-
-            return hash;
-        }
-    }
+    public override ulong Version => WatchedVersion.Of(Set);
 
     public override ReadOnlyMemory<byte> Intent => Set.Intent;
 
@@ -95,7 +81,7 @@ internal sealed record OrderedValue(PartitionView View, Election Election, Order
     public override KvResult<HeldValue> Run(IActorContext context, IReadOnlyList<CommandOperation> commands, List<CommandResult> results) =>
         Run(context, commands, results, isReplay: false);
 
-    public override CommandRun BeginCommands(IActorContext context, CommandOperation first) => OperationBatch.Restart(
+    public override CommandRun BeginCommands(IActorContext context, CommandOperation first) => KeyWriter.Restart(
         new CommandRun(found: null, NowMillis, View.Gateway.Limits.ValueBytesMax, context.Random), View, Key, first, Set, NowMillis);
 
     public override HeldValue? TryWrite(IActorContext context, CommandRun run)
@@ -155,8 +141,6 @@ internal sealed record OrderedValue(PartitionView View, Election Election, Order
         && Math.Min(start.Payload.Length, result.Bytes.Length) > View.Replica.Pages.Shape.InlineBytesMax
         && (start.ExpiresAtMillis == 0 || result.ExpiresAt <= start.ExpiresAtMillis);
 
-    private OperationResult WatchedVersion() => new(Reply.Status($"{Version:x}{StructuredValue.HasAnyValue(Set, NowMillis)}").Bytes);
-
     private SiblingSet SetWith(ReadOnlyMemory<byte> intent, Dot ballot) =>
         Set is { Count: > 0, Seen.Newest: [{ Writer: OrderBallot.Writer }] } && Layers.Committed(Set) == Set
             ? new SiblingSet(Set.Seen.With(ballot), Set.StoredPlain, Set.StoredEntries, intent)
@@ -169,7 +153,7 @@ internal sealed record OrderedValue(PartitionView View, Election Election, Order
         if (commands.Count == 0)
             return this;
         (OperationBatch batch, List<OrderRequest> requests) = isReplay || commands.Count > 1
-            ? (new() { ReplayedBytesMax = isReplay ? ReplayedBytesMaxOf(View.Gateway.Limits.ValueBytesMax) : null }, new(commands.Count))
+            ? (new(isReplay ? ReplayedBytesMaxOf(View.Gateway.Limits.ValueBytesMax) : null), new(commands.Count))
             : View.Loop.ForOneCommand;
         requests.Clear();
         batch.Begin(View, Election, Set, NowMillis);
@@ -179,7 +163,7 @@ internal sealed record OrderedValue(PartitionView View, Election Election, Order
             while (requests.Count < commands.Count && (requests.Count == batch.Results.Count || !AsksForVersion(commands[requests.Count])))
                 requests.Add(Origin with { Operation = commands[requests.Count] });
             if (AsksForVersion(commands[batch.Results.Count]))
-                batch.Results.Add((this with { Set = batch.Set }).WatchedVersion());
+                batch.Results.Add(WatchedVersion.ResultOf(batch.Set, NowMillis));
             else
                 batch.RunNext(context, requests);
             if (batch.Refusal is { } refusal && !isReplay)

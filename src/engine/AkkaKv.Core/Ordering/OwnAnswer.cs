@@ -48,7 +48,7 @@ internal sealed record OwnAnswer(KvResult<OperationResult> Result, ulong Ballot,
         if (set.Entries.Summary.HasExpiryBy(until) || set.WithoutEntries().VisibleAt(until) != set.WithoutEntries().VisibleAt(now))
             return null;
         CommandRun run = view.Loop.Commands ??= new(found: null, now, view.Limits.ValueBytesMax, context.Random);
-        OperationBatch.Restart(run, view, key, read, set, now).ReadBytesMax = CommandOperation.ReadBytesMax;
+        KeyWriter.Restart(run, view, key, read, set, now).ReadBytesMax = CommandOperation.ReadBytesMax;
         run.Run(read);
         return new OwnAnswer(read.Bounded(run.ResultOf(0, OperationResult.Nothing)), set.Ballot, run.WorkBytes)
         {

@@ -11,7 +11,7 @@ using AkkaKv.Core.Versions;
 namespace AkkaKv.Core.Ordering;
 
 /// <summary>What this node knows of a partition's owners. Sets of owners are masks of their ranks.</summary>
-internal sealed class PartitionView(GatewayOptions gateway, ReplicaOptions replica)
+internal sealed class PartitionView(GatewayOptions gateway, ReplicaOptions replica) : IWriteRules
 {
     // Nearly all writes have the same W.
     private ((int W, bool NeedsEachDatacenter) Votes, JointQuorum Quorum) _lastQuorum;
@@ -23,6 +23,10 @@ internal sealed class PartitionView(GatewayOptions gateway, ReplicaOptions repli
     public ReplicaOptions Replica => replica;
 
     public KvLimits Limits => gateway.Limits;
+
+    public BucketCatalog Buckets => Ring.Buckets;
+
+    public bool MissesOwner => Unreachable != 0;
 
     /// <summary>This node's voter, only to be read.</summary>
     public OrderAcceptor Acceptor { get; set; } = null!;

@@ -22,9 +22,9 @@ internal sealed record RegisterValue(RegisterContent Content, RegisterRequest Or
     public override ulong Version => Content.Keys.Select(static key => StableHash.Of(key.Name.Span, (ulong)key.Version))
         .Concat(Content.Leases.Select(static lease => (ulong)lease.Version))
         .Concat(Content.Ids.TakeLast(1).Select(static id => StableHash.Of(Encoding.ASCII.GetBytes(id.Id))))
-        .Aggregate(Content.Tree.Entries.Digest, Mix);
+        .Aggregate(Content.Tree.Entries.Digest, WatchedVersion.Mix);
 
-    public override ulong History => Mix(Version, Content.Marks is [.., var last] ? last.Attempt : 0);
+    public override ulong History => WatchedVersion.Mix(Version, Content.Marks is [.., var last] ? last.Attempt : 0);
 
     public override ReadOnlyMemory<byte> Intent => Content.Intent;
 

@@ -124,6 +124,12 @@ internal sealed class OrderAcceptor(
         unread.OnWritten(context, staged, done.Outcome);
         if (done.Outcome == StoreOutcome.Done)
             pages.CatchUps.OnChanged(context, staged.Key);
+        if (staged.Logged is { } logged)
+        {
+            logged.End(context, ReplicaOutcomes.Of(done.Outcome));
+            return;
+        }
+
         bound.Leave();
         RegisterOutcome verdict = VerdictOf(ReplicaOutcomes.Of(done.Outcome), staged.Term, staged.Epoch);
         (bool wasMissed, var primary) = (staged.Lookups != Lookups, new Address(staged.ReplyTo.Node, ActorRole.Order, _self.Number));

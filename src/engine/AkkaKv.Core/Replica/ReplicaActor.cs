@@ -61,6 +61,7 @@ public sealed class ReplicaActor : Actor
     {
         _writes.Pages.Start(context);
         Acceptor.Start(context);
+        _writes.Logged.Start(context);
     }
 
     public override void Receive(IActorContext context, Message message)
@@ -69,6 +70,9 @@ public sealed class ReplicaActor : Actor
         {
             case StoreWriteResponse done when StagedAccepts.Asked(done): Acceptor.OnWritten(context, done); break;
             case ReplicaReadRequest read: OnRead(context, read); break;
+            case LoggedChange change: _writes.Logged.Merge(context, change); break;
+            case TailPassed passed: OnTailPassed(context, passed); break;
+            case TailWaitDue: _writes.Logged.OnWaitDue(context); break;
             case ReplicaPutRequest put: OnPut(context, put, slowedSteps: 0); break;
             case SlowedPut slowed: OnPut(context, slowed.Put, slowed.Steps); break;
             case ReplicaMergeRequest merge: OnMerge(context, merge); break;
@@ -125,6 +129,26 @@ public sealed class ReplicaActor : Actor
 
     private void OnRead(IActorContext context, ReplicaReadRequest read)
     {
+        if (!_writes.Logged.Postpones(context, read, read.Key))
+            Read(context, read);
+    }
+
+    private void OnTailPassed(IActorContext context, TailPassed passed)
+    {
+        switch (passed.Request)
+        {
+            case ReplicaReadRequest read: Read(context, read with { MayBeOld = passed.IsLate }); break;
+            case ReplicaViewRequest view: View(context, view); break;
+            case ReplicaScanRequest scan: Scan(context, scan); break;
+            default: throw new InvariantException($"{passed.Request.GetType().Name} does not wait for a log");
+        }
+    }
+
+    private Completeness CompletenessFor(ReplicaReadRequest read) =>
+        read.MayBeOld && Completeness == Completeness.Complete ? Completeness.Doubtful : Completeness;
+
+    private void Read(IActorContext context, ReplicaReadRequest read)
+    {
         if (_fence.Refuses(context, read) || (read.TakesVersion && TryAnswerFromIndex(context, read)))
             return;
         if (!_bound.TryEnter())
@@ -147,7 +171,7 @@ public sealed class ReplicaActor : Actor
         Acceptor.OnLookup(read.Key);
         context.Send(read.ReplyTo, new ReplicaReadResponse(read.Ticket, ReplicaOutcome.Done, default)
         {
-            Completeness = Completeness,
+            Completeness = CompletenessFor(read),
             Digest = version,
             IsFromIndex = true,
         });
@@ -155,6 +179,12 @@ public sealed class ReplicaActor : Actor
     }
 
     private void OnView(IActorContext context, ReplicaViewRequest view)
+    {
+        if (!_writes.Logged.Postpones(context, view, view.Key))
+            View(context, view);
+    }
+
+    private void View(IActorContext context, ReplicaViewRequest view)
     {
         if (view.Query.Part?.Snapshot is not null || (_fence.Takes(view.Epoch) && !_fence.Buckets.IsRetired(view.Key)))
             context.Spawn(ActorRole.Request, MakeView!(view, context.Self));
@@ -189,6 +219,12 @@ public sealed class ReplicaActor : Actor
     }
 
     private void OnScan(IActorContext context, ReplicaScanRequest scan)
+    {
+        if (!_writes.Logged.Postpones(context, scan, key: null))
+            Scan(context, scan);
+    }
+
+    private void Scan(IActorContext context, ReplicaScanRequest scan)
     {
         Acceptor.OnLookup(key: null);
         if (_fence.Refuses(context, scan))
@@ -249,7 +285,7 @@ public sealed class ReplicaActor : Actor
         context.Send(read.ReplyTo, new ReplicaReadResponse(read.Ticket, ReplicaOutcomes.Of(done.Outcome), sendsDigest ? default : found)
         {
             ObjectBytes = done.ObjectBytes,
-            Completeness = Completeness,
+            Completeness = CompletenessFor(read),
             Digest = sendsDigest ? StableHash.Of(found.Span) : null,
         });
         if (done.Outcome == StoreOutcome.Corrupt)

@@ -48,6 +48,9 @@ internal abstract record ReplicaChange
         /// <summary>See <see cref="ReplicaMergeResponse.KeepsRenewal"/>.</summary>
         public bool KeepsRenewal { get; set; }
 
+        /// <summary>Set when it applies an entry of a log. That gets the outcome, in place of a response.</summary>
+        public LoggedChange? Logged { get; init; }
+
         public ReplicaMergeResponse ResponseOf(ReplicaOutcome outcome) => new(Request.Ticket, outcome) { KeepsRenewal = KeepsRenewal };
     }
 

@@ -54,6 +54,12 @@ internal sealed class ReplicaMerges(
 
     public void Finish(IActorContext context, ReplicaChange.Merge merge, ReplicaOutcome outcome)
     {
+        if (merge.Logged is { } logged)
+        {
+            logged.End(context, outcome);
+            return;
+        }
+
         bound.Leave();
         space.Unwatched.OnMerged(context, merge.Request, outcome);
         context.Send(merge.Request.ReplyTo, merge.ResponseOf(outcome));

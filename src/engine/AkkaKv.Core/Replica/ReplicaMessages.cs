@@ -75,6 +75,9 @@ public sealed record ReplicaReadRequest(StoreKey Key, ulong Ticket, Address Repl
 
     /// <summary>The sender takes the version that the index has.</summary>
     public bool TakesVersion { get; init; }
+
+    /// <summary>Set by the replica: it has stopped waiting for an entry of its log that changes the key.</summary>
+    internal bool MayBeOld { get; init; }
 }
 
 /// <param name="Object">The encoded <see cref="SiblingSet"/>, or its summary; empty when the key was never written here.</param>

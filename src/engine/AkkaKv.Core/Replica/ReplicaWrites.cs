@@ -50,11 +50,14 @@ internal sealed class ReplicaWrites : IRecordRules<SiblingSet, ReplicaChange>
         Order = new OrderAcceptor(_records, unread, Pages, fence, bound, partitions);
         Puts = new ReplicaPuts(options, bound, dots, _records, Pages, Order, fence);
         Merges = new ReplicaMerges(bound, _records, unread, Pages, clearing, Space);
+        Logged = new LoggedWrites(_records, unread, Pages);
     }
 
     public ReplicaPuts Puts { get; }
 
     public ReplicaMerges Merges { get; }
+
+    public LoggedWrites Logged { get; }
 
     public OrderAcceptor Order { get; }
 
@@ -232,7 +235,8 @@ internal sealed class ReplicaWrites : IRecordRules<SiblingSet, ReplicaChange>
     private void Apply(IActorContext context, StagedWork<SiblingSet, ReplicaChange> work, ReplicaChange.Forget change)
     {
         ReplicaForgetRequest forget = change.Request;
-        bool isAgreed = work.WritesUnderWay == 0 && forget.NamesDead(work.Staged!, context.ClusterNow.ToUnixTimeMilliseconds());
+        bool isAgreed = work.WritesUnderWay == 0 && forget.NamesDead(work.Staged!, context.ClusterNow.ToUnixTimeMilliseconds())
+            && Logged.MayReap(work.Key, work.Staged!.Ballot);
         ClearVerdict verdict = isAgreed ? ClearVerdict.Goes : ClearVerdict.Waits;
         if (forget.ClearStamp is { } stamp)
             verdict = _clearing.Judge(work.Key, work.WritesUnderWay, stamp);

@@ -7,7 +7,11 @@ namespace AkkaKv.Core.Replica;
 /// <param name="Vote">Null when it has a vote of its own.</param>
 /// <param name="Lookups">The acceptor's count of lookups when it was staged.</param>
 internal readonly record struct StagedAccept(
-    StoreKey Key, ulong Includes, ulong Version, ulong Ticket, uint Term, uint Lookups, long Epoch, Address ReplyTo, BatchVote? Vote);
+    StoreKey Key, ulong Includes, ulong Version, ulong Ticket, uint Term, uint Lookups, long Epoch, Address ReplyTo, BatchVote? Vote)
+{
+    /// <summary>Set when it is the change of a log, which has no vote.</summary>
+    public LoggedChange? Logged { get; init; }
+}
 
 /// <summary>The accepts of one event loop that wait for the disk, and their votes. Its replicas share it.</summary>
 /// <remarks>

@@ -195,6 +195,7 @@ internal sealed class StagedRecords<TRecord, TChange>(IRecordRules<TRecord, TCha
                 FreesSpace = traits.FreesSpace,
                 IsCopy = traits.IsCopy,
                 Life = traits.Life,
+                Sync = traits.Sync,
                 Whole = write.IsPatch ? EncoderOf(record) : null,
             });
     }

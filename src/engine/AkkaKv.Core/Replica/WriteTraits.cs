@@ -8,7 +8,7 @@ namespace AkkaKv.Core.Replica;
 
 /// <summary>The properties of a <see cref="StoreWriteRequest"/> by which a store manages its space.</summary>
 [StructLayout(LayoutKind.Auto)]
-internal readonly record struct WriteTraits(bool FreesSpace, bool IsCopy = false, RecordLife Life = default)
+internal readonly record struct WriteTraits(bool FreesSpace, bool IsCopy = false, RecordLife Life = default, SyncNeed Sync = SyncNeed.Default)
 {
     public static WriteTraits Of(IActorContext context, StagedWrite<SiblingSet, ReplicaChange> write)
     {
@@ -24,7 +24,8 @@ internal readonly record struct WriteTraits(bool FreesSpace, bool IsCopy = false
             _ => true,
         };
         RecordLife life = (write.Changes[0] as ReplicaChange.Expire)?.Life ?? LifeOf(key, write.Record);
-        return new WriteTraits(frees, isCopy, life with { State = IndexStates.Of(key, write.Record) });
+        SyncNeed sync = write.Changes[0] is ReplicaChange.Merge { Logged: not null } ? SyncNeed.Later : SyncNeed.Default;
+        return new WriteTraits(frees, isCopy, life with { State = IndexStates.Of(key, write.Record) }, sync);
     }
 
     public static RecordLife LifeOf(StoreKey key, SiblingSet set) => RegisterState.IntentOf(key, set) is { IsEmpty: false } intent

@@ -43,6 +43,9 @@ internal sealed class GroupActor(GatewayOptions gateway, ReplicaOptions replica,
         context.Shared.Add(_members.Shared);
         context.Shared.Add(_leaderships);
         View.Start(context);
+
+        // A cluster has no log before its founding.
+        LogTails.Of(context).IsLoading = first.ClusterId != 0;
     }
 
     public override void Receive(IActorContext context, Message message)
@@ -130,6 +133,8 @@ internal sealed class GroupActor(GatewayOptions gateway, ReplicaOptions replica,
             node.NowMillis = context.ClusterNow.ToUnixTimeMilliseconds();
             node.Snapshots.Report();
             TimeSpan? deadline = PassMembers(context);
+            if (node.Store.State == LoadState.Loaded)
+                LogTails.Of(context).OnLoaded(context);
             if (_members.GiveStarts(context))
                 RequestPass(context);
             node.Envelopes.Flush(context);

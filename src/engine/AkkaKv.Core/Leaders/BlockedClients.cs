@@ -1,0 +1,137 @@
+using AkkaKv.Commands.Protocol;
+using AkkaKv.Commands.Values;
+using AkkaKv.Core.Groups;
+using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Operations;
+using AkkaKv.Core.Pages;
+using AkkaKv.Core.Versions;
+
+namespace AkkaKv.Core.Leaders;
+
+/// <summary>The clients of all nodes that wait for an element in one group. The one that has waited longest is served first.</summary>
+/// <remarks>A woken client gets a hold, and takes its element itself. So none is lost to a client that has left.</remarks>
+internal sealed class BlockedClients(GroupKeys keys, LogName log, ulong term)
+{
+    private readonly OrderedDictionary<ulong, Waiter> _byTransaction = [];
+
+    // Each list is ordered by Since, and is not empty.
+    private readonly Dictionary<StoreKey, List<Waiter>> _byKey = [];
+
+    // The keys that may have an element for their clients, in the order of their changes, and those that could not be read yet.
+    private readonly Queue<StoreKey> _due = new();
+    private readonly List<StoreKey> _unread = [];
+
+    public bool IsEmpty => _byTransaction.Count == 0;
+
+    public bool AreDue => _due.Count > 0;
+
+    public bool Has(StoreKey key) => _byKey.Count > 0 && _byKey.ContainsKey(key);
+
+    /// <summary>A renewal tries the keys again, because a plain write or an emptying changes them without the leader.</summary>
+    public void Add(BlockTask task, TimeSpan now)
+    {
+        // A renewal may cross the notice that has ended its wait.
+        if (keys.Holds.Find(task.Transaction.Number) is not null)
+            return;
+        TimeSpan since = _byTransaction.GetValueOrDefault(task.Transaction.Number)?.Since ?? now - task.Waited;
+        Remove(task.Transaction.Number);
+        var waiter = new Waiter(task, Array.ConvertAll(task.Steps, step => keys.Current(step.Key)), since, now + RenewTask.Lease);
+        _byTransaction.Add(task.Transaction.Number, waiter);
+        foreach (StoreKey key in waiter.Keys.Where((_, at) => task.Steps[at].Operation is not null).Distinct())
+        {
+            if (!_byKey.TryGetValue(key, out List<Waiter>? waiters))
+                _byKey.Add(key, waiters = []);
+            waiters.Insert(waiters.FindLastIndex(other => other.Since <= since) + 1, waiter);
+            _due.Enqueue(key);
+        }
+    }
+
+    public void Remove(ulong transaction)
+    {
+        if (IsEmpty || !_byTransaction.Remove(transaction, out Waiter? waiter))
+            return;
+        foreach (StoreKey key in waiter.Keys)
+        {
+            if (_byKey.TryGetValue(key, out List<Waiter>? waiters) && waiters.Remove(waiter) && waiters.Count == 0)
+                _byKey.Remove(key);
+        }
+    }
+
+    /// <summary>The key has a new version, or its hold has ended.</summary>
+    public void OnChanged(StoreKey key)
+    {
+        if (Has(key))
+            _due.Enqueue(key);
+    }
+
+    /// <summary>Wakes the first client of each changed key that would get a reply. It follows each request.</summary>
+    public void Serve(IActorContext context)
+    {
+        while (_due.TryDequeue(out StoreKey? key))
+        {
+            if (!Has(key) || keys.Holds.Find(key) is not null)
+                continue;
+            if (keys.Find(context, request: null, key, overwrites: false) is { } version)
+                Wake(context, key, version);
+            else if (!_unread.Contains(key))
+                _unread.Add(key);
+        }
+    }
+
+    /// <summary>Tries the keys again that had to be loaded or applied first.</summary>
+    public void OnNews()
+    {
+        _unread.ForEach(_due.Enqueue);
+        _unread.Clear();
+    }
+
+    public void OnTick(TimeSpan now, NodeId self, IReadOnlySet<NodeId> reachable)
+    {
+        for (int at = _byTransaction.Count - 1; at >= 0; at--)
+        {
+            (ulong number, Waiter waiter) = _byTransaction.GetAt(at);
+            if (now >= waiter.Until || (waiter.Task.Transaction.Coordinator.Node is var node && node != self && !reachable.Contains(node)))
+                Remove(number);
+        }
+    }
+
+    private void Wake(IActorContext context, StoreKey key, KeyVersion version)
+    {
+        (long now, CommandOperation? tried) = (context.ClusterNow.ToUnixTimeMilliseconds(), null);
+        foreach (Waiter waiter in _byKey[key])
+        {
+            for (int at = 0; at < waiter.Keys.Length; at++)
+            {
+                // The workers of a queue all send the same command.
+                if (waiter.Task.Steps[at].Operation is not CommandOperation command || !waiter.Keys[at].Equals(key)
+                    || tried?.Parts.SequenceEqual(command.Parts, BytesComparer.Instance) is true
+                    || !HasReply(context, key, version, tried = command, now))
+                    continue;
+                var woken = new LeaderTransaction(waiter.Task.Transaction, now) { IsWoken = true };
+                Remove(woken.Id.Number);
+                keys.Holds.Keep(woken, context.Now);
+                keys.Holds.Take(woken, key);
+                context.Send(woken.Id.Coordinator, new ClientWoken(woken.Id.Number, log, term, at));
+                return;
+            }
+        }
+    }
+
+    // As in Redis, a value of another type wakes only the consumers of a group, which is gone.
+    private bool HasReply(IActorContext context, StoreKey key, KeyVersion version, CommandOperation command, long now)
+    {
+        try
+        {
+            var reply = new Reply(keys.Runner.Try(context, key, version, command, now));
+            return !reply.IsNull && (!reply.IsWrongType || command.Request.Name == StreamRead.GroupReadName);
+        }
+        catch (PageUnavailableException failure)
+        {
+            PageStore.Report(context, failure);
+            return false;
+        }
+    }
+
+    /// <param name="Keys">Those of the task's steps, in the present generation.</param>
+    private sealed record Waiter(BlockTask Task, StoreKey[] Keys, TimeSpan Since, TimeSpan Until);
+}

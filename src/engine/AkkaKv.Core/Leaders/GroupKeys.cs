@@ -1,0 +1,92 @@
+using AkkaKv.Api;
+using AkkaKv.Core.Groups;
+using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Raft;
+
+namespace AkkaKv.Core.Leaders;
+
+/// <summary>The keys of a group during one term: their newest versions, their holds, and the clients that are blocked on them.</summary>
+internal sealed class GroupKeys
+{
+    // A write waits for lagging evictions for far less than the usual deadline.
+    private static readonly TimeSpan SlowedMax = TimeSpan.FromMilliseconds(500);
+
+    private readonly Leaderships _node;
+    private readonly Group _group;
+
+    public GroupKeys(Leaderships node, Group group, RaftLog log, ulong term, NodeId self)
+    {
+        (_node, _group, Stored) = (node, group, new StoredKeys(node.Replica.Pages, self));
+        State = new NewestState(log, term, Stored);
+        Runner = new KeyRunner(node, State);
+        Blocked = new BlockedClients(this, group.Name, term);
+        Holds = new HeldKeys(Blocked);
+    }
+
+    public StoredKeys Stored { get; }
+
+    public NewestState State { get; }
+
+    public KeyRunner Runner { get; }
+
+    public HeldKeys Holds { get; }
+
+    public BlockedClients Blocked { get; }
+
+    /// <summary>Plain writes are usual in such a bucket, and do not tell the log.</summary>
+    public static bool NeedsMajority(StoreKey key) => !RedisDatabases.TakesCommands(key.BucketBytes);
+
+    /// <summary>The key in the present generation of its bucket.</summary>
+    public StoreKey Current(StoreKey key) => _node.Ring.Buckets.Current(key);
+
+    public bool Has(StoreKey key) =>
+        _node.Gateway.IsLogged(key) && _group.Partitions.AsSpan().BinarySearch(_node.Ring.PartitionOf(key)) >= 0;
+
+    /// <summary>Begins or checks the reads of majorities that some steps need.</summary>
+    /// <param name="isNeeded">For the key of a step.</param>
+    /// <returns>False while the request must wait for them.</returns>
+    public bool HasReadMajorities(IActorContext context, OpenRequest request, LogStep[] steps, Func<StoreKey, bool> isNeeded)
+    {
+        if (request.OpenReads is { } open)
+            return open == 0;
+        HashSet<StoreKey>? asked = null;
+        foreach (LogStep step in steps)
+        {
+            if (_group.Voters > 1 && isNeeded(step.Key) && Current(step.Key) is var key && (asked ??= []).Add(key))
+                ReadMajority(context, request, key);
+        }
+
+        return request.OpenReads is null;
+    }
+
+    /// <summary>The newest version of a key for a request, or null while that must wait.</summary>
+    public KeyVersion? Find(IActorContext context, OpenRequest? request, StoreKey key, bool overwrites)
+    {
+        KeyVersion? version = State.Find(context, key, overwrites, seesPlainWrites: request?.OpenReads is not null);
+        if (version is null && Stored.IsDamaged(key))
+            request?.Obstacle = ReplicaErrors.Damaged(context.Self.Node.Name);
+        return version;
+    }
+
+    /// <summary>True while a write that adds data should give the evictions time.</summary>
+    public static bool IsSlowed(IActorContext context, OpenRequest request, StoreKey key) =>
+        context.Store.Eviction is { } eviction && eviction.Slows(key) && context.Now - request.ArrivedAt < SlowedMax;
+
+    /// <summary>Puts the version that a request leaves into the next entry, if it is new or only this owner may have it.</summary>
+    public void Publish(StoreKey key, KeyVersion before, KeyVersion after, long bytes)
+    {
+        if (after == before && !State.IsUnlogged(key, before))
+            return;
+        State.Write(key, before, after, after == before ? before.Bytes : bytes);
+        Blocked.OnChanged(key);
+    }
+
+    private void ReadMajority(IActorContext context, OpenRequest request, StoreKey key)
+    {
+        var own = new Address(context.Self.Node, ActorRole.Replica, (ulong)_node.Ring.PartitionOf(key));
+        Address[] others =
+            [.. _group.Address.Voters.Where(voter => voter != own.Node && _node.Reachable.Contains(voter)).Select(voter => own with { Node = voter })];
+        request.OpenReads = request.OpenReads.GetValueOrDefault() + 1;
+        context.Spawn(ActorRole.Request, new MajorityRead(key, own, others, (_group.Voters / 2) + 1, request));
+    }
+}

@@ -1,0 +1,120 @@
+using AkkaKv.Api;
+using AkkaKv.Core.Gateway;
+using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Operations;
+using AkkaKv.Core.Ordering;
+using AkkaKv.Core.Pages;
+using AkkaKv.Core.Replica;
+using AkkaKv.Core.Ring;
+using AkkaKv.Core.Versions;
+
+namespace AkkaKv.Core.Leaders;
+
+/// <summary>Computes what operations make of a version of a key. It changes no state of its leader but the next ballot.</summary>
+internal sealed class KeyRunner(Leaderships node, IBallots ballots) : IWriteRules
+{
+    private const int FreeRunsMax = 64;
+
+    private readonly KeyWriter _writer = new();
+    private readonly Stack<CommandRun> _free = new();
+
+    public GatewayOptions Gateway => node.Gateway;
+
+    public ReplicaOptions Replica => node.Replica;
+
+    public BucketCatalog Buckets => node.Ring.Buckets;
+
+    public bool MissesOwner { get; set; }
+
+    /// <summary>A run for commands that share one write. <see cref="EndRun"/> takes it back.</summary>
+    public CommandRun BeginRun(IActorContext context, StoreKey key, KeyVersion start, CommandOperation first, long nowMillis)
+    {
+        CommandRun run = TakeRun(context);
+        KeyWriter.Restart(run, this, key, first, first.Overwrites ? start.ToOverwrite : start.Set, nowMillis);
+        (run.ReadBytesMax, run.Scripts) = (null, Gateway.Scripts.Runner);
+        return run;
+    }
+
+    /// <param name="version">Becomes the one after the commands, unless they have changed nothing or are refused.</param>
+    /// <param name="results">Gets the result of each command, unless they are refused.</param>
+    /// <returns>The result of their write.</returns>
+    public KvResult<OperationResult> EndRun(
+        IActorContext context, StoreKey key, CommandRun run, ref KeyVersion version, long nowMillis, bool withoutContext,
+        List<OperationResult>? results = null)
+    {
+        KvResult<OperationResult> written = OperationResult.Nothing;
+        if (run.IsChanged)
+        {
+            _writer.Begin(this, ballots, run.Value is { IsStructured: false, Addition: null } ? version.ToOverwrite : version.Set, nowMillis);
+            written = _writer.Write(context, key, run, withoutContext);
+            version = VersionAfter(context, key, version);
+        }
+
+        for (int at = 0; results is not null && written.IsSuccess && at < run.Count; at++)
+            results.Add(run.ResultOf(at, written.Value));
+        GiveBack(run);
+        return written;
+    }
+
+    /// <summary>Runs a command that changes nothing.</summary>
+    public OperationResult Read(IActorContext context, StoreKey key, KeyVersion version, CommandOperation read, long nowMillis, long? readBytesMax)
+    {
+        bool isLone = SiblingSetCodec.TryReadLone(version.Lone, out ReadOnlyMemory<byte> payload, out long end)
+            && read.Command is { IsInternal: false } && (end == 0 || nowMillis < end);
+        CommandRun run = isLone ? TakeRun(context) : BeginRun(context, key, version, read, nowMillis);
+        if (!isLone)
+        {
+            run.ReadBytesMax = readBytesMax;
+            run.Run(read);
+        }
+
+        OperationResult result = isLone ? run.Read(read, payload, end, nowMillis) : run.ResultOf(0, OperationResult.Nothing);
+        GiveBack(run);
+        return result;
+    }
+
+    /// <summary>The reply that a command would have. Its change is dropped.</summary>
+    public ReadOnlyMemory<byte> Try(IActorContext context, StoreKey key, KeyVersion version, CommandOperation command, long nowMillis)
+    {
+        CommandRun run = BeginRun(context, key, version, command, nowMillis);
+        run.Run(command);
+        GiveBack(run);
+        return run.LastReply;
+    }
+
+    /// <summary>Runs a put, an update, a delete or a cleanup.</summary>
+    public KvResult<OperationResult> Write(IActorContext context, StoreKey key, OrderedOperation operation, ref KeyVersion version, long nowMillis)
+    {
+        _writer.Begin(this, ballots, version.Set, nowMillis);
+        KvResult<OperationResult> result = operation is WriteOperation write ? _writer.Write(context, key, write) : _writer.Clean(context, key);
+        version = VersionAfter(context, key, version);
+        return result;
+    }
+
+    /// <summary>Why a full store does not take a version; null when it does.</summary>
+    public static KvError? RefusalForSpace(IActorContext context, StoreKey key, KeyVersion before, KeyVersion after) =>
+        !context.Store.HasRoomFor(0) && context.Store.Shortage is not null && SpaceRules.NeedsSpace(key, before.Set, after.Set)
+            ? ReplicaErrors.InsufficientStorage([context.Self.Node.Name]).WithShortageOf(context)
+            : null;
+
+    // Replicas get only committed versions, so these need no masks.
+    private KeyVersion VersionAfter(IActorContext context, StoreKey key, KeyVersion before)
+    {
+        if (!_writer.IsChanged)
+            return before;
+        if (!_writer.Lone.IsEmpty)
+            return KeyVersion.OfLone(_writer.Lone, before.ReadAt);
+        SiblingSet set = PageStore.Of(context).Paged(key, Layers.Committed(_writer.Set));
+        PageStore.Prepare(set);
+        return KeyVersion.Of(set, before.ReadAt);
+    }
+
+    private CommandRun TakeRun(IActorContext context) =>
+        _free.TryPop(out CommandRun? run) ? run : new CommandRun(found: null, nowMillis: 0, Gateway.Limits.ValueBytesMax, context.Random);
+
+    private void GiveBack(CommandRun run)
+    {
+        if (_free.Count < FreeRunsMax)
+            _free.Push(run);
+    }
+}

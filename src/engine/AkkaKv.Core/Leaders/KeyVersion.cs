@@ -1,0 +1,77 @@
+using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Pages;
+using AkkaKv.Core.Trees;
+using AkkaKv.Core.Versions;
+
+namespace AkkaKv.Core.Leaders;
+
+/// <summary>One state of a key at its leader. The usual small value is decoded only on demand.</summary>
+internal sealed class KeyVersion
+{
+    private SiblingSet? _set;
+    private ulong? _hash;
+
+    private KeyVersion(SiblingSet? set, ReadOnlyMemory<byte> lone, ulong? hash, TimeSpan readAt) =>
+        (_set, Lone, _hash, ReadAt) = (set, lone, hash, readAt);
+
+    /// <summary>The encoding of a set with only an ordered plain value; empty for any other.</summary>
+    public ReadOnlyMemory<byte> Lone { get; }
+
+    public SiblingSet Set =>
+        _set ??= SiblingSetCodec.TryDecode(Lone, out SiblingSet set) ? set : throw new InvariantException("a lone value decodes");
+
+    /// <summary>As in the index.</summary>
+    public ulong Hash => _hash ??= SiblingSetCodec.TryReadLone(Lone, out _, out _, out ulong ballot)
+        ? VersionHash.Of(new Dot(OrderBallot.Writer, ballot))
+        : VersionHash.Of(Set);
+
+    /// <summary>When this version, or the one from which it stems, was read from the store.</summary>
+    public TimeSpan ReadAt { get; }
+
+    /// <summary>The entry that has it; 0 for a stored version, and for that of an open transaction.</summary>
+    public long Index { get; set; }
+
+    /// <summary>Only the index was asked. The set is empty, and serves only for an overwrite.</summary>
+    public bool IsUnread { get; private init; }
+
+    /// <summary>A plain write has taken part in it, so it may differ between the owners.</summary>
+    public bool IsMixed => Lone.IsEmpty && Set.Seen.Newest is not ([] or [{ Writer: OrderBallot.Writer }]);
+
+    public bool IsPaged => Lone.IsEmpty && Set.IsPaged;
+
+    /// <summary>What an overwrite starts from. It needs nothing of a lone value.</summary>
+    public SiblingSet ToOverwrite => Lone.IsEmpty ? Set : SiblingSet.Empty;
+
+    /// <summary>About the size of its encoding, without pages.</summary>
+    public long Bytes
+    {
+        get
+        {
+            long bytes = !Lone.IsEmpty ? Lone.Length : Set.IsPaged ? 0 : Set.StoredEntries.Bytes;
+            foreach (VersionedValue value in Lone.IsEmpty ? Set.StoredPlain : [])
+                bytes += value.Content.Payload.Length;
+            return bytes;
+        }
+    }
+
+    public static KeyVersion Of(SiblingSet set, TimeSpan readAt) => new(set, default, hash: null, readAt);
+
+    public static KeyVersion OfLone(ReadOnlyMemory<byte> lone, TimeSpan readAt) => new(set: null, lone, hash: null, readAt);
+
+    public static KeyVersion Unread(ulong hash, TimeSpan readAt) => new(SiblingSet.Empty, default, hash, readAt) { IsUnread = true };
+
+    /// <summary>This version for members that have an earlier one.</summary>
+    public KeyWrite ToWrite(IActorContext context, StoreKey key, KeyVersion before, long nowMillis)
+    {
+        // A replica may free an expired payload before the entry reaches it.
+        const long ExpiryMarginMillis = 60_000;
+        ulong includes = before.IsPaged ? VersionHash.Absent : before.Hash;
+        if (!Lone.IsEmpty || before.IsUnread)
+            return new(key, Lone.IsEmpty ? SiblingSetCodec.EncodeWhole(Set) : Lone, includes);
+        if (before == this)
+            return new(key, SiblingSetCodec.Encode(Set), includes);
+        bool mayBeFreed = Array.Exists(
+            before.Set.StoredPlain, value => value.Content.ExpiresAtMillis is > 0 and var end && end < nowMillis + ExpiryMarginMillis);
+        return new(key, mayBeFreed ? ObjectHead.EncodeChange(before.Set, Set) : PageStore.EncodeChange(context, before.Set, Set), includes);
+    }
+}

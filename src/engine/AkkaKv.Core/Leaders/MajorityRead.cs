@@ -1,0 +1,87 @@
+using System.Numerics;
+using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Replica;
+using AkkaKv.Core.Trees;
+
+namespace AkkaKv.Core.Leaders;
+
+/// <summary>A <see cref="MajorityRead"/> has ended.</summary>
+internal sealed record MajorityMerged(OpenRequest Request, bool IsComplete) : Message;
+
+/// <summary>Merges the copies of one key on a majority of the voters into the leader's replica, which then has each plain write of such a majority.</summary>
+/// <remarks>A refilling owner proves nothing, unless all reachable ones have answered.</remarks>
+/// <param name="others">The replicas of the other reachable voters.</param>
+/// <param name="needed">A majority, with the own replica.</param>
+internal sealed class MajorityRead(StoreKey key, Address own, Address[] others, int needed, OpenRequest request) : Actor
+{
+    // The others by their places: those that were asked for their objects, those that have ended, and the successes among these.
+    private uint _fetching;
+    private uint _ended;
+    private uint _merged;
+    private uint _refilling;
+
+    public override void Start(IActorContext context)
+    {
+        context.StartTimer(request.Deadline - context.Now is { Ticks: > 0 } left ? left : TimeSpan.Zero, new Expired());
+        for (int at = 0; at < others.Length; at++)
+            context.Send(others[at], new ReplicaReadRequest(key, (ulong)at, context.Self) { TakesVersion = true });
+        Decide(context);
+    }
+
+    public override void Receive(IActorContext context, Message message)
+    {
+        switch (message)
+        {
+            case ReplicaReadResponse read when read.Ticket < (ulong)others.Length: OnRead(context, (int)read.Ticket, read); break;
+            case ReplicaMergeResponse merge when merge.Ticket < (ulong)others.Length:
+                End(context, (int)merge.Ticket, merge.Outcome == ReplicaOutcome.Done);
+                break;
+            case Expired: Finish(context, isComplete: false); break;
+            default: break; // Reply to a different request; ignore.
+        }
+    }
+
+    private void OnRead(IActorContext context, int at, ReplicaReadResponse read)
+    {
+        _refilling |= read.Completeness == Completeness.Refilling ? 1u << at : 0;
+        if (read.Outcome != ReplicaOutcome.Done)
+        {
+            End(context, at, isMerged: false);
+        }
+        else if (read.Digest is null && !read.Object.IsEmpty)
+        {
+            context.Send(own, new ReplicaMergeRequest(key, read.Object, (ulong)at, context.Self) { Source = others[at].Node, UsesReserve = true });
+        }
+        else if (read.Digest is null or VersionHash.Absent || read.Digest == context.Store.VersionOf(key))
+        {
+            End(context, at, isMerged: true);
+        }
+        else if ((_fetching & (1u << at)) == 0)
+        {
+            _fetching |= 1u << at;
+            context.Send(others[at], new ReplicaReadRequest(key, (ulong)at, context.Self));
+        }
+    }
+
+    private void End(IActorContext context, int at, bool isMerged)
+    {
+        (_ended, _merged) = (_ended | (1u << at), _merged | (isMerged ? 1u << at : 0));
+        Decide(context);
+    }
+
+    private void Decide(IActorContext context)
+    {
+        bool hasAll = BitOperations.PopCount(_ended) == others.Length;
+        bool isComplete = 1 + BitOperations.PopCount(hasAll ? _merged : _merged & ~_refilling) >= needed;
+        if (isComplete || hasAll)
+            Finish(context, isComplete);
+    }
+
+    private void Finish(IActorContext context, bool isComplete)
+    {
+        context.Send(own with { Role = ActorRole.Groups, Number = 0 }, new MajorityMerged(request, isComplete));
+        context.Stop();
+    }
+
+    private sealed record Expired : Message;
+}

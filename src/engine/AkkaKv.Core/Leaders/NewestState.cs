@@ -1,0 +1,152 @@
+using System.Runtime.InteropServices;
+using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Ordering;
+using AkkaKv.Core.Raft;
+using AkkaKv.Core.Versions;
+
+namespace AkkaKv.Core.Leaders;
+
+/// <summary>The keys of a group as its leader sees them: those of its replicas, and over them the writes that are not applied yet.</summary>
+/// <remarks>
+/// Invariant: a key is in the overlay from its write until its newest entry is applied. So a key outside it is committed.
+/// The leader serves only after the entries of earlier terms are applied, so the overlay has only writes of this term.
+/// </remarks>
+internal sealed class NewestState(RaftLog log, ulong term, StoredKeys stored) : IBallots
+{
+    // A term hands over long before its ballots end, because one transaction may take many.
+    private const ulong SpareBallots = 1 << 28;
+
+    private readonly Dictionary<StoreKey, Overlaid> _overlay = [];
+
+    // The keys of the proposed entries that are not applied, in the order of the entries.
+    private readonly Queue<(long Index, Overlaid Key)> _proposed = new();
+
+    // The parts of the next entry: the keys with new versions, and writes that are encoded already.
+    private readonly List<Overlaid> _changed = [];
+    private readonly List<KeyWrite> _writes = [];
+    private ulong _lastBallot = OrderBallot.StartOf(term);
+
+    /// <summary>The newest entry on which the present request depends; 0 for none. Its runner resets it.</summary>
+    public long SeenIndex { get; set; }
+
+    /// <summary>The present request has put something into the next entry. Its runner resets it.</summary>
+    public bool HasWritten { get; set; }
+
+    /// <summary>About the size of the next entry.</summary>
+    public long OpenBytes { get; private set; }
+
+    public bool HasOpenWrites => _changed.Count + _writes.Count > 0;
+
+    /// <summary>The index of the next entry. The host appends no other between a write and its proposal.</summary>
+    public long OpenIndex => log.Last.Index + 1;
+
+    public bool IsRunningOut => OrderBallot.TermOf(_lastBallot + SpareBallots) != term;
+
+    public Dot NextBallot(IActorContext context) => new(OrderBallot.Writer, ++_lastBallot);
+
+    /// <param name="overwrites">The caller needs no value, so the version may be unread.</param>
+    /// <param name="seesPlainWrites">It must include all that the own replica has, also while the key is in the overlay.</param>
+    /// <returns>Null when the request must wait, for a read of the store or for an entry to be applied.</returns>
+    public KeyVersion? Find(IActorContext context, StoreKey key, bool overwrites, bool seesPlainWrites)
+    {
+        if (_overlay.Count == 0 || !_overlay.TryGetValue(key, out Overlaid? overlaid))
+            return stored.Find(context, key, overwrites);
+
+        // A hot key must return to the store from time to time: folds free the pages of its tree, and hints arrive only there.
+        if (overlaid.Version is { } old && (context.Now - old.ReadAt > stored.VersionAgeMax
+            || (seesPlainWrites && (stored.Find(context, key, overwrites: false) is not { } own || !old.Set.Seen.Covers(own.Set.Seen)))))
+            overlaid.IsDraining = true;
+        if (overlaid.IsDraining)
+            return null;
+        SeenIndex = Math.Max(SeenIndex, overlaid.Index);
+        return overlaid.Version;
+    }
+
+    public bool Has(StoreKey key) => _overlay.Count > 0 && _overlay.ContainsKey(key);
+
+    /// <summary>True for a version of a key that only this owner may have, so that a later leader could lack it.</summary>
+    public bool IsUnlogged(StoreKey key, KeyVersion version) => version.Index == 0 && version.IsMixed && !stored.IsLogged(key, version);
+
+    /// <summary>Puts a version into the next entry.</summary>
+    /// <param name="before">The version from which it was made, or the same one.</param>
+    /// <param name="bytes">About the size of the change.</param>
+    public void Write(StoreKey key, KeyVersion before, KeyVersion after, long bytes)
+    {
+        Overlaid overlaid = Open(key);
+        if (overlaid.Before is null)
+            _changed.Add(overlaid);
+        (overlaid.Before, overlaid.Version, after.Index) = (overlaid.Before ?? before, after, OpenIndex);
+        OpenBytes += bytes;
+        if (after.IsMixed)
+            stored.NoteLogged(key, after);
+    }
+
+    /// <summary>Puts a write of an earlier leader into the next entry. Its key can be used again once that is applied.</summary>
+    public void Write(in KeyWrite write)
+    {
+        Overlaid overlaid = Open(write.Key);
+        Invariant.Require(overlaid.Before is null, "a prepared key has no other write", write.Key);
+        overlaid.IsDraining = true;
+        _writes.Add(write);
+        _proposed.Enqueue((OpenIndex, overlaid));
+        OpenBytes += write.Object.Length;
+    }
+
+    /// <summary>Ends the next entry.</summary>
+    /// <exception cref="PageUnavailableException">The writes are lost, so the term must end.</exception>
+    public ReadOnlyMemory<byte> TakeBody(IActorContext context)
+    {
+        long now = context.ClusterNow.ToUnixTimeMilliseconds();
+        foreach (Overlaid changed in _changed)
+        {
+            _writes.Add(changed.Version!.ToWrite(context, changed.Key, changed.Before!, now));
+            changed.Before = null;
+            _proposed.Enqueue((changed.Index, changed));
+        }
+
+        ReadOnlyMemory<byte> body = EntryBody.Encode(_lastBallot, CollectionsMarshal.AsSpan(_writes));
+        _changed.Clear();
+        _writes.Clear();
+        OpenBytes = 0;
+        return body;
+    }
+
+    /// <summary>Forgets the versions that the replicas have now.</summary>
+    /// <returns>True when a request may have waited for one of them.</returns>
+    public bool DropApplied()
+    {
+        bool hasDrained = false;
+        while (_proposed.TryPeek(out (long Index, Overlaid Key) oldest) && oldest.Index <= log.Applied.Last.Index)
+        {
+            _proposed.Dequeue();
+            if (oldest.Key.Index == oldest.Index && _overlay.Remove(oldest.Key.Key))
+                hasDrained |= oldest.Key.IsDraining;
+        }
+
+        return hasDrained;
+    }
+
+    private Overlaid Open(StoreKey key)
+    {
+        Overlaid overlaid = CollectionsMarshal.GetValueRefOrAddDefault(_overlay, key, out _) ??= new Overlaid(key);
+        (overlaid.Index, SeenIndex, HasWritten) = (OpenIndex, OpenIndex, true);
+        return overlaid;
+    }
+
+    private sealed class Overlaid(StoreKey key)
+    {
+        public StoreKey Key => key;
+
+        /// <summary>Null only while it is draining.</summary>
+        public KeyVersion? Version { get; set; }
+
+        /// <summary>The newest entry with the key.</summary>
+        public long Index { get; set; }
+
+        /// <summary>The version before the next entry; null unless that entry changes the key.</summary>
+        public KeyVersion? Before { get; set; }
+
+        /// <summary>No further request uses the key until it has left the overlay.</summary>
+        public bool IsDraining { get; set; }
+    }
+}

@@ -1,0 +1,79 @@
+using System.Buffers.Binary;
+using AkkaKv.Core.Groups;
+using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Raft;
+using AkkaKv.Core.Ring;
+
+namespace AkkaKv.Core.Leaders;
+
+/// <summary>What one group stores of a transaction that writes in several. It is the value of a hidden key, a <em>slot</em>.</summary>
+/// <remarks>
+/// Layout: the version 1; the state; the transaction's number; the participants, each with the name of its log and its voters;
+/// 1 and the program's request and reply, or 0; the writes, as the body of an entry. A free slot has no bytes.
+/// </remarks>
+/// <param name="Writes">Empty once it is committed.</param>
+/// <param name="Program">The outcome for the origin of a program, if the transaction commits; null for none.</param>
+internal sealed record PrepareRecord(
+    PrepareState State, ulong Transaction, LogAddress[] Participants, ReadOnlyMemory<byte> Writes, RequestOutcome? Program)
+{
+    private const byte Version = 1;
+    private const int NodeNameBytesMax = 255;
+
+    /// <summary>The key of a slot. A group uses those of its first partition, from 0 on and without gaps.</summary>
+    public static StoreKey KeyOf(int slot, int partition, int partitions)
+    {
+        Span<byte> name = stackalloc byte[sizeof(ushort) + sizeof(uint)];
+        BinaryPrimitives.WriteUInt16LittleEndian(name, checked((ushort)slot));
+        for (uint candidate = 0; ; candidate++)
+        {
+            BinaryPrimitives.WriteUInt32LittleEndian(name[sizeof(ushort)..], candidate);
+            if (StoreKey.Of(StoreKey.DecisionBucket, name) is var key && new Token(key.Hash).PartitionIn(partitions) == partition)
+                return key;
+        }
+    }
+
+    /// <returns>Null for other bytes.</returns>
+    public static PrepareRecord? Decode(ReadOnlyMemory<byte> bytes)
+    {
+        var input = new ByteReader(bytes);
+        (byte version, var state, ulong transaction) = (input.Byte(), (PrepareState)input.Byte(), input.UInt64());
+        List<LogAddress> participants = input.List(bytes.Length, ReadAddress);
+        RequestOutcome? program = input.Byte() == 0
+            ? null
+            : new RequestOutcome(new LogRequestId(input.UInt64(), input.VarInt(), input.VarInt()), input.Block(bytes.Length));
+        var record = new PrepareRecord(state, transaction, [.. participants], input.Block(bytes.Length), program);
+        return input.IsComplete && version == Version && state is PrepareState.Prepared or PrepareState.Committed ? record : null;
+    }
+
+    public ReadOnlyMemory<byte> Encode()
+    {
+        var output = new ByteWriter(128 + Writes.Length + (Program?.Reply.Length ?? 0));
+        output.Bytes([Version, (byte)State]);
+        output.UInt64(Transaction);
+        output.VarInt((ulong)Participants.Length);
+        foreach ((LogName log, NodeId[] voters) in Participants)
+        {
+            output.VarInt(log.Epoch);
+            output.VarInt(log.FirstPartition);
+            output.VarInt((ulong)voters.Length);
+            foreach (NodeId voter in voters)
+                output.Text(voter.Name);
+        }
+
+        output.Byte(Program is null ? (byte)0 : (byte)1);
+        if (Program is var (request, reply))
+        {
+            output.UInt64(request.Origin);
+            output.VarInt(request.Number);
+            output.VarInt(request.DoneBelow);
+            output.Block(reply.Span);
+        }
+
+        output.Block(Writes.Span);
+        return output.Written;
+    }
+
+    private static LogAddress ReadAddress(ref ByteReader input) => new(
+        new LogName(input.VarInt(), (ushort)input.Count(ushort.MaxValue)),
+        [.. input.List(RaftOptions.MembersMax, static (ref voter) => new NodeId(voter.Text(NodeNameBytesMax)))]);
+}

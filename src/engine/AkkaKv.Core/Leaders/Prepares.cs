@@ -1,0 +1,189 @@
+using AkkaKv.Api;
+using AkkaKv.Core.Groups;
+using AkkaKv.Core.Holds;
+using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Pages;
+using AkkaKv.Core.Raft;
+using AkkaKv.Core.Versions;
+
+namespace AkkaKv.Core.Leaders;
+
+/// <summary>One group's side of the transactions that write in several: it stores their prepares, and applies or drops them.</summary>
+/// <remarks>
+/// Invariant: a prepare's keys are held, also by a later leader, which reads all slots before it serves. A commit stays in its slot until
+/// all groups have applied it. Otherwise a recovery could find this group without a prepare, and abort the others.
+/// </remarks>
+internal sealed class Prepares(GroupKeys keys, TransactionRuns runs, Group group, int partitions)
+{
+    // A further transaction is refused as a conflict, and tries again.
+    private const int SlotsMax = 4096;
+
+    // A coordinator decides within one round of syncs. The wait is repeated between two notices.
+    private static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(500);
+
+    private readonly List<Slot> _slots = [];
+    private readonly Stack<Slot> _free = new();
+    private readonly OrderedDictionary<ulong, Slot> _used = [];
+    private StoreKey? _nextKey;
+
+    /// <summary>All slots of earlier terms have been read.</summary>
+    public bool IsLoaded { get; private set; }
+
+    public bool IsEmpty => _used.Count == 0;
+
+    /// <summary>Reads the slots, as far as that takes no wait.</summary>
+    public void Load(IActorContext context)
+    {
+        while (!IsLoaded && keys.Find(context, request: null, NextKey(), overwrites: false) is { } stored)
+        {
+            if (IsLoaded = stored.Set.Seen.IsEmpty)
+                return;
+            Slot slot = AddSlot(stored);
+            ReadOnlyMemory<byte> bytes = stored.Set.Plain is [var only] ? only.Content.Payload : default;
+            if (bytes.IsEmpty)
+                _free.Push(slot);
+            else
+                Inherit(context, slot, PrepareRecord.Decode(bytes) ?? throw new InvariantException("a slot has a record of this release"));
+        }
+    }
+
+    /// <summary>True while the outcome of a program depends on a decision.</summary>
+    public bool Awaits(LogRequestId program) => _used.Count > 0 && _used.Values.Any(slot =>
+        slot.Record is { State: PrepareState.Prepared, Program.Request: var id } && (id.Origin, id.Number) == (program.Origin, program.Number));
+
+    /// <summary>Stores the changes of a finished transaction, which keeps its holds.</summary>
+    public TaskEnd Prepare(IActorContext context, LeaderTransaction transaction, LogAddress[] participants, RequestOutcome? program)
+    {
+        if (_free.Count == 0 && _slots.Count >= SlotsMax)
+            return runs.Abort(transaction, TransactionErrors.Conflict);
+        KeyWrite[] writes;
+        try
+        {
+            // A later leader has only these bytes, whenever it decides. So they name no payload that may expire.
+            writes = [.. transaction.Copies.Where(static copy => copy.Written is not null)
+                .Select(copy => copy.Version!.ToWrite(context, copy.Key, copy.Start!, ValueContent.LastMillis))];
+        }
+        catch (PageUnavailableException failure)
+        {
+            PageStore.Report(context, failure);
+            return runs.Abort(transaction, TransactionErrors.Conflict);
+        }
+
+        Slot slot = _free.TryPop(out Slot? free) ? free : AddSlot(KeyVersion.Of(SiblingSet.Empty, context.Now));
+        (transaction.Stage, slot.Holder, slot.NoticeAt) = (HoldStage.Prepared, transaction, context.Now + Patience);
+        _used.Add(transaction.Id.Number, slot);
+        Store(context, slot, new PrepareRecord(PrepareState.Prepared, transaction.Id.Number, participants, EntryBody.Encode(0, writes), program));
+        return runs.ReplyOf(transaction);
+    }
+
+    public TaskEnd Inquire(ulong transaction)
+    {
+        keys.Holds.Release(transaction);
+        return new TaskEnd(new[] { (byte)(_used.GetValueOrDefault(transaction)?.Record!.State ?? PrepareState.None) });
+    }
+
+    /// <returns>The outcome of a program that the next entry commits; null for none.</returns>
+    public RequestOutcome? Decide(IActorContext context, DecideTask task)
+    {
+        keys.Holds.Release(task.Transaction);
+        if (_used.GetValueOrDefault(task.Transaction) is not { Record: { State: PrepareState.Prepared } record, Holder: { } holder } slot)
+            return null;
+        slot.Holder = null;
+        if (!task.Commits)
+        {
+            keys.Holds.End(holder);
+            Free(context, slot);
+            return null;
+        }
+
+        // The copies let the next request continue at once. Old ones may use pages that are freed by now.
+        if (holder.Copies.TrueForAll(copy => context.Now - copy.Start?.ReadAt <= keys.Stored.VersionAgeMax))
+        {
+            runs.Publish(holder);
+        }
+        else
+        {
+            Array.ForEach(WritesOf(record), write => keys.State.Write(write));
+            keys.Holds.End(holder);
+        }
+
+        slot.NoticeAt = context.Now + Patience;
+        Store(context, slot, record with { State = PrepareState.Committed, Writes = default, Program = null });
+        return record.Program;
+    }
+
+    public void Forget(IActorContext context, ulong transaction)
+    {
+        if (_used.GetValueOrDefault(transaction) is { Record.State: PrepareState.Committed } slot)
+            Free(context, slot);
+    }
+
+    /// <summary>Has the own node settle the transactions whose coordinators are silent.</summary>
+    public void OnTick(IActorContext context)
+    {
+        foreach ((ulong number, Slot slot) in _used)
+        {
+            if (context.Now < slot.NoticeAt)
+                continue;
+            slot.NoticeAt = context.Now + Patience;
+            var origin = new Address(context.Self.Node, ActorRole.Origin, 0);
+            context.Send(origin, new PrepareAbandoned(new TransactionId(origin, number, BeganTicks: 0), slot.Record!.Participants));
+        }
+    }
+
+    private static KeyWrite[] WritesOf(PrepareRecord record) =>
+        EntryBody.Decode(record.Writes)?.Writes ?? throw new InvariantException("a prepare has writes of this release");
+
+    private void Inherit(IActorContext context, Slot slot, PrepareRecord record)
+    {
+        (slot.Record, slot.NoticeAt) = (record, context.Now);
+        _used.Add(record.Transaction, slot);
+        if (record.State != PrepareState.Prepared)
+            return;
+        slot.Holder = new LeaderTransaction(new TransactionId(context.Self, record.Transaction, 0), nowMillis: 0) { Stage = HoldStage.Prepared };
+        keys.Holds.Keep(slot.Holder, context.Now);
+        foreach (KeyWrite write in WritesOf(record))
+            keys.Holds.Take(slot.Holder, write.Key);
+    }
+
+    private StoreKey NextKey() => _nextKey ??= PrepareRecord.KeyOf(_slots.Count, group.Partitions[0], partitions);
+
+    private Slot AddSlot(KeyVersion stored)
+    {
+        _slots.Add(new Slot(NextKey()) { Version = stored });
+        _nextKey = null;
+        return _slots[^1];
+    }
+
+    private void Free(IActorContext context, Slot slot)
+    {
+        _used.Remove(slot.Record!.Transaction);
+        _free.Push(slot);
+        Store(context, slot, record: null);
+    }
+
+    private void Store(IActorContext context, Slot slot, PrepareRecord? record)
+    {
+        ReadOnlyMemory<byte> bytes = record?.Encode() ?? default;
+        ulong ballot = keys.State.NextBallot(context).Counter;
+        var next = KeyVersion.OfLone(SiblingSetCodec.EncodeLone(ballot, bytes.Span, context.ClusterNow.ToUnixTimeMilliseconds(), 0), context.Now);
+        keys.State.Write(slot.Key, slot.Version, next, bytes.Length);
+        (slot.Version, slot.Record) = (next, record);
+    }
+
+    private sealed class Slot(StoreKey key)
+    {
+        public StoreKey Key => key;
+
+        public required KeyVersion Version { get; set; }
+
+        /// <summary>Null exactly while the slot is free.</summary>
+        public PrepareRecord? Record { get; set; }
+
+        /// <summary>Set exactly while the record is a prepare.</summary>
+        public LeaderTransaction? Holder { get; set; }
+
+        /// <summary>When the leader next takes the coordinator for silent.</summary>
+        public TimeSpan NoticeAt { get; set; }
+    }
+}

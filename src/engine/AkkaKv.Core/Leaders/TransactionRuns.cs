@@ -1,0 +1,193 @@
+using System.Runtime.InteropServices;
+using AkkaKv.Api;
+using AkkaKv.Commands.Protocol;
+using AkkaKv.Core.Holds;
+using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Operations;
+using AkkaKv.Core.Pages;
+using AkkaKv.Core.Versions;
+
+namespace AkkaKv.Core.Leaders;
+
+/// <summary>Runs the steps of transactions on their copies, and puts the copies of a commit into the next entry.</summary>
+/// <remarks>A task takes all its keys or none, so two tasks within one group never wait for each other in a circle.</remarks>
+internal sealed class TransactionRuns(GroupKeys keys, TransactionLimits limits)
+{
+    /// <summary>The changes of one transaction in one group. They travel as one message, and are stored as one record.</summary>
+    public const long EntryBytesMax = 32 << 20;
+
+    // By step: the key, and its version if the transaction must still read it.
+    private readonly List<(StoreKey Key, KeyVersion? Start)> _found = [];
+    private readonly List<OperationResult> _results = [];
+    private readonly List<(StoreKey Key, OperationResult Write)> _written = [];
+
+    /// <summary>Those of the last steps that have run.</summary>
+    public ReadOnlySpan<OperationResult> Results => CollectionsMarshal.AsSpan(_results);
+
+    /// <returns>Null while the request must wait.</returns>
+    public TaskEnd? Execute(IActorContext context, OpenRequest request, ExecuteTask task)
+    {
+        if (!TryFind(context, request, task, holder: null))
+            return null;
+        var transaction = new LeaderTransaction(default, context.ClusterNow.ToUnixTimeMilliseconds());
+        return (Run(context, transaction, task, task.AbortsAtError) ?? Finish(context, transaction)) is { } error
+            ? Abort(transaction, error)
+            : Commit(transaction);
+    }
+
+    /// <summary>Holds the keys of a task, and runs its steps.</summary>
+    /// <param name="request">Null for a task that cannot wait.</param>
+    /// <returns>Null while it must wait. After an error the transaction has ended.</returns>
+    public KvResult<LeaderTransaction>? Continue(IActorContext context, OpenRequest? request, TransactionTask task)
+    {
+        LeaderTransaction? transaction = keys.Holds.Find(task.Transaction.Number);
+        if (transaction is { Stage: not HoldStage.Running } || (transaction is null && task.Continues))
+            return (KvResult<LeaderTransaction>)TransactionErrors.Conflict;
+        transaction?.LeaseEnd = context.Now + RenewTask.Lease;
+        if (!TryFind(context, request, task, transaction))
+            return null;
+        transaction ??= new LeaderTransaction(task.Transaction, context.ClusterNow.ToUnixTimeMilliseconds());
+        keys.Holds.Keep(transaction, context.Now);
+        KvError? error = Run(context, transaction, task, abortsAtError: task is CommitTask)
+            ?? (task is CommitTask ? Finish(context, transaction) : null);
+        if (error is null)
+            return (KvResult<LeaderTransaction>)transaction;
+        Abort(transaction, error);
+        return (KvResult<LeaderTransaction>)error;
+    }
+
+    /// <summary>The reply to the last steps.</summary>
+    /// <param name="finished">The transaction if it commits or prepares; else null.</param>
+    public TaskEnd ReplyOf(LeaderTransaction? finished)
+    {
+        _written.Clear();
+        foreach (KeyCopy copy in finished is { WithoutContext: false } ? CollectionsMarshal.AsSpan(finished.Copies) : [])
+        {
+            if (copy.Written is { } write)
+                _written.Add((copy.Key, write));
+        }
+
+        return new TaskEnd(StepResults.Encode(Results, CollectionsMarshal.AsSpan(_written)));
+    }
+
+    /// <summary>Puts the copies of a finished transaction into the next entry, and ends its holds.</summary>
+    public TaskEnd Commit(LeaderTransaction transaction)
+    {
+        Publish(transaction);
+        return ReplyOf(transaction);
+    }
+
+    /// <inheritdoc cref="Commit"/>
+    public void Publish(LeaderTransaction transaction)
+    {
+        keys.State.SeenIndex = Math.Max(keys.State.SeenIndex, transaction.SeenIndex);
+        foreach (KeyCopy copy in transaction.Copies)
+        {
+            if (copy.Start is { } start)
+                keys.Publish(copy.Key, start, copy.Version!, copy.EntryBytes);
+        }
+
+        keys.Holds.End(transaction);
+    }
+
+    public TaskEnd Abort(LeaderTransaction transaction, KvError error)
+    {
+        keys.Holds.End(transaction);
+        return TaskEnd.Refusal(error);
+    }
+
+    // It changes nothing but the reads that it begins, so a task that must wait holds no further key.
+    private bool TryFind(IActorContext context, OpenRequest? request, StepsTask task, LeaderTransaction? holder)
+    {
+        (bool hasAll, bool needsMajority) = (true, false);
+        _found.Clear();
+        if (task.Steps.Length > 1)
+            context.Store.Prefetch<LogStep>(task.Steps, static step => step.Key);
+        foreach ((StoreKey named, OrderedOperation? operation) in task.Steps)
+        {
+            StoreKey key = keys.Current(named);
+            KeyCopy? copy = keys.Holds.Find(key);
+            if (copy is not null && copy.Owner != holder)
+            {
+                request?.Blocker = copy;
+                return false;
+            }
+
+            bool needsStart = operation is not null && copy is not { NeedsStart: false };
+            KeyVersion? start = needsStart ? keys.Find(context, request, key, operation!.Overwrites) : null;
+            hasAll &= (!needsStart || start is not null) && !(request is not null && operation is { Overwrites: true } && GroupKeys.IsSlowed(context, request, key));
+            needsMajority |= needsStart && GroupKeys.NeedsMajority(key);
+            _found.Add((key, start));
+        }
+
+        return needsMajority ? request is not null && keys.HasReadMajorities(context, request, task.Steps, GroupKeys.NeedsMajority) && hasAll : hasAll;
+    }
+
+    private KvError? Run(IActorContext context, LeaderTransaction transaction, StepsTask task, bool abortsAtError)
+    {
+        (transaction.WithoutContext, transaction.SeenIndex) = (task.WithoutContext, Math.Max(transaction.SeenIndex, keys.State.SeenIndex));
+        _results.Clear();
+        if (transaction.Copies.Count + task.Steps.Length > limits.Keys && transaction.Copies.Count + _found.DistinctBy(static one => one.Key).Count() > limits.Keys)
+            return limits.TooManyKeys();
+        if (keys.Holds.Count > 2 * limits.Keys)
+            return TransactionErrors.TooManyHolds(context.Self.Node.Name, 2 * limits.Keys);
+        long replyBytes = 0;
+        for (int at = 0; at < task.Steps.Length; at++)
+        {
+            KeyCopy copy = keys.Holds.Find(_found[at].Key) ?? keys.Holds.Take(transaction, _found[at].Key);
+            if (_found[at].Start is { } start && copy.NeedsStart)
+                copy.Begin(start);
+            if (!RunStep(context, copy, task.Steps[at].Operation).TryGetValue(out OperationResult? result, out KvError? error))
+                return error;
+            if (abortsAtError && new Reply(result.Reply) is { Bytes.IsEmpty: false, IsError: true } refusal)
+                return TransactionErrors.Refused(refusal.Text);
+            if ((replyBytes += result.Reply.Length) > task.ReplyBytesMax)
+                return RequestErrors.ObjectTooLarge(replyBytes, task.ReplyBytesMax);
+            if (copy.ChangeBytes > EntryBytesMax)
+                return TransactionErrors.TooManyWrites(EntryBytesMax);
+            _results.Add(result);
+        }
+
+        return null;
+    }
+
+    private KvResult<OperationResult> RunStep(IActorContext context, KeyCopy copy, OrderedOperation? operation)
+    {
+        try
+        {
+            return operation is CommandOperation command ? copy.Run(context, keys.Runner, command) : OperationResult.Nothing;
+        }
+        catch (PageUnavailableException failure)
+        {
+            PageStore.Report(context, failure);
+            return TransactionErrors.Conflict;
+        }
+    }
+
+    // Every refusal comes here, before any copy enters an entry.
+    private KvError? Finish(IActorContext context, LeaderTransaction transaction)
+    {
+        long bytes = 0;
+        try
+        {
+            foreach (KeyCopy copy in transaction.Copies)
+            {
+                // The bucket was emptied since the transaction has read the key.
+                if (!ReferenceEquals(keys.Current(copy.Key), copy.Key))
+                    return TransactionErrors.Conflict;
+                if ((copy.Flush(context, keys.Runner)
+                    ?? (copy.Written is null ? null : KeyRunner.RefusalForSpace(context, copy.Key, copy.Start!, copy.Version!))) is { } refusal)
+                    return refusal;
+                bytes += copy.EntryBytes;
+            }
+        }
+        catch (PageUnavailableException failure)
+        {
+            PageStore.Report(context, failure);
+            return TransactionErrors.Conflict;
+        }
+
+        // A single value has a limit of its own, and an edit of a long string travels without it.
+        return bytes > EntryBytesMax && transaction.Copies.Count > 1 ? TransactionErrors.TooManyWrites(EntryBytesMax) : null;
+    }
+}

@@ -1,0 +1,87 @@
+using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Pages;
+using AkkaKv.Core.Versions;
+
+namespace AkkaKv.Core.Replica;
+
+/// <summary>Counts the changes of committed entries that the replicas have finished.</summary>
+internal interface ILoggedChanges
+{
+    /// <summary>The node that most likely has the pages of a paged object.</summary>
+    NodeId Source { get; }
+
+    /// <param name="context">Of any actor of the event loop.</param>
+    void OnEnded(IActorContext context, LoggedChange change, ReplicaOutcome outcome);
+}
+
+/// <summary>The change of one key in a committed entry, for its replica. It never leaves its event loop.</summary>
+/// <param name="Includes">The version of an object without pages that this one includes.</param>
+internal sealed record LoggedChange(StoreKey Key, ReadOnlyMemory<byte> Object, ulong Includes, ILoggedChanges Round) : Message
+{
+    public void End(IActorContext context, ReplicaOutcome outcome) => Round.OnEnded(context, this, outcome);
+}
+
+/// <summary>A replica as the state of its logs: it merges their entries, and lets reads and reaping wait for them.</summary>
+/// <remarks>These writes wait for no sync, because the log repeats them after a crash. They may use the store's reserve.</remarks>
+internal sealed class LoggedWrites(StagedRecords<SiblingSet, ReplicaChange> records, UnreadWrites unread, ReplicaPages pages)
+{
+    private static readonly TimeSpan WaitTick = LogTails.Patience / 4;
+
+    private LogTails _tails = null!;
+    private int _partition;
+    private bool _hasTimer;
+
+    public void Start(IActorContext context) => (_tails, _partition) = (LogTails.Of(context), (int)context.Self.Number);
+
+    public void Merge(IActorContext context, LoggedChange logged)
+    {
+        StoreKey key = logged.Key;
+        if (TryStageUnread(context, logged))
+            return;
+        var request = new ReplicaMergeRequest(key, logged.Object, Ticket: 0, context.Self) { Source = logged.Round.Source, UsesReserve = true };
+        var change = new ReplicaChange.Merge(request) { Logged = logged };
+        bool isAtRest = unread.IsAtRest(key);
+        if (!isAtRest || !pages.TryEdit(context, key, change))
+            records.Change(context, key, change, isAtRest && context.Store.TryRead(key, out ReadOnlyMemory<byte> stored) ? stored : default);
+    }
+
+    /// <inheritdoc cref="LogTails.MayReap"/>
+    public bool MayReap(StoreKey key, ulong ballot) => key.IsStrong || key.IsSystem || _tails.MayReap(_partition, ballot);
+
+    /// <inheritdoc cref="LogTails.Postpones"/>
+    public bool Postpones(IActorContext context, Message request, StoreKey? key)
+    {
+        if (!_tails.Postpones(context, request, key))
+            return false;
+        StartTimer(context);
+        return true;
+    }
+
+    public void OnWaitDue(IActorContext context)
+    {
+        _hasTimer = false;
+        _tails.Release(context);
+        if (_tails.HasWaiterOf(context.Self))
+            StartTimer(context);
+    }
+
+    // The usual change: the index shows the version from which the leader has made it.
+    private bool TryStageUnread(IActorContext context, LoggedChange logged)
+    {
+        (StoreKey key, PageStore store) = (logged.Key, pages.Store);
+        if (!unread.Holds(context, key, logged.Includes) || store.Values.Find(key) is not null
+            || AcceptTraits.BallotOf(key, logged.Object, null, store.Options.Shape.InlineBytesMax, out RecordLife life, out _) is null)
+            return false;
+        ulong ticket = records.Accepts!.Add(new(key, logged.Includes, life.State.Version, 0, 0, 0, 0, default, null) { Logged = logged });
+        context.SendToStore(
+            new StoreWriteRequest(key, logged.Object, ticket, context.Self) { FreesSpace = true, Life = life, Sync = SyncNeed.Later });
+        return true;
+    }
+
+    private void StartTimer(IActorContext context)
+    {
+        if (!_hasTimer)
+            context.StartTimer(WaitTick, new TailWaitDue());
+        _hasTimer = true;
+    }
+}
