@@ -1,3 +1,4 @@
+using AkkaKv.Api;
 using AkkaKv.Commands.Protocol;
 using AkkaKv.Commands.Values;
 using AkkaKv.Core.Groups;
@@ -122,7 +123,9 @@ internal sealed class BlockedClients(GroupKeys keys, LogName log, ulong term)
     {
         try
         {
-            var reply = new Reply(keys.Runner.Try(context, key, version, command, now));
+            var reply = new Reply(key.IsStrong
+                ? TryOnRegister(context, key, version, command, now)
+                : keys.Runner.Try(context, key, version, command, now));
             return !reply.IsNull && (!reply.IsWrongType || command.Request.Name == StreamRead.GroupReadName);
         }
         catch (PageUnavailableException failure)
@@ -130,6 +133,16 @@ internal sealed class BlockedClients(GroupKeys keys, LogName log, ulong term)
             PageStore.Report(context, failure);
             return false;
         }
+    }
+
+    // The copy is dropped, so any version will do that is above the register's.
+    private ReadOnlyMemory<byte> TryOnRegister(IActorContext context, StoreKey key, KeyVersion version, CommandOperation command, long now)
+    {
+        var copy = new RegisterCopy(key, new LeaderTransaction(default, now), keys.Registers);
+        copy.Begin(context, version, (long)version.Register.Ballot + 1);
+        return copy.Run(context, keys.Runner, command).TryGetValue(out OperationResult? result, out KvError? error)
+            ? result.Reply
+            : RedisException.Of(error).Reply.Bytes;
     }
 
     /// <param name="Keys">Those of the task's steps, in the present generation.</param>

@@ -20,7 +20,9 @@ internal sealed class GroupKeys
         State = new NewestState(log, term, Stored);
         Runner = new KeyRunner(node, State);
         Blocked = new BlockedClients(this, group.Name, term);
-        Holds = new HeldKeys(Blocked);
+        Registers = new RegisterRuns(node, this);
+        Holds = new HeldKeys(Blocked, Registers);
+        Parked = new ParkedRequests(Holds);
     }
 
     public StoredKeys Stored { get; }
@@ -33,14 +35,18 @@ internal sealed class GroupKeys
 
     public BlockedClients Blocked { get; }
 
+    public RegisterRuns Registers { get; }
+
+    public ParkedRequests Parked { get; }
+
     /// <summary>Plain writes are usual in such a bucket, and do not tell the log.</summary>
-    public static bool NeedsMajority(StoreKey key) => !RedisDatabases.TakesCommands(key.BucketBytes);
+    public static bool NeedsMajority(StoreKey key) => !key.IsStrong && !RedisDatabases.TakesCommands(key.BucketBytes);
 
     /// <summary>The key in the present generation of its bucket.</summary>
     public StoreKey Current(StoreKey key) => _node.Ring.Buckets.Current(key);
 
     public bool Has(StoreKey key) =>
-        _node.Gateway.IsLogged(key) && _group.Partitions.AsSpan().BinarySearch(_node.Ring.PartitionOf(key)) >= 0;
+        !key.IsDecision && _group.Partitions.AsSpan().BinarySearch(_node.Ring.PartitionOf(key)) >= 0;
 
     /// <summary>Begins or checks the reads of majorities that some steps need.</summary>
     /// <param name="isNeeded">For the key of a step.</param>
@@ -73,13 +79,18 @@ internal sealed class GroupKeys
         context.Store.Eviction is { } eviction && eviction.Slows(key) && context.Now - request.ArrivedAt < SlowedMax;
 
     /// <summary>Puts the version that a request leaves into the next entry, if it is new or only this owner may have it.</summary>
-    public void Publish(StoreKey key, KeyVersion before, KeyVersion after, long bytes)
+    public void Publish(IActorContext context, StoreKey key, KeyVersion before, KeyVersion after, long bytes)
     {
         if (after == before && !State.IsUnlogged(key, before))
             return;
         State.Write(key, before, after, after == before ? before.Bytes : bytes);
         Blocked.OnChanged(key);
+        if (key.IsStrong)
+            Registers.OnWritten(context, key, before, after);
     }
+
+    /// <inheritdoc cref="ParkedRequests.Wake"/>
+    public void OnLockChanged(StoreKey key) => Parked.Wake(key);
 
     private void ReadMajority(IActorContext context, OpenRequest request, StoreKey key)
     {

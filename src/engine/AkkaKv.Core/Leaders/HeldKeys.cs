@@ -48,7 +48,7 @@ internal sealed class LeaderTransaction(TransactionId id, long nowMillis)
 /// <remarks>
 /// Invariant: a held key gets no version but that of its holder. So a copy's start is still the key's newest version at its commit.
 /// </remarks>
-internal sealed class HeldKeys(BlockedClients blocked)
+internal sealed class HeldKeys(BlockedClients blocked, RegisterRuns registers)
 {
     private readonly Dictionary<StoreKey, KeyCopy> _byKey = [];
     private readonly OrderedDictionary<ulong, LeaderTransaction> _byNumber = [];
@@ -73,7 +73,7 @@ internal sealed class HeldKeys(BlockedClients blocked)
 
     public KeyCopy Take(LeaderTransaction transaction, StoreKey key)
     {
-        var copy = new KeyCopy(key, transaction);
+        KeyCopy copy = key.IsStrong ? new RegisterCopy(key, transaction, registers) : new ValueCopy(key, transaction);
         Invariant.Require(_byKey.TryAdd(key, copy), "a key has one holder", key);
         transaction.Copies.Add(copy);
         return copy;

@@ -10,6 +10,7 @@ internal sealed class KeyVersion
 {
     private SiblingSet? _set;
     private ulong? _hash;
+    private RegisterVersion? _register;
 
     private KeyVersion(SiblingSet? set, ReadOnlyMemory<byte> lone, ulong? hash, TimeSpan readAt) =>
         (_set, Lone, _hash, ReadAt) = (set, lone, hash, readAt);
@@ -17,8 +18,11 @@ internal sealed class KeyVersion
     /// <summary>The encoding of a set with only an ordered plain value; empty for any other.</summary>
     public ReadOnlyMemory<byte> Lone { get; }
 
-    public SiblingSet Set =>
-        _set ??= SiblingSetCodec.TryDecode(Lone, out SiblingSet set) ? set : throw new InvariantException("a lone value decodes");
+    public SiblingSet Set => _set ??= _register?.ToSet()
+        ?? (SiblingSetCodec.TryDecode(Lone, out SiblingSet set) ? set : throw new InvariantException("a lone value decodes"));
+
+    /// <summary>Only for a strong key.</summary>
+    public RegisterVersion Register => _register ??= RegisterVersion.Of(Set);
 
     /// <summary>As in the index.</summary>
     public ulong Hash => _hash ??= SiblingSetCodec.TryReadLone(Lone, out _, out _, out ulong ballot)
@@ -34,10 +38,10 @@ internal sealed class KeyVersion
     /// <summary>Only the index was asked. The set is empty, and serves only for an overwrite.</summary>
     public bool IsUnread { get; private init; }
 
-    /// <summary>A plain write has taken part in it, so it may differ between the owners.</summary>
+    /// <summary>For an ordinary key: a plain write has taken part in it, so it may differ between the owners.</summary>
     public bool IsMixed => Lone.IsEmpty && Set.Seen.Newest is not ([] or [{ Writer: OrderBallot.Writer }]);
 
-    public bool IsPaged => Lone.IsEmpty && Set.IsPaged;
+    public bool IsPaged => _register?.Content?.Tree.Entries.IsPaged ?? (Lone.IsEmpty && Set.IsPaged);
 
     /// <summary>What an overwrite starts from. It needs nothing of a lone value.</summary>
     public SiblingSet ToOverwrite => Lone.IsEmpty ? Set : SiblingSet.Empty;
@@ -47,6 +51,8 @@ internal sealed class KeyVersion
     {
         get
         {
+            if (_register?.Content is { } content)
+                return content.Bytes + (IsPaged ? 0 : content.Tree.Entries.Bytes);
             long bytes = !Lone.IsEmpty ? Lone.Length : Set.IsPaged ? 0 : Set.StoredEntries.Bytes;
             foreach (VersionedValue value in Lone.IsEmpty ? Set.StoredPlain : [])
                 bytes += value.Content.Payload.Length;
@@ -55,6 +61,8 @@ internal sealed class KeyVersion
     }
 
     public static KeyVersion Of(SiblingSet set, TimeSpan readAt) => new(set, default, hash: null, readAt);
+
+    public static KeyVersion Of(RegisterVersion register, TimeSpan readAt) => new(set: null, default, hash: null, readAt) { _register = register };
 
     public static KeyVersion OfLone(ReadOnlyMemory<byte> lone, TimeSpan readAt) => new(set: null, lone, hash: null, readAt);
 
@@ -70,8 +78,8 @@ internal sealed class KeyVersion
             return new(key, Lone.IsEmpty ? SiblingSetCodec.EncodeWhole(Set) : Lone, includes);
         if (before == this)
             return new(key, SiblingSetCodec.Encode(Set), includes);
-        bool mayBeFreed = Array.Exists(
+        bool needsPayload = key.IsStrong || Array.Exists(
             before.Set.StoredPlain, value => value.Content.ExpiresAtMillis is > 0 and var end && end < nowMillis + ExpiryMarginMillis);
-        return new(key, mayBeFreed ? ObjectHead.EncodeChange(before.Set, Set) : PageStore.EncodeChange(context, before.Set, Set), includes);
+        return new(key, needsPayload ? ObjectHead.EncodeChange(before.Set, Set) : PageStore.EncodeChange(context, before.Set, Set), includes);
     }
 }

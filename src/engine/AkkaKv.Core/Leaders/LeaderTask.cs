@@ -1,3 +1,4 @@
+using AkkaKv.Api;
 using AkkaKv.Core.Groups;
 using AkkaKv.Core.Holds;
 using AkkaKv.Core.Kernel;
@@ -6,7 +7,7 @@ using AkkaKv.Core.Operations;
 namespace AkkaKv.Core.Leaders;
 
 /// <summary>An operation on one key of a group.</summary>
-/// <param name="Key">The leader uses the newer of its own generation of the bucket and this one.</param>
+/// <param name="Key">For a strong key: its register, in transactions only. The leader uses the newer of its own generation of the bucket and this one.</param>
 /// <param name="Operation">A command, or in a pipeline also a <see cref="WriteOperation"/>. Null only takes the key.</param>
 public readonly record struct LogStep(StoreKey Key, OrderedOperation? Operation);
 
@@ -37,6 +38,13 @@ public sealed record PipelineTask(LogStep[] Steps) : StepsTask(Steps)
     /// <summary>The leader first merges a majority of the copies of each key, as it does in buckets that take no commands.</summary>
     public bool ReadsMajority { get; init; }
 }
+
+/// <summary>Runs a request on one register of a strong bucket. Its reply is the encoded <see cref="StrongResult"/>.</summary>
+/// <remarks>A wait for a lock counts from the arrival, and must be a part of the request's time.</remarks>
+/// <param name="NowMillis">The cluster's time at the client's node, in Unix milliseconds.</param>
+/// <param name="IsClockAhead">That time is far ahead of all other clocks, so nothing expires by it.</param>
+/// <param name="Command">Takes the place of the only step; null for none.</param>
+public sealed record RegisterTask(StoreKey Key, StrongRequest Request, long NowMillis, bool IsClockAhead, CommandOperation? Command) : LeaderTask;
 
 /// <summary>Runs a whole transaction in one request.</summary>
 /// <param name="AbortsAtError">A command whose reply is an error refuses all.</param>

@@ -59,7 +59,7 @@ internal sealed class Leadership
         _keys = new GroupKeys(node, group, member.Log, Term, self);
         (_pipelines, _transactions) = (new Pipelines(_keys), new TransactionRuns(_keys, node.Gateway.Transactions));
         _prepares = new Prepares(_keys, _transactions, group, node.Ring.Partitions);
-        (_parked, _replies, _tryEnd) = (new ParkedRequests(_keys.Holds), new WaitingReplies(node, group, member, _leader, Term), TryEnd);
+        (_parked, _replies, _tryEnd) = (_keys.Parked, new WaitingReplies(node, group, member, _leader, Term), TryEnd);
     }
 
     public LogName Log => _group.Name;
@@ -115,7 +115,7 @@ internal sealed class Leadership
     /// <inheritdoc cref="Leaderships.TryHold"/>
     public KvResult<OperationResult[]>? TryHold(IActorContext context, HoldTask task)
     {
-        (_keys.State.SeenIndex, _keys.State.HasWritten) = (0, false);
+        _keys.State.BeginRequest();
         if (!CanRun || !HasKeysOf(task.Steps) || _transactions.Continue(context, request: null, task) is not { } held)
             return null;
         return held.Error ?? (KvResult<OperationResult[]>)_transactions.Results.ToArray();
@@ -178,8 +178,18 @@ internal sealed class Leadership
     private static bool MustRunOnce(LeaderTask task) => task switch
     {
         ProgramTask or TransactionTask => true,
+        RegisterTask register => !register.Request.IsRead,
         StepsTask steps => !Array.TrueForAll(steps.Steps, static step => step.Operation is null or CommandOperation { IsRead: true }),
         _ => false,
+    };
+
+    private bool IsOfGroup(LeaderTask task) => task switch
+    {
+        PipelineTask pipeline => HasKeysOf(pipeline.Steps) && !Array.Exists(pipeline.Steps, static step => step.Key.IsStrong),
+        StepsTask steps => HasKeysOf(steps.Steps),
+        BlockTask block => HasKeysOf(block.Steps),
+        RegisterTask register => register.Key.IsStrong && _keys.Has(register.Key),
+        _ => true,
     };
 
     private bool HasKeysOf(LogStep[] steps)
@@ -198,7 +208,7 @@ internal sealed class Leadership
         LeaderRequest request = open.Request;
         if (_parked.Has(request.Id))
             _replies.Send(open, LeaderOutcome.Pending);
-        else if (!HasKeysOf((request.Task as StepsTask)?.Steps ?? (request.Task as BlockTask)?.Steps ?? []))
+        else if (!IsOfGroup(request.Task))
             _replies.Send(open, TaskEnd.Refusal(TransactionErrors.Unreadable()));
         else if (TryEnd(context, open))
             return;
@@ -263,7 +273,7 @@ internal sealed class Leadership
             return Refuse(open, refusal);
         }
 
-        (_keys.State.SeenIndex, _keys.State.HasWritten) = (0, false);
+        _keys.State.BeginRequest();
         if (request.Task is ProgramTask program && _node.Programs.TryBegin(context, this, open, program))
             _parked.Open(request.Id);
         else if (Run(context, open) is { } end)
@@ -305,6 +315,7 @@ internal sealed class Leadership
         switch (open.Request.Task)
         {
             case PipelineTask pipeline: return _pipelines.Run(context, open, pipeline);
+            case RegisterTask register: return _keys.Registers.Run(context, open, register);
             case ExecuteTask execute: return _transactions.Execute(context, open, execute);
             case CommitTask commit: return Commit(context, open, commit);
             case HoldTask hold:
@@ -338,7 +349,7 @@ internal sealed class Leadership
         RequestOutcome? outcome = program is null ? null : new(program.Request.Id, Bounded(ProgramReplyOf(ProgramState.Done, task.Result)));
         if (task.Participants.Length > 0)
             return _prepares.Prepare(context, transaction, task.Participants, outcome);
-        TaskEnd end = _transactions.Commit(transaction);
+        TaskEnd end = _transactions.Commit(context, transaction);
         Record(_keys.State.HasWritten || task.HasEffects ? outcome : null);
         return end;
     }
@@ -363,15 +374,15 @@ internal sealed class Leadership
             _leader.Requests.Add(outcome, new EntryId(Term, state.SeenIndex));
 
         // No power cut may undo a step of a transaction in one group, while another group keeps its next step.
-        bool isOfPhase = task is InquireTask or DecideTask or CommitTask { Participants.Length: > 0 };
+        bool needsCommit = state.NeedsCommit || task is InquireTask or DecideTask or CommitTask { Participants.Length: > 0 };
         long index = task is InquireTask or DecideTask && !state.HasWritten ? NewestIndex : state.SeenIndex;
-        _needsSync |= isOfPhase && index == state.OpenIndex;
+        _needsSync |= needsCommit && index == state.OpenIndex;
 
         // The commit of its own entry confirms the term for a write. The replies of a hold count only after a commit.
         if (task is HoldTask or BlockTask or ProgramTask)
             _replies.Send(open, end);
         else if (task is not ForgetTask)
-            _replies.Add(new WaitingReply(open, end, index, state.HasWritten ? 0 : BeginRead(open), state.HasWritten, isOfPhase));
+            _replies.Add(new WaitingReply(open, end, index, state.HasWritten ? 0 : BeginRead(open), state.HasWritten, needsCommit));
         _keys.Blocked.Serve(context);
         if (state.OpenBytes >= EntryBytesMax)
             ProposeEntry(context);

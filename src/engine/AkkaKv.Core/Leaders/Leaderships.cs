@@ -37,6 +37,12 @@ internal sealed class Leaderships(GatewayOptions gateway, ReplicaOptions replica
 
     public IReadOnlySet<NodeId> Reachable { get; private set; } = null!;
 
+    /// <summary>The highest numbers that lost copies may have had.</summary>
+    public NumberFloors LossFloors { get; private set; } = NumberFloors.None;
+
+    /// <summary>Partitions have lost most of their copies, so a key from before these floors may have had later writes.</summary>
+    public bool HasLostCopies { get; private set; }
+
     public ProgramHandover Programs { get; } = new(gateway.RequestsMax);
 
     /// <summary>Called before the first <see cref="Begin"/>, and at each change.</summary>
@@ -45,6 +51,8 @@ internal sealed class Leaderships(GatewayOptions gateway, ReplicaOptions replica
         (Ring, Reachable) = (ring, reachable);
         _all.ForEach(static leadership => leadership.OnView());
     }
+
+    public void OnFloors(FloorsRaised raised) => (LossFloors, HasLostCopies) = (LossFloors.Merge(raised.Floors), HasLostCopies || raised.IsOfLoss);
 
     /// <summary>The member has become the leader.</summary>
     public Leadership Begin(IActorContext context, Group group, RaftMember member)

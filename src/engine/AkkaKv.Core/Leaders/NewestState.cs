@@ -26,11 +26,14 @@ internal sealed class NewestState(RaftLog log, ulong term, StoredKeys stored) : 
     private readonly List<KeyWrite> _writes = [];
     private ulong _lastBallot = OrderBallot.StartOf(term);
 
-    /// <summary>The newest entry on which the present request depends; 0 for none. Its runner resets it.</summary>
+    /// <summary>The newest entry on which the present request depends; 0 for none.</summary>
     public long SeenIndex { get; set; }
 
-    /// <summary>The present request has put something into the next entry. Its runner resets it.</summary>
+    /// <summary>The present request has put something into the next entry.</summary>
     public bool HasWritten { get; set; }
+
+    /// <summary>The present request uses a strong key, so no power cut may take back what it has written or seen.</summary>
+    public bool NeedsCommit { get; set; }
 
     /// <summary>About the size of the next entry.</summary>
     public long OpenBytes { get; private set; }
@@ -49,6 +52,7 @@ internal sealed class NewestState(RaftLog log, ulong term, StoredKeys stored) : 
     /// <returns>Null when the request must wait, for a read of the store or for an entry to be applied.</returns>
     public KeyVersion? Find(IActorContext context, StoreKey key, bool overwrites, bool seesPlainWrites)
     {
+        NeedsCommit |= key.IsStrong;
         if (_overlay.Count == 0 || !_overlay.TryGetValue(key, out Overlaid? overlaid))
             return stored.Find(context, key, overwrites);
 
@@ -62,10 +66,13 @@ internal sealed class NewestState(RaftLog log, ulong term, StoredKeys stored) : 
         return overlaid.Version;
     }
 
+    public void BeginRequest() => (SeenIndex, HasWritten, NeedsCommit) = (0, false, false);
+
     public bool Has(StoreKey key) => _overlay.Count > 0 && _overlay.ContainsKey(key);
 
     /// <summary>True for a version of a key that only this owner may have, so that a later leader could lack it.</summary>
-    public bool IsUnlogged(StoreKey key, KeyVersion version) => version.Index == 0 && version.IsMixed && !stored.IsLogged(key, version);
+    public bool IsUnlogged(StoreKey key, KeyVersion version) =>
+        version.Index == 0 && !key.IsStrong && version.IsMixed && !stored.IsLogged(key, version);
 
     /// <summary>Puts a version into the next entry.</summary>
     /// <param name="before">The version from which it was made, or the same one.</param>
@@ -77,7 +84,7 @@ internal sealed class NewestState(RaftLog log, ulong term, StoredKeys stored) : 
             _changed.Add(overlaid);
         (overlaid.Before, overlaid.Version, after.Index) = (overlaid.Before ?? before, after, OpenIndex);
         OpenBytes += bytes;
-        if (after.IsMixed)
+        if (!key.IsStrong && after.IsMixed)
             stored.NoteLogged(key, after);
     }
 

@@ -27,6 +27,9 @@ internal sealed class OpenRequest(LeaderRequest request, Address replyTo, TimeSp
     /// <summary>The hold for which it waits; null for none. Trying again is useless while that lasts.</summary>
     public KeyCopy? Blocker { get; set; }
 
+    /// <summary>The register whose lock it awaits, and when that wait ends by itself; null for none.</summary>
+    public (StoreKey Key, TimeSpan Until)? Sleep { get; set; }
+
     /// <summary>Its reads of majorities that have not ended; null before they have begun.</summary>
     public int? OpenReads { get; set; }
 

@@ -42,10 +42,10 @@ internal sealed class ParkedRequests(HeldKeys holds)
         for (int at = 0; at < _all.Count; at++)
         {
             OpenRequest open = _all[at];
-            if (open.Blocker is not { Owner.Stage: not HoldStage.Ended } || context.Now >= open.Deadline)
+            if ((open.Blocker is not { Owner.Stage: not HoldStage.Ended } && !(context.Now < open.Sleep?.Until)) || context.Now >= open.Deadline)
             {
                 Close(open.Request.Id);
-                open.Blocker = null;
+                (open.Blocker, open.Sleep) = (null, null);
                 if (tryEnd(context, open))
                     continue;
                 Open(open.Request.Id);
@@ -55,6 +55,16 @@ internal sealed class ParkedRequests(HeldKeys holds)
         }
 
         _all.RemoveRange(kept, _all.Count - kept);
+    }
+
+    /// <summary>A lock of this register has changed, so the reads that wait for their turn look again.</summary>
+    public void Wake(StoreKey register)
+    {
+        foreach (OpenRequest open in _all)
+        {
+            if (register.Equals(open.Sleep?.Key))
+                (open.Sleep, holds.HasNews) = (null, true);
+        }
     }
 
     public void Wound(TimeSpan now)

@@ -121,7 +121,7 @@ internal sealed class Pipelines(GroupKeys keys)
             (changeBytes, _bytes) = (changeBytes + task.Steps[at].Operation!.Bytes, _bytes + _results[at].Reply.Length);
         changeBytes = after == before || after.IsPaged ? changeBytes : after.Bytes;
         _bytes += changeBytes;
-        keys.Publish(key, before, after, changeBytes);
+        keys.Publish(context, key, before, after, changeBytes);
     }
 
     private KvResult<OperationResult> Read(

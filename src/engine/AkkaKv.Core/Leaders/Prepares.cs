@@ -99,7 +99,7 @@ internal sealed class Prepares(GroupKeys keys, TransactionRuns runs, Group group
         // The copies let the next request continue at once. Old ones may use pages that are freed by now.
         if (holder.Copies.TrueForAll(copy => context.Now - copy.Start?.ReadAt <= keys.Stored.VersionAgeMax))
         {
-            runs.Publish(holder);
+            runs.Publish(context, holder);
         }
         else
         {

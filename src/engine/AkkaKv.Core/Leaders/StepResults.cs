@@ -19,6 +19,7 @@ internal sealed record StepResults(OperationResult[] Results, (StoreKey Key, Ope
     private const int HasSeen = 4;
     private const int HasReplaced = 8;
     private const int IsStructured = 16;
+    private const int HasVersion = 32;
 
     public static ReadOnlyMemory<byte> Encode(ReadOnlySpan<OperationResult> results, ReadOnlySpan<(StoreKey Key, OperationResult Write)> written)
     {
@@ -72,7 +73,8 @@ internal sealed record StepResults(OperationResult[] Results, (StoreKey Key, Ope
         }
 
         output.Byte((byte)(HasReply | (result.Change is null ? 0 : HasChange) | (result.Seen.IsEmpty ? 0 : HasSeen)
-            | (result.SiblingsReplaced == 0 ? 0 : HasReplaced) | (result.IsStructured ? IsStructured : 0)));
+            | (result.SiblingsReplaced == 0 ? 0 : HasReplaced) | (result.IsStructured ? IsStructured : 0)
+            | (result.Version == 0 ? 0 : HasVersion)));
         output.Block(result.Reply.Span);
         if (result.Change is { } kind)
         {
@@ -84,6 +86,8 @@ internal sealed record StepResults(OperationResult[] Results, (StoreKey Key, Ope
             SiblingSetCodec.WriteVector(ref output, result.Seen);
         if (result.SiblingsReplaced > 0)
             output.VarInt((ulong)result.SiblingsReplaced);
+        if (result.Version > 0)
+            output.VarInt((ulong)result.Version);
     }
 
     private static OperationResult? Read(ref ByteReader input)
@@ -105,6 +109,7 @@ internal sealed record StepResults(OperationResult[] Results, (StoreKey Key, Ope
             Seen = seen,
             SiblingsReplaced = (flags & HasReplaced) == 0 ? 0 : input.Count(int.MaxValue),
             IsStructured = (flags & IsStructured) != 0,
+            Version = (flags & HasVersion) == 0 ? 0 : (long)input.VarInt(),
         };
     }
 }

@@ -88,7 +88,8 @@ internal sealed class StoredKeys(PageOptions pages, NodeId self)
         var store = PageStore.Of(context);
         if (!_damaged.Contains(key) && !store.IsDamaged(key) && PageStore.Examine<SiblingSet?>(context, key, bytes, static set => set, null) is { } set)
         {
-            store.Values.NoteRead(key, set);
+            if (!key.IsStrong)
+                store.Values.NoteRead(key, set);
             return KeyVersion.Of(set, context.Now);
         }
 

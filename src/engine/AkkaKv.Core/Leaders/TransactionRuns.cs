@@ -16,8 +16,8 @@ internal sealed class TransactionRuns(GroupKeys keys, TransactionLimits limits)
     /// <summary>The changes of one transaction in one group. They travel as one message, and are stored as one record.</summary>
     public const long EntryBytesMax = 32 << 20;
 
-    // By step: the key, and its version if the transaction must still read it.
-    private readonly List<(StoreKey Key, KeyVersion? Start)> _found = [];
+    // By step: the key; its version if the transaction must still read it; and for a register the number of its next write.
+    private readonly List<(StoreKey Key, KeyVersion? Start, long FirstVersion)> _found = [];
     private readonly List<OperationResult> _results = [];
     private readonly List<(StoreKey Key, OperationResult Write)> _written = [];
 
@@ -32,7 +32,7 @@ internal sealed class TransactionRuns(GroupKeys keys, TransactionLimits limits)
         var transaction = new LeaderTransaction(default, context.ClusterNow.ToUnixTimeMilliseconds());
         return (Run(context, transaction, task, task.AbortsAtError) ?? Finish(context, transaction)) is { } error
             ? Abort(transaction, error)
-            : Commit(transaction);
+            : Commit(context, transaction);
     }
 
     /// <summary>Holds the keys of a task, and runs its steps.</summary>
@@ -71,20 +71,21 @@ internal sealed class TransactionRuns(GroupKeys keys, TransactionLimits limits)
     }
 
     /// <summary>Puts the copies of a finished transaction into the next entry, and ends its holds.</summary>
-    public TaskEnd Commit(LeaderTransaction transaction)
+    public TaskEnd Commit(IActorContext context, LeaderTransaction transaction)
     {
-        Publish(transaction);
+        Publish(context, transaction);
         return ReplyOf(transaction);
     }
 
     /// <inheritdoc cref="Commit"/>
-    public void Publish(LeaderTransaction transaction)
+    public void Publish(IActorContext context, LeaderTransaction transaction)
     {
         keys.State.SeenIndex = Math.Max(keys.State.SeenIndex, transaction.SeenIndex);
         foreach (KeyCopy copy in transaction.Copies)
         {
+            keys.State.NeedsCommit |= copy.Key.IsStrong;
             if (copy.Start is { } start)
-                keys.Publish(copy.Key, start, copy.Version!, copy.EntryBytes);
+                keys.Publish(context, copy.Key, start, copy.Version!, copy.EntryBytes);
         }
 
         keys.Holds.End(transaction);
@@ -114,10 +115,12 @@ internal sealed class TransactionRuns(GroupKeys keys, TransactionLimits limits)
             }
 
             bool needsStart = operation is not null && copy is not { NeedsStart: false };
-            KeyVersion? start = needsStart ? keys.Find(context, request, key, operation!.Overwrites) : null;
-            hasAll &= (!needsStart || start is not null) && !(request is not null && operation is { Overwrites: true } && GroupKeys.IsSlowed(context, request, key));
+            KeyVersion? start = needsStart ? keys.Find(context, request, key, operation!.Overwrites && !key.IsStrong) : null;
+            long? version = start is not null && key.IsStrong ? keys.Registers.NextVersionOf(context, request, key, start) : 0;
+            hasAll &= (!needsStart || start is not null) && version is not null
+                && !(request is not null && operation is { Overwrites: true } && GroupKeys.IsSlowed(context, request, key));
             needsMajority |= needsStart && GroupKeys.NeedsMajority(key);
-            _found.Add((key, start));
+            _found.Add((key, start, version ?? 0));
         }
 
         return needsMajority ? request is not null && keys.HasReadMajorities(context, request, task.Steps, GroupKeys.NeedsMajority) && hasAll : hasAll;
@@ -135,11 +138,10 @@ internal sealed class TransactionRuns(GroupKeys keys, TransactionLimits limits)
         for (int at = 0; at < task.Steps.Length; at++)
         {
             KeyCopy copy = keys.Holds.Find(_found[at].Key) ?? keys.Holds.Take(transaction, _found[at].Key);
-            if (_found[at].Start is { } start && copy.NeedsStart)
-                copy.Begin(start);
-            if (!RunStep(context, copy, task.Steps[at].Operation).TryGetValue(out OperationResult? result, out KvError? error))
+            if (!RunStep(context, copy, at, task.Steps[at].Operation).TryGetValue(out OperationResult? result, out KvError? error))
                 return error;
-            if (abortsAtError && new Reply(result.Reply) is { Bytes.IsEmpty: false, IsError: true } refusal)
+            if (abortsAtError && task.Steps[at].Operation is CommandOperation { Command: not null }
+                && new Reply(result.Reply) is { Bytes.IsEmpty: false, IsError: true } refusal)
                 return TransactionErrors.Refused(refusal.Text);
             if ((replyBytes += result.Reply.Length) > task.ReplyBytesMax)
                 return RequestErrors.ObjectTooLarge(replyBytes, task.ReplyBytesMax);
@@ -151,10 +153,12 @@ internal sealed class TransactionRuns(GroupKeys keys, TransactionLimits limits)
         return null;
     }
 
-    private KvResult<OperationResult> RunStep(IActorContext context, KeyCopy copy, OrderedOperation? operation)
+    private KvResult<OperationResult> RunStep(IActorContext context, KeyCopy copy, int step, OrderedOperation? operation)
     {
         try
         {
+            if (_found[step].Start is { } start && copy.NeedsStart)
+                copy.Begin(context, start, _found[step].FirstVersion);
             return operation is CommandOperation command ? copy.Run(context, keys.Runner, command) : OperationResult.Nothing;
         }
         catch (PageUnavailableException failure)

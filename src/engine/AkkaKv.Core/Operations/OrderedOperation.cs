@@ -136,4 +136,7 @@ public sealed record OperationResult(ReadOnlyMemory<byte> Reply)
     public int SiblingsReplaced { get; init; }
 
     public bool IsStructured { get; init; }
+
+    /// <summary>For a write of strong keys in a transaction: their version. Else 0.</summary>
+    public long Version { get; init; }
 }

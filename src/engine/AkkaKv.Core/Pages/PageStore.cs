@@ -180,8 +180,11 @@ public sealed class PageStore(IRecordReader store, PageOptions options)
     internal PageSource SourceOf(StoreKey key) => new(StoreKey.OfStored(key.Bytes.ToArray()), Cold, _cache, options.Shape);
 
     /// <summary>The same set with pages, if its entries are too large for its record.</summary>
-    internal SiblingSet Paged(StoreKey key, SiblingSet set) =>
-        set.IsPaged || set.StoredEntries.Bytes <= options.Shape.InlineBytesMax ? set : set.With(set.StoredEntries.CopyTo(SourceOf(key)));
+    internal SiblingSet Paged(StoreKey key, SiblingSet set) => set.With(Paged(key, set.StoredEntries));
+
+    /// <inheritdoc cref="Paged(StoreKey, SiblingSet)"/>
+    internal EntryTree Paged(StoreKey key, EntryTree entries) =>
+        entries.IsPaged || entries.Bytes <= options.Shape.InlineBytesMax ? entries : entries.CopyTo(SourceOf(key));
 
     /// <summary>A number for a page. They begin at random, so that those of earlier processes need not be known.</summary>
     internal ulong TakeNumber(IActorContext context) => (_nextNumber = (_nextNumber ?? (context.Random.NextUInt64() >> 1)) + 1).Value;

@@ -12,9 +12,12 @@ internal sealed class LeaseClock(int registersMax)
 {
     private readonly OrderedDictionary<StoreKey, Dictionary<long, TimeSpan>> _seen = [];
 
-    public void Observe(StoreKey key, ValueContent durable, TimeSpan now)
+    public void Observe(StoreKey key, ValueContent durable, TimeSpan now) =>
+        Observe(key, (RegisterCodec.HasLocks(durable) ? RegisterCodec.Decode(durable) : null) ?? RegisterContent.Empty, now);
+
+    public void Observe(StoreKey key, RegisterContent content, TimeSpan now)
     {
-        if (!RegisterCodec.HasLocks(durable) || RegisterCodec.Decode(durable) is not { } content)
+        if (content.Locks.IsEmpty)
         {
             _seen.Remove(key);
             return;

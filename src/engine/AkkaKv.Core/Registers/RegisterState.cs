@@ -24,6 +24,7 @@ public readonly record struct RegisterState(ulong Promised, ulong Accepted, Valu
     private const int TermNameBytes = sizeof(ulong) + 1;
     private const ulong PromiseWriter = 1;
     private const ulong ValueWriter = 2;
+    private const ulong LogWriter = 3;
 
     // A tombstone, so that a register with only a promise is reaped too.
     private static readonly ValueContent NoValue = new(default, null, 0, IsTombstone: true);
@@ -34,6 +35,9 @@ public readonly record struct RegisterState(ulong Promised, ulong Accepted, Valu
     /// <summary>The entries of the content's <see cref="KeyTree"/>.</summary>
     internal EntryTree Entries { get; init; } = EntryTree.Empty;
 
+    /// <summary>The ballot of its write in a replicated log, which tells when it may be reaped; 0 for none.</summary>
+    internal ulong LogBallot { get; init; }
+
     public static ulong RoundOf(ulong ballot) => ballot >> PositionBits;
 
     /// <summary>The ballot before all values of a round.</summary>
@@ -43,6 +47,7 @@ public readonly record struct RegisterState(ulong Promised, ulong Accepted, Valu
         new(set.Seen.CounterOf(PromiseWriter), set.Seen.CounterOf(ValueWriter), set.Plain is [var only] ? only.Content : NoValue)
         {
             Entries = set.Entries,
+            LogBallot = set.Seen.CounterOf(LogWriter),
         };
 
     /// <summary>The intent or the decision in an object of either kind; empty for none.</summary>
@@ -57,6 +62,8 @@ public readonly record struct RegisterState(ulong Promised, ulong Accepted, Valu
 
     public static bool IsTermKey(StoreKey key) =>
         key.Bytes.Span[0] == StrongNames.Prefix.Length && key.IsStrong && key.Name.Length == TermNameBytes;
+
+    private VersionVector Logged(VersionVector seen) => LogBallot == 0 ? seen : seen.With(new Dot(LogWriter, LogBallot));
 
     private static StoreKey ReservedKeyOf(int partition, int partitions, int nameBytes)
     {
@@ -81,8 +88,8 @@ public readonly record struct RegisterState(ulong Promised, ulong Accepted, Valu
 
         // Also a content without entries has their writer, so that its merge removes those of an earlier ballot.
         return RegisterCodec.AllowsTree(Value)
-            ? new SiblingSet(VersionVector.Of(promise, dot, dot with { Writer = OrderBallot.Writer }), [new(dot, Value)], Entries)
-            : new SiblingSet(VersionVector.Of(promise, dot), [new VersionedValue(dot, Value)]);
+            ? new SiblingSet(Logged(VersionVector.Of(promise, dot, dot with { Writer = OrderBallot.Writer })), [new(dot, Value)], Entries)
+            : new SiblingSet(Logged(VersionVector.Of(promise, dot)), [new VersionedValue(dot, Value)]);
     }
 
     /// <summary>The set to which the change of a later accept refers. Every acceptor with this value covers it.</summary>

@@ -46,6 +46,14 @@ internal sealed record RegisterValue(RegisterContent Content, RegisterRequest Or
     public override bool HasGrown => Content.Bytes + Content.Tree.Entries.Bytes > _atStart.Bytes + _atStart.Tree.Entries.Bytes
         && (Content.Bytes > _atStart.Bytes || Growth.AddsData(_atStart.Tree.Entries, Content.Tree.Entries));
 
+    /// <summary>Its steps get their versions at once, and not at a replay.</summary>
+    public bool HasFinalVersions { get; init; }
+
+    /// <summary>No key that its commands have written has a later version.</summary>
+    public long LastVersion => Ballot + Requests;
+
+    private long FirstVersion => HasFinalVersions ? Ballot : RegisterSteps.PendingVersion;
+
     /// <summary>The requests that have changed it in this transaction. Each has the next version.</summary>
     private int Requests { get; init; }
 
@@ -149,7 +157,7 @@ internal sealed record RegisterValue(RegisterContent Content, RegisterRequest Or
                 results.Add(new CommandResult(Reply.Status(RemovalMarks.VersionOf(content, NameOf(next))).Bytes));
             else if (next.Request.Name != RegisterSteps.CommandName)
                 (content, refusal) = RunCommands(context, content, commands, results, preparedVersion ?? Ballot);
-            else if (RunSteps(ref content, ref requests, next, results, preparedVersion ?? RegisterSteps.PendingVersion) is { } error)
+            else if (RunSteps(ref content, ref requests, next, results, preparedVersion ?? FirstVersion) is { } error)
                 return error;
             if (refusal is not null && preparedVersion is null)
                 return refusal;

@@ -114,7 +114,7 @@ internal sealed class LogTails
     // Null for none, so that the usual read allocates nothing.
     private List<(ILogTail Tail, long Index)>? EntriesOf(int partition, StoreKey? key)
     {
-        if (_byPartition.Count == 0 || key is { IsStrong: true } || !_byPartition.TryGetValue(partition, out List<ILogTail>? tails))
+        if (_byPartition.Count == 0 || !_byPartition.TryGetValue(partition, out List<ILogTail>? tails))
             return null;
         List<(ILogTail, long)>? entries = null;
         foreach (ILogTail tail in tails)

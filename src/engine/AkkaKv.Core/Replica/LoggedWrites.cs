@@ -1,5 +1,6 @@
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Pages;
+using AkkaKv.Core.Registers;
 using AkkaKv.Core.Versions;
 
 namespace AkkaKv.Core.Replica;
@@ -46,7 +47,7 @@ internal sealed class LoggedWrites(StagedRecords<SiblingSet, ReplicaChange> reco
     }
 
     /// <inheritdoc cref="LogTails.MayReap"/>
-    public bool MayReap(StoreKey key, ulong ballot) => key.IsStrong || key.IsSystem || _tails.MayReap(_partition, ballot);
+    public bool MayReap(StoreKey key, SiblingSet dead) => _tails.MayReap(_partition, key.IsStrong ? RegisterState.Of(dead).LogBallot : dead.Ballot);
 
     /// <inheritdoc cref="LogTails.Postpones"/>
     public bool Postpones(IActorContext context, Message request, StoreKey? key)

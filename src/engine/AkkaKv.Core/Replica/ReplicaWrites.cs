@@ -236,7 +236,7 @@ internal sealed class ReplicaWrites : IRecordRules<SiblingSet, ReplicaChange>
     {
         ReplicaForgetRequest forget = change.Request;
         bool isAgreed = work.WritesUnderWay == 0 && forget.NamesDead(work.Staged!, context.ClusterNow.ToUnixTimeMilliseconds())
-            && Logged.MayReap(work.Key, work.Staged!.Ballot);
+            && Logged.MayReap(work.Key, work.Staged!);
         ClearVerdict verdict = isAgreed ? ClearVerdict.Goes : ClearVerdict.Waits;
         if (forget.ClearStamp is { } stamp)
             verdict = _clearing.Judge(work.Key, work.WritesUnderWay, stamp);

@@ -23,7 +23,6 @@ internal sealed class NodeView(MemberTable members, Leaderships leaderships, Clu
     private ClusterConfiguration _configuration = first;
     private RingSnapshot? _ring;
     private IReadOnlySet<NodeId> _reachable = new SortedSet<NodeId>();
-    private ulong _lossFloor;
 
     // The ring manager waits for the confirmation of the ring.
     private bool _isUnconfirmed;
@@ -58,7 +57,7 @@ internal sealed class NodeView(MemberTable members, Leaderships leaderships, Clu
             case EpochEntered { AllEntered: true, Configuration: { Phase: not TopologyPhase.Settled } changing }:
                 members.CloseBefore(context, (ulong)changing.Generation);
                 break;
-            case FloorsRaised raised: _lossFloor = Math.Max(_lossFloor, raised.Floors.Term); break;
+            case FloorsRaised raised: leaderships.OnFloors(raised); break;
             case FactReadResponse done: OnRead(context, done); break;
             case FactWriteResponse done: OnWritten(context, done); break;
             case WriteDue: _isResting = false; break;
@@ -81,7 +80,7 @@ internal sealed class NodeView(MemberTable members, Leaderships leaderships, Clu
         if (Node is not { } node)
             return;
 
-        (node.LossFloor, node.IsDraining) = (_lossFloor, DrainingSince is not null);
+        (node.LossFloor, node.IsDraining) = (leaderships.LossFloors.Term, DrainingSince is not null);
         leaderships.Adopt(node.Ring, _reachable);
         foreach (HostedMember member in members.All)
             member.OnReachable(_reachable);
