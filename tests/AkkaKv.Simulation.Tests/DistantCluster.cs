@@ -22,7 +22,7 @@ internal sealed class DistantCluster : IWorldObserver
     public const long RoundTrip = 80 * Millisecond;
 
     /// <param name="layout">Null for a cluster that has no datacenters yet.</param>
-    public DistantCluster(string? layout, int nodes, int machines = 0, Func<NodeOptions, NodeOptions>? tune = null)
+    public DistantCluster(string? layout, int nodes, int machines = 0, Func<NodeOptions, NodeOptions>? tune = null, bool usesLog = false)
     {
         var datacenters = DatacenterLayout.Of(layout);
         World = new DrillCluster(seed: 1, nodes, shape => shape with
@@ -30,7 +30,7 @@ internal sealed class DistantCluster : IWorldObserver
             Datacenters = datacenters, Replicas = datacenters?.N ?? 3, Machines = machines, FarLatency = RoundTrip / 2,
             Latency = Millisecond / 10, SyncDelay = Millisecond / 2, SegmentBytes = 1 << 20, HintBytesMax = 1 << 30, Partitions = 4,
             Strong = true, Resizes = true, Formats = FormatScenario.Newest, RepairsItself = true, CompareInterval = TimeSpan.TicksPerDay,
-            LoopsMax = 1, LostDisksMax = 1, DotsPerBlock = 1024,
+            LoopsMax = 1, LostDisksMax = 1, DotsPerBlock = 1024, UsesLog = usesLog,
         }, new WorldSeams { ActorPlans = options => NodeBuilder.Of(tune?.Invoke(options) ?? options) }).World;
         World.Observers.Add(this);
         Pass(seconds: 5);

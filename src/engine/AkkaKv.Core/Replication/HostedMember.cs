@@ -220,7 +220,7 @@ internal sealed class HostedMember
             return;
         (requests.IsClosing, requests.FurtherHolders) = (_plan.IsEnding, _plan.FurtherHolders);
         requests.Propose(context);
-        if (_plan.IsEnding && leader.TakesProposals && requests.MaySeal)
+        if (_plan.IsEnding && leader.TakesProposals && requests is { MaySeal: true, NeedsNewTerm: false })
             leader.Seal();
 
         uint candidates = _reachable & leader.HoldersOf(Raft.Log.Commit, isSynced: false);
