@@ -77,12 +77,11 @@ public sealed class LogHostTests : IWorldObserver
         World.Boot(others[0]);
         _cluster.Pass(seconds: 10);
 
-        _sent.ShouldContain(one => one.From == others[0].Id && IsRecovering(one.Envelope.Message));
+        _sent.Exists(one => one.From == others[0].Id && one.Envelope.Message is AppendResponse { Responder.IsRecovering: true })
+            .ShouldBeTrue();
         _cluster.Kill(leader.Index);
         _cluster.Pass(seconds: 1);
         Count(others[0].Index);
-
-        static bool IsRecovering(RaftMessage message) => message is AppendResponse { Responder.IsRecovering: true };
     }
 
     [Fact]
@@ -98,7 +97,7 @@ public sealed class LogHostTests : IWorldObserver
         Restart(others[0]);
         _cluster.Kill(others[1].Index);
 
-        _sent.ShouldContain(static one => one.Envelope.Message is SnapshotRequest);
+        _sent.Exists(static one => one.Envelope.Message is SnapshotRequest).ShouldBeTrue();
         Count(others[0].Index);
     }
 

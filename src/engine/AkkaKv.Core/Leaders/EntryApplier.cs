@@ -137,7 +137,7 @@ internal sealed class EntryApplier(Group group) : ILogTail, ILoggedChanges
         for (long index = Merged + _tail.Count + 1; index <= log.Last.Index; index++)
         {
             LogEntry entry = log.At(index);
-            EntryBody? body = entry.Kind == EntryKind.Data ? EntryBody.Decode(entry.Body) : NoWrites;
+            EntryBody? body = entry.Kind == EntryKind.Data ? EntryBody.Of(entry) : NoWrites;
             Invariant.Require(body is not null, "the host has checked the body of each entry", entry.Id);
             _tail.Add((entry.Id, body));
         }

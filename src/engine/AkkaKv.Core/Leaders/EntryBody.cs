@@ -1,4 +1,5 @@
 using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Raft;
 
 namespace AkkaKv.Core.Leaders;
 
@@ -36,6 +37,9 @@ internal sealed record EntryBody(ulong LastBallot, KeyWrite[] Writes)
 
         return output.Written;
     }
+
+    /// <inheritdoc cref="Decode"/>
+    public static EntryBody? Of(LogEntry entry) => (EntryBody?)(entry.Decoded ??= Decode(entry.Body));
 
     /// <returns>Null for other bytes. The keys and the objects are views of them.</returns>
     public static EntryBody? Decode(ReadOnlyMemory<byte> bytes)

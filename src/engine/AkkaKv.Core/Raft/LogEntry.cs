@@ -39,6 +39,9 @@ internal sealed record LogEntry(EntryId Id, EntryKind Kind, ReadOnlyMemory<byte>
     /// <summary>Each member syncs it at once, at any durability, because something waits for its commit.</summary>
     public bool NeedsSync { get; init; } = true;
 
+    /// <summary>The host's decoded form of the body, so that it decodes each entry once. Null before that.</summary>
+    public object? Decoded { get; set; }
+
     public long Bytes { get; } = OverheadBytes + Body.Length + BytesOf(Outcomes);
 
     public static long BytesOf(ReadOnlySpan<LogEntry> entries)

@@ -102,7 +102,8 @@ internal sealed class HostedMember
     public void OnEnvelope(IActorContext context, NodeId sender, in RaftEnvelope envelope)
     {
         (int from, RaftMessage message) = (Group.RankOf(sender), envelope.Message);
-        if (message.Term >= OrderBallot.TermMax || !Raft.Accepts(from, message) || (message is TimeoutNow && IsUnfit(context.Now)))
+        if (message.Term >= OrderBallot.TermMax || !Raft.Accepts(from, message) || (message is TimeoutNow && IsUnfit(context.Now))
+            || (message is AppendRequest append && !HasBodies(append)))
             return;
         BeginInput(context);
         Raft.Receive(from, message);
@@ -173,6 +174,9 @@ internal sealed class HostedMember
         _applier.End(context);
         (_leading, _isClosed) = (null, true);
     }
+
+    private static bool HasBodies(AppendRequest append) =>
+        Array.TrueForAll(append.Entries, static entry => entry.Kind != EntryKind.Data || EntryBody.Of(entry) is not null);
 
     private NodeId? NodeOf(int? rank) => rank is { } known ? Group.Members[known] : null;
 
