@@ -12,7 +12,7 @@ using AkkaKv.Simulation.World;
 namespace AkkaKv.Simulation.Tests;
 
 /// <summary>Whole nodes count on their replicated logs, while members come, go and lose their disks.</summary>
-public sealed class LogHostTests : IWorldObserver
+public sealed class LogHostTests
 {
     private readonly int[] _counters = new int[8];
     private readonly List<(NodeId From, RaftEnvelope Envelope)> _sent = [];
@@ -42,7 +42,7 @@ public sealed class LogHostTests : IWorldObserver
         (SimNode[] old, SimNode[] joining) = (World.Nodes[..3], World.Nodes[3..]);
         Array.ForEach(joining, node => World.Deployment.StartJoiner(node, World.Line.Newest));
 
-        _cluster.Change(() => Count(node: 3), [.. joining.Select(Join), .. old.Select(static node => Leave(node, isDead: false))]);
+        _cluster.Change(() => Count(node: 3), [.. joining.Select(Join), .. old.Select(Leave)]);
         _cluster.Kill(0, 1, 2);
 
         Count(node: 4);
@@ -144,24 +144,14 @@ public sealed class LogHostTests : IWorldObserver
         Leader.ShouldBe(first);
     }
 
-    void IWorldObserver.MessageSent(NodeLifecycle process, Address from, Address to, Message message, int operation)
-    {
-        foreach (RaftEnvelope envelope in (message as RaftEnvelopes)?.Envelopes ?? [])
-            _sent.Add((from.Node, envelope));
-        if (message is LeaderChanged changed && changed.Leader == from.Node)
-            _leaders[changed.Log] = (changed.Term, from.Node);
-        else if (message is RaftEnvelopes { Envelopes: [{ Message: AppendRequest append } first, ..] })
-            _leaders[first.Log] = (append.Term, from.Node);
-    }
-
     private static StagedChange Join(SimNode node) => new(ChangeKind.Join, node.Id, node.Member);
 
-    private static StagedChange Leave(SimNode node, bool isDead) => new(ChangeKind.Leave, node.Id, null, isDead);
+    private static StagedChange Leave(SimNode node) => new(ChangeKind.Leave, node.Id, null);
 
     private void Start(int nodes, int machines = 0, string? layout = null)
     {
         _cluster = new DistantCluster(layout, nodes, machines, usesLog: true);
-        World.Observers.Add(this);
+        World.Observers.Add(new Listener(this));
         Count(node: 0);
     }
 
@@ -177,5 +167,22 @@ public sealed class LogHostTests : IWorldObserver
     {
         for (int key = 0; key < _counters.Length; key++)
             _cluster.Run(node, $"INCR k{key}").ShouldBe($":{++_counters[key]}");
+    }
+
+    private sealed class Listener(LogHostTests test) : IWorldObserver
+    {
+        public void MessageSent(NodeLifecycle process, Address from, Address to, Message message, int operation)
+        {
+            foreach (RaftEnvelope envelope in (message as RaftEnvelopes)?.Envelopes ?? [])
+            {
+                test._sent.Add((from.Node, envelope));
+                if (envelope.Message is AppendRequest append)
+                    test._leaders[envelope.Log] = (append.Term, from.Node);
+            }
+
+            // A leader without followers sends nothing.
+            if (message is LeaderChanged changed && changed.Leader == from.Node)
+                test._leaders[changed.Log] = (changed.Term, from.Node);
+        }
     }
 }

@@ -33,7 +33,7 @@ internal sealed class ConfigurationChecker(SimWorld world) : IWorldObserver
         {
             case EpochEntered entered: _entered.Add((node, entered.Configuration.Epoch)); break;
             case EpochWorkResponse { Work.IsDone: true } told: _done.Add((node, told.Work.Epoch)); break;
-            case CompareStartRequest { Pairs.Count: > 0 }: CheckComparison(process.Node); break;
+            case CompareStartRequest { IsOfSnapshots: false, Pairs.Count: > 0 }: CheckComparison(process.Node); break;
         }
     }
 

@@ -24,6 +24,9 @@ internal sealed class SimWorld
     private readonly EventHeap _events = new();
     private readonly RandomSource _hops;
 
+    // The events so far at the present time.
+    private int _eventsAtOnce;
+
     public SimWorld(SeedStreams streams, WorldShape shape, WorldSeams seams)
     {
         Streams = streams;
@@ -162,7 +165,9 @@ internal sealed class SimWorld
                 return done();
             }
 
-            Now = due;
+            (_eventsAtOnce, Now) = (due == Now ? _eventsAtOnce + 1 : 0, due);
+            if (_eventsAtOnce > 100_000)
+                Fail("time passes", "Actors keep each other busy without waiting for anything.");
             run();
         }
 
