@@ -32,7 +32,7 @@ internal sealed class WaitingReplies(Leaderships node, Group group, RaftMember m
 
     /// <summary>Why a write should not begin: the members that its quorum needs are not reachable. Null when they are.</summary>
     public KvError? RefusalOf(LeaderRequest request, uint reachable) =>
-        IsReachedBy(request, reachable) ? null : OrderErrors.FewCopies(Math.Max(request.W, FurtherHolders.Needed));
+        IsReachedBy(request, reachable) ? null : OrderErrors.NoMajority();
 
     public void Release(TimeSpan now)
     {
