@@ -273,7 +273,7 @@ internal sealed class TestStore(TestWorld world, NodeId node, ulong actorId) : I
             Writes++;
         }
 
-        Send(write.ReplyTo, new StoreWriteResponse(write.Ticket, WriteOutcome));
+        EndWrite(write.ReplyTo, write.Ticket, write.Number);
     }
 
     private void Remove(StoreRemoveRequest remove)
@@ -285,7 +285,15 @@ internal sealed class TestStore(TestWorld world, NodeId node, ulong actorId) : I
             Removals++;
         }
 
-        Send(remove.ReplyTo, new StoreWriteResponse(remove.Ticket, WriteOutcome));
+        EndWrite(remove.ReplyTo, remove.Ticket, remove.Number);
+    }
+
+    // Each write is durable at once. Only those of a numbered sequence get a notice of that.
+    private void EndWrite(Address replyTo, ulong ticket, ulong number)
+    {
+        Send(replyTo, new StoreWriteResponse(ticket, WriteOutcome));
+        if (number != 0 && WriteOutcome == StoreOutcome.Done)
+            Send(replyTo, new StoreSyncEnded(number, IsDone: true));
     }
 
     // In the order of the hash. The cursor is its upper 63 bits; keys that share them are in the same part.

@@ -58,7 +58,9 @@ internal sealed class TestWorld : IVirtualWorld
             ExpiryInterval = expiryInterval,
             Transfer = transfer ?? new TransferOptions(),
             Votes = votes,
-            Configuration = isFounded ? ConfigurationSteps.Found(TopologyActor.FirstOf(Topology), clusterId: 1, static _ => 0) : null,
+            Configuration = isFounded
+                ? ConfigurationSteps.Found(TopologyActor.FirstOf(Topology), clusterId: 1, static _ => 0) with { Generation = options.UsesLog ? 1 : 0 }
+                : null,
             Watches = watches,
         };
         foreach (NodeId node in Nodes)

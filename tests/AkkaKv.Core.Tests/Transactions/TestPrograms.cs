@@ -16,10 +16,13 @@ internal sealed class TestPrograms
     private readonly Dictionary<ulong, Action<Message>> _calls = [];
     private readonly List<(Address From, Address To, Message Message)> _delayed = [];
     private readonly HashSet<Message> _released = new(ReferenceEqualityComparer.Instance);
+    private readonly ActorRole _coordinator;
+    private readonly ActorRole _executor;
     private ulong _lastNumber = 1000;
 
-    public TestPrograms(TestWorld world)
+    public TestPrograms(TestWorld world, bool usesLog = false)
     {
+        (_coordinator, _executor) = usesLog ? (ActorRole.Origin, ActorRole.Groups) : (ActorRole.Transactions, ActorRole.Transactions);
         (_world, world.Loses) = (world, Intercept);
         Array.ForEach(world.Nodes, Serve);
         world.Run();
@@ -109,7 +112,8 @@ internal sealed class TestPrograms
     {
         var caller = new Address(node, ActorRole.Caller, ++_lastNumber);
         _calls.Add(caller.Number, reply => answered((T)reply));
-        _world.Enqueue(caller, new Address(node, ActorRole.Transactions, 0), request(caller));
+        Message message = request(caller);
+        _world.Enqueue(caller, new Address(node, message is NextProgramsRequest ? _executor : _coordinator, 0), message);
     }
 
     /// <summary>A node that has restarted needs this again.</summary>
@@ -122,7 +126,7 @@ internal sealed class TestPrograms
             Run(node, AttemptOf(script) with { Origin = program, IsRepeated = program.IsRepeated }, script, (text, error) =>
             {
                 ProgramState state = error is null ? ProgramState.Done : error.Outcome == KvOutcome.NotAttempted ? ProgramState.Conflict : ProgramState.Unknown;
-                _world.Post(new Address(node, ActorRole.Transactions, 0), new ProgramEnded(program.Ticket, state, Encoding.ASCII.GetBytes(text)));
+                _world.Post(new Address(node, _executor, 0), new ProgramEnded(program.Ticket, state, Encoding.ASCII.GetBytes(text)));
             });
         }
     });

@@ -17,6 +17,8 @@ internal sealed class TestTransaction(TestWorld world, NodeId node, string bucke
 
     public RequestOptions Options { get; init; } = RequestOptions.Default;
 
+    public ActorRole Coordinator { get; init; } = ActorRole.Transactions;
+
     public KvError? Error => world.Wait<TransactionResponse>(_call!.Value).Error;
 
     public bool HasResponse => world.Reply<TransactionResponse>(_call!.Value) is not null;
@@ -37,7 +39,7 @@ internal sealed class TestTransaction(TestWorld world, NodeId node, string bucke
     {
         bool isFirst = _call is null;
         var attempt = new TransactionAttempt(number, (long)number, Options) { IsRepeated = isRepeated };
-        _call = world.Ask(new Address(node, ActorRole.Transactions, 0), to => new TransactionRequest(attempt, action, steps, isFirst, to));
+        _call = world.Ask(new Address(node, Coordinator, 0), to => new TransactionRequest(attempt, action, steps, isFirst, to));
         return this;
     }
 
@@ -67,5 +69,5 @@ internal sealed class TestTransaction(TestWorld world, NodeId node, string bucke
         return Start(TransactionAction.Await);
     }
 
-    public void Abort() => world.Post(new Address(node, ActorRole.Transactions, 0), new TransactionAborted(number));
+    public void Abort() => world.Post(new Address(node, Coordinator, 0), new TransactionAborted(number));
 }

@@ -39,8 +39,8 @@ internal sealed class GroupParts(LeaderCalls calls, TransactionId id, Transactio
     /// <summary>The time of each round.</summary>
     public TimeSpan Timeout { get; set; } = attempt.Options.Timeout ?? calls.View.Options.Timeout;
 
-    /// <summary>The ring has changed since the transaction began.</summary>
-    public bool IsOutdated => _groups.Ring.Epoch != calls.View.Ring.Epoch;
+    /// <summary>A ring with other logs has come since the transaction began.</summary>
+    public bool IsOutdated => _groups.Generation != calls.View.Groups.Generation;
 
     /// <returns>The key with the generation of its bucket, or the reason why a transaction cannot use it.</returns>
     public KvResult<StoreKey> KeyOf(EntryKey name, bool stores) =>

@@ -16,7 +16,7 @@ internal sealed class LogRoute(LogAddress address, ulong locateNumber)
     /// <summary>The highest term whose leader was named; 0 for none. A higher term may never get a leader.</summary>
     public ulong Term { get; set; }
 
-    /// <summary>The leader of that term. Null after it has become unreachable or has turned a request back, until it is named again.</summary>
+    /// <summary>The leader of that term. Null from its loss, or from a request that it has turned back, until it is named again.</summary>
     public NodeId? Leader { get; set; }
 
     /// <summary>The voter that passes requests on; null while this node reaches the leader itself.</summary>

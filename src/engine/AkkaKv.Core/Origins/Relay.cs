@@ -61,9 +61,11 @@ internal sealed class Relay(OriginView view, RequestSender sender)
         _origins.Add((id, origin));
     }
 
-    // The leader wakes a client at the address in its transaction's id.
+    // A leader wakes a client at the address in its transaction's id, and ends the holds if it does not reach that node.
     private LeaderTask TaskOf(IActorContext context, LeaderTask task)
     {
+        if (task is TransactionTask holding)
+            return holding with { Transaction = holding.Transaction with { Coordinator = context.Self } };
         if (task is not BlockTask block)
             return task;
         if (context.Now >= _generationEnd)

@@ -1,0 +1,230 @@
+using AkkaKv.Api;
+using AkkaKv.Core.Coordination;
+using AkkaKv.Core.Gateway;
+using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Leaders;
+using AkkaKv.Core.Tests.Harness;
+using AkkaKv.Core.Tests.Ordering;
+using AkkaKv.Core.Tests.Transactions;
+using AkkaKv.Core.Transactions;
+
+namespace AkkaKv.Core.Tests.Origins;
+
+public sealed class OneGroupTests
+{
+    private readonly OriginWorld _cluster = new(nodes: 3);
+
+    private TestWorld World => _cluster.World;
+
+    private NodeId Leader => _cluster.LeaderOf("k");
+
+    private NodeId Follower => _cluster.OtherThanLeadersOf("k");
+
+    [Fact]
+    public void A_pipeline_is_one_request()
+    {
+        World.RunAll(Follower, "set a 1", "incr a", "get a", "set b 2").ShouldBe(["OK", "2", "2", "OK"]);
+
+        _cluster.Sent.ShouldHaveSingleItem().ShouldBeOfType<PipelineTask>();
+        _cluster.Responses.ShouldBe(1);
+    }
+
+    [Fact]
+    public void An_MSET_is_one_request_and_one_response()
+    {
+        _cluster.Begin(Follower).Start(TransactionAction.Commit, [.. Enumerable.Range(0, 10).Select(at => $"set k{at} {at}")])
+            .Finish().ShouldBe("");
+
+        _cluster.Sent.ShouldHaveSingleItem().ShouldBeOfType<ExecuteTask>();
+        _cluster.Responses.ShouldBe(1);
+        World.RunAll(Leader, "get k0", "get k9").ShouldBe(["0", "9"]);
+    }
+
+    [Fact]
+    public void A_script_is_one_request_and_one_response()
+    {
+        var scripts = new TestPrograms(World, usesLog: true);
+
+        scripts.Run(Follower, "incr a;!rpush q x;incr newkey").ShouldBe("1,1");
+
+        _cluster.Sent.ShouldHaveSingleItem().ShouldBeOfType<ProgramTask>();
+        _cluster.Responses.ShouldBe(1);
+        scripts.Changes.Count.ShouldBe(3);
+    }
+
+    [Fact]
+    public void A_transaction_that_needs_its_replies_takes_two_round_trips()
+    {
+        _cluster.Begin(Follower).Commit("incr a", "incr b").ShouldBe("1,1");
+
+        _cluster.Sent.Select(task => task.GetType()).ShouldBe([typeof(HoldTask), typeof(CommitTask)]);
+    }
+
+    [Fact]
+    public void An_error_of_a_blind_write_aborts_all()
+    {
+        World.RunAll(Leader, "set b text");
+
+        _cluster.Begin(Follower).Start(TransactionAction.Commit, "set a 1", "rpush b x").Error.ShouldNotBeNull().Outcome
+            .ShouldBe(KvOutcome.NotAttempted);
+
+        World.RunAll(Leader, "get a").ShouldBe([""]);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_write_runs_once_when_its_leader_dies(bool hasCommitted)
+    {
+        World.Loses = (_, _, message) => hasCommitted ? message is LeaderResponses : message is LeaderRequests;
+        ulong incr = World.StartAll(Follower, "incr k");
+        World.Advance(TimeSpan.FromMilliseconds(50));
+        World.Reply<GatewayRunResponse>(incr).ShouldBeNull();
+
+        _cluster.Kill(Leader);
+
+        World.FinishAll(incr).ShouldBe(["1"]);
+        World.RunAll(Follower, "get k").ShouldBe(["1"]);
+    }
+
+    [Fact]
+    public void A_script_runs_once_when_its_leader_dies_after_the_commit()
+    {
+        var scripts = new TestPrograms(World, usesLog: true)
+        {
+            Delays = (from, to, message) => message is LeaderResponses && from.Node == Leader && to.Node != Leader,
+        };
+        List<string> result = scripts.Start(Follower, "incr a;incr b");
+        World.Advance(TimeSpan.FromMilliseconds(50));
+
+        scripts.Delays = (from, to, _) => (from.Node == Leader) != (to.Node == Leader);
+        Array.ForEach([.. World.Nodes.Except([Leader])], other => World.Disconnect(Leader, other));
+
+        scripts.Finish(result).ShouldBe("1,1");
+        World.RunAll(Follower, "get a").ShouldBe(["1"]);
+    }
+
+    [Fact]
+    public void A_write_whose_response_is_lost_is_repeated_and_runs_once()
+    {
+        int lost = 0;
+        World.Loses = (_, _, message) => message is LeaderResponses && lost++ == 0;
+
+        World.RunAll(Follower, "incr k").ShouldBe(["1"]);
+
+        _cluster.Sent.Length.ShouldBe(2);
+    }
+
+    [Fact]
+    public void A_hung_leader_is_replaced_within_the_timeout()
+    {
+        World.Loses = (from, to, _) => (from.Node == Leader) != (to.Node == Leader);
+
+        World.RunAll(Follower, "incr k").ShouldBe(["1"]);
+    }
+
+    [Fact]
+    public void A_write_without_any_response_is_indeterminate()
+    {
+        World.Loses = (_, _, message) => message is LeaderResponses;
+
+        World.RunAll(Follower, "incr k", "get k", "incr k", "get k").ShouldBe(["Indeterminate", "NotAttempted", "Indeterminate"]);
+    }
+
+    [Fact]
+    public void Without_a_majority_a_request_is_declined_at_once()
+    {
+        _cluster.Kill(Follower);
+        TimeSpan began = World.Now;
+
+        World.RunAll(Follower, "incr k").ShouldBe([OrderWorld.Alone]);
+        World.Run(Follower, "incr k").ShouldBe("NotAttempted");
+        _cluster.Begin(Follower).Execute("incr a", "incr b").ShouldBe("NotEnoughReplicas");
+
+        World.Now.ShouldBe(began);
+    }
+
+    [Fact]
+    public void A_third_node_passes_requests_around_a_cut_link()
+    {
+        World.Loses = (from, to, _) => (from.Node, to.Node) == (Leader, Follower) || (from.Node, to.Node) == (Follower, Leader);
+        World.Disconnect(Leader, Follower);
+
+        World.RunAll(Follower, "incr k", "get k").ShouldBe(["1", "1"]);
+        TestTransaction blocked = _cluster.Begin(Follower).Block("lpop q");
+        World.RunAll(Leader, "rpush q x");
+
+        blocked.Ready.ShouldBe(0);
+        blocked.Execute("lpop q").ShouldBe("x");
+    }
+
+    [Fact]
+    public void A_blocked_client_keeps_its_place_for_longer_than_a_lease_and_under_a_new_leader()
+    {
+        TestTransaction blocked = _cluster.Begin(Follower).Block("lpop a", "lpop b");
+        World.Advance(2 * RenewTask.Lease);
+        _cluster.Kill(Leader);
+        World.Advance(TimeSpan.FromMilliseconds(500));
+        blocked.HasResponse.ShouldBeFalse();
+
+        World.RunAll(Follower, "rpush b x").ShouldBe(["1"]);
+
+        blocked.Ready.ShouldBe(1);
+        blocked.Execute("lpop b").ShouldBe("x");
+    }
+
+    [Fact]
+    public void An_idle_transaction_keeps_its_keys_until_it_aborts()
+    {
+        TestTransaction idle = _cluster.Begin(Follower);
+        idle.Run("set k 1");
+        World.Advance(2 * RenewTask.Lease);
+        idle.Run("get k").ShouldBe("1");
+
+        idle.Abort();
+        TimeSpan began = World.Now;
+
+        World.RunAll(Leader, "incr k").ShouldBe(["1"]);
+        (World.Now - began).ShouldBeLessThan(TimeSpan.FromMilliseconds(50));
+    }
+
+    [Fact]
+    public void A_transaction_refuses_a_strong_key()
+    {
+        TestTransaction mixed = _cluster.Begin(Leader);
+        mixed.Run("set a 1");
+
+        mixed.Send(TransactionAction.Run, [new(EntryKey.FromText("strong:s", "k"), OrderWorld.CommandOf("get k"))])
+            .Finish().ShouldBe("InvalidBucket");
+
+        World.RunAll(Leader, "get a").ShouldBe([""]);
+    }
+
+    [Fact]
+    public void A_command_sees_an_acknowledged_plain_write_that_missed_the_leader()
+    {
+        World.Loses = (from, to, message) => from.Node != Leader && to.Node == Leader && message is Core.Replica.ReplicaMergeRequest;
+
+        World.Wait<PutResponse>(World.StartPut(Follower, OrderWorld.Key, "41", options: OrderWorld.Unordered)).Result.Error.ShouldBeNull();
+
+        World.RunAll(Follower, "incr k").ShouldBe(["42"]);
+    }
+
+    [Fact]
+    public void A_plain_write_that_no_leader_confirms_is_indeterminate()
+    {
+        World.Loses = (_, _, message) => message is LeaderRequests;
+
+        ulong put = World.StartPut(Follower, OrderWorld.Key, "1", options: OrderWorld.Unordered);
+
+        World.Wait<PutResponse>(put).Result.Error.ShouldNotBeNull().Outcome.ShouldBe(KvOutcome.Indeterminate);
+    }
+
+    [Fact]
+    public void A_plain_write_without_a_majority_is_acknowledged()
+    {
+        _cluster.Kill(Follower);
+
+        World.Put(Follower, OrderWorld.Key, "1", options: OrderWorld.Unordered with { W = 1 }).Error.ShouldBeNull();
+    }
+}

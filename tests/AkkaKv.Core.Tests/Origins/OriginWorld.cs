@@ -1,0 +1,57 @@
+using System.Text;
+using AkkaKv.Core.Gateway;
+using AkkaKv.Core.Groups;
+using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Leaders;
+using AkkaKv.Core.Tests.Harness;
+using AkkaKv.Core.Tests.Ordering;
+using AkkaKv.Core.Tests.Transactions;
+
+namespace AkkaKv.Core.Tests.Origins;
+
+/// <summary>A <see cref="TestWorld"/> whose commands and transactions use the replicated logs.</summary>
+internal sealed class OriginWorld
+{
+    private readonly GroupMap _groups;
+    private ulong _lastNumber;
+
+    public OriginWorld(int nodes)
+    {
+        var gateway = new GatewayOptions { ContextSecret = "test"u8.ToArray(), Places = [], UsesLog = true };
+        World = new TestWorld(nodes, gateway: gateway, votes: true, isFounded: true);
+        World.Advance(TimeSpan.FromSeconds(1));
+        _groups = new GroupMap(World.Ring);
+
+        // Each node finds each leader, so that a test counts only the messages of its own requests.
+        foreach (NodeId node in World.Nodes)
+            Array.ForEach(KeysOfGroups(_groups.All.Count), key => World.RunAll(node, $"get {key}").ShouldBe([""]));
+        World.Trace.Clear();
+    }
+
+    public TestWorld World { get; }
+
+    /// <summary>The tasks that have gone to another node, apart from those that ask for the leader.</summary>
+    public LeaderTask[] Sent => [.. World.Trace.Where(sent => sent.From.Node != sent.To.Node).Select(sent => sent.Message)
+        .SelectMany(TasksOf).Where(task => task is not LocateTask)];
+
+    public int Responses => World.Trace.Count(sent => sent.From.Node != sent.To.Node && sent.Message is LeaderResponses);
+
+    public static IEnumerable<LeaderTask> TasksOf(Message message) => (message as LeaderRequests)?.Requests.Select(one => one.Task) ?? [];
+
+    /// <summary>One key of each of so many groups.</summary>
+    public string[] KeysOfGroups(int count) =>
+        [.. Enumerable.Range(0, 1000).Select(at => $"k{at}").DistinctBy(key => GroupOf(key).Name).Take(count)];
+
+    public NodeId LeaderOf(string key) => GroupOf(key).Address.Voters[0];
+
+    /// <summary>A node that leads none of these keys.</summary>
+    public NodeId OtherThanLeadersOf(params string[] keys) => World.Nodes.Except(keys.Select(LeaderOf)).First();
+
+    public TestTransaction Begin(NodeId node) =>
+        new(World, node, "db0", ++_lastNumber, isRepeated: false) { Coordinator = ActorRole.Origin };
+
+    /// <summary>The node stops for good, and the others notice.</summary>
+    public void Kill(NodeId node) => World.Split(node);
+
+    private Group GroupOf(string key) => _groups.Of(StoreKey.Of("db0", Encoding.UTF8.GetBytes(key)));
+}

@@ -1,0 +1,136 @@
+using AkkaKv.Api;
+using AkkaKv.Core.Gateway;
+using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Leaders;
+using AkkaKv.Core.Tests.Harness;
+using AkkaKv.Core.Tests.Ordering;
+using AkkaKv.Core.Tests.Transactions;
+using AkkaKv.Core.Transactions;
+
+namespace AkkaKv.Core.Tests.Origins;
+
+public sealed class SeveralGroupsTests
+{
+    private readonly OriginWorld _cluster = new(nodes: 5);
+    private readonly string _a;
+    private readonly string _b;
+
+    // It leads neither key, so the trace has all its tasks.
+    private readonly NodeId _origin;
+
+    public SeveralGroupsTests()
+    {
+        string[] keys = [.. _cluster.KeysOfGroups(10).DistinctBy(_cluster.LeaderOf)];
+        (_a, _b, _origin) = (keys[0], keys[1], _cluster.OtherThanLeadersOf(keys[0], keys[1]));
+    }
+
+    private TestWorld World => _cluster.World;
+
+    private string[] SentNames => [.. _cluster.Sent.Select(task => task.GetType().Name[..^"Task".Length])];
+
+    [Fact]
+    public void A_commit_pays_for_each_group_and_responds_after_two_round_trips()
+    {
+        World.Loses = (_, _, message) => OriginWorld.TasksOf(message).Any(task => task is DecideTask);
+
+        SetBoth().Finish().ShouldBe("");
+
+        SentNames.ShouldBe(["Hold", "Hold", "Commit", "Commit"]);
+        World.Loses = (_, _, _) => false;
+        World.Advance(TimeSpan.FromMilliseconds(500));
+        SentNames[4..].ShouldBe(["Decide", "Decide", "Forget", "Forget"]);
+        Both().ShouldBe("1,1");
+    }
+
+    [Fact]
+    public void One_written_group_needs_no_prepare()
+    {
+        _cluster.Begin(_origin).Commit($"get {_a}", $"incr {_b}").ShouldBe(",1");
+
+        SentNames.ShouldBe(["Hold", "Hold", "Commit", "Commit"]);
+        _cluster.Sent.OfType<CommitTask>().ShouldAllBe(commit => commit.Participants.Length == 0);
+    }
+
+    [Fact]
+    public void No_group_forgets_a_commit_before_all_have_applied_it()
+    {
+        World.Loses = (_, to, message) => to.Node == _cluster.LeaderOf(_b) && OriginWorld.TasksOf(message).Any(task => task is DecideTask);
+
+        SetBoth().Finish().ShouldBe("");
+        World.Advance(TimeSpan.FromSeconds(10));
+
+        World.Trace.Where(sent => sent.From.Node == _origin).SelectMany(sent => OriginWorld.TasksOf(sent.Message)).OfType<ForgetTask>()
+            .ShouldBeEmpty();
+        Both().ShouldBe("1,1");
+    }
+
+    [Theory]
+    [InlineData(false, ",")]
+    [InlineData(true, "1,1")]
+    public void The_leaders_settle_a_transaction_whose_coordinator_dies(bool afterBothPrepares, string values)
+    {
+        World.Loses = (_, to, message) => OriginWorld.TasksOf(message)
+            .Any(task => task is DecideTask || (task is CommitTask && !afterBothPrepares && to.Node == _cluster.LeaderOf(_b)));
+        SetBoth();
+        World.Advance(TimeSpan.FromMilliseconds(50));
+
+        _cluster.Kill(_origin);
+        World.Advance(2 * RenewTask.Lease);
+
+        Both().ShouldBe(values);
+    }
+
+    [Fact]
+    public void A_refused_prepare_aborts_the_others()
+    {
+        TestTransaction transaction = _cluster.Begin(_origin);
+        transaction.Run($"set {_a} 1", $"set {_b} 1");
+        World.Restart(_cluster.LeaderOf(_b));
+        World.Advance(TimeSpan.FromSeconds(1));
+
+        transaction.Start(TransactionAction.Commit).Finish().ShouldBe("PreconditionFailed");
+
+        TimeSpan began = World.Now;
+        Both().ShouldBe(",");
+        (World.Now - began).ShouldBeLessThan(TimeSpan.FromMilliseconds(500));
+    }
+
+    [Fact]
+    public void A_pipeline_across_groups_is_one_transaction()
+    {
+        RunCommand[] commands = [.. new[] { $"incr {_a}", $"incr {_b}", $"incr {_a}", $"get {_b}" }.Select(OrderWorld.CommandOf)
+            .Select(command => new RunCommand(StoreKey.Of("db0", command.Parts[1]), command))];
+        RequestOptions options = RequestOptions.Default with { WithoutContext = true };
+
+        World.FinishAll(World.Ask(_origin, caller => new GatewayRunRequest("db0", commands, options, caller)))
+            .ShouldBe(["1", "1", "2", "1"]);
+
+        SentNames[..4].ShouldBe(["Hold", "Hold", "Commit", "Commit"]);
+    }
+
+    [Fact]
+    public void A_pipeline_whose_writes_need_contexts_stops_at_the_second_group()
+    {
+        World.RunAll(_origin, $"incr {_a}", $"incr {_a}", $"incr {_b}", $"incr {_a}").ShouldBe(["1", "2"]);
+
+        Both().ShouldBe("2,");
+    }
+
+    [Fact]
+    public void Scripts_with_the_same_keys_in_opposite_orders_do_not_abort()
+    {
+        var scripts = new TestPrograms(World, usesLog: true) { Delays = (_, _, message) => message is LeaderRequests };
+        List<string> first = scripts.Start(_cluster.LeaderOf(_a), $"incr {_a};incr {_b}");
+        List<string> second = scripts.Start(_cluster.LeaderOf(_b), $"incr {_b};incr {_a}");
+
+        scripts.Delays = (_, _, _) => false;
+        scripts.Release();
+
+        new[] { scripts.Finish(first), scripts.Finish(second) }.ShouldBe(["1,1", "2,2"], ignoreOrder: true);
+        World.Counted.GetValueOrDefault(Counter.TransactionsAborted).ShouldBe(0);
+    }
+
+    private TestTransaction SetBoth() => _cluster.Begin(_origin).Start(TransactionAction.Commit, $"set {_a} 1", $"set {_b} 1");
+
+    private string Both() => _cluster.Begin(_cluster.LeaderOf(_a)).Commit($"get {_a}", $"get {_b}");
+}
