@@ -9,7 +9,9 @@ namespace AkkaKv.Core.Leaders;
 internal readonly record struct KeyWrite(StoreKey Key, ReadOnlyMemory<byte> Object, ulong Includes);
 
 /// <summary>What an entry of a group's log changes.</summary>
-/// <remarks>Layout: the version 1; the ballot; the number of writes; and of each its key, 8 bytes of the included version, and its object.</remarks>
+/// <remarks>
+/// Layout: the version 1; the ballot; the number of writes; and of each its key, 8 bytes of the included version, and its object.
+/// </remarks>
 /// <param name="LastBallot">No write of this entry or of an earlier one has a later ballot.</param>
 /// <param name="Writes">Those of one key are in their order.</param>
 internal sealed record EntryBody(ulong LastBallot, KeyWrite[] Writes)

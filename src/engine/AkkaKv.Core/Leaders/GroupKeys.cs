@@ -95,8 +95,8 @@ internal sealed class GroupKeys
     private void ReadMajority(IActorContext context, OpenRequest request, StoreKey key)
     {
         var own = new Address(context.Self.Node, ActorRole.Replica, (ulong)_node.Ring.PartitionOf(key));
-        Address[] others =
-            [.. _group.Address.Voters.Where(voter => voter != own.Node && _node.Reachable.Contains(voter)).Select(voter => own with { Node = voter })];
+        Address[] others = [.. _group.Address.Voters.Where(voter => voter != own.Node && _node.Reachable.Contains(voter))
+            .Select(voter => own with { Node = voter })];
         request.OpenReads = request.OpenReads.GetValueOrDefault() + 1;
         context.Spawn(ActorRole.Request, new MajorityRead(key, own, others, (_group.Voters / 2) + 1, request));
     }

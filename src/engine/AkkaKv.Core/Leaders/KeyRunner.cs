@@ -45,7 +45,8 @@ internal sealed class KeyRunner(Leaderships node, IBallots ballots) : IWriteRule
         KvResult<OperationResult> written = OperationResult.Nothing;
         if (run.IsChanged)
         {
-            _writer.Begin(this, ballots, run.Value is { IsStructured: false, Addition: null } ? version.ToOverwrite : version.Set, nowMillis);
+            bool isPlain = run.Value is { IsStructured: false, Addition: null };
+            _writer.Begin(this, ballots, isPlain ? version.ToOverwrite : version.Set, nowMillis);
             written = _writer.Write(context, key, run, withoutContext);
             version = VersionAfter(context, key, version);
         }
@@ -57,7 +58,8 @@ internal sealed class KeyRunner(Leaderships node, IBallots ballots) : IWriteRule
     }
 
     /// <summary>Runs a command that changes nothing.</summary>
-    public OperationResult Read(IActorContext context, StoreKey key, KeyVersion version, CommandOperation read, long nowMillis, long? readBytesMax)
+    public OperationResult Read(
+        IActorContext context, StoreKey key, KeyVersion version, CommandOperation read, long nowMillis, long? readBytesMax)
     {
         bool isLone = SiblingSetCodec.TryReadLone(version.Lone, out ReadOnlyMemory<byte> payload, out long end)
             && read.Command is { IsInternal: false } && (end == 0 || nowMillis < end);
@@ -83,10 +85,12 @@ internal sealed class KeyRunner(Leaderships node, IBallots ballots) : IWriteRule
     }
 
     /// <summary>Runs a put, an update, a delete or a cleanup.</summary>
-    public KvResult<OperationResult> Write(IActorContext context, StoreKey key, OrderedOperation operation, ref KeyVersion version, long nowMillis)
+    public KvResult<OperationResult> Write(
+        IActorContext context, StoreKey key, OrderedOperation operation, ref KeyVersion version, long nowMillis)
     {
         _writer.Begin(this, ballots, version.Set, nowMillis);
-        KvResult<OperationResult> result = operation is WriteOperation write ? _writer.Write(context, key, write) : _writer.Clean(context, key);
+        KvResult<OperationResult> result =
+            operation is WriteOperation write ? _writer.Write(context, key, write) : _writer.Clean(context, key);
         version = VersionAfter(context, key, version);
         return result;
     }

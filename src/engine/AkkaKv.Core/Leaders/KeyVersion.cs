@@ -62,7 +62,8 @@ internal sealed class KeyVersion
 
     public static KeyVersion Of(SiblingSet set, TimeSpan readAt) => new(set, default, hash: null, readAt);
 
-    public static KeyVersion Of(RegisterVersion register, TimeSpan readAt) => new(set: null, default, hash: null, readAt) { _register = register };
+    public static KeyVersion Of(RegisterVersion register, TimeSpan readAt) =>
+        new(set: null, default, hash: null, readAt) { _register = register };
 
     public static KeyVersion OfLone(ReadOnlyMemory<byte> lone, TimeSpan readAt) => new(set: null, lone, hash: null, readAt);
 
@@ -80,6 +81,8 @@ internal sealed class KeyVersion
             return new(key, SiblingSetCodec.Encode(Set), includes);
         bool needsPayload = key.IsStrong || Array.Exists(
             before.Set.StoredPlain, value => value.Content.ExpiresAtMillis is > 0 and var end && end < nowMillis + ExpiryMarginMillis);
-        return new(key, needsPayload ? ObjectHead.EncodeChange(before.Set, Set) : PageStore.EncodeChange(context, before.Set, Set), includes);
+        ReadOnlyMemory<byte> change =
+            needsPayload ? ObjectHead.EncodeChange(before.Set, Set) : PageStore.EncodeChange(context, before.Set, Set);
+        return new(key, change, includes);
     }
 }

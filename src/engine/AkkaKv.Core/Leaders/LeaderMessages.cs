@@ -59,7 +59,9 @@ public enum LeaderOutcome : byte
 }
 
 /// <param name="Number">That of the request's id.</param>
-/// <param name="Term">The term of the sender. With <see cref="LeaderOutcome.Done"/> and <see cref="LeaderOutcome.Refused"/>: that of the request.</param>
+/// <param name="Term">
+/// The term of the sender. With <see cref="LeaderOutcome.Done"/> and <see cref="LeaderOutcome.Refused"/>: that of the request.
+/// </param>
 public readonly record struct LeaderResponse(ulong Number, LeaderOutcome Outcome, ulong Term)
 {
     /// <summary>With <see cref="LeaderOutcome.Done"/>. Each <see cref="LeaderTask"/> names its form.</summary>
@@ -88,5 +90,7 @@ internal sealed record LeaderChanged(LogName Log, ulong Term, NodeId? Leader) : 
 /// <param name="Term">The hold lasts at most for this term.</param>
 public sealed record ClientWoken(ulong Transaction, LogName Log, ulong Term, int Step) : Message;
 
-/// <summary>A leader has a prepare whose coordinator is silent. It repeats this to the first origin of its node until that is settled.</summary>
+/// <summary>
+/// A leader has a prepare whose coordinator is silent. It repeats this to the first origin of its node until that is settled.
+/// </summary>
 internal sealed record PrepareAbandoned(TransactionId Transaction, LogAddress[] Participants) : Message;

@@ -7,7 +7,9 @@ using AkkaKv.Core.Operations;
 namespace AkkaKv.Core.Leaders;
 
 /// <summary>An operation on one key of a group.</summary>
-/// <param name="Key">For a strong key: its register, in transactions only. The leader uses the newer of its own generation of the bucket and this one.</param>
+/// <param name="Key">
+/// For a strong key: its register, in transactions only. The leader uses the newer of its own generation of the bucket and this one.
+/// </param>
 /// <param name="Operation">A command, or in a pipeline also a <see cref="WriteOperation"/>. Null only takes the key.</param>
 public readonly record struct LogStep(StoreKey Key, OrderedOperation? Operation);
 
@@ -44,7 +46,8 @@ public sealed record PipelineTask(LogStep[] Steps) : StepsTask(Steps)
 /// <param name="NowMillis">The cluster's time at the client's node, in Unix milliseconds.</param>
 /// <param name="IsClockAhead">That time is far ahead of all other clocks, so nothing expires by it.</param>
 /// <param name="Command">Takes the place of the only step; null for none.</param>
-public sealed record RegisterTask(StoreKey Key, StrongRequest Request, long NowMillis, bool IsClockAhead, CommandOperation? Command) : LeaderTask;
+public sealed record RegisterTask(
+    StoreKey Key, StrongRequest Request, long NowMillis, bool IsClockAhead, CommandOperation? Command) : LeaderTask;
 
 /// <summary>Runs a whole transaction in one request.</summary>
 /// <param name="AbortsAtError">A command whose reply is an error refuses all.</param>
@@ -57,14 +60,18 @@ public abstract record TransactionTask(TransactionId Transaction, LogStep[] Step
     public bool Continues { get; init; }
 }
 
-/// <summary>Waits for the keys, holds them, and runs the steps on the transaction's own copies. Only a commit shows that the replies are true.</summary>
+/// <summary>
+/// Waits for the keys, holds them, and runs the steps on the transaction's own copies. Only a commit shows that the replies are true.
+/// </summary>
 public sealed record HoldTask(TransactionId Transaction, LogStep[] Steps) : TransactionTask(Transaction, Steps);
 
 /// <summary>Runs the last steps, of which an error aborts. It then commits the changes in this group, and ends the holds.</summary>
 /// <remarks>Without changes it confirms what the transaction has read.</remarks>
 public sealed record CommitTask(TransactionId Transaction, LogStep[] Steps) : TransactionTask(Transaction, Steps)
 {
-    /// <summary>The written groups, if there are several; else empty. The changes are then only <em>prepared</em>, and the keys stay held.</summary>
+    /// <summary>
+    /// The written groups, if there are several; else empty. The changes are then only <em>prepared</em>, and the keys stay held.
+    /// </summary>
     /// <remarks>
     /// A prepare must continue holds that were all taken before the first prepare was sent, if need be by a hold without steps. An
     /// inquiry ends these holds, and only so keeps a late prepare out.

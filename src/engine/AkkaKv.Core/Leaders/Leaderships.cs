@@ -52,7 +52,8 @@ internal sealed class Leaderships(GatewayOptions gateway, ReplicaOptions replica
         _all.ForEach(static leadership => leadership.OnView());
     }
 
-    public void OnFloors(FloorsRaised raised) => (LossFloors, HasLostCopies) = (LossFloors.Merge(raised.Floors), HasLostCopies || raised.IsOfLoss);
+    public void OnFloors(FloorsRaised raised) =>
+        (LossFloors, HasLostCopies) = (LossFloors.Merge(raised.Floors), HasLostCopies || raised.IsOfLoss);
 
     /// <summary>The member has become the leader.</summary>
     public Leadership Begin(IActorContext context, Group group, RaftMember member)

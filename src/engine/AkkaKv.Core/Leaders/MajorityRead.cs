@@ -8,7 +8,9 @@ namespace AkkaKv.Core.Leaders;
 /// <summary>A <see cref="MajorityRead"/> has ended.</summary>
 internal sealed record MajorityMerged(OpenRequest Request, bool IsComplete) : Message;
 
-/// <summary>Merges the copies of one key on a majority of the voters into the leader's replica, which then has each plain write of such a majority.</summary>
+/// <summary>
+/// Merges the copies of one key on a majority of the voters into the leader's replica, which then has each plain write of such a majority.
+/// </summary>
 /// <remarks>A refilling owner proves nothing, unless all reachable ones have answered.</remarks>
 /// <param name="others">The replicas of the other reachable voters.</param>
 /// <param name="needed">A majority, with the own replica.</param>
@@ -50,7 +52,8 @@ internal sealed class MajorityRead(StoreKey key, Address own, Address[] others, 
         }
         else if (read.Digest is null && !read.Object.IsEmpty)
         {
-            context.Send(own, new ReplicaMergeRequest(key, read.Object, (ulong)at, context.Self) { Source = others[at].Node, UsesReserve = true });
+            var merge = new ReplicaMergeRequest(key, read.Object, (ulong)at, context.Self) { Source = others[at].Node, UsesReserve = true };
+            context.Send(own, merge);
         }
         else if (read.Digest is null or VersionHash.Absent || read.Digest == context.Store.VersionOf(key))
         {

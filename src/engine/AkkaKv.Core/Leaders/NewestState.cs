@@ -6,7 +6,9 @@ using AkkaKv.Core.Versions;
 
 namespace AkkaKv.Core.Leaders;
 
-/// <summary>The keys of a group as its leader sees them: those of its replicas, and over them the writes that are not applied yet.</summary>
+/// <summary>
+/// The keys of a group as its leader sees them: those of its replicas, and over them the writes that are not applied yet.
+/// </summary>
 /// <remarks>
 /// Invariant: a key is in the overlay from its write until its newest entry is applied. So a key outside it is committed.
 /// The leader serves only after the entries of earlier terms are applied, so the overlay has only writes of this term.

@@ -42,7 +42,8 @@ internal sealed class ParkedRequests(HeldKeys holds)
         for (int at = 0; at < _all.Count; at++)
         {
             OpenRequest open = _all[at];
-            if ((open.Blocker is not { Owner.Stage: not HoldStage.Ended } && !(context.Now < open.Sleep?.Until)) || context.Now >= open.Deadline)
+            if ((open.Blocker is not { Owner.Stage: not HoldStage.Ended } && !(context.Now < open.Sleep?.Until))
+                || context.Now >= open.Deadline)
             {
                 Close(open.Request.Id);
                 (open.Blocker, open.Sleep) = (null, null);

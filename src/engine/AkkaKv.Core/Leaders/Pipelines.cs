@@ -85,7 +85,8 @@ internal sealed class Pipelines(GroupKeys keys)
     private bool TryRunWarm(IActorContext context, OpenRequest request, PipelineTask task, StoreKey key, KeyVersion version, long now)
     {
         (int first, int misses) = (_results.Count, request.PageMisses);
-        bool hasRun = PageStore.Of(context).Cold.TryRun(context, ref misses, new PageArrived(key), () => RunOn(context, task, key, version, now));
+        bool hasRun =
+            PageStore.Of(context).Cold.TryRun(context, ref misses, new PageArrived(key), () => RunOn(context, task, key, version, now));
         request.PageMisses = misses;
         if (!hasRun)
             _results.RemoveRange(first, _results.Count - first);

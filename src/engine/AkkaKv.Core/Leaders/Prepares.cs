@@ -49,7 +49,8 @@ internal sealed class Prepares(GroupKeys keys, TransactionRuns runs, Group group
 
     /// <summary>True while the outcome of a program depends on a decision.</summary>
     public bool Awaits(LogRequestId program) => _used.Count > 0 && _used.Values.Any(slot =>
-        slot.Record is { State: PrepareState.Prepared, Program.Request: var id } && (id.Origin, id.Number) == (program.Origin, program.Number));
+        slot.Record is { State: PrepareState.Prepared, Program.Request: var id }
+        && (id.Origin, id.Number) == (program.Origin, program.Number));
 
     /// <summary>Stores the changes of a finished transaction, which keeps its holds.</summary>
     public TaskEnd Prepare(IActorContext context, LeaderTransaction transaction, LogAddress[] participants, RequestOutcome? program)
@@ -72,15 +73,12 @@ internal sealed class Prepares(GroupKeys keys, TransactionRuns runs, Group group
         Slot slot = _free.TryPop(out Slot? free) ? free : AddSlot(KeyVersion.Of(SiblingSet.Empty, context.Now));
         (transaction.Stage, slot.Holder, slot.NoticeAt) = (HoldStage.Prepared, transaction, context.Now + Patience);
         _used.Add(transaction.Id.Number, slot);
-        Store(context, slot, new PrepareRecord(PrepareState.Prepared, transaction.Id.Number, participants, EntryBody.Encode(0, writes), program));
+        ReadOnlyMemory<byte> body = EntryBody.Encode(lastBallot: 0, writes);
+        Store(context, slot, new PrepareRecord(PrepareState.Prepared, transaction.Id.Number, participants, body, program));
         return runs.ReplyOf(transaction);
     }
 
-    public TaskEnd Inquire(ulong transaction)
-    {
-        keys.Holds.Release(transaction);
-        return new TaskEnd(new[] { (byte)(_used.GetValueOrDefault(transaction)?.Record!.State ?? PrepareState.None) });
-    }
+    public PrepareState StateOf(ulong transaction) => _used.GetValueOrDefault(transaction)?.Record!.State ?? PrepareState.None;
 
     /// <returns>The outcome of a program that the next entry commits; null for none.</returns>
     public RequestOutcome? Decide(IActorContext context, DecideTask task)
@@ -140,7 +138,8 @@ internal sealed class Prepares(GroupKeys keys, TransactionRuns runs, Group group
         _used.Add(record.Transaction, slot);
         if (record.State != PrepareState.Prepared)
             return;
-        slot.Holder = new LeaderTransaction(new TransactionId(context.Self, record.Transaction, 0), nowMillis: 0) { Stage = HoldStage.Prepared };
+        slot.Holder =
+            new LeaderTransaction(new TransactionId(context.Self, record.Transaction, 0), nowMillis: 0) { Stage = HoldStage.Prepared };
         keys.Holds.Keep(slot.Holder, context.Now);
         foreach (KeyWrite write in WritesOf(record))
             keys.Holds.Take(slot.Holder, write.Key);
@@ -166,7 +165,8 @@ internal sealed class Prepares(GroupKeys keys, TransactionRuns runs, Group group
     {
         ReadOnlyMemory<byte> bytes = record?.Encode() ?? default;
         ulong ballot = keys.State.NextBallot(context).Counter;
-        var next = KeyVersion.OfLone(SiblingSetCodec.EncodeLone(ballot, bytes.Span, context.ClusterNow.ToUnixTimeMilliseconds(), 0), context.Now);
+        var next =
+            KeyVersion.OfLone(SiblingSetCodec.EncodeLone(ballot, bytes.Span, context.ClusterNow.ToUnixTimeMilliseconds(), 0), context.Now);
         keys.State.Write(slot.Key, slot.Version, next, bytes.Length);
         (slot.Version, slot.Record) = (next, record);
     }

@@ -21,7 +21,8 @@ internal sealed record StepResults(OperationResult[] Results, (StoreKey Key, Ope
     private const int IsStructured = 16;
     private const int HasVersion = 32;
 
-    public static ReadOnlyMemory<byte> Encode(ReadOnlySpan<OperationResult> results, ReadOnlySpan<(StoreKey Key, OperationResult Write)> written)
+    public static ReadOnlyMemory<byte> Encode(
+        ReadOnlySpan<OperationResult> results, ReadOnlySpan<(StoreKey Key, OperationResult Write)> written)
     {
         int bytes = 8;
         foreach (OperationResult result in results)
@@ -97,7 +98,8 @@ internal sealed record StepResults(OperationResult[] Results, (StoreKey Key, Ope
             return OperationResult.Stored;
 
         ReadOnlyMemory<byte> reply = input.Block(int.MaxValue);
-        (KeyEventKind? change, int siblings) = (flags & HasChange) == 0 ? default : ((KeyEventKind?)input.Byte(), input.Count(int.MaxValue));
+        (KeyEventKind? change, int siblings) =
+            (flags & HasChange) == 0 ? default : ((KeyEventKind?)input.Byte(), input.Count(int.MaxValue));
         VersionVector seen = VersionVector.Empty;
         if ((flags & HasSeen) != 0 && !SiblingSetCodec.TryReadVector(ref input, out seen))
             return null;

@@ -86,7 +86,8 @@ internal sealed class StoredKeys(PageOptions pages, NodeId self)
         if (SiblingSetCodec.TryReadLone(bytes, out _, out _, out ulong ballot) && ballot > 0)
             return KeyVersion.OfLone(bytes, context.Now);
         var store = PageStore.Of(context);
-        if (!_damaged.Contains(key) && !store.IsDamaged(key) && PageStore.Examine<SiblingSet?>(context, key, bytes, static set => set, null) is { } set)
+        if (!_damaged.Contains(key) && !store.IsDamaged(key)
+            && PageStore.Examine<SiblingSet?>(context, key, bytes, static set => set, null) is { } set)
         {
             if (!key.IsStrong)
                 store.Values.NoteRead(key, set);

@@ -123,14 +123,16 @@ internal sealed class TransactionRuns(GroupKeys keys, TransactionLimits limits)
             _found.Add((key, start, version ?? 0));
         }
 
-        return needsMajority ? request is not null && keys.HasReadMajorities(context, request, task.Steps, GroupKeys.NeedsMajority) && hasAll : hasAll;
+        return (!needsMajority || (request is not null && keys.HasReadMajorities(context, request, task.Steps, GroupKeys.NeedsMajority)))
+            && hasAll;
     }
 
     private KvError? Run(IActorContext context, LeaderTransaction transaction, StepsTask task, bool abortsAtError)
     {
         (transaction.WithoutContext, transaction.SeenIndex) = (task.WithoutContext, Math.Max(transaction.SeenIndex, keys.State.SeenIndex));
         _results.Clear();
-        if (transaction.Copies.Count + task.Steps.Length > limits.Keys && transaction.Copies.Count + _found.DistinctBy(static one => one.Key).Count() > limits.Keys)
+        if (transaction.Copies.Count + task.Steps.Length > limits.Keys
+            && transaction.Copies.Count + _found.DistinctBy(static one => one.Key).Count() > limits.Keys)
             return limits.TooManyKeys();
         if (keys.Holds.Count > 2 * limits.Keys)
             return TransactionErrors.TooManyHolds(context.Self.Node.Name, 2 * limits.Keys);
@@ -179,9 +181,10 @@ internal sealed class TransactionRuns(GroupKeys keys, TransactionLimits limits)
                 // The bucket was emptied since the transaction has read the key.
                 if (!ReferenceEquals(keys.Current(copy.Key), copy.Key))
                     return TransactionErrors.Conflict;
-                if ((copy.Flush(context, keys.Runner)
-                    ?? (copy.Written is null ? null : KeyRunner.RefusalForSpace(context, copy.Key, copy.Start!, copy.Version!))) is { } refusal)
+                if (copy.Flush(context, keys.Runner) is { } refusal)
                     return refusal;
+                if (copy.Written is not null && KeyRunner.RefusalForSpace(context, copy.Key, copy.Start!, copy.Version!) is { } full)
+                    return full;
                 bytes += copy.EntryBytes;
             }
         }

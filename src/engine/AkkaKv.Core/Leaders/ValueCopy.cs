@@ -5,7 +5,9 @@ using AkkaKv.Core.Operations;
 
 namespace AkkaKv.Core.Leaders;
 
-/// <summary>An ordinary key as one transaction sees it. Consecutive commands share one decoding of its value, and one write of its object.</summary>
+/// <summary>
+/// An ordinary key as one transaction sees it. Consecutive commands share one decoding of its value, and one write of its object.
+/// </summary>
 internal sealed class ValueCopy(StoreKey key, LeaderTransaction owner) : KeyCopy(key, owner)
 {
     // Commands that share a write stay far below the limits of a single one.

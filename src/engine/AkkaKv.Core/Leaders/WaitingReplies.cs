@@ -25,8 +25,8 @@ internal sealed class WaitingReplies(Leaderships node, Group group, RaftMember m
     /// <inheritdoc cref="Leadership.FurtherHolders"/>
     public QuorumHalf FurtherHolders { get; set; }
 
-    private QuorumHalf[] Datacenters => field ??= [.. group.Address.Voters.Index().GroupBy(voter => node.Ring.DatacenterOf(voter.Item))
-        .Select(static near => new QuorumHalf(near.Aggregate(0u, static (ranks, voter) => ranks | (1u << voter.Index)), (near.Count() / 2) + 1))];
+    private QuorumHalf[] Datacenters => field ??= [.. group.Address.Voters.GroupBy(node.Ring.DatacenterOf)
+        .Select(near => new QuorumHalf(group.RanksOf([.. near]), (near.Count() / 2) + 1))];
 
     public void Add(in WaitingReply reply) => _waiting.Add(reply);
 
@@ -81,7 +81,8 @@ internal sealed class WaitingReplies(Leaderships node, Group group, RaftMember m
         && (!reply.HasWritten || !AsksForMore(reply.Open.Request)
             || IsReachedBy(reply.Open.Request, leader.HoldersOf(reply.Index, isSynced: false)));
 
-    private bool AsksForMore(LeaderRequest request) => request.W > (group.Voters / 2) + 1 || request.NeedsEachDatacenter || !FurtherHolders.IsEmpty;
+    private bool AsksForMore(LeaderRequest request) =>
+        request.W > (group.Voters / 2) + 1 || request.NeedsEachDatacenter || !FurtherHolders.IsEmpty;
 
     private bool IsReachedBy(LeaderRequest request, uint ranks)
     {

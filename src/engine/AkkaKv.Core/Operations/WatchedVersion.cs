@@ -9,7 +9,9 @@ namespace AkkaKv.Core.Operations;
 /// <summary>The version of an ordinary key that WATCH compares.</summary>
 internal static class WatchedVersion
 {
-    /// <summary>Each change leaves a new dot. A later ballot alone is no change, nor is the tombstone that carries it for an absent key.</summary>
+    /// <summary>
+    /// Each change leaves a new dot. A later ballot alone is no change, nor is the tombstone that carries it for an absent key.
+    /// </summary>
     public static ulong Of(SiblingSet set)
     {
         ulong hash = set.Entries.Digest;

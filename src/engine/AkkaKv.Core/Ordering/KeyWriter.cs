@@ -59,8 +59,9 @@ internal sealed class KeyWriter
     /// <summary>The bytes of values that the writes have gone through.</summary>
     public long WorkBytes { get; set; }
 
-    public ReplicaOptions Bounds =>
-        ReplayedBytesMax is { } bytes ? _rules.Replica with { ShareBytesMax = ObjectBounds.ShareOf(bytes), IsReplay = true } : _rules.Replica;
+    public ReplicaOptions Bounds => ReplayedBytesMax is { } bytes
+        ? _rules.Replica with { ShareBytesMax = ObjectBounds.ShareOf(bytes), IsReplay = true }
+        : _rules.Replica;
 
     /// <summary>Gives a run the values of a key, and the rules.</summary>
     public static CommandRun Restart(CommandRun run, IWriteRules rules, StoreKey key, OrderedOperation first, SiblingSet set, long now)

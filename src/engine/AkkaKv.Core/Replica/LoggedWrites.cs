@@ -39,15 +39,18 @@ internal sealed class LoggedWrites(StagedRecords<SiblingSet, ReplicaChange> reco
         StoreKey key = logged.Key;
         if (TryStageUnread(context, logged))
             return;
-        var request = new ReplicaMergeRequest(key, logged.Object, Ticket: 0, context.Self) { Source = logged.Round.Source, UsesReserve = true };
+        var request =
+            new ReplicaMergeRequest(key, logged.Object, Ticket: 0, context.Self) { Source = logged.Round.Source, UsesReserve = true };
         var change = new ReplicaChange.Merge(request) { Logged = logged };
         bool isAtRest = unread.IsAtRest(key);
-        if (!isAtRest || !pages.TryEdit(context, key, change))
-            records.Change(context, key, change, isAtRest && context.Store.TryRead(key, out ReadOnlyMemory<byte> stored) ? stored : default);
+        if (isAtRest && pages.TryEdit(context, key, change))
+            return;
+        records.Change(context, key, change, isAtRest && context.Store.TryRead(key, out ReadOnlyMemory<byte> stored) ? stored : default);
     }
 
     /// <inheritdoc cref="LogTails.MayReap"/>
-    public bool MayReap(StoreKey key, SiblingSet dead) => _tails.MayReap(_partition, key.IsStrong ? RegisterState.Of(dead).LogBallot : dead.Ballot);
+    public bool MayReap(StoreKey key, SiblingSet dead) =>
+        _tails.MayReap(_partition, key.IsStrong ? RegisterState.Of(dead).LogBallot : dead.Ballot);
 
     /// <inheritdoc cref="LogTails.Postpones"/>
     public bool Postpones(IActorContext context, Message request, StoreKey? key)

@@ -8,7 +8,8 @@ namespace AkkaKv.Core.Replica;
 
 /// <summary>The properties of a <see cref="StoreWriteRequest"/> by which a store manages its space.</summary>
 [StructLayout(LayoutKind.Auto)]
-internal readonly record struct WriteTraits(bool FreesSpace, bool IsCopy = false, RecordLife Life = default, SyncNeed Sync = SyncNeed.Default)
+internal readonly record struct WriteTraits(
+    bool FreesSpace, bool IsCopy = false, RecordLife Life = default, SyncNeed Sync = SyncNeed.Default)
 {
     public static WriteTraits Of(IActorContext context, StagedWrite<SiblingSet, ReplicaChange> write)
     {

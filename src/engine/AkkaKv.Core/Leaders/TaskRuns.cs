@@ -1,0 +1,134 @@
+using AkkaKv.Api;
+using AkkaKv.Core.Groups;
+using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Operations;
+using AkkaKv.Core.Raft;
+using AkkaKv.Core.Transactions;
+
+namespace AkkaKv.Core.Leaders;
+
+/// <summary>Runs each kind of task on the keys of one group. It knows nothing of repetitions and quorums.</summary>
+internal sealed class TaskRuns
+{
+    private readonly GroupKeys _keys;
+    private readonly Outcomes _outcomes;
+    private readonly Pipelines _pipelines;
+    private readonly TransactionRuns _transactions;
+    private readonly Func<ulong, OpenRequest?> _programOf;
+
+    /// <param name="programOf">Finds the request of a program that still runs under this leader, by its ticket.</param>
+    public TaskRuns(Leaderships node, Group group, GroupKeys keys, Outcomes outcomes, Func<ulong, OpenRequest?> programOf)
+    {
+        (_keys, _outcomes, _programOf) = (keys, outcomes, programOf);
+        (_pipelines, _transactions) = (new Pipelines(keys), new TransactionRuns(keys, node.Gateway.Transactions));
+        Prepares = new Prepares(keys, _transactions, group, node.Ring.Partitions);
+    }
+
+    public Prepares Prepares { get; }
+
+    /// <inheritdoc cref="Leadership.IsClosing"/>
+    public bool IsClosing { get; set; }
+
+    /// <summary>False for a task with a key of another group, which only a faulty peer sends.</summary>
+    public bool IsOfGroup(LeaderTask task) => task switch
+    {
+        PipelineTask pipeline => HasKeysOf(pipeline.Steps) && !Array.Exists(pipeline.Steps, static step => step.Key.IsStrong),
+        StepsTask steps => HasKeysOf(steps.Steps),
+        BlockTask block => HasKeysOf(block.Steps),
+        RegisterTask register => register.Key.IsStrong && _keys.Has(register.Key),
+        _ => true,
+    };
+
+    /// <returns>Null while the request must wait.</returns>
+    public TaskEnd? Run(IActorContext context, OpenRequest open) => open.Request.Task switch
+    {
+        PipelineTask pipeline => _pipelines.Run(context, open, pipeline),
+        RegisterTask register => _keys.Registers.Run(context, open, register),
+        ExecuteTask execute => _transactions.Execute(context, open, execute),
+        HoldTask hold => Hold(context, open, hold),
+        CommitTask commit => Commit(context, open, commit),
+        InquireTask inquiry => Inquire(inquiry.Transaction),
+        var other => RunWithoutReply(context, other),
+    };
+
+    /// <inheritdoc cref="Leaderships.TryHold"/>
+    public KvResult<OperationResult[]>? TryHold(IActorContext context, HoldTask task)
+    {
+        if (!HasKeysOf(task.Steps) || _transactions.Continue(context, request: null, task) is not { } held)
+            return null;
+        return held.Error ?? (KvResult<OperationResult[]>)_transactions.Results.ToArray();
+    }
+
+    /// <inheritdoc cref="ReleaseTask"/>
+    public void Release(ulong transaction)
+    {
+        _keys.Holds.Release(transaction);
+        _keys.Blocked.Remove(transaction);
+        _keys.Parked.Cancel(transaction);
+    }
+
+    private bool HasKeysOf(LogStep[] steps)
+    {
+        foreach (LogStep step in steps)
+        {
+            if (!_keys.Has(step.Key))
+                return false;
+        }
+
+        return true;
+    }
+
+    private TaskEnd RunWithoutReply(IActorContext context, LeaderTask task)
+    {
+        switch (task)
+        {
+            case BlockTask block: _keys.Blocked.Add(block, context.Now); break;
+            case DecideTask decision: Log(Prepares.Decide(context, decision)); break;
+            case ForgetTask forget: Prepares.Forget(context, forget.Transaction); break;
+            default: throw new InvariantException($"a leader does not run {task.GetType().Name}");
+        }
+
+        return TaskEnd.Empty;
+    }
+
+    private TaskEnd? Hold(IActorContext context, OpenRequest open, HoldTask task) => _transactions.Continue(context, open, task) switch
+    {
+        null => default(TaskEnd?),
+        { Error: { } error } => TaskEnd.Refusal(error),
+        _ => _transactions.ReplyOf(finished: null),
+    };
+
+    private TaskEnd Inquire(ulong transaction)
+    {
+        Release(transaction);
+        return new TaskEnd(new[] { (byte)Prepares.StateOf(transaction) });
+    }
+
+    private TaskEnd? Commit(IActorContext context, OpenRequest open, CommitTask task)
+    {
+        // The origin of a program that no longer runs here may have sent it again.
+        OpenRequest? program = task.Program == 0 ? null : _programOf(task.Program);
+        if ((task.Program != 0 && program is null) || (task.Participants.Length > 0 && (IsClosing || !task.Continues)))
+        {
+            _keys.Holds.Release(task.Transaction.Number);
+            return TaskEnd.Refusal(TransactionErrors.Conflict);
+        }
+
+        if (_transactions.Continue(context, open, task) is not { } finished)
+            return null;
+        if (!finished.TryGetValue(out LeaderTransaction? transaction, out KvError? error))
+            return TaskEnd.Refusal(error);
+        RequestOutcome? outcome = program is null ? null : Outcomes.Of(program.Request.Id, Outcomes.EndOf(ProgramState.Done, task.Result));
+        if (task.Participants.Length > 0)
+            return Prepares.Prepare(context, transaction, task.Participants, outcome);
+        TaskEnd end = _transactions.Commit(context, transaction);
+        Log(_keys.State.HasWritten || task.HasEffects ? outcome : null);
+        return end;
+    }
+
+    private void Log(RequestOutcome? ofProgram)
+    {
+        if (ofProgram is { } outcome)
+            _outcomes.Log(outcome);
+    }
+}
