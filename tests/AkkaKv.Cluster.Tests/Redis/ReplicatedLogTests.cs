@@ -1,0 +1,57 @@
+using AkkaKv.Cluster.Tests.Processes;
+using AkkaKv.Tests;
+
+namespace AkkaKv.Cluster.Tests.Redis;
+
+/// <summary>Servers whose ordinary keys are ordered by replicated logs.</summary>
+[Trait(Tier.Name, Tier.Ci)]
+public sealed class ReplicatedLogTests(ITestOutputHelper output)
+{
+    private const string Count = """eval "redis.call('incr', 'twin') return redis.call('incr', KEYS[1])" 1 n""";
+
+    private static readonly ClusterShape Shape = RedisCluster.Shape with
+    {
+        Wrapper = static (_, _) => ["env", "AKKAKV_INTERNAL_LOG=1"],
+        HasLongTimeout = true,
+    };
+
+    [FactExcept(Systems.Windows, "It sets the variable with env.")]
+    public Task Transactions_and_blocked_clients_continue_after_each_node_was_killed() => ProcessCluster.RunAsync(output, Shape, async cluster =>
+    {
+        await cluster.Nodes[0].WaitFoundedAsync();
+        int rounds = 0;
+        CheckRound(cluster.Nodes[0], cluster.Nodes[1], ++rounds);
+
+        // One of the three leads, so at least one kill takes the leader.
+        foreach (NodeProcess victim in cluster.Nodes)
+        {
+            NodeProcess[] others = [.. cluster.Nodes.Where(node => node != victim)];
+            await victim.KillAsync();
+            await Task.WhenAll(others.Select(node => ProcessCluster.WaitReachableAsync(node, 2)));
+            CheckRound(others[0], others[1], ++rounds);
+            await victim.RestartAsync();
+            await cluster.WaitWholeAsync();
+            CheckRound(victim, others[0], ++rounds);
+        }
+
+        NodeProcess last = cluster.Nodes[2];
+        await last.KillAsync();
+        last.Wrapper = ["env", "-u", "AKKAKV_INTERNAL_LOG"];
+        (await Should.ThrowAsync<NodeEndedException>(last.RestartAsync)).Message.ShouldContain("has replicated logs");
+    });
+
+    private static void CheckRound(NodeProcess first, NodeProcess second, int round)
+    {
+        using RawClient writer = new(first.ClientPort()), reader = new(second.ClientPort()), blocked = new(second.ClientPort());
+        reader.Ask("mget a b").ShouldBe(round == 1 ? "*2 $-1 $-1" : $"*2 ${round - 1} ${round - 1}");
+        writer.Ask($"mset a {round} b {round}").ShouldBe("+OK");
+        writer.Ask(Count).ShouldBe($":{(2 * round) - 1}");
+        reader.Ask(Count).ShouldBe($":{2 * round}");
+        writer.Ask("get twin").ShouldBe($"${2 * round}");
+
+        blocked.Send("blpop jobs 0");
+        AtomicCommandTests.AwaitBlocked(reader, 1);
+        writer.Ask($"rpush jobs {round}").ShouldBe(":1");
+        blocked.Read().ShouldBe($"*2 $jobs ${round}");
+    }
+}
