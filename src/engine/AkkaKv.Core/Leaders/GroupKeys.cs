@@ -35,6 +35,8 @@ internal sealed class GroupKeys
 
     public BlockedClients Blocked { get; }
 
+    public SharedBases Bases { get; } = new();
+
     public RegisterRuns Registers { get; }
 
     public ParkedRequests Parked { get; }
@@ -71,7 +73,10 @@ internal sealed class GroupKeys
         KeyVersion? version = State.Find(context, key, overwrites, seesPlainWrites: request?.OpenReads is not null);
         if (version is null && Stored.IsDamaged(key))
             request?.Obstacle = ReplicaErrors.Damaged(context.Self.Node.Name);
-        return version;
+        if (version is not { IsPaged: true } || _group.Voters == 1 || !State.IsUnlogged(key, version) || Bases.Has(key, version))
+            return version;
+        Bases.Share(context, key, version, OtherReplicasOf(context, key), needed: _group.Voters / 2);
+        return null;
     }
 
     /// <summary>True while a write that adds data should give the evictions time.</summary>
@@ -94,10 +99,18 @@ internal sealed class GroupKeys
 
     private void ReadMajority(IActorContext context, OpenRequest request, StoreKey key)
     {
-        var own = new Address(context.Self.Node, ActorRole.Replica, (ulong)_node.Ring.PartitionOf(key));
-        Address[] others = [.. _group.Address.Voters.Where(voter => voter != own.Node && _node.Reachable.Contains(voter))
-            .Select(voter => own with { Node = voter })];
         request.OpenReads = request.OpenReads.GetValueOrDefault() + 1;
-        context.Spawn(ActorRole.Request, new MajorityRead(key, own, others, (_group.Voters / 2) + 1, request));
+        var read = new MajorityRead(key, ReplicaOf(context, key), OtherReplicasOf(context, key), (_group.Voters / 2) + 1, request);
+        context.Spawn(ActorRole.Request, read);
+    }
+
+    private Address ReplicaOf(IActorContext context, StoreKey key) =>
+        new(context.Self.Node, ActorRole.Replica, (ulong)_node.Ring.PartitionOf(key));
+
+    private Address[] OtherReplicasOf(IActorContext context, StoreKey key)
+    {
+        Address own = ReplicaOf(context, key);
+        return [.. _group.Address.Voters.Where(voter => voter != own.Node && _node.Reachable.Contains(voter))
+            .Select(voter => own with { Node = voter })];
     }
 }

@@ -1,5 +1,4 @@
 using AkkaKv.Core.Kernel;
-using AkkaKv.Core.Pages;
 using AkkaKv.Core.Trees;
 using AkkaKv.Core.Versions;
 
@@ -69,20 +68,12 @@ internal sealed class KeyVersion
 
     public static KeyVersion Unread(ulong hash, TimeSpan readAt) => new(SiblingSet.Empty, default, hash, readAt) { IsUnread = true };
 
-    /// <summary>This version for members that have an earlier one.</summary>
-    public KeyWrite ToWrite(IActorContext context, StoreKey key, KeyVersion before, long nowMillis)
-    {
-        // A replica may free an expired payload before the entry reaches it.
-        const long ExpiryMarginMillis = 60_000;
-        ulong includes = before.IsPaged ? VersionHash.Absent : before.Hash;
-        if (!Lone.IsEmpty || before.IsUnread)
-            return new(key, Lone.IsEmpty ? SiblingSetCodec.EncodeWhole(Set) : Lone, includes);
-        if (before == this)
-            return new(key, SiblingSetCodec.Encode(Set), includes);
-        bool needsPayload = key.IsStrong || Array.Exists(
-            before.Set.StoredPlain, value => value.Content.ExpiresAtMillis is > 0 and var end && end < nowMillis + ExpiryMarginMillis);
-        ReadOnlyMemory<byte> change =
-            needsPayload ? ObjectHead.EncodeChange(before.Set, Set) : PageStore.EncodeChange(context, before.Set, Set);
-        return new(key, change, includes);
-    }
+    /// <summary>This version for members that have an earlier one. Only a paged one needs that, and any other travels whole.</summary>
+    /// <remarks>A plain value is never sent as an edit, because a concurrent plain write may remove its base from every replica.</remarks>
+    public KeyWrite ToWrite(StoreKey key, KeyVersion before) => new(
+        key,
+        !Lone.IsEmpty ? Lone
+            : before == this ? SiblingSetCodec.Encode(Set)
+            : ObjectHead.EncodeChange(before.IsPaged ? before.Set : SiblingSet.Empty, Set),
+        before.IsPaged ? VersionHash.Absent : before.Hash);
 }

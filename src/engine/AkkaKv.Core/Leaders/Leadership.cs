@@ -138,6 +138,7 @@ internal sealed class Leadership
     {
         _hasNews = true;
         _keys.Stored.OnTick();
+        _keys.Bases.OnTick();
         _keys.Holds.OnTick(context.Now, context.Self.Node, _node.Reachable);
         _keys.Blocked.OnTick(context.Now, context.Self.Node, _node.Reachable);
         _parked.Wound(context.Now);
@@ -298,7 +299,7 @@ internal sealed class Leadership
             return;
         try
         {
-            _leader.Propose(_keys.State.TakeBody(context), _outcomes.TakeOpen(), _needsSync);
+            _leader.Propose(_keys.State.TakeBody(), _outcomes.TakeOpen(), _needsSync);
             _needsSync = false;
         }
         catch (PageUnavailableException failure)

@@ -76,7 +76,8 @@ internal sealed class Leaderships(GatewayOptions gateway, ReplicaOptions replica
             case NextProgramsRequest next: Programs.OnHost(next); break;
             case KeyLoaded loaded: loaded.Keys.OnLoaded(context, loaded); break;
             case MajorityMerged merged: OnMerged(merged); break;
-            case PageArrived: _all.ForEach(static leadership => leadership.OnNews()); break;
+            case BaseShared shared: shared.Bases.OnShared(shared); OnNews(); break;
+            case PageArrived: OnNews(); break;
             case ChangesRefused refused: refused.Applier.OnRefused(context, refused); break;
             case Tick: OnTick(context); break;
             default: return false;
@@ -133,8 +134,10 @@ internal sealed class Leaderships(GatewayOptions gateway, ReplicaOptions replica
     {
         merged.Request.OpenReads--;
         merged.Request.HasFailed |= !merged.IsComplete;
-        _all.ForEach(static leadership => leadership.OnNews());
+        OnNews();
     }
+
+    private void OnNews() => _all.ForEach(static leadership => leadership.OnNews());
 
     private void OnTick(IActorContext context)
     {

@@ -103,12 +103,11 @@ internal sealed class NewestState(RaftLog log, ulong term, StoredKeys stored) : 
 
     /// <summary>Ends the next entry.</summary>
     /// <exception cref="PageUnavailableException">The writes are lost, so the term must end.</exception>
-    public ReadOnlyMemory<byte> TakeBody(IActorContext context)
+    public ReadOnlyMemory<byte> TakeBody()
     {
-        long now = context.ClusterNow.ToUnixTimeMilliseconds();
         foreach (Overlaid changed in _changed)
         {
-            _writes.Add(changed.Version!.ToWrite(context, changed.Key, changed.Before!, now));
+            _writes.Add(changed.Version!.ToWrite(changed.Key, changed.Before!));
             changed.Before = null;
             _proposed.Enqueue((changed.Index, changed));
         }

@@ -60,9 +60,8 @@ internal sealed class Prepares(GroupKeys keys, TransactionRuns runs, Group group
         KeyWrite[] writes;
         try
         {
-            // A later leader has only these bytes, whenever it decides. So they name no payload that may expire.
             writes = [.. transaction.Copies.Where(static copy => copy.Written is not null)
-                .Select(copy => copy.Version!.ToWrite(context, copy.Key, copy.Start!, ValueContent.LastMillis))];
+                .Select(copy => copy.Version!.ToWrite(copy.Key, copy.Start!))];
         }
         catch (PageUnavailableException failure)
         {

@@ -194,7 +194,7 @@ internal sealed class TransactionRuns(GroupKeys keys, TransactionLimits limits)
             return TransactionErrors.Conflict;
         }
 
-        // A single value has a limit of its own, and an edit of a long string travels without it.
+        // A single value has a limit of its own.
         return bytes > EntryBytesMax && transaction.Copies.Count > 1 ? TransactionErrors.TooManyWrites(EntryBytesMax) : null;
     }
 }

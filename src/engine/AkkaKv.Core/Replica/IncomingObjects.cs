@@ -43,7 +43,8 @@ internal sealed class IncomingObjects(ReplicaPages pages, StagedRecords<SiblingS
             && !head.Describes(held.StoredEntries) && Store.SealedDraftOf(work.Key, basis) is { } draft)
             held = held.With(draft.Entries);
         SiblingSet? resolved = null;
-        if (!pages.Deferred.TryRunWarm(context, work, change, () => resolved = Deltas.Resolve(held, head)))
+        bool isLogged = change is ReplicaChange.Merge { Logged: not null };
+        if (!pages.Deferred.TryRunWarm(context, work, change, () => resolved = Deltas.Resolve(held, head, isLogged)))
             return null;
 
         // The payload has left since this node has read it as the primary, and no other node has the write yet.

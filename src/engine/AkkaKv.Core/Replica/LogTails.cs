@@ -71,8 +71,6 @@ internal sealed class LogTails
         Release(context);
     }
 
-    public bool MayChange(int partition, StoreKey key) => IsLoading || EntriesOf(partition, key) is not null;
-
     /// <summary>False while an earlier entry could bring back the value that a tombstone with this ballot has replaced.</summary>
     public bool MayReap(int partition, ulong ballot) => ballot == 0
         || (!IsLoading && (!_byPartition.TryGetValue(partition, out List<ILogTail>? tails) || tails.Count == 0

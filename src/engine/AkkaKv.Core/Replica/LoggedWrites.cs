@@ -42,10 +42,8 @@ internal sealed class LoggedWrites(StagedRecords<SiblingSet, ReplicaChange> reco
         var request =
             new ReplicaMergeRequest(key, logged.Object, Ticket: 0, context.Self) { Source = logged.Round.Source, UsesReserve = true };
         var change = new ReplicaChange.Merge(request) { Logged = logged };
-        bool isAtRest = unread.IsAtRest(key);
-        if (isAtRest && pages.TryEdit(context, key, change))
-            return;
-        records.Change(context, key, change, isAtRest && context.Store.TryRead(key, out ReadOnlyMemory<byte> stored) ? stored : default);
+        ReadOnlyMemory<byte> stored = unread.IsAtRest(key) && context.Store.TryRead(key, out ReadOnlyMemory<byte> found) ? found : default;
+        records.Change(context, key, change, stored);
     }
 
     /// <inheritdoc cref="LogTails.MayReap"/>

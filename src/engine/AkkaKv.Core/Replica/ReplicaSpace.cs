@@ -64,15 +64,13 @@ internal sealed class ReplicaSpace(StagedRecords<SiblingSet, ReplicaChange> reco
             return;
         }
 
-        // An entry that prolongs a large value names its payload, and lacks it.
-        bool isChanging = work.WritesUnderWay > 0 || LogTails.Of(context).MayChange((int)context.Self.Number, work.Key);
-        SiblingSet marked = work.Key.IsStrong || isChanging ? held : held.WithExpiryMarkers(now);
+        SiblingSet marked = work.Key.IsStrong || work.WritesUnderWay > 0 ? held : held.WithExpiryMarkers(now);
         bool hasEnded = life.DueMillis != 0 && (!StructuredValue.HasAnyValue(held, now) || HasHiddenRemains(work.Key, held, now));
         bool hasHistory = fence.Buckets.RetentionOf(work.Key) is not null;
         bool isLogged = hasHistory && marked == held && life.DueMillis > 0 && life.DueMillis <= now
             && NeedsRecord(context, work, change.Request, hasEnded);
         var retry = new RecordLife(now + RetryMillis, IsDead: false);
-        if (marked != held || isChanging)
+        if (marked != held || work.WritesUnderWay > 0)
             life = retry; // The store may refuse the write.
         else if (!RegisterState.IntentOf(work.Key, held).IsEmpty)
             life = life.DueMillis > now ? life : Sweep(context, work.Key, retry);

@@ -9,7 +9,8 @@ internal static class Deltas
 {
     /// <summary>A set whose merge into the held one has the effect of a paged object.</summary>
     /// <returns>Null when the replica must catch up first.</returns>
-    public static SiblingSet? Resolve(SiblingSet held, ObjectHead incoming)
+    /// <param name="isLogged">The object is that of a committed entry, so each ballot names one ordered layer, without masks.</param>
+    public static SiblingSet? Resolve(SiblingSet held, ObjectHead incoming, bool isLogged = false)
     {
         EntryTree entries = held.StoredEntries;
         SiblingSet? restored = incoming.KeepsPayload ? KeptPayload.Restore(incoming, held) : null;
@@ -17,7 +18,8 @@ internal static class Deltas
             return restored ?? Complete(incoming, entries);
         if (held.Seen.Covers(incoming.Seen) && !incoming.Seen.Covers(held.Seen))
             return SiblingSet.Empty;
-        if (incoming.Base is not (var seen, var digest) || !(digest == entries.Digest || Commutes(held, incoming, seen))
+        if (incoming.Base is not (var seen, var digest)
+            || !(digest == entries.Digest || Commutes(held, incoming, seen) || (isLogged && HasOrderedLayerOf(held, seen)))
             || TreeEdit.Decode(incoming.Rest) is not { } edit
             || !Array.TrueForAll(edit.Added, one => SiblingSetCodec.Fits(one, incoming.Seen)))
             return null;
@@ -32,6 +34,10 @@ internal static class Deltas
     /// <returns>Null when the head's vector does not cover the entries, which only a faulty peer causes.</returns>
     public static SiblingSet? Complete(ObjectHead head, EntryTree entries) =>
         entries.Any(entries.All, new DotFilter(head.Seen, IsCovered: false)) ? null : head.Set.With(entries);
+
+    // Only plain writes have followed the base here. They are concurrent with the change, and the merge keeps their effects.
+    private static bool HasOrderedLayerOf(SiblingSet held, VersionVector baseSeen) =>
+        held.Seen.Covers(baseSeen) && held.Ballot == baseSeen.CounterOf(OrderBallot.Writer);
 
     // An ordered layer replaces the whole earlier one, so it needs its exact base. Masks may have been dropped from the base, with the
     // entries that they hide.
