@@ -34,6 +34,9 @@ internal sealed class Leadership
     // A request of the next entry needs a sync at every durability.
     private bool _needsSync;
 
+    // The last entry that has needed one.
+    private long _syncedIndex;
+
     // The ranks of the reachable members.
     private uint _reachable;
 
@@ -70,12 +73,15 @@ internal sealed class Leadership
     public bool NeedsNewTerm => _isBroken || _keys.State.IsRunningOut;
 
     public bool NeedsTicks => _parked.Count > 0 || _keys.Holds.HasTransactions || !_keys.Blocked.IsEmpty || !Prepares.IsEmpty
-        || (IsApplied && !Prepares.IsLoaded);
+        || AwaitsSync || (IsApplied && !Prepares.IsLoaded);
 
     // The replicas have all entries of earlier terms.
     private bool IsApplied => _member.Log.Applied.Last.Index >= _leader.FirstIndex;
 
-    private bool HasOpenEntry => _keys.State.HasOpenWrites || _outcomes.HasOpen;
+    private bool HasOpenEntry => _needsSync || _keys.State.HasOpenWrites || _outcomes.HasOpen;
+
+    // Only synced entries are applied, and plain reads and hot keys wait for that. So a store that syncs rarely is asked at each tick.
+    private bool AwaitsSync => _leader.Acknowledged > Math.Max(_member.Log.Commit, _syncedIndex) && CanRun;
 
     private long NewestIndex => HasOpenEntry ? _keys.State.OpenIndex : _member.Log.Last.Index;
 
@@ -136,7 +142,7 @@ internal sealed class Leadership
 
     public void OnTick(IActorContext context)
     {
-        _hasNews = true;
+        (_hasNews, _needsSync) = (true, _needsSync || AwaitsSync);
         _keys.Stored.OnTick();
         _keys.Bases.OnTick();
         _keys.Holds.OnTick(context.Now, context.Self.Node, _node.Reachable);
@@ -255,7 +261,7 @@ internal sealed class Leadership
         if (verdict == RequestVerdict.Unknown)
             _replies.Send(open, LeaderOutcome.Unknown);
         else if (verdict == RequestVerdict.Repeated)
-            _replies.Add(new WaitingReply(open, end, index, _leader.BeginRead(), index > 0 && !end.IsRefused, NeedsCommit: true));
+            _replies.Add(new WaitingReply(open, end, index, _leader.BeginRead(), index > 0 && !end.IsRefused));
         return verdict != RequestVerdict.New;
     }
 
@@ -268,15 +274,15 @@ internal sealed class Leadership
             _outcomes.Remember(open.Request.Id, end, state.SeenIndex);
 
         // No power cut may undo a step of a transaction in one group, while another group keeps its next step.
-        bool needsCommit = state.NeedsCommit || task is InquireTask or DecideTask or CommitTask { Participants.Length: > 0 };
+        bool needsSync = state.NeedsSync || task is InquireTask or DecideTask or CommitTask { Participants.Length: > 0 };
         long index = task is InquireTask or DecideTask && !state.HasWritten ? NewestIndex : state.SeenIndex;
-        _needsSync |= needsCommit && index == state.OpenIndex;
+        _needsSync |= needsSync && index == state.OpenIndex;
 
         // The commit of its own entry confirms the term for a write. The replies of a hold count only after a commit.
         if (task is HoldTask or BlockTask or ProgramTask)
             _replies.Send(open, end);
         else if (task is not ForgetTask)
-            _replies.Add(new WaitingReply(open, end, index, state.HasWritten ? 0 : BeginRead(open), state.HasWritten, needsCommit));
+            _replies.Add(new WaitingReply(open, end, index, state.HasWritten ? 0 : BeginRead(open), state.HasWritten));
         _keys.Blocked.Serve(context);
         if (state.OpenBytes >= EntryBytesMax)
             ProposeEntry(context);
@@ -299,8 +305,8 @@ internal sealed class Leadership
             return;
         try
         {
-            _leader.Propose(_keys.State.TakeBody(), _outcomes.TakeOpen(), _needsSync);
-            _needsSync = false;
+            long index = _leader.Propose(_keys.State.TakeBody(), _outcomes.TakeOpen(), _needsSync);
+            (_syncedIndex, _needsSync) = (_needsSync ? index : _syncedIndex, false);
         }
         catch (PageUnavailableException failure)
         {

@@ -35,7 +35,7 @@ internal sealed class NewestState(RaftLog log, ulong term, StoredKeys stored) : 
     public bool HasWritten { get; set; }
 
     /// <summary>The present request uses a strong key, so no power cut may take back what it has written or seen.</summary>
-    public bool NeedsCommit { get; set; }
+    public bool NeedsSync { get; set; }
 
     /// <summary>About the size of the next entry.</summary>
     public long OpenBytes { get; private set; }
@@ -54,7 +54,7 @@ internal sealed class NewestState(RaftLog log, ulong term, StoredKeys stored) : 
     /// <returns>Null when the request must wait, for a read of the store or for an entry to be applied.</returns>
     public KeyVersion? Find(IActorContext context, StoreKey key, bool overwrites, bool seesPlainWrites)
     {
-        NeedsCommit |= key.IsStrong;
+        NeedsSync |= key.IsStrong;
         if (_overlay.Count == 0 || !_overlay.TryGetValue(key, out Overlaid? overlaid))
             return stored.Find(context, key, overwrites);
 
@@ -68,7 +68,7 @@ internal sealed class NewestState(RaftLog log, ulong term, StoredKeys stored) : 
         return overlaid.Version;
     }
 
-    public void BeginRequest() => (SeenIndex, HasWritten, NeedsCommit) = (0, false, false);
+    public void BeginRequest() => (SeenIndex, HasWritten, NeedsSync) = (0, false, false);
 
     public bool Has(StoreKey key) => _overlay.Count > 0 && _overlay.ContainsKey(key);
 

@@ -83,7 +83,7 @@ internal sealed class TransactionRuns(GroupKeys keys, TransactionLimits limits)
         keys.State.SeenIndex = Math.Max(keys.State.SeenIndex, transaction.SeenIndex);
         foreach (KeyCopy copy in transaction.Copies)
         {
-            keys.State.NeedsCommit |= copy.Key.IsStrong;
+            keys.State.NeedsSync |= copy.Key.IsStrong;
             if (copy.Start is { } start)
                 keys.Publish(context, copy.Key, start, copy.Version!, copy.EntryBytes);
         }

@@ -11,10 +11,12 @@ namespace AkkaKv.Core.Leaders;
 /// <param name="Index">The newest entry that it has written or seen; 0 for none.</param>
 /// <param name="Round">The round of heartbeats that confirms the term; 0 for none.</param>
 /// <param name="HasWritten">That entry has its changes, so the quorum of its request applies.</param>
-/// <param name="NeedsCommit">No power cut may take the entry back, at any durability.</param>
-internal readonly record struct WaitingReply(OpenRequest Open, TaskEnd End, long Index, ulong Round, bool HasWritten, bool NeedsCommit);
+internal readonly record struct WaitingReply(OpenRequest Open, TaskEnd End, long Index, ulong Round, bool HasWritten);
 
 /// <summary>Keeps the responses of one term until no later leader can contradict them.</summary>
+/// <remarks>
+/// A response waits until a majority has written its entry. That includes the sync if the entry or the durability asks for it.
+/// </remarks>
 internal sealed class WaitingReplies(Leaderships node, Group group, RaftMember member, Leader leader, ulong term)
 {
     // An origin gives up long before. So a quorum that is never reached costs no memory.
@@ -77,7 +79,7 @@ internal sealed class WaitingReplies(Leaderships node, Group group, RaftMember m
     public void Abandon(long index) => _waiting.RemoveAll(reply => reply.Index >= index);
 
     private bool IsDue(in WaitingReply reply) =>
-        reply.Round <= leader.ConfirmedRound && reply.Index <= (reply.NeedsCommit ? member.Log.Commit : leader.Acknowledged)
+        reply.Round <= leader.ConfirmedRound && reply.Index <= leader.Acknowledged
         && (!reply.HasWritten || !AsksForMore(reply.Open.Request)
             || IsReachedBy(reply.Open.Request, leader.HoldersOf(reply.Index, isSynced: false)));
 
