@@ -4,8 +4,6 @@ using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Groups;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Leaders;
-using AkkaKv.Core.Operations;
-using AkkaKv.Core.Raft;
 using AkkaKv.Core.Versions;
 using AkkaKv.Simulation.Workload;
 using AkkaKv.Simulation.World;
@@ -21,10 +19,9 @@ internal sealed class DatacenterChecker(SimWorld world) : IWorldObserver
 
     private readonly Dictionary<Address, IKeyRequest> _writes = [];
 
-    // An owner has a logged write once it has stored the entry with the outcome of its request.
-    private readonly Dictionary<OrderedOperation, HashSet<LogRequestId>> _requests = new(ReferenceEqualityComparer.Instance);
-    private readonly Dictionary<(Address, ulong), RequestOutcome[]> _staged = [];
-    private readonly HashSet<(SimNode Owner, ulong Origin, ulong Number)> _logged = [];
+    // An owner has a logged write once it has stored its entry. These are the entries under way, and what the stored ones have seen.
+    private readonly Dictionary<(Address, ulong), KeyWrite[]> _staged = [];
+    private readonly Dictionary<(SimNode Owner, StoreKey Key), VersionVector> _logged = [];
 
     private bool HasLostData => world.Disks.Losses.Count > 0 || world.Nodes.Any(static node => node.IsRotten);
 
@@ -33,43 +30,34 @@ internal sealed class DatacenterChecker(SimWorld world) : IWorldObserver
         if (request is GatewayPutRequest { Options: { W: Quorums.Local or Quorums.Each, Mode: QuorumMode.Strict }, Put.ExpiresAt: null }
             or GatewayOperationRequest { Options: { W: Quorums.Each, Mode: QuorumMode.Strict }, Key.Bucket: OrderedCalls.Bucket })
             _writes[request.ReplyTo] = request;
-        if (world.Shape.UsesLog && request is GatewayOperationRequest { Options.W: Quorums.Each } command)
-            _requests[command.Operation] = [];
     }
 
     public void WriteStaged(SimNode node, NodeStore store, StoreWriteRequest write)
     {
+        _staged.Remove((write.ReplyTo, write.Ticket));
         if (write.Space == StoreSpace.Entries && LogName.Of(write.Key).Index != LogName.HeadIndex)
-            _staged[(write.ReplyTo, write.Ticket)] = LogCodec.DecodeEntry(write.Object)!.Entry.Outcomes;
-        else
-            _staged.Remove((write.ReplyTo, write.Ticket));
+            _staged[(write.ReplyTo, write.Ticket)] = EntryBody.Decode(LogCodec.DecodeEntry(write.Object)!.Entry.Body)?.Writes ?? [];
     }
 
     public void WriteAnswered(SimNode node, Address to, StoreWriteResponse answer)
     {
-        if (_staged.Remove((to, answer.Ticket), out RequestOutcome[]? outcomes) && answer.Outcome == StoreOutcome.Done)
-            _logged.UnionWith(outcomes.Select(one => (node, one.Request.Origin, one.Request.Number)));
+        foreach (KeyWrite write in _staged.Remove((to, answer.Ticket), out var writes) && answer.Outcome == StoreOutcome.Done ? writes : [])
+        {
+            if (ObjectHead.TryDecode(write.Object, out ObjectHead head))
+                _logged[(node, write.Key)] = head.Seen.Join(_logged.GetValueOrDefault((node, write.Key), VersionVector.Empty));
+        }
     }
 
     public void MessageSent(NodeLifecycle process, Address from, Address to, Message message, int operation)
     {
-        foreach (LeaderRequest request in (message as LeaderRequests)?.Requests ?? [])
-        {
-            foreach (LogStep step in (request.Task as PipelineTask)?.Steps ?? [])
-            {
-                if (step.Operation is { } sent)
-                    _requests.GetValueOrDefault(sent)?.Add(request.Id);
-            }
-        }
-
         WriteReceipt? receipt = (message as PutResponse)?.Result.ValueOrDefault ?? (message as GatewayOperationResponse)?.Receipt;
         if (receipt?.Tag is not { } tag || !_writes.Remove(to, out IKeyRequest? put) || HasLostData)
             return;
         (var key, Dot dot) = (StoreKey.Of(put.Key.Bucket, put.Key.Name.Span), ClientPool.ParseTag(tag));
         foreach (IGrouping<string?, SimNode> owners in world.OwnersOf(key).GroupBy(static owner => owner.Member.Datacenter))
         {
-            int copies = owners.Count(owner =>
-                SetAt(owner, key) is not { } held || held.Seen.CounterOf(dot.Writer) >= dot.Counter || HasInLog(owner, put));
+            int copies = owners.Count(owner => SetAt(owner, key) is not { } held || held.Seen.CounterOf(dot.Writer) >= dot.Counter
+                || _logged.GetValueOrDefault((owner, key), VersionVector.Empty).Covers(dot));
             if ((put.Options.W == Quorums.Each || owners.Key == process.Node.Member.Datacenter) && 2 * copies <= owners.Count())
                 world.Fail(Copies, $"{to.Node} acknowledged {dot} of {key} with {copies} of {owners.Count()} copies in {owners.Key}");
         }
@@ -87,9 +75,6 @@ internal sealed class DatacenterChecker(SimWorld world) : IWorldObserver
                 world.Fail(Tombstones, $"{node.Id} reaps {key}, whose value {far.Id} still holds");
         }
     }
-
-    private bool HasInLog(SimNode owner, IKeyRequest write) => write is GatewayOperationRequest command
-        && _requests.GetValueOrDefault(command.Operation)?.Any(id => _logged.Contains((owner, id.Origin, id.Number))) is true;
 
     private static SiblingSet? SetAt(SimNode node, StoreKey key) =>
         node.Life is { } life && SiblingSetCodec.TryDecode(life.Store.Look(key).Object, out SiblingSet set) ? set : null;
