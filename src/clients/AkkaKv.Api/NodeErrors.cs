@@ -39,10 +39,6 @@ internal static class NodeErrors
     public static KvError NoFiles(string node) => new(
         KvErrorCode.NoCheckpoint, $"{node} keeps its data in memory, so it has no files to back up. Use 'akkakv export --key-by-key'.");
 
-    /// <summary>The reader of a backup would miss the acknowledged writes in the tails of the logs.</summary>
-    internal static KvError HasLogs(string node) => new(
-        KvErrorCode.NoCheckpoint, $"{node} has replicated logs, which a backup cannot read yet. Use 'akkakv export --key-by-key'.");
-
     /// <summary>The disk failed to read a file of a checkpoint.</summary>
     public static KvError FileUnreadable(string node, string file, string reason) => new(
         KvErrorCode.DataCorrupt, $"{node} cannot read {file}: {reason}. Run 'akkakv repair --node {node}', and check its disk.");

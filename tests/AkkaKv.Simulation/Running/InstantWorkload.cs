@@ -13,6 +13,8 @@ namespace AkkaKv.Simulation.Running;
 /// <param name="bank">Null in a run without transactions.</param>
 internal sealed class InstantWorkload(SimWorld world, Bank? bank, long durationTicks) : IWorkload, IWorldObserver
 {
+    public const string Readable = "each key of a backup can be read";
+
     private const int Backups = 4;
     private const int LinksOfBackup = 6;
 
@@ -38,7 +40,7 @@ internal sealed class InstantWorkload(SimWorld world, Bank? bank, long durationT
 
     public void WriteStaged(SimNode node, NodeStore store, StoreWriteRequest write)
     {
-        if (write.Key.IsDecision && _begun < _due && _random.Chance(0.2))
+        if ((write.Key.IsDecision || write.Space == StoreSpace.Entries) && _begun < _due && _random.Chance(0.2))
             world.After(1, () => Begin(_due));
     }
 
@@ -78,7 +80,14 @@ internal sealed class InstantWorkload(SimWorld world, Bank? bank, long durationT
         new InstantChecker(world, settled, beganAt, leftOut).Check(_chain.Links, bank);
 
         // The keys of all other workloads must decode too.
-        foreach ((string bucket, ReadOnlyMemory<byte> name) in backup.Keys())
-            _ = backup.ValuesOf(bucket, name.Span);
+        try
+        {
+            foreach ((string bucket, ReadOnlyMemory<byte> name) in backup.Keys())
+                _ = backup.ValuesOf(bucket, name.Span);
+        }
+        catch (IOException unreadable)
+        {
+            world.Fail(Readable, $"a backup without {leftOut} members: {unreadable.Message}");
+        }
     }
 }

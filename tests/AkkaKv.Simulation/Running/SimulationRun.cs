@@ -82,9 +82,7 @@ public sealed class SimulationRun
             options.Stock ? new StockWorkload(_world, ticks) : null,
             transfers,
             options.Ordered ? new OrderedWorkload(_world, _network, ticks, isolates: options.Seed % 2 == 1) : null,
-
-            // A node with logs refuses a backup of one instant.
-            options is { Backups: true, Log: false } ? new InstantWorkload(_world, transfers?.Bank, ticks) : null,
+            options.Backups ? new InstantWorkload(_world, transfers?.Bank, ticks) : null,
             options.Purges ? new PurgeWorkload(_world, ticks) : null,
         ];
     }

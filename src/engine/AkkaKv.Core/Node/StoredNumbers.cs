@@ -25,6 +25,10 @@ public static class StoredNumbers
     public static BucketCatalog BucketsOf(Func<string, ReadOnlyMemory<byte>> factOf) =>
         ConfigurationCodec.TryDecode(factOf(ConfigurationStore.FactName), out var agreed) ? agreed.Buckets : BucketCatalog.Empty;
 
+    /// <summary>The ring that the node knew; null for none.</summary>
+    public static RingSnapshot? RingOf(Func<string, ReadOnlyMemory<byte>> factOf) =>
+        ConfigurationCodec.TryDecode(factOf(ConfigurationStore.FactName), out var agreed) ? RingSnapshot.Of(agreed.Ring) : null;
+
     /// <summary>For a register, for the floor of a partition's reaped registers, or for its term.</summary>
     public static NumberFloors OfStrongKey(StoreKey key, SiblingSet stored) =>
         new(RegisterState.Of(stored).Promised * (RegisterState.IsTermKey(key) ? NumberFloors.RoundsPerSecond : 1), 0, 0);

@@ -17,6 +17,11 @@ namespace AkkaKv.Storage.Backup;
 public sealed class ClusterCopy(KeyRing? keys = null) : IDisposable
 {
     private readonly List<StoreCopy> _nodes = [];
+    private readonly CopiedLogs _logs = new();
+
+    // The newest of the copies with logs; null without logs.
+    private RingSnapshot? _ring;
+    private LoggedCopy? _logged;
 
     // The keys of a register are read one after the other.
     private (StoreKey Key, RegisterContent Content)? _register;
@@ -29,13 +34,22 @@ public sealed class ClusterCopy(KeyRing? keys = null) : IDisposable
     /// <remarks>The newest of all copies. A node that was away still has the keys of buckets that were emptied.</remarks>
     public BucketCatalog Buckets { get; private set; } = BucketCatalog.Empty;
 
+    private LoggedCopy? Logged => _logs.IsEmpty ? null : _logged ??= ReadLogs();
+
     /// <summary>Adds the copy of a node, and verifies every checksum in it. The directory is not changed.</summary>
     /// <exception cref="StoreOpenException">The copy is damaged, or has a newer format.</exception>
     /// <exception cref="IOException">The copy cannot be read, or one of its keys is missing.</exception>
     public void Add(IStoreDisk disk)
     {
         _nodes.Add(new StoreCopy(disk, keys));
-        _settled = null;
+        (_settled, _logged) = (null, null);
+        Decoded(() =>
+        {
+            _logs.Add(_nodes[^1].LogKeys, _nodes[^1].ReadLog);
+            return _logs;
+        });
+        if (!_logs.IsEmpty && StoredNumbers.RingOf(_nodes[^1].FactOf) is { } ring && !(_ring?.Epoch >= ring.Epoch))
+            _ring = ring;
         if (StoredNumbers.BucketsOf(_nodes[^1].FactOf) is var known && known.Epoch > Buckets.Epoch)
             Buckets = known;
     }
@@ -52,10 +66,9 @@ public sealed class ClusterCopy(KeyRing? keys = null) : IDisposable
         .Where(key => key.IsStrong && !key.IsDecision && Buckets.IsCurrent(key))
         .SelectMany(key => RegisterOf(key).FencedNames.Select(name => (key.Bucket, name, RegisterOf(key).FencingTokenOf(name))));
 
-    /// <summary>The merge of all replicas and hints of a key. Its intent is not settled: see <see cref="SettledCopy"/>.</summary>
+    /// <summary>The merge of all replicas, hints and logged writes of a key. Its intent is not settled: see <see cref="SettledCopy"/>.</summary>
     /// <exception cref="IOException">A record cannot be read.</exception>
-    public SiblingSet MergedOf(StoreKey key) =>
-        AgreedOf(key) ?? CopiedSets.Merge(_nodes.Select(node => node.Read(key)), [.. _nodes.Select(node => node.ReadHint(key))]);
+    public SiblingSet MergedOf(StoreKey key) => Logged is { } logged ? Decoded(() => logged.ObjectOf(key)) : StoredOf(key);
 
     /// <inheritdoc cref="SettledCopy.DraftOf"/>
     /// <exception cref="IOException">No copy has it.</exception>
@@ -88,7 +101,7 @@ public sealed class ClusterCopy(KeyRing? keys = null) : IDisposable
         .SelectMany(static node => node.Entries.Where(static entry => entry.IsStrong)
             .Select(node.KeyOf).Select(key => StoredNumbers.OfStrongKey(key, node.Read(key)))
             .Append(StoredNumbers.OfFacts(node.FactOf)))
-        .Aggregate(NumberFloors.None, static (all, one) => all.Merge(one));
+        .Aggregate(_logs.Floors, static (all, one) => all.Merge(one));
 
     public void Dispose() => _nodes.ForEach(static node => node.Dispose());
 
@@ -103,7 +116,17 @@ public sealed class ClusterCopy(KeyRing? keys = null) : IDisposable
                 yield return _nodes[node].KeyOf(entry);
             last = entry.Key;
         }
+
+        foreach (StoreKey key in onlyStrong ? [] : Logged?.Keys ?? [])
+        {
+            var print = KeyPrint.Of(key.Span);
+            if (_nodes.TrueForAll(node => (node.Find(print, CopyKind.Object) ?? node.Find(print, CopyKind.Hint)) is null))
+                yield return key;
+        }
     }
+
+    private SiblingSet StoredOf(StoreKey key) =>
+        AgreedOf(key) ?? CopiedSets.Merge(_nodes.Select(node => node.Read(key)), [.. _nodes.Select(node => node.ReadHint(key))]);
 
     // Nearly all keys have equal copies and no hint, so they need one read and no merge. Encrypted copies have different digests.
     private SiblingSet? AgreedOf(StoreKey key)
@@ -131,15 +154,29 @@ public sealed class ClusterCopy(KeyRing? keys = null) : IDisposable
         return last.Content;
     }
 
-    private T Settle<T>(StoreKey key, Func<SettledCopy, StoreKey, T> read)
+    private T Settle<T>(StoreKey key, Func<SettledCopy, StoreKey, T> read) =>
+        Decoded(() => read(_settled ??= new SettledCopy(MergedOf, Buckets) { DraftOf = DraftOf, IsInstant = IsInstant }, key));
+
+    private LoggedCopy ReadLogs() => Decoded(() => new LoggedCopy(
+        _logs,
+        _ring ?? throw new InvalidDataException("The backup has replicated logs, but no configuration of its cluster."),
+        StoredOf,
+        key => _nodes.Select(node => node.Read(key)),
+        IsInstant));
+
+    private static T Decoded<T>(Func<T> read)
     {
         try
         {
-            return read(_settled ??= new SettledCopy(MergedOf, Buckets) { DraftOf = DraftOf, IsInstant = IsInstant }, key);
+            return read();
         }
         catch (FormatException unknown)
         {
             throw new IOException($"A newer release wrote {unknown.Message}. Restore the backup with that release.", unknown);
+        }
+        catch (InvalidDataException lacking)
+        {
+            throw new IOException($"{lacking.Message} Restore from another backup.", lacking);
         }
     }
 

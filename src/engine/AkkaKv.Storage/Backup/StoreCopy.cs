@@ -54,6 +54,9 @@ internal sealed class StoreCopy : IRecordReader, IDisposable
     /// <summary>The objects and the hints, in the order of their <see cref="KeyPrint"/>.</summary>
     public IEnumerable<CopyEntry> Entries => _index.Entries.Where(static entry => entry.Kind <= CopyKind.Hint);
 
+    /// <summary>The keys of the replicated logs' records.</summary>
+    public IEnumerable<StoreKey> LogKeys => _index.Entries.Where(static entry => entry.Kind == CopyKind.Entry).Select(KeyOf);
+
     public static CopyKind KindOf(StoreSpace space) => space switch
     {
         StoreSpace.Objects => CopyKind.Object,
@@ -84,6 +87,9 @@ internal sealed class StoreCopy : IRecordReader, IDisposable
     /// <exception cref="IOException">The record cannot be read.</exception>
     public ObjectBundle ReadHint(StoreKey key) =>
         HintCodec.TryDecode(BytesOf(key, StoreSpace.Hints), out HintRecord hint) ? hint.Bundle : throw Unreadable(key, StoreSpace.Hints);
+
+    /// <returns>Empty when there is none.</returns>
+    public ReadOnlyMemory<byte> ReadLog(StoreKey key) => BytesOf(key, StoreSpace.Entries);
 
     /// <returns>Null unless this node's record names the draft. Another node may have freed some of its pages.</returns>
     public SiblingSet? ReadDraft(StoreKey key, ObjectHead draft) =>

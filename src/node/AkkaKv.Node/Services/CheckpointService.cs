@@ -22,9 +22,6 @@ internal sealed class CheckpointService(INodeStore store, TimeProvider clock) : 
     private int _count;
     private volatile BackupProgress? _lastEnded;
 
-    /// <summary>Why the node makes no checkpoint; null when it does.</summary>
-    public KvError? Refusal { get; init; }
-
     /// <summary>The open checkpoints, and the last one that has ended. Those of a follower's instants are too brief to show.</summary>
     public IReadOnlyList<BackupProgress> Progress() =>
     [
@@ -44,9 +41,6 @@ internal sealed class CheckpointService(INodeStore store, TimeProvider clock) : 
     /// <param name="pauses">It is part of a cut. Its backup closes an earlier checkpoint next, so it may exceed the limit by one.</param>
     public KvError? Begin(TaskCompletionSource<StoreCheckpoint> made, bool pauses)
     {
-        if (Refusal is not null)
-            return Refusal;
-
         bool hasRoom = Interlocked.Increment(ref _count) <= CheckpointsMax + (pauses ? 1 : 0);
         if (hasRoom && store.TryBeginCheckpoint(OnMade))
             return null;

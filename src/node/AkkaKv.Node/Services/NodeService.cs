@@ -67,7 +67,7 @@ internal abstract class NodeService : IAkkaKvNode, IBucketCounter, IFloorAdmin, 
         Programs = new ProgramService(runtime, _strong.RunForwardedAsync);
         Ids = new IdService(runtime, _strong, _gateway, self, plan.Actors.Ids, Limits, clock);
         _buckets = new BucketService(this, _gateway, self, plan.Actors.Gateway, hasLog: _store.Status.Compaction is not null);
-        _checkpoints = new CheckpointService(_store, clock) { Refusal = _gateway.UsesLog ? NodeErrors.HasLogs(self.Name) : null };
+        _checkpoints = new CheckpointService(_store, clock);
         Readiness = new HealthService(runtime, plan, _store, _gateway, Topology, clock);
         OwnBackups = new MemberBackups(_store, _checkpoints, Readiness, clock);
         Keys = new KeyService(this, runtime, _gateway, events);

@@ -1,0 +1,95 @@
+using System.Text;
+using AkkaKv.Core.Backups;
+using AkkaKv.Core.Groups;
+using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Leaders;
+using AkkaKv.Core.Raft;
+using AkkaKv.Core.Ring;
+using AkkaKv.Core.Versions;
+
+namespace AkkaKv.Core.Tests.Backups;
+
+public sealed class LoggedCopyTests
+{
+    private static readonly RingTopology Topology = new(1, 8, 3, [.. "abcde".Select(name => new RingMember(new NodeId($"{name}")))]);
+    private static readonly RingSnapshot Ring = RingSnapshot.Of(Topology);
+    private static readonly Group[] Groups = [.. new GroupMap(Ring).All];
+    private static readonly StoreKey Left = KeyIn(Groups[0]);
+    private static readonly StoreKey Right = KeyIn(Groups[1]);
+
+    private readonly CopiedLogs _logs = new();
+
+    [Fact]
+    public void Only_the_most_up_to_date_tail_counts()
+    {
+        AddMember(Groups[0].Name, (Term: 2, Write(Left, 1, "dropped")), (2, Write(Left, 2, "dropped too")));
+        AddMember(Groups[0].Name, (Term: 3, Write(Right, 3, "committed")));
+        AddMember(Groups[0].Name);
+
+        LoggedCopy copy = Read(Ring);
+
+        copy.Keys.ShouldBe([Right]);
+        TextOf(copy, Right).ShouldBe("committed");
+        _logs.Floors.Term.ShouldBe(3UL);
+    }
+
+    [Theory]
+    [InlineData(PrepareState.Prepared, true, "new")]
+    [InlineData(PrepareState.Committed, true, "new")]
+    [InlineData(PrepareState.None, true, "")]
+    [InlineData(PrepareState.None, false, "new")]
+    public void A_prepare_counts_only_if_its_transaction_may_have_committed(PrepareState other, bool isInstant, string expected)
+    {
+        AddMember(Groups[0].Name, (2, Slot(Groups[0], PrepareState.Prepared, Write(Left, 1, "new"))));
+        AddMember(Groups[1].Name, other == PrepareState.None ? [] : [(2, Slot(Groups[1], other, Write(Right, 1, "new")))]);
+
+        TextOf(Read(Ring, isInstant), Left).ShouldBe(expected);
+    }
+
+    [Theory]
+    [InlineData(false, "old")]
+    [InlineData(true, "")]
+    public void The_tail_of_a_log_counts_only_until_its_successor_has_begun(bool hasBegun, string expected)
+    {
+        RingSnapshot later = RingSnapshot.Of(Topology with { Generation = 2 });
+        AddMember(Groups[0].Name, (2, Write(Left, 1, "old")));
+        if (hasBegun)
+            AddMember(new GroupMap(later).Of(Left).Name);
+
+        TextOf(Read(later), Left).ShouldBe(expected);
+    }
+
+    private static StoreKey KeyIn(Group group) => Enumerable.Range(0, 1000).Select(at => StoreKey.Of("db0", Encoding.ASCII.GetBytes($"k{at}")))
+        .First(key => group.Partitions.Contains(Ring.PartitionOf(key)));
+
+    private static KeyWrite Write(StoreKey key, ulong ballot, string value) => Write(key, ballot, Encoding.ASCII.GetBytes(value));
+
+    private static KeyWrite Write(StoreKey key, ulong ballot, ReadOnlyMemory<byte> value) => new(
+        key, SiblingSetCodec.Encode(SiblingSet.Empty.Put(VersionVector.Empty, new Dot(OrderBallot.Writer, ballot), new(value, null, 1))), 0);
+
+    private static KeyWrite Slot(Group group, PrepareState state, KeyWrite write) => Write(
+        PrepareRecord.KeyOf(0, group.Partitions[0], Ring.Partitions),
+        ballot: 2,
+        new PrepareRecord(state, 7, [Groups[0].Address, Groups[1].Address], EntryBody.Encode(0, [write]), Program: null).Encode());
+
+    private static string TextOf(LoggedCopy copy, StoreKey key) =>
+        string.Concat(copy.ObjectOf(key).Plain.ToArray().Select(value => Encoding.ASCII.GetString(value.Content.Payload.Span)));
+
+    private LoggedCopy Read(RingSnapshot ring, bool isInstant = true) => new(_logs, ring, _ => SiblingSet.Empty, _ => [], isInstant);
+
+    /// <summary>Adds a node whose member has applied only the start.</summary>
+    private void AddMember(LogName log, params (ulong Term, KeyWrite Write)[] tail)
+    {
+        var last = new EntryId(1, EntryId.StartIndex);
+        var head = new HeadRecord(new HardState(tail.Select(one => one.Term).DefaultIfEmpty(1UL).Max(), false), new LogPrefix(last), last.Index, 0);
+        Dictionary<StoreKey, ReadOnlyMemory<byte>> records = new() { [log.KeyOf(LogName.HeadIndex)] = LogCodec.Encode(head) };
+        foreach ((ulong term, KeyWrite write) in tail)
+        {
+            var entry = new LogEntry(new EntryId(term, last.Index + 1), EntryKind.Data, EntryBody.Encode(0, [write]), []);
+            records[log.KeyOf(entry.Id.Index)] = LogCodec.Encode(entry, last.Term);
+            last = entry.Id;
+        }
+
+        _logs.Add(records.Keys, records.GetValueOrDefault);
+    }
+}
