@@ -36,8 +36,8 @@ internal interface ICommandStore
     /// <summary>They follow the memory of this node, and the format level of the cluster.</summary>
     TransactionLimits TransactionLimits { get; }
 
-    /// <summary>True where a transaction of writes reaches its leader as they are, and needs no program for that.</summary>
-    bool IsLogged(string bucket);
+    /// <summary>True when a transaction of writes reaches its leader as they are, and needs no program for that.</summary>
+    bool UsesLog { get; }
 
     /// <summary>False where a read of one key asks only one replica.</summary>
     bool OrdersReads(string bucket, RequestOptions options);

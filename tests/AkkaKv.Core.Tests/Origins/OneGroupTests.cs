@@ -189,18 +189,6 @@ public sealed class OneGroupTests
     }
 
     [Fact]
-    public void A_transaction_refuses_a_strong_key()
-    {
-        TestTransaction mixed = _cluster.Begin(Leader);
-        mixed.Run("set a 1");
-
-        mixed.Send(TransactionAction.Run, [new(EntryKey.FromText("strong:s", "k"), OrderWorld.CommandOf("get k"))])
-            .Finish().ShouldBe("InvalidBucket");
-
-        World.RunAll(Leader, "get a").ShouldBe([""]);
-    }
-
-    [Fact]
     public void A_command_sees_an_acknowledged_plain_write_that_missed_the_leader()
     {
         World.Loses = (from, to, message) => from.Node != Leader && to.Node == Leader && message is Core.Replica.ReplicaMergeRequest;

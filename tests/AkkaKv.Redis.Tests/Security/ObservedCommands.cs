@@ -12,7 +12,7 @@ internal sealed class ObservedCommands(ICommandStore inner, Func<string, Task> b
 
     public TransactionLimits TransactionLimits => inner.TransactionLimits;
 
-    public bool IsLogged(string bucket) => inner.IsLogged(bucket);
+    public bool UsesLog => inner.UsesLog;
 
     public async ValueTask<KvResult<CommandReply>> RunAsync(EntryKey key, byte[][] command, bool isResp3, RequestOptions options)
     {

@@ -30,9 +30,7 @@ internal sealed class Bank : IWorldObserver
     public Bank(SimWorld world)
     {
         (_world, _random, Transactions) = (world, world.Streams.Of("bank"), new TransactionClient(world));
-
-        // No transaction has both strong keys and those of a log.
-        int strong = _random.Of(0, 0, 0, 0, world.Shape.UsesLog ? 0 : 2, 4);
+        int strong = _random.Of(0, 0, 0, 0, 2, 4);
         AccountKind[] kinds = [AccountKind.Text, AccountKind.List, AccountKind.Text, _random.Of(AccountKind.Text, AccountKind.Stream)];
         Accounts = [.. kinds.Select((kind, at) => new Account(at, KeyOf(at), kind))];
         _copies = Array.ConvertAll(Accounts, one => VoterCopies.OfOrdered(world, one.Stored));

@@ -22,7 +22,7 @@ internal sealed class ScriptHost(SimWorld world)
     {
         foreach (NodeLifecycle life in world.Deployed.Select(static one => one.Life).OfType<NodeLifecycle>().Where(_serving.Add))
         {
-            for (int loop = 0; loop < life.Loops; loop++)
+            for (int loop = 0; !world.Shape.UsesLog && loop < life.Loops; loop++)
                 Serve(life.Node, new Address(life.Node.Id, ActorRole.Transactions, (ulong)loop));
             if (world.Shape.UsesLog)
                 Serve(life.Node, new Address(life.Node.Id, ActorRole.Groups, 0));
@@ -36,12 +36,12 @@ internal sealed class ScriptHost(SimWorld world)
             Keys = Array.ConvertAll(declared, static one => one.Key),
             Style = _random.Of(TransactionStyle.Interactive, TransactionStyle.Listed, TransactionStyle.Blind),
             MayShare = true,
-            ReportsVersions = Array.TrueForAll(declared, static one => one.Stored.IsStrong),
+            ReportsVersions = !world.Shape.UsesLog && Array.TrueForAll(declared, static one => one.Stored.IsStrong),
             CallsDrafts = _random.Chance(0.7),
         };
         var program = new TransactionProgram(BitConverter.GetBytes(_scripts.Count), HasOneKey: declared.Length == 1);
         _scripts.Add((steps, attempt));
-        Address coordinator = world.Shape.CoordinatorOf(node, declared[0].Key, node.Life?.GatewayOf(declared[0].Stored).Number ?? 0);
+        Address coordinator = world.Shape.CoordinatorOf(node, node.Life?.GatewayOf(declared[0].Stored).Number ?? 0);
         Attempt(node, coordinator, steps, attempt with { Program = mayForward ? program : null }, (outcome, error, result) =>
         {
             int versionBytes = attempt.ReportsVersions ? sizeof(ulong) * declared.Length : 0;
@@ -66,7 +66,7 @@ internal sealed class ScriptHost(SimWorld world)
     private void Execute(SimNode node, Address executor, ProgramRequest program)
     {
         (BookingStep[] steps, TransactionAttempt attempt) = _scripts[BitConverter.ToInt32(program.Body.Span)];
-        Address coordinator = world.Shape.CoordinatorOf(node, attempt.Keys[0], executor.Number);
+        Address coordinator = world.Shape.CoordinatorOf(node, executor.Number);
         Attempt(node, coordinator, steps, attempt with { Number = _random.NextUInt64(), Origin = program }, (outcome, error, result) =>
         {
             ProgramState state = outcome == OperationOutcome.Ok ? ProgramState.Done

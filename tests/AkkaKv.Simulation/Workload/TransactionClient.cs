@@ -28,7 +28,7 @@ internal sealed class TransactionClient(SimWorld world)
         {
             Keys = [.. steps.Select(static step => step.Account.Key).Distinct()],
             IsInteractive = true,
-            UsesPieces = !onlyReads && world.Shape.HasTinyPages && _drafts.Chance(0.2) && !IsLogged(steps[0].Account),
+            UsesPieces = !onlyReads && world.Shape.HasTinyPages && _drafts.Chance(0.2),
         };
         return new(new() { OnlyReads = onlyReads, HasOwnOptions = _random.Chance(0.4) }, options, RetryTimeout);
     }
@@ -56,7 +56,7 @@ internal sealed class TransactionClient(SimWorld world)
         {
             (TransactionAction action, BookingStep[] some) = plan.Dequeue();
             TransactionStep[] sent = [.. some.Select(static one => new TransactionStep(one.Account.Key, one.Command))];
-            Ask(node, steps[0].Account.Key, attempt, action, sent, isFirst, reply =>
+            Ask(node, attempt, action, sent, isFirst, reply =>
             {
                 foreach ((BookingStep step, ReadOnlyMemory<byte> bytes) in some.Zip(reply?.Replies ?? []))
                     step.Take(bytes);
@@ -79,7 +79,7 @@ internal sealed class TransactionClient(SimWorld world)
     public void RunBlocking(SimNode node, EntryKey key, CommandOperation command, RequestOptions options, Action<ReadOnlyMemory<byte>> done)
     {
         (TransactionAttempt attempt, var step) = (AttemptOf(node, options), new TransactionStep(key, command));
-        Block(node, attempt, step, _ => Ask(node, key, attempt, TransactionAction.Execute, [step], isFirst: false, reply =>
+        Block(node, attempt, step, _ => Ask(node, attempt, TransactionAction.Execute, [step], isFirst: false, reply =>
             done(reply is { Error: null, Replies: [var only] } ? only : default)));
     }
 
@@ -88,8 +88,7 @@ internal sealed class TransactionClient(SimWorld world)
     {
         TransactionStep[] all =
             [.. steps.Select(static one => new TransactionStep(one.Account.Key, one.Command)), .. ForEachKey("kv.pace")];
-        EntryKey first = all[0].Key;
-        Ask(node, first, attempt, TransactionAction.Run, all, isFirst: true, reply =>
+        Ask(node, attempt, TransactionAction.Run, all, isFirst: true, reply =>
         {
             foreach ((BookingStep step, ReadOnlyMemory<byte> bytes) in steps.Zip(reply?.Replies ?? []))
                 step.Take(bytes);
@@ -104,18 +103,15 @@ internal sealed class TransactionClient(SimWorld world)
             if (reply is not { Error: null })
                 done(OperationOutcome.NotAttempted, reply?.Error);
             else if (isSealed)
-                Ask(node, first, attempt, TransactionAction.Commit, [], isFirst: false, end =>
+                Ask(node, attempt, TransactionAction.Commit, [], isFirst: false, end =>
                     done(Bank.OutcomeOf(end, end?.Error), end?.Error));
             else
                 world.After(_drafts.Micros(100, 20_000), Seal);
         }
 
-        void Seal() => Ask(node, first, attempt, TransactionAction.Run, ForEachKey("kv.seal"), isFirst: false, reply =>
+        void Seal() => Ask(node, attempt, TransactionAction.Run, ForEachKey("kv.seal"), isFirst: false, reply =>
             Continue(reply, isSealed: reply?.Replies.All(static one => one.Span.StartsWith(":1"u8)) is true));
     }
-
-    /// <remarks>A log refuses a transaction in pieces.</remarks>
-    private bool IsLogged(Account account) => world.Shape.UsesLog && !account.Stored.IsStrong;
 
     private TransactionAttempt AttemptOf(SimNode node, RequestOptions options) =>
         new(_random.NextUInt64(), node.ClusterNow.UtcTicks, options);
@@ -135,24 +131,23 @@ internal sealed class TransactionClient(SimWorld world)
     }
 
     private void Block(SimNode node, TransactionAttempt attempt, TransactionStep step, Action<TransactionResponse?> woken) =>
-        Ask(node, step.Key, attempt, TransactionAction.Block, [step], isFirst: true, reply =>
+        Ask(node, attempt, TransactionAction.Block, [step], isFirst: true, reply =>
         {
             if (reply is { Error: null })
-                Ask(node, step.Key, attempt, TransactionAction.Await, [], isFirst: false, woken);
+                Ask(node, attempt, TransactionAction.Await, [], isFirst: false, woken);
             else
                 woken(reply);
         });
 
     private void Ask(
         SimNode node,
-        EntryKey first,
         TransactionAttempt attempt,
         TransactionAction action,
         TransactionStep[] steps,
         bool isFirst,
         Action<TransactionResponse?> answered)
     {
-        Address coordinator = world.Shape.CoordinatorOf(node, first);
+        Address coordinator = world.Shape.CoordinatorOf(node);
         world.Calls.Ask(node, coordinator, to => new TransactionRequest(attempt, action, steps, isFirst, to), PatienceTicks, reply =>
         {
             if (reply is null)

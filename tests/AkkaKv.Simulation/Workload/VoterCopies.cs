@@ -63,5 +63,5 @@ internal sealed class VoterCopies : IWorldObserver
 
     private bool HasLostCopy(SimNode node) =>
         _catchingUp.Contains(node) || node.IsDead || _world.Line.WasDeclaredDead(node) || _world.Damaged.HasAny(node, _records)
-        || (!_key.IsStrong && _world.Damaged.HasRecordOfLog(node));
+        || _world.Damaged.HasRecordOfLog(node);
 }

@@ -164,7 +164,7 @@ internal sealed record WorldShape
     /// <summary>The nodes vote on strong keys.</summary>
     public bool Strong { get; init; }
 
-    /// <summary>Replicated logs order the ordinary keys. It needs <see cref="Strong"/>, and one event loop.</summary>
+    /// <summary>Replicated logs order all commands, transactions and strong keys. It needs <see cref="Strong"/>, and one event loop.</summary>
     public bool UsesLog { get; init; }
 
     /// <summary>The nodes have an event log and a feed.</summary>
@@ -176,9 +176,9 @@ internal sealed record WorldShape
     /// <summary>The R or W with which a client asks for a majority. Where N changes it is null, the default.</summary>
     internal int? Majority => Resizes ? null : (Replicas / 2) + 1;
 
-    /// <summary>The actor that coordinates a transaction which begins with this key.</summary>
-    internal Address CoordinatorOf(SimNode node, EntryKey first, ulong loop = 0) =>
-        new(node.Id, UsesLog && !StrongNames.IsStrong(first.Bucket) ? ActorRole.Origin : ActorRole.Transactions, loop);
+    /// <summary>The actor that coordinates the transactions of an event loop.</summary>
+    internal Address CoordinatorOf(SimNode node, ulong loop = 0) =>
+        new(node.Id, UsesLog ? ActorRole.Origin : ActorRole.Transactions, loop);
 
     /// <summary>The limits cause Busy without any fault.</summary>
     public bool IsCrowded => PendingBytesMax < 64 << 10 || UnderWayMax < 1000;

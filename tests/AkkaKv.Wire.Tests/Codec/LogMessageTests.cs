@@ -1,10 +1,12 @@
 using System.Buffers;
+using AkkaKv.Api;
 using AkkaKv.Core.Groups;
 using AkkaKv.Core.Holds;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Leaders;
 using AkkaKv.Core.Operations;
 using AkkaKv.Core.Raft;
+using AkkaKv.Core.Registers;
 using AkkaKv.Core.Replication;
 using AkkaKv.Wire.Codec;
 
@@ -53,6 +55,7 @@ public sealed class LogMessageTests
     {
         LogEntry seal = new(new EntryId(5, 10), EntryKind.Seal, default, []);
         var write = new WriteOperation(new(default, null, 1), Core.Versions.VersionVector.Empty, WriteRequirement.None);
+        var read = new StrongRequest("strong:b", [new StrongStep(StepKind.Get, new byte[] { 1 })]);
         (string Rule, Message Message)[] cases =
         [
             ("the terms of entries rise", Batch(Append(3))),
@@ -64,7 +67,10 @@ public sealed class LogMessageTests
             ("a snapshot has no term above", Batch(new SnapshotRequest(5, 1, new LogPrefix(new EntryId(6, 9))))),
             ("written before it is synced", Batch(new AppendResponse(5, 1, new Responder(1, false), Written: 3, Synced: 4))),
             ("an incarnation is not 0", Batch(new VoteResponse(5, 1, default, IsGranted: true))),
-            ("only ordinary keys", Request(new PipelineTask([new(StoreKey.Of("strong:b", "key"u8), null)]))),
+            ("no floor and no prepare", Request(new ExecuteTask([new(RegisterState.FloorKeyOf(0, 8), null)], AbortsAtError: false))),
+            ("no floor and no prepare", Request(new PipelineTask([new(StoreKey.Of(StoreKey.DecisionBucket, "key"u8), null)]))),
+            ("a forwarded request is valid", Request(new RegisterTask(Key, new StrongRequest("strong:b", []), 1, false, null))),
+            ("a command that writes replaces a write", Request(new RegisterTask(Key, read, 1, false, new(["incr"u8.ToArray(), [1]], false)))),
             ("only a pipeline has puts", Request(new ExecuteTask([new(Key, write)], AbortsAtError: false))),
             ("has an origin", Request(new HoldTask(new TransactionId(Origin with { Role = ActorRole.Replica }, 1, 1), []))),
             ("a refusal has an error", new LeaderResponses(1, [new(1, LeaderOutcome.Refused, 5)])),

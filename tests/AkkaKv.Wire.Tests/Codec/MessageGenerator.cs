@@ -388,8 +388,8 @@ internal sealed class MessageGenerator(ulong seed)
 
     private LeaderTask Task(TransactionId id)
     {
-        LogStep[] steps = Some(() => new LogStep(Key(), Flip() ? null : new CommandOperation([Bytes(9), Bytes(30)], Flip())));
-        LeaderTask task = Random.Next(12) switch
+        LogStep[] steps = Some(() => new LogStep(Flip() ? Key() : Register, Flip() ? null : new CommandOperation([Bytes(9), Bytes(30)], Flip())));
+        LeaderTask task = Random.Next(13) switch
         {
             0 => new PipelineTask([.. steps, new(Key(), new WriteOperation(Content(), Vector(), (WriteRequirement)Random.Next(2)))]) { ReadsMajority = Flip() },
             1 => new ExecuteTask(steps, Flip()),
@@ -405,10 +405,15 @@ internal sealed class MessageGenerator(ulong seed)
             8 => new ReleaseTask(id.Number),
             9 => new RenewTask(id.Number),
             10 => new BlockTask(id, steps, new TimeSpan(Epoch())),
+            11 => OfRegister(Strong() with { Timeout = null }),
             _ => new ProgramTask(Key(), Bytes(300), Epoch(), Flip()),
         };
         return task is StepsTask some ? some with { WithoutContext = Flip(), ReplyBytesMax = Flip() ? long.MaxValue : Epoch() } : task;
     }
+
+    private RegisterTask OfRegister(StrongRequest request) => new(
+        Register, request, Random.Next(int.MaxValue), Flip(),
+        request is { Steps: [{ Kind: StepKind.Put }], Id: null } ? new CommandOperation([Bytes(9), Bytes(30)], Flip()) : null);
 
     private LeaderResponse OfLeader()
     {

@@ -40,11 +40,12 @@ internal sealed class LossWatch
         for (ulong partition = 0; loss.Round > _published.Round && partition < (ulong)view.Configuration.Partitions; partition++)
         {
             context.Send(new Address(view.Self, ActorRole.Replica, partition), new FloorsRaised(loss.Floors) { IsOfLoss = true });
-            context.Send(new Address(view.Self, ActorRole.Order, partition), new FloorsRaised(loss.Floors));
+            if (view.Configuration.Generation == 0)
+                context.Send(new Address(view.Self, ActorRole.Order, partition), new FloorsRaised(loss.Floors));
         }
 
         if (loss.Round > _published.Round && view.Configuration.Generation > 0)
-            context.Send(new Address(view.Self, ActorRole.Groups, 0), new FloorsRaised(loss.Floors));
+            context.Send(new Address(view.Self, ActorRole.Groups, 0), new FloorsRaised(loss.Floors) { IsOfLoss = true });
         if (loss.Round > _published.Round)
             context.Send(new Address(view.Self, ActorRole.History, 0), new FloorsRaised(loss.Floors) { IsOfLoss = true });
         NodeId[] uninformed =

@@ -133,7 +133,19 @@ public sealed class GatewayActor : Actor
         var all = new Quorum(Ring.ReplicaCount, Ring.ReplicaCount, Ring.ReplicaCount, Strict: true, request.Timeout ?? Options.Timeout);
         StoreKey key = strong.Hashed ?? StoreKey.Holding(request.Bucket, request.Steps[0].Key.Span);
         RequestPlan plan = _planner.PlanOf(context, key, all, strong.ReplyTo, strong.Ticket);
-        Adoption.Begin(context, new StrongCoordinator(plan, request, _planner.IsClusterTimeAhead(context), Options.Lateness.Initial)
+        bool isAhead = _planner.IsClusterTimeAhead(context);
+
+        // A kept snapshot is in the memory of one node, whose replica reads it.
+        if (Options.UsesLog && RegisterSnapshots.NodeOf(request) is null)
+        {
+            // A command makes its times of expiry by the cluster's clock.
+            var command = (CommandOperation?)strong.Operation;
+            Adoption.Begin();
+            context.Send(CoordinatorOf(context), new CheckedStrongRequest(plan, request, isAhead && command is null, command));
+            return;
+        }
+
+        Adoption.Begin(context, new StrongCoordinator(plan, request, isAhead, Options.Lateness.Initial)
         {
             UsesPrimary = Options.Votes, Operation = strong.Operation,
             IsPassedOn = strong.IsPassedOn,
@@ -212,9 +224,9 @@ public sealed class GatewayActor : Actor
 
     private Address ReceiverOfPlainWrite(IActorContext context, IKeyRequest request, StoreKey key, Quorum quorum)
     {
-        if (!Options.IsLogged(key) || !Ring.IsFounded || !RedisDatabases.TakesCommands(request.Key.Bucket))
+        if (!Options.UsesLog || !Ring.IsFounded || !RedisDatabases.TakesCommands(request.Key.Bucket))
             return request.ReplyTo;
-        (Address origin, TimeSpan deadline) = (CoordinatorOf(context, key), context.Now + quorum.Timeout);
+        (Address origin, TimeSpan deadline) = (CoordinatorOf(context), context.Now + quorum.Timeout);
         return context.Spawn(ActorRole.Request, new PlainWriteCoordinator(Ring.Buckets.Current(key), request.ReplyTo, origin, deadline));
     }
 
@@ -248,7 +260,7 @@ public sealed class GatewayActor : Actor
         foreach ((StoreKey key, CommandOperation command) in run.Commands)
             _uses.Note(context, key, command, run.Options);
         Adoption.Begin();
-        context.Send(CoordinatorOf(context, run.Commands[0].Key), new OrderedRun(run, _runs));
+        context.Send(CoordinatorOf(context), new OrderedRun(run, _runs));
     }
 
     private void Order(IActorContext context, OrderedCall call)
@@ -262,13 +274,12 @@ public sealed class GatewayActor : Actor
 
         TimeSpan deadline = context.Now + call.Plan.Quorum.Timeout;
         if (call.Need != OrderNeed.None && _planner.HasPrimaryFor(call.Plan.Quorum))
-            context.Send(CoordinatorOf(context, call.Plan.Key), call);
+            context.Send(CoordinatorOf(context), call);
         else
             context.Spawn(ActorRole.Request, new UnorderedCoordinator(call, Options, deadline));
     }
 
-    private Address CoordinatorOf(IActorContext context, StoreKey key) =>
-        context.Self with { Role = Options.IsLogged(key) ? ActorRole.Origin : ActorRole.Runs };
+    private Address CoordinatorOf(IActorContext context) => context.Self with { Role = Options.UsesLog ? ActorRole.Origin : ActorRole.Runs };
 
     private void OnDamaged(IActorContext context, StoreRecordDamaged damaged)
     {

@@ -75,7 +75,7 @@ public sealed record GatewayOptions
     /// <summary>The node has the actors that order writes.</summary>
     internal bool Votes { get; init; }
 
-    /// <summary>The replicated logs order the keys of ordinary buckets. It needs <see cref="Votes"/>, and one gateway.</summary>
+    /// <summary>The replicated logs order all commands, transactions and strong keys. It needs <see cref="Votes"/>, and one gateway.</summary>
     /// <remarks>No setting has it yet. All nodes of a cluster must have the same value from its founding on.</remarks>
     internal bool UsesLog { get; init; }
 
@@ -122,9 +122,6 @@ public sealed record GatewayOptions
             MajorityRule.Accept => WithoutMajority ?? Api.WithoutMajority.Accept,
             _ => WithoutMajority,
         };
-
-    /// <summary>True for a key whose ordered writes are entries of a log.</summary>
-    internal bool IsLogged(StoreKey key) => UsesLog && !key.IsStrong && !key.IsSystem;
 
     internal IEnumerable<string> NamedBuckets =>
         Buckets.Select(static one => one.Key).Concat(Agreed.Entries.Select(static one => one.Name));

@@ -46,8 +46,12 @@ public sealed record PipelineTask(LogStep[] Steps) : StepsTask(Steps)
 /// <param name="NowMillis">The cluster's time at the client's node, in Unix milliseconds.</param>
 /// <param name="IsClockAhead">That time is far ahead of all other clocks, so nothing expires by it.</param>
 /// <param name="Command">Takes the place of the only step; null for none.</param>
-public sealed record RegisterTask(
-    StoreKey Key, StrongRequest Request, long NowMillis, bool IsClockAhead, CommandOperation? Command) : LeaderTask;
+public sealed record RegisterTask(StoreKey Key, StrongRequest Request, long NowMillis, bool IsClockAhead, CommandOperation? Command)
+    : LeaderTask
+{
+    /// <summary>The client's bytes in it.</summary>
+    public long Bytes => Request.Steps.Sum(static step => (long)step.Key.Length + step.Value.Length) + (Command?.Bytes ?? 0);
+}
 
 /// <summary>Runs a whole transaction in one request.</summary>
 /// <param name="AbortsAtError">A command whose reply is an error refuses all.</param>

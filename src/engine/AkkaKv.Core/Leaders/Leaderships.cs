@@ -5,6 +5,7 @@ using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Operations;
 using AkkaKv.Core.Pages;
 using AkkaKv.Core.Raft;
+using AkkaKv.Core.Registers;
 using AkkaKv.Core.Replica;
 using AkkaKv.Core.Ring;
 using AkkaKv.Core.Transactions;
@@ -42,6 +43,9 @@ internal sealed class Leaderships(GatewayOptions gateway, ReplicaOptions replica
 
     /// <summary>Partitions have lost most of their copies, so a key from before these floors may have had later writes.</summary>
     public bool HasLostCopies { get; private set; }
+
+    /// <summary>The node's replicas note each lease that they store, so it does not begin again under a new leader.</summary>
+    public LeaseClock StoredLeases { get; } = new(LeaseClock.RegistersOfNodeMax);
 
     public ProgramHandover Programs { get; } = new(gateway.RequestsMax);
 

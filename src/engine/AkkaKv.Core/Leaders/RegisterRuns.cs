@@ -11,15 +11,14 @@ namespace AkkaKv.Core.Leaders;
 /// <summary>Runs the requests to strong keys and locks on the newest contents of their registers.</summary>
 /// <remarks>
 /// A register counts its own versions. A new one begins above its partition's floor, which the reaper raises before it removes one.
-/// The leader measures a lease from when it first has it, so a change of the leader only prolongs leases.
+/// The leader measures a lease from when its process first had it. That is after the client has sent the request.
 /// </remarks>
 internal sealed class RegisterRuns(Leaderships node, GroupKeys keys)
 {
-    // The registers with locks that a leader times; about 50 MB.
-    private const int TimedRegistersMax = 131_072;
     private const long ClockAheadMillisMax = 60_000;
 
-    private readonly LeaseClock _leases = new(TimedRegistersMax);
+    // The leases that this term has written or read. The replicas have those of a new entry only later.
+    private readonly LeaseClock _leases = new(LeaseClock.RegistersOfNodeMax);
     private readonly Dictionary<int, StoreKey> _floorKeys = [];
 
     public int ValueBytesMax => node.Replica.ValueBytesMax;
@@ -29,7 +28,7 @@ internal sealed class RegisterRuns(Leaderships node, GroupKeys keys)
     /// <returns>Null while the request must wait.</returns>
     public TaskEnd? Run(IActorContext context, OpenRequest open, RegisterTask task)
     {
-        StoreKey key = keys.Current(task.Key);
+        StoreKey key = task.Key;
         if (!TryPassHold(open, key, task.Request) || keys.Find(context, open, key, overwrites: false) is not { } before
             || NextVersionOf(context, open, key, before) is not { } version)
             return null;
@@ -89,7 +88,7 @@ internal sealed class RegisterRuns(Leaderships node, GroupKeys keys)
     {
         TimeSpan now = context.Now;
         _leases.Observe(call.Key, content, now);
-        var locks = new LockRules(lease => _leases.AgeOf(call.Key, lease, now));
+        var locks = new LockRules(lease => AgeOf(call.Key, lease, now));
         if (call.Operation is CommandOperation { IsCleanup: true })
         {
             RegisterContent cleaned = RegisterCleanup.Run(content, call, new KeyWrites(call, version, ValueBytesMax), RecentTimes.Of(context));
@@ -130,18 +129,25 @@ internal sealed class RegisterRuns(Leaderships node, GroupKeys keys)
             keys.OnLockChanged(key);
     }
 
-    // Any request may write, because it removes what has expired. A lease must not run out behind a transaction, so that one yields.
+    // A read precedes a running transaction. A lease must not run out behind one, so that yields to a renewal.
     private bool TryPassHold(OpenRequest open, StoreKey key, StrongRequest request)
     {
         if (keys.Holds.Find(key) is not { } hold)
+            return true;
+        if (request.IsRead && !hold.Owner.StopsReads)
             return true;
         bool yields = hold.Owner.Stage == HoldStage.Running && request.Steps.Any(static step => step.Kind == StepKind.Renew);
         if (yields)
             keys.Holds.End(hold.Owner);
         else
-            open.Blocker = hold;
+            Wait(open, hold);
         return yields;
     }
+
+    private TimeSpan AgeOf(StoreKey key, LockLease lease, TimeSpan now) =>
+        new(Math.Max(_leases.AgeOf(key, lease, now).Ticks, node.StoredLeases.AgeOf(key, lease, now).Ticks));
+
+    private static void Wait(OpenRequest open, KeyCopy hold) => (open.Blocker, open.Obstacle) = (hold, TransactionErrors.Unsettled);
 
     // A woken read runs like any other. So a missed wake-up costs only time, and an absent client gets no lock.
     private bool AwaitsLock(IActorContext context, OpenRequest open, StoreKey key, RegisterContent content, StrongRequest request)
@@ -152,7 +158,7 @@ internal sealed class RegisterRuns(Leaderships node, GroupKeys keys)
         _leases.Observe(key, content, context.Now);
         foreach (LockLease lease in content.LockOf(request.Steps[0].Key)?.Leases ?? [])
         {
-            TimeSpan rest = LockRules.LifetimeOf(lease) - _leases.AgeOf(key, lease, context.Now);
+            TimeSpan rest = LockRules.LifetimeOf(lease) - AgeOf(key, lease, context.Now);
             if (rest <= TimeSpan.Zero)
                 continue;
             open.Sleep = lease.Owner == request.Steps[0].Owner ? null : (key, context.Now + (rest < left ? rest : left));
@@ -173,6 +179,14 @@ internal sealed class RegisterRuns(Leaderships node, GroupKeys keys)
         open.PageMisses = misses;
         if (!hasRun)
             return null;
+
+        // A read has removed what has expired, and a held register gets no version but that of its holder.
+        if (after != before && keys.Holds.Find(call.Key) is { } hold)
+        {
+            Wait(open, hold);
+            return null;
+        }
+
         if (after != before && KeyRunner.RefusalForSpace(context, call.Key, before, after) is { } full)
             return TaskEnd.Refusal(full);
         keys.Publish(context, call.Key, before, after, after.Bytes);

@@ -149,8 +149,7 @@ public static class NodeBuilder
         for (int partition = 0; partition < options.Topology.Partitions && options.ExpiryInterval is { } interval; partition++)
             plans.Add(new ActorPlan(ActorRole.Expiry, (ulong)partition, () => new ExpiryActor(interval, options.Gateway)));
         plans.AddRange(BoundToDirectory(options, first));
-        plans.AddRange(options.Votes ? OrderingOf(options, byLoop) : []);
-        plans.AddRange(options.Gateway.UsesLog ? LogsOf(options, first) : []);
+        plans.AddRange(options.Gateway.UsesLog ? LogsOf(options, first) : options.Votes ? OrderingOf(options, byLoop) : []);
         for (int loop = 0; loop < loops && options.Eviction is { } scope; loop++)
             plans.Add(new ActorPlan(ActorRole.Eviction, (ulong)loop, () => new EvictionActor(scope, options.Gateway)));
         return plans;

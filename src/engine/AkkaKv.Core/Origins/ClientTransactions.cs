@@ -26,11 +26,11 @@ internal sealed class ClientTransactions(LeaderCalls calls)
     /// <summary>Asking all groups at once saves round trips. Under contention it leads to deadlocks, and each costs a wait.</summary>
     public bool OrdersHolds(IActorContext context, TransactionAttempt attempt) => attempt.IsRepeated || context.Now < _contendedUntil;
 
-    /// <returns>Null for a key that no log has. The request with that key reports the error.</returns>
+    /// <returns>Null for an invalid key. The request with that key reports the error.</returns>
     public LogRoute? LeaderOf(IActorContext context, EntryKey key) =>
-        StrongNames.IsStrong(key.Bucket) || RequestChecks.CheckKey(key, calls.View.Options.Limits) is not null
+        RequestChecks.CheckKey(key, calls.View.Options.Limits) is not null
             ? null
-            : calls.RouteOf(context, calls.View.Groups.Of(StoreKey.Of(key.Bucket, key.Name.Span)).Address);
+            : calls.RouteOf(context, calls.View.Groups.Of(StoreKey.Holding(key.Bucket, key.Name.Span)).Address);
 
     public void OnRequest(IActorContext context, TransactionRequest request)
     {

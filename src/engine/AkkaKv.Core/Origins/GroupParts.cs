@@ -42,11 +42,10 @@ internal sealed class GroupParts(LeaderCalls calls, TransactionId id, Transactio
     /// <summary>A ring with other logs has come since the transaction began.</summary>
     public bool IsOutdated => _groups.Generation != calls.View.Groups.Generation;
 
-    /// <returns>The key with the generation of its bucket, or the reason why a transaction cannot use it.</returns>
+    /// <returns>The register, or the key with the generation of its bucket; or the reason why a transaction cannot use it.</returns>
     public KvResult<StoreKey> KeyOf(EntryKey name, bool stores) =>
         RequestChecks.CheckKey(name, calls.View.Options.Limits, stores)
-        ?? (StrongNames.IsStrong(name.Bucket) ? OriginErrors.StrongKey(name.Bucket) : null)
-        ?? (KvResult<StoreKey>)_groups.Ring.Buckets.Current(StoreKey.Of(name.Bucket, name.Name.Span));
+        ?? (KvResult<StoreKey>)_groups.Ring.Buckets.Current(StoreKey.Holding(name.Bucket, name.Name.Span));
 
     public Group GroupOf(StoreKey key) => _groups.Of(key);
 
@@ -84,10 +83,13 @@ internal sealed class GroupParts(LeaderCalls calls, TransactionId id, Transactio
             bool stores = command is { Command.Writes: true, Deletes: false };
             if (!KeyOf(name, stores).TryGetValue(out StoreKey? key, out KvError? error))
                 return error;
-            if ((calls.View.Resolve(name.Bucket, attempt.Options, out Quorum quorum) ?? Count(key)) is { } refusal)
+
+            // A strong key has no quorum but the majority.
+            Quorum quorum = default;
+            if (((key.IsStrong ? null : calls.View.Resolve(name.Bucket, attempt.Options, out quorum)) ?? Count(key)) is { } refusal)
                 return refusal;
             GroupPart part = PartOf(key);
-            WriteHolders holders = calls.View.HoldersOf(quorum, part.Group);
+            WriteHolders holders = key.IsStrong ? default : calls.View.HoldersOf(quorum, part.Group);
             part.Holders = new(Math.Max(part.Holders.W, holders.W), part.Holders.NeedsEachDatacenter || holders.NeedsEachDatacenter);
             part.Steps.Add(new LogStep(key, command));
             part.Positions.Add(at);
@@ -133,7 +135,7 @@ internal sealed class GroupParts(LeaderCalls calls, TransactionId id, Transactio
             if (results[at].Change is not { } kind || step.Command is null)
                 continue;
             part.IsWritten = true;
-            Changes.Note(step, kind);
+            Changes.Note(step, kind, results[at].Version);
         }
 
         part.Steps.Clear();
@@ -147,7 +149,7 @@ internal sealed class GroupParts(LeaderCalls calls, TransactionId id, Transactio
         foreach (int at in part.Positions)
         {
             if (_steps[at].Command is { IsRead: false })
-                Changes.Note(_steps[at], KeyEventKind.Put);
+                Changes.Note(_steps[at], KeyEventKind.Put, version: 0);
         }
     }
 

@@ -14,9 +14,10 @@ internal sealed class KeyChanges
 
     public IReadOnlyList<KeyChange> All => _byKey.Values;
 
-    public void Note(TransactionStep step, KeyEventKind kind)
+    /// <param name="version">That of a strong key; 0 for any other, and when it is unknown.</param>
+    public void Note(TransactionStep step, KeyEventKind kind, long version)
     {
-        var change = new KeyChange(step.Key, kind, Receipt: null, Version: 0) { Expiry = step.Command!.ExpiryChange };
+        var change = new KeyChange(step.Key, kind, Receipt: null, version) { Expiry = step.Command!.ExpiryChange };
 
         // A later change of the expiry must not hide that of the value.
         if (!_byKey.TryAdd(step.Key, change, out int at))
@@ -28,7 +29,7 @@ internal sealed class KeyChanges
     {
         foreach ((StoreKey key, OperationResult write) in written)
         {
-            if (_byKey.TryGetValue(new EntryKey(key.Bucket, key.Name), out KeyChange? change, out int at))
+            if (!key.IsStrong && _byKey.TryGetValue(new EntryKey(key.Bucket, key.Name), out KeyChange? change, out int at))
                 _byKey.SetAt(at, change with { Receipt = OrderedCall.ReceiptOf(write, key, seal, report: null) });
         }
     }

@@ -37,6 +37,9 @@ internal sealed class LeaderCall(LeaderTask task, Action<IActorContext, LeaderCa
 {
     public LeaderTask Task => task;
 
+    /// <summary>Makes the task of each sending, if that depends on the time; else null.</summary>
+    public Func<IActorContext, LeaderTask>? TaskAt { get; init; }
+
     public Action<IActorContext, LeaderCall> Ended => ended;
 
     /// <summary>It may change keys, and must not run twice.</summary>
@@ -93,7 +96,7 @@ internal sealed class LeaderCall(LeaderTask task, Action<IActorContext, LeaderCa
     public bool MayHaveWritten => Writes && OpenSendings > 0;
 
     /// <summary>It may wait for another client, so it has an origin id of its own. Else the leader would keep all later replies.</summary>
-    public bool IsLong => task is ProgramTask or HoldTask;
+    public bool IsLong => task is ProgramTask or HoldTask or RegisterTask { Request.WaitTime.Ticks: > 0 };
 
     /// <summary>It concerns a prepare, so no other log can take it.</summary>
     public bool Settles => task is InquireTask or DecideTask;
@@ -107,13 +110,23 @@ internal sealed class LeaderCall(LeaderTask task, Action<IActorContext, LeaderCa
         int steps = ((StepsTask)task).Steps.Length;
         return StepResults.Decode(Reply) is { } all && (all.Results.Length == steps || (task is PipelineTask && all.Results.Length < steps))
             ? all
-            : TransactionErrors.Unreadable() with { Outcome = Writes ? KvOutcome.Indeterminate : KvOutcome.NotAttempted };
+            : Unreadable();
     }
+
+    /// <summary>The error for a reply that does not fit the task.</summary>
+    public KvError Unreadable() =>
+        TransactionErrors.Unreadable() with { Outcome = Writes ? KvOutcome.Indeterminate : KvOutcome.NotAttempted };
 
     /// <inheritdoc cref="Bytes"/>
     public static int BytesOf(LeaderTask task)
     {
-        long bytes = task switch { ProgramTask program => program.Body.Length, CommitTask commit => commit.Result.Length, _ => 0 };
+        long bytes = task switch
+        {
+            ProgramTask program => program.Body.Length,
+            CommitTask commit => commit.Result.Length,
+            RegisterTask register => register.Bytes,
+            _ => 0,
+        };
         foreach (LogStep step in (task as StepsTask)?.Steps ?? (task as BlockTask)?.Steps ?? [])
             bytes += step.Key.Bytes.Length + (step.Operation?.Bytes ?? 0);
         return (int)Math.Min(bytes, int.MaxValue / 2);

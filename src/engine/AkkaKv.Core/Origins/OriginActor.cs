@@ -7,7 +7,7 @@ using AkkaKv.Core.Transactions;
 
 namespace AkkaKv.Core.Origins;
 
-/// <summary>Brings the commands and the transactions of one event loop's clients to the leaders of their groups.</summary>
+/// <summary>Brings the commands, strong requests and transactions of one event loop's clients to the leaders of their groups.</summary>
 /// <remarks>One timer serves all deadlines, and runs only while there is work.</remarks>
 internal sealed class OriginActor(GatewayOptions options) : Actor
 {
@@ -49,9 +49,10 @@ internal sealed class OriginActor(GatewayOptions options) : Actor
         switch (message)
         {
             case LeaderResponses own when _sender.IsOwn(own.Origin): _calls.OnResponses(context, own); break;
-            case OrderedRun or OrderedCall or PlainWriteStored when !_view.IsKnown: _early.Enqueue(message); break;
+            case OrderedRun or OrderedCall or CheckedStrongRequest or PlainWriteStored when !_view.IsKnown: _early.Enqueue(message); break;
             case OrderedRun run: new Pipeline(_transactions, run, context.Now).Begin(context); break;
             case OrderedCall call: new SingleOperation(_calls, call, context.Now).Send(context); break;
+            case CheckedStrongRequest strong: new RegisterCall(_calls, strong, context.Now).Send(context); break;
             case PlainWriteStored write: new PlainWriteMerge(_calls, write).Send(context); break;
             case DraftCall call: _transactions.OnCall(context, call); break;
             case TransactionRequest request: _transactions.OnRequest(context, request); break;

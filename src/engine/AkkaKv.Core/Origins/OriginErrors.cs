@@ -5,10 +5,6 @@ namespace AkkaKv.Core.Origins;
 /// <summary>The failures of requests for logged keys.</summary>
 internal static class OriginErrors
 {
-    public static KvError StrongKey(string bucket) => new(
-        KvErrorCode.InvalidBucket,
-        $"A transaction on ordinary keys cannot use a key of the strong bucket {bucket}. Nothing was changed. Split it.");
-
     public static KvError NotMerged() => new(
         KvErrorCode.QuorumNotReached,
         "The owners have the write, but the key's leader did not confirm it in time. A command may not see it yet. Read the key before "

@@ -19,7 +19,7 @@ internal sealed class ProgramCall(LeaderCalls calls, TransactionRequest request,
     public void Begin(IActorContext context, LogRoute route)
     {
         (TransactionAttempt attempt, TimeSpan timeout) = (request.Attempt, calls.View.Options.Timeout);
-        StoreKey key = StoreKey.Of(attempt.Keys[0].Bucket, attempt.Keys[0].Name.Span);
+        StoreKey key = StoreKey.Holding(attempt.Keys[0].Bucket, attempt.Keys[0].Name.Span);
         var task = new ProgramTask(calls.View.Ring.Buckets.Current(key), attempt.Program!.Body, attempt.BeganTicks, attempt.IsRepeated);
         _counted = calls.View.BeginRequest();
         calls.Begin(context, route.Address, new LeaderCall(task, OnEnded)

@@ -35,7 +35,7 @@ internal sealed class RequestSender(ulong origin)
         (LogRoute route, TimeSpan now) = (call.Route, context.Now);
         Invariant.Require(route.Term >= call.Term, "a call is never sent for an earlier term", call.Term);
         var id = new LogRequestId(origin + (call.IsLong ? 1UL : 0), call.Number, DoneBelow: call.Place!.List!.First!.Value.Number);
-        var request = new LeaderRequest(route.Name, route.Term, id, call.Task)
+        var request = new LeaderRequest(route.Name, route.Term, id, call.TaskAt?.Invoke(context) ?? call.Task)
         {
             First = call.First,
             TimeLeft = call.BeginBy > now ? call.BeginBy - now : TimeSpan.Zero,

@@ -3,13 +3,16 @@ using AkkaKv.Core.Versions;
 
 namespace AkkaKv.Core.Registers;
 
-/// <summary>When this process first had each lease of a partition on its disk, by its monotonic clock.</summary>
+/// <summary>When this process first had each lease of some registers, by its monotonic clock.</summary>
 /// <remarks>
 /// That is after the client has sent the request, so a lease ends here later than for its client. Forgetting a time, at a restart or
 /// past the limit, only prolongs a lease. Source: Gray and Cheriton, "Leases", 1989.
 /// </remarks>
 internal sealed class LeaseClock(int registersMax)
 {
+    /// <summary>The registers with locks that a node times; about 50 MB.</summary>
+    public const int RegistersOfNodeMax = 131_072;
+
     private readonly OrderedDictionary<StoreKey, Dictionary<long, TimeSpan>> _seen = [];
 
     public void Observe(StoreKey key, ValueContent durable, TimeSpan now) =>

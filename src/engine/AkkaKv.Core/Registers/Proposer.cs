@@ -11,16 +11,13 @@ namespace AkkaKv.Core.Registers;
 /// <summary>The proposals of one replica: one for each register that has requests.</summary>
 internal sealed class Proposer(int requestsMax, int valueBytesMax, int structureBytesMax, int partitions)
 {
-    // The registers with locks that a node times; about 50 MB.
-    private const int TimedRegistersMax = 131_072;
-
     private const long ClockAheadMillisMax = 60_000;
 
     private readonly Dictionary<StoreKey, Proposal> _proposals = [];
     private readonly Dictionary<ulong, Proposal> _byPhase = [];
     private StoreKey? _floorKey;
 
-    public LeaseClock Leases { get; } = new(Math.Max(256, TimedRegistersMax / partitions));
+    public LeaseClock Leases { get; } = new(Math.Max(256, LeaseClock.RegistersOfNodeMax / partitions));
 
     public LockWaits Waits => field ??= new(this, requestsMax);
 

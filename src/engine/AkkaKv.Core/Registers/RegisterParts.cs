@@ -145,16 +145,22 @@ internal sealed class RegisterParts
         return new StrongResult(decision.Succeeds, results);
     }
 
+    /// <summary>The result of a transaction on the replicated logs, whose versions are final at once.</summary>
+    /// <param name="committed">The encoded result of another node, unless this one has its own.</param>
+    /// <returns>Null when these bytes are malformed.</returns>
+    public StrongResult? ResultOf(ReadOnlyMemory<byte> committed, StrongResult? own) =>
+        (own ?? RegisterCodec.DecodeResult(committed)) is { } result && result.Steps.Count == Request.Steps.Count ? result : null;
+
     /// <summary>Replaces the pending versions of a result.</summary>
     /// <param name="committed">The result of the commit: an encoded result unless that is given, and each register's version.</param>
     /// <returns>Null when these bytes are malformed.</returns>
     public StrongResult? WithVersions(ReadOnlyMemory<byte> committed, StrongResult? pending)
     {
         int resultBytes = committed.Length - (sizeof(ulong) * Registers.Length);
-        if (resultBytes < 0 || (pending ??= RegisterCodec.DecodeResult(committed[..resultBytes]))?.Steps.Count != Request.Steps.Count)
+        if (resultBytes < 0 || (pending = ResultOf(committed[..resultBytes], pending)) is null)
             return null;
         var versions = new ByteReader(committed[resultBytes..]);
-        StepResult[] results = [.. pending!.Steps];
+        StepResult[] results = [.. pending.Steps];
         foreach (int[] part in _positions)
         {
             long shift = (long)versions.UInt64() - RegisterSteps.PendingVersion;

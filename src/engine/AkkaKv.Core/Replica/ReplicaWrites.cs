@@ -200,6 +200,8 @@ internal sealed class ReplicaWrites : IRecordRules<SiblingSet, ReplicaChange>
             Order.OnDurable(write.Work.Key, write.Record);
             Pages.Records.OnDurable(context, write);
             Ages.OnDurable(context, write);
+            if (write.Work.Key.IsStrong)
+                context.Shared.Find<LeaseClock>()?.Observe(write.Work.Key, RegisterState.Of(write.Record).Value, context.Now);
         }
 
         _clearing.Note(write);

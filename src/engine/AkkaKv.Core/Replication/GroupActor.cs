@@ -42,6 +42,7 @@ internal sealed class GroupActor(GatewayOptions gateway, ReplicaOptions replica,
     {
         context.Shared.Add(_members.Shared);
         context.Shared.Add(_leaderships);
+        context.Shared.Add(_leaderships.StoredLeases);
         View.Start(context);
 
         // A cluster has no log before its founding.

@@ -116,8 +116,7 @@ internal sealed class KeyCalls(
     }
 
     /// <inheritdoc cref="RequestChecks.CheckKey(EntryKey, KvLimits, bool)"/>
-    public KvError? CheckKey(EntryKey key, bool stores) => RequestChecks.CheckKey(key, gateway.Limits, stores)
-        ?? (gateway.UsesLog && !StrongNames.IsStrong(key.Bucket) ? LoggedKey(key.Bucket) : null);
+    public KvError? CheckKey(EntryKey key, bool stores) => RequestChecks.CheckKey(key, gateway.Limits, stores);
 
     public int PartitionOf(StoreKey key) => partitions.PartitionOf(key);
 
@@ -206,11 +205,6 @@ internal sealed class KeyCalls(
         _unrouted.RemoveAll(one => Find(one.Ticket, out _) is null);
         routes.AreStepsWaiting = _unrouted.Count > 0;
     }
-
-    // Only its log may write such a key.
-    private static KvError LoggedKey(string bucket) => new(
-        KvErrorCode.InvalidBucket,
-        $"A transaction on strong keys cannot use a key of the ordinary bucket {bucket}. Nothing was changed. Split it.");
 
     private static KvResult<TransactionReply> Decode(TransactionOperation step, ReadOnlyMemory<byte> bytes)
     {

@@ -1,3 +1,4 @@
+using AkkaKv.Api;
 using AkkaKv.Core.Groups;
 using AkkaKv.Core.Holds;
 using AkkaKv.Core.Kernel;
@@ -34,12 +35,13 @@ internal static class LeaderTasks
         Renew,
         Block,
         Program,
+        Register,
     }
 
     /// <summary>The client's bytes in the task.</summary>
     public static long BytesOf(LeaderTask task)
     {
-        long bytes = (task as ProgramTask)?.Body.Length ?? (task as CommitTask)?.Result.Length ?? 0;
+        long bytes = (task as ProgramTask)?.Body.Length ?? (task as CommitTask)?.Result.Length ?? (task as RegisterTask)?.Bytes ?? 0;
         foreach (LogStep step in (task as StepsTask)?.Steps ?? (task as BlockTask)?.Steps ?? [])
             bytes += step.Operation?.Bytes ?? step.Key.Bytes.Length;
         return bytes;
@@ -78,12 +80,16 @@ internal static class LeaderTasks
                 writer.Fixed((ulong)program.BeganTicks);
                 writer.Flag(program.IsRepeated);
                 break;
+            case RegisterTask register:
+                writer.Count((int)Kind.Register);
+                RegisterMessages.Pack(ref writer, register);
+                break;
             default:
                 throw new InvariantException($"A task for a leader must have a codec; {task.GetType().Name} has none.");
         }
     }
 
-    public static LeaderTask Unpack(ref PackedReader reader) => (Kind)reader.Count(0, (int)Kind.Program, "a task is known") switch
+    public static LeaderTask Unpack(ref PackedReader reader) => (Kind)reader.Count(0, (int)Kind.Register, "a task is known") switch
     {
         Kind.Locate => new LocateTask(reader.Flag()),
         Kind.Inquire => new InquireTask(reader.Fixed()),
@@ -93,6 +99,7 @@ internal static class LeaderTasks
         Kind.Renew => new RenewTask(reader.Fixed()),
         Kind.Block => new BlockTask(UnpackTransaction(ref reader), UnpackSteps(ref reader, takesWrites: false), reader.Duration()),
         Kind.Program => new ProgramTask(UnpackKey(ref reader), reader.Bytes(), UnpackInstant(ref reader), reader.Flag()),
+        Kind.Register => RegisterMessages.UnpackTask(ref reader),
         var withSteps => Unpack(ref reader, withSteps),
     };
 
@@ -210,7 +217,7 @@ internal static class LeaderTasks
     private static StoreKey UnpackKey(ref PackedReader reader)
     {
         StoreKey key = reader.Key();
-        Fields.Require(!key.IsStrong && !key.IsSystem, "a log orders only ordinary keys", key);
+        Fields.Require(!key.IsSystem || (key.IsStrong && key.Bucket != StrongNames.Prefix), "a step names no floor and no prepare", key);
         return key;
     }
 

@@ -3,9 +3,11 @@ using AkkaKv.Api.Structures;
 using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Holds;
 using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Leaders;
 using AkkaKv.Core.Operations;
 using AkkaKv.Core.Registers;
 using AkkaKv.Core.Versions;
+using Google.Protobuf;
 
 namespace AkkaKv.Wire.Codec;
 
@@ -18,19 +20,9 @@ internal static class RegisterMessages
     [Converts]
     public static V1.RegisterRequest ToProto(RegisterRequest call, NodeId sender)
     {
-        var proto = new V1.RegisterRequest
-        {
-            Bucket = call.Request.Bucket,
-            Steps = { call.Request.Steps.Select(ToProto) },
-            Id = call.Request.Id ?? "",
-            TimeLeftTicks = call.Request.Timeout!.Value.Ticks,
-            ObjectBytesMax = call.Request.ObjectBytesMax,
-            NowMillis = call.NowMillis,
-            IsClockAhead = call.IsClockAhead,
-            StartByTicks = call.StartBy.Ticks,
-            Ticket = call.Ticket,
-            ReplyTo = Fields.ToProto(call.ReplyTo, sender),
-        };
+        V1.RegisterRequest proto = ToProto(call.Request, call.NowMillis, call.IsClockAhead);
+        (proto.TimeLeftTicks, proto.StartByTicks) = (call.Request.Timeout!.Value.Ticks, call.StartBy.Ticks);
+        (proto.Ticket, proto.ReplyTo) = (call.Ticket, Fields.ToProto(call.ReplyTo, sender));
         if (call.Operation is CommandOperation command)
             proto.Command = TransactionMessages.ToProto(command);
         else if (call.Operation is TransactionOperation step)
@@ -41,26 +33,60 @@ internal static class RegisterMessages
     [Converts]
     public static RegisterRequest FromProto(V1.RegisterRequest call, NodeId sender)
     {
-        var request = new StrongRequest(call.Bucket, [.. call.Steps.Select(FromProto)])
-        {
-            Id = Optional(call.Id),
-            Timeout = new TimeSpan(call.TimeLeftTicks),
-            ObjectBytesMax = call.ObjectBytesMax,
-        };
-        KvError? error = StrongChecks.Check(request, Limits);
-        Fields.Require(error is null, "a forwarded request is valid", error?.Slug);
-        StoreKey key = StoreKey.Holding(request.Bucket, request.Steps[0].Key.Span);
+        StrongRequest request = RequestOf(call, new TimeSpan(call.TimeLeftTicks));
+        StoreKey key = RegisterOf(request);
         return new(key, request, MillisOf(call.NowMillis), call.IsClockAhead, call.Ticket, Fields.FromProto(call.ReplyTo, sender))
         {
-            Operation = OperationOf(call, request, key, sender),
+            Operation = call.Transaction is { } step ? TransactionMessages.FromProto(step, key, sender) : CommandOf(call, request),
             StartBy = Fields.TimeOf(call.StartByTicks),
         };
     }
 
-    private static OrderedOperation? OperationOf(V1.RegisterRequest call, StrongRequest request, StoreKey key, NodeId sender)
+    /// <summary>A task travels without a timeout, because the request to its leader has the time that is left.</summary>
+    public static void Pack(ref PackedWriter writer, RegisterTask task)
+    {
+        V1.RegisterRequest proto = ToProto(task.Request, task.NowMillis, task.IsClockAhead);
+        if (task.Command is { } command)
+            proto.Command = TransactionMessages.ToProto(command);
+        writer.Block(proto.ToByteArray());
+    }
+
+    public static RegisterTask UnpackTask(ref PackedReader reader)
+    {
+        V1.RegisterRequest call = reader.Proto(V1.RegisterRequest.Parser);
+        StrongRequest request = RequestOf(call, timeout: null);
+        return new(RegisterOf(request), request, MillisOf(call.NowMillis), call.IsClockAhead, CommandOf(call, request));
+    }
+
+    private static V1.RegisterRequest ToProto(StrongRequest request, long nowMillis, bool isClockAhead) => new()
+    {
+        Bucket = request.Bucket,
+        Steps = { request.Steps.Select(ToProto) },
+        Id = request.Id ?? "",
+        ObjectBytesMax = request.ObjectBytesMax,
+        NowMillis = nowMillis,
+        IsClockAhead = isClockAhead,
+    };
+
+    private static StrongRequest RequestOf(V1.RegisterRequest call, TimeSpan? timeout)
+    {
+        var request = new StrongRequest(call.Bucket, [.. call.Steps.Select(FromProto)])
+        {
+            Id = Optional(call.Id),
+            Timeout = timeout,
+            ObjectBytesMax = call.ObjectBytesMax,
+        };
+        KvError? error = StrongChecks.Check(request, Limits);
+        Fields.Require(error is null, "a forwarded request is valid", error?.Slug);
+        return request;
+    }
+
+    private static StoreKey RegisterOf(StrongRequest request) => StoreKey.Holding(request.Bucket, request.Steps[0].Key.Span);
+
+    private static CommandOperation? CommandOf(V1.RegisterRequest call, StrongRequest request)
     {
         if (call.Command is not { } command)
-            return call.Transaction is { } step ? TransactionMessages.FromProto(step, key, sender) : null;
+            return null;
         CommandOperation operation = TransactionMessages.FromProto(command);
         Fields.Require(request is { Steps.Count: 1, Id: null }, "a command replaces one step; steps", request.Steps.Count);
         Fields.Require(operation.IsRead || !request.IsRead, "a command that writes replaces a write", request.Steps[0].Kind);

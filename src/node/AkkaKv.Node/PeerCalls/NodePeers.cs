@@ -88,9 +88,10 @@ internal sealed class NodePeers(
 
     public async Task<bool> DeclineForwardsAsync(CancellationToken cancellationToken)
     {
-        int partitions = options.Votes ? options.Topology.Partitions : 0;
+        bool hasPrimaries = options.Votes && !gateways.UsesLog;
+        int partitions = hasPrimaries ? options.Topology.Partitions : 0;
         IEnumerable<Address> actors = Enumerable.Range(0, options.Gateway.Gateways).Select(loop => gateways.Of(loop))
-            .SelectMany(gateway => options.Votes ? [gateway, gateway with { Role = ActorRole.Transactions }] : new[] { gateway })
+            .SelectMany(gateway => hasPrimaries ? [gateway, gateway with { Role = ActorRole.Transactions }] : new[] { gateway })
             .Concat(Enumerable.Range(0, partitions).Select(partition => new Address(options.Self, ActorRole.Order, (ulong)partition)))
             .Concat(gateways.UsesLog ? [new(options.Self, ActorRole.Origin, 0), new(options.Self, ActorRole.Groups, 0)] : []);
         GatewayDrainResponse?[] answers = await Task.WhenAll(actors.Select(actor =>

@@ -178,7 +178,7 @@ internal sealed class KvNode : NodeService, IObservedNode, ILocalNode, IBackupRe
         _runtime.PostAlways(new Address(Self, ActorRole.RingManager, 0), new RingSubscribe(new Address(Self, ActorRole.Network, 0)));
         _runtime.Start();
         _ = Task.Run(() => Member.Purges.RunAsync(Stopped));
-        for (int loop = 0; _votes && loop < Loops.Count; loop++)
+        for (int loop = 0; _votes && !Gateways.UsesLog && loop < Loops.Count; loop++)
             _ = Programs.ServeAsync(new Address(Self, ActorRole.Transactions, (ulong)loop));
         if (Gateways.UsesLog)
             _ = Programs.ServeAsync(new Address(Self, ActorRole.Groups, 0));

@@ -39,7 +39,7 @@ internal sealed class CommandService(
 
     public TransactionLimits TransactionLimits => _settings.Transactions;
 
-    public bool IsLogged(string bucket) => gateways.IsLogged(bucket);
+    public bool UsesLog => gateways.UsesLog;
 
     public bool OrdersReads(string bucket, RequestOptions options) =>
         ring() is { } known && OrderPolicy.Of(SettingsOf(known), known, bucket, options).Reads != OrderNeed.None;

@@ -24,14 +24,12 @@ internal sealed class GatewayCalls(INodeRuntime runtime, NodeId self, int partit
     /// <summary>The node has an actor at <see cref="ActorRole.Directories"/>.</summary>
     public bool ChecksDirectory { get; init; }
 
-    /// <summary>Replicated logs order the keys of the buckets that are not strong.</summary>
+    /// <summary>Replicated logs order all commands, transactions and strong keys.</summary>
     public bool UsesLog { get; init; }
-
-    public bool IsLogged(string bucket) => UsesLog && !StrongNames.IsStrong(bucket);
 
     /// <summary>The coordinator of a transaction that begins with this key.</summary>
     public Address CoordinatorOf(EntryKey first) =>
-        IsLogged(first.Bucket) ? new(self, ActorRole.Origin, 0) : Of(HashOf(first)) with { Role = ActorRole.Transactions };
+        UsesLog ? new(self, ActorRole.Origin, 0) : Of(HashOf(first)) with { Role = ActorRole.Transactions };
 
     /// <summary>Null for an invalid key, which any gateway refuses.</summary>
     public static StoreKey? HashOf(EntryKey key) =>

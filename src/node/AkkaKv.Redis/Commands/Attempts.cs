@@ -145,7 +145,7 @@ internal sealed class Attempts(RedisClient client, IEnumerable<EntryKey> keys) :
         using GatePlace place = Node.Admit();
         client.Database = _database;
         bool isOneRequest = _options.MayShare && Writes?.Length == all.Length;
-        bool hasProgram = _options.MayForward && !(isOneRequest && Node.Commands.IsLogged(all[0].Bucket));
+        bool hasProgram = _options.MayForward && !(isOneRequest && Node.Commands.UsesLog);
         AttemptOptions options = _options with
         {
             // Its first round takes all of these. A larger transaction takes its keys in further rounds.
