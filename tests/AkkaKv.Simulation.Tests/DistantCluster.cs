@@ -139,7 +139,7 @@ internal sealed class DistantCluster : IWorldObserver
 
     private static CommandOperation CommandOf(string line) => new([.. line.Split(' ').Select(Encoding.UTF8.GetBytes)], IsResp3: false);
 
-    private void Decide(Func<Address, Message> order)
+    public void Decide(Func<Address, Message> order)
     {
         var done = Ask<TopologyChangeResponse>(0, order, ActorRole.Topology);
         done.IsDone.ShouldBeTrue(done.Detail.Text);

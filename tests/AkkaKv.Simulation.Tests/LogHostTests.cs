@@ -115,6 +115,25 @@ public sealed class LogHostTests
     }
 
     [Fact]
+    public void An_only_owner_that_was_declared_dead_for_an_abort_serves_again()
+    {
+        Start(nodes: 3, machines: 4);
+        _cluster.Change(() => Count(node: 0), new StagedChange(ChangeKind.Replicas, new(ClusterChange.AllNodes), null) { ReplicaCount = 1 });
+        SimNode away = World.Nodes[1..3].First(node => World.Ring.ReplicasOf(node.Id) > 0);
+        World.Deployment.StartJoiner(World.Nodes[3], World.Line.Newest);
+        _cluster.Kill(away.Index);
+
+        _cluster.Decide(to => new TopologyStageRequest(Join(World.Nodes[3]), IsTakenBack: false, to));
+        _cluster.Decide(to => new TopologyCommitRequest(World.Line.Newest.Epoch, to));
+        _cluster.Decide(to => new TopologyAbortRequest([away.Id], to));
+        _cluster.Pass(seconds: 10);
+        World.Line.Newest.Phase.ShouldBe(TopologyPhase.Settled);
+        Restart(away);
+
+        Count(node: 0);
+    }
+
+    [Fact]
     public void A_node_that_stops_hands_its_logs_over()
     {
         Start(nodes: 3);

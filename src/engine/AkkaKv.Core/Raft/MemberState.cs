@@ -6,7 +6,7 @@ namespace AkkaKv.Core.Raft;
 /// <remarks>Invariant: the term never falls, and no entry of the log has a higher one.</remarks>
 internal sealed class MemberState
 {
-    private readonly ulong _incarnation;
+    private ulong _incarnation;
     private HardState _hard;
 
     public MemberState(RaftOptions options, StoredLog stored, ulong incarnation)
@@ -50,6 +50,13 @@ internal sealed class MemberState
     {
         Invariant.Require(term > Term, "a term only rises", term);
         Output.Save(_hard = _hard with { Term = term });
+    }
+
+    // A leader believes a process that was once sound, so the member continues as a new one.
+    public void BeginRecovery()
+    {
+        _incarnation += 2;
+        Output.Save(_hard = _hard with { IsRecovering = true });
     }
 
     public void EndRecovery()

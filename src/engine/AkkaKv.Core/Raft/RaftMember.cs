@@ -97,13 +97,14 @@ internal sealed class RaftMember
     /// <summary>The host has the state from which the log begins. This does nothing if the member has got it from a leader.</summary>
     /// <param name="term">
     /// The highest term among the seals of the log's predecessors, so that ballots keep growing. It is at least 1.
-    /// A recovering member whose node can no longer get the start has 0. That empty start wins only if all voters have it.
+    /// A member whose node can no longer get the start has 0, and becomes recovering. That empty start wins only if all voters have it.
     /// </param>
     public void OnStart(ulong term)
     {
-        Invariant.Require(term > 0 || IsRecovering, "an empty start needs the votes of all, as a recovering member does", Options.Self);
         if (Log.HasStart)
             return;
+        if (term == 0 && !IsRecovering)
+            _state.BeginRecovery();
         if (term > Term)
             BecomeFollower(term);
         _state.ResetLog(new LogPrefix(new EntryId(term, EntryId.StartIndex)));

@@ -36,7 +36,6 @@ internal sealed class HostedMember
 
     // An input has arrived since the last pass.
     private bool _hasNews = true;
-    private bool _isClosed;
 
     public HostedMember(IActorContext context, MemberServices node, Group group, DurableLog records, StoredLog stored)
     {
@@ -51,6 +50,8 @@ internal sealed class HostedMember
     public RaftMember Raft { get; }
 
     public DurableLog Records { get; }
+
+    public bool IsClosed { get; private set; }
 
     public bool IsLearner => _options.Self >= _options.Voters;
 
@@ -134,7 +135,7 @@ internal sealed class HostedMember
     }
 
     /// <summary>False when the copy's source may have lost its state since, or the member no longer waits for it.</summary>
-    public bool MayCopy(CopySnapshot copy) => !_isClosed && copy.Term == Raft.Term && (_reachable & (1u << copy.From)) != 0;
+    public bool MayCopy(CopySnapshot copy) => !IsClosed && copy.Term == Raft.Term && (_reachable & (1u << copy.From)) != 0;
 
     public void OnSnapshotCopied(CopySnapshot copy, bool isComplete)
     {
@@ -172,7 +173,7 @@ internal sealed class HostedMember
     {
         _leading?.Requests.End(context);
         _applier.End(context);
-        (_leading, _isClosed) = (null, true);
+        (_leading, IsClosed) = (null, true);
     }
 
     private static bool HasBodies(AppendRequest append) =>

@@ -90,11 +90,15 @@ internal sealed class MemberTable
     {
         if (predecessors.Length > 0 && Array.TrueForAll(predecessors, static before => before.EndTerm > 0))
             return predecessors.Max(static before => before.EndTerm);
-        if (!member.Raft.IsRecovering)
-            return ClusterConfiguration.IsFirst((long)member.Group.Name.Epoch) ? 1 : null;
+        if (ClusterConfiguration.IsFirst((long)member.Group.Name.Epoch))
+            return member.Raft.IsRecovering ? 0u : 1u;
+
+        // A voter lacks the predecessors only if it was declared dead, or has lost its disk. So may all other voters.
+        if (predecessors.Length == 0 || Array.Exists(predecessors, static before => before.IsClosed))
+            return member.IsLearner && !member.Raft.IsRecovering ? null : 0;
 
         // The other nodes may already have removed a log that this one has lost.
-        return predecessors.Length == 0 || Array.Exists(predecessors, static before => before.Raft.Log.Last.Term == 0) ? 0 : null;
+        return member.Raft.IsRecovering && Array.Exists(predecessors, static before => before.Raft.Log.Last.Term == 0) ? 0 : null;
     }
 
     private HostedMember Open(IActorContext context, MemberServices node, Group group, GroupMap? before)
