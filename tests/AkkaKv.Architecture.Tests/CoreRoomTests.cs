@@ -17,7 +17,11 @@ public sealed class CoreRoomTests
         ["Structures"] = ["Versions"],
         ["Agreement"] = [],
         ["Raft"] = [],
-        ["Groups"] = ["Raft"],
+        ["Groups"] = ["Raft", "Ring"],
+        ["Leaders"] =
+            ["Transactions", "Ordering", "Gateway", "Holds", "Operations", "Registers", "Replica", "Pages", "Trees", "Versions", "Groups", "Raft", "Ring"],
+        ["Origins"] = ["Leaders", "Transactions", "Gateway", "Coordination", "Holds", "Operations", "Registers", "Versions", "Groups", "Raft", "Membership", "Ring"],
+        ["Replication"] = ["Leaders", "Purging", "Gateway", "AntiEntropy", "Replica", "Topology", "Versions", "Groups", "Raft", "Membership", "Ring"],
         ["Ring"] = [],
         ["Membership"] = [],
         ["Topology"] = ["Agreement", "Ring", "Membership"],
@@ -32,7 +36,7 @@ public sealed class CoreRoomTests
         ["Transfer"] = ["Topology", "AntiEntropy", "Reaping", "Hints", "Replica", "Versions", "Membership", "Ring"],
         ["Holds"] = ["Pages", "Operations", "Versions"],
         ["Transactions"] = ["Runs", "Ordering", "Holds", "Gateway", "Coordination", "Registers", "Operations", "Versions", "Ring"],
-        ["Backups"] = ["Holds", "Coordination", "Operations", "Registers", "Replica", "Structures", "Versions", "Ring"],
+        ["Backups"] = ["Leaders", "Groups", "Raft", "Holds", "Coordination", "Operations", "Registers", "Replica", "Structures", "Versions", "Ring"],
         ["Watching"] = ["Topology", "Membership", "Ring"],
         ["Histories"] = ["Watching", "Gateway", "Coordination", "Operations", "Registers", "Replica", "Versions", "Topology", "Membership", "Ring"],
         ["Ids"] = [],
@@ -42,12 +46,12 @@ public sealed class CoreRoomTests
         ["Expiry"] = ["Gateway", "Coordination", "Reaping", "Replica", "Registers", "Ring"],
         ["Eviction"] = ["Gateway", "Coordination", "Replica", "Membership", "Ring"],
         ["Coordination"] = ["Operations", "Pages", "Replica", "Ring", "Structures", "Trees", "Versions", "Hints"],
-        ["Operations"] = ["Versions"],
+        ["Operations"] = ["Structures", "Versions"],
         ["Runs"] = ["Ordering", "Gateway", "Operations", "Registers", "Coordination", "Replica", "Trees", "Versions", "Membership", "Ring"],
         ["Ordering"] =
             ["Holds", "Pages", "Gateway", "Operations", "Coordination", "Hints", "Replica", "Registers", "Trees", "Structures", "Versions", "Membership", "Ring"],
         ["Gateway"] = ["Replica", "Holds", "Operations", "Registers", "Coordination", "Ring", "Membership", "Versions", "Hints", "AntiEntropy", "Reaping", "Topology"],
-        ["Node"] = ["Histories", "Directories", "Transactions", "Pages", "Buckets", "Eviction", "Expiry", "Registers", "Watching", "Runs", "Ordering", "Recovery", "Versions", "Agreement", "Ring", "Membership", "Topology", "Transfer", "Trees", "Replica", "Hints", "AntiEntropy", "Reaping", "Ids", "Coordination", "Gateway"],
+        ["Node"] = ["Origins", "Replication", "Histories", "Directories", "Transactions", "Pages", "Buckets", "Eviction", "Expiry", "Registers", "Watching", "Runs", "Ordering", "Recovery", "Versions", "Agreement", "Ring", "Membership", "Topology", "Transfer", "Trees", "Replica", "Hints", "AntiEntropy", "Reaping", "Ids", "Coordination", "Gateway"],
     };
 
     private static readonly string[] BannedTypes =
