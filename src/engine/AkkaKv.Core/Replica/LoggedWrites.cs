@@ -37,7 +37,9 @@ internal sealed class LoggedWrites(StagedRecords<SiblingSet, ReplicaChange> reco
     public void Merge(IActorContext context, LoggedChange logged)
     {
         StoreKey key = logged.Key;
-        if (TryStageUnread(context, logged))
+
+        // The replica times the leases of a register, so it needs its content.
+        if (!key.IsStrong && TryStageUnread(context, logged))
             return;
         var request =
             new ReplicaMergeRequest(key, logged.Object, Ticket: 0, context.Self) { Source = logged.Round.Source, UsesReserve = true };
