@@ -8,6 +8,7 @@ using AkkaKv.Core.Raft;
 using AkkaKv.Core.Registers;
 using AkkaKv.Core.Replication;
 using AkkaKv.Core.Transactions;
+using AkkaKv.Simulation.Running;
 using AkkaKv.Simulation.World;
 
 namespace AkkaKv.Simulation.Tests;
@@ -148,6 +149,20 @@ public sealed class LoggedRegisterTests
 
         (error.Code, error.Outcome).ShouldBe((KvErrorCode.NotEnoughReplicas, KvOutcome.NotAttempted));
         error.Nodes.ShouldBe([World.Nodes[1].Id.Name, World.Nodes[2].Id.Name], ignoreOrder: true);
+    }
+
+    [Theory]
+    [InlineData(3)]
+    [InlineData(5)]
+    [Trait(Tier.Name, Tier.Ci)]
+    public void Strong_keys_and_their_transactions_keep_their_promises_under_faults(int nodes)
+    {
+        for (ulong seed = 1; seed <= 4; seed++)
+        {
+            SweepOptions options = CommandLine.Parse($"--replay {seed} --nodes {nodes} --exact --log --strong --stock --transactions".Split(' '));
+            RunResult result = SimulationRun.Of(options.Draw.Of(seed));
+            result.Violation.ShouldBeNull(result.Violation is null ? null : FailureReport.Of(result));
+        }
     }
 
     private IEnumerable<RaftMessage> Envelopes() =>

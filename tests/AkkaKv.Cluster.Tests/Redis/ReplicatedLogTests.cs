@@ -3,7 +3,7 @@ using AkkaKv.Tests;
 
 namespace AkkaKv.Cluster.Tests.Redis;
 
-/// <summary>Servers whose ordinary keys are ordered by replicated logs.</summary>
+/// <summary>Servers whose keys are ordered by replicated logs.</summary>
 [Trait(Tier.Name, Tier.Ci)]
 public sealed class ReplicatedLogTests(ITestOutputHelper output)
 {
@@ -38,6 +38,26 @@ public sealed class ReplicatedLogTests(ITestOutputHelper output)
         await last.KillAsync();
         last.Wrapper = ["env", "-u", "AKKAKV_INTERNAL_LOG"];
         (await Should.ThrowAsync<NodeEndedException>(last.RestartAsync)).Message.ShouldContain("has replicated logs");
+    });
+
+    [FactExcept(Systems.Windows, "It sets the variable with env.")]
+    public Task A_strong_database_has_watches_transactions_scripts_and_blocked_clients() => ProcessCluster.RunAsync(output, Shape, async cluster =>
+    {
+        await cluster.Nodes[0].WaitFoundedAsync();
+        using RawClient first = new(cluster.Nodes[0].ClientPort()), second = new(cluster.Nodes[1].ClientPort());
+        first.Pipeline("select 16", "set k a nx", "set k b nx", "append k d", "getset k e", "watch {t}a").ShouldBe(
+            ["+OK", "+OK", "$-1", ":2", "$ad", "+OK"]);
+        second.Pipeline("select 16", "multi", "set {t}a 1", "hset {t}b f 1", "exec")[^1].ShouldBe("*2 +OK :1");
+        first.Pipeline("multi", "del {t}b", "exec", "hget {t}b f", "dbsize")[2..].ShouldBe(["*-1", "$1", ":3"]);
+        first.Pipeline("sadd one member", "smove one two member", "del one two", "mset a 1 b 2").ShouldBe([":1", ":1", ":1", "+OK"]);
+        (first.Ask(Count), second.Ask(Count), second.Ask("mget a b twin")).ShouldBe((":1", ":2", "*3 $1 $2 $2"));
+
+        using RawClient observer = new(cluster.Nodes[1].ClientPort());
+        second.Send("blmove jobs taken left right 0");
+        AtomicCommandTests.AwaitBlocked(observer, 1);
+        first.Ask("rpush jobs one").ShouldBe(":1");
+        second.Read().ShouldBe("$one");
+        first.Ask("lrange taken 0 -1").ShouldBe("*1 $one");
     });
 
     private static void CheckRound(NodeProcess first, NodeProcess second, int round)
