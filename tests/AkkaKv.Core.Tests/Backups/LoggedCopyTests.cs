@@ -73,7 +73,7 @@ public sealed class LoggedCopyTests
         new PrepareRecord(state, 7, [Groups[0].Address, Groups[1].Address], EntryBody.Encode(0, [write]), Program: null).Encode());
 
     private static string TextOf(LoggedCopy copy, StoreKey key) =>
-        string.Concat(copy.ObjectOf(key).Plain.ToArray().Select(value => Encoding.ASCII.GetString(value.Content.Payload.Span)));
+        string.Concat(copy.ObjectOf(key)!.Plain.ToArray().Select(value => Encoding.ASCII.GetString(value.Content.Payload.Span)));
 
     private LoggedCopy Read(RingSnapshot ring, bool isInstant = true) => new(_logs, ring, _ => SiblingSet.Empty, _ => [], isInstant);
 

@@ -57,8 +57,8 @@ public sealed class LoggedCopy
     public IEnumerable<StoreKey> Keys => _writes.Keys;
 
     /// <summary>The object of any key after these writes.</summary>
-    /// <exception cref="InvalidDataException">No copy has the version to which a change applies.</exception>
-    public SiblingSet ObjectOf(StoreKey key)
+    /// <returns>Null when no copy has the version to which a change applies.</returns>
+    public SiblingSet? ObjectOf(StoreKey key)
     {
         SiblingSet stored = _storedOf(key);
         if (!_writes.TryGetValue(key, out List<ReadOnlyMemory<byte>>? objects))
@@ -66,8 +66,7 @@ public sealed class LoggedCopy
 
         // A plain write on one replica makes the merge differ from the version that the leader has changed.
         return Apply(stored, objects)
-            ?? _copiesOf(key).Select(copy => Apply(copy, objects)).FirstOrDefault(static set => set is not null)?.Merge(stored)
-            ?? throw new InvalidDataException($"The backup lacks the value to which a logged change of {key} applies.");
+            ?? _copiesOf(key).Select(copy => Apply(copy, objects)).FirstOrDefault(static set => set is not null)?.Merge(stored);
     }
 
     /// <returns>Null when a change does not fit, and no later object replaces it.</returns>
@@ -102,7 +101,7 @@ public sealed class LoggedCopy
     }
 
     private IEnumerable<PrepareRecord> RecordsOf(int partition, int partitions) => Enumerable.Range(0, ushort.MaxValue)
-        .Select(slot => ObjectOf(PrepareRecord.KeyOf(slot, partition, partitions)))
+        .Select(slot => ObjectOf(PrepareRecord.KeyOf(slot, partition, partitions)) ?? throw new FormatException("a paged prepare"))
         .TakeWhile(static slot => !slot.Seen.IsEmpty)
         .Select(static slot => slot.Plain is [var only] ? only.Content.Payload : default)
         .Where(static bytes => !bytes.IsEmpty)

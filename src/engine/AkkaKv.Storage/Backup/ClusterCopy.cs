@@ -66,9 +66,10 @@ public sealed class ClusterCopy(KeyRing? keys = null) : IDisposable
         .Where(key => key.IsStrong && !key.IsDecision && Buckets.IsCurrent(key))
         .SelectMany(key => RegisterOf(key).FencedNames.Select(name => (key.Bucket, name, RegisterOf(key).FencingTokenOf(name))));
 
-    /// <summary>The merge of all replicas, hints and logged writes of a key. Its intent is not settled: see <see cref="SettledCopy"/>.</summary>
+    /// <summary>The merge of a key's replicas, hints and logged writes. Its intent is left to <see cref="SettledCopy"/>.</summary>
     /// <exception cref="IOException">A record cannot be read.</exception>
-    public SiblingSet MergedOf(StoreKey key) => Logged is { } logged ? Decoded(() => logged.ObjectOf(key)) : StoredOf(key);
+    public SiblingSet MergedOf(StoreKey key) => Logged is not { } logged ? StoredOf(key) : Decoded(() => logged.ObjectOf(key))
+        ?? throw new IOException($"The backup lacks the value to which a logged change of {key} applies. Restore from another backup.");
 
     /// <inheritdoc cref="SettledCopy.DraftOf"/>
     /// <exception cref="IOException">No copy has it.</exception>
@@ -101,6 +102,7 @@ public sealed class ClusterCopy(KeyRing? keys = null) : IDisposable
         .SelectMany(static node => node.Entries.Where(static entry => entry.IsStrong)
             .Select(node.KeyOf).Select(key => StoredNumbers.OfStrongKey(key, node.Read(key)))
             .Append(StoredNumbers.OfFacts(node.FactOf)))
+        .Concat(LoggedKeys(onlyStrong: true).Select(key => StoredNumbers.OfStrongKey(key, MergedOf(key))))
         .Aggregate(_logs.Floors, static (all, one) => all.Merge(one));
 
     public void Dispose() => _nodes.ForEach(static node => node.Dispose());
@@ -117,13 +119,15 @@ public sealed class ClusterCopy(KeyRing? keys = null) : IDisposable
             last = entry.Key;
         }
 
-        foreach (StoreKey key in onlyStrong ? [] : Logged?.Keys ?? [])
+        foreach (StoreKey key in LoggedKeys(onlyStrong))
         {
             var print = KeyPrint.Of(key.Span);
             if (_nodes.TrueForAll(node => (node.Find(print, CopyKind.Object) ?? node.Find(print, CopyKind.Hint)) is null))
                 yield return key;
         }
     }
+
+    private IEnumerable<StoreKey> LoggedKeys(bool onlyStrong) => Logged?.Keys.Where(key => key.IsStrong || !onlyStrong) ?? [];
 
     private SiblingSet StoredOf(StoreKey key) =>
         AgreedOf(key) ?? CopiedSets.Merge(_nodes.Select(node => node.Read(key)), [.. _nodes.Select(node => node.ReadHint(key))]);
@@ -159,7 +163,7 @@ public sealed class ClusterCopy(KeyRing? keys = null) : IDisposable
 
     private LoggedCopy ReadLogs() => Decoded(() => new LoggedCopy(
         _logs,
-        _ring ?? throw new InvalidDataException("The backup has replicated logs, but no configuration of its cluster."),
+        _ring ?? throw new IOException("The backup has replicated logs, but no configuration. Restore from another backup."),
         StoredOf,
         key => _nodes.Select(node => node.Read(key)),
         IsInstant));
@@ -173,10 +177,6 @@ public sealed class ClusterCopy(KeyRing? keys = null) : IDisposable
         catch (FormatException unknown)
         {
             throw new IOException($"A newer release wrote {unknown.Message}. Restore the backup with that release.", unknown);
-        }
-        catch (InvalidDataException lacking)
-        {
-            throw new IOException($"{lacking.Message} Restore from another backup.", lacking);
         }
     }
 

@@ -11,7 +11,8 @@ internal static class PurgeRemains
     public const string NoRing = "It has no ring yet, so it has not examined its keys. Wait until it is ready.";
     public const string MembersChange = "The members are changing, so copies of keys are under way. Wait for the end of the change.";
 
-    public const string EntriesKept = "Its replicated logs may have deleted values, because the store has not removed their entries in time.";
+    public const string EntriesKept =
+        "Its replicated logs may have deleted values, because the store has not removed their entries in time.";
 
     public static string HintsAwaited(string[] holders) =>
         $"It may have missed deletes, because the hints of {string.Join(", ", holders)} were not delivered in time. See 'akkakv status'.";
