@@ -101,8 +101,8 @@ internal sealed class LogHost
             _isMerging = false;
             if (resets != Member.Log.Resets)
                 return;
-            foreach (Cell cell in Member.Log.Tail.TakeWhile(entry => entry.Id.Index <= index).SelectMany(static one => Cell.Decode(one.Body)))
-                Node.Store(Plan, new CopiedKey(cell));
+            foreach (LogEntry entry in Member.Log.Tail.TakeWhile(entry => entry.Id.Index <= index))
+                Cell.Decode(entry.Body).ForEach(cell => Node.Store(Plan, new CopiedKey(cell)));
             Member.OnApplied(index);
         }));
     }

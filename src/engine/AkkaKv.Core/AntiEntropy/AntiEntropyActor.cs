@@ -131,8 +131,8 @@ public sealed class AntiEntropyActor(AntiEntropyOptions options, TreeShape shape
             TickIn(context, DelayOfNext(context.Now, onSchedule));
     }
 
-    private PairState? TakeUrgent(IActorContext context) =>
-        _snapshots?.Take(context, _ring, IsReachable) ?? (Refill is { IsUrgent: true } ? Refill.Run?.Take(context, _ring, IsReachable) : null);
+    private PairState? TakeUrgent(IActorContext context) => _snapshots?.Take(context, _ring, IsReachable)
+        ?? (Refill is { IsUrgent: true } ? Refill.Run?.Take(context, _ring, IsReachable) : null);
 
     private void Begin(IActorContext context, PairState state, ExchangePace pace)
     {

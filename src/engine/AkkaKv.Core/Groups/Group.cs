@@ -44,7 +44,8 @@ internal sealed class GroupMap
             int first = same.First();
             NodeId[] voters = PrimaryOrder.Of(voting, first);
             var name = new LogName(Generation, (ushort)(Token.FirstOf(first, ring.Partitions).Value >> 48));
-            all.Add(new Group(new LogAddress(name, voters), [.. voters.Union(Next is null ? [] : PrimaryOrder.Of(Next, first))], [.. same]));
+            NodeId[] members = [.. voters.Union(Next is null ? [] : PrimaryOrder.Of(Next, first))];
+            all.Add(new Group(new LogAddress(name, voters), members, [.. same]));
             foreach (int partition in same)
                 _byPartition[partition] = all[^1];
         }
@@ -55,7 +56,7 @@ internal sealed class GroupMap
     /// <summary>The <see cref="LogName.Epoch"/> of all its logs.</summary>
     public ulong Generation { get; }
 
-    /// <summary>In both joint phases of a change: the half with the new owners. Those that do not vote are the learners. Else null.</summary>
+    /// <summary>In both joint phases: the half with the new owners, which are learners unless they vote. Else null.</summary>
     public RingSnapshot? Next { get; }
 
     public RingSnapshot Ring { get; }

@@ -49,7 +49,7 @@ internal sealed class Campaign(RaftOptions options, CampaignStage stage, ulong t
         : _steady == options.VoterMask ? CampaignResult.Unanimous
         : CampaignResult.Open;
 
-    /// <summary>So many of all voters are recovering or dead that a majority may have had an entry, or a term, that none remembers.</summary>
+    /// <summary>Most voters are recovering or dead, so they may have had an entry or a term that no other remembers.</summary>
     public bool HasLostMajority => options.Voters - BitOperations.PopCount(_remembering) > options.Voters / 2;
 
     public ulong IncarnationOf(int voter) => _incarnations[voter];

@@ -37,7 +37,7 @@ internal sealed record SaveEntries(ulong Ticket, LogEntry[] Entries) : StoreWrit
 /// <summary>Drops all stored entries, because the state includes this prefix without them.</summary>
 internal sealed record ResetLog(ulong Ticket, LogPrefix Prefix) : StoreWrite(Ticket);
 
-/// <summary>The state includes an entry, as the host has reported to <see cref="RaftMember.OnApplied"/>. The store may record that.</summary>
+/// <summary>The host has reported an entry to <see cref="RaftMember.OnApplied"/>, and the store may now record that.</summary>
 internal sealed record MarkApplied(LogEntry Entry) : RaftEffect;
 
 /// <summary>Reads applied entries for a lagging member. The host must answer with <see cref="RaftMember.OnEntriesRead"/>.</summary>

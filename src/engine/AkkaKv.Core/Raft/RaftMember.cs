@@ -122,7 +122,7 @@ internal sealed class RaftMember
             _follower.ForgetLeader();
     }
 
-    /// <summary>An operator has given up these members. Elections and commits no longer need them, so what only they have is lost.</summary>
+    /// <summary>An operator has given up these members. No quorum needs them, so the entries that only they have are lost.</summary>
     /// <remarks>A member that is itself among them keeps its quorums. The others ignore it.</remarks>
     public void OnDead(uint members)
     {
@@ -147,7 +147,7 @@ internal sealed class RaftMember
         _state.Output.OnSynced(syncedTicket);
     }
 
-    /// <summary>The host has merged the entries up to an index into the state. It merges only <see cref="RaftLog.Applicable"/> ones.</summary>
+    /// <summary>The host has merged the entries up to an index into the state: only <see cref="RaftLog.Applicable"/> ones.</summary>
     public void OnApplied(long index)
     {
         Invariant.Require(index <= Math.Max(Log.Applicable, Log.Applied.Last.Index), "only applicable entries are applied", index);

@@ -50,7 +50,8 @@ internal static class Generations
     }
 
     /// <summary>No request reads from the owners that were to take over, so they are no longer learners.</summary>
-    public static bool IsAborted(ClusterConfiguration configuration) => configuration is { Phase: TopologyPhase.WriteNew, IsTakenBack: true };
+    public static bool IsAborted(ClusterConfiguration configuration) =>
+        configuration is { Phase: TopologyPhase.WriteNew, IsTakenBack: true };
 }
 
 /// <summary>What a configuration asks of one member.</summary>

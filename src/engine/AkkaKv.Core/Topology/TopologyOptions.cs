@@ -25,7 +25,7 @@ public sealed record TopologyOptions
     /// <summary>Gets a <see cref="ConfigurationResponse"/> for each configuration that the node has stored.</summary>
     internal Address? Subscriber { get; init; }
 
-    /// <summary>The host of the replicated logs. It gets each stored configuration, and <see cref="EpochEntered"/>. Null for none.</summary>
+    /// <summary>The host of the replicated logs gets each stored configuration, and <see cref="EpochEntered"/>.</summary>
     internal Address? Logs { get; init; }
 
     /// <summary>Time limit of one proposal. Default 2 s: several round trips and synced writes.</summary>
