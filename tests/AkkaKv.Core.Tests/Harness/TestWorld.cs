@@ -82,6 +82,9 @@ internal sealed class TestWorld : IVirtualWorld
 
     public RingTopology Topology { get; }
 
+    /// <summary>That of a world that begins as founded; else null.</summary>
+    public ClusterConfiguration? Configuration => _options(Nodes[0]).Configuration;
+
     public RingSnapshot Ring { get; }
 
     public Dictionary<NodeId, TestStore> Stores { get; } = [];

@@ -5,6 +5,7 @@ using AkkaKv.Core.Leaders;
 using AkkaKv.Core.Tests.Harness;
 using AkkaKv.Core.Tests.Ordering;
 using AkkaKv.Core.Tests.Transactions;
+using AkkaKv.Core.Topology;
 using AkkaKv.Core.Transactions;
 
 namespace AkkaKv.Core.Tests.Origins;
@@ -93,6 +94,26 @@ public sealed class SeveralGroupsTests
         TimeSpan began = World.Now;
         Both().ShouldBe(",");
         (World.Now - began).ShouldBeLessThan(TimeSpan.FromMilliseconds(500));
+    }
+
+    [Fact]
+    public void A_transaction_does_not_commit_while_only_some_of_its_leaders_know_that_its_bucket_was_emptied()
+    {
+        var edit = new BucketEdit(["db0"], Empties: true, Settings: null);
+        ClusterConfiguration emptied = BucketRules.Change(World.Configuration!, edit, changeId: 1, enteredByAll: 0).Configuration!;
+        Adopt(_cluster.LeaderOf(_a));
+
+        SetBoth().Finish().ShouldBe("PreconditionFailed");
+
+        Array.ForEach(World.Nodes, Adopt);
+        SetBoth().Finish().ShouldBe("");
+        Both().ShouldBe("1,1");
+
+        void Adopt(NodeId node)
+        {
+            World.Post(new Address(node, ActorRole.Groups, 0), new ConfigurationResponse(emptied));
+            World.Adopt(emptied.Ring, node);
+        }
     }
 
     [Fact]

@@ -43,6 +43,14 @@ internal sealed class TransactionRuns(GroupKeys keys, TransactionLimits limits)
         LeaderTransaction? transaction = keys.Holds.Find(task.Transaction.Number);
         if (transaction is { Stage: not HoldStage.Running } || (transaction is null && task.Continues))
             return (KvResult<LeaderTransaction>)TransactionErrors.Conflict;
+
+        // Another leader may not know yet that the bucket was emptied. The changes there would be lost, and these kept.
+        if (task is HoldTask && NamesEmptiedBucket(task.Steps))
+        {
+            keys.Holds.Release(task.Transaction.Number);
+            return (KvResult<LeaderTransaction>)TransactionErrors.Conflict;
+        }
+
         transaction?.LeaseEnd = context.Now + RenewTask.Lease;
         if (!TryFind(context, request, task, transaction))
             return null;
@@ -95,6 +103,17 @@ internal sealed class TransactionRuns(GroupKeys keys, TransactionLimits limits)
     {
         keys.Holds.End(transaction);
         return TaskEnd.Refusal(error);
+    }
+
+    private bool NamesEmptiedBucket(LogStep[] steps)
+    {
+        foreach (LogStep step in steps)
+        {
+            if (!ReferenceEquals(keys.Current(step.Key), step.Key))
+                return true;
+        }
+
+        return false;
     }
 
     // It changes nothing but the reads that it begins, so a task that must wait holds no further key.

@@ -87,7 +87,7 @@ internal sealed class ClientTransaction(ClientTransactions all, TransactionId id
         if (_failure is not null || call.Steps.Count == 0 || _workspace is { HasUnsent: true } || _blocked is not null)
             return;
         _deferred = call.DropsReplies ? call.Steps.Count : 0;
-        KvError? error = _parts.Distribute(call.Steps);
+        KvError? error = _parts.Distribute(InPresentPart(call.Steps));
         if (error is null && (_parts.OnlyAsked() is not { } only || !HoldRound.TryAtOnce(context, _parts, only, out error)))
             return;
         _idleSince = context.Now;
@@ -256,11 +256,22 @@ internal sealed class ClientTransaction(ClientTransactions all, TransactionId id
         Invariant.Require(_blocked is null, "a blocked client only waits", id.Number);
         List<TransactionStep>? earlier = _workspace is { HasUnsent: true } ? _workspace.TakeUnsent() : null;
         (_stage, _deferred) = (Stage.Running, earlier?.Count ?? 0);
+        steps = InPresentPart(steps);
         earlier?.AddRange(steps);
         if ((_workspace?.Refusal ?? _parts.Distribute(earlier ?? steps)) is not { } invalid)
             return true;
         End(context, invalid);
         return false;
+    }
+
+    private IReadOnlyList<TransactionStep> InPresentPart(IReadOnlyList<TransactionStep> steps)
+    {
+        if (_workspace is not { IsShared: true })
+            return steps;
+        var marked = new TransactionStep[steps.Count];
+        for (int at = 0; at < marked.Length; at++)
+            marked[at] = steps[at] with { Part = _workspace.Part };
+        return marked;
     }
 
     private KvError? RefusalOfDeferred()
