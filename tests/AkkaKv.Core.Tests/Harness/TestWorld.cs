@@ -59,7 +59,8 @@ internal sealed class TestWorld : IVirtualWorld
             Transfer = transfer ?? new TransferOptions(),
             Votes = votes,
             Configuration = isFounded
-                ? ConfigurationSteps.Found(TopologyActor.FirstOf(Topology), clusterId: 1, static _ => 0) with { Generation = options.UsesLog ? 1 : 0 }
+                ? ConfigurationSteps.Found(TopologyActor.FirstOf(Topology), clusterId: 1, static _ => 0)
+                    with { Generation = options.UsesLog ? 1 : 0 }
                 : null,
             Watches = watches,
         };

@@ -112,7 +112,7 @@ public sealed class OneGroupTests
 
         World.RunAll(Follower, "incr k").ShouldBe(["1"]);
 
-        _cluster.Sent.Length.ShouldBe(2);
+        World.RunAll(Leader, "get k").ShouldBe(["1"]);
     }
 
     [Fact]
@@ -156,6 +156,18 @@ public sealed class OneGroupTests
 
         blocked.Ready.ShouldBe(0);
         blocked.Execute("lpop q").ShouldBe("x");
+    }
+
+    [Fact]
+    public void A_third_node_passes_responses_around_a_link_that_is_cut_in_one_direction()
+    {
+        World.Loses = (from, to, message) => (from.Node, to.Node) == (Leader, Follower) && message is LeaderResponses;
+
+        World.RunAll(Follower, "incr k").ShouldBe(["1"]);
+
+        TimeSpan began = World.Now;
+        World.RunAll(Follower, "incr k").ShouldBe(["2"]);
+        World.Now.ShouldBe(began);
     }
 
     [Fact]

@@ -30,9 +30,9 @@ internal sealed class OriginWorld
 
     public TestWorld World { get; }
 
-    /// <summary>The tasks that have gone to another node, apart from those that ask for the leader.</summary>
-    public LeaderTask[] Sent => [.. World.Trace.Where(sent => sent.From.Node != sent.To.Node).Select(sent => sent.Message)
-        .SelectMany(TasksOf).Where(task => task is not LocateTask)];
+    /// <summary>The tasks that have reached a member from another node, apart from those that ask for the leader.</summary>
+    public LeaderTask[] Sent => [.. World.Trace.Where(sent => sent.From.Node != sent.To.Node && sent.To.Role == ActorRole.Groups)
+        .SelectMany(sent => TasksOf(sent.Message)).Where(task => task is not LocateTask)];
 
     public int Responses => World.Trace.Count(sent => sent.From.Node != sent.To.Node && sent.Message is LeaderResponses);
 

@@ -41,6 +41,7 @@ internal sealed class LeaderCalls
     public LogRoute RouteOf(IActorContext context, LogAddress log)
     {
         LogRoute route = _routes.Of(log);
+        _routes.EndDetourIfDue(route, context.Now);
         if (_routes.LearnFromOwnMember(context, route))
             AdvanceAll(context, route);
         return route;
@@ -197,12 +198,15 @@ internal sealed class LeaderCalls
 
         TimeSpan silenceMax = NearSilenceMax + (2 * View.Ring.FarPatience) + TimeSpan.FromMilliseconds(call.Bytes / BytesPerMilli);
         if (call.IsSent && route.Leader is not null && now - call.HeardAt > silenceMax && now - route.HeardAt > silenceMax)
+        {
             _routes.Locate(context, route, suspects: true);
+            _routes.TryOtherWay(route, now, silenceMax);
+        }
 
         // An unreachable leader is more often dead than behind a cut link.
-        if (route.Via is not null)
+        if (route.Leader is { } leader && !View.Reachability.IsReachable(leader))
             _routes.Locate(context, route, suspects: false);
-        Advance(context, call, isLate: call.IsSent && now - call.SentAt > silenceMax);
+        Advance(context, call, isLate: call.IsSent && (now - call.SentAt > silenceMax || call.SentAt < route.WayChangedAt));
     }
 
     // A program may run for as long as its leader reports it.

@@ -19,8 +19,14 @@ internal sealed class LogRoute(LogAddress address, ulong locateNumber)
     /// <summary>The leader of that term. Null from its loss, or from a request that it has turned back, until it is named again.</summary>
     public NodeId? Leader { get; set; }
 
-    /// <summary>The voter that passes requests on; null while this node reaches the leader itself.</summary>
+    /// <summary>The voter that passes requests on; null while they go to the leader directly.</summary>
     public NodeId? Via { get; set; }
+
+    /// <summary>The number of relays that were chosen so far.</summary>
+    public uint RelayTurns { get; set; }
+
+    /// <summary>When a silence has last changed <see cref="Via"/>.</summary>
+    public TimeSpan WayChangedAt { get; set; }
 
     /// <summary>The highest commit index that a response has named.</summary>
     public long Commit { get; set; }

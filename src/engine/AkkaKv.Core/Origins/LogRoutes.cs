@@ -9,6 +9,9 @@ internal sealed class LogRoutes(OriginView view, RequestSender sender, NodeId se
     // An election takes a few round trips and a sync.
     private static readonly TimeSpan LocatePause = TimeSpan.FromMilliseconds(40);
 
+    // After this time a leader that counts as reachable is tried directly again.
+    private static readonly TimeSpan DetourTime = TimeSpan.FromSeconds(5);
+
     // Those of the newest ring that were used, and older ones with open calls.
     private readonly List<LogRoute> _all = [];
     private readonly Dictionary<LogName, LogRoute> _byName = [];
@@ -53,7 +56,7 @@ internal sealed class LogRoutes(OriginView view, RequestSender sender, NodeId se
         if (leader is not { } named || term < route.Term || (term == route.Term && route.Leader is not null))
             return false;
         bool isDirect = view.Reachability.IsReachable(named);
-        route.Via = isDirect ? null : NextRelayOf(route);
+        route.Via = isDirect ? null : NextRelayOf(route, named);
         (route.Term, route.Leader) = (term, isDirect || route.Via is not null ? named : null);
         return route.Leader is not null;
     }
@@ -62,6 +65,24 @@ internal sealed class LogRoutes(OriginView view, RequestSender sender, NodeId se
     public bool LearnFromOwnMember(IActorContext context, LogRoute route) =>
         sender.MemberOf(context, route.Name) is ({ } group, { LeaderRank: { } rank } member)
         && Learn(route, member.Term, group.Members[rank]);
+
+    /// <summary>The leader is silent. Its link may be cut in one direction, which the failure detector need not show here.</summary>
+    /// <param name="patience">Each way gets this time.</param>
+    public void TryOtherWay(LogRoute route, TimeSpan now, TimeSpan patience)
+    {
+        if (route.Leader is not { } leader || leader == self || now - route.WayChangedAt <= patience)
+            return;
+        bool mayGoDirectly = view.Reachability.IsReachable(leader);
+        route.Via = route.Via is not null && mayGoDirectly ? null : NextRelayOf(route, leader) ?? route.Via;
+        route.WayChangedAt = now;
+    }
+
+    public void EndDetourIfDue(LogRoute route, TimeSpan now)
+    {
+        if (route is { Via: not null, Leader: { } leader } && now - route.WayChangedAt > DetourTime
+            && view.Reachability.IsReachable(leader))
+            route.Via = null;
+    }
 
     /// <summary>Asks the voters for the leader, unless it has just done so.</summary>
     /// <param name="suspects">The route's leader is silent.</param>
@@ -88,17 +109,9 @@ internal sealed class LogRoutes(OriginView view, RequestSender sender, NodeId se
     }
 
     // The voters take turns, because the last one may not have reached the leader either.
-    private NodeId? NextRelayOf(LogRoute route)
+    private NodeId? NextRelayOf(LogRoute route, NodeId leader)
     {
-        NodeId[] voters = route.Address.Voters;
-        int last = route.Via is { } relay ? Array.IndexOf(voters, relay) : -1;
-        for (int step = 1; step <= voters.Length; step++)
-        {
-            NodeId voter = voters[(last + step) % voters.Length];
-            if (voter != self && view.Reachability.IsReachable(voter))
-                return voter;
-        }
-
-        return null;
+        NodeId[] others = Array.FindAll(route.Address.Voters, one => one != self && one != leader && view.Reachability.IsReachable(one));
+        return others.Length == 0 ? null : others[route.RelayTurns++ % others.Length];
     }
 }
