@@ -56,7 +56,8 @@ internal sealed class RegisterCall(LeaderCalls calls, CheckedStrongRequest stron
         if (error.Code is not (KvErrorCode.QuorumNotReached or KvErrorCode.NotEnoughReplicas))
             return error;
         IReadOnlyList<string> missing = error.Nodes
-            ?? [.. call.Route.Address.Voters.Where(voter => !calls.View.Reachability.IsReachable(voter)).Select(static voter => voter.Name)];
+            ?? [.. call.Route.Address.Voters.Where(voter => !calls.View.Reachability.IsReachable(voter))
+                .Select(static voter => voter.Name)];
         return StrongErrors.NoMajority(mayAppear: error.Outcome == KvOutcome.Indeterminate, missing) with { Code = error.Code };
     }
 }
