@@ -1,4 +1,5 @@
 using AkkaKv.Api;
+using AkkaKv.Core.Coordination;
 using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Leaders;
@@ -41,6 +42,18 @@ public sealed class SeveralGroupsTests
         World.Advance(TimeSpan.FromMilliseconds(500));
         SentNames[4..].ShouldBe(["Decide", "Decide", "Forget", "Forget"]);
         Both().ShouldBe("1,1");
+    }
+
+    [Fact]
+    public void A_plain_read_sees_an_acknowledged_transaction_that_is_only_prepared()
+    {
+        World.Loses = (_, _, message) => OriginWorld.TasksOf(message).Any(task => task is DecideTask);
+        SetBoth().Error.ShouldBeNull();
+        ulong read = World.Ask(_origin, to => new GatewayGetRequest(EntryKey.FromText("db0", _b), RequestOptions.Default, to));
+        World.Advance(TimeSpan.FromMilliseconds(100));
+        World.Loses = (_, _, _) => false;
+
+        World.Wait<GetResponse>(read).Result.Value.Siblings.ShouldHaveSingleItem();
     }
 
     [Fact]

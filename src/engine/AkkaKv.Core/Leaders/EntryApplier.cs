@@ -35,6 +35,8 @@ internal sealed class EntryApplier(Group group) : ILogTail, ILoggedChanges
     private readonly List<LoggedChange?> _round = [];
     private readonly Dictionary<StoreKey, int> _lastOfKey = [];
 
+    private readonly PreparedKeys _prepared = new();
+
     // Null before the first pass, and after the end.
     private LogTails? _tails;
     private Address _host;
@@ -49,8 +51,6 @@ internal sealed class EntryApplier(Group group) : ILogTail, ILoggedChanges
 
     /// <summary>When the present entries began to be merged; null for none.</summary>
     public TimeSpan? BusySince { get; private set; }
-
-    public (long Merged, long Last) Range => (Merged, Merged + _tail.Count);
 
     public ulong MarkedBallot { get; private set; }
 
@@ -68,7 +68,7 @@ internal sealed class EntryApplier(Group group) : ILogTail, ILoggedChanges
         }
 
         Source = leader ?? context.Self.Node;
-        ReadTail(log);
+        ReadTail(context, log);
         while (_unmarked.TryPeek(out (long Index, ulong Ballot) oldest) && oldest.Index <= marked)
             MarkedBallot = Math.Max(MarkedBallot, _unmarked.Dequeue().Ballot);
         if (_roundEnd == 0 && log.Applicable > Merged && context.Shared.Find<RingAdoption>()?.Ring is { } ring)
@@ -89,13 +89,15 @@ internal sealed class EntryApplier(Group group) : ILogTail, ILoggedChanges
         {
             foreach (ref readonly KeyWrite write in _tail[at].Body.Writes.AsSpan())
             {
-                if (key is null || write.Key.Hash == key.Hash)
+                if (key is null || write.Key.Hash == key.Hash || PreparedKeys.HashesOf(write.Key, write.Object).Contains(key.Hash))
                     return _tail[at].Id.Index;
             }
         }
 
-        return 0;
+        return _prepared.Has(key, Merged) ? Merged : 0;
     }
+
+    public bool HasPassed(StoreKey? key, long index) => Merged >= Math.Min(index, Merged + _tail.Count) && !_prepared.Has(key, index);
 
     public void OnEnded(IActorContext context, LoggedChange change, ReplicaOutcome outcome)
     {
@@ -122,7 +124,7 @@ internal sealed class EntryApplier(Group group) : ILogTail, ILoggedChanges
     }
 
     // Names decide, because a new leader may have replaced entries under the same indexes.
-    private void ReadTail(RaftLog log)
+    private void ReadTail(IActorContext context, RaftLog log)
     {
         if (log.Applied.Last is var applied && applied.Index != Merged && (applied.Index > Merged || !IsKnown(log)))
         {
@@ -130,6 +132,7 @@ internal sealed class EntryApplier(Group group) : ILogTail, ILoggedChanges
             _tail.Clear();
             (Merged, _roundEnd) = (applied.Index, Math.Min(_roundEnd, applied.Index));
             _unmarked.Enqueue((Merged, OrderBallot.StartOf(applied.Term)));
+            _prepared.Load(context.Store, group, context.Shared.Find<Leaderships>()!.Ring.Partitions, Merged);
         }
 
         while (_tail is [.., var last] && !log.Contains(last.Id))
@@ -201,7 +204,16 @@ internal sealed class EntryApplier(Group group) : ILogTail, ILoggedChanges
         int entries = (int)Math.Clamp(_roundEnd - Merged, 0, _tail.Count);
         ulong ballot = 0;
         for (int at = 0; at < entries; at++)
-            ballot = Math.Max(ballot, Math.Max(_tail[at].Body.LastBallot, OrderBallot.StartOf(_tail[at].Id.Term)));
+        {
+            (EntryId id, EntryBody body) = _tail[at];
+            ballot = Math.Max(ballot, Math.Max(body.LastBallot, OrderBallot.StartOf(id.Term)));
+            foreach (ref readonly KeyWrite write in body.Writes.AsSpan())
+            {
+                if (write.Key.IsDecision)
+                    _prepared.OnApplied(write, id.Index);
+            }
+        }
+
         _tail.RemoveRange(0, entries);
         (Merged, _roundEnd, BusySince) = (Merged + entries, 0, null);
         _unmarked.Enqueue((Merged, ballot));

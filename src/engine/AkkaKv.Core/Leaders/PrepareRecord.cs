@@ -16,6 +16,9 @@ namespace AkkaKv.Core.Leaders;
 internal sealed record PrepareRecord(
     PrepareState State, ulong Transaction, LogAddress[] Participants, ReadOnlyMemory<byte> Writes, RequestOutcome? Program)
 {
+    /// <summary>A further transaction is refused as a conflict, and tries again.</summary>
+    public const int SlotsMax = 4096;
+
     private const byte Version = 1;
     private const int NodeNameBytesMax = 255;
 

@@ -15,9 +15,6 @@ namespace AkkaKv.Core.Leaders;
 /// </remarks>
 internal sealed class Prepares(GroupKeys keys, TransactionRuns runs, Group group, int partitions)
 {
-    // A further transaction is refused as a conflict, and tries again.
-    private const int SlotsMax = 4096;
-
     // A coordinator decides within one round of syncs. The wait is repeated between two notices.
     private static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(500);
 
@@ -55,7 +52,7 @@ internal sealed class Prepares(GroupKeys keys, TransactionRuns runs, Group group
     /// <summary>Stores the changes of a finished transaction, which keeps its holds.</summary>
     public TaskEnd Prepare(IActorContext context, LeaderTransaction transaction, LogAddress[] participants, RequestOutcome? program)
     {
-        if (_free.Count == 0 && _slots.Count >= SlotsMax)
+        if (_free.Count == 0 && _slots.Count >= PrepareRecord.SlotsMax)
             return runs.Abort(transaction, TransactionErrors.Conflict);
         KeyWrite[] writes;
         try

@@ -5,15 +5,15 @@ namespace AkkaKv.Core.Replica;
 /// <summary>The entries of one log that a member has, and has not merged into its replicas.</summary>
 internal interface ILogTail
 {
-    /// <summary>The replicas have the entries up to this index, and those after the log's end were dropped.</summary>
-    (long Merged, long Last) Range { get; }
-
     /// <summary>No write with this ballot or an earlier one is merged again, also after a restart.</summary>
     ulong MarkedBallot { get; }
 
     /// <param name="key">Null for any key.</param>
-    /// <returns>The last of these entries that may change the key; 0 for none.</returns>
+    /// <returns>The last entry that may still change the key, by itself or by its prepare; 0 for none.</returns>
     long LastIndexOf(StoreKey? key);
+
+    /// <summary>True when the entries up to an index are merged or dropped, and their prepares of a key are decided.</summary>
+    bool HasPassed(StoreKey? key, long index);
 }
 
 /// <summary>A request has waited for the entries that its replica lacked at its arrival.</summary>
@@ -96,7 +96,7 @@ internal sealed class LogTails
             Waiter waiter = _waiters[at];
             if (waiter.AwaitsLoading && !IsLoading)
                 waiter = waiter with { AwaitsLoading = false, Entries = EntriesOf((int)waiter.Replica.Number, waiter.Key) ?? [] };
-            waiter.Entries.RemoveAll(static entry => entry.Tail.Range.Merged >= Math.Min(entry.Index, entry.Tail.Range.Last));
+            waiter.Entries.RemoveAll(entry => entry.Tail.HasPassed(waiter.Key, entry.Index));
             bool isOpen = waiter.AwaitsLoading || waiter.Entries.Count > 0;
             if (isOpen && context.Now < waiter.Until)
                 _waiters[kept++] = waiter;

@@ -1,0 +1,56 @@
+using AkkaKv.Core.Groups;
+using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Versions;
+
+namespace AkkaKv.Core.Leaders;
+
+/// <summary>The keys of the prepares that one member has applied, and whose decisions it has not.</summary>
+/// <remarks>Such a transaction may have committed, and its client may have the reply. So plain reads of these keys wait.</remarks>
+internal sealed class PreparedKeys
+{
+    // By slot: the entry with the prepare, and the hashes of its keys.
+    private readonly OrderedDictionary<StoreKey, (long Index, ulong[] Hashes)> _bySlot = [];
+
+    /// <summary>The hashes of the keys that a write prepares; none unless it fills a slot with a prepare.</summary>
+    public static ulong[] HashesOf(StoreKey key, ReadOnlyMemory<byte> stored) =>
+        key.IsDecision && SiblingSetCodec.TryReadLone(stored, out ReadOnlyMemory<byte> payload, out _)
+        && PrepareRecord.Decode(payload) is { State: PrepareState.Prepared } record && EntryBody.Decode(record.Writes) is { } body
+            ? Array.ConvertAll(body.Writes, static write => write.Key.Hash)
+            : [];
+
+    /// <summary>Reads the slots at an opening and after a snapshot. They are few, so it may wait for the disk.</summary>
+    /// <param name="applied">The index that the state includes.</param>
+    public void Load(IStoreReader store, Group group, int partitions, long applied)
+    {
+        _bySlot.Clear();
+        for (int slot = 0; slot < PrepareRecord.SlotsMax; slot++)
+        {
+            StoreKey key = PrepareRecord.KeyOf(slot, group.Partitions[0], partitions);
+            if (store.Read(key, StoreSpace.Objects, out ReadOnlyMemory<byte> stored) == StoreOutcome.Done && stored.IsEmpty)
+                return;
+            OnApplied(new KeyWrite(key, stored, Includes: 0), applied);
+        }
+    }
+
+    /// <param name="write">That of a slot.</param>
+    public void OnApplied(in KeyWrite write, long index)
+    {
+        if (HashesOf(write.Key, write.Object) is [_, ..] hashes)
+            _bySlot[StoreKey.OfStored(write.Key.Bytes.ToArray())] = (index, hashes);
+        else
+            _bySlot.Remove(write.Key);
+    }
+
+    /// <param name="key">Null for any key.</param>
+    /// <param name="lastIndex">Later prepares do not count.</param>
+    public bool Has(StoreKey? key, long lastIndex)
+    {
+        foreach ((_, (long index, ulong[] hashes)) in _bySlot)
+        {
+            if (index <= lastIndex && (key is null || hashes.AsSpan().Contains(key.Hash)))
+                return true;
+        }
+
+        return false;
+    }
+}
