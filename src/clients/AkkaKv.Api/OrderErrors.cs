@@ -15,6 +15,13 @@ internal static class OrderErrors
         "Too few owners of the key can vote, so this request cannot be ordered. Nothing was changed. Retry when they are back.",
         Retryable: true);
 
+    public static KvError NotMerged() => new(
+        KvErrorCode.QuorumNotReached,
+        "The owners have the write, but the key's leader did not confirm it in time. A command may not see it yet. Read the key before "
+        + "you write again.",
+        KvOutcome.Indeterminate,
+        Retryable: true);
+
     public static KvError OtherN(int n) => new(
         KvErrorCode.InvalidQuorum,
         $"This write must be ordered, so its N must be that of its bucket; found {n}. Nothing was changed. Leave N out.");

@@ -279,7 +279,8 @@ public sealed class GatewayActor : Actor
             context.Spawn(ActorRole.Request, new UnorderedCoordinator(call, Options, deadline));
     }
 
-    private Address CoordinatorOf(IActorContext context) => context.Self with { Role = Options.UsesLog ? ActorRole.Origin : ActorRole.Runs };
+    private Address CoordinatorOf(IActorContext context) =>
+        context.Self with { Role = Options.UsesLog ? ActorRole.Origin : ActorRole.Runs };
 
     private void OnDamaged(IActorContext context, StoreRecordDamaged damaged)
     {

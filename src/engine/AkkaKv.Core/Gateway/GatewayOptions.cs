@@ -75,7 +75,9 @@ public sealed record GatewayOptions
     /// <summary>The node has the actors that order writes.</summary>
     internal bool Votes { get; init; }
 
-    /// <summary>The replicated logs order all commands, transactions and strong keys. It needs <see cref="Votes"/>, and one gateway.</summary>
+    /// <summary>
+    /// The replicated logs order all commands, transactions and strong keys. It needs <see cref="Votes"/>, and one gateway.
+    /// </summary>
     /// <remarks>No setting has it yet. All nodes of a cluster must have the same value from its founding on.</remarks>
     internal bool UsesLog { get; init; }
 

@@ -54,7 +54,8 @@ internal sealed class RegisterCopy(StoreKey key, LeaderTransaction owner, Regist
             return error;
         _value = readsReplaced ? _value : (RegisterValue)after;
         ChangeBytes += results[0].Change is null ? 0 : command.Bytes;
-        return new OperationResult(results[0].Reply) { Change = results[0].Change, Version = results[0].Change is null ? 0 : _value.Ballot };
+        CommandResult result = results[0];
+        return new OperationResult(result.Reply) { Change = result.Change, Version = result.Change is null ? 0 : _value.Ballot };
     }
 
     protected override KvError? KeepReplaced(IActorContext context, KeyRunner runner)

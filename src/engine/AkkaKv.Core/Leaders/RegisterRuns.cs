@@ -91,7 +91,8 @@ internal sealed class RegisterRuns(Leaderships node, GroupKeys keys)
         var locks = new LockRules(lease => AgeOf(call.Key, lease, now));
         if (call.Operation is CommandOperation { IsCleanup: true })
         {
-            RegisterContent cleaned = RegisterCleanup.Run(content, call, new KeyWrites(call, version, ValueBytesMax), RecentTimes.Of(context));
+            RegisterContent cleaned =
+                RegisterCleanup.Run(content, call, new KeyWrites(call, version, ValueBytesMax), RecentTimes.Of(context));
             OperationResult result = ReferenceEquals(cleaned, content) ? OperationResult.Nothing : OperationResult.Cleaned;
             return (new StrongResult(Succeeded: true, [new StepResult(0) { Value = result.Reply }]), cleaned);
         }
@@ -117,7 +118,8 @@ internal sealed class RegisterRuns(Leaderships node, GroupKeys keys)
         EntryTree entries = PageStore.Of(context).Paged(key, content.Tree.Entries);
         _ = entries.IsPaged ? entries.Index : null;
         content = entries == content.Tree.Entries ? content : content with { Tree = new KeyTree(entries) };
-        var register = new RegisterVersion(content, (ulong)version, keys.State.NextBallot(context).Counter, context.ClusterNow.ToUnixTimeMilliseconds());
+        long now = context.ClusterNow.ToUnixTimeMilliseconds();
+        var register = new RegisterVersion(content, (ulong)version, keys.State.NextBallot(context).Counter, now);
         return KeyVersion.Of(register, before.ReadAt);
     }
 

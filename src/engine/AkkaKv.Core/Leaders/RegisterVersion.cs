@@ -12,7 +12,8 @@ internal sealed record RegisterVersion(RegisterContent? Content, ulong Ballot, u
     public static RegisterVersion Of(SiblingSet set)
     {
         var state = RegisterState.Of(set);
-        return new(state.Decode(), Math.Max(state.Accepted, RegisterState.StartOf(state.Promised)), state.LogBallot, state.Value.WrittenAtMillis);
+        ulong ballot = Math.Max(state.Accepted, RegisterState.StartOf(state.Promised));
+        return new(state.Decode(), ballot, state.LogBallot, state.Value.WrittenAtMillis);
     }
 
     public SiblingSet ToSet() => new RegisterState(RegisterState.RoundOf(Ballot), Ballot, Content!.ToValue(WrittenAtMillis))

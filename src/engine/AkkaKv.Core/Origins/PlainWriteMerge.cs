@@ -30,6 +30,6 @@ internal sealed class PlainWriteMerge(LeaderCalls calls, PlainWriteStored write)
         else if (error is null || call.Outcome == CallOutcome.Sealed)
             Send(context);
         else
-            context.Send(write.ReplyTo, new PutResponse(OriginErrors.NotMerged()));
+            context.Send(write.ReplyTo, new PutResponse(OrderErrors.NotMerged()));
     }
 }
