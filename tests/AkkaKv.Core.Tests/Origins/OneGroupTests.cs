@@ -221,6 +221,17 @@ public sealed class OneGroupTests
     }
 
     [Fact]
+    public void A_plain_write_that_the_leader_fails_to_merge_is_indeterminate()
+    {
+        World.Loses = (from, to, message) => from.Node != Leader && to.Node == Leader
+            && message is Core.Replica.ReplicaMergeRequest or Core.Replica.ReplicaReadResponse;
+
+        ulong put = World.StartPut(Follower, OrderWorld.Key, "1", options: OrderWorld.Unordered);
+
+        World.Wait<PutResponse>(put).Result.Error.ShouldNotBeNull().Outcome.ShouldBe(KvOutcome.Indeterminate);
+    }
+
+    [Fact]
     public void A_plain_write_without_a_majority_is_acknowledged()
     {
         _cluster.Kill(Follower);

@@ -25,7 +25,7 @@ internal sealed class PlainWriteMerge(LeaderCalls calls, PlainWriteStored write)
     {
         KvResult<StepResults> reply = call.Results();
         KvError? error = reply.Error ?? call.Error;
-        if (reply.ValueOrDefault is { Results: [_] } || error?.Code == KvErrorCode.NotEnoughReplicas)
+        if (reply.ValueOrDefault is { Results: [_] } || (error?.Code == KvErrorCode.NotEnoughReplicas && !call.Route.HasMajority))
             context.Send(write.ReplyTo, write.Response);
         else if (error is null || call.Outcome == CallOutcome.Sealed)
             Send(context);
