@@ -183,9 +183,12 @@ internal sealed class Leadership
             return;
         else if (_parked.Count < _node.Gateway.RequestsMax)
             _parked.Add(open);
-        else if (request.First is null)
+        else if (HasNeverRun(request))
             Refuse(open, ReplicaErrors.Busy(context.Self.Node.Name));
     }
+
+    // A first sending may arrive after its repetition, which has taken a detour.
+    private bool HasNeverRun(LeaderRequest request) => request.First is null && _outcomes.Find(request).Verdict == RequestVerdict.New;
 
     private void Observe(IActorContext context)
     {
@@ -218,7 +221,7 @@ internal sealed class Leadership
 
         // Until the no-op is applied, a later leader may still commit an earlier sending that this log lacks.
         if (!CanRun && !IsSealed)
-            return context.Now >= open.Deadline && (request.First is not null || Refuse(open, OrderErrors.NotBegun()));
+            return context.Now >= open.Deadline && (!HasNeverRun(request) || Refuse(open, OrderErrors.NotBegun()));
         if (runsOnce && TryAnswerRepetition(open))
             return true;
         if (IsSealed)
