@@ -65,6 +65,24 @@ public sealed class SeveralGroupsTests
         _cluster.Sent.OfType<CommitTask>().ShouldAllBe(commit => commit.Participants.Length == 0);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_read_follows_a_transaction_whose_other_group_has_confirmed_it(bool writesFirst)
+    {
+        TestTransaction guarded = _cluster.Begin(_origin);
+        guarded.Run(writesFirst ? $"set {_b} guarded" : $"get {_a}");
+        World.Loses = (_, to, message) => to.Node == _cluster.LeaderOf(_b) && OriginWorld.TasksOf(message).Any(task => task is CommitTask);
+        guarded.Start(TransactionAction.Commit, writesFirst ? $"get {_a}" : $"set {_b} guarded");
+        World.Advance(TimeSpan.FromMilliseconds(50));
+        World.RunAll(_origin, $"set {_a} later").ShouldBe(["OK"]);
+        World.Loses = (_, _, _) => false;
+
+        World.RunAll(_cluster.LeaderOf(_b), $"get {_b}").ShouldBe(["guarded"]);
+
+        guarded.Finish().ShouldBe("");
+    }
+
     [Fact]
     public void No_group_forgets_a_commit_before_all_have_applied_it()
     {

@@ -61,7 +61,7 @@ internal sealed partial class MessageGenerator
         {
             0 => new PipelineTask([.. steps, new(Key(), new WriteOperation(Content(), Vector(), (WriteRequirement)Random.Next(2)))]) { ReadsMajority = Flip() },
             1 => new ExecuteTask(steps, Flip()),
-            2 => new HoldTask(id, steps) { Continues = Flip() },
+            2 => new HoldTask(id, steps) { Continues = Flip(), IsSpanning = Flip() },
             3 => new CommitTask(id, steps)
             {
                 Continues = Flip(), Participants = Some(() => new LogAddress(Log(), [Sender, new(Name())])), Program = Term(), Result = Bytes(30), HasEffects = Flip(),

@@ -31,8 +31,8 @@ internal sealed class LeaderTransaction(TransactionId id, long nowMillis)
     /// <summary>The leader has given it a key as a blocked client, so no later command may see the element that it will take.</summary>
     public bool IsWoken { get; init; }
 
-    /// <summary>A read of a running transaction's key simply precedes it. A prepared one may have committed already.</summary>
-    public bool StopsReads => IsWoken || Stage == HoldStage.Prepared;
+    /// <inheritdoc cref="HoldTask.IsSpanning"/>
+    public bool IsSpanning { get; set; }
 
     /// <summary>Its holds end at this time, unless it is prepared.</summary>
     public TimeSpan LeaseEnd { get; set; }

@@ -30,6 +30,10 @@ internal abstract class KeyCopy(StoreKey key, LeaderTransaction owner)
     /// <summary>The bytes of the commands that have changed it.</summary>
     public long ChangeBytes { get; protected set; }
 
+    /// <summary>False if a read may simply precede the transaction.</summary>
+    /// <remarks>One with several groups may have its place in the order already, because another group has confirmed it.</remarks>
+    public bool StopsReads => (owner.IsSpanning && ChangeBytes > 0) || owner.IsWoken || owner.Stage == HoldStage.Prepared;
+
     /// <summary>About what its change adds to an entry.</summary>
     public long EntryBytes => Version is null || Version == Start ? 0 : Version.Bytes + (Version.IsPaged ? ChangeBytes : 0);
 

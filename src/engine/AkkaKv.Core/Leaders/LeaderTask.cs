@@ -67,7 +67,11 @@ public abstract record TransactionTask(TransactionId Transaction, LogStep[] Step
 /// <summary>
 /// Waits for the keys, holds them, and runs the steps on the transaction's own copies. Only a commit shows that the replies are true.
 /// </summary>
-public sealed record HoldTask(TransactionId Transaction, LogStep[] Steps) : TransactionTask(Transaction, Steps);
+public sealed record HoldTask(TransactionId Transaction, LogStep[] Steps) : TransactionTask(Transaction, Steps)
+{
+    /// <summary>The transaction has several groups, so reads wait for the keys that it changes.</summary>
+    public bool IsSpanning { get; init; }
+}
 
 /// <summary>Runs the last steps, of which an error aborts. It then commits the changes in this group, and ends the holds.</summary>
 /// <remarks>Without changes it confirms what the transaction has read.</remarks>

@@ -83,7 +83,8 @@ internal sealed class ParkedRequests(HeldKeys holds)
     {
         foreach (OpenRequest open in _all)
         {
-            if (open.Request.Task is TransactionTask task && task.Transaction.Number == transaction)
+            LeaderTask task = open.Request.Task;
+            if (((task as TransactionTask)?.Transaction ?? (task as BlockTask)?.Transaction)?.Number == transaction)
                 (open.HasFailed, open.Blocker, holds.HasNews) = (true, null, true);
         }
     }

@@ -48,7 +48,7 @@ internal sealed class Pipelines(GroupKeys keys)
         var command = operation as CommandOperation;
         bool isRead = command is { IsRead: true };
         KeyCopy? hold = keys.Holds.Find(key);
-        if (hold is not null && (!isRead || hold.Owner.StopsReads))
+        if (hold is not null && (!isRead || hold.StopsReads))
             return Wait(request, hold);
         if (isRead && !keys.State.Has(key) && (_error = command!.RefusalForSizeIn(context.Store, key)) is not null)
             return true;

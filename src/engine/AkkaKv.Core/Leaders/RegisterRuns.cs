@@ -131,12 +131,12 @@ internal sealed class RegisterRuns(Leaderships node, GroupKeys keys)
             keys.OnLockChanged(key);
     }
 
-    // A read precedes a running transaction. A lease must not run out behind one, so that yields to a renewal.
+    // A lease must not run out behind a running transaction, so that yields to a renewal.
     private bool TryPassHold(OpenRequest open, StoreKey key, StrongRequest request)
     {
         if (keys.Holds.Find(key) is not { } hold)
             return true;
-        if (request.IsRead && !hold.Owner.StopsReads)
+        if (request.IsRead && !hold.StopsReads)
             return true;
         bool yields = hold.Owner.Stage == HoldStage.Running && request.Steps.Any(static step => step.Kind == StepKind.Renew);
         if (yields)

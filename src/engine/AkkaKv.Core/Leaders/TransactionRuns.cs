@@ -40,6 +40,8 @@ internal sealed class TransactionRuns(GroupKeys keys, TransactionLimits limits)
     /// <returns>Null while it must wait. After an error the transaction has ended.</returns>
     public KvResult<LeaderTransaction>? Continue(IActorContext context, OpenRequest? request, TransactionTask task)
     {
+        // A wait that has crossed its release could wake the transaction later, and so revive holds that have ended.
+        keys.Blocked.Remove(task.Transaction.Number);
         LeaderTransaction? transaction = keys.Holds.Find(task.Transaction.Number);
         if (transaction is { Stage: not HoldStage.Running } || (transaction is null && task.Continues))
             return (KvResult<LeaderTransaction>)TransactionErrors.Conflict;
@@ -55,6 +57,7 @@ internal sealed class TransactionRuns(GroupKeys keys, TransactionLimits limits)
         if (!TryFind(context, request, task, transaction))
             return null;
         transaction ??= new LeaderTransaction(task.Transaction, context.ClusterNow.ToUnixTimeMilliseconds());
+        transaction.IsSpanning |= task is HoldTask { IsSpanning: true };
         keys.Holds.Keep(transaction, context.Now);
         KvError? error = Run(context, transaction, task, abortsAtError: task is CommitTask)
             ?? (task is CommitTask ? Finish(context, transaction) : null);

@@ -215,6 +215,14 @@ internal sealed class ClientTransaction(ClientTransactions all, TransactionId id
         // An inquiry prevents a prepare by ending its holds, so each group needs one.
         if (commit.OfProgram is { HasHolds: false, Steps: [] } bare)
             GroupParts.AddHold(bare, attempt.Origin!.Key);
+
+        // Each written group must stop the reads of its changes before another group lets go of a key.
+        foreach (GroupPart part in _parts.All)
+        {
+            if (_parts.All.Count > 1 && part is { IsWritten: true, KnowsOfOthers: false, Steps: [], LastKey: { } held })
+                GroupParts.AddHold(part, held);
+        }
+
         new HoldRound(_parts, all.OrdersHolds(context, attempt), (then, error) =>
         {
             if ((error ?? RefusalOfDeferred()) is { } failure)

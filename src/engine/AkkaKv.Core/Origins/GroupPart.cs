@@ -1,4 +1,5 @@
 using AkkaKv.Core.Groups;
+using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Leaders;
 
 namespace AkkaKv.Core.Origins;
@@ -19,6 +20,12 @@ internal sealed class GroupPart(Group group)
 
     /// <summary>The transaction has seen keys of the group, so their holds must last until its commit.</summary>
     public bool HasHolds { get; set; }
+
+    /// <summary>The leader has run a hold with <see cref="HoldTask.IsSpanning"/>.</summary>
+    public bool KnowsOfOthers { get; set; }
+
+    /// <summary>The key of its last step; null before the first.</summary>
+    public StoreKey? LastKey { get; set; }
 
     /// <summary>The leader may have holds or waits of the transaction that no commit has ended.</summary>
     public bool NeedsRelease { get; set; }

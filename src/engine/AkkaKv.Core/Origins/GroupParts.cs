@@ -93,6 +93,7 @@ internal sealed class GroupParts(LeaderCalls calls, TransactionId id, Transactio
             part.Holders = new(Math.Max(part.Holders.W, holders.W), part.Holders.NeedsEachDatacenter || holders.NeedsEachDatacenter);
             part.Steps.Add(new LogStep(key, command));
             part.Positions.Add(at);
+            part.LastKey = key;
         }
 
         return null;
@@ -119,8 +120,13 @@ internal sealed class GroupParts(LeaderCalls calls, TransactionId id, Transactio
         return only;
     }
 
-    public HoldTask HoldOf(GroupPart part) =>
-        new(id, [.. part.Steps]) { Continues = part.HasHolds, WithoutContext = true, ReplyBytesMax = attempt.ReplyBytesMax };
+    public HoldTask HoldOf(GroupPart part) => new(id, [.. part.Steps])
+    {
+        Continues = part.HasHolds,
+        IsSpanning = _all.Count > 1,
+        WithoutContext = true,
+        ReplyBytesMax = attempt.ReplyBytesMax,
+    };
 
     /// <summary>Ends the steps of a group.</summary>
     public void Take(GroupPart part, OperationResult[] results)
@@ -140,7 +146,7 @@ internal sealed class GroupParts(LeaderCalls calls, TransactionId id, Transactio
 
         part.Steps.Clear();
         part.Positions.Clear();
-        part.HasHolds = true;
+        (part.HasHolds, part.KnowsOfOthers) = (true, part.KnowsOfOthers || _all.Count > 1);
     }
 
     /// <summary>The outcome of a group's steps is unknown, so each write among them counts as a change.</summary>

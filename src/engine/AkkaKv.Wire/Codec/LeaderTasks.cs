@@ -53,12 +53,15 @@ internal static class LeaderTasks
         {
             case PipelineTask pipeline: Pack(ref writer, Kind.Pipeline, pipeline, pipeline.ReadsMajority); break;
             case ExecuteTask execute: Pack(ref writer, Kind.Execute, execute, execute.AbortsAtError); break;
-            case HoldTask hold: Pack(ref writer, Kind.Hold, hold, hold.Continues); break;
             case CommitTask commit: Pack(ref writer, commit); break;
             case InquireTask inquire: Pack(ref writer, Kind.Inquire, inquire.Transaction); break;
             case ForgetTask forget: Pack(ref writer, Kind.Forget, forget.Transaction); break;
             case ReleaseTask release: Pack(ref writer, Kind.Release, release.Transaction); break;
             case RenewTask renew: Pack(ref writer, Kind.Renew, renew.Transaction); break;
+            case HoldTask hold:
+                Pack(ref writer, Kind.Hold, hold, hold.Continues);
+                writer.Flag(hold.IsSpanning);
+                break;
             case DecideTask decide:
                 Pack(ref writer, Kind.Decide, decide.Transaction);
                 writer.Flag(decide.Commits);
@@ -153,6 +156,7 @@ internal static class LeaderTasks
                 WithoutContext = isBare,
                 ReplyBytesMax = limit,
                 Continues = own,
+                IsSpanning = reader.Flag(),
             },
             _ => new CommitTask(UnpackTransaction(ref reader), steps)
             {
