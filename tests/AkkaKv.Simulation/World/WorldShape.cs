@@ -164,7 +164,9 @@ internal sealed record WorldShape
     /// <summary>The nodes vote on strong keys.</summary>
     public bool Strong { get; init; }
 
-    /// <summary>Replicated logs order all commands, transactions and strong keys. It needs <see cref="Strong"/>, and one event loop.</summary>
+    /// <summary>
+    /// Replicated logs order all commands, transactions and strong keys. It needs <see cref="Strong"/>, and one event loop.
+    /// </summary>
     public bool UsesLog { get; init; }
 
     /// <summary>The nodes have an event log and a feed.</summary>
