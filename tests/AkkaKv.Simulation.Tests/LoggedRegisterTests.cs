@@ -165,6 +165,19 @@ public sealed class LoggedRegisterTests
         }
     }
 
+    [Fact]
+    [Trait(Tier.Name, Tier.Ci)]
+    public void A_damaged_record_is_healed_while_a_logged_change_waits_for_it()
+    {
+        SweepOptions options = CommandLine.Parse(
+            ("--replay 8247 --exact --nodes 5 --operations 20 --changes never --ids never --transactions --refuse --ordered --no-watches "
+            + "--buckets --caches --listings --founded --roomy --no-restore --loops 4 --log").Split(' '));
+
+        RunResult result = SimulationRun.Of(options.Draw.Of(8247));
+
+        result.Violation.ShouldBeNull(result.Violation is null ? null : FailureReport.Of(result));
+    }
+
     private IEnumerable<RaftMessage> Envelopes() =>
         _sent.OfType<RaftEnvelopes>().SelectMany(static batch => batch.Envelopes).Select(static one => one.Message);
 

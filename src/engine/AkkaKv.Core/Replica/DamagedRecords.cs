@@ -122,9 +122,10 @@ internal sealed class DamagedRecords(ReplicaOptions options, DotAllocator dots)
         if (isNew && others.Length > 0)
         {
             _hasNewWriter.Add(work.Key);
-            context.Spawn(
-                ActorRole.Request,
-                new HealCoordinator(work.Key, [.. others, context.Self], _ring!, options.HealTimeout, context.Self));
+
+            // A logged change of the key waits for the heal, and the heal's reads wait for that change until their patience ends.
+            TimeSpan timeout = options.HealTimeout + LogTails.Of(context).PatienceOf((int)context.Self.Number);
+            context.Spawn(ActorRole.Request, new HealCoordinator(work.Key, [.. others, context.Self], _ring!, timeout, context.Self));
             return;
         }
 

@@ -42,6 +42,9 @@ internal sealed class LogTails
     /// <summary>The node has logs, and has not read their tails yet. So any key may be about to change.</summary>
     public bool IsLoading { get; set; }
 
+    /// <summary>How long a read of a partition may wait; zero without a log.</summary>
+    public TimeSpan PatienceOf(int partition) => _byPartition.ContainsKey(partition) ? Patience : TimeSpan.Zero;
+
     public static LogTails Of(IActorContext context) => context.Shared.Find<LogTails>() ?? context.Shared.Add(new LogTails());
 
     /// <summary>Each log of the node has added its tail.</summary>
