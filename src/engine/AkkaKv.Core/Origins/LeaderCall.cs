@@ -99,6 +99,7 @@ internal sealed class LeaderCall(LeaderTask task, Action<IActorContext, LeaderCa
     public bool IsLong => task is ProgramTask or HoldTask or RegisterTask { Request.WaitTime.Ticks: > 0 };
 
     /// <summary>It concerns a prepare, so no other log can take it.</summary>
+    /// <remarks>It is sent also without a reachable majority: a log whose other voters are declared dead still settles and seals.</remarks>
     public bool Settles => task is InquireTask or DecideTask;
 
     /// <summary>Decodes the reply to a <see cref="StepsTask"/> that has ended.</summary>

@@ -230,7 +230,7 @@ internal sealed class LeaderCalls
             GiveUp(call);
         else if (!call.MayHaveWritten && (route.IsSealed || (route is { IsCurrent: false, Leader: null } && !call.Settles)))
             EndIfSucceeded(call);
-        else if (!call.MayHaveWritten && !route.HasMajority)
+        else if (!call.MayHaveWritten && !route.HasMajority && !call.Settles)
             End(call, CallOutcome.Refused, OrderErrors.NoMajority());
         else if (route.Leader is not null)
             _sender.Send(context, call);
