@@ -19,7 +19,7 @@ public sealed class CoreRoomTests
         ["Raft"] = [],
         ["Groups"] = ["Raft", "Ring"],
         ["Leaders"] =
-            ["Transactions", "Ordering", "Gateway", "Holds", "Operations", "Registers", "Replica", "Pages", "Trees", "Versions", "Groups", "Raft", "Ring"],
+            ["Transactions", "Ordering", "Gateway", "Hints", "Holds", "Operations", "Registers", "Replica", "Pages", "Trees", "Versions", "Groups", "Raft", "Ring"],
         ["Origins"] = ["Leaders", "Transactions", "Gateway", "Coordination", "Holds", "Operations", "Registers", "Versions", "Groups", "Raft", "Membership", "Ring"],
         ["Replication"] = ["Leaders", "Purging", "Gateway", "AntiEntropy", "Replica", "Topology", "Versions", "Groups", "Raft", "Membership", "Ring"],
         ["Ring"] = [],

@@ -1,4 +1,5 @@
 using System.Text;
+using AkkaKv.Core.Coordination;
 using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Groups;
 using AkkaKv.Core.Kernel;
@@ -15,9 +16,11 @@ internal sealed class OriginWorld
     private readonly GroupMap _groups;
     private ulong _lastNumber;
 
-    public OriginWorld(int nodes)
+    /// <param name="bucket">The settings of the bucket db0; null for the defaults.</param>
+    public OriginWorld(int nodes, BucketDefaults? bucket = null)
     {
         var gateway = new GatewayOptions { ContextSecret = "test"u8.ToArray(), Places = [], UsesLog = true };
+        gateway = bucket is null ? gateway : gateway with { Buckets = new Dictionary<string, BucketDefaults> { ["db0"] = bucket } };
         World = new TestWorld(nodes, gateway: gateway, votes: true, isFounded: true);
         World.Advance(TimeSpan.FromSeconds(1));
         _groups = new GroupMap(World.Ring);
@@ -53,5 +56,5 @@ internal sealed class OriginWorld
     /// <summary>The node stops for good, and the others notice.</summary>
     public void Kill(NodeId node) => World.Split(node);
 
-    private Group GroupOf(string key) => _groups.Of(StoreKey.Of("db0", Encoding.UTF8.GetBytes(key)));
+    public Group GroupOf(string key) => _groups.Of(StoreKey.Of("db0", Encoding.UTF8.GetBytes(key)));
 }

@@ -3,6 +3,7 @@ using AkkaKv.Core.Coordination;
 using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Leaders;
+using AkkaKv.Core.Replication;
 using AkkaKv.Core.Tests.Harness;
 using AkkaKv.Core.Tests.Ordering;
 using AkkaKv.Core.Tests.Transactions;
@@ -125,6 +126,32 @@ public sealed class SeveralGroupsTests
         TimeSpan began = World.Now;
         Both().ShouldBe(",");
         (World.Now - began).ShouldBeLessThan(TimeSpan.FromMilliseconds(500));
+    }
+
+    [Fact]
+    public void An_error_of_a_command_aborts_all_groups()
+    {
+        World.RunAll(_origin, $"set {_a} text");
+
+        TestTransaction transaction = _cluster.Begin(_origin).Start(TransactionAction.Commit, $"rpush {_a} x", $"set {_b} 1");
+
+        transaction.Error.ShouldNotBeNull().Detail.ShouldContain("WRONGTYPE");
+        Both().ShouldBe("text,");
+    }
+
+    [Fact]
+    public void No_transaction_ends_with_an_error_from_the_state_of_a_deposed_leader()
+    {
+        NodeId deposed = _cluster.LeaderOf(_a);
+        World.RunAll(_origin, $"set {_a} text");
+        World.Advance(TimeSpan.FromSeconds(1));
+        World.Loses = (from, to, message) => from.Node != to.Node
+            && (message is RaftEnvelopes ? from.Node == deposed || to.Node == deposed : message is LeaderRequests && to.Node == deposed);
+        World.RunAll(_origin, $"del {_a}").ShouldBe(["1"]);
+
+        TestTransaction transaction = _cluster.Begin(deposed).Start(TransactionAction.Commit, $"rpush {_a} x", $"set {_b} 1");
+
+        transaction.Error.ShouldNotBeNull().Detail.ShouldNotContain("WRONGTYPE");
     }
 
     [Fact]

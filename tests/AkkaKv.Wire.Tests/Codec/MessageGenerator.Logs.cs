@@ -65,6 +65,7 @@ internal sealed partial class MessageGenerator
             3 => new CommitTask(id, steps)
             {
                 Continues = Flip(), Participants = Some(() => new LogAddress(Log(), [Sender, new(Name())])), Program = Term(), Result = Bytes(30), HasEffects = Flip(),
+                Aborts = Flip(),
             },
             4 => new LocateTask(Flip()),
             5 => new InquireTask(id.Number),

@@ -16,6 +16,8 @@ internal sealed record Group(LogAddress Address, NodeId[] Members, int[] Partiti
 
     public int Voters => Address.Voters.Length;
 
+    public int Majority => (Voters / 2) + 1;
+
     /// <returns>−1 for a node that is no member.</returns>
     public int RankOf(NodeId node) => Array.IndexOf(Members, node);
 

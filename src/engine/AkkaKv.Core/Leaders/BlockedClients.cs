@@ -86,19 +86,19 @@ internal sealed class BlockedClients(GroupKeys keys, LogName log, ulong term)
         _unread.Clear();
     }
 
-    public void OnTick(TimeSpan now, NodeId self, IReadOnlySet<NodeId> reachable)
+    public void OnTick(CoordinatorCheck check)
     {
         for (int at = _byTransaction.Count - 1; at >= 0; at--)
         {
             (ulong number, Waiter waiter) = _byTransaction.GetAt(at);
-            if (now >= waiter.Until || (waiter.Task.Transaction.Coordinator.Node is var node && node != self && !reachable.Contains(node)))
+            if (check.IsGone(waiter.Task.Transaction, waiter.Until))
                 Remove(number);
         }
     }
 
     private void Wake(IActorContext context, StoreKey key, KeyVersion version)
     {
-        (long now, CommandOperation? tried) = (context.ClusterNow.ToUnixTimeMilliseconds(), null);
+        (long now, CommandOperation? tried) = (keys.Clock.NowMillis(context), null);
         foreach (Waiter waiter in _byKey[key])
         {
             for (int at = 0; at < waiter.Keys.Length; at++)

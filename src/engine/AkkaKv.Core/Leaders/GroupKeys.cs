@@ -23,6 +23,7 @@ internal sealed class GroupKeys
         Registers = new RegisterRuns(node, this);
         Holds = new HeldKeys(Blocked, Registers);
         Parked = new ParkedRequests(Holds);
+        Clock = new GroupClock(this, group, node);
     }
 
     public StoredKeys Stored { get; }
@@ -40,6 +41,8 @@ internal sealed class GroupKeys
     public RegisterRuns Registers { get; }
 
     public ParkedRequests Parked { get; }
+
+    public GroupClock Clock { get; }
 
     /// <summary>Plain writes are usual in such a bucket, and do not tell the log.</summary>
     public static bool NeedsMajority(StoreKey key) => !key.IsStrong && !RedisDatabases.TakesCommands(key.BucketBytes);
@@ -75,7 +78,7 @@ internal sealed class GroupKeys
             request?.Obstacle = ReplicaErrors.Damaged(context.Self.Node.Name);
         if (version is not { IsPaged: true } || _group.Voters == 1 || !State.IsUnlogged(key, version) || Bases.Has(key, version))
             return version;
-        Bases.Share(context, key, version, OtherReplicasOf(context, key), needed: _group.Voters / 2);
+        Bases.Share(context, key, version, OtherReplicasOf(context, key), needed: _group.Majority - 1);
         return null;
     }
 
@@ -100,7 +103,7 @@ internal sealed class GroupKeys
     private void ReadMajority(IActorContext context, OpenRequest request, StoreKey key)
     {
         request.OpenReads = request.OpenReads.GetValueOrDefault() + 1;
-        var read = new MajorityRead(key, ReplicaOf(context, key), OtherReplicasOf(context, key), (_group.Voters / 2) + 1, request);
+        var read = new MajorityRead(key, ReplicaOf(context, key), OtherReplicasOf(context, key), _group.Majority, request);
         context.Spawn(ActorRole.Request, read);
     }
 

@@ -44,6 +44,14 @@ internal sealed class LeaderTransaction(TransactionId id, long nowMillis)
     public bool WithoutContext { get; set; }
 }
 
+/// <summary>Tells at one tick which transactions have lost their coordinators.</summary>
+internal readonly record struct CoordinatorCheck(TimeSpan Now, NodeId Self, IReadOnlySet<NodeId> Reachable)
+{
+    /// <summary>True when the coordinator is unreachable, or has been silent until the end of its lease.</summary>
+    public bool IsGone(TransactionId transaction, TimeSpan leaseEnd) =>
+        Now >= leaseEnd || (transaction.Coordinator.Node is var node && node != Self && !Reachable.Contains(node));
+}
+
 /// <summary>The holds of one term. They are only in the leader's memory.</summary>
 /// <remarks>
 /// Invariant: a held key gets no version but that of its holder. So a copy's start is still the key's newest version at its commit.
@@ -100,12 +108,12 @@ internal sealed class HeldKeys(BlockedClients blocked, RegisterRuns registers)
     }
 
     /// <summary>Ends the transactions whose coordinators are silent or unreachable.</summary>
-    public void OnTick(TimeSpan now, NodeId self, IReadOnlySet<NodeId> reachable)
+    public void OnTick(CoordinatorCheck check)
     {
         for (int at = _byNumber.Count - 1; at >= 0; at--)
         {
             LeaderTransaction one = _byNumber.GetAt(at).Value;
-            if (now >= one.LeaseEnd || (one.Id.Coordinator.Node != self && !reachable.Contains(one.Id.Coordinator.Node)))
+            if (check.IsGone(one.Id, one.LeaseEnd))
                 Release(one.Id.Number);
         }
     }

@@ -94,6 +94,9 @@ public sealed record CommitTask(TransactionId Transaction, LogStep[] Steps) : Tr
 
     /// <summary>The program must not run twice even if it has changed nothing.</summary>
     public bool HasEffects { get; init; }
+
+    /// <summary>It drops the changes, and only confirms what the transaction has read. So the error that has ended it is true.</summary>
+    public bool Aborts { get; init; }
 }
 
 /// <summary>The state of a transaction in one of its written groups. The numbers are stored, and travel between nodes.</summary>

@@ -29,6 +29,7 @@ internal sealed class Leadership
     private readonly TaskRuns _tasks;
     private readonly ParkedRequests _parked;
     private readonly WaitingReplies _replies;
+    private readonly FurtherOwners _further;
     private readonly Func<IActorContext, OpenRequest, bool> _tryEnd;
 
     // A request of the next entry needs a sync at every durability.
@@ -54,6 +55,7 @@ internal sealed class Leadership
         _outcomes = new Outcomes(_leader, _keys.State, Term);
         _tasks = new TaskRuns(node, group, _keys, _outcomes, ticket => node.Programs.Find(this, ticket));
         (_parked, _replies, _tryEnd) = (_keys.Parked, new WaitingReplies(node, group, member, _leader, Term), TryEnd);
+        _further = new FurtherOwners(node, group, member.Log);
     }
 
     public LogName Log => _group.Name;
@@ -73,7 +75,7 @@ internal sealed class Leadership
     public bool NeedsNewTerm => _isBroken || _keys.State.IsRunningOut;
 
     public bool NeedsTicks => _parked.Count > 0 || _keys.Holds.HasTransactions || !_keys.Blocked.IsEmpty || !Prepares.IsEmpty
-        || AwaitsSync || (IsApplied && !Prepares.IsLoaded);
+        || AwaitsSync || (IsApplied && !IsLoaded);
 
     // The replicas have all entries of earlier terms.
     private bool IsApplied => _member.Log.Applied.Last.Index >= _leader.FirstIndex;
@@ -87,7 +89,9 @@ internal sealed class Leadership
 
     private Prepares Prepares => _tasks.Prepares;
 
-    private bool CanRun => Prepares.IsLoaded && _leader.TakesProposals && !_isBroken;
+    private bool IsLoaded => Prepares.IsLoaded && _keys.Clock.IsLoaded;
+
+    private bool CanRun => IsLoaded && _leader.TakesProposals && !_isBroken;
 
     // The no-op commits a seal of an earlier term too.
     private bool IsSealed => IsApplied && _member.Log.Applied.SealTerm != 0;
@@ -127,6 +131,8 @@ internal sealed class Leadership
     public void Propose(IActorContext context)
     {
         Observe(context);
+        if (CanRun)
+            _keys.Clock.Correct(context);
         Resume(context);
         ProposeEntry(context);
     }
@@ -145,8 +151,9 @@ internal sealed class Leadership
         (_hasNews, _needsSync) = (true, _needsSync || AwaitsSync);
         _keys.Stored.OnTick();
         _keys.Bases.OnTick();
-        _keys.Holds.OnTick(context.Now, context.Self.Node, _node.Reachable);
-        _keys.Blocked.OnTick(context.Now, context.Self.Node, _node.Reachable);
+        var check = new CoordinatorCheck(context.Now, context.Self.Node, _node.Reachable);
+        _keys.Holds.OnTick(check);
+        _keys.Blocked.OnTick(check);
         _parked.Wound(context.Now);
         Prepares.OnTick(context);
     }
@@ -193,8 +200,13 @@ internal sealed class Leadership
     private void Observe(IActorContext context)
     {
         _hasNews |= _keys.State.DropApplied();
-        if (!Prepares.IsLoaded && IsApplied)
+        _further.Follow(context);
+        if (!IsLoaded && IsApplied)
+        {
             Prepares.Load(context);
+            _keys.Clock.Load(context);
+        }
+
         (_hasNews, _couldRun) = (_hasNews || _couldRun != (CanRun || IsSealed), CanRun || IsSealed);
     }
 

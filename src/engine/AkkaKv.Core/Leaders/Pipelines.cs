@@ -25,7 +25,7 @@ internal sealed class Pipelines(GroupKeys keys)
     {
         if (!keys.HasReadMajorities(context, request, task.Steps, task.ReadsMajority ? static _ => true : GroupKeys.NeedsMajority))
             return null;
-        (_error, _bytes, long now) = (null, 0, context.ClusterNow.ToUnixTimeMilliseconds());
+        (_error, _bytes, long now) = (null, 0, keys.Clock.NowMillis(context));
         _results.Clear();
         if (task.Steps.Length > 1)
             context.Store.Prefetch<LogStep>(task.Steps, static step => step.Key);
@@ -59,6 +59,7 @@ internal sealed class Pipelines(GroupKeys keys)
         // Such a read writes an entry, which must not come between a transaction's start and its commit.
         if (hold is not null && keys.State.IsUnlogged(key, version))
             return Wait(request, hold);
+        keys.Clock.Cover(context, key, version, now);
         int first = _results.Count;
         try
         {

@@ -23,17 +23,15 @@ internal sealed record PrepareRecord(
     private const int NodeNameBytesMax = 255;
 
     /// <summary>The key of a slot. A group uses those of its first partition, from 0 on and without gaps.</summary>
-    public static StoreKey KeyOf(int slot, int partition, int partitions)
-    {
-        Span<byte> name = stackalloc byte[sizeof(ushort) + sizeof(uint)];
-        BinaryPrimitives.WriteUInt16LittleEndian(name, checked((ushort)slot));
-        for (uint candidate = 0; ; candidate++)
-        {
-            BinaryPrimitives.WriteUInt32LittleEndian(name[sizeof(ushort)..], candidate);
-            if (StoreKey.Of(StoreKey.DecisionBucket, name) is var key && new Token(key.Hash).PartitionIn(partitions) == partition)
-                return key;
-        }
-    }
+    public static StoreKey KeyOf(int slot, int partition, int partitions) =>
+        CandidatesOf(checked((ushort)slot)).First(key => new Token(key.Hash).PartitionIn(partitions) == partition);
+
+    /// <summary>By partition: the key of a slot that no prepare uses.</summary>
+    public static StoreKey[] SpareKeysOf(int partitions) =>
+    [
+        .. CandidatesOf(ushort.MaxValue).DistinctBy(key => new Token(key.Hash).PartitionIn(partitions)).Take(partitions)
+            .OrderBy(key => new Token(key.Hash).PartitionIn(partitions)),
+    ];
 
     /// <returns>Null for other bytes.</returns>
     public static PrepareRecord? Decode(ReadOnlyMemory<byte> bytes)
@@ -74,6 +72,17 @@ internal sealed record PrepareRecord(
 
         output.Block(Writes.Span);
         return output.Written;
+    }
+
+    private static IEnumerable<StoreKey> CandidatesOf(ushort slot)
+    {
+        byte[] name = new byte[sizeof(ushort) + sizeof(uint)];
+        BinaryPrimitives.WriteUInt16LittleEndian(name, slot);
+        for (uint candidate = 0; ; candidate++)
+        {
+            BinaryPrimitives.WriteUInt32LittleEndian(name.AsSpan(sizeof(ushort)), candidate);
+            yield return StoreKey.Of(StoreKey.DecisionBucket, name);
+        }
     }
 
     private static LogAddress ReadAddress(ref ByteReader input) => new(

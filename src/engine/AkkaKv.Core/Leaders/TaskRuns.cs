@@ -118,6 +118,12 @@ internal sealed class TaskRuns
             return null;
         if (!finished.TryGetValue(out LeaderTransaction? transaction, out KvError? error))
             return TaskEnd.Refusal(error);
+        if (task.Aborts)
+        {
+            _transactions.End(transaction);
+            return _transactions.ReplyOf(finished: null);
+        }
+
         RequestOutcome? outcome = program is null ? null : Outcomes.Of(program.Request.Id, Outcomes.EndOf(ProgramState.Done, task.Result));
         if (task.Participants.Length > 0)
             return Prepares.Prepare(context, transaction, task.Participants, outcome);

@@ -29,7 +29,7 @@ internal sealed class TransactionRuns(GroupKeys keys, TransactionLimits limits)
     {
         if (!TryFind(context, request, task, holder: null))
             return null;
-        var transaction = new LeaderTransaction(default, context.ClusterNow.ToUnixTimeMilliseconds());
+        var transaction = new LeaderTransaction(default, keys.Clock.NowMillis(context));
         return (Run(context, transaction, task, task.AbortsAtError) ?? Finish(context, transaction)) is { } error
             ? Abort(transaction, error)
             : Commit(context, transaction);
@@ -56,11 +56,11 @@ internal sealed class TransactionRuns(GroupKeys keys, TransactionLimits limits)
         transaction?.LeaseEnd = context.Now + RenewTask.Lease;
         if (!TryFind(context, request, task, transaction))
             return null;
-        transaction ??= new LeaderTransaction(task.Transaction, context.ClusterNow.ToUnixTimeMilliseconds());
+        transaction ??= new LeaderTransaction(task.Transaction, keys.Clock.NowMillis(context));
         transaction.IsSpanning |= task is HoldTask { IsSpanning: true };
         keys.Holds.Keep(transaction, context.Now);
         KvError? error = Run(context, transaction, task, abortsAtError: task is CommitTask)
-            ?? (task is CommitTask ? Finish(context, transaction) : null);
+            ?? (task is CommitTask { Aborts: false } ? Finish(context, transaction) : null);
         if (error is null)
             return (KvResult<LeaderTransaction>)transaction;
         Abort(transaction, error);
@@ -91,20 +91,26 @@ internal sealed class TransactionRuns(GroupKeys keys, TransactionLimits limits)
     /// <inheritdoc cref="Commit"/>
     public void Publish(IActorContext context, LeaderTransaction transaction)
     {
-        keys.State.SeenIndex = Math.Max(keys.State.SeenIndex, transaction.SeenIndex);
         foreach (KeyCopy copy in transaction.Copies)
         {
-            keys.State.NeedsSync |= copy.Key.IsStrong;
             if (copy.Start is { } start)
                 keys.Publish(context, copy.Key, start, copy.Version!, copy.EntryBytes);
         }
 
+        End(transaction);
+    }
+
+    /// <summary>Ends the holds. The reply waits for all that the transaction has read, because an error may show that too.</summary>
+    public void End(LeaderTransaction transaction)
+    {
+        keys.State.SeenIndex = Math.Max(keys.State.SeenIndex, transaction.SeenIndex);
+        keys.State.NeedsSync |= transaction.Copies.Exists(static copy => copy.Key.IsStrong);
         keys.Holds.End(transaction);
     }
 
     public TaskEnd Abort(LeaderTransaction transaction, KvError error)
     {
-        keys.Holds.End(transaction);
+        End(transaction);
         return TaskEnd.Refusal(error);
     }
 
@@ -151,6 +157,12 @@ internal sealed class TransactionRuns(GroupKeys keys, TransactionLimits limits)
 
     private KvError? Run(IActorContext context, LeaderTransaction transaction, StepsTask task, bool abortsAtError)
     {
+        foreach ((StoreKey key, KeyVersion? start, _) in _found)
+        {
+            if (start is not null)
+                keys.Clock.Cover(context, key, start, transaction.NowMillis);
+        }
+
         (transaction.WithoutContext, transaction.SeenIndex) = (task.WithoutContext, Math.Max(transaction.SeenIndex, keys.State.SeenIndex));
         _results.Clear();
         if (transaction.Copies.Count + task.Steps.Length > limits.Keys

@@ -84,7 +84,7 @@ internal sealed class WaitingReplies(Leaderships node, Group group, RaftMember m
             || IsReachedBy(reply.Open.Request, leader.HoldersOf(reply.Index, isSynced: false)));
 
     private bool AsksForMore(LeaderRequest request) =>
-        request.W > (group.Voters / 2) + 1 || request.NeedsEachDatacenter || !FurtherHolders.IsEmpty;
+        request.W > group.Majority || request.NeedsEachDatacenter || !FurtherHolders.IsEmpty;
 
     private bool IsReachedBy(LeaderRequest request, uint ranks)
     {

@@ -33,7 +33,7 @@ internal sealed class ClientTransaction(ClientTransactions all, TransactionId id
     // The position of the step whose key has woken the client; null before that.
     private int? _ready;
 
-    // Set only in the stage Failed.
+    // Set in the stage Failed. In the stage Idle it is the error of a deferred write, which the next request must confirm.
     private KvError? _failure;
     private TimeSpan _idleSince;
     private TimeSpan? _renewAt;
@@ -67,7 +67,10 @@ internal sealed class ClientTransaction(ClientTransactions all, TransactionId id
         _request = request;
         if (_failure is not null)
         {
-            End(context, _failure);
+            if (_stage == Stage.Failed)
+                End(context, _failure);
+            else
+                ConfirmAndEnd(context, _failure);
             return;
         }
 
@@ -91,14 +94,15 @@ internal sealed class ClientTransaction(ClientTransactions all, TransactionId id
         if (error is null && (_parts.OnlyAsked() is not { } only || !HoldRound.TryAtOnce(context, _parts, only, out error)))
             return;
         _idleSince = context.Now;
-        if ((error ?? RefusalOfDeferred()) is not { } failure)
+        if (error is null)
         {
+            _failure = RefusalOfDeferred();
             call.Ran(_parts.RepliesFrom(0));
             return;
         }
 
-        Fail(context, failure);
-        call.Ran(failure);
+        Fail(context, error);
+        call.Ran(error);
     }
 
     /// <returns>False when the transaction has no use for the hold.</returns>
@@ -164,12 +168,8 @@ internal sealed class ClientTransaction(ClientTransactions all, TransactionId id
 
     private void OnRan(IActorContext context, KvError? error)
     {
-        if ((error ?? RefusalOfDeferred()) is { } failure)
-        {
-            End(context, failure);
+        if (EndsByError(context, error))
             return;
-        }
-
         GatewayOptions options = all.Calls.View.Options;
         _workspace ??= new Workspace(options.Limits.ValueBytesMax, options.Transactions, new RandomSource(id.Number))
         {
@@ -225,12 +225,8 @@ internal sealed class ClientTransaction(ClientTransactions all, TransactionId id
 
         new HoldRound(_parts, all.OrdersHolds(context, attempt), (then, error) =>
         {
-            if ((error ?? RefusalOfDeferred()) is { } failure)
-            {
-                End(then, failure);
+            if (EndsByError(then, error))
                 return;
-            }
-
             _stage = Stage.Committing;
             commit.Begin(then);
         }).Begin(context);
@@ -280,6 +276,25 @@ internal sealed class ClientTransaction(ClientTransactions all, TransactionId id
         for (int at = 0; at < marked.Length; at++)
             marked[at] = steps[at] with { Part = _workspace.Part };
         return marked;
+    }
+
+    /// <param name="error">That of a round of holds; null when each step has its result.</param>
+    private bool EndsByError(IActorContext context, KvError? error)
+    {
+        if (error is not null)
+            End(context, error);
+        else if (RefusalOfDeferred() is { } refusal)
+            ConfirmAndEnd(context, refusal);
+        else
+            return false;
+        return true;
+    }
+
+    // The reply of a hold may stem from a deposed leader's state, and so may an error such as WRONGTYPE.
+    private void ConfirmAndEnd(IActorContext context, KvError refusal)
+    {
+        _stage = Stage.Committing;
+        new TransactionCommit(_parts, all.Settlements, End) { Refusal = refusal }.Begin(context);
     }
 
     private KvError? RefusalOfDeferred()

@@ -70,7 +70,7 @@ internal sealed class OriginView(GatewayOptions options, RingAdoption adoption, 
     {
         int w = quorum.VotesIn(Ring);
         w = quorum.R <= w ? w : Math.Clamp(CountReachable(group.Address.Voters), w, quorum.R);
-        return new(w > (group.Voters / 2) + 1 ? w : 0, quorum.Named.W == Quorums.Each && Ring.HasFarLinks);
+        return new(w > group.Majority ? w : 0, quorum.Named.W == Quorums.Each && Ring.HasFarLinks);
     }
 
     /// <summary>Counts a commit among the gateway's requests, so that its logs stay until it has its outcome.</summary>

@@ -53,6 +53,9 @@ internal sealed class TransactionCommit(GroupParts parts, Settlements settlement
     /// <inheritdoc cref="CommitTask.HasEffects"/>
     public bool HasEffects { get; init; }
 
+    /// <summary>The error of a command, which aborts the transaction once all groups have confirmed its reads; null for none.</summary>
+    public KvError? Refusal { get; init; }
+
     private bool WithoutContext => parts.Attempt.Options.WithoutContext;
 
     /// <summary>Runs a whole transaction of one group.</summary>
@@ -84,8 +87,8 @@ internal sealed class TransactionCommit(GroupParts parts, Settlements settlement
             Write(context);
     }
 
-    private static bool Writes(GroupPart part) =>
-        part.IsWritten || part.Steps.Exists(static step => step.Operation is CommandOperation { IsRead: false });
+    private bool Writes(GroupPart part) => Refusal is null
+        && (part.IsWritten || part.Steps.Exists(static step => step.Operation is CommandOperation { IsRead: false }));
 
     private void Write(IActorContext context)
     {
@@ -102,7 +105,7 @@ internal sealed class TransactionCommit(GroupParts parts, Settlements settlement
         }
 
         if (written == 0)
-            End(context, error: null);
+            End(context, Refusal);
     }
 
     private CommitTask TaskOf(GroupPart part) => new(parts.Id, [.. part.Steps])
@@ -113,6 +116,7 @@ internal sealed class TransactionCommit(GroupParts parts, Settlements settlement
         Program = part == OfProgram ? parts.Attempt.Origin!.Ticket : 0,
         Result = part == OfProgram ? Result : default,
         HasEffects = part == OfProgram && HasEffects,
+        Aborts = Refusal is not null,
     };
 
     private void Send(IActorContext context, GroupPart part, StepsTask task)

@@ -139,6 +139,7 @@ internal static class LeaderTasks
         writer.Number(commit.Program);
         writer.Block(commit.Result.Span);
         writer.Flag(commit.HasEffects);
+        writer.Flag(commit.Aborts);
     }
 
     private static StepsTask Unpack(ref PackedReader reader, Kind kind)
@@ -167,6 +168,7 @@ internal static class LeaderTasks
                 Program = reader.Number(),
                 Result = reader.Bytes(),
                 HasEffects = reader.Flag(),
+                Aborts = reader.Flag(),
             },
         };
     }
