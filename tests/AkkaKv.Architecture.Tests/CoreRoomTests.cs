@@ -19,7 +19,7 @@ public sealed class CoreRoomTests
         ["Raft"] = [],
         ["Groups"] = ["Raft", "Ring"],
         ["Leaders"] =
-            ["Transactions", "Ordering", "Gateway", "Hints", "Holds", "Operations", "Registers", "Replica", "Pages", "Trees", "Versions", "Groups", "Raft", "Ring"],
+            ["Transactions", "Ordering", "Gateway", "Hints", "Holds", "Operations", "Registers", "Replica", "Pages", "Trees", "Versions", "Groups", "Raft", "Ring", "Hosting"],
         ["Origins"] = ["Leaders", "Transactions", "Gateway", "Coordination", "Holds", "Operations", "Registers", "Versions", "Groups", "Raft", "Membership", "Ring"],
         ["Replication"] = ["Leaders", "Purging", "Gateway", "AntiEntropy", "Replica", "Topology", "Versions", "Groups", "Raft", "Membership", "Ring"],
         ["Ring"] = [],
@@ -51,7 +51,7 @@ public sealed class CoreRoomTests
         ["Ordering"] =
             ["Holds", "Pages", "Gateway", "Operations", "Coordination", "Hints", "Replica", "Registers", "Trees", "Structures", "Versions", "Membership", "Ring"],
         ["Gateway"] = ["Replica", "Holds", "Operations", "Registers", "Coordination", "Ring", "Membership", "Versions", "Hints", "AntiEntropy", "Reaping", "Topology"],
-        ["Node"] = ["Origins", "Replication", "Histories", "Directories", "Transactions", "Pages", "Buckets", "Eviction", "Expiry", "Registers", "Watching", "Runs", "Ordering", "Recovery", "Versions", "Agreement", "Ring", "Membership", "Topology", "Transfer", "Trees", "Replica", "Hints", "AntiEntropy", "Reaping", "Ids", "Coordination", "Gateway"],
+        ["Node"] = ["Origins", "Leaders", "Replication", "Histories", "Directories", "Transactions", "Pages", "Buckets", "Eviction", "Expiry", "Registers", "Watching", "Runs", "Ordering", "Recovery", "Versions", "Agreement", "Ring", "Membership", "Topology", "Transfer", "Trees", "Replica", "Hints", "AntiEntropy", "Reaping", "Ids", "Coordination", "Gateway"],
     };
 
     private static readonly string[] BannedTypes =

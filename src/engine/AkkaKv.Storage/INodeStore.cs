@@ -46,7 +46,7 @@ public interface INodeStore : IDisposable
     bool TryBeginCheckpoint(Action<StoreCheckpoint> made);
 }
 
-/// <summary>A loop's access to the store. Called only on the loop's thread; reads take no lock.</summary>
+/// <summary>A loop's access to the store. Called only on the loop's thread. It writes that loop's keys, and reads any.</summary>
 public interface IStorePort
 {
     /// <summary>Reads objects and pages without a message.</summary>

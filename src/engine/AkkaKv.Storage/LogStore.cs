@@ -23,7 +23,7 @@ public sealed class LogStore : INodeStore
     private readonly MemorySpace _memory;
     private readonly Committer _committer;
     private readonly CommitQueue _queue;
-    private readonly StorePort?[] _ports;
+    private readonly StoreReader?[] _loopReaders;
     private readonly Compactor _compactor;
     private readonly ReaderThreads _readers = new();
     private readonly ChangeRequests _changes;
@@ -47,7 +47,7 @@ public sealed class LogStore : INodeStore
             Marks = new TimeMarkWriter(log, options.Time),
             Manifest = log.Manifest,
         };
-        _ports = new StorePort?[log.Indexes.Length];
+        _loopReaders = new StoreReader?[log.Indexes.Length];
         _compactor = new Compactor(log, options, loopOfHash, _queue, _committer, _space);
         _space.TemporaryBytes = () => _compactor.TemporaryBytes;
         log.Engine.SpaceForNextSegment = () => _space.ForNextSegment;
@@ -147,8 +147,8 @@ public sealed class LogStore : INodeStore
     /// <inheritdoc/>
     public IStorePort OpenPort(int loop, Action<StoreCompletion> completed)
     {
-        Invariant.Require(loop >= 0 && loop < _ports.Length, "the loop is one of the store's", loop);
-        Invariant.Require(_ports[loop] is null, "each loop opens its port once", loop);
+        Invariant.Require(loop >= 0 && loop < _loopReaders.Length, "the loop is one of the store's", loop);
+        Invariant.Require(_loopReaders[loop] is null, "each loop opens its port once", loop);
         LoopIndex index = _log.Indexes[loop];
         index.Patches.Load();
         index.Clock.Open(_options.Time);
@@ -158,13 +158,13 @@ public sealed class LogStore : INodeStore
             Changes = _changes,
         };
         index.Eviction.MeasureExcess = () => Math.Max(_memory.ExcessShare, backend.ExcessShare);
-        _ports[loop] = new StorePort(loop, completed, index, _queue, _loopOfHash, backend, _log.Facts, _memory);
-        _ports[loop]!.ReportMemory();
+        StorePort port = new StorePort(loop, completed, index, _queue, _loopOfHash, backend, _log.Facts, _memory, _loopReaders).Open();
+        port.ReportMemory();
         _compactor.AddLoop(loop, completed);
         _changes.AddLoop(loop, completed);
         if (_writer is not null && _compactor.HasAllLoops)
             _compactor.StartThread();
-        return _ports[loop]!;
+        return port;
     }
 
     /// <inheritdoc/>

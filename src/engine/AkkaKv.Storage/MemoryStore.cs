@@ -13,6 +13,7 @@ public sealed class MemoryStore : INodeStore
 {
     private readonly LoopIndex[] _indexes;
     private readonly MemoryBackend?[] _backends;
+    private readonly StoreReader?[] _readers;
     private readonly Action<StoreCompletion>[] _loops;
     private readonly StoreOptions _options;
     private readonly Func<ulong, int> _loopOfHash;
@@ -29,6 +30,7 @@ public sealed class MemoryStore : INodeStore
         _pending = new CommitQueue(options.PendingBytesMax);
         _indexes = Enumerable.Range(0, loops).Select(_ => new LoopIndex(options.Partitions, isOrdered: true)).ToArray();
         _memory = new MemorySpace(options, new StoreContents(_indexes, areValuesInMemory: true));
+        _readers = new StoreReader?[loops];
         _backends = new MemoryBackend?[loops];
         _loops = new Action<StoreCompletion>[loops];
         long share = options.MemoryBytesMax == 0 ? long.MaxValue : options.MemoryBytesMax / loops;
@@ -80,7 +82,7 @@ public sealed class MemoryStore : INodeStore
         _indexes[loop].Eviction.MeasureExcess = () => _memory.ExcessShare;
         (_backends[loop], _loops[loop]) = (backend, completed);
         _indexes[loop].Clock.Open(_options.Time);
-        return new StorePort(loop, completed, _indexes[loop], _pending, _loopOfHash, backend, _facts, _memory);
+        return new StorePort(loop, completed, _indexes[loop], _pending, _loopOfHash, backend, _facts, _memory, _readers).Open();
     }
 
     /// <inheritdoc/>

@@ -7,6 +7,7 @@ namespace AkkaKv.Storage;
 /// <summary>
 /// One loop's access to a store: handles its messages, and holds its index and the current turn's batch.
 /// </summary>
+/// <param name="readers">Those of all loops. <see cref="Open"/> adds this one's.</param>
 internal sealed class StorePort(
     int loop,
     Action<StoreCompletion> completed,
@@ -15,7 +16,8 @@ internal sealed class StorePort(
     Func<ulong, int> loopOfHash,
     IStoreBackend backend,
     FactTable facts,
-    MemorySpace memory)
+    MemorySpace memory,
+    StoreReader?[] readers)
     : IStorePort
 {
     // Each batch moves more keys to the backlog than it adds. An idle loop moves them when it looks for expired keys.
@@ -31,7 +33,7 @@ internal sealed class StorePort(
     private int _underWay;
 
     /// <inheritdoc/>
-    public IStoreReader Reader => Reads;
+    public IStoreReader Reader => field ??= readers.Length == 1 ? Reads : new SharedReader(Reads, readers, loopOfHash);
 
     /// <inheritdoc/>
     public bool HasStaged => _turn is not null;
@@ -42,14 +44,58 @@ internal sealed class StorePort(
         DescribeShortage = () => memory.DescribeShortage(isDiskFull: !backend.HasSpace(freesSpace: false)),
     };
 
+    /// <summary>Comes before any loop runs.</summary>
+    public StorePort Open()
+    {
+        readers[loop] = Reads;
+        return this;
+    }
+
     /// <inheritdoc/>
     public void Submit(Message storeMessage, Action<Address, Message> send)
     {
+        if (storeMessage is StoreReadRequest read && (readers[loopOfHash(read.Key.Hash)] ?? Reads) is var reader)
+        {
+            lock (reader.Gate)
+                reader.Answer(read, send);
+            return;
+        }
+
+        lock (Reads.Gate)
+            Handle(storeMessage, send);
+    }
+
+    /// <inheritdoc/>
+    public void EndTurn()
+    {
+        if (_turn is not { } batch)
+            return;
+        _turn = null;
+        backend.Commit(batch);
+    }
+
+    /// <inheritdoc/>
+    public void Complete(StoreCompletion completion, Action<Address, Message> send)
+    {
+        Invariant.Require(completion.Loop == loop, "a completion returns to its own loop", completion.Loop);
+        lock (Reads.Gate)
+            Finish(completion, send);
+    }
+
+    /// <summary>Brings this loop's part of the store's memory up to date.</summary>
+    public void ReportMemory()
+    {
+        (long bytes, long idleBytes) = backend.ObjectMemory;
+        long evictableBytes = index.EvictableBytes(valueBytes: bytes - idleBytes);
+        (bytes, idleBytes) = (bytes + index.ChargedBytes, idleBytes + index.IdleBytes);
+        memory.Add(bytes - _reported.Bytes, idleBytes - _reported.IdleBytes, evictableBytes - _reported.EvictableBytes);
+        _reported = (bytes, idleBytes, evictableBytes);
+    }
+
+    private void Handle(Message storeMessage, Action<Address, Message> send)
+    {
         switch (storeMessage)
         {
-            case StoreReadRequest read:
-                Reads.Answer(read, send);
-                break;
             case StoreWriteRequest write:
                 write = backend.TakesPatches ? write : write.WithoutPatch();
                 var put = new StagedOperation(StagedKind.Put, write.Space, write.Key, write.Object, write.Ticket, write.ReplyTo)
@@ -101,19 +147,8 @@ internal sealed class StorePort(
         }
     }
 
-    /// <inheritdoc/>
-    public void EndTurn()
+    private void Finish(StoreCompletion completion, Action<Address, Message> send)
     {
-        if (_turn is not { } batch)
-            return;
-        _turn = null;
-        backend.Commit(batch);
-    }
-
-    /// <inheritdoc/>
-    public void Complete(StoreCompletion completion, Action<Address, Message> send)
-    {
-        Invariant.Require(completion.Loop == loop, "a completion returns to its own loop", completion.Loop);
         if (completion.Work is { } work)
         {
             work(index, send);
@@ -121,7 +156,7 @@ internal sealed class StorePort(
         }
 
         _underWay -= completion.Count;
-        Reader.Prefetch<StagedOperation>(completion.Operations, static operation => operation.Key);
+        Reads.Prefetch<StagedOperation>(completion.Operations, static operation => operation.Key);
         foreach (ref StagedOperation operation in completion.Operations)
         {
             StoreOutcome outcome = completion.OutcomeOf(operation);
@@ -158,16 +193,6 @@ internal sealed class StorePort(
         index.Eviction.OnBatch(completion.Bytes, send);
         completion.Clear();
         _free.Push(completion);
-    }
-
-    /// <summary>Brings this loop's part of the store's memory up to date.</summary>
-    public void ReportMemory()
-    {
-        (long bytes, long idleBytes) = backend.ObjectMemory;
-        long evictableBytes = index.EvictableBytes(valueBytes: bytes - idleBytes);
-        (bytes, idleBytes) = (bytes + index.ChargedBytes, idleBytes + index.IdleBytes);
-        memory.Add(bytes - _reported.Bytes, idleBytes - _reported.IdleBytes, evictableBytes - _reported.EvictableBytes);
-        _reported = (bytes, idleBytes, evictableBytes);
     }
 
     private static bool IsPatch(in StagedOperation operation) =>

@@ -24,6 +24,9 @@ internal sealed class StoreReader(
     private long _loadedBytes;
     private long _paidBytes;
 
+    /// <inheritdoc cref="SharedReader"/>
+    public Lock Gate { get; } = new();
+
     public required Func<int, bool> HasRoom { get; init; }
 
     public required Func<string?> DescribeShortage { get; init; }

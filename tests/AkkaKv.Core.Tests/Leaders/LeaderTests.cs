@@ -112,7 +112,7 @@ public sealed class LeaderTests
         World.FinishAll(change).ShouldBe(["1"]);
         World.Advance(TimeSpan.FromSeconds(1));
 
-        World.Trace.Select(sent => sent.Message).OfType<ChangesRefused>().ShouldBeEmpty();
+        World.Trace.Select(sent => sent.Message).OfType<WriteRefused>().ShouldBeEmpty();
         World.Nodes.Select(BallotAt).Distinct().ShouldHaveSingleItem().ShouldBe(EntryBody.Decode(Entries[^1].Body)!.LastBallot);
     }
 

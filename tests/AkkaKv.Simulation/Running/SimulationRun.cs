@@ -95,7 +95,7 @@ public sealed class SimulationRun
         if (options.Resize || options.Changes == Occurrence.Always || (options.Changes == Occurrence.Sometimes && changes))
             shape = WithChanges(shape, random, streams);
         options = (options.Buckets || options.Caches) && !options.Ordered ? options with { Ordered = true, NoWatches = true } : options;
-        options = options.Log ? options with { Loops = 1, Formats = FormatScenario.Newest } : options;
+        options = options.Log ? options with { Formats = FormatScenario.Newest } : options;
         return shape with
         {
             UsesLog = options.Log,

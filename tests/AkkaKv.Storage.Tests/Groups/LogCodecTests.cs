@@ -32,7 +32,7 @@ public class LogCodecTests
     [Fact]
     public void A_key_keeps_its_bytes()
     {
-        Convert.ToHexStringLower(LogRig.Name.KeyOf(300).Span).ShouldBe("00" + "0000000000000040" + "0300000000000000" + "2c01000000000000");
+        Convert.ToHexStringLower(LogRig.Name.KeyOf(300).Span).ShouldBe("00" + "0000000000000000" + "0300000000000000" + "0040000000000000" + "2c01000000000000");
         LogName.Of(LogRig.Name.KeyOf(300)).ShouldBe((LogRig.Name, 300));
     }
 

@@ -23,9 +23,10 @@ public static class LoopRoute
 
     /// <summary>
     /// True for messages from or to these roles, which pass the bound of an inbox: reachability and ownership are sent
-    /// once, on a change. They are rare, and nothing would send them again if a full inbox dropped them.
+    /// once, on a change. They are rare, and nothing would send them again if a full inbox dropped them. That also holds for the
+    /// writes of the logs, of which each log has one round under way.
     /// </summary>
     public static bool IsControl(ActorRole role) =>
         role is ActorRole.Membership or ActorRole.RingManager or ActorRole.Topology or ActorRole.Agreement or ActorRole.Recovery
-            or ActorRole.Directories;
+            or ActorRole.Directories or ActorRole.Groups;
 }

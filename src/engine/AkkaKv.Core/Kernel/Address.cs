@@ -74,6 +74,9 @@ public enum ActorRole : byte
     /// <summary>Brings commands and transactions to the leaders of their groups. Its number is the event loop.</summary>
     Origin = 45,
 
+    /// <summary>Gives the committed writes of the logs to the replicas. Its number is the event loop.</summary>
+    Apply = 46,
+
     /// <summary>Frees the expired values of a partition. Its number is the partition.</summary>
     Expiry = 20,
 

@@ -1,6 +1,7 @@
 namespace AkkaKv.Core.Kernel;
 
-/// <summary>Reads the durable records of one event loop without a message. Only that loop's thread may use it.</summary>
+/// <summary>Reads durable records without a message, for the thread of one event loop.</summary>
+/// <remarks>A call that names a key or a hash reaches the index of any loop. Another loop's keys may change between two calls.</remarks>
 public interface IStoreReader : IRecordReader
 {
     /// <summary>True when the event loop has any record in <see cref="StoreSpace.Pages"/>.</summary>
@@ -17,6 +18,9 @@ public interface IStoreReader : IRecordReader
 
     /// <summary>Null for a store that keeps no order of use.</summary>
     IEvictionIndex? Eviction => null;
+
+    /// <inheritdoc cref="IEvictionIndex.Slows"/>
+    bool Slows(StoreKey key) => Eviction?.Slows(key) is true;
 
     /// <summary>Reads a small object of a replica if that needs no wait.</summary>
     /// <param name="stored">Empty when there is none.</param>
@@ -70,6 +74,9 @@ public interface IStoreReader : IRecordReader
 /// <summary>Reads the records of a store, or of its copy.</summary>
 public interface IRecordReader
 {
+    /// <summary>False for a key whose replica is on another event loop.</summary>
+    bool Owns(StoreKey key) => true;
+
     /// <summary>Reads an object, and waits for the disk if it must.</summary>
     /// <param name="stored">Empty when there is none, or when the outcome is not <see cref="StoreOutcome.Done"/>.</param>
     StoreOutcome Read(StoreKey key, StoreSpace space, out ReadOnlyMemory<byte> stored);

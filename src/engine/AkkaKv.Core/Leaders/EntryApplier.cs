@@ -1,5 +1,5 @@
-using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Groups;
+using AkkaKv.Core.Hosting;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Raft;
 using AkkaKv.Core.Replica;
@@ -8,15 +8,15 @@ using AkkaKv.Core.Versions;
 
 namespace AkkaKv.Core.Leaders;
 
-/// <summary>Replicas have refused changes of a round. They are repeated after a pause.</summary>
-internal sealed record ChangesRefused(EntryApplier Applier, bool IsPauseOver) : Message;
+/// <summary>Timer: the writes that replicas have refused are repeated now.</summary>
+internal sealed record ApplyRetryDue(EntryApplier Applier) : Message;
 
 /// <summary>Merges the committed entries of one member into the replicas of its node.</summary>
 /// <remarks>
 /// It works in <em>rounds</em>, one at a time. A round takes all entries that are committed by then, so a hot key is written once for
-/// many of them. It sends <see cref="PassDue"/> to its host when <see cref="Merged"/> has risen.
+/// many of them. The event loops merge their shares side by side. Each context is that of the logs' host.
 /// </remarks>
-internal sealed class EntryApplier(Group group) : ILogTail, ILoggedChanges
+internal sealed class EntryApplier(Group group, Leaderships node) : ILogTail
 {
     // A round ends with the entry that passes one of these, so that it keeps the event loop for about a millisecond.
     private const int RoundWritesMax = 1024;
@@ -31,20 +31,20 @@ internal sealed class EntryApplier(Group group) : ILogTail, ILoggedChanges
     // The ballots of merged rounds that no stored mark covers yet.
     private readonly Queue<(long Index, ulong Ballot)> _unmarked = new();
 
-    // The changes of the round that have not begun, with null for those that a later one has replaced, and the last one of each key.
-    private readonly List<LoggedChange?> _round = [];
+    // The writes of the round that are not sent, without a key if a later one has replaced them; and the last one of each key.
+    private readonly List<KeyWrite> _round = [];
     private readonly Dictionary<StoreKey, int> _lastOfKey = [];
 
-    private readonly PreparedKeys _prepared = new();
+    private readonly PreparedKeys _prepared = new(node.Waits.Tails);
 
-    // Null before the first pass, and after the end.
-    private LogTails? _tails;
-    private Address _host;
+    // False after the end.
+    private bool _isActive = true;
+    private ulong _markedBallot;
+    private NodeId _source;
 
-    // The last entry of the round, and its unfinished changes, among them the refused ones. Both are 0 between rounds.
+    // The last entry of the round, and its unfinished writes, among them the refused ones. Both are 0 between rounds.
     private long _roundEnd;
     private int _open;
-    private bool _isRetryDue;
 
     /// <summary>The store has written the keys of the entries up to this index. It may lag behind a snapshot.</summary>
     public long Merged { get; private set; }
@@ -52,35 +52,40 @@ internal sealed class EntryApplier(Group group) : ILogTail, ILoggedChanges
     /// <summary>When the present entries began to be merged; null for none.</summary>
     public TimeSpan? BusySince { get; private set; }
 
-    public ulong MarkedBallot { get; private set; }
+    public ulong MarkedBallot => Volatile.Read(ref _markedBallot);
 
-    public NodeId Source { get; private set; }
+    private LogTails Tails => node.Waits.Tails;
+
+    /// <summary>From now on no replica of the group reaps a tombstone that this applier could undo.</summary>
+    public static EntryApplier Begin(Group group, Leaderships node)
+    {
+        var applier = new EntryApplier(group, node);
+        node.Waits.Tails.Add(applier, group.Partitions);
+        return applier;
+    }
 
     /// <summary>Follows each pass of the member, and its opening.</summary>
     /// <param name="marked">The store has written a head whose applied mark is at least this index.</param>
     /// <param name="leader">It probably has the pages that a change needs; null when none is known.</param>
     public void Follow(IActorContext context, RaftLog log, long marked, NodeId? leader)
     {
-        if (_tails is null)
-        {
-            (_tails, _host) = (LogTails.Of(context), context.Self);
-            _tails.Add(this, group.Partitions);
-        }
-
-        Source = leader ?? context.Self.Node;
+        _source = leader ?? context.Self.Node;
         ReadTail(context, log);
         while (_unmarked.TryPeek(out (long Index, ulong Ballot) oldest) && oldest.Index <= marked)
-            MarkedBallot = Math.Max(MarkedBallot, _unmarked.Dequeue().Ballot);
-        if (_roundEnd == 0 && log.Applicable > Merged && context.Shared.Find<RingAdoption>()?.Ring is { } ring)
-            BeginRound(context, ring, log.Applicable);
-        _tails.Release(context);
+            Volatile.Write(ref _markedBallot, Math.Max(_markedBallot, _unmarked.Dequeue().Ballot));
+        if (BusySince is null && log.Applicable > Merged)
+            BeginRound(context, log.Applicable);
+        node.Waits.Release(context);
     }
 
     /// <summary>The member is removed.</summary>
     public void End(IActorContext context)
     {
-        _tails?.Remove(context, this, group.Partitions);
-        _tails = null;
+        Tails.Remove(this, group.Partitions);
+        DropTail(_tail.Count);
+        _prepared.Clear();
+        _isActive = false;
+        node.Waits.OnRemoved(context, this);
     }
 
     public long LastIndexOf(StoreKey? key)
@@ -99,108 +104,133 @@ internal sealed class EntryApplier(Group group) : ILogTail, ILoggedChanges
 
     public bool HasPassed(StoreKey? key, long index) => Merged >= Math.Min(index, Merged + _tail.Count) && !_prepared.Has(key, index);
 
-    public void OnEnded(IActorContext context, LoggedChange change, ReplicaOutcome outcome)
+    public void OnMerged(IActorContext context, int writes)
     {
-        if (outcome == ReplicaOutcome.Done)
-        {
-            CountEnded(context);
-            return;
-        }
-
-        _round.Add(change);
-        if (!_isRetryDue)
-            context.Send(_host, new ChangesRefused(this, IsPauseOver: false));
-        _isRetryDue = true;
+        Invariant.Require(_open >= writes, "each write of a round ends once", _roundEnd);
+        _open -= writes;
+        if (_open == 0 && _isActive)
+            EndRound(context);
     }
 
-    /// <param name="context">That of the host, because a timer belongs to the actor that starts it.</param>
-    public void OnRefused(IActorContext context, ChangesRefused refused)
+    public void OnRefused(IActorContext context, in KeyWrite write)
     {
-        _isRetryDue = !refused.IsPauseOver;
-        if (_isRetryDue)
-            context.StartTimer(RetryPause, refused with { IsPauseOver = true });
-        else if (_tails is not null)
-            BeginChanges(context, context.Shared.Find<RingAdoption>()!.Ring!);
+        if (_round.Count == 0)
+            context.StartTimer(RetryPause, new ApplyRetryDue(this));
+        _round.Add(write);
+    }
+
+    /// <summary>Sends the writes of the round that no replica has at present.</summary>
+    public void SendWrites(IActorContext context)
+    {
+        var byLoop = new List<KeyWrite>?[node.Gateway.Gateways];
+        foreach (KeyWrite write in _isActive ? _round : [])
+        {
+            if (write.Key is null)
+                continue;
+            int loop = LoopRoute.Of(ActorRole.Replica, (ulong)node.Ring.PartitionOf(write.Key), byLoop.Length);
+            (byLoop[loop] ??= new List<KeyWrite>(_round.Count / byLoop.Length)).Add(write);
+        }
+
+        // The own loop comes last, so that the others work meanwhile.
+        _round.Clear();
+        for (int loop = byLoop.Length - 1; loop >= 0; loop--)
+        {
+            if (byLoop[loop] is not { } writes)
+                continue;
+            var to = new Address(context.Self.Node, ActorRole.Apply, (ulong)loop);
+            if (loop == 0)
+                context.Deliver(to, new ApplyRequest(this, writes, _source));
+            else
+                context.Send(to, new ApplyRequest(this, writes, _source));
+        }
     }
 
     // Names decide, because a new leader may have replaced entries under the same indexes.
     private void ReadTail(IActorContext context, RaftLog log)
     {
+        // Between the drop of an entry and the count of the one that replaces it, another event loop would miss a key that stays.
+        List<EntryBody>? dropped = null;
         if (log.Applied.Last is var applied && applied.Index != Merged && (applied.Index > Merged || !IsKnown(log)))
         {
-            // The opening, or a snapshot. A round that is under way still counts its changes.
+            // The opening, or a snapshot. A round that is under way still counts its writes.
+            dropped = _tail.ConvertAll(static entry => entry.Body);
             _tail.Clear();
             (Merged, _roundEnd) = (applied.Index, Math.Min(_roundEnd, applied.Index));
             _unmarked.Enqueue((Merged, OrderBallot.StartOf(applied.Term)));
-            _prepared.Load(context.Store, group, context.Shared.Find<Leaderships>()!.Ring.Partitions, Merged);
+            _prepared.Load(context.Store, group, node.Ring.Partitions, Merged);
         }
 
-        while (_tail is [.., var last] && !log.Contains(last.Id))
-            _tail.RemoveAt(_tail.Count - 1);
+        for (; _tail is [.., var last] && !log.Contains(last.Id); _tail.RemoveAt(_tail.Count - 1))
+            (dropped ??= []).Add(last.Body);
         for (long index = Merged + _tail.Count + 1; index <= log.Last.Index; index++)
         {
             LogEntry entry = log.At(index);
             EntryBody? body = entry.Kind == EntryKind.Data ? EntryBody.Of(entry) : NoWrites;
             Invariant.Require(body is not null, "the host has checked the body of each entry", entry.Id);
             _tail.Add((entry.Id, body));
+            Count(body, 1);
         }
+
+        dropped?.ForEach(body => Count(body, -1));
     }
 
     // After most disks were lost, a snapshot may move a learner's log backwards.
     private bool IsKnown(RaftLog log) => log.Commit >= Merged;
 
-    private void BeginRound(IActorContext context, RingSnapshot ring, long applicable)
+    private void Count(EntryBody body, int change)
+    {
+        foreach (ref readonly KeyWrite write in body.Writes.AsSpan())
+        {
+            Tails.Count(write.Key.Hash, change);
+            foreach (ulong prepared in PreparedKeys.HashesOf(write.Key, write.Object))
+                Tails.Count(prepared, change);
+        }
+    }
+
+    private void DropTail(int entries)
+    {
+        for (int at = 0; at < entries; at++)
+            Count(_tail[at].Body, -1);
+        _tail.RemoveRange(0, entries);
+    }
+
+    private void BeginRound(IActorContext context, long applicable)
     {
         (long bytes, int entries) = (0, 0);
         for (; entries < applicable - Merged && _round.Count < RoundWritesMax && bytes < RoundBytesMax; entries++)
         {
             foreach (ref readonly KeyWrite write in _tail[entries].Body.Writes.AsSpan())
             {
-                Add(write, ring.Buckets);
+                Add(write, node.Ring.Buckets);
                 bytes += write.Object.Length;
             }
         }
 
         _lastOfKey.Clear();
         (_roundEnd, BusySince) = (Merged + entries, context.Now);
-        BeginChanges(context, ring);
+        if (_open > 0)
+        {
+            SendWrites(context);
+            return;
+        }
+
+        EndRound(context);
+        context.Send(context.Self, PassDue.Instance);
     }
 
     // A whole object includes the earlier states of its key. A history must still get each of them.
-    private void Add(in KeyWrite write, BucketCatalog buckets)
+    private void Add(KeyWrite write, BucketCatalog buckets)
     {
-        ulong includes = write.Includes;
         if (_lastOfKey.TryGetValue(write.Key, out int at) && !ObjectHead.NeedsPages(write.Object) && buckets.RetentionOf(write.Key) is null
-            && _round[at] is { } earlier && !ObjectHead.NeedsPages(earlier.Object))
-            (includes, _round[at], _open) = (earlier.Includes, null, _open - 1);
+            && !ObjectHead.NeedsPages(_round[at].Object))
+            (write, _round[at], _open) = (write with { Includes = _round[at].Includes }, default, _open - 1);
         _lastOfKey[write.Key] = _round.Count;
-        _round.Add(new LoggedChange(write.Key, write.Object, includes, this));
+        _round.Add(write);
         _open++;
     }
 
-    // A change that is refused at once joins the list again, so the list is taken first. The extra count keeps the round open meanwhile.
-    private void BeginChanges(IActorContext context, RingSnapshot ring)
+    private void EndRound(IActorContext context)
     {
-        LoggedChange[] changes = [.. _round.OfType<LoggedChange>()];
-        _round.Clear();
-        _open++;
-        context.Store.Prefetch<LoggedChange>(changes, static change => change.Key);
-        foreach (LoggedChange change in changes)
-        {
-            if (ring.Buckets.IsRetired(change.Key))
-                _open--;
-            else
-                context.Deliver(new Address(_host.Node, ActorRole.Replica, (ulong)ring.PartitionOf(change.Key)), change);
-        }
-
-        CountEnded(context);
-    }
-
-    private void CountEnded(IActorContext context)
-    {
-        Invariant.Require(_open > 0, "each change of a round ends once", _roundEnd);
-        if (--_open > 0)
-            return;
         int entries = (int)Math.Clamp(_roundEnd - Merged, 0, _tail.Count);
         ulong ballot = 0;
         for (int at = 0; at < entries; at++)
@@ -214,10 +244,9 @@ internal sealed class EntryApplier(Group group) : ILogTail, ILoggedChanges
             }
         }
 
-        _tail.RemoveRange(0, entries);
+        DropTail(entries);
         (Merged, _roundEnd, BusySince) = (Merged + entries, 0, null);
         _unmarked.Enqueue((Merged, ballot));
-        _tails?.Release(context);
-        context.Send(_host, PassDue.Instance);
+        node.Waits.Release(context);
     }
 }

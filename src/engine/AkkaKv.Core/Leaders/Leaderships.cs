@@ -19,7 +19,7 @@ internal sealed record PassDue : Message
 }
 
 /// <summary>The terms in which this node leads, and what they share.</summary>
-internal sealed class Leaderships(GatewayOptions gateway, ReplicaOptions replica)
+internal sealed class Leaderships(GatewayOptions gateway, ReplicaOptions replica, LogTails tails)
 {
     // One timer serves all waits and leases, and runs only while there are any.
     private static readonly TimeSpan TickPeriod = TimeSpan.FromMilliseconds(20);
@@ -46,6 +46,8 @@ internal sealed class Leaderships(GatewayOptions gateway, ReplicaOptions replica
 
     /// <summary>The node's replicas note each lease that they store, so it does not begin again under a new leader.</summary>
     public LeaseClock StoredLeases { get; } = new(LeaseClock.RegistersOfNodeMax);
+
+    public TailWaits Waits { get; } = new(tails);
 
     public ProgramHandover Programs { get; } = new(gateway.RequestsMax);
 
@@ -82,7 +84,9 @@ internal sealed class Leaderships(GatewayOptions gateway, ReplicaOptions replica
             case MajorityMerged merged: OnMerged(merged); break;
             case BaseShared shared: shared.Bases.OnShared(shared); OnNews(); break;
             case PageArrived: OnNews(); break;
-            case ChangesRefused refused: refused.Applier.OnRefused(context, refused); break;
+            case ApplyResponse applied: applied.Applier.OnMerged(context, applied.Merged); break;
+            case WriteRefused refused: refused.Applier.OnRefused(context, refused.Write); break;
+            case ApplyRetryDue due: due.Applier.SendWrites(context); break;
             case Tick: OnTick(context); break;
             default: return false;
         }

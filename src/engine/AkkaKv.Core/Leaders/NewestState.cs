@@ -127,8 +127,11 @@ internal sealed class NewestState(RaftLog log, ulong term, StoredKeys stored) : 
         while (_proposed.TryPeek(out (long Index, Overlaid Key) oldest) && oldest.Index <= log.Applied.Last.Index)
         {
             _proposed.Dequeue();
-            if (oldest.Key.Index == oldest.Index && _overlay.Remove(oldest.Key.Key))
-                hasDrained |= oldest.Key.IsDraining;
+            if (oldest.Key.Index != oldest.Index || !_overlay.Remove(oldest.Key.Key))
+                continue;
+            hasDrained |= oldest.Key.IsDraining;
+            if (oldest.Key.Version is { IsPaged: true } paged)
+                stored.OnApplied(oldest.Key.Key, paged);
         }
 
         return hasDrained;

@@ -1,12 +1,13 @@
 using AkkaKv.Core.Groups;
 using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Replica;
 using AkkaKv.Core.Versions;
 
 namespace AkkaKv.Core.Leaders;
 
 /// <summary>The keys of the prepares that one member has applied, and whose decisions it has not.</summary>
 /// <remarks>Such a transaction may have committed, and its client may have the reply. So plain reads of these keys wait.</remarks>
-internal sealed class PreparedKeys
+internal sealed class PreparedKeys(LogTails tails)
 {
     // By slot: the entry with the prepare, and the hashes of its keys.
     private readonly OrderedDictionary<StoreKey, (long Index, ulong[] Hashes)> _bySlot = [];
@@ -22,23 +23,36 @@ internal sealed class PreparedKeys
     /// <param name="applied">The index that the state includes.</param>
     public void Load(IStoreReader store, Group group, int partitions, long applied)
     {
+        // A key that stays prepared is counted throughout, because other event loops read the count meanwhile.
+        ulong[] before = [.. _bySlot.SelectMany(static one => one.Value.Hashes)];
         _bySlot.Clear();
         for (int slot = 0; slot < PrepareRecord.SlotsMax; slot++)
         {
             StoreKey key = PrepareRecord.KeyOf(slot, group.Partitions[0], partitions);
             if (store.Read(key, StoreSpace.Objects, out ReadOnlyMemory<byte> stored) == StoreOutcome.Done && stored.IsEmpty)
-                return;
+                break;
             OnApplied(new KeyWrite(key, stored, Includes: 0), applied);
         }
+
+        Count(before, -1);
     }
 
     /// <param name="write">That of a slot.</param>
     public void OnApplied(in KeyWrite write, long index)
     {
-        if (HashesOf(write.Key, write.Object) is [_, ..] hashes)
-            _bySlot[StoreKey.OfStored(write.Key.Bytes.ToArray())] = (index, hashes);
-        else
-            _bySlot.Remove(write.Key);
+        ulong[] hashes = HashesOf(write.Key, write.Object);
+        Count(hashes, 1);
+        if (_bySlot.Remove(write.Key, out (long, ulong[] Hashes) before))
+            Count(before.Hashes, -1);
+        if (hashes.Length > 0)
+            _bySlot.Add(StoreKey.OfStored(write.Key.Bytes.ToArray()), (index, hashes));
+    }
+
+    public void Clear()
+    {
+        foreach ((_, (_, ulong[] hashes)) in _bySlot)
+            Count(hashes, -1);
+        _bySlot.Clear();
     }
 
     /// <param name="key">Null for any key.</param>
@@ -52,5 +66,11 @@ internal sealed class PreparedKeys
         }
 
         return false;
+    }
+
+    private void Count(ulong[] hashes, int change)
+    {
+        foreach (ulong hash in hashes)
+            tails.Count(hash, change);
     }
 }

@@ -25,6 +25,9 @@ internal sealed class StoredKeys(PageOptions pages, NodeId self)
     // By the hash of each key with plain writes: the version that an entry of this term has.
     private readonly Dictionary<ulong, ulong> _logged = [];
 
+    // Null until a record has needed it.
+    private PageStore? _pages;
+
     /// <summary>The unused pages of a tree stay for much longer than this.</summary>
     public TimeSpan VersionAgeMax => pages.Grace / 4;
 
@@ -61,6 +64,9 @@ internal sealed class StoredKeys(PageOptions pages, NodeId self)
             _loaded[loaded.Key] = version;
     }
 
+    /// <inheritdoc cref="PageStore.OnApplied"/>
+    public void OnApplied(StoreKey key, KeyVersion paged) => _pages?.OnApplied(key, paged.Set.StoredEntries);
+
     public bool IsDamaged(StoreKey key) => _damaged.Contains(key);
 
     /// <summary>Frees the loaded records, because no request waits.</summary>
@@ -85,7 +91,7 @@ internal sealed class StoredKeys(PageOptions pages, NodeId self)
     {
         if (SiblingSetCodec.TryReadLone(bytes, out _, out _, out ulong ballot) && ballot > 0)
             return KeyVersion.OfLone(bytes, context.Now);
-        var store = PageStore.Of(context);
+        PageStore store = _pages ??= PageStore.Of(context);
         if (!_damaged.Contains(key) && !store.IsDamaged(key)
             && PageStore.Examine<SiblingSet?>(context, key, bytes, static set => set, null) is { } set)
         {

@@ -11,6 +11,7 @@ using AkkaKv.Core.Hints;
 using AkkaKv.Core.Histories;
 using AkkaKv.Core.Ids;
 using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Leaders;
 using AkkaKv.Core.Membership;
 using AkkaKv.Core.Ordering;
 using AkkaKv.Core.Origins;
@@ -124,6 +125,12 @@ public static class NodeBuilder
         int loops = options.Gateway.Gateways;
         LoopPartitions[] byLoop = [.. Enumerable.Range(0, loops).Select(loop => new LoopPartitions(trees.Partitions, loop, loops))];
 
+        // A cluster has no log before its founding.
+        LogTails? tails = options.Gateway.UsesLog ? new LogTails(trees.Partitions, hasLogs: first.ClusterId != 0) : null;
+        var own = new OwnMembers();
+        for (int loop = 0; loop < loops && tails is not null; loop++)
+            plans.Add(new ActorPlan(ActorRole.Apply, (ulong)loop, () => new ApplyActor(tails, own)));
+
         // For every partition, owned or not: a request may use a larger N than the default, and the ring may change.
         for (int partition = 0; partition < options.Topology.Partitions; partition++)
             plans.Add(ReplicaOf(options, trees, partition, byLoop[partition % loops]));
@@ -149,7 +156,7 @@ public static class NodeBuilder
         for (int partition = 0; partition < options.Topology.Partitions && options.ExpiryInterval is { } interval; partition++)
             plans.Add(new ActorPlan(ActorRole.Expiry, (ulong)partition, () => new ExpiryActor(interval, options.Gateway)));
         plans.AddRange(BoundToDirectory(options, first));
-        plans.AddRange(options.Gateway.UsesLog ? LogsOf(options, first) : options.Votes ? OrderingOf(options, byLoop) : []);
+        plans.AddRange(tails is not null ? LogsOf(options, first, tails, own) : options.Votes ? OrderingOf(options, byLoop) : []);
         for (int loop = 0; loop < loops && options.Eviction is { } scope; loop++)
             plans.Add(new ActorPlan(ActorRole.Eviction, (ulong)loop, () => new EvictionActor(scope, options.Gateway)));
         return plans;
@@ -206,13 +213,14 @@ public static class NodeBuilder
             ActorRole.Transactions, (ulong)number, () => new TransactionActor(options.Gateway, loop))),
     ];
 
-    private static List<ActorPlan> LogsOf(NodeOptions options, ClusterConfiguration first)
+    private static List<ActorPlan> LogsOf(NodeOptions options, ClusterConfiguration first, LogTails tails, OwnMembers own)
     {
-        Invariant.Require(options.Votes && options.Gateway.Gateways == 1, "a node with logs votes, and has one gateway", options.Self);
+        Invariant.Require(options.Votes, "a node with logs votes", options.Self);
         return
         [
-            new(ActorRole.Origin, 0, () => new OriginActor(options.Gateway)),
-            new(ActorRole.Groups, 0, () => new GroupActor(options.Gateway, options.Replica, first, options.StoreId)),
+            .. Enumerable.Range(0, options.Gateway.Gateways)
+                .Select(loop => new ActorPlan(ActorRole.Origin, (ulong)loop, () => new OriginActor(options.Gateway))),
+            new(ActorRole.Groups, 0, () => new GroupActor(options.Gateway, options.Replica, first, options.StoreId, tails, own)),
         ];
     }
 

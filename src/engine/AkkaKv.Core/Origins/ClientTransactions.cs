@@ -73,7 +73,7 @@ internal sealed class ClientTransactions(LeaderCalls calls)
         if ((calls.View.NotServing() ?? Shed(context)) is { } refusal)
             context.Send(request.ReplyTo, new TransactionResponse(refusal));
         else if (request is { Action: TransactionAction.Begin, Attempt: { Program: not null, Keys: [var first, ..] } }
-            && LeaderOf(context, first) is { Leader: { } leader } route && leader != context.Self.Node)
+            && LeaderOf(context, first) is { Leader: { } leader } route && (leader != context.Self.Node || context.Self.Number != 0))
             Forward(context, request, route);
         else
             RunHere(context, request);

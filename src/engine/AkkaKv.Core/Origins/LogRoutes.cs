@@ -63,7 +63,7 @@ internal sealed class LogRoutes(OriginView view, RequestSender sender, NodeId se
 
     /// <inheritdoc cref="Learn"/>
     public bool LearnFromOwnMember(IActorContext context, LogRoute route) =>
-        sender.MemberOf(context, route.Name) is ({ } group, { LeaderRank: { } rank } member)
+        sender.MemberOf(context, route.Name) is { LeaderRank: { } rank, Group: var group } member
         && Learn(route, member.Term, group.Members[rank]);
 
     /// <summary>The leader is silent. Its link may be cut in one direction, which the failure detector need not show here.</summary>

@@ -19,7 +19,7 @@ internal sealed class Relay(OriginView view, RequestSender sender)
     {
         foreach (LeaderRequest request in all.Requests)
         {
-            if (sender.MemberOf(context, request.Log) is ({ } group, { LeaderRank: { } rank } member) && member.Term == request.Term
+            if (sender.MemberOf(context, request.Log) is { LeaderRank: { } rank, Group: var group } member && member.Term == request.Term
                 && view.Reachability.IsReachable(group.Members[rank]))
             {
                 Remember(RequestSender.ProcessOf(request.Id.Origin), all.ReplyTo);

@@ -12,7 +12,7 @@ internal sealed class RequestSender(ulong origin)
     private readonly Outbox<LeaderRequest> _outbox =
         new(static (context, to, all) => context.Send(to, new LeaderRequests(all, context.Self)));
 
-    // The requests of this handler for this node.
+    // The requests of this handler for the members on this event loop.
     private readonly List<LeaderRequest> _own = [];
     private OwnMembers? _members;
     private ulong _lastNumber;
@@ -26,8 +26,7 @@ internal sealed class RequestSender(ulong origin)
     public bool IsOwn(ulong id) => ProcessOf(id) == origin;
 
     /// <returns>Null when this node has no member of the log.</returns>
-    public (Group Group, RaftMember Member)? MemberOf(IActorContext context, LogName log) =>
-        (_members ??= context.Shared.Find<OwnMembers>()) is { } members && members.ByName.TryGetValue(log, out var own) ? own : null;
+    public OwnMember? MemberOf(IActorContext context, LogName log) => (_members ??= context.Shared.Find<OwnMembers>())?.Find(log);
 
     /// <summary>Sends an open call to the leader of its route.</summary>
     public void Send(IActorContext context, LeaderCall call)
@@ -41,7 +40,7 @@ internal sealed class RequestSender(ulong origin)
             TimeLeft = call.BeginBy > now ? call.BeginBy - now : TimeSpan.Zero,
             W = call.Holders.W,
             NeedsEachDatacenter = call.Holders.NeedsEachDatacenter,
-            IsWitness = MemberOf(context, route.Name) is ({ } group, { IsRecovering: false } member) && member.Term == route.Term
+            IsWitness = MemberOf(context, route.Name) is { IsRecovering: false, Group: var group } member && member.Term == route.Term
                 && group.RankOf(context.Self.Node) < group.Voters,
         };
         Add(context, WayOf(route), request, call.Bytes);
@@ -70,7 +69,7 @@ internal sealed class RequestSender(ulong origin)
     public void Add(IActorContext context, NodeId member, LeaderRequest request) =>
         Add(context, new Address(member, ActorRole.Groups, 0), request, LeaderCall.BytesOf(request.Task));
 
-    /// <summary>Ends a handler. A leader on this node runs its requests now, so no other client meets the holds that they end.</summary>
+    /// <summary>Ends a handler. A leader on this loop runs its requests now, so no other client meets the holds that they end.</summary>
     public void DeliverOwn(IActorContext context)
     {
         if (_own.Count == 0)
@@ -88,7 +87,7 @@ internal sealed class RequestSender(ulong origin)
 
     private void Add(IActorContext context, Address to, LeaderRequest request, int bytes)
     {
-        if (to.Node == context.Self.Node)
+        if (to.Node == context.Self.Node && to.Number == context.Self.Number)
         {
             _own.Add(request);
             return;

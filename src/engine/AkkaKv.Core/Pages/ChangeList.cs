@@ -30,6 +30,9 @@ internal sealed class ChangeList
     private readonly List<ReadOnlyMemory<byte>> _tail = [];
     private ImmutableStack<(ulong Page, long LastEdit)> _pages = [];
 
+    // The encoded roots of the head from which the list was opened; empty for a new list.
+    private ReadOnlyMemory<byte> _roots;
+
     /// <param name="saved">All its nodes are saved, and those of its index.</param>
     public ChangeList(PageSource source, EntryTree saved)
     {
@@ -73,7 +76,8 @@ internal sealed class ChangeList
     {
         var input = new ByteReader(head.Rest);
         EntryTree saved = ReadRoots(ref input, source);
-        (var changes, int count) = (new ChangeList(source, saved), input.Count(int.MaxValue));
+        var changes = new ChangeList(source, saved) { _roots = head.Rest[..^input.Left].ToArray() };
+        int count = input.Count(int.MaxValue);
         (long places, long bytes, ulong page) = ((long)input.VarInt(), (long)input.VarInt(), input.UInt64());
         List<ReadOnlyMemory<byte>> edits = ReadEdits(ref input);
         changes._tail.AddRange(edits);
@@ -111,6 +115,17 @@ internal sealed class ChangeList
 
     public static EntryTree ReadRoots(ref ByteReader input, PageSource source) =>
         new(ReadRoot(ref input, source), source, new EntryTree(ReadRoot(ref input, source), source));
+
+    /// <summary>Takes entries that stem from this list's, in place of repeating the edits of a later head.</summary>
+    /// <returns>False when the head has other entries, or other saved pages.</returns>
+    public bool TryFollow(ObjectHead head, EntryTree entries)
+    {
+        if (_roots.IsEmpty || !head.Rest.Span.StartsWith(_roots.Span) || !head.Describes(entries))
+            return false;
+        var input = new ByteReader(head.Rest[_roots.Length..]);
+        Newest = new ChangeMark(entries, (long)input.VarInt(), (long)input.VarInt(), (long)input.VarInt());
+        return true;
+    }
 
     /// <summary>Makes these the newest entries.</summary>
     public void Append(EntryTree next)

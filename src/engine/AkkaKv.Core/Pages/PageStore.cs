@@ -162,7 +162,14 @@ public sealed class PageStore(IRecordReader store, PageOptions options)
 
     /// <param name="stored">The key's present record.</param>
     internal SiblingSet Attach(StoreKey key, ObjectHead stored) =>
-        stored.IsPaged ? stored.Set.With(VersionOf(key, stored).Tree) : stored.Set;
+        !stored.IsPaged ? stored.Set : stored.Set.With(store.Owns(key) ? VersionOf(key, stored).Tree : Borrow(key, stored));
+
+    /// <summary>The leader's version of a key is in the store now, so the next request can continue from these entries.</summary>
+    internal void OnApplied(StoreKey key, EntryTree entries)
+    {
+        if (!store.Owns(key) && Values.Find(key) is { ChangeList: { } changes } value && entries.Source == changes.Source)
+            value.Proposed = entries;
+    }
 
     /// <inheritdoc cref="Attach"/>
     internal StoredVersion VersionOf(StoreKey key, ObjectHead stored)
@@ -236,6 +243,19 @@ public sealed class PageStore(IRecordReader store, PageOptions options)
         ChangeList changes = opening.Open();
         _openings.Remove(key);
         return changes;
+    }
+
+    // This loop hears of no fold of another loop's value. So its copy serves only while the record names the same saved pages.
+    private EntryTree Borrow(StoreKey key, ObjectHead stored)
+    {
+        OpenValue? value = Values.Find(key);
+        ChangeList changes = value?.ChangeList is { } known && known.TryFollow(stored, value.Proposed ?? known.Newest.Tree)
+            ? known
+            : Open(key, stored);
+        value = Values.Use(key);
+        (value.ChangeList, value.Proposed) = (changes, null);
+        Values.Measure(value);
+        return changes.Newest.Tree;
     }
 
     private StoredVersion? KnownVersionOf(StoreKey key, ObjectHead head) =>

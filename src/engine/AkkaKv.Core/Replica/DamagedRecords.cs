@@ -124,7 +124,7 @@ internal sealed class DamagedRecords(ReplicaOptions options, DotAllocator dots)
             _hasNewWriter.Add(work.Key);
 
             // A logged change of the key waits for the heal, and the heal's reads wait for that change until their patience ends.
-            TimeSpan timeout = options.HealTimeout + LogTails.Of(context).PatienceOf((int)context.Self.Number);
+            TimeSpan timeout = options.HealTimeout + (context.Shared.Find<LogTails>() is null ? TimeSpan.Zero : LogTails.Patience);
             context.Spawn(ActorRole.Request, new HealCoordinator(work.Key, [.. others, context.Self], _ring!, timeout, context.Self));
             return;
         }

@@ -5,7 +5,7 @@ namespace AkkaKv.Core.Replica;
 /// <summary>The entries of one log that a member has, and has not merged into its replicas.</summary>
 internal interface ILogTail
 {
-    /// <summary>No write with this ballot or an earlier one is merged again, also after a restart.</summary>
+    /// <summary>No write with this ballot or an earlier one is merged again, also after a restart. Any event loop may read it.</summary>
     ulong MarkedBallot { get; }
 
     /// <param name="key">Null for any key.</param>
@@ -16,119 +16,72 @@ internal interface ILogTail
     bool HasPassed(StoreKey? key, long index);
 }
 
+/// <summary>A replica has a read whose key its logs may be about to change. It gets a <see cref="TailPassed"/>.</summary>
+/// <param name="Key">Null for any key.</param>
+internal sealed record TailWaitRequest(Message Request, StoreKey? Key, Address Replica) : Message;
+
 /// <summary>A request has waited for the entries that its replica lacked at its arrival.</summary>
 /// <param name="IsLate">These entries are still undecided.</param>
 internal sealed record TailPassed(Message Request, bool IsLate) : Message;
 
-/// <summary>Timer: a request may have waited long enough for a log.</summary>
-internal sealed record TailWaitDue : Message;
-
-/// <summary>Tells the replicas of one event loop what their logs are about to write, and lets their reads wait for that.</summary>
+/// <summary>Tells the replicas of a node what its logs are about to write.</summary>
 /// <remarks>
-/// Without the wait a plain read could miss an acknowledged write:
+/// Without it a plain read could miss an acknowledged write:
 /// 1. The leader and one follower store an entry, and its client gets the reply.
 /// 2. A read asks the two followers. One lacks the entry, and the other does not know yet that it is committed.
+/// <para>
+/// Only the event loop of the logs changes this object, and all loops read it. Invariant: a key is counted from before its member
+/// reports the entry as stored, until the key's replica has merged it.
+/// </para>
 /// </remarks>
-internal sealed class LogTails
+/// <param name="hasLogs">The directory may have logs from an earlier process.</param>
+internal sealed class LogTails(int partitions, bool hasLogs)
 {
-    /// <summary>Longer than an election takes.</summary>
+    /// <summary>How long a read waits at most. It is longer than an election takes.</summary>
     public static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
 
-    private readonly Dictionary<int, List<ILogTail>> _byPartition = [];
+    // A counting Bloom filter with one hash. A busy node has about a thousand keys in its tails.
+    private readonly int[] _counts = new int[1 << 15];
 
-    // In the order of their arrival.
-    private readonly List<Waiter> _waiters = [];
+    // An array is replaced, and never changed.
+    private readonly ILogTail[]?[] _byPartition = new ILogTail[]?[partitions];
+    private volatile int _total;
+    private volatile bool _isLoading = hasLogs;
 
-    /// <summary>The node has logs, and has not read their tails yet. So any key may be about to change.</summary>
-    public bool IsLoading { get; set; }
+    /// <summary>The node has not read the tails of its logs yet. So any key may be about to change.</summary>
+    public bool IsLoading { get => _isLoading; set => _isLoading = value; }
 
-    /// <summary>How long a read of a partition may wait; zero without a log.</summary>
-    public TimeSpan PatienceOf(int partition) => _byPartition.ContainsKey(partition) ? Patience : TimeSpan.Zero;
+    public ILogTail[] Of(int partition) => Volatile.Read(ref _byPartition[partition]) ?? [];
 
-    public static LogTails Of(IActorContext context) => context.Shared.Find<LogTails>() ?? context.Shared.Add(new LogTails());
+    /// <summary>False when no tail and no undecided prepare has the key. True may be wrong.</summary>
+    /// <param name="key">Null for any key.</param>
+    public bool MayChange(StoreKey? key) => _isLoading || (_total > 0 && (key is null || Volatile.Read(ref CountOf(key.Hash)) > 0));
 
-    /// <summary>Each log of the node has added its tail.</summary>
-    public void OnLoaded(IActorContext context)
-    {
-        if (!IsLoading)
-            return;
-        IsLoading = false;
-        Release(context);
-    }
+    /// <summary>False while an earlier entry could bring back the value that a tombstone with this ballot has replaced.</summary>
+    public bool MayReap(int partition, ulong ballot) => ballot == 0
+        || (!_isLoading && Of(partition) is var tails && (tails is [] || Array.Exists(tails, tail => tail.MarkedBallot >= ballot)));
 
     public void Add(ILogTail tail, int[] partitions)
     {
         foreach (int partition in partitions)
-        {
-            if (!_byPartition.TryAdd(partition, [tail]))
-                _byPartition[partition].Add(tail);
-        }
+            Volatile.Write(ref _byPartition[partition], [.. Of(partition), tail]);
     }
 
-    public void Remove(IActorContext context, ILogTail tail, int[] partitions)
+    public void Remove(ILogTail tail, int[] partitions)
     {
         foreach (int partition in partitions)
-            _byPartition[partition].Remove(tail);
-        foreach (Waiter waiter in _waiters)
-            waiter.Entries.RemoveAll(entry => entry.Tail == tail);
-        Release(context);
+            Volatile.Write(ref _byPartition[partition], Array.FindAll(Of(partition), other => other != tail));
     }
 
-    /// <summary>False while an earlier entry could bring back the value that a tombstone with this ballot has replaced.</summary>
-    public bool MayReap(int partition, ulong ballot) => ballot == 0
-        || (!IsLoading && (!_byPartition.TryGetValue(partition, out List<ILogTail>? tails) || tails.Count == 0
-            || tails.Exists(tail => tail.MarkedBallot >= ballot)));
-
-    /// <param name="context">That of the replica, which gets a <see cref="TailPassed"/>.</param>
-    /// <param name="key">Null for any key.</param>
-    /// <returns>False when the request need not wait.</returns>
-    public bool Postpones(IActorContext context, Message request, StoreKey? key)
+    /// <param name="change">1 when a write of the key has begun to wait, and −1 when it has ended.</param>
+    public void Count(ulong keyHash, int change)
     {
-        if ((EntriesOf((int)context.Self.Number, key) ?? (IsLoading ? [] : null)) is not { } entries)
-            return false;
-        _waiters.Add(new Waiter(context.Self, request, key, entries, context.Now + Patience) { AwaitsLoading = IsLoading });
-        return true;
+        ref int count = ref CountOf(keyHash);
+        Invariant.Require(count + change >= 0, "a write leaves a tail once", keyHash);
+        Volatile.Write(ref count, count + change);
+        _total += change;
     }
 
-    /// <summary>Follows each change of a tail. It also ends the waits that have taken too long.</summary>
-    public void Release(IActorContext context)
-    {
-        int kept = 0;
-        for (int at = 0; at < _waiters.Count; at++)
-        {
-            Waiter waiter = _waiters[at];
-            if (waiter.AwaitsLoading && !IsLoading)
-                waiter = waiter with { AwaitsLoading = false, Entries = EntriesOf((int)waiter.Replica.Number, waiter.Key) ?? [] };
-            waiter.Entries.RemoveAll(entry => entry.Tail.HasPassed(waiter.Key, entry.Index));
-            bool isOpen = waiter.AwaitsLoading || waiter.Entries.Count > 0;
-            if (isOpen && context.Now < waiter.Until)
-                _waiters[kept++] = waiter;
-            else
-                context.Send(waiter.Replica, new TailPassed(waiter.Request, IsLate: isOpen));
-        }
-
-        _waiters.RemoveRange(kept, _waiters.Count - kept);
-    }
-
-    public bool HasWaiterOf(Address replica) => _waiters.Exists(waiter => waiter.Replica == replica);
-
-    // Null for none, so that the usual read allocates nothing.
-    private List<(ILogTail Tail, long Index)>? EntriesOf(int partition, StoreKey? key)
-    {
-        if (_byPartition.Count == 0 || !_byPartition.TryGetValue(partition, out List<ILogTail>? tails))
-            return null;
-        List<(ILogTail, long)>? entries = null;
-        foreach (ILogTail tail in tails)
-        {
-            if (tail.LastIndexOf(key) is > 0 and var index)
-                (entries ??= []).Add((tail, index));
-        }
-
-        return entries;
-    }
-
-    private sealed record Waiter(Address Replica, Message Request, StoreKey? Key, List<(ILogTail Tail, long Index)> Entries, TimeSpan Until)
-    {
-        public bool AwaitsLoading { get; init; }
-    }
+    // The upper bits of a hash choose its partition.
+    private ref int CountOf(ulong keyHash) => ref _counts[(int)keyHash & (_counts.Length - 1)];
 }

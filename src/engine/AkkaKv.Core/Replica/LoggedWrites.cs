@@ -22,17 +22,18 @@ internal sealed record LoggedChange(StoreKey Key, ReadOnlyMemory<byte> Object, u
     public void End(IActorContext context, ReplicaOutcome outcome) => Round.OnEnded(context, this, outcome);
 }
 
+/// <summary>A replica has stored a register that has locks, or has had some. The host of the logs times their leases.</summary>
+internal sealed record LeasesStored(StoreKey Key, ValueContent Register) : Message;
+
 /// <summary>A replica as the state of its logs: it merges their entries, and lets reads and reaping wait for them.</summary>
 /// <remarks>These writes wait for no sync, because the log repeats them after a crash. They may use the store's reserve.</remarks>
 internal sealed class LoggedWrites(StagedRecords<SiblingSet, ReplicaChange> records, UnreadWrites unread, ReplicaPages pages)
 {
-    private static readonly TimeSpan WaitTick = LogTails.Patience / 4;
-
-    private LogTails _tails = null!;
+    // Null on a node without logs.
+    private LogTails? _tails;
     private int _partition;
-    private bool _hasTimer;
 
-    public void Start(IActorContext context) => (_tails, _partition) = (LogTails.Of(context), (int)context.Self.Number);
+    public void Start(IActorContext context) => (_tails, _partition) = (context.Shared.Find<LogTails>(), (int)context.Self.Number);
 
     public void Merge(IActorContext context, LoggedChange logged)
     {
@@ -50,24 +51,28 @@ internal sealed class LoggedWrites(StagedRecords<SiblingSet, ReplicaChange> reco
 
     /// <inheritdoc cref="LogTails.MayReap"/>
     public bool MayReap(StoreKey key, SiblingSet dead) =>
-        _tails.MayReap(_partition, key.IsStrong ? RegisterState.Of(dead).LogBallot : dead.Ballot);
+        _tails?.MayReap(_partition, key.IsStrong ? RegisterState.Of(dead).LogBallot : dead.Ballot) ?? true;
 
-    /// <inheritdoc cref="LogTails.Postpones"/>
+    /// <param name="key">Null for any key.</param>
+    /// <returns>True when the request returns in a <see cref="TailPassed"/>.</returns>
     public bool Postpones(IActorContext context, Message request, StoreKey? key)
     {
-        if (!_tails.Postpones(context, request, key))
+        if (_tails?.MayChange(key) is not true)
             return false;
-        StartTimer(context);
+        context.Send(HostOf(context), new TailWaitRequest(request, key, context.Self));
         return true;
     }
 
-    public void OnWaitDue(IActorContext context)
+    /// <summary>Follows each durable write of a register.</summary>
+    /// <param name="before">Null when the replica has not read it.</param>
+    public void OnRegisterStored(IActorContext context, StoreKey key, SiblingSet? before, SiblingSet stored)
     {
-        _hasTimer = false;
-        _tails.Release(context);
-        if (_tails.HasWaiterOf(context.Self))
-            StartTimer(context);
+        if (_tails is not null && RegisterState.Of(stored).Value is var value
+            && (RegisterCodec.HasLocks(value) || (before is not null && RegisterCodec.HasLocks(RegisterState.Of(before).Value))))
+            context.Send(HostOf(context), new LeasesStored(key, value));
     }
+
+    private static Address HostOf(IActorContext context) => new(context.Self.Node, ActorRole.Groups, 0);
 
     // The usual change: the index shows the version from which the leader has made it.
     private bool TryStageUnread(IActorContext context, LoggedChange logged)
@@ -80,12 +85,5 @@ internal sealed class LoggedWrites(StagedRecords<SiblingSet, ReplicaChange> reco
         context.SendToStore(
             new StoreWriteRequest(key, logged.Object, ticket, context.Self) { FreesSpace = true, Life = life, Sync = SyncNeed.Later });
         return true;
-    }
-
-    private void StartTimer(IActorContext context)
-    {
-        if (!_hasTimer)
-            context.StartTimer(WaitTick, new TailWaitDue());
-        _hasTimer = true;
     }
 }

@@ -72,7 +72,6 @@ public sealed class ReplicaActor : Actor
             case ReplicaReadRequest read: OnRead(context, read); break;
             case LoggedChange change: _writes.Logged.Merge(context, change); break;
             case TailPassed passed: OnTailPassed(context, passed); break;
-            case TailWaitDue: _writes.Logged.OnWaitDue(context); break;
             case ReplicaPutRequest put: OnPut(context, put, slowedSteps: 0); break;
             case SlowedPut slowed: OnPut(context, slowed.Put, slowed.Steps); break;
             case ReplicaMergeRequest merge: OnMerge(context, merge); break;

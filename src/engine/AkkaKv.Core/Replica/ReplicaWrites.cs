@@ -201,7 +201,7 @@ internal sealed class ReplicaWrites : IRecordRules<SiblingSet, ReplicaChange>
             Pages.Records.OnDurable(context, write);
             Ages.OnDurable(context, write);
             if (write.Work.Key.IsStrong)
-                context.Shared.Find<LeaseClock>()?.Observe(write.Work.Key, RegisterState.Of(write.Record).Value, context.Now);
+                Logged.OnRegisterStored(context, write.Work.Key, write.Work.Durable, write.Record);
         }
 
         _clearing.Note(write);

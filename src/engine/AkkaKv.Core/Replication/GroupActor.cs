@@ -16,14 +16,15 @@ namespace AkkaKv.Core.Replication;
 /// </remarks>
 /// <param name="first">The configuration at the start.</param>
 /// <param name="directory">The id of the data directory.</param>
-internal sealed class GroupActor(GatewayOptions gateway, ReplicaOptions replica, ClusterConfiguration first, ulong directory) : Actor
+internal sealed class GroupActor(
+    GatewayOptions gateway, ReplicaOptions replica, ClusterConfiguration first, ulong directory, LogTails tails, OwnMembers own) : Actor
 {
     // A node that stops waits so long for other voters to take over. They may all be stopping too.
     private static readonly TimeSpan DrainPatience = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan SpaceCheckInterval = TimeSpan.FromSeconds(1);
 
-    private readonly Leaderships _leaderships = new(gateway, replica);
-    private readonly MemberTable _members = new();
+    private readonly Leaderships _leaderships = new(gateway, replica, tails);
+    private readonly MemberTable _members = new(own);
 
     // A Pass is in the inbox.
     private bool _isPassDue;
@@ -40,13 +41,8 @@ internal sealed class GroupActor(GatewayOptions gateway, ReplicaOptions replica,
 
     public override void Start(IActorContext context)
     {
-        context.Shared.Add(_members.Shared);
         context.Shared.Add(_leaderships);
-        context.Shared.Add(_leaderships.StoredLeases);
         View.Start(context);
-
-        // A cluster has no log before its founding.
-        LogTails.Of(context).IsLoading = first.ClusterId != 0;
     }
 
     public override void Receive(IActorContext context, Message message)
@@ -58,6 +54,8 @@ internal sealed class GroupActor(GatewayOptions gateway, ReplicaOptions replica,
             case RaftEnvelopes envelopes: OnEnvelopes(context, envelopes); break;
             case PassDue: _haveLeadersNews = true; break;
             case DeadlineReached: _timer = null; break;
+            case LeasesStored stored: _leaderships.StoredLeases.Observe(stored.Key, stored.Register, context.Now); return;
+            case var _ when _leaderships.Waits.TryReceive(context, message): return;
             case var _ when _leaderships.TryReceive(context, message): _haveLeadersNews = true; break;
             case StoreWriteResponse or StoreSyncEnded or StoreReadResponse or StoreScanResponse or StoreRecordDamaged:
                 OnStore(message);
@@ -135,7 +133,7 @@ internal sealed class GroupActor(GatewayOptions gateway, ReplicaOptions replica,
             node.Snapshots.Report();
             TimeSpan? deadline = PassMembers(context);
             if (node.Store.State == LoadState.Loaded)
-                LogTails.Of(context).OnLoaded(context);
+                _leaderships.Waits.OnLoaded(context);
             if (_members.GiveStarts(context))
                 RequestPass(context);
             node.Envelopes.Flush(context);

@@ -29,7 +29,7 @@ internal sealed class HostedMember
     private uint _reachable;
 
     // What the node's origins have last heard.
-    private (ulong Term, int? Leader) _announced;
+    private (ulong Term, int? Leader, bool IsRecovering) _announced;
 
     // When the applied mark is stored; null while the newest head has it.
     private TimeSpan? _markAt;
@@ -39,11 +39,13 @@ internal sealed class HostedMember
 
     public HostedMember(IActorContext context, MemberServices node, Group group, DurableLog records, StoredLog stored)
     {
-        (_node, Group, Records, _applier) = (node, group, records, new EntryApplier(group));
+        (_node, Group, Records, _applier) = (node, group, records, EntryApplier.Begin(group, node.Leaderships));
         var options = new RaftOptions(group.RankOf(context.Self.Node), group.Voters, group.Members.Length - group.Voters);
         _options = options with { Timeout = options.Timeout + node.Ring.FarPatience };
         Raft = new RaftMember(_options, stored, context.Random, node.EstimateTerm);
     }
+
+    public required OwnMembers Published { get; init; }
 
     public Group Group { get; }
 
@@ -196,8 +198,8 @@ internal sealed class HostedMember
     {
         if (_resets == Raft.Log.Resets)
             return;
-        _applier.End(context);
-        (_applier, _resets) = (new EntryApplier(Group), Raft.Log.Resets);
+        (EntryApplier ended, _applier, _resets) = (_applier, EntryApplier.Begin(Group, _node.Leaderships), Raft.Log.Resets);
+        ended.End(context);
     }
 
     private void FollowRole(IActorContext context)
@@ -211,9 +213,10 @@ internal sealed class HostedMember
             _leading?.Requests.FurtherHolders = _plan.FurtherHolders;
         }
 
-        if (_announced == (Raft.Term, Raft.LeaderRank))
+        if (_announced == (Raft.Term, Raft.LeaderRank, Raft.IsRecovering))
             return;
-        _announced = (Raft.Term, Raft.LeaderRank);
+        _announced = (Raft.Term, Raft.LeaderRank, Raft.IsRecovering);
+        Published.Set(new OwnMember(Group, Raft.Term, Raft.LeaderRank, Raft.IsRecovering));
         var changed = new LeaderChanged(Group.Name, Raft.Term, NodeOf(Raft.LeaderRank));
         for (int loop = 0; loop < _node.Leaderships.Gateway.Gateways; loop++)
             context.Send(new Address(context.Self.Node, ActorRole.Origin, (ulong)loop), changed);

@@ -7,7 +7,7 @@ using AkkaKv.Core.Topology;
 namespace AkkaKv.Core.Replication;
 
 /// <summary>Opens and closes the members of this node as the configurations change, and gives them their starts.</summary>
-internal sealed class MemberTable
+internal sealed class MemberTable(OwnMembers own)
 {
     /// <summary>The applied entries that a node keeps for lagging members: about a million small writes, each in its own entry.</summary>
     public const long KeptBytesMax = 384 << 20;
@@ -23,8 +23,6 @@ internal sealed class MemberTable
 
     /// <summary>The older generations come first.</summary>
     public List<HostedMember> All { get; } = [];
-
-    public OwnMembers Shared { get; } = new();
 
     /// <summary>The logs of earlier generations are sealed, and all their successors have begun. It never falls.</summary>
     public ulong FirstOpen { get; private set; }
@@ -104,10 +102,9 @@ internal sealed class MemberTable
     private HostedMember Open(IActorContext context, MemberServices node, Group group, GroupMap? before)
     {
         (DurableLog records, StoredLog stored) = node.Store.Open(group.Name);
-        var member = new HostedMember(context, node, group, records, stored);
+        var member = new HostedMember(context, node, group, records, stored) { Published = own };
         All.Add(member);
         _byName.Add(group.Name, member);
-        Shared.ByName.Add(group.Name, (group, member.Raft));
 
         HostedMember?[] predecessors = before is null ? [] : [.. group.Partitions.Select(at => Find(before.Of(at).Name)).Distinct()];
         _unstarted.Add((member, predecessors.Contains(null) ? [] : [.. predecessors.OfType<HostedMember>()]));
@@ -121,7 +118,7 @@ internal sealed class MemberTable
             member.Close(context);
             All.Remove(member);
             _byName.Remove(member.Group.Name);
-            Shared.ByName.Remove(member.Group.Name);
+            own.Remove(member.Group.Name);
             _unstarted.RemoveAll(one => one.Member == member);
         }
     }

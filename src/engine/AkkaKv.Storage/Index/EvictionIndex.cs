@@ -17,7 +17,8 @@ internal sealed class EvictionIndex(KeyIndex index, IndexEntries entries, int pa
     // A step takes about a millisecond.
     private const int SearchedMax = 8192;
 
-    private readonly Dictionary<string, UseList?[]> _buckets = new(StringComparer.Ordinal);
+    // It is replaced and never changed, so any loop may ask whether a key is tracked.
+    private volatile Dictionary<string, UseList?[]> _buckets = new(StringComparer.Ordinal);
 
     // The lists of buckets that are no longer tracked. The search empties them.
     private readonly List<UseList> _dropped = [];
@@ -47,14 +48,10 @@ internal sealed class EvictionIndex(KeyIndex index, IndexEntries entries, int pa
     public void Track(IReadOnlyList<string> buckets, bool tracksAll)
     {
         string[] wanted = tracksAll ? [.. buckets, Others] : [.. buckets];
-        foreach (string bucket in _buckets.Keys.Except(wanted).ToArray())
-        {
+        foreach (string bucket in _buckets.Keys.Except(wanted))
             _dropped.AddRange(_buckets[bucket].OfType<UseList>());
-            _buckets.Remove(bucket);
-        }
-
-        foreach (string bucket in wanted.Where(bucket => !_buckets.ContainsKey(bucket)))
-            _buckets.Add(bucket, new UseList?[partitions]);
+        _buckets = wanted.Distinct().ToDictionary(
+            static bucket => bucket, bucket => _buckets.GetValueOrDefault(bucket) ?? new UseList?[partitions], StringComparer.Ordinal);
         _isTracking = wanted.Length > 0;
         _unsearched = _isTracking || _dropped.Count > 0 ? entries.Count : 0;
     }

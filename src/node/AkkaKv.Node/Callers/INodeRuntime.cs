@@ -12,6 +12,9 @@ internal interface INodeRuntime
     /// <summary>False when all callers are the server's own protocols.</summary>
     internal bool IsInProgram => true;
 
+    /// <summary>The event loop on which the caller runs; the first one for any other thread.</summary>
+    internal int CallerLoop => 0;
+
     /// <summary>Callers waiting for a reply now.</summary>
     int CallsWaiting { get; }
 

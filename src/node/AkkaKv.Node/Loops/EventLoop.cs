@@ -172,6 +172,7 @@ internal sealed class EventLoop : IActorHost
             Counters.DroppedUnknownAddress++;
     }
 
+    // Without a sender it is the store's response to a read of another loop, which nothing would repeat.
     private void SendWithinNode(Address to, Message message)
     {
         int loop = LoopRoute.Of(to.Role, to.Number, _options.Loops);
@@ -179,7 +180,7 @@ internal sealed class EventLoop : IActorHost
             _local.Enqueue(new Delivery(to.Role, to.Number, message));
         else if (loop == LoopRoute.Nowhere)
             Counters.DroppedUnknownAddress++;
-        else if (LoopRoute.IsControl(to.Role) || (_actors.Current is { } sender && LoopRoute.IsControl(sender.Self.Role)))
+        else if (LoopRoute.IsControl(to.Role) || _actors.Current is not { } sender || LoopRoute.IsControl(sender.Self.Role))
             _world.Loops[loop].Inbox.PostPastBound(new Delivery(to.Role, to.Number, message));
         else
             _toLoops[loop].Add(new Delivery(to.Role, to.Number, message));

@@ -17,8 +17,13 @@ internal sealed class LoopCallers(LoopWorld world, ActorTable actors, Action<Act
     private ExceptionDispatchInfo? _failure;
     private bool _isAlwaysOpen;
 
+    /// <summary>The event loop whose actors the present thread may call; 0 for none.</summary>
+    public static int OpenLoop => s_open?.Loop ?? 0;
+
     /// <summary>A call has run a handler, whose messages and writes leave only at the end of a turn.</summary>
     public bool NeedsTurn { get; set; }
+
+    private int Loop => actors.Loop;
 
     /// <summary>Lets all callers on this thread call, such as the readers of sockets. The loop's own thread does that.</summary>
     public void OpenPermanently() => (s_open, _isAlwaysOpen) = (this, true);

@@ -165,7 +165,11 @@ internal sealed class NodeRuntime : INodeRuntime, IAsyncDisposable
         _calls.TryAsk(this, to, new Address(_options.Self, ActorRole.Caller, 0), state, make, cancellation, out reply, isAtOnce: true);
 
     bool INodeRuntime.TryPostAtOnce(Address to, Message message, ulong call) =>
-        (to.Role is ActorRole.Origin or ActorRole.Groups && _loops[0].Callers.TryCall(to, message, call)) || TryPost(to, message);
+        (to.Role is ActorRole.Origin or ActorRole.Groups && _loops[LoopOf(to.Role, to.Number)].Callers.TryCall(to, message, call))
+        || TryPost(to, message);
+
+    // A program may have several nodes, with different numbers of loops.
+    int INodeRuntime.CallerLoop => LoopCallers.OpenLoop % _options.Loops;
 
     bool INodeRuntime.IsInProgram => _options.RunCallersAsynchronously;
 

@@ -89,11 +89,11 @@ internal sealed class CommandService(
         using RequestSpan? span = RequestSpan.IsWanted ? RequestSpan.Start(name, new EntryKey(bucket, commands[0].Key)) : null;
         options = ForEvents(options);
         GatewayRunResponse done;
-        int? readLoop = isAtomic ? gateways.ReadLoops.Enter(run.Length) : null;
+        int? readLoop = isAtomic && !gateways.UsesLog ? gateways.ReadLoops.Enter(run.Length) : null;
         try
         {
             bool isAsked = runtime.TryAsk(
-                readLoop is { } loop ? gateways.Of(loop) : gateways.Of(run[0].Key),
+                readLoop is { } loop ? gateways.Of(loop) : gateways.OfCommands(run[0].Key),
                 (bucket, run, options, isAtomic),
                 static (ask, replyTo) => new GatewayRunRequest(ask.bucket, ask.run, ask.options, replyTo) { IsAtomic = ask.isAtomic },
                 CancellationToken.None,

@@ -29,7 +29,7 @@ internal sealed class GatewayCalls(INodeRuntime runtime, NodeId self, int partit
 
     /// <summary>The coordinator of a transaction that begins with this key.</summary>
     public Address CoordinatorOf(EntryKey first) =>
-        UsesLog ? new(self, ActorRole.Origin, 0) : Of(HashOf(first)) with { Role = ActorRole.Transactions };
+        UsesLog ? new(self, ActorRole.Origin, (ulong)runtime.CallerLoop) : Of(HashOf(first)) with { Role = ActorRole.Transactions };
 
     /// <summary>Null for an invalid key, which any gateway refuses.</summary>
     public static StoreKey? HashOf(EntryKey key) =>
@@ -51,6 +51,9 @@ internal sealed class GatewayCalls(INodeRuntime runtime, NodeId self, int partit
     /// <summary>The gateway on the loop of the key's partition, so that the request never changes loops.</summary>
     public Address Of(StoreKey? key) =>
         Of(LoopRoute.Of(ActorRole.Replica, (ulong)new Token(key?.Hash ?? 0).PartitionIn(partitions), loops));
+
+    /// <summary>The gateway for commands. A log's leader is on the first loop for all keys, so the request stays on the caller's.</summary>
+    public Address OfCommands(StoreKey? key) => UsesLog ? Of(runtime.CallerLoop) : Of(key);
 
     /// <summary>The gateway on an event loop.</summary>
     public Address Of(int loop) => new(self, ActorRole.Gateway, (ulong)loop);

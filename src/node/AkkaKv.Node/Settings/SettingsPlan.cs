@@ -33,9 +33,7 @@ internal static class SettingsPlan
     public static NodePlan Of(NodeSettings settings, Action<NodeEvent> log)
     {
         var self = new NodeId(settings.Node.Name!);
-
-        // A leader reads all replicas within one handler.
-        int loops = settings.UsesLog ? 1 : settings.Node.Loops == 0 ? Environment.ProcessorCount : settings.Node.Loops;
+        int loops = settings.Node.Loops == 0 ? Environment.ProcessorCount : settings.Node.Loops;
         var store = new StoreOptions
         {
             Node = self.Name,
