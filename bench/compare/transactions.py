@@ -63,7 +63,7 @@ def processor_seconds(process: int) -> float:
     return sum(map(int, ticks)) / os.sysconf("SC_CLK_TCK") + sum(map(processor_seconds, children_of(process)))
 
 
-def measure(system: compare.System, command: list[str], requests: int) -> tuple[float, float]:
+def measure(system: compare.System, command: list[str], requests: int, pipeline: int = 1) -> tuple[float, float]:
     """Returns the requests a second, and the servers' microseconds of processor time for each."""
     ports = system.ports
     if command[0] == "evalsha":
@@ -71,7 +71,7 @@ def measure(system: compare.System, command: list[str], requests: int) -> tuple[
             command = ["evalsha", client("script", "load", command[1]).decode(), *command[2:]]
     each = ["redis-benchmark", "-q", "-r", str(KEYS), "-n", str(requests // len(ports)), "-c", str(round(CONNECTIONS / len(ports)))]
     spent, began = -sum(processor_seconds(one.pid) for one in system.processes), time.monotonic()
-    loads = [subprocess.Popen([*each, "-p", str(port), *command], stdout=subprocess.DEVNULL) for port in ports]
+    loads = [subprocess.Popen([*each, "-P", str(pipeline), "-p", str(port), *command], stdout=subprocess.DEVNULL) for port in ports]
     if {load.wait() for load in loads} != {0}:
         raise SystemExit(f"{system.endpoints[0]} has replied with an error")
     seconds = time.monotonic() - began

@@ -1,4 +1,5 @@
 using AkkaKv.Api;
+using AkkaKv.Api.Buckets;
 
 namespace AkkaKv.Client.Benchmarks.Operations;
 
@@ -39,6 +40,14 @@ internal sealed class ClientCalls(IAkkaKvClient client) : ICalls
         RequireAsync(client.DeleteManyAsync([.. keys.Select(static key => new BatchDelete(key))]));
 
     public async Task<bool> ExecuteAsync(StrongRequest request) => (await client.ExecuteAsync(request)).Value.Succeeded;
+
+    public Task TransactAsync(string key) => client.TransactAsync(async transaction =>
+    {
+        IBucket<int> stock = client.Bucket<int>("strong:stock");
+        int left = await transaction.GetAsync(stock, key);
+        transaction.Put(stock, key, left - 1);
+        transaction.Put(client.Bucket<int>("strong:orders"), key, left);
+    });
 
     public async Task<long> CountAsync(string bucket) => (await client.CountKeysAsync(new KeyQuery(bucket))).Value.Counted;
 

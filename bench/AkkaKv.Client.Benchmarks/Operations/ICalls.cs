@@ -33,6 +33,9 @@ internal interface ICalls
     /// <returns>Whether all steps have succeeded.</returns>
     Task<bool> ExecuteAsync(StrongRequest request) => throw new NotSupportedException();
 
+    /// <summary>Reads a key of one strong bucket, and writes it there and in another one.</summary>
+    Task TransactAsync(string key) => throw new NotSupportedException();
+
     Task<long> CountAsync(string bucket) => throw new NotSupportedException();
 
     Task DecodeIdAsync(long id) => throw new NotSupportedException();

@@ -90,6 +90,9 @@ internal sealed class OperationWorkload : IWorkload
         "increment" => (Callers, key => calls.PutAsync(KeyOf("counters", key), new Update().Increment("").ToPut(), Plain)),
         "update-100-fields" => (4, key => calls.PutAsync(KeyOf("maps", key % Many), FieldsOf(key).ToPut(), Plain)),
         "strong-put" => (Callers, key => calls.PutAsync(KeyOf("strong:small", key), _strong, Plain)),
+        "strong-put-new" => (Callers, _ => calls.PutAsync(
+            EntryKey.FromText("strong:new", $"key-{Interlocked.Increment(ref _changes)}"), _strong, Plain)),
+        "transact-2-buckets" => (Callers, key => calls.TransactAsync(_inputs.Names[key % Inputs.Keys])),
         "strong-get" => (Callers, key => RequireAsync(calls.GetAsync(KeyOf("strong:small", key), Plain))),
         "execute-2-steps" => (Callers, key => RequireAsync(calls.ExecuteAsync(StepsOf(key, 2)))),
         "execute-100-steps" => (4, key => RequireAsync(calls.ExecuteAsync(StepsOf(key % Many, Many)))),

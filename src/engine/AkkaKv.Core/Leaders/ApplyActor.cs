@@ -10,7 +10,7 @@ namespace AkkaKv.Core.Leaders;
 /// <param name="Source">The node that most likely has the pages of a paged object.</param>
 internal sealed record ApplyRequest(EntryApplier Applier, List<KeyWrite> Writes, NodeId Source) : Message;
 
-/// <summary>The store has so many writes of an <see cref="ApplyRequest"/>. Each of the others has had a <see cref="WriteRefused"/>.</summary>
+/// <summary>The store has so many writes of an <see cref="ApplyRequest"/>. Each other one had a <see cref="WriteRefused"/>.</summary>
 internal sealed record ApplyResponse(EntryApplier Applier, int Merged) : Message;
 
 /// <summary>A replica cannot merge a write now, as when the store is busy.</summary>
