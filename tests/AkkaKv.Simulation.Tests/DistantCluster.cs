@@ -22,16 +22,18 @@ internal sealed class DistantCluster : IWorldObserver
     public const long RoundTrip = 80 * Millisecond;
 
     /// <param name="layout">Null for a cluster that has no datacenters yet.</param>
-    public DistantCluster(string? layout, int nodes, int machines = 0, Func<NodeOptions, NodeOptions>? tune = null, bool usesLog = false)
+    public DistantCluster(
+        string? layout, int nodes, int machines = 0, Func<NodeOptions, NodeOptions>? tune = null, bool usesLog = false, WorldSeams? seams = null)
     {
+        seams ??= new WorldSeams();
         var datacenters = DatacenterLayout.Of(layout);
-        World = new DrillCluster(seed: 1, nodes, shape => shape with
+        World = new DrillCluster(seed: 1, nodes, shape => seams.Shape(shape with
         {
             Datacenters = datacenters, Replicas = datacenters?.N ?? 3, Machines = machines, FarLatency = RoundTrip / 2,
             Latency = Millisecond / 10, SyncDelay = Millisecond / 2, SegmentBytes = 1 << 20, HintBytesMax = 1 << 30, Partitions = 4,
             Strong = true, Resizes = true, Formats = FormatScenario.Newest, RepairsItself = true, CompareInterval = TimeSpan.TicksPerDay,
             LoopsMax = 1, LostDisksMax = 1, DotsPerBlock = 1024, UsesLog = usesLog,
-        }, new WorldSeams { ActorPlans = options => NodeBuilder.Of(tune?.Invoke(options) ?? options) }).World;
+        }), new WorldSeams { ActorPlans = options => seams.ActorPlans(tune?.Invoke(options) ?? options) }).World;
         World.Observers.Add(this);
         Pass(seconds: 5);
     }
@@ -139,9 +141,9 @@ internal sealed class DistantCluster : IWorldObserver
 
     private static CommandOperation CommandOf(string line) => new([.. line.Split(' ').Select(Encoding.UTF8.GetBytes)], IsResp3: false);
 
-    public void Decide(Func<Address, Message> order)
+    public void Decide(Func<Address, Message> order, int node = 0)
     {
-        var done = Ask<TopologyChangeResponse>(0, order, ActorRole.Topology);
+        var done = Ask<TopologyChangeResponse>(node, order, ActorRole.Topology);
         done.IsDone.ShouldBeTrue(done.Detail.Text);
     }
 }

@@ -143,10 +143,22 @@ public sealed class MutantTests(ITestOutputHelper output)
     {
         // All mutants, or only those whose names contain one of the texts in this variable, which | separates.
         string words = Environment.GetEnvironmentVariable("AKKAKV_SIMULATION_MUTANTS") ?? "";
-        Mutant[] mutants = [.. Mutant.All.Where(mutant => words.Split('|').Any(word => mutant.Name.Contains(word, StringComparison.Ordinal)))];
+        Mutant[] mutants = [.. Mutant.All.Where(mutant => mutant.Drill is null && words.Split('|').Any(word => mutant.Name.Contains(word, StringComparison.Ordinal)))];
         var lines = new string[mutants.Length];
         Parallel.For(0, lines.Length, i => output.WriteLine(lines[i] = Hunt(mutants[i])));
         lines.Where(line => line.Contains("NOT DETECTED", StringComparison.Ordinal)).ShouldBeEmpty();
+    }
+
+    public static TheoryData<string> Drilled => [.. Mutant.All.Where(mutant => mutant.Drill is not null).Select(mutant => mutant.Name)];
+
+    [Theory]
+    [MemberData(nameof(Drilled))]
+    public void A_drill_catches_its_mutant_and_passes_without_it(string name)
+    {
+        Mutant mutant = Mutant.All.Single(one => one.Name == name);
+
+        mutant.Drill!(new WorldSeams()).ShouldBeNull();
+        mutant.Drill(mutant.Seams).ShouldNotBeNull().Promise.ShouldBe(mutant.Promise);
     }
 
     [Fact]

@@ -194,6 +194,7 @@ public sealed record Mutant(string Name, string Promise, WorldSeams Seams)
         .. CommandMutants.All,
         .. ScenarioMutants.All,
         .. PipelineMutants.All,
+        .. LeaderMutants.All,
         OfStrong("forgets a promise", StrongChecker.Linearizable, () => new ForgetsPromises()),
         OfStrong("votes after losing its disk", StrongChecker.Linearizable, ChangesInput.VotesAtOnce) with { Scenario = StrongTests.WithLostVoter },
         OfStrong("commits with a majority of one ring only", StrongChecker.Linearizable, ChangesInput.UsesOneRing) with { Changes = Occurrence.Always },
@@ -287,6 +288,9 @@ public sealed record Mutant(string Name, string Promise, WorldSeams Seams)
 
     private static Mutant OfStructure(string name, string promise, Func<Mutation> make) =>
         OfActor(name, promise, ActorRole.Replica, make) with { Structures = true };
+
+    /// <summary>Takes the place of the search over seeds, and returns the promise that a cluster has broken; null for none.</summary>
+    internal Func<WorldSeams, Violation?>? Drill { get; init; }
 
     /// <summary>Narrows the runs to those in which the fault can show.</summary>
     public Func<SimulationOptions, SimulationOptions> Scenario { get; init; } = options => options;

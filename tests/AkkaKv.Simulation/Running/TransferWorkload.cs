@@ -48,6 +48,9 @@ internal sealed class TransferWorkload(SimWorld world, SimNetwork network, long 
         for (int burst = 1; burst < Bursts; burst++)
             world.After(burst * durationTicks / Bursts, new SplitRaces(world, network, _bank, burst, durationTicks / Bursts / 2).Begin);
 
+        for (int burst = 0; burst < Bursts && world.Shape.UsesLog; burst++)
+            world.After(((4 * burst) + 3) * durationTicks / Bursts / 4, RaceConfirmation);
+
         // Faults at random times would rarely meet the milliseconds of a commit.
         double faultChance = _random.Of(0, 0.005, 0.02);
         _bank.Stores = node =>
@@ -83,6 +86,12 @@ internal sealed class TransferWorkload(SimWorld world, SimNetwork network, long 
     private StepVerb WriteOf(Account account, double resetChance) => !_random.Chance(resetChance) ? StepVerb.Append
         : account.Kind == AccountKind.Text ? _random.Of(StepVerb.Set, StepVerb.Set, StepVerb.Swap, StepVerb.Delete)
         : _random.Of(StepVerb.Append, StepVerb.Delete);
+
+    private void RaceConfirmation()
+    {
+        if (_bank.Excuse is null && Shuffled is [var read, var written, ..])
+            new ConfirmationRace(world, network, _bank, read, written).Begin(AnyNode);
+    }
 
     private void Step(Action next)
     {

@@ -248,7 +248,9 @@ internal sealed class Bank : IWorldObserver
         _world.Excuses.Checks($"replies to {booking.Way}", Excuse ?? failure);
         if (Excuse is not null)
             return;
-        booking.CommittedAt = outcome == OperationOutcome.Ok ? _world.Now : null;
+
+        // The node has sent the reply before this tick. The checker would take a request that begins now for a concurrent one.
+        booking.CommittedAt = outcome == OperationOutcome.Ok ? _world.Now - (_world.Shape.UsesLog ? 1 : 0) : null;
         booking.IsRefused = outcome == OperationOutcome.NotAttempted || (booking.IsRefused && outcome != OperationOutcome.Ok);
         _world.Trace.Tell?.Invoke($"{booking} {error?.Detail}");
     }

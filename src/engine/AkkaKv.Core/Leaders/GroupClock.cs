@@ -56,7 +56,7 @@ internal sealed class GroupClock(GroupKeys keys, Group group, Leaderships node)
                 Write(context, partition, own);
         }
 
-        _latest = _marks.Values.Max(static mark => mark.Millis);
+        _latest = group.Partitions.Max(partition => _marks.GetValueOrDefault(partition).Millis);
     }
 
     private static bool HasExpiryIn(StoreKey key, KeyVersion version, long afterMillis, long nowMillis)

@@ -1,0 +1,155 @@
+using System.Reflection;
+using AkkaKv.Core.Gateway;
+using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Leaders;
+using AkkaKv.Core.Raft;
+using AkkaKv.Core.Replica;
+using AkkaKv.Core.Replication;
+using AkkaKv.Simulation.Checkers;
+using AkkaKv.Simulation.Running;
+using AkkaKv.Simulation.World;
+using AkkaKv.Storage.Log;
+
+namespace AkkaKv.Simulation.Tests.Mutants;
+
+/// <summary>Each breaks one rule of docs/internals/log-requests.md.</summary>
+internal static class LeaderMutants
+{
+    public const string Prefix = "leaders: ";
+
+    public static Mutant[] All =>
+    [
+        Of("a plain read passes the tail", LogDrills.ReadBothFollowers, ActorRole.Replica, () => new ReadsAtOnce()),
+        Of("a plain read passes a prepare", LogDrills.ReadPreparedKeyPlainly, ActorRole.Replica, () => new ReadsAtOnce()),
+        Of("reaps before the applied mark", LogDrills.ApplyAfterReaping, ActorRole.Groups, () => new ChangesInput(MarksEverything)),
+        Of("a plain write does not tell the leader", LogDrills.ReadAfterPlainWriteThatMissedTheLeader, ActorRole.Origin,
+            () => new ChangesInput(AcknowledgesAtOnce)),
+        Of("runs a repeated task again", LogDrills.LoseResponse, ActorRole.Groups, () => OfRequests(static request =>
+            request.First is null ? request : request with { First = null, Id = request.Id with { Origin = request.Id.Origin ^ 1 } })),
+        Of("confirms holds that have ended", LogDrills.WoundInReadGroup, ActorRole.Groups,
+            () => OfTasks(static task => task is CommitTask commit ? commit with { Continues = false } : task)),
+        Of("a read passes the changes of a transaction across groups", LogDrills.ReadBetweenConfirmationAndCommit, ActorRole.Groups,
+            IgnoresOtherGroups),
+        Of("a read passes a prepare", LogDrills.ReadPreparedKey, ActorRole.Groups, () => OfLeaders(ReleasePreparedKeys)),
+        Of("a new leader reads no slots", LogDrills.ReadPreparedKeyAtNewLeader, ActorRole.Groups,
+            () => OfLeaders(static leader => Set(PreparesOf(leader), $"<{nameof(Prepares.IsLoaded)}>k__BackingField", true))),
+        Of("a settlement leaves the holds", LogDrills.PrepareAfterSettlement, ActorRole.Groups, SettlesOnlyPrepares),
+        Of("a follower does not sync a strong key", LogDrills.CutPowerAfterStrongWrite, ActorRole.Groups,
+            () => new ChangesInput(SyncsNoStrongKey), Durability.None),
+        new(Prefix + "a read passes the changes of a transaction across groups, in a sweep", TransactionChecker.Serial,
+            Mutant.Changing(ActorRole.Groups, IgnoresOtherGroups))
+        {
+            Scenario = static run => Quiet(run) with { Nodes = 5, Transfers = true, Refuse = true },
+            Changes = Occurrence.Never,
+        },
+        new(Prefix + "keeps no floor", StrongChecker.Versions, Mutant.Changing(ActorRole.Replica, ChangesInput.KeepsNoFloor))
+        {
+            Scenario = Quiet,
+            Changes = Occurrence.Never,
+            Strong = true,
+        },
+    ];
+
+    private static SimulationOptions Quiet(SimulationOptions run) => run with
+    {
+        Log = true, Founded = true, Roomy = true, NoRestore = true, Operations = 20, Faults = [], Ids = Occurrence.Never,
+    };
+
+    private static Mutant Of(
+        string name, Action<LoggedCluster> drill, ActorRole role, Func<Mutation> make, Durability durability = Durability.Always) =>
+        new(Prefix + name, TransactionChecker.Serial, Mutant.Changing(role, make))
+        {
+            Drill = seams =>
+            {
+                var cluster = new LoggedCluster(seams, durability: durability);
+                drill(cluster);
+                return cluster.Violation;
+            },
+        };
+
+    private static ChangesInput OfRequests(Func<LeaderRequest, LeaderRequest> change) => new((_, message) =>
+        message is LeaderRequests batch ? batch with { Requests = [.. batch.Requests.Select(change)] } : message);
+
+    private static ChangesInput OfTasks(Func<LeaderTask, LeaderTask> change) => OfRequests(one => one with { Task = change(one.Task) });
+
+    private static ChangesInput OfLeaders(Action<Leadership> change) => new((context, message) =>
+    {
+        Get<List<Leadership>>(context.Shared.Find<Leaderships>()!, "_all").ForEach(change);
+        return message;
+    });
+
+    private static Mutation IgnoresOtherGroups() => OfTasks(static task => task is HoldTask hold ? hold with { IsSpanning = false } : task);
+
+    // For any other transaction, the tasks of a settlement name none.
+    private static Mutation SettlesOnlyPrepares()
+    {
+        HashSet<ulong> prepared = [];
+        return OfTasks(task =>
+        {
+            if (task is CommitTask commit)
+                prepared.Add(commit.Transaction.Number);
+            return task switch
+            {
+                InquireTask inquiry when !prepared.Contains(inquiry.Transaction) => new InquireTask(0),
+                DecideTask decision when !prepared.Contains(decision.Transaction) => decision with { Transaction = 0 },
+                _ => task,
+            };
+        });
+    }
+
+    private static Message MarksEverything(IActorContext context, Message message)
+    {
+        if (message is ApplyResponse applied)
+            Set(applied.Applier, "_markedBallot", ulong.MaxValue);
+        return message;
+    }
+
+    private static Message? AcknowledgesAtOnce(IActorContext context, Message message)
+    {
+        if (message is not PlainWriteStored write)
+            return message;
+        context.Send(write.ReplyTo, write.Response);
+        return null;
+    }
+
+    private static Message SyncsNoStrongKey(IActorContext context, Message message)
+    {
+        return message is RaftEnvelopes batch ? batch with { Envelopes = Array.ConvertAll(batch.Envelopes, Changed) } : message;
+
+        static RaftEnvelope Changed(RaftEnvelope one) =>
+            one.Message is AppendRequest append ? one with { Message = append with { Entries = [.. append.Entries.Select(Unsynced)] } } : one;
+
+        static LogEntry Unsynced(LogEntry entry) =>
+            entry.Kind == EntryKind.Data && EntryBody.Of(entry)!.Writes.Any(static write => write.Key.IsStrong)
+                ? new LogEntry(entry.Id, entry.Kind, entry.Body, entry.Outcomes) { NeedsSync = false }
+                : entry;
+    }
+
+    private static void ReleasePreparedKeys(Leadership leader)
+    {
+        var held = Get<Dictionary<StoreKey, KeyCopy>>(Get<GroupKeys>(leader, "_keys").Holds, "_byKey");
+        foreach (KeyCopy copy in held.Values.Where(static copy => copy.Owner.Stage == HoldStage.Prepared).ToArray())
+            held.Remove(copy.Key);
+    }
+
+    private static Prepares PreparesOf(Leadership leader) => Get<TaskRuns>(leader, "_tasks").Prepares;
+
+    // These rules are within one actor, so no message can break them.
+    private static T Get<T>(object owner, string field) => (T)FieldOf(owner, field).GetValue(owner)!;
+
+    private static void Set(object owner, string field, object value) => FieldOf(owner, field).SetValue(owner, value);
+
+    private static FieldInfo FieldOf(object owner, string name) =>
+        owner.GetType().GetField(name, BindingFlags.Instance | BindingFlags.NonPublic) ?? throw new MissingFieldException(name);
+
+    private sealed class ReadsAtOnce : Mutation
+    {
+        public override Message? Out(IActorContext context, Address to, Message message)
+        {
+            if (message is not TailWaitRequest wait)
+                return message;
+            context.Send(context.Self, new TailPassed(wait.Request, IsLate: false));
+            return null;
+        }
+    }
+}

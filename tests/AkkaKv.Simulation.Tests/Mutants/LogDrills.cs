@@ -1,0 +1,167 @@
+using AkkaKv.Api;
+using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Leaders;
+using AkkaKv.Core.Raft;
+using AkkaKv.Core.Replica;
+using AkkaKv.Simulation.Workload;
+using AkkaKv.Simulation.World;
+using static AkkaKv.Simulation.Workload.StepVerb;
+
+namespace AkkaKv.Simulation.Tests.Mutants;
+
+/// <summary>The race against each rule above the log. Random faults would need thousands of seeds for most of them.</summary>
+internal static class LogDrills
+{
+    /// <summary>One follower lacks an acknowledged entry, and the other does not know that it is committed.</summary>
+    public static void ReadBothFollowers(LoggedCluster cluster)
+    {
+        (SimNode leader, SimNode[] followers) = (cluster.LeaderOf(cluster.A), cluster.FollowersOf(cluster.A));
+        cluster.Network.Loses = (from, to, part) =>
+            from == leader.Id && (part is Heartbeat || (part is RaftMessage && to.Node == followers[1].Id));
+        cluster.Succeed(cluster.Command(leader, cluster.A, Append));
+        cluster.Network.Loses = static (_, _, part) => part is RaftMessage;
+        cluster.Kill(leader);
+        cluster.Pass(seconds: 0.05);
+        Race(cluster, cluster.PlainRead(followers[0], cluster.A, r: 2), seconds: 0.05);
+    }
+
+    /// <summary>A repair brings a follower the tombstone of a value that is still in its tail.</summary>
+    public static void ApplyAfterReaping(LoggedCluster cluster)
+    {
+        (Account account, SimNode leader, SimNode late) = (cluster.A, cluster.LeaderOf(cluster.A), cluster.FollowersOf(cluster.A)[0]);
+        cluster.Succeed(cluster.Command(leader, account, Set));
+        cluster.Pass(seconds: 2);
+        cluster.Network.Loses = (_, to, part) => to.Node == late.Id && part is Heartbeat;
+        cluster.Succeed(cluster.Command(leader, account, Set));
+        cluster.Network.Loses = (_, to, part) => to.Node == late.Id && part is RaftMessage;
+        cluster.Succeed(cluster.Command(leader, account, Delete));
+        cluster.Pass(seconds: 0.1);
+
+        var replica = new Address(late.Id, ActorRole.Replica, (ulong)cluster.World.Ring.PartitionOf(account.Stored));
+        ReadOnlyMemory<byte> tombstone = leader.Life!.Store.Look(account.Stored).Object;
+        cluster.World.Calls.Ask(late, replica, to => new ReplicaMergeRequest(account.Stored, tombstone, 0, to), 0, static _ => { });
+        for (int turn = 0; turn < 120 && !leader.Life.Store.Look(account.Stored).Object.IsEmpty; turn++)
+            cluster.Pass(seconds: 10);
+
+        cluster.Network.Loses = (_, to, part) => to.Node == late.Id && part is AppendRequest or SnapshotRequest;
+        cluster.Pass(seconds: 2);
+        cluster.Succeed(cluster.PlainRead(leader, account, r: 3));
+    }
+
+    public static void ReadAfterPlainWriteThatMissedTheLeader(LoggedCluster cluster)
+    {
+        (SimNode leader, SimNode follower) = (cluster.LeaderOf(cluster.A), cluster.FollowersOf(cluster.A)[0]);
+        cluster.Network.Loses = (_, to, _) => to.Node == leader.Id && to.Role != ActorRole.Groups && to.Role != ActorRole.Request;
+        cluster.Succeed(cluster.PlainWrite(follower, cluster.A));
+        cluster.Succeed(cluster.Command(follower, cluster.A, Read));
+    }
+
+    public static void LoseResponse(LoggedCluster cluster)
+    {
+        cluster.Succeed(cluster.Command(cluster.Origin, cluster.A, Read));
+        cluster.Network.Loses = static (_, _, part) => part is LeaderResponses;
+        Race(cluster, cluster.Command(cluster.Origin, cluster.A, Append), seconds: 0.1);
+        cluster.Succeed(cluster.Command(cluster.Origin, cluster.A, Read));
+    }
+
+    /// <summary>An older transaction ends the hold of a key that a younger one has only read.</summary>
+    public static void WoundInReadGroup(LoggedCluster cluster)
+    {
+        Func<Booking> commit = cluster.Hold(cluster.Origin, [(cluster.A, Read)], thenWrites: cluster.B);
+        cluster.Succeed(cluster.Hold(cluster.Origin, [(cluster.A, Append), (cluster.B, Read)], isOldest: true)());
+        commit();
+        cluster.Wait();
+    }
+
+    /// <summary>One group has confirmed a transaction and taken a later write, before the other group gets the commit.</summary>
+    public static void ReadBetweenConfirmationAndCommit(LoggedCluster cluster)
+    {
+        SimNode written = cluster.LeaderOf(cluster.B);
+        Func<Booking> commit = cluster.Hold(cluster.Origin, [(cluster.A, Read), (cluster.B, Append)]);
+        cluster.Network.Loses = (_, to, part) => to.Node == written.Id && part is CommitTask;
+        commit();
+        Booking later = cluster.Command(cluster.Origin, cluster.A, Append);
+        cluster.Pass(seconds: 0.05);
+        later.CommittedAt.ShouldNotBeNull();
+        Race(cluster, cluster.Command(written, cluster.B, Read), seconds: 0.05);
+    }
+
+    public static void ReadPreparedKey(LoggedCluster cluster)
+    {
+        CommitWithoutDecision(cluster);
+        Race(cluster, cluster.Command(cluster.Origin, cluster.B, Read), seconds: 0.05);
+    }
+
+    public static void ReadPreparedKeyPlainly(LoggedCluster cluster)
+    {
+        CommitWithoutDecision(cluster);
+        Race(cluster, cluster.PlainRead(cluster.Origin, cluster.B, r: 2), seconds: 0.05);
+    }
+
+    public static void ReadPreparedKeyAtNewLeader(LoggedCluster cluster)
+    {
+        CommitWithoutDecision(cluster);
+        cluster.Kill(cluster.LeaderOf(cluster.B));
+        cluster.Pass(seconds: 0.5);
+        Race(cluster, cluster.Command(cluster.Origin, cluster.B, Read), seconds: 0.1);
+    }
+
+    /// <summary>One group's prepare arrives after the other group's leader has settled the transaction.</summary>
+    public static void PrepareAfterSettlement(LoggedCluster cluster)
+    {
+        SimNode late = cluster.LeaderOf(cluster.B);
+        Func<Booking> commit = cluster.Hold(cluster.Origin, [(cluster.A, Append), (cluster.B, Append)]);
+        cluster.Network.Loses = (_, to, part) => to.Node == late.Id && part is CommitTask;
+        commit();
+        cluster.Pass(seconds: 1);
+        cluster.Network.Loses = null;
+        cluster.Wait();
+        ReadBoth(cluster);
+    }
+
+    public static void ChangeMembersDuringPrepare(LoggedCluster cluster)
+    {
+        CommitWithoutDecision(cluster);
+        cluster.BeginJoin();
+        cluster.Pass(seconds: 3);
+        cluster.Network.Loses = null;
+        cluster.Settle();
+        ReadBoth(cluster);
+    }
+
+    /// <summary>All nodes lose their power just after a write of a strong key, and its leader returns last.</summary>
+    public static void CutPowerAfterStrongWrite(LoggedCluster cluster)
+    {
+        Account strong = LoggedCluster.Accounts(index: 2, StrongNames.Prefix + Bank.Bucket).First();
+        for (int round = 0; round < 3 && cluster.Violation is null; round++)
+        {
+            (SimNode leader, SimNode follower) = (cluster.LeaderOf(strong), cluster.FollowersOf(strong)[0]);
+            SimNode[] members = [.. cluster.World.Members];
+            cluster.Commit(leader, (strong, Append));
+            Array.ForEach(members, node => cluster.World.Crash(node, losesPower: true));
+            Array.ForEach([.. members.Except([leader])], node => cluster.World.Boot(node));
+            cluster.Pass(seconds: 8);
+            cluster.Commit(follower, (strong, Read));
+            cluster.World.Boot(leader);
+            cluster.Pass(seconds: 8);
+        }
+    }
+
+    /// <summary>Both accounts have an acknowledged write that stays prepared, until the network loses nothing again.</summary>
+    public static void CommitWithoutDecision(LoggedCluster cluster)
+    {
+        cluster.Network.Loses = static (_, _, part) => part is DecideTask or InquireTask;
+        cluster.Commit(cluster.Origin, (cluster.A, Append), (cluster.B, Append));
+        cluster.Pass(seconds: 0.1);
+    }
+
+    private static void ReadBoth(LoggedCluster cluster) => cluster.Commit(cluster.Origin, (cluster.A, Read), (cluster.B, Read));
+
+    // The request has this time to return a wrong result, and must then succeed in a sound network.
+    private static void Race(LoggedCluster cluster, Booking request, double seconds)
+    {
+        cluster.Pass(seconds);
+        cluster.Network.Loses = null;
+        cluster.Succeed(request);
+    }
+}
