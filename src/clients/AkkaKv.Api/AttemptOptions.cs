@@ -14,6 +14,9 @@ internal readonly record struct TransactionTraits
     /// <summary>Its request is too large to be sent to another node.</summary>
     public bool IsLarge { get; init; }
 
+    /// <summary>It chooses commands from replies, and has a log. So it runs at its leader, also if it has only one object.</summary>
+    public bool HasRounds { get; init; }
+
     /// <summary>Its client repeats a retryable error by itself. So it has one timeout, and waits for no majority.</summary>
     public bool ClientRepeats { get; init; }
 

@@ -9,7 +9,7 @@ public sealed class ReplicatedLogTests(ITestOutputHelper output)
 {
     private const string Count = """eval "redis.call('incr', 'twin') return redis.call('incr', KEYS[1])" 1 n""";
 
-    private static readonly ClusterShape Shape = RedisCluster.Shape with
+    internal static readonly ClusterShape Shape = RedisCluster.Shape with
     {
         Wrapper = static (_, _) => ["env", "AKKAKV_INTERNAL_LOG=1"],
         HasLongTimeout = true,

@@ -35,7 +35,7 @@ internal sealed class AttemptLoop
     {
         // Commands on one key share their writes at its primary, without a group. A read holds no key at first, so it waits for no commit.
         bool mayShare = traits is { OnlyReads: false, IsWoken: false, HasOwnOptions: false, IsLarge: false } && !options.UsesPieces
-            && options.Keys.Length > (options.IsInteractive ? 0 : 1) && MayShare(options.Keys);
+            && options.Keys.Length > (options.IsInteractive || traits.HasRounds ? 0 : 1) && MayShare(options.Keys, traits);
         (_traits, _timeout) = (traits, timeout);
         Error = options.Origin is null || mayShare ? null : TransactionErrors.MustRunAlone;
         Next = options with
@@ -82,7 +82,7 @@ internal sealed class AttemptLoop
             Error = error;
 
         _failures++;
-        bool mayShare = Next.MayShare && isConflict && MayShare(keys);
+        bool mayShare = Next.MayShare && isConflict && MayShare(keys, _traits);
         Next = Next with
         {
             Keys = keys,
@@ -96,7 +96,7 @@ internal sealed class AttemptLoop
     }
 
     // A larger transaction would keep its group waiting. One on a single register needs no primary, so it does not risk a hung one.
-    private static bool MayShare(EntryKey[] keys)
+    private static bool MayShare(EntryKey[] keys, TransactionTraits traits)
     {
         (bool hasStrong, bool spansObjects) = (false, false);
         foreach (EntryKey key in keys)
@@ -105,7 +105,7 @@ internal sealed class AttemptLoop
             spansObjects = spansObjects || !StrongNames.ShareObject(key, keys[0]);
         }
 
-        return keys.Length <= TransactionLimits.SharedKeysMax && (!hasStrong || spansObjects);
+        return keys.Length <= TransactionLimits.SharedKeysMax && (!hasStrong || spansObjects || traits.HasRounds);
     }
 
     private TimeSpan PatienceFor(int keys) => _traits.ClientRepeats

@@ -23,6 +23,7 @@ internal sealed class GroupKeys
         Registers = new RegisterRuns(node, this);
         Holds = new HeldKeys(Blocked, Registers);
         Parked = new ParkedRequests(Holds);
+        Ranges = new HeldRanges(Holds, Parked, State, log);
         Clock = new GroupClock(this, group, node);
     }
 
@@ -41,6 +42,8 @@ internal sealed class GroupKeys
     public RegisterRuns Registers { get; }
 
     public ParkedRequests Parked { get; }
+
+    public HeldRanges Ranges { get; }
 
     public GroupClock Clock { get; }
 

@@ -72,6 +72,10 @@ internal sealed class HeldKeys(BlockedClients blocked, RegisterRuns registers)
 
     public LeaderTransaction? Find(ulong transaction) => _byNumber.Count > 0 ? _byNumber.GetValueOrDefault(transaction) : null;
 
+    /// <returns>Null when no transaction but the given one matches.</returns>
+    public LeaderTransaction? FindOther(LeaderTransaction than, Predicate<LeaderTransaction> matches) =>
+        _byNumber.Values.FirstOrDefault(other => other != than && matches(other));
+
     /// <summary>Lets later tasks find a transaction. One that ends within its first task needs no such record.</summary>
     public void Keep(LeaderTransaction transaction, TimeSpan now)
     {

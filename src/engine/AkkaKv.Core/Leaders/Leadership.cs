@@ -199,7 +199,7 @@ internal sealed class Leadership
 
     private void Observe(IActorContext context)
     {
-        _hasNews |= _keys.State.DropApplied();
+        _hasNews |= _keys.State.DropApplied() | _keys.Ranges.GrantApplied();
         _further.Follow(context);
         if (!IsLoaded && IsApplied)
         {

@@ -24,8 +24,8 @@ internal sealed class OpenRequest(LeaderRequest request, Address replyTo, TimeSp
     /// <summary>It does not begin after this time.</summary>
     public TimeSpan Deadline => arrivedAt + request.TimeLeft;
 
-    /// <summary>The hold for which it waits; null for none. Trying again is useless while that lasts.</summary>
-    public KeyCopy? Blocker { get; set; }
+    /// <summary>The transaction for whose hold it waits; null for none. Trying again is useless while that lasts.</summary>
+    public LeaderTransaction? Blocker { get; set; }
 
     /// <summary>The register whose lock it awaits, and when that wait ends by itself; null for none.</summary>
     public (StoreKey Key, TimeSpan Until)? Sleep { get; set; }

@@ -23,6 +23,8 @@ internal sealed class ParkedRequests(HeldKeys holds)
 
     public bool Has(LogRequestId request) => _open.Count > 0 && _open.Contains((request.Origin, request.Number));
 
+    public bool WaitsFor(LeaderTransaction holder) => _all.Exists(open => open.Blocker == holder);
+
     public void Add(OpenRequest open)
     {
         _all.Add(open);
@@ -42,7 +44,7 @@ internal sealed class ParkedRequests(HeldKeys holds)
         for (int at = 0; at < _all.Count; at++)
         {
             OpenRequest open = _all[at];
-            if ((open.Blocker is not { Owner.Stage: not HoldStage.Ended } && !(context.Now < open.Sleep?.Until))
+            if ((open.Blocker is not { Stage: not HoldStage.Ended } && !(context.Now < open.Sleep?.Until))
                 || context.Now >= open.Deadline)
             {
                 Close(open.Request.Id);
@@ -72,7 +74,7 @@ internal sealed class ParkedRequests(HeldKeys holds)
     {
         foreach (OpenRequest open in _all)
         {
-            if (open is { Request.Task: TransactionTask task, Blocker.Owner: { Stage: HoldStage.Running } holder }
+            if (open is { Request.Task: TransactionTask task, Blocker: { Stage: HoldStage.Running } holder }
                 && now - open.ArrivedAt >= WoundPatience && task.Transaction.IsOlderThan(holder.Id))
                 holds.End(holder);
         }

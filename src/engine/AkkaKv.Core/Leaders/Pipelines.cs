@@ -79,7 +79,7 @@ internal sealed class Pipelines(GroupKeys keys)
 
     private static bool Wait(OpenRequest request, KeyCopy hold)
     {
-        request.Blocker = hold;
+        request.Blocker = hold.Owner;
         return false;
     }
 

@@ -149,7 +149,7 @@ internal sealed class RegisterRuns(Leaderships node, GroupKeys keys)
     private TimeSpan AgeOf(StoreKey key, LockLease lease, TimeSpan now) =>
         new(Math.Max(_leases.AgeOf(key, lease, now).Ticks, node.StoredLeases.AgeOf(key, lease, now).Ticks));
 
-    private static void Wait(OpenRequest open, KeyCopy hold) => (open.Blocker, open.Obstacle) = (hold, TransactionErrors.Unsettled);
+    private static void Wait(OpenRequest open, KeyCopy hold) => (open.Blocker, open.Obstacle) = (hold.Owner, TransactionErrors.Unsettled);
 
     // A woken read runs like any other. So a missed wake-up costs only time, and an absent client gets no lock.
     private bool AwaitsLock(IActorContext context, OpenRequest open, StoreKey key, RegisterContent content, StrongRequest request)

@@ -33,6 +33,7 @@ internal sealed class TaskRuns
     public bool IsOfGroup(LeaderTask task) => task switch
     {
         PipelineTask pipeline => HasKeysOf(pipeline.Steps) && !Array.Exists(pipeline.Steps, static step => step.Key.IsStrong),
+        HoldTask { Steps: [var only] } when HeldRanges.IsRange(only.Operation) => true,
         StepsTask steps => HasKeysOf(steps.Steps),
         BlockTask block => HasKeysOf(block.Steps),
         RegisterTask register => register.Key.IsStrong && _keys.Has(register.Key),

@@ -46,6 +46,9 @@ internal sealed class TransactionRuns(GroupKeys keys, TransactionLimits limits)
         if (transaction is { Stage: not HoldStage.Running } || (transaction is null && task.Continues))
             return (KvResult<LeaderTransaction>)TransactionErrors.Conflict;
 
+        if (task is HoldTask { Steps: [var only] } && HeldRanges.IsRange(only.Operation))
+            return request is null ? null : HoldRange(context, request, task, transaction);
+
         // Another leader may not know yet that the bucket was emptied. The changes there would be lost, and these kept.
         if (task is HoldTask && NamesEmptiedBucket(task.Steps))
         {
@@ -114,6 +117,21 @@ internal sealed class TransactionRuns(GroupKeys keys, TransactionLimits limits)
         return TaskEnd.Refusal(error);
     }
 
+    private KvResult<LeaderTransaction>? HoldRange(
+        IActorContext context, OpenRequest request, TransactionTask task, LeaderTransaction? holder)
+    {
+        holder ??= new LeaderTransaction(task.Transaction, keys.Clock.NowMillis(context));
+        keys.Holds.Keep(holder, context.Now);
+        if (!keys.Ranges.TryTake(request, holder, task.Steps[0]))
+            return null;
+
+        // Its listing reads keys that it has changed. A later hold stops the reads again before its commit.
+        holder.IsSpanning = false;
+        _results.Clear();
+        _results.Add(OperationResult.Nothing);
+        return (KvResult<LeaderTransaction>)holder;
+    }
+
     private bool NamesEmptiedBucket(LogStep[] steps)
     {
         foreach (LogStep step in steps)
@@ -128,6 +146,12 @@ internal sealed class TransactionRuns(GroupKeys keys, TransactionLimits limits)
     // It changes nothing but the reads that it begins, so a task that must wait holds no further key.
     private bool TryFind(IActorContext context, OpenRequest? request, StepsTask task, LeaderTransaction? holder)
     {
+        if (keys.Ranges.BlockerOf(task.Steps, holder) is { } lister)
+        {
+            request?.Blocker = lister;
+            return false;
+        }
+
         (bool hasAll, bool needsMajority) = (true, false);
         _found.Clear();
         if (task.Steps.Length > 1)
@@ -138,7 +162,7 @@ internal sealed class TransactionRuns(GroupKeys keys, TransactionLimits limits)
             KeyCopy? copy = keys.Holds.Find(key);
             if (copy is not null && copy.Owner != holder)
             {
-                request?.Blocker = copy;
+                request?.Blocker = copy.Owner;
                 return false;
             }
 

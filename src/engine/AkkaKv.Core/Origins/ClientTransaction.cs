@@ -61,6 +61,9 @@ internal sealed class ClientTransaction(ClientTransactions all, TransactionId id
         Ended,
     }
 
+    // A script that is alone defers its writes too, but only in its first attempt.
+    private bool DefersAlone => attempt is { MayShare: false, IsRepeated: false, Style: TransactionStyle.Interactive };
+
     public void OnRequest(IActorContext context, TransactionRequest request)
     {
         Invariant.Require(_request is null, "a transaction has one request at a time", id.Number);
@@ -173,7 +176,7 @@ internal sealed class ClientTransaction(ClientTransactions all, TransactionId id
         GatewayOptions options = all.Calls.View.Options;
         _workspace ??= new Workspace(options.Limits.ValueBytesMax, options.Transactions, new RandomSource(id.Number))
         {
-            DefersWrites = attempt.MayShare,
+            DefersWrites = attempt.MayShare || DefersAlone,
         };
         ReadOnlyMemory<byte>[] replies = _request!.Action == TransactionAction.Begin ? [] : _parts.RepliesFrom(_deferred);
         Respond(context, Stage.Idle, new TransactionResponse(Error: null) { Replies = replies, Workspace = _workspace });
@@ -254,11 +257,12 @@ internal sealed class ClientTransaction(ClientTransactions all, TransactionId id
             Respond(context, Stage.Idle, new TransactionResponse(Error: null) { Ready = _ready ?? 0 });
     }
 
-    // The deferred writes go first.
+    // The deferred writes go first, but a range is held by a request of its own.
     private bool TryDistribute(IActorContext context, IReadOnlyList<TransactionStep> steps)
     {
         Invariant.Require(_blocked is null, "a blocked client only waits", id.Number);
-        List<TransactionStep>? earlier = _workspace is { HasUnsent: true } ? _workspace.TakeUnsent() : null;
+        bool isRange = steps is [var only] && HeldRanges.IsRange(only.Command);
+        List<TransactionStep>? earlier = _workspace is { HasUnsent: true } && !isRange ? _workspace.TakeRound() : null;
         (_stage, _deferred) = (Stage.Running, earlier?.Count ?? 0);
         steps = InPresentPart(steps);
         earlier?.AddRange(steps);
@@ -323,6 +327,9 @@ internal sealed class ClientTransaction(ClientTransactions all, TransactionId id
     private void End(IActorContext context, KvError? error)
     {
         Invariant.Require(_stage != Stage.Ended, "a transaction ends once", id.Number);
+
+        // The next attempt gets the error of a deferred write in its place.
+        error = DefersAlone && error?.Code == KvErrorCode.ValueTooLarge ? TransactionErrors.MustRunAlone : error;
         _parts.Release(context);
         all.OnEnded(id.Number);
         if (_stage is Stage.Running or Stage.Committing && error?.Code == KvErrorCode.PreconditionFailed)

@@ -60,9 +60,11 @@ internal sealed class GroupParts(LeaderCalls calls, TransactionId id, Transactio
         return null;
     }
 
-    public GroupPart PartOf(StoreKey key)
+    public GroupPart PartOf(StoreKey key) => PartOf(_groups.Of(key));
+
+    public GroupPart PartOf(Group group)
     {
-        (Group group, int at) = (_groups.Of(key), 0);
+        int at = 0;
         while (at < _all.Count && _all[at].Group.Name.FirstPartition < group.Name.FirstPartition)
             at++;
         if (at == _all.Count || !ReferenceEquals(_all[at].Group, group))
@@ -84,6 +86,14 @@ internal sealed class GroupParts(LeaderCalls calls, TransactionId id, Transactio
             if (!KeyOf(name, stores).TryGetValue(out StoreKey? key, out KvError? error))
                 return error;
 
+            if (HeldRanges.IsRange(command))
+            {
+                Invariant.Require(steps.Count == 1, "a range is held by a request of its own", steps.Count);
+                foreach (Group group in _groups.All)
+                    AddStep(PartOf(group), new LogStep(key, command), at);
+                continue;
+            }
+
             // A strong key has no quorum but the majority.
             Quorum quorum = default;
             if (((key.IsStrong ? null : calls.View.Resolve(name.Bucket, attempt.Options, out quorum)) ?? Count(key)) is { } refusal)
@@ -91,8 +101,7 @@ internal sealed class GroupParts(LeaderCalls calls, TransactionId id, Transactio
             GroupPart part = PartOf(key);
             WriteHolders holders = key.IsStrong ? default : calls.View.HoldersOf(quorum, part.Group);
             part.Holders = new(Math.Max(part.Holders.W, holders.W), part.Holders.NeedsEachDatacenter || holders.NeedsEachDatacenter);
-            part.Steps.Add(new LogStep(key, command));
-            part.Positions.Add(at);
+            AddStep(part, new LogStep(key, command), at);
             part.LastKey = key;
         }
 
@@ -100,11 +109,7 @@ internal sealed class GroupParts(LeaderCalls calls, TransactionId id, Transactio
     }
 
     /// <summary>Lets a group without steps take a key, beside the steps of the request.</summary>
-    public static void AddHold(GroupPart part, StoreKey key)
-    {
-        part.Steps.Add(new LogStep(key, Operation: null));
-        part.Positions.Add(NoPosition);
-    }
+    public static void AddHold(GroupPart part, StoreKey key) => AddStep(part, new LogStep(key, Operation: null), NoPosition);
 
     /// <summary>The only group with steps; null for none and for several.</summary>
     public GroupPart? OnlyAsked()
@@ -144,9 +149,10 @@ internal sealed class GroupParts(LeaderCalls calls, TransactionId id, Transactio
             Changes.Note(step, kind, results[at].Version);
         }
 
+        bool isRange = part.Steps is [var only] && HeldRanges.IsRange(only.Operation);
         part.Steps.Clear();
         part.Positions.Clear();
-        (part.HasHolds, part.KnowsOfOthers) = (true, part.KnowsOfOthers || _all.Count > 1);
+        (part.HasHolds, part.KnowsOfOthers) = (true, !isRange && (part.KnowsOfOthers || _all.Count > 1));
     }
 
     /// <summary>The outcome of a group's steps is unknown, so each write among them counts as a change.</summary>
@@ -190,6 +196,12 @@ internal sealed class GroupParts(LeaderCalls calls, TransactionId id, Transactio
         }
 
         _all.RemoveAll(part => kept is not null && part != kept);
+    }
+
+    private static void AddStep(GroupPart part, LogStep step, int position)
+    {
+        part.Steps.Add(step);
+        part.Positions.Add(position);
     }
 
     private void DropSteps()

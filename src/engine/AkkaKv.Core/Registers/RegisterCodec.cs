@@ -144,7 +144,7 @@ public static class RegisterCodec
         output.VarInt((ulong)step.Version);
         output.Block(step.Value.Span);
         output.Text(step.ContentType ?? "");
-        output.VarInt((ulong)(step.WrittenAt?.ToUnixTimeMilliseconds() ?? 0));
+        output.VarInt(step.WrittenAt is { } written ? (ulong)Math.Max(1, written.ToUnixTimeMilliseconds()) : 0);
         output.VarInt((ulong)(step.ExpiresAt?.ToUnixTimeMilliseconds() ?? 0));
         output.Text(step.Holder ?? "");
         output.VarInt((ulong)step.Waiters);

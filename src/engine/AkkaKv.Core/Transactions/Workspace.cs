@@ -210,6 +210,13 @@ public sealed class Workspace
         return earlier;
     }
 
+    /// <summary>The unsent writes, for a coordinator whose writes take their own keys.</summary>
+    internal List<TransactionStep> TakeRound()
+    {
+        _taken = _keys.Count;
+        return TakeUnsent();
+    }
+
     internal List<TransactionStep> TakeUnsent()
     {
         List<TransactionStep> all = [];

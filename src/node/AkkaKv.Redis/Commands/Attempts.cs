@@ -31,6 +31,9 @@ internal sealed class Attempts(RedisClient client, IEnumerable<EntryKey> keys) :
     /// <inheritdoc cref="AttemptOptions.IsInteractive"/>
     public bool IsScript { get; init; }
 
+    /// <summary>Its body needs replies before its last command, as that of a script does.</summary>
+    public bool HasRounds { get; init; }
+
     /// <inheritdoc cref="AttemptOptions.IsBlind"/>
     public bool IsBlind { get; init; }
 
@@ -55,6 +58,7 @@ internal sealed class Attempts(RedisClient client, IEnumerable<EntryKey> keys) :
     {
         OnlyReads = OnlyReads,
         IsLarge = IsLarge,
+        HasRounds = (IsScript || HasRounds) && Program is not null && Node.Commands.UsesLog,
         IsWoken = Woken is not null,
         HasOwnOptions = client.Options != RequestOptions.Default,
 
@@ -159,6 +163,7 @@ internal sealed class Attempts(RedisClient client, IEnumerable<EntryKey> keys) :
         {
             Now = Node.Store.Now,
             Used = _used,
+            UsesLog = Node.Commands.UsesLog,
             Gate = Node.Gate,
             Limits = Node.Commands.TransactionLimits,
         };

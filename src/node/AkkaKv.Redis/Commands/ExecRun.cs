@@ -22,13 +22,16 @@ internal sealed class ExecRun(RedisClient client, IReadOnlyList<UsedKey> keys, I
     public async ValueTask<Reply> RunAsync()
     {
         bool isLarge = commands.Count > TransactionLimits.RoundCommandsMax;
+        bool hasRounds = client.Node.Commands.UsesLog
+            && (!commands.All(IsOnOneKey) || keys.Any(static used => used.Watched is not null));
         var attempts = new Attempts(client, keys.Select(static used => used.Key))
         {
             OnlyReads = commands.All(static queued => queued.Command is KeyCommand { Writes: false }),
             IsScript = commands.Any(IsScript),
+            HasRounds = hasRounds,
             IsLarge = isLarge,
             UsesPieces = HasHeavyKey(),
-            Program = keys.Count > 1 && !isLarge && commands.All(RunsOnAnyNode)
+            Program = keys.Count > (hasRounds ? 0 : 1) && !isLarge && commands.All(RunsOnAnyNode)
                 ? (ProgramKind.Exec, [ProgramCodec.RequestOf(keys), .. commands.Select(static queued => queued.Request)])
                 : null,
         };
@@ -38,6 +41,8 @@ internal sealed class ExecRun(RedisClient client, IReadOnlyList<UsedKey> keys, I
 
     private static bool RunsOnAnyNode(QueuedCommand queued) =>
         queued.Command is KeyCommand or NodeCommand { JoinsTransaction: true } or { Name: "publish" };
+
+    private static bool IsOnOneKey(QueuedCommand queued) => queued.Command is KeyCommand command && command.HasOneKey(queued.Request);
 
     private static bool IsScript(QueuedCommand queued) => queued.Request.Name.StartsWith("eval", StringComparison.Ordinal);
 

@@ -33,6 +33,7 @@ internal static class MultiKeyCommands
         {
             OnlyReads = !command.Writes,
             IsBlind = isBlind,
+            HasRounds = !isBlind,
             Writes = isBlind && isSmall ? SplitCommands.StepsOf(command, request, client.Bucket, client.Resp) : null,
             Program = (ProgramKind.Command, [request]),
         }.RunAsync(_ => Atomic.CallAsync(client, request));
@@ -61,28 +62,31 @@ internal static class MultiKeyCommands
     private static NodeCommand Write(string name, int arity, Func<RedisClient, Request, ValueTask<Reply>> run, (int, int, int) keys) =>
         new(name, arity, run) { Keys = keys, Writes = true, JoinsTransaction = true };
 
+    private static Attempts AttemptsOf(RedisClient client, Request request, IEnumerable<EntryKey> keys) =>
+        new(client, keys) { HasRounds = true, Program = client.Node.Commands.UsesLog ? (ProgramKind.Command, [request]) : null };
+
     private static async ValueTask<Reply> RenameAsync(RedisClient client, Request request)
     {
         var rename = new KeyCopying(client.KeyOf(request[1]), client.KeyOf(request[2]), request.Name == "rename", RemovesSource: true);
-        Reply reply = await RunAsync(client, rename);
+        Reply reply = await RunAsync(client, request, rename);
         return reply.IsNull ? Reply.Error("ERR no such key") : rename.Replaces && !reply.IsError ? Reply.Ok : reply;
     }
 
     private static ValueTask<Reply> CopyAsync(RedisClient client, Request request)
     {
         (string bucket, bool replaces) = CopyOptionsOf(client, request);
-        return CountAsync(client, new KeyCopying(client.KeyOf(request[1]), new(bucket, request[2]), replaces, RemovesSource: false));
+        return CountAsync(client, request, new(client.KeyOf(request[1]), new(bucket, request[2]), replaces, RemovesSource: false));
     }
 
     private static ValueTask<Reply> MoveAsync(RedisClient client, Request request) => CountAsync(
-        client, new KeyCopying(client.KeyOf(request[1]), new(BucketAt(request, 2), request[1]), Replaces: false, RemovesSource: true));
+        client, request, new(client.KeyOf(request[1]), new(BucketAt(request, 2), request[1]), Replaces: false, RemovesSource: true));
 
-    private static async ValueTask<Reply> CountAsync(RedisClient client, KeyCopying copying) =>
-        copying.Source == copying.Target ? SameObject : await RunAsync(client, copying) is { IsNull: false } reply ? reply : 0;
+    private static async ValueTask<Reply> CountAsync(RedisClient client, Request request, KeyCopying copying) =>
+        copying.Source == copying.Target ? SameObject : await RunAsync(client, request, copying) is { IsNull: false } reply ? reply : 0;
 
     /// <returns>Null without the source, and else the number of written keys.</returns>
-    private static ValueTask<Reply> RunAsync(RedisClient client, KeyCopying copying) =>
-        new Attempts(client, [copying.Source, copying.Target]).RunAsync(async transaction =>
+    private static ValueTask<Reply> RunAsync(RedisClient client, Request request, KeyCopying copying) =>
+        AttemptsOf(client, request, [copying.Source, copying.Target]).RunAsync(async transaction =>
         {
             Reply stored = await StoreAsync(transaction, copying, client.Resp);
             if (copying.RemovesSource && stored is { IsError: false, IsNull: false, Number: 1 })
@@ -103,7 +107,7 @@ internal static class MultiKeyCommands
     private static ValueTask<Reply> SetIfAllAbsentAsync(RedisClient client, Request request)
     {
         byte[][][] pairs = [.. request.Parts.Skip(1).Chunk(2).Reverse().DistinctBy(static pair => pair[0], BytesComparer.Instance)];
-        return new Attempts(client, pairs.Select(pair => client.KeyOf(pair[0]))).RunAsync(SetAsync);
+        return AttemptsOf(client, request, pairs.Select(pair => client.KeyOf(pair[0]))).RunAsync(SetAsync);
 
         async ValueTask<Reply> SetAsync(KeyTransaction transaction)
         {

@@ -25,7 +25,7 @@ internal static class ScanCommands
     [
         new("scan", -2, ScanAsync),
         new("keys", 2, KeysAsync),
-        new("dbsize", 1, CountAsync),
+        new("dbsize", 1, static (client, _) => InTransactionAsync(client, isOnlyStep => CountAsync(client, isOnlyStep))),
         new("randomkey", 1, RandomKeyAsync),
     ];
 
@@ -47,12 +47,14 @@ internal static class ScanCommands
 
         using var found = new NameList(client.Node.Gate);
         ulong next = 0;
-        Dictionary<EntryKey, string> used = await TypesOfUsedAsync(client, pattern);
-        found.Add([.. used.Keys.Where(key => cursor == 0 && Fits(used[key]))]);
+        Dictionary<EntryKey, string> used = cursor == 0 ? await TypesOfUsedAsync(client, pattern) : [];
+        found.Add([.. used.Keys.Where(key => Fits(used[key]))]);
         KeyQuery query = QueryOf(client, pattern, cursor << CursorShift, (int)Math.Clamp(count, CountMin, KeyQuery.LimitMax));
         await foreach (KeyList page in PagesAsync(client, query))
         {
             EntryKey[] keys = Shown(client, page.Keys, pattern);
+            if (cursor > 0 && client.Running is { } running)
+                used = await TypesInAsync(running, Array.FindAll(keys, running.Used.Contains));
             found.Add(await OfTypeAsync(client, Unused(keys, used), type));
             if (cursor > 0 && used.Count > 0)
                 found.Add(Array.FindAll(keys, key => used.TryGetValue(key, out string? own) && Fits(own)));
@@ -72,7 +74,7 @@ internal static class ScanCommands
             throw RedisException.Of(refusal);
         try
         {
-            return await KeysInTurnAsync(client, request);
+            return await InTransactionAsync(client, isOnlyStep => KeysInTurnAsync(client, request, isOnlyStep));
         }
         finally
         {
@@ -80,22 +82,35 @@ internal static class ScanCommands
         }
     }
 
-    private static async ValueTask<Reply> KeysInTurnAsync(RedisClient client, Request request)
+    private static async ValueTask<Reply> KeysInTurnAsync(RedisClient client, Request request, bool isOnlyStep)
     {
         using var found = new NameList(client.Node.Gate);
         Dictionary<EntryKey, string> used = await TypesOfUsedAsync(client, request[1]);
+        await HoldRangeAsync(client, Glob.PrefixOf(request[1]), isOnlyStep);
         await foreach (KeyList page in PagesAsync(client, QueryOf(client, request[1])))
             found.Add(Unused(Shown(client, page.Keys, request[1]), used));
         found.Add(Existing(used));
         return found.ToReply();
     }
 
+    // The commit shows that the range was held throughout the listing.
+    private static ValueTask<Reply> InTransactionAsync(RedisClient client, Func<bool, ValueTask<Reply>> list) =>
+        client.Running is null && client.Node.Commands.UsesLog
+            ? new Attempts(client, keys: []) { OnlyReads = true }.RunAsync(_ => list(true))
+            : list(false);
+
+    private static ValueTask HoldRangeAsync(RedisClient client, byte[] prefix, bool isOnlyStep) =>
+        client.Running is { UsesLog: true } running ? running.HoldRangeAsync(client.Bucket, prefix, isOnlyStep) : default;
+
     // A listing comes from the index, which does not have the writes of the running transaction.
-    private static async ValueTask<Dictionary<EntryKey, string>> TypesOfUsedAsync(RedisClient client, byte[]? pattern)
+    private static ValueTask<Dictionary<EntryKey, string>> TypesOfUsedAsync(RedisClient client, byte[]? pattern) =>
+        TypesInAsync(client.Running, Shown(client, client.Running?.Used.Where(key => key.Bucket == client.Bucket) ?? [], pattern));
+
+    /// <param name="running">Null only without keys.</param>
+    private static async ValueTask<Dictionary<EntryKey, string>> TypesInAsync(KeyTransaction? running, EntryKey[] keys)
     {
-        EntryKey[] keys = Shown(client, client.Running?.Used.Where(key => key.Bucket == client.Bucket) ?? [], pattern);
         KeyStep[] steps = Array.ConvertAll(keys, static key => new KeyStep(key, TypeRequestOf(key)));
-        Reply[] types = steps is [] ? [] : await client.Running!.RunAsync(steps);
+        Reply[] types = steps is [] ? [] : await running!.RunAsync(steps);
         return keys.Zip(types.Select(static type => type.Text)).ToDictionary();
     }
 
@@ -106,12 +121,14 @@ internal static class ScanCommands
     private static EntryKey[] Unused(EntryKey[] keys, Dictionary<EntryKey, string> used) =>
         used.Count == 0 ? keys : Array.FindAll(keys, key => !used.ContainsKey(key));
 
-    private static async ValueTask<Reply> CountAsync(RedisClient client, Request request)
+    private static async ValueTask<Reply> CountAsync(RedisClient client, bool isOnlyStep)
     {
         (RedisNode node, KeyQuery query, long count) = (client.Node, QueryOf(client, pattern: null), 0);
 
         // The indexes have the keys of the running transaction as they were before it.
-        if (await TypesOfUsedAsync(client, pattern: null) is { Count: > 0 } used)
+        Dictionary<EntryKey, string> used = await TypesOfUsedAsync(client, pattern: null);
+        await HoldRangeAsync(client, prefix: [], isOnlyStep);
+        if (used.Count > 0)
             count = (await OfTypeAsync(client, [.. used.Keys], "none")).Length - used.Values.Count(static type => type == "none");
         if (client.Login.Allows(Permissions.Read, query.Bucket, []))
             return count + Unless(await node.Api.CountKeysAsync(query)).Counted;

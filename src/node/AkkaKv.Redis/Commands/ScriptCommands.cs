@@ -54,7 +54,7 @@ internal static class ScriptCommands
         byte[][] arguments = request.Parts[(3 + keys.Length)..];
         return client.Running is { } running
             ? RunAsync(running)
-            : new Attempts(client, LikelyKeysOf(client, script, keys)) { IsScript = true, Program = (ProgramKind.Command, [request]) }
+            : new Attempts(client, FirstKeysOf(client, script, keys)) { IsScript = true, Program = (ProgramKind.Command, [request]) }
                 .RunAsync(RunAsync);
 
         async ValueTask<Reply> RunAsync(KeyTransaction transaction)
@@ -108,6 +108,12 @@ internal static class ScriptCommands
 
         return keys;
     }
+
+    // A script runs at the leader of its first key, where a command takes no round trip. Its hash serves as that key if it has none.
+    private static List<EntryKey> FirstKeysOf(RedisClient client, Script script, byte[][] declared) =>
+        declared is [] && client.Node.Commands.UsesLog && script.MayFindKeys
+            ? [EntryKey.FromText(client.Bucket, script.Sha)]
+            : LikelyKeysOf(client, script, declared);
 
     // Libraries pass an empty name for a key that they do not need.
     public static bool MayHold(RedisClient client, byte[] key) => key.Length is > 0 and <= EntryKey.StoredNameBytesMax

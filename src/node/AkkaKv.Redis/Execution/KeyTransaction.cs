@@ -50,6 +50,9 @@ internal sealed class KeyTransaction(ICommandTransaction core, AttemptOptions op
     /// <summary>Gets the key of each command.</summary>
     public required HashSet<EntryKey> Used { get; init; }
 
+    /// <inheritdoc cref="ICommandStore.UsesLog"/>
+    public bool UsesLog { get; init; }
+
     /// <summary>Counts the replies of its rounds.</summary>
     public required RequestGate Gate { get; init; }
 
@@ -60,7 +63,7 @@ internal sealed class KeyTransaction(ICommandTransaction core, AttemptOptions op
 
     /// <summary>False when a listing could miss an earlier transaction, or wait for one behind the holds of this one.</summary>
     /// <remarks>A repeated attempt gets a key only after the intent of its predecessor is applied.</remarks>
-    public bool MayList => !core.IsShared && (options.IsRepeated || !_hasBegun);
+    public bool MayList => !core.IsShared && (UsesLog || options.IsRepeated || !_hasBegun);
 
     /// <summary>Its way to collections of any size.</summary>
     public LargeCollections Large => new(this);
@@ -97,6 +100,18 @@ internal sealed class KeyTransaction(ICommandTransaction core, AttemptOptions op
     {
         foreach (EntryKey[] round in keys.Chunk(TransactionLimits.RoundCommandsMax))
             await RepliesOfAsync(core.RunAsync(Array.ConvertAll(round, static key => new CommandStep(key, Parts: null))));
+    }
+
+    /// <summary>Keeps other transactions from changing the keys with a prefix, until this one ends. It needs a log.</summary>
+    /// <param name="isOnlyStep">The transaction has no other step. Without a majority it then holds nothing, and commits nothing.</param>
+    public async ValueTask HoldRangeAsync(string bucket, byte[] prefix, bool isOnlyStep)
+    {
+        var range = new CommandStep(EntryKey.FromText(bucket, "*"), Request.Of(TransactionSteps.RangeName, prefix).Parts);
+        KvError? error = (await core.RunAsync([range])).Error;
+        if (error is not null && !(isOnlyStep && error.Code == KvErrorCode.NotEnoughReplicas))
+            throw Fail(RedisException.Of(error));
+        _hasBegun |= error is null;
+        await Task.Yield();
     }
 
     /// <summary>Replies that are joined from many steps count like those of one.</summary>

@@ -10,6 +10,7 @@ internal sealed class Script
     public const int BytesMax = 1 << 20;
 
     private readonly int _bodyStart;
+    private bool? _mayFindKeys;
 
     /// <exception cref="RedisException">The source is too long, or its first line is malformed.</exception>
     public Script(byte[] source)
@@ -37,6 +38,10 @@ internal sealed class Script
 
     /// <summary>Null when the script does not say.</summary>
     public bool? Writes { get; }
+
+    /// <summary>Its source names SCAN or KEYS, so a call without declared keys probably finds its keys by itself.</summary>
+    public bool MayFindKeys => _mayFindKeys ??= Encoding.Latin1.GetString(Source) is var text
+        && (text.Contains("scan", StringComparison.OrdinalIgnoreCase) || text.Contains("keys", StringComparison.OrdinalIgnoreCase));
 
     public KeyForecast Forecast => field ??= new();
 

@@ -34,7 +34,7 @@ internal static class GenericCommands
     {
         "touch" => true,
         "exists" or "type" or "object" or "memory" or "ttl" or "pttl" or "expiretime" or "pexpiretime" => false,
-        TransactionSteps.VersionName or "item.debug" => false,
+        TransactionSteps.VersionName or TransactionSteps.RangeName or "item.debug" => false,
         "item.peek" or "item.get" => !request.Parts.Skip(ItemCall.FixedParts).Any(static flag => flag is [(byte)'u']),
         _ => !isNoTouch,
     };
