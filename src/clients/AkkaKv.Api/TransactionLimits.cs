@@ -34,6 +34,9 @@ internal sealed record TransactionLimits(int Keys, int Commands, long Bytes)
             Bytes: Math.Max(bytes / 12, bytesMin));
     }
 
+    /// <summary>Bounds the writes of a transaction. Those of a script are no part of its request.</summary>
+    public long WrittenBytesMaxOf(int valueBytesMax) => Math.Max(Bytes, Math.Max(128 << 20, 2L * valueBytesMax));
+
     public KvError TooManyKeys() => Exceeded($"{Keys} keys", "on this node");
 
     public KvError TooManyCommands() => Exceeded($"{Commands} commands", "on this node");

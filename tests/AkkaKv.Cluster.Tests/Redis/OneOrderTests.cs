@@ -42,6 +42,22 @@ public sealed class OneOrderTests(ITestOutputHelper output)
         }
     });
 
+    [FactExcept(Systems.Windows, NeedsEnv)]
+    public Task A_transaction_of_250_MiB_commits_with_the_heap_of_4_GiB_containers() => RunAsync(
+        RedisCluster.Shape with { Settings = [], Wrapper = static (_, _) => ["env", "AKKAKV_INTERNAL_LOG=1", "DOTNET_GCHeapHardLimit=0xC0000000"] },
+        cluster =>
+        {
+            using RawClient writer = new(cluster.Nodes[1].ClientPort()), reader = new(cluster.Nodes[2].ClientPort());
+            string[] keys = [.. Enumerable.Range(0, 250).Select(static number => $"k{number}")];
+            writer.Ask("multi").ShouldBe("+OK");
+            Array.ForEach(keys, key => writer.Ask(RawClient.Resp("set", key, new string('v', 1 << 20))).ShouldBe("+QUEUED"));
+
+            writer.Ask("exec").ShouldBe($"*250 {string.Join(' ', keys.Select(static _ => "+OK"))}");
+
+            reader.Pipeline("dbsize", "strlen k0", "strlen k249").ShouldBe([":250", ":1048576", ":1048576"]);
+            return Task.CompletedTask;
+        });
+
     // Such a transaction takes one round trip to the leader, and one from there to a follower.
     [FactExcept(Systems.Windows, NeedsEnv)]
     public Task A_transaction_that_needs_replies_runs_at_its_leader() => RunAsync(Shape, async cluster =>

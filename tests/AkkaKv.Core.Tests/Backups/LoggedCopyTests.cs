@@ -18,6 +18,7 @@ public sealed class LoggedCopyTests
     private static readonly StoreKey Right = KeyIn(Groups[1]);
 
     private readonly CopiedLogs _logs = new();
+    private Predicate<KeyWrite> _isPart = static _ => false;
 
     [Fact]
     public void Only_the_most_up_to_date_tail_counts()
@@ -59,6 +60,27 @@ public sealed class LoggedCopyTests
         TextOf(Read(later), Left).ShouldBe(expected);
     }
 
+    [Theory]
+    [InlineData(false, "")]
+    [InlineData(true, "part")]
+    public void A_part_counts_only_with_the_entry_that_ends_it(bool hasEnd, string expected)
+    {
+        _isPart = write => write.Key.Equals(Left);
+        AddMember(Groups[0].Name, hasEnd ? [(2, Write(Left, 1, "part")), (2, Write(Right, 2, "end"))] : [(2, Write(Left, 1, "part"))]);
+
+        TextOf(Read(Ring), Left).ShouldBe(expected);
+    }
+
+    [Fact]
+    public void Two_slots_of_one_group_do_not_replace_the_prepare_of_another()
+    {
+        KeyWrite first = Slot(Groups[0], PrepareState.Prepared, Write(Left, 1, "new"));
+        AddMember(Groups[0].Name, (2, first), (2, first with { Key = PrepareRecord.KeyOf(1, Groups[0].Partitions[0], Ring.Partitions) }));
+        AddMember(Groups[1].Name);
+
+        TextOf(Read(Ring), Left).ShouldBe("");
+    }
+
     private static StoreKey KeyIn(Group group) => Enumerable.Range(0, 1000).Select(at => StoreKey.Of("db0", Encoding.ASCII.GetBytes($"k{at}")))
         .First(key => group.Partitions.Contains(Ring.PartitionOf(key)));
 
@@ -85,7 +107,8 @@ public sealed class LoggedCopyTests
         Dictionary<StoreKey, ReadOnlyMemory<byte>> records = new() { [log.KeyOf(LogName.HeadIndex)] = LogCodec.Encode(head) };
         foreach ((ulong term, KeyWrite write) in tail)
         {
-            var entry = new LogEntry(new EntryId(term, last.Index + 1), EntryKind.Data, EntryBody.Encode(0, [write]), []);
+            EntryKind kind = _isPart(write) ? EntryKind.Part : EntryKind.Data;
+            var entry = new LogEntry(new EntryId(term, last.Index + 1), kind, EntryBody.Encode(0, [write]), []);
             records[log.KeyOf(entry.Id.Index)] = LogCodec.Encode(entry, last.Term);
             last = entry.Id;
         }

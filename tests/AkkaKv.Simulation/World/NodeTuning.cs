@@ -42,6 +42,7 @@ internal static class NodeTuning
                 Buckets = BucketsOf(shape),
                 DigestAboveBytes = world.Streams.Of("digests").Of(0, 0, 0, 0, 1, 80),
                 PartKeysMax = world.Streams.Of("parts").Of(1, 1, 2, 2048, 2048, 2048, 2048, 2048),
+                PartWritesMax = world.Streams.Of("parts of entries").Of(1, 1024, 1024, 1024),
             },
             new ReplicaOptions(shape.SiblingsMax, shape.UnderWayMax)
             {

@@ -36,18 +36,21 @@ public sealed class LoggedCopy
         var groups = new GroupMap(ring);
         foreach (LoadedLog log in logs.Newest)
         {
-            foreach (LogEntry entry in log.Tail.Where(static entry => entry.Kind == EntryKind.Data))
+            foreach (LogEntry entry in log.Tail.Where((_, at) => LogEntry.TakesEffect(log.Tail.Skip(at))))
                 Add(WritesOf(entry.Body, log.Name).Where(write => !logs.HasSuccessor(log.Name, groups.Of(write.Key).Name)));
         }
 
-        IEnumerable<int> firsts = logs.Newest
-            .Select(log => new Token(log.Name.KeyOf(LogName.HeadIndex).Hash).PartitionIn(ring.Partitions)).Distinct();
-        PrepareRecord[] records = [.. firsts.SelectMany(partition => RecordsOf(partition, ring.Partitions))];
-        foreach (IGrouping<ulong, PrepareRecord> transaction in records.GroupBy(static record => record.Transaction))
+        IEnumerable<int> firsts =
+            logs.Newest.Select(log => new Token((ulong)log.Name.FirstPartition << 48).PartitionIn(ring.Partitions)).Distinct();
+        (int Group, PrepareRecord Record)[] records =
+            [.. firsts.SelectMany(partition => RecordsOf(partition, ring.Partitions).Select(record => (partition, record)))];
+        foreach (var slots in records.GroupBy(static one => one.Record.Transaction))
         {
+            PrepareRecord[] transaction = [.. slots.Select(static one => one.Record)];
+
             // Copies of different moments can lack the proof of an acknowledged commit: a later one may have forgotten it.
             bool hasCommitted = !isInstant || transaction.Any(static one => one.State == PrepareState.Committed)
-                || transaction.Count() == transaction.First().Participants.Length;
+                || slots.DistinctBy(static one => one.Group).Count() == transaction[0].Participants.Length;
             foreach (PrepareRecord prepare in transaction.Where(one => hasCommitted && one.State == PrepareState.Prepared))
                 Add(WritesOf(prepare.Writes, prepare.Participants[0].Name));
         }
@@ -66,11 +69,13 @@ public sealed class LoggedCopy
 
         // A plain write on one replica makes the merge differ from the version that the leader has changed.
         return Apply(stored, objects)
-            ?? _copiesOf(key).Select(copy => Apply(copy, objects)).FirstOrDefault(static set => set is not null)?.Merge(stored);
+            ?? _copiesOf(key).Select(copy => Apply(copy, objects)).FirstOrDefault(static set => set is not null)?.Merge(stored)
+            ?? Apply(stored, objects, skipsEdits: true);
     }
 
     /// <returns>Null when a change does not fit, and no later object replaces it.</returns>
-    private static SiblingSet? Apply(SiblingSet held, List<ReadOnlyMemory<byte>> objects)
+    /// <param name="skipsEdits">The edit of a string that has been replaced precedes that, as on a replica.</param>
+    private static SiblingSet? Apply(SiblingSet held, List<ReadOnlyMemory<byte>> objects, bool skipsEdits = false)
     {
         VersionVector lacking = VersionVector.Empty;
         foreach (ReadOnlyMemory<byte> bytes in objects)
@@ -81,7 +86,7 @@ public sealed class LoggedCopy
                 continue;
             if ((head.IsPaged ? Deltas.Resolve(held, head, isLogged: true) : head.Set) is { } set)
                 held = held.Merge(set);
-            else
+            else if (!skipsEdits || !KeptPayload.MayHaveLostBase(head, held))
                 lacking = lacking.Join(head.Seen);
         }
 

@@ -81,6 +81,9 @@ public sealed record GatewayOptions
     /// <remarks>No setting has it yet. All nodes of a cluster must have the same value from its founding on.</remarks>
     internal bool UsesLog { get; init; }
 
+    /// <summary>A transaction with more keys takes several entries of a log. Applying each keeps a loop for about a millisecond.</summary>
+    internal int PartWritesMax { get; init; } = 1024;
+
     internal TransactionLimits Transactions { get; init; } = TransactionLimits.Largest;
 
     /// <summary>A commit that writes more keys lists them in parts of this size. Each step on a record moves its whole list.</summary>

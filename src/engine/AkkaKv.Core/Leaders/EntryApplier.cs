@@ -74,7 +74,7 @@ internal sealed class EntryApplier(Group group, Leaderships node) : ILogTail
         while (_unmarked.TryPeek(out (long Index, ulong Ballot) oldest) && oldest.Index <= marked)
             Volatile.Write(ref _markedBallot, Math.Max(_markedBallot, _unmarked.Dequeue().Ballot));
         if (BusySince is null && log.Applicable > Merged)
-            BeginRound(context, log.Applicable);
+            BeginRound(context, log);
         node.Waits.Release(context);
     }
 
@@ -165,7 +165,7 @@ internal sealed class EntryApplier(Group group, Leaderships node) : ILogTail
         for (long index = Merged + _tail.Count + 1; index <= log.Last.Index; index++)
         {
             LogEntry entry = log.At(index);
-            EntryBody? body = entry.Kind == EntryKind.Data ? EntryBody.Of(entry) : NoWrites;
+            EntryBody? body = entry.HasBody ? EntryBody.Of(entry) : NoWrites;
             Invariant.Require(body is not null, "the host has checked the body of each entry", entry.Id);
             _tail.Add((entry.Id, body));
             Count(body, 1);
@@ -194,11 +194,17 @@ internal sealed class EntryApplier(Group group, Leaderships node) : ILogTail
         _tail.RemoveRange(0, entries);
     }
 
-    private void BeginRound(IActorContext context, long applicable)
+    private void BeginRound(IActorContext context, RaftLog log)
     {
-        (long bytes, int entries) = (0, 0);
+        (long bytes, int entries, long applicable) = (0, 0, log.Applicable);
         for (; entries < applicable - Merged && _round.Count < RoundWritesMax && bytes < RoundBytesMax; entries++)
         {
+            if (log.IsVoid(_tail[entries].Id.Index))
+            {
+                Count(_tail[entries].Body, -1);
+                _tail[entries] = (_tail[entries].Id, NoWrites);
+            }
+
             foreach (ref readonly KeyWrite write in _tail[entries].Body.Writes.AsSpan())
             {
                 Add(write, node.Ring.Buckets);

@@ -21,6 +21,23 @@ internal sealed record EntryBody(ulong LastBallot, KeyWrite[] Writes)
     // The lengths of the key and of the object, and the included version.
     private const int WriteOverheadBytes = 3 + 5 + sizeof(ulong);
 
+    private const int PartBytesMax = 1 << 20;
+
+    /// <summary>Encodes writes as at least one body. Each ends with the write that passes the size of a part.</summary>
+    public static List<ReadOnlyMemory<byte>> EncodeParts(ulong lastBallot, ReadOnlySpan<KeyWrite> writes, int writesMax)
+    {
+        List<ReadOnlyMemory<byte>> parts = [];
+        for (int count; !writes.IsEmpty || parts.Count == 0; writes = writes[count..])
+        {
+            long bytes = 0;
+            for (count = 0; count < Math.Min(writes.Length, writesMax) && bytes < PartBytesMax; count++)
+                bytes += writes[count].Key.Span.Length + writes[count].Object.Length;
+            parts.Add(Encode(lastBallot, writes[..count]));
+        }
+
+        return parts;
+    }
+
     public static ReadOnlyMemory<byte> Encode(ulong lastBallot, ReadOnlySpan<KeyWrite> writes)
     {
         int bytes = 16;

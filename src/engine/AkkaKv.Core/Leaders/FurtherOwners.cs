@@ -26,7 +26,7 @@ internal sealed class FurtherOwners(Leaderships node, Group group, RaftLog log)
         for (_searched = Math.Max(_searched, log.Applied.Last.Index); _searched < log.Last.Index; _searched++)
         {
             LogEntry entry = log.At(_searched + 1);
-            foreach (KeyWrite write in entry.Kind == EntryKind.Data ? EntryBody.Of(entry)!.Writes : [])
+            foreach (KeyWrite write in entry.HasBody ? EntryBody.Of(entry)!.Writes : [])
             {
                 if (NOf(write.Key) > group.Voters)
                     _unapplied.Enqueue((entry.Id.Index, write.Key));

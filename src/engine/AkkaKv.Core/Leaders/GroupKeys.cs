@@ -27,6 +27,9 @@ internal sealed class GroupKeys
         Clock = new GroupClock(this, group, node);
     }
 
+    /// <summary>Ends the next entry before the end of the pass.</summary>
+    public required Action<IActorContext> ProposeEntry { private get; init; }
+
     public StoredKeys Stored { get; }
 
     public NewestState State { get; }
@@ -46,6 +49,9 @@ internal sealed class GroupKeys
     public HeldRanges Ranges { get; }
 
     public GroupClock Clock { get; }
+
+    /// <inheritdoc cref="Gateway.GatewayOptions.PartWritesMax"/>
+    public int PartWritesMax => _node.Gateway.PartWritesMax;
 
     /// <summary>Plain writes are usual in such a bucket, and do not tell the log.</summary>
     public static bool NeedsMajority(StoreKey key) => !key.IsStrong && !RedisDatabases.TakesCommands(key.BucketBytes);
@@ -98,6 +104,14 @@ internal sealed class GroupKeys
         Blocked.OnChanged(key);
         if (key.IsStrong)
             Registers.OnWritten(context, key, before, after);
+    }
+
+    /// <summary>Puts writes into several entries, which take effect together.</summary>
+    public void PublishInParts(IActorContext context, KeyWrite[] writes)
+    {
+        // The replies of earlier requests wait for the next index, which will be that of a part.
+        ProposeEntry(context);
+        State.WriteInParts(writes, PartWritesMax);
     }
 
     /// <inheritdoc cref="ParkedRequests.Wake"/>

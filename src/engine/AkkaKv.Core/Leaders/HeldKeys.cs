@@ -40,6 +40,15 @@ internal sealed class LeaderTransaction(TransactionId id, long nowMillis)
     /// <summary>The newest entry that it has read; 0 for none.</summary>
     public long SeenIndex { get; set; }
 
+    /// <summary>The sum of <see cref="KeyCopy.ChangeBytes"/> over its copies.</summary>
+    public long ChangeBytes { get; set; }
+
+    /// <summary>The entries of the collections that it has built piece by piece.</summary>
+    public long FilledBytes { get; set; }
+
+    /// <summary>Its changes, once it has finished with more than one entry takes; else null.</summary>
+    public KeyWrite[]? LargeWrites { get; set; }
+
     /// <summary>As in its latest task.</summary>
     public bool WithoutContext { get; set; }
 }

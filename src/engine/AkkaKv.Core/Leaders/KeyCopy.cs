@@ -28,7 +28,11 @@ internal abstract class KeyCopy(StoreKey key, LeaderTransaction owner)
     public OperationResult? Written { get; protected set; }
 
     /// <summary>The bytes of the commands that have changed it.</summary>
-    public long ChangeBytes { get; protected set; }
+    public long ChangeBytes
+    {
+        get;
+        protected set => (owner.ChangeBytes, field) = (owner.ChangeBytes + value - field, value);
+    }
 
     /// <summary>False if a read may simply precede the transaction.</summary>
     /// <remarks>One with several groups may have its place in the order already, because another group has confirmed it.</remarks>
@@ -39,6 +43,9 @@ internal abstract class KeyCopy(StoreKey key, LeaderTransaction owner)
 
     /// <summary>True when a command could need a value that was not read.</summary>
     public abstract bool NeedsStart { get; }
+
+    /// <summary>The size of its entries after the last piece of a collection.</summary>
+    protected abstract long EntriesBytes { get; }
 
     /// <param name="firstVersion">For a register: see <see cref="RegisterRuns.NextVersionOf"/>.</param>
     public virtual void Begin(IActorContext context, KeyVersion start, long firstVersion) => (Start, Version) = (start, start);
@@ -59,7 +66,9 @@ internal abstract class KeyCopy(StoreKey key, LeaderTransaction owner)
                 _isFilling = true;
                 var delete = new CommandOperation(Request.Of("del", name).Parts, IsResp3: false);
                 return (KeepReplaced(context, runner) ?? RunCommand(context, runner, delete).Error ?? Flush(context, runner))
-                    ?? RunCommand(context, runner, command);
+                    ?? AddPiece(context, runner, command);
+            case PieceSteps.AddName:
+                return AddPiece(context, runner, command);
             default:
                 return RunCommand(context, runner, command);
         }
@@ -76,4 +85,12 @@ internal abstract class KeyCopy(StoreKey key, LeaderTransaction owner)
     protected abstract KvError? KeepReplaced(IActorContext context, KeyRunner runner);
 
     protected abstract void DropReplaced();
+
+    private KvResult<OperationResult> AddPiece(IActorContext context, KeyRunner runner, CommandOperation piece)
+    {
+        long before = EntriesBytes;
+        KvResult<OperationResult> result = RunCommand(context, runner, piece);
+        owner.FilledBytes += Math.Max(0, EntriesBytes - before);
+        return result;
+    }
 }

@@ -1,3 +1,4 @@
+using AkkaKv.Commands.Values;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Trees;
 using AkkaKv.Core.Versions;
@@ -7,6 +8,9 @@ namespace AkkaKv.Core.Leaders;
 /// <summary>One state of a key at its leader. The usual small value is decoded only on demand.</summary>
 internal sealed class KeyVersion
 {
+    // A replica frees an expired string unless its tail has the key. So an edit must reach the replicas well before that expiry.
+    private const long BaseLifeMillisMin = 30_000;
+
     private SiblingSet? _set;
     private ulong? _hash;
     private RegisterVersion? _register;
@@ -68,8 +72,18 @@ internal sealed class KeyVersion
 
     public static KeyVersion Unread(ulong hash, TimeSpan readAt) => new(SiblingSet.Empty, default, hash, readAt) { IsUnread = true };
 
+    /// <summary>This version as an edit of an earlier one, if a command has changed a part of a long string, or only its expiry.</summary>
+    /// <returns>Empty for any other change.</returns>
+    public ReadOnlyMemory<byte> EditOf(KeyVersion before, int aboveBytes, long nowMillis) =>
+        Lone.IsEmpty && _register is null && before != this
+        && Set is { StoredEntries.Count: 0, StoredPlain: [{ Content.Payload: var text }] } && text.Length > aboveBytes
+        && before.Set.StoredPlain is [{ Content: var old }]
+        && (old.ExpiresAtMillis == 0 || old.ExpiresAtMillis - nowMillis > BaseLifeMillisMin)
+        && (EditedString.Of(text) is not null || text.Equals(old.Payload))
+            ? KeptPayload.Between(before.Set, Set, aboveBytes, editBytesMax: int.MaxValue)
+            : default;
+
     /// <summary>This version for members that have an earlier one. Only a paged one needs that, and any other travels whole.</summary>
-    /// <remarks>A plain value is never sent as an edit, because a concurrent plain write may remove its base from every replica.</remarks>
     public KeyWrite ToWrite(StoreKey key, KeyVersion before) => new(
         key,
         !Lone.IsEmpty ? Lone

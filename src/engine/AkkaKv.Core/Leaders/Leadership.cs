@@ -51,7 +51,7 @@ internal sealed class Leadership
     public Leadership(Leaderships node, Group group, RaftMember member, NodeId self)
     {
         (_node, _group, _member, _leader, Term) = (node, group, member, member.Leader!, member.Term);
-        _keys = new GroupKeys(node, group, member.Log, Term, self);
+        _keys = new GroupKeys(node, group, member.Log, Term, self) { ProposeEntry = ProposeEntry };
         _outcomes = new Outcomes(_leader, _keys.State, Term);
         _tasks = new TaskRuns(node, group, _keys, _outcomes, ticket => node.Programs.Find(this, ticket));
         (_parked, _replies, _tryEnd) = (_keys.Parked, new WaitingReplies(node, group, member, _leader, Term), TryEnd);
@@ -199,7 +199,7 @@ internal sealed class Leadership
 
     private void Observe(IActorContext context)
     {
-        _hasNews |= _keys.State.DropApplied() | _keys.Ranges.GrantApplied();
+        _hasNews |= _keys.State.DropApplied(context, CanRun) | _keys.Ranges.GrantApplied();
         _further.Follow(context);
         if (!IsLoaded && IsApplied)
         {
@@ -320,7 +320,8 @@ internal sealed class Leadership
             return;
         try
         {
-            long index = _leader.Propose(_keys.State.TakeBody(), _outcomes.TakeOpen(), _needsSync);
+            (ReadOnlyMemory<byte> body, ReadOnlyMemory<byte>[] parts) = _keys.State.TakeBodies(context);
+            long index = _leader.Propose(body, _outcomes.TakeOpen(), _needsSync, parts);
             (_syncedIndex, _needsSync) = (_needsSync ? index : _syncedIndex, false);
         }
         catch (PageUnavailableException failure)

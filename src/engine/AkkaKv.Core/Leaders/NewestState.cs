@@ -1,7 +1,9 @@
 using System.Runtime.InteropServices;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Ordering;
+using AkkaKv.Core.Pages;
 using AkkaKv.Core.Raft;
+using AkkaKv.Core.Trees;
 using AkkaKv.Core.Versions;
 
 namespace AkkaKv.Core.Leaders;
@@ -26,6 +28,9 @@ internal sealed class NewestState(RaftLog log, ulong term, StoredKeys stored) : 
     // The parts of the next entry: the keys with new versions, and writes that are encoded already.
     private readonly List<Overlaid> _changed = [];
     private readonly List<KeyWrite> _writes = [];
+
+    // The bodies of the parts that precede the next entry.
+    private readonly List<ReadOnlyMemory<byte>> _parts = [];
     private ulong _lastBallot = OrderBallot.StartOf(term);
 
     /// <summary>The newest entry on which the present request depends; 0 for none.</summary>
@@ -40,10 +45,10 @@ internal sealed class NewestState(RaftLog log, ulong term, StoredKeys stored) : 
     /// <summary>About the size of the next entry.</summary>
     public long OpenBytes { get; private set; }
 
-    public bool HasOpenWrites => _changed.Count + _writes.Count > 0;
+    public bool HasOpenWrites => _changed.Count + _writes.Count + _parts.Count > 0;
 
     /// <summary>The index of the next entry. The host appends no other between a write and its proposal.</summary>
-    public long OpenIndex => log.Last.Index + 1;
+    public long OpenIndex => log.Last.Index + _parts.Count + 1;
 
     public bool IsRunningOut => OrderBallot.TermOf(_lastBallot + SpareBallots) != term;
 
@@ -86,55 +91,95 @@ internal sealed class NewestState(RaftLog log, ulong term, StoredKeys stored) : 
             _changed.Add(overlaid);
         (overlaid.Before, overlaid.Version, after.Index) = (overlaid.Before ?? before, after, OpenIndex);
         OpenBytes += bytes;
-        if (!key.IsStrong && after.IsMixed)
-            stored.NoteLogged(key, after);
     }
 
-    /// <summary>Puts a write of an earlier leader into the next entry. Its key can be used again once that is applied.</summary>
+    /// <summary>Puts an encoded write into the next entry. Its key can be used again once that is applied.</summary>
     public void Write(in KeyWrite write)
     {
-        Overlaid overlaid = Open(write.Key);
-        Invariant.Require(overlaid.Before is null, "a prepared key has no other write", write.Key);
-        overlaid.IsDraining = true;
+        Invariant.Require(_overlay.GetValueOrDefault(write.Key)?.Before is null, "an encoded write is the first of its key", write.Key);
         _writes.Add(write);
-        _proposed.Enqueue((OpenIndex, overlaid));
-        OpenBytes += write.Object.Length;
+        Drain(write);
     }
+
+    /// <summary>The same for more writes than one entry takes. It moves the index of the next entry, so that must be empty.</summary>
+    public void WriteInParts(KeyWrite[] writes, int writesMax)
+    {
+        _parts.AddRange(EntryBody.EncodeParts(_lastBallot, writes, writesMax));
+        foreach (ref readonly KeyWrite write in writes.AsSpan())
+            Drain(write);
+    }
+
+    /// <summary>A version for the members, which have the one from which it was made.</summary>
+    public KeyWrite Encode(IActorContext context, StoreKey key, KeyVersion before, KeyVersion after) =>
+        after.Lone.IsEmpty && !key.IsStrong
+        && after.EditOf(before, stored.ShortStringBytesMax, context.ClusterNow.ToUnixTimeMilliseconds()) is { IsEmpty: false } edit
+        && !IsUnlogged(key, before)
+            ? new KeyWrite(key, edit, VersionHash.Absent)
+            : after.ToWrite(key, before);
 
     /// <summary>Ends the next entry.</summary>
     /// <exception cref="PageUnavailableException">The writes are lost, so the term must end.</exception>
-    public ReadOnlyMemory<byte> TakeBody()
+    public (ReadOnlyMemory<byte> Body, ReadOnlyMemory<byte>[] Parts) TakeBodies(IActorContext context)
     {
         foreach (Overlaid changed in _changed)
         {
-            _writes.Add(changed.Version!.ToWrite(changed.Key, changed.Before!));
-            changed.Before = null;
+            _writes.Add(Encode(context, changed.Key, changed.Before!, changed.Version!));
+            (changed.Before, changed.IsEdit) = (null, _writes[^1].Object.Span is [KeptPayload.Format, ..]);
             _proposed.Enqueue((changed.Index, changed));
+            if (!changed.Key.IsStrong && changed.Version!.IsMixed)
+                stored.NoteLogged(changed.Key, changed.Version);
         }
 
         ReadOnlyMemory<byte> body = EntryBody.Encode(_lastBallot, CollectionsMarshal.AsSpan(_writes));
+        ReadOnlyMemory<byte>[] parts = [.. _parts];
         _changed.Clear();
         _writes.Clear();
+        _parts.Clear();
         OpenBytes = 0;
-        return body;
+        return (body, parts);
     }
 
     /// <summary>Forgets the versions that the replicas have now.</summary>
+    /// <remarks>
+    /// An edit that has met a plain write is logged again as a whole string, because every replica may have skipped it:
+    /// 1. The leader edits a string, and its client gets the reply.
+    /// 2. A concurrent plain write replaces that string on the replicas, before they apply the edit.
+    /// </remarks>
+    /// <param name="mayWrite">The leader takes proposals.</param>
     /// <returns>True when a request may have waited for one of them.</returns>
-    public bool DropApplied()
+    public bool DropApplied(IActorContext context, bool mayWrite)
     {
         bool hasDrained = false;
-        while (_proposed.TryPeek(out (long Index, Overlaid Key) oldest) && oldest.Index <= log.Applied.Last.Index)
+        for (; _proposed.TryPeek(out (long Index, Overlaid Key) oldest) && oldest.Index <= log.Applied.Last.Index; _proposed.Dequeue())
         {
-            _proposed.Dequeue();
-            if (oldest.Key.Index != oldest.Index || !_overlay.Remove(oldest.Key.Key))
+            (StoreKey key, KeyVersion? version) = (oldest.Key.Key, oldest.Key.Version);
+            if (oldest.Key.Index != oldest.Index)
                 continue;
-            hasDrained |= oldest.Key.IsDraining;
-            if (oldest.Key.Version is { IsPaged: true } paged)
-                stored.OnApplied(oldest.Key.Key, paged);
+            if (oldest.Key.IsEdit && context.Store.VersionOf(key) is { } own && own != version!.Hash)
+            {
+                if (!mayWrite)
+                    break;
+                Write(version.ToWrite(key, version));
+            }
+            else if (_overlay.Remove(key))
+            {
+                hasDrained |= oldest.Key.IsDraining;
+                if (oldest.Key.IsEdit)
+                    PageStore.Of(context).OnEditApplied(key, version!.Set);
+                else if (version is { IsPaged: true })
+                    stored.OnApplied(key, version);
+            }
         }
 
         return hasDrained;
+    }
+
+    private void Drain(in KeyWrite write)
+    {
+        Overlaid overlaid = Open(write.Key);
+        (overlaid.IsDraining, overlaid.IsEdit, overlaid.Version) = (true, false, null);
+        _proposed.Enqueue((OpenIndex, overlaid));
+        OpenBytes += write.Object.Length;
     }
 
     private Overlaid Open(StoreKey key)
@@ -156,6 +201,9 @@ internal sealed class NewestState(RaftLog log, ulong term, StoredKeys stored) : 
 
         /// <summary>The version before the next entry; null unless that entry changes the key.</summary>
         public KeyVersion? Before { get; set; }
+
+        /// <summary>The last entry with the key has only an edit of its string.</summary>
+        public bool IsEdit { get; set; }
 
         /// <summary>No further request uses the key until it has left the overlay.</summary>
         public bool IsDraining { get; set; }

@@ -52,13 +52,11 @@ internal sealed class Prepares(GroupKeys keys, TransactionRuns runs, Group group
     /// <summary>Stores the changes of a finished transaction, which keeps its holds.</summary>
     public TaskEnd Prepare(IActorContext context, LeaderTransaction transaction, LogAddress[] participants, RequestOutcome? program)
     {
-        if (_free.Count == 0 && _slots.Count >= PrepareRecord.SlotsMax)
-            return runs.Abort(transaction, TransactionErrors.Conflict);
-        KeyWrite[] writes;
+        List<ReadOnlyMemory<byte>> bodies;
         try
         {
-            writes = [.. transaction.Copies.Where(static copy => copy.Written is not null)
-                .Select(copy => copy.Version!.ToWrite(copy.Key, copy.Start!))];
+            KeyWrite[] writes = [.. runs.WritesOf(context, transaction)];
+            bodies = transaction.LargeWrites is null ? [EntryBody.Encode(0, writes)] : EntryBody.EncodeParts(0, writes, keys.PartWritesMax);
         }
         catch (PageUnavailableException failure)
         {
@@ -66,11 +64,15 @@ internal sealed class Prepares(GroupKeys keys, TransactionRuns runs, Group group
             return runs.Abort(transaction, TransactionErrors.Conflict);
         }
 
-        Slot slot = _free.TryPop(out Slot? free) ? free : AddSlot(KeyVersion.Of(SiblingSet.Empty, context.Now));
+        if (_slots.Count - _free.Count + bodies.Count > PrepareRecord.SlotsMax)
+            return runs.Abort(transaction, TransactionErrors.Conflict);
+        var record = new PrepareRecord(PrepareState.Prepared, transaction.Id.Number, participants, bodies[0], program);
+        Slot slot = TakeSlot(context);
         (transaction.Stage, slot.Holder, slot.NoticeAt) = (HoldStage.Prepared, transaction, context.Now + Patience);
         _used.Add(transaction.Id.Number, slot);
-        ReadOnlyMemory<byte> body = EntryBody.Encode(lastBallot: 0, writes);
-        Store(context, slot, new PrepareRecord(PrepareState.Prepared, transaction.Id.Number, participants, body, program));
+        if (bodies.Count > 1)
+            StoreFurther(context, slot, bodies.Skip(1).Select(body => record with { Writes = body }));
+        Store(context, slot, record);
         return runs.ReplyOf(transaction);
     }
 
@@ -91,7 +93,12 @@ internal sealed class Prepares(GroupKeys keys, TransactionRuns runs, Group group
         }
 
         // The copies let the next request continue at once. Old ones may use pages that are freed by now.
-        if (holder.Copies.TrueForAll(copy => context.Now - copy.Start?.ReadAt <= keys.Stored.VersionAgeMax))
+        if (slot.Further.Count > 0)
+        {
+            keys.PublishInParts(context, [.. slot.Further.Prepend(slot).SelectMany(static one => WritesOf(one.Record!))]);
+            keys.Holds.End(holder);
+        }
+        else if (holder.Copies.TrueForAll(copy => context.Now - copy.Start?.ReadAt <= keys.Stored.VersionAgeMax))
         {
             runs.Publish(context, holder);
         }
@@ -102,6 +109,7 @@ internal sealed class Prepares(GroupKeys keys, TransactionRuns runs, Group group
         }
 
         slot.NoticeAt = context.Now + Patience;
+        FreeFurther(context, slot);
         Store(context, slot, record with { State = PrepareState.Committed, Writes = default, Program = null });
         return record.Program;
     }
@@ -131,17 +139,21 @@ internal sealed class Prepares(GroupKeys keys, TransactionRuns runs, Group group
     private void Inherit(IActorContext context, Slot slot, PrepareRecord record)
     {
         (slot.Record, slot.NoticeAt) = (record, context.Now);
-        _used.Add(record.Transaction, slot);
+        if (!_used.TryAdd(record.Transaction, slot))
+            _used[record.Transaction].Further.Add(slot);
         if (record.State != PrepareState.Prepared)
             return;
-        slot.Holder =
+        LeaderTransaction holder = _used[record.Transaction].Holder ??=
             new LeaderTransaction(new TransactionId(context.Self, record.Transaction, 0), nowMillis: 0) { Stage = HoldStage.Prepared };
-        keys.Holds.Keep(slot.Holder, context.Now);
+        keys.Holds.Keep(holder, context.Now);
         foreach (KeyWrite write in WritesOf(record))
-            keys.Holds.Take(slot.Holder, write.Key);
+            keys.Holds.Take(holder, write.Key);
     }
 
     private StoreKey NextKey() => _nextKey ??= PrepareRecord.KeyOf(_slots.Count, group.Partitions[0], partitions);
+
+    private Slot TakeSlot(IActorContext context) =>
+        _free.TryPop(out Slot? free) ? free : AddSlot(KeyVersion.Of(SiblingSet.Empty, context.Now));
 
     private Slot AddSlot(KeyVersion stored)
     {
@@ -153,18 +165,51 @@ internal sealed class Prepares(GroupKeys keys, TransactionRuns runs, Group group
     private void Free(IActorContext context, Slot slot)
     {
         _used.Remove(slot.Record!.Transaction);
+        FreeFurther(context, slot);
         _free.Push(slot);
         Store(context, slot, record: null);
     }
 
+    private void FreeFurther(IActorContext context, Slot first)
+    {
+        foreach (Slot slot in first.Further)
+        {
+            _free.Push(slot);
+            Store(context, slot, record: null);
+        }
+
+        first.Further.Clear();
+    }
+
+    // These records are parts of the entry with the first one, so a group has all of them or none.
+    private void StoreFurther(IActorContext context, Slot first, IEnumerable<PrepareRecord> records)
+    {
+        List<KeyWrite> writes = [];
+        foreach (PrepareRecord record in records)
+        {
+            first.Further.Add(TakeSlot(context));
+            KeyVersion before = Replace(context, first.Further[^1], record);
+            writes.Add(first.Further[^1].Version.ToWrite(first.Further[^1].Key, before));
+        }
+
+        keys.PublishInParts(context, [.. writes]);
+    }
+
     private void Store(IActorContext context, Slot slot, PrepareRecord? record)
+    {
+        KeyVersion before = Replace(context, slot, record);
+        keys.State.Write(slot.Key, before, slot.Version, slot.Version.Bytes);
+    }
+
+    /// <returns>The earlier version of the slot.</returns>
+    private KeyVersion Replace(IActorContext context, Slot slot, PrepareRecord? record)
     {
         ReadOnlyMemory<byte> bytes = record?.Encode() ?? default;
         ulong ballot = keys.State.NextBallot(context).Counter;
         var next =
             KeyVersion.OfLone(SiblingSetCodec.EncodeLone(ballot, bytes.Span, context.ClusterNow.ToUnixTimeMilliseconds(), 0), context.Now);
-        keys.State.Write(slot.Key, slot.Version, next, bytes.Length);
-        (slot.Version, slot.Record) = (next, record);
+        (KeyVersion before, slot.Version, slot.Record) = (slot.Version, next, record);
+        return before;
     }
 
     private sealed class Slot(StoreKey key)
@@ -176,7 +221,10 @@ internal sealed class Prepares(GroupKeys keys, TransactionRuns runs, Group group
         /// <summary>Null exactly while the slot is free.</summary>
         public PrepareRecord? Record { get; set; }
 
-        /// <summary>Set exactly while the record is a prepare.</summary>
+        /// <summary>For the first slot of a large prepare: the others, whose records differ only in their writes.</summary>
+        public List<Slot> Further { get; } = [];
+
+        /// <summary>Set exactly while the record is the first of a prepare.</summary>
         public LeaderTransaction? Holder { get; set; }
 
         /// <summary>When the leader next takes the coordinator for silent.</summary>

@@ -17,6 +17,8 @@ internal sealed class RegisterCopy(StoreKey key, LeaderTransaction owner, Regist
 
     public override bool NeedsStart => Start is null;
 
+    protected override long EntriesBytes => _value?.Content.Tree.Entries.Bytes ?? 0;
+
     public override void Begin(IActorContext context, KeyVersion start, long firstVersion)
     {
         base.Begin(context, start, firstVersion);

@@ -31,6 +31,9 @@ internal sealed class StoredKeys(PageOptions pages, NodeId self)
     /// <summary>The unused pages of a tree stay for much longer than this.</summary>
     public TimeSpan VersionAgeMax => pages.Grace / 4;
 
+    /// <summary>A longer string is edited in place of being written whole.</summary>
+    public int ShortStringBytesMax => pages.Shape.InlineBytesMax;
+
     /// <summary>A record has been loaded since the leader last reset this.</summary>
     public bool HasNews { get; set; }
 
@@ -89,7 +92,8 @@ internal sealed class StoredKeys(PageOptions pages, NodeId self)
 
     private KeyVersion? Decode(IActorContext context, StoreKey key, ReadOnlyMemory<byte> bytes)
     {
-        if (SiblingSetCodec.TryReadLone(bytes, out _, out _, out ulong ballot) && ballot > 0)
+        if (SiblingSetCodec.TryReadLone(bytes, out ReadOnlyMemory<byte> text, out _, out ulong ballot) && ballot > 0
+            && text.Length < OpenValues.ReadStringBytesMin)
             return KeyVersion.OfLone(bytes, context.Now);
         PageStore store = _pages ??= PageStore.Of(context);
         if (!_damaged.Contains(key) && !store.IsDamaged(key)

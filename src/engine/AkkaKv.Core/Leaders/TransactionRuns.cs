@@ -5,6 +5,7 @@ using AkkaKv.Core.Holds;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Operations;
 using AkkaKv.Core.Pages;
+using AkkaKv.Core.Replica;
 using AkkaKv.Core.Versions;
 
 namespace AkkaKv.Core.Leaders;
@@ -13,8 +14,13 @@ namespace AkkaKv.Core.Leaders;
 /// <remarks>A task takes all its keys or none, so two tasks within one group never wait for each other in a circle.</remarks>
 internal sealed class TransactionRuns(GroupKeys keys, TransactionLimits limits)
 {
-    /// <summary>The changes of one transaction in one group. They travel as one message, and are stored as one record.</summary>
-    public const long EntryBytesMax = 32 << 20;
+    // Larger changes take several entries.
+    private const long EntryBytesMax = 4 << 20;
+
+    private readonly long _writtenBytesMax = limits.WrittenBytesMaxOf(keys.Registers.ValueBytesMax);
+
+    // The change of one key is not divided, and must fit a message.
+    private readonly long _keyBytesMax = ObjectBounds.MergedOf(keys.Registers.ValueBytesMax);
 
     // By step: the key; its version if the transaction must still read it; and for a register the number of its next write.
     private readonly List<(StoreKey Key, KeyVersion? Start, long FirstVersion)> _found = [];
@@ -94,14 +100,22 @@ internal sealed class TransactionRuns(GroupKeys keys, TransactionLimits limits)
     /// <inheritdoc cref="Commit"/>
     public void Publish(IActorContext context, LeaderTransaction transaction)
     {
+        if (transaction.LargeWrites is { } writes)
+            keys.PublishInParts(context, writes);
         foreach (KeyCopy copy in transaction.Copies)
         {
-            if (copy.Start is { } start)
+            if (copy.Start is { } start && (transaction.LargeWrites is null || copy.Written is null))
                 keys.Publish(context, copy.Key, start, copy.Version!, copy.EntryBytes);
         }
 
         End(transaction);
     }
+
+    /// <summary>The changes of a finished transaction. Each is encoded when it is asked for.</summary>
+    /// <exception cref="PageUnavailableException">The transaction must abort.</exception>
+    public IEnumerable<KeyWrite> WritesOf(IActorContext context, LeaderTransaction transaction) => transaction.LargeWrites
+        ?? transaction.Copies.Where(static copy => copy.Written is not null)
+            .Select(copy => keys.State.Encode(context, copy.Key, copy.Start!, copy.Version!));
 
     /// <summary>Ends the holds. The reply waits for all that the transaction has read, because an error may show that too.</summary>
     public void End(LeaderTransaction transaction)
@@ -205,8 +219,8 @@ internal sealed class TransactionRuns(GroupKeys keys, TransactionLimits limits)
                 return TransactionErrors.Refused(refusal.Text);
             if ((replyBytes += result.Reply.Length) > task.ReplyBytesMax)
                 return RequestErrors.ObjectTooLarge(replyBytes, task.ReplyBytesMax);
-            if (copy.ChangeBytes > EntryBytesMax)
-                return TransactionErrors.TooManyWrites(EntryBytesMax);
+            if (transaction.ChangeBytes > _writtenBytesMax || transaction.FilledBytes > limits.Bytes)
+                return TransactionErrors.TooManyWrites(transaction.FilledBytes > limits.Bytes ? limits.Bytes : _writtenBytesMax);
             _results.Add(result);
         }
 
@@ -245,14 +259,32 @@ internal sealed class TransactionRuns(GroupKeys keys, TransactionLimits limits)
                     return full;
                 bytes += copy.EntryBytes;
             }
+
+            return bytes > EntryBytesMax || transaction.Copies.Count > keys.PartWritesMax ? EncodeIfLarge(context, transaction) : null;
         }
         catch (PageUnavailableException failure)
         {
             PageStore.Report(context, failure);
             return TransactionErrors.Conflict;
         }
+    }
 
-        // A single value has a limit of its own.
-        return bytes > EntryBytesMax && transaction.Copies.Count > 1 ? TransactionErrors.TooManyWrites(EntryBytesMax) : null;
+    // Only the encoding shows whether a long string is an edit.
+    private KvError? EncodeIfLarge(IActorContext context, LeaderTransaction transaction)
+    {
+        (List<KeyWrite> writes, long bytes) = ([], 0);
+        foreach (KeyWrite write in WritesOf(context, transaction))
+        {
+            if (write.Object.Length > _keyBytesMax)
+                return TransactionErrors.TooLarge(_keyBytesMax);
+
+            // The objects have metadata beside the bytes of their commands.
+            if ((bytes += write.Object.Length) > 2 * _writtenBytesMax)
+                return TransactionErrors.TooManyWrites(_writtenBytesMax);
+            writes.Add(write);
+        }
+
+        transaction.LargeWrites = bytes > EntryBytesMax || writes.Count > keys.PartWritesMax ? [.. writes] : null;
+        return null;
     }
 }

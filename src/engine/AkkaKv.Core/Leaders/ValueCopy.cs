@@ -22,6 +22,8 @@ internal sealed class ValueCopy(StoreKey key, LeaderTransaction owner) : KeyCopy
 
     public override bool NeedsStart => Start is null || (Version!.IsUnread && _run is null);
 
+    protected override long EntriesBytes => Version!.Set.StoredEntries.Bytes;
+
     public override KvError? Flush(IActorContext context, KeyRunner runner)
     {
         if (_run is not { } run)

@@ -47,7 +47,7 @@ internal sealed class OpenValues(long bytesMax, long stringBytesMax = 0)
     private const int ValueBytes = 2048;
 
     // A shorter string is read again in about the time of a round trip.
-    private const int ReadStringBytesMin = 1 << 20;
+    public const int ReadStringBytesMin = 1 << 20;
 
     private readonly Dictionary<StoreKey, LinkedListNode<OpenValue>> _byKey = [];
     private readonly LinkedList<OpenValue> _byUse = new();

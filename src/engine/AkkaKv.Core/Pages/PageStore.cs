@@ -171,6 +171,13 @@ public sealed class PageStore(IRecordReader store, PageOptions options)
             value.Proposed = entries;
     }
 
+    /// <summary>The same for a long string that the leader has edited.</summary>
+    internal void OnEditApplied(StoreKey key, SiblingSet edited)
+    {
+        if (!store.Owns(key))
+            Values.NoteRead(key, edited);
+    }
+
     /// <inheritdoc cref="Attach"/>
     internal StoredVersion VersionOf(StoreKey key, ObjectHead stored)
     {

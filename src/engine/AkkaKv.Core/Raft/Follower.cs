@@ -112,7 +112,7 @@ internal sealed class Follower(MemberState state)
         _leaderCommit = Math.Max(_leaderCommit, append.Commit);
 
         // The disk or the replicas lag, so the request is lost as in a network. A tail without a commit has the leader's own bound.
-        if (Log.TailBytes >= state.Options.TailBytesMax && Log.Applied.Last.Index < Log.Commit)
+        if (Log.TailBytes >= state.Options.TailBytesMax && Log.HasUnapplied)
             return;
         if (append.Previous.Index < Log.Commit || !Log.Contains(append.Previous))
         {

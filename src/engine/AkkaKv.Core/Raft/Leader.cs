@@ -50,7 +50,7 @@ internal sealed class Leader
     public RequestTable Requests { get; }
 
     /// <summary>False after the term or the seal, during a transfer, and while too many bytes wait for their commit.</summary>
-    public bool TakesProposals => !_isDeposed && !Log.HasSeal && _transfer is null && Log.TailBytes < Options.TailBytesMax;
+    public bool TakesProposals => IsOpen && Log.TailBytes < Options.TailBytesMax;
 
     /// <summary>Up to this index a majority has written the log. Only a power cut can still lose these entries.</summary>
     public long Acknowledged { get; private set; }
@@ -84,15 +84,22 @@ internal sealed class Leader
             && !(self._state.Now - one.SilentSince >= self.Options.QuorumTimeout)
             && (!one.Responder.IsRecovering || self.AdmissionOf(one) is not null)) | Options.SelfMask);
 
+    // A request that has begun may pass the bound of the tail.
+    private bool IsOpen => !_isDeposed && !Log.HasSeal && _transfer is null;
+
     private RaftLog Log => _state.Log;
 
     private RaftOptions Options => _state.Options;
 
     /// <summary>Appends the effects of the requests of one pass.</summary>
+    /// <param name="parts">The bodies of the <see cref="EntryKind.Part"/> entries before it.</param>
     /// <returns>The index for which their replies wait.</returns>
-    public long Propose(ReadOnlyMemory<byte> body, RequestOutcome[] outcomes, bool needsSync)
+    public long Propose(
+        ReadOnlyMemory<byte> body, RequestOutcome[] outcomes, bool needsSync, ReadOnlySpan<ReadOnlyMemory<byte>> parts = default)
     {
-        Invariant.Require(TakesProposals, "the host asks before it runs requests", Log.Last);
+        Invariant.Require(IsOpen, "the host asks before it runs requests", Log.Last);
+        foreach (ReadOnlyMemory<byte> part in parts)
+            Log.Append([new LogEntry(NextId(), EntryKind.Part, part, Outcomes: []) { NeedsSync = false }]);
         Log.Append([new LogEntry(NextId(), EntryKind.Data, body, outcomes) { NeedsSync = needsSync }]);
         return Log.Last.Index;
     }

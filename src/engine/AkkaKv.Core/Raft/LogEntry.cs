@@ -27,6 +27,9 @@ internal enum EntryKind : byte
 
     /// <summary>Ends the log. Only no-ops follow it.</summary>
     Seal,
+
+    /// <summary>Some effects of the next <see cref="Data"/> entry. They are void if the term ends before that.</summary>
+    Part,
 }
 
 /// <param name="Body">The changed records, which the log does not read.</param>
@@ -42,6 +45,8 @@ internal sealed record LogEntry(EntryId Id, EntryKind Kind, ReadOnlyMemory<byte>
     /// <summary>The host's decoded form of the body, so that it decodes each entry once. Null before that.</summary>
     public object? Decoded { get; set; }
 
+    public bool HasBody => Kind is EntryKind.Data or EntryKind.Part;
+
     public long Bytes { get; } = OverheadBytes + Body.Length + BytesOf(Outcomes);
 
     public static long BytesOf(ReadOnlySpan<LogEntry> entries)
@@ -51,6 +56,11 @@ internal sealed record LogEntry(EntryId Id, EntryKind Kind, ReadOnlyMemory<byte>
             bytes += entry.Bytes;
         return bytes;
     }
+
+    /// <summary>False when an entry changes nothing, by its kind or as a void part.</summary>
+    /// <param name="fromIt">The entry, and those after it.</param>
+    public static bool TakesEffect(IEnumerable<LogEntry> fromIt) =>
+        fromIt.FirstOrDefault(static entry => entry.Kind != EntryKind.Part) is { Kind: EntryKind.Data };
 
     private static long BytesOf(RequestOutcome[] outcomes)
     {

@@ -49,7 +49,7 @@ internal static class MessageRules
         EntryId last = append.Previous;
         foreach (LogEntry entry in append.Entries)
         {
-            if (entry.Id.Index != last.Index + 1 || entry.Id.Term < last.Term || entry.Kind > EntryKind.Seal)
+            if (entry.Id.Index != last.Index + 1 || entry.Id.Term < last.Term || entry.Kind > EntryKind.Part)
                 return false;
             last = entry.Id;
         }

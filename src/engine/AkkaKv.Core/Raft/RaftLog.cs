@@ -48,7 +48,10 @@ internal sealed class RaftLog
     public long Synced => _synced.Index;
 
     /// <summary>The host may apply the entries up to this index: they are committed, and precede their keys in the store.</summary>
-    public long Applicable => Math.Min(Commit, Written);
+    public long Applicable => WithoutOpenParts(Math.Min(Commit, Written));
+
+    /// <summary>Entries will be applied without any further one.</summary>
+    public bool HasUnapplied => WithoutOpenParts(Commit) > Applied.Last.Index;
 
     /// <summary>False until the member has the state from which the log begins.</summary>
     public bool HasStart => Last.Index >= EntryId.StartIndex;
@@ -74,6 +77,9 @@ internal sealed class RaftLog
 
     /// <summary>An entry after the base. All entries after the applied one are in memory.</summary>
     public LogEntry At(long index) => _entries[CountUpTo(index) - 1];
+
+    /// <summary>True for an applicable part whose term has ended before its last entry.</summary>
+    public bool IsVoid(long index) => At(index).Kind == EntryKind.Part && !LogEntry.TakesEffect(_entries.Skip(CountUpTo(index) - 1));
 
     /// <summary>The entries after an index in memory, until they have so many bytes.</summary>
     public LogEntry[] After(long index, long bytesMax)
@@ -141,6 +147,14 @@ internal sealed class RaftLog
     }
 
     private int CountUpTo(long index) => (int)(index - Base.Index);
+
+    // Only the entry after some parts shows whether they are void.
+    private long WithoutOpenParts(long index)
+    {
+        while (index > Applied.Last.Index && At(index).Kind == EntryKind.Part)
+            index--;
+        return index;
+    }
 
     private void Add(LogEntry entry)
     {

@@ -19,6 +19,9 @@ internal interface ILoggedChanges
 /// <param name="Includes">The version of an object without pages that this one includes.</param>
 internal sealed record LoggedChange(StoreKey Key, ReadOnlyMemory<byte> Object, ulong Includes, ILoggedChanges Round) : Message
 {
+    /// <summary>It edits a string that the replica has replaced, and waits for a fetch of the result from another owner.</summary>
+    public bool LacksBase { get; internal set; }
+
     public void End(IActorContext context, ReplicaOutcome outcome) => Round.OnEnded(context, this, outcome);
 }
 
@@ -45,6 +48,8 @@ internal sealed class LoggedWrites(StagedRecords<SiblingSet, ReplicaChange> reco
         var request =
             new ReplicaMergeRequest(key, logged.Object, Ticket: 0, context.Self) { Source = logged.Round.Source, UsesReserve = true };
         var change = new ReplicaChange.Merge(request) { Logged = logged };
+        if (unread.IsAtRest(key) && pages.TryEdit(context, key, change))
+            return;
         ReadOnlyMemory<byte> stored = unread.IsAtRest(key) && context.Store.TryRead(key, out ReadOnlyMemory<byte> found) ? found : default;
         records.Change(context, key, change, stored);
     }

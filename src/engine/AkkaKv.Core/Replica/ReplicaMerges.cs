@@ -31,7 +31,10 @@ internal sealed class ReplicaMerges(
         }
 
         NodeId sender = merge.Source ?? merge.ReplyTo.Node;
-        if (pages.Incoming.Resolve(context, work, change, merge.Object, sender) is not { } incoming)
+        SiblingSet? incoming = pages.Incoming.Resolve(context, work, change, merge.Object, sender);
+        change.Logged?.LacksBase =
+            incoming is null && ObjectHead.TryDecode(merge.Object, out ObjectHead edit) && KeptPayload.MayHaveLostBase(edit, staged);
+        if (incoming is null)
             return;
         (bool includesAll, long now) = (incoming.Includes(staged), context.ClusterNow.ToUnixTimeMilliseconds());
         change.KeepsRenewal = !includesAll && PutRules.MissesRenewal(staged, incoming.Seen, now);
@@ -56,7 +59,9 @@ internal sealed class ReplicaMerges(
     {
         if (merge.Logged is { } logged)
         {
-            logged.End(context, outcome);
+            // No reachable owner has the result of the edit, and none may ever have it. Its leader then logs the whole string.
+            bool isSkipped = logged.LacksBase && outcome is ReplicaOutcome.PagesMissing or ReplicaOutcome.Busy;
+            logged.End(context, isSkipped ? ReplicaOutcome.Done : outcome);
             return;
         }
 

@@ -1,6 +1,7 @@
 using AkkaKv.Api;
 using AkkaKv.Core.Holds;
 using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Pages;
 using AkkaKv.Core.Registers;
 using AkkaKv.Core.Structures;
 using AkkaKv.Core.Versions;
@@ -64,13 +65,14 @@ internal sealed class ReplicaSpace(StagedRecords<SiblingSet, ReplicaChange> reco
             return;
         }
 
-        SiblingSet marked = work.Key.IsStrong || work.WritesUnderWay > 0 ? held : held.WithExpiryMarkers(now);
+        bool isChanging = work.WritesUnderWay > 0 || MayBeEdited(context, work.Key, held);
+        SiblingSet marked = work.Key.IsStrong || isChanging ? held : held.WithExpiryMarkers(now);
         bool hasEnded = life.DueMillis != 0 && (!StructuredValue.HasAnyValue(held, now) || HasHiddenRemains(work.Key, held, now));
         bool hasHistory = fence.Buckets.RetentionOf(work.Key) is not null;
         bool isLogged = hasHistory && marked == held && life.DueMillis > 0 && life.DueMillis <= now
             && NeedsRecord(context, work, change.Request, hasEnded);
         var retry = new RecordLife(now + RetryMillis, IsDead: false);
-        if (marked != held || work.WritesUnderWay > 0)
+        if (marked != held || isChanging)
             life = retry; // The store may refuse the write.
         else if (!RegisterState.IntentOf(work.Key, held).IsEmpty)
             life = life.DueMillis > now ? life : Sweep(context, work.Key, retry);
@@ -110,6 +112,11 @@ internal sealed class ReplicaSpace(StagedRecords<SiblingSet, ReplicaChange> reco
             Expiries = change.Expiries,
             OnlyLists = change.Request.OnlyLists,
         });
+
+    // An entry of a log that prolongs a long string does not have its bytes.
+    private static bool MayBeEdited(IActorContext context, StoreKey key, SiblingSet held) =>
+        !key.IsStrong && context.Shared.Find<LogTails>()?.MayChange(key) is true
+        && !KeptPayload.OnlyOf(held, PageStore.Of(context).Options.Shape.InlineBytesMax).IsEmpty;
 
     // The expiry of a field, of a collection or of one key of a tag leaves no marker. Watches learn of it because the same object is
     // written again. A register that has ended needs no such record, because its removal is a write.

@@ -179,7 +179,7 @@ internal sealed class HostedMember
     }
 
     private static bool HasBodies(AppendRequest append) =>
-        Array.TrueForAll(append.Entries, static entry => entry.Kind != EntryKind.Data || EntryBody.Of(entry) is not null);
+        Array.TrueForAll(append.Entries, static entry => !entry.HasBody || EntryBody.Of(entry) is not null);
 
     private NodeId? NodeOf(int? rank) => rank is { } known ? Group.Members[known] : null;
 

@@ -40,7 +40,7 @@ public sealed class Workspace
     internal Workspace(int valueBytesMax, TransactionLimits limits, RandomSource random)
     {
         (_valueBytesMax, _random) = (valueBytesMax, random);
-        WrittenBytesMax = Math.Max(limits.Bytes, Math.Max(128 << 20, 2L * valueBytesMax));
+        WrittenBytesMax = limits.WrittenBytesMaxOf(valueBytesMax);
     }
 
     /// <summary>It has the commands of an earlier transaction.</summary>

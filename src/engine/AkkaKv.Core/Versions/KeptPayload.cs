@@ -93,6 +93,11 @@ public static class KeptPayload
         return true;
     }
 
+    /// <summary>True when an expiry, or a write that an edit has not seen, may have taken the payload that the edit needs.</summary>
+    public static bool MayHaveLostBase(ObjectHead edit, SiblingSet held) => edit.KeepsPayload
+        && (!edit.Seen.Covers(held.Seen)
+            || Array.Exists(held.StoredPlain, static one => one.Content is { IsTombstone: true, ExpiresAtMillis: > 0 }));
+
     /// <summary>True when a set is a later version of the held one.</summary>
     public static bool Follows(SiblingSet set, SiblingSet held) => set.Seen.Covers(held.Seen) && !held.Includes(set);
 

@@ -190,7 +190,7 @@ internal static class RaftMessages
         for (int at = 0; at < entries.Length; at++)
         {
             last = new EntryId(reader.Within(last.Term, term, "the terms of entries rise up to the leader's"), last.Index + 1);
-            var kind = (EntryKind)reader.Count(0, (int)EntryKind.Seal, "the kind of an entry is known");
+            var kind = (EntryKind)reader.Count(0, (int)EntryKind.Part, "the kind of an entry is known");
             Fields.Require(!hasSeal || kind == EntryKind.NoOp, "only no-ops follow a seal", last);
             hasSeal |= kind == EntryKind.Seal;
             (bool needsSync, RequestOutcome[] outcomes) = (reader.Flag(), reader.ArrayOf<RequestOutcome>());

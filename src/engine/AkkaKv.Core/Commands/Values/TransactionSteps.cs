@@ -13,7 +13,7 @@ internal static class TransactionSteps
     /// <summary>Its reply changes with each write of the key, and at its expiry. Only a transaction runs it.</summary>
     public const string VersionName = "kv.version";
 
-    /// <summary>Keeps other transactions from changing the keys with a prefix, which is its argument. Only a log's leader runs it.</summary>
+    /// <summary>Keeps other transactions from changing the keys that begin with its argument. Only a log's leader runs it.</summary>
     public const string RangeName = "kv.range";
 
     private const string DumpName = "kv.dump";
