@@ -13,7 +13,9 @@ internal sealed class LeaseClock(int registersMax)
     /// <summary>The registers with locks that a node times; about 50 MB.</summary>
     public const int RegistersOfNodeMax = 131_072;
 
-    private readonly OrderedDictionary<StoreKey, Dictionary<long, TimeSpan>> _seen = [];
+    // The registers in the order in which they got their locks, each with the time of each lease's version.
+    private readonly LinkedList<(StoreKey Key, Dictionary<long, TimeSpan> Times)> _byAge = new();
+    private readonly Dictionary<StoreKey, LinkedListNode<(StoreKey Key, Dictionary<long, TimeSpan> Times)>> _seen = [];
 
     public void Observe(StoreKey key, ValueContent durable, TimeSpan now) =>
         Observe(key, (RegisterCodec.HasLocks(durable) ? RegisterCodec.Decode(durable) : null) ?? RegisterContent.Empty, now);
@@ -22,18 +24,27 @@ internal sealed class LeaseClock(int registersMax)
     {
         if (content.Locks.IsEmpty)
         {
-            _seen.Remove(key);
+            Forget(key);
             return;
         }
 
         var times = new Dictionary<long, TimeSpan>();
         foreach (LockLease lease in content.Leases)
             times[lease.Version] = now - AgeOf(key, lease, now);
-        _seen[key] = times;
+        if (_seen.TryGetValue(key, out var known))
+            known.ValueRef.Times = times;
+        else
+            _seen.Add(key, _byAge.AddLast((key, times)));
         if (_seen.Count > registersMax)
-            _seen.RemoveAt(0);
+            Forget(_byAge.First!.Value.Key);
     }
 
     public TimeSpan AgeOf(StoreKey key, LockLease lease, TimeSpan now) =>
-        _seen.TryGetValue(key, out var times) && times.TryGetValue(lease.Version, out TimeSpan since) ? now - since : TimeSpan.Zero;
+        _seen.TryGetValue(key, out var known) && known.Value.Times.TryGetValue(lease.Version, out TimeSpan since) ? now - since : default;
+
+    private void Forget(StoreKey key)
+    {
+        if (_seen.Remove(key, out var known))
+            _byAge.Remove(known);
+    }
 }
