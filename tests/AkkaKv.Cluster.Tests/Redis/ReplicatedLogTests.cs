@@ -12,6 +12,7 @@ public sealed class ReplicatedLogTests(ITestOutputHelper output)
     internal static readonly ClusterShape Shape = RedisCluster.Shape with
     {
         Wrapper = static (_, _) => ["env", "AKKAKV_INTERNAL_LOG=1"],
+        Settings = [.. RedisCluster.Shape.Settings, "--Node:Loops=2"],
         HasLongTimeout = true,
     };
 

@@ -18,7 +18,7 @@ public sealed class ScanTests
     {
         _pages = new PageStore(_stored, new PageOptions());
         _tree = new PagedKey(PageShape.Default).Fill("sadd", "m#", 5000).Set.StoredEntries.CopyTo(_pages.SourceOf(Key));
-        Save(_tree.Root);
+        _stored.Save(_tree.Root, _pages.SourceOf(Key));
     }
 
     [Fact]
@@ -69,27 +69,5 @@ public sealed class ScanTests
 
         JoinedLeaves.Decode(joined.AsMemory(..^1)).ShouldBeNull();
         JoinedLeaves.Decode((byte[])[.. joined, .. joined[1..]]).ShouldBeNull();
-    }
-
-    private void Save(EntryNode node)
-    {
-        Array.ForEach(node.Height == 0 ? [] : node.Children, Save);
-        node.Page = (ulong)_stored.ByKey.Count + 1;
-        _stored.ByKey.Add(PageKeys.Of(Key, node.Page), node.Encode().ToArray());
-        node.BecomeSaved(_pages.SourceOf(Key));
-    }
-
-    private sealed class StoredPages : IRecordReader
-    {
-        public Dictionary<StoreKey, byte[]> ByKey { get; } = [];
-
-        public int Reads { get; private set; }
-
-        public StoreOutcome Read(StoreKey key, StoreSpace space, out ReadOnlyMemory<byte> stored)
-        {
-            Reads++;
-            stored = ByKey[key];
-            return StoreOutcome.Done;
-        }
     }
 }
