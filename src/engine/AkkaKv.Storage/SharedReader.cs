@@ -14,6 +14,8 @@ internal sealed class SharedReader(StoreReader own, StoreReader?[] all, Func<ulo
 
     public string? Shortage => own.Shortage;
 
+    public bool IsFull => own.IsFull;
+
     public bool IsReadOnly => own.IsReadOnly;
 
     public long RecordsWritten => own.RecordsWritten;

@@ -31,7 +31,11 @@ internal sealed class StoreReader(
 
     public required Func<string?> DescribeShortage { get; init; }
 
+    public required Func<bool> IsMemoryFull { get; init; }
+
     public string? Shortage => DescribeShortage();
+
+    public bool IsFull => IsMemoryFull() || !backend.HasSpace(freesSpace: false);
 
     /// <summary>Keeps the compiler from removing the loads of a prefetch.</summary>
     public int Loaded { get; private set; }

@@ -1,4 +1,6 @@
 using AkkaKv.Core.Gateway;
+using AkkaKv.Core.Groups;
+using AkkaKv.Core.Holds;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Leaders;
 using AkkaKv.Core.Raft;
@@ -6,7 +8,6 @@ using AkkaKv.Core.Replication;
 using AkkaKv.Core.Tests.Harness;
 using AkkaKv.Core.Tests.Ordering;
 using AkkaKv.Core.Tests.Origins;
-using AkkaKv.Core.Holds;
 
 namespace AkkaKv.Core.Tests.Leaders;
 
@@ -47,6 +48,19 @@ public sealed class LateTaskTests
         World.RunAll(Leader.Node, "rpush q x").ShouldBe(["1"]);
 
         Ask(RequestOf(new CommitTask(younger, []) { Continues = true }))!.Value.Outcome.ShouldBe(LeaderOutcome.Refused);
+    }
+
+    [Fact]
+    public void A_leader_drops_the_prepare_of_a_log_that_has_ended_without_a_seal()
+    {
+        var transaction = new TransactionId(Leader with { Role = ActorRole.Caller }, Number: 77, BeganTicks: 0);
+        LogAddress other = _cluster.GroupOf("k").Address with { Name = new LogName(Epoch: 9, FirstPartition: 0) };
+        Ask(RequestOf(new HoldTask(transaction, [StepOf("set k 7")])));
+        Ask(RequestOf(new CommitTask(transaction, []) { Continues = true, Participants = [other] }))!.Value.Outcome.ShouldBe(LeaderOutcome.Done);
+
+        _cluster.Kill(Leader.Node);
+
+        World.RunAll(_cluster.OtherThanLeadersOf("k"), "incr k").ShouldBe(["1"]);
     }
 
     private static LogStep StepOf(string line)

@@ -1,3 +1,4 @@
+using System.Collections;
 using System.Reflection;
 using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Kernel;
@@ -34,6 +35,7 @@ internal static class LeaderMutants
         Of("a new leader reads no slots", LogDrills.ReadPreparedKeyAtNewLeader, ActorRole.Groups,
             () => OfLeaders(static leader => Set(PreparesOf(leader), $"<{nameof(Prepares.IsLoaded)}>k__BackingField", true))),
         Of("a settlement leaves the holds", LogDrills.PrepareAfterSettlement, ActorRole.Groups, SettlesOnlyPrepares),
+        Of("seals a log with prepares", LogDrills.ChangeMembersDuringPrepare, ActorRole.Groups, () => OfLeaders(ForgetPreparesAtTheEnd)),
         Of("a follower does not sync a strong key", LogDrills.CutPowerAfterStrongWrite, ActorRole.Groups,
             () => new ChangesInput(SyncsNoStrongKey), Durability.None),
         new(Prefix + "a read passes the changes of a transaction across groups, in a sweep", TransactionChecker.Serial,
@@ -130,6 +132,12 @@ internal static class LeaderMutants
         var held = Get<Dictionary<StoreKey, KeyCopy>>(Get<GroupKeys>(leader, "_keys").Holds, "_byKey");
         foreach (KeyCopy copy in held.Values.Where(static copy => copy.Owner.Stage == HoldStage.Prepared).ToArray())
             held.Remove(copy.Key);
+    }
+
+    private static void ForgetPreparesAtTheEnd(Leadership leader)
+    {
+        if (leader.IsClosing)
+            Get<IDictionary>(PreparesOf(leader), "_used").Clear();
     }
 
     private static Prepares PreparesOf(Leadership leader) => Get<TaskRuns>(leader, "_tasks").Prepares;

@@ -21,6 +21,10 @@ internal sealed record Group(LogAddress Address, NodeId[] Members, int[] Partiti
     /// <returns>−1 for a node that is no member.</returns>
     public int RankOf(NodeId node) => Array.IndexOf(Members, node);
 
+    /// <summary>In the order of the alphabet.</summary>
+    public string[] NamesOf(uint ranks) =>
+        [.. Members.Where((_, rank) => (ranks & (1u << rank)) != 0).Select(static node => node.Name).Order(StringComparer.Ordinal)];
+
     /// <summary>The members among some nodes, as a mask.</summary>
     public uint RanksOf(IReadOnlyCollection<NodeId> nodes)
     {

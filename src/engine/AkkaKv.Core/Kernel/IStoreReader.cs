@@ -10,6 +10,9 @@ public interface IStoreReader : IRecordReader
     /// <summary>For people: which space the node lacks, and what fills it. Null while it has enough.</summary>
     string? Shortage => null;
 
+    /// <summary>The disk or the memory is at its limit, so the store refuses writes that need space.</summary>
+    bool IsFull => false;
+
     /// <summary>A write has failed, so the next opening may find records that the index lacks.</summary>
     bool IsReadOnly => false;
 

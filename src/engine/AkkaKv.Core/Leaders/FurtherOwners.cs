@@ -7,7 +7,7 @@ using AkkaKv.Core.Ring;
 
 namespace AkkaKv.Core.Leaders;
 
-/// <summary>Brings the applied writes of one leader to the owners that only a bucket's larger N has. These are no members of the log.</summary>
+/// <summary>Brings the applied writes of one leader to the owners that only a bucket's larger N has, outside of the log.</summary>
 /// <remarks>It begins with the tail of earlier terms, whose leaders may have ended before they applied it.</remarks>
 internal sealed class FurtherOwners(Leaderships node, Group group, RaftLog log)
 {

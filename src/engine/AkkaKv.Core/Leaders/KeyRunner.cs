@@ -95,12 +95,6 @@ internal sealed class KeyRunner(Leaderships node, IBallots ballots) : IWriteRule
         return result;
     }
 
-    /// <summary>Why a full store does not take a version; null when it does.</summary>
-    public static KvError? RefusalForSpace(IActorContext context, StoreKey key, KeyVersion before, KeyVersion after) =>
-        !context.Store.HasRoomFor(0) && context.Store.Shortage is not null && SpaceRules.NeedsSpace(key, before.Set, after.Set)
-            ? ReplicaErrors.InsufficientStorage([context.Self.Node.Name]).WithShortageOf(context)
-            : null;
-
     // Replicas get only committed versions, so these need no masks.
     private KeyVersion VersionAfter(IActorContext context, StoreKey key, KeyVersion before)
     {

@@ -93,4 +93,6 @@ public sealed record ClientWoken(ulong Transaction, LogName Log, ulong Term, int
 /// <summary>
 /// A leader has a prepare whose coordinator is silent. It repeats this to the first origin of its node until that is settled.
 /// </summary>
-internal sealed record PrepareAbandoned(TransactionId Transaction, LogAddress[] Participants) : Message;
+/// <param name="Participants">Without the groups whose voters are all declared dead.</param>
+/// <param name="HasLostGroup">The transaction has such a group.</param>
+internal sealed record PrepareAbandoned(TransactionId Transaction, LogAddress[] Participants, bool HasLostGroup) : Message;

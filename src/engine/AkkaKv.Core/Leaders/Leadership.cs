@@ -71,11 +71,23 @@ internal sealed class Leadership
     /// <summary>A response waits for these owners too, beside the quorum of its request. The default is none.</summary>
     public QuorumHalf FurtherHolders { get => _replies.FurtherHolders; set => _replies.FurtherHolders = value; }
 
+    /// <inheritdoc cref="FullMembers.Ranks"/>
+    public uint FullRanks { get => Full.Ranks; set => Full.Ranks = value; }
+
+    /// <summary>The full members that get no entries for now, because no quorum and no seal needs them.</summary>
+    public uint Spared => Full.LaggingOf(_leader) is > 0 and var lagging && !IsClosing && FurtherHolders.IsEmpty
+        && _member.IsMajority(_reachable & ~lagging & _leader.HoldersOf(_member.Log.Commit, isSynced: false)) && !_replies.AwaitsMore
+            ? lagging
+            : 0;
+
+    /// <inheritdoc cref="Prepares.Gone"/>
+    public IReadOnlyList<NodeId> Gone { get => Prepares.Gone; set => Prepares.Gone = value; }
+
     /// <summary>The ballots of the term are nearly used up, or a write was lost. The host must have a new term begin.</summary>
     public bool NeedsNewTerm => _isBroken || _keys.State.IsRunningOut;
 
     public bool NeedsTicks => _parked.Count > 0 || _keys.Holds.HasTransactions || !_keys.Blocked.IsEmpty || !Prepares.IsEmpty
-        || AwaitsSync || (IsApplied && !IsLoaded);
+        || AwaitsSync || FullRanks != 0 || (IsApplied && !IsLoaded);
 
     // The replicas have all entries of earlier terms.
     private bool IsApplied => _member.Log.Applied.Last.Index >= _leader.FirstIndex;
@@ -86,6 +98,8 @@ internal sealed class Leadership
     private bool AwaitsSync => _leader.Acknowledged > Math.Max(_member.Log.Commit, _syncedIndex) && CanRun;
 
     private long NewestIndex => HasOpenEntry ? _keys.State.OpenIndex : _member.Log.Last.Index;
+
+    private FullMembers Full => _keys.State.Full;
 
     private Prepares Prepares => _tasks.Prepares;
 
@@ -132,7 +146,11 @@ internal sealed class Leadership
     {
         Observe(context);
         if (CanRun)
+        {
             _keys.Clock.Correct(context);
+            Prepares.DropOrphans(context);
+        }
+
         Resume(context);
         ProposeEntry(context);
     }
@@ -151,6 +169,7 @@ internal sealed class Leadership
         (_hasNews, _needsSync) = (true, _needsSync || AwaitsSync);
         _keys.Stored.OnTick();
         _keys.Bases.OnTick();
+        Full.Poll(context.Now, _leader);
         var check = new CoordinatorCheck(context.Now, context.Self.Node, _node.Reachable);
         _keys.Holds.OnTick(check);
         _keys.Blocked.OnTick(check);
@@ -251,6 +270,7 @@ internal sealed class Leadership
         }
 
         _keys.State.BeginRequest();
+        Full.Needed = FullRanks == 0 || _replies.Suffice(request, _reachable & ~FullRanks) ? null : _group.NamesOf(FullRanks);
         if (request.Task is ProgramTask program && _node.Programs.TryBegin(context, this, open, program))
             _parked.Open(request.Id);
         else if ((request.Task is ProgramTask ? Outcomes.EndOf(ProgramState.Declined, default) : _tasks.Run(context, open)) is { } end)

@@ -45,6 +45,9 @@ internal sealed class NewestState(RaftLog log, ulong term, StoredKeys stored) : 
     /// <summary>About the size of the next entry.</summary>
     public long OpenBytes { get; private set; }
 
+    /// <summary>Decides whether a version may enter the next entry.</summary>
+    public FullMembers Full { get; } = new(log);
+
     public bool HasOpenWrites => _changed.Count + _writes.Count + _parts.Count > 0;
 
     /// <summary>The index of the next entry. The host appends no other between a write and its proposal.</summary>

@@ -112,7 +112,7 @@ internal sealed class Pipelines(GroupKeys keys)
         // One command may have made the value too large for all.
         if (single is null && _error is not null)
             _error = RunWrites(context, task, key, ref after, now, commandsMax: 1);
-        if (after != before && (_error = KeyRunner.RefusalForSpace(context, key, before, after)) is not null)
+        if (after != before && (_error = keys.State.Full.RefusalOf(context, key, before, after)) is not null)
         {
             _results.RemoveRange(first, _results.Count - first);
             return;

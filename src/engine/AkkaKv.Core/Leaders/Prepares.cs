@@ -21,12 +21,18 @@ internal sealed class Prepares(GroupKeys keys, TransactionRuns runs, Group group
     private readonly List<Slot> _slots = [];
     private readonly Stack<Slot> _free = new();
     private readonly OrderedDictionary<ulong, Slot> _used = [];
+
+    // Slots with the records of other logs. Such a log has ended without a seal: its voters were dead, or the cluster was refounded.
+    private readonly Stack<Slot> _orphans = new();
     private StoreKey? _nextKey;
 
     /// <summary>All slots of earlier terms have been read.</summary>
     public bool IsLoaded { get; private set; }
 
-    public bool IsEmpty => _used.Count == 0;
+    public bool IsEmpty => _used.Count + _orphans.Count == 0;
+
+    /// <summary>The nodes that an operator has declared dead.</summary>
+    public IReadOnlyList<NodeId> Gone { get; set; } = [];
 
     /// <summary>Reads the slots, as far as that takes no wait.</summary>
     public void Load(IActorContext context)
@@ -41,6 +47,16 @@ internal sealed class Prepares(GroupKeys keys, TransactionRuns runs, Group group
                 _free.Push(slot);
             else
                 Inherit(context, slot, PrepareRecord.Decode(bytes) ?? throw new InvariantException("a slot has a record of this release"));
+        }
+    }
+
+    /// <summary>Aborts the transactions of logs that have ended without a seal. The other groups of each do the same.</summary>
+    public void DropOrphans(IActorContext context)
+    {
+        while (_orphans.TryPop(out Slot? slot))
+        {
+            _free.Push(slot);
+            Store(context, slot, record: null);
         }
     }
 
@@ -129,7 +145,9 @@ internal sealed class Prepares(GroupKeys keys, TransactionRuns runs, Group group
                 continue;
             slot.NoticeAt = context.Now + Patience;
             var origin = new Address(context.Self.Node, ActorRole.Origin, 0);
-            context.Send(origin, new PrepareAbandoned(new TransactionId(origin, number, BeganTicks: 0), slot.Record!.Participants));
+            LogAddress[] all = slot.Record!.Participants;
+            LogAddress[] living = Array.FindAll(all, log => log.Name == group.Name || !Array.TrueForAll(log.Voters, Gone.Contains));
+            context.Send(origin, new PrepareAbandoned(new(origin, number, BeganTicks: 0), living, living.Length < all.Length));
         }
     }
 
@@ -138,6 +156,12 @@ internal sealed class Prepares(GroupKeys keys, TransactionRuns runs, Group group
 
     private void Inherit(IActorContext context, Slot slot, PrepareRecord record)
     {
+        if (!Array.Exists(record.Participants, log => log.Name == group.Name))
+        {
+            _orphans.Push(slot);
+            return;
+        }
+
         (slot.Record, slot.NoticeAt) = (record, context.Now);
         if (!_used.TryAdd(record.Transaction, slot))
             _used[record.Transaction].Further.Add(slot);
@@ -218,7 +242,7 @@ internal sealed class Prepares(GroupKeys keys, TransactionRuns runs, Group group
 
         public required KeyVersion Version { get; set; }
 
-        /// <summary>Null exactly while the slot is free.</summary>
+        /// <summary>Null exactly while the slot is free, or an orphan.</summary>
         public PrepareRecord? Record { get; set; }
 
         /// <summary>For the first slot of a large prepare: the others, whose records differ only in their writes.</summary>

@@ -189,7 +189,7 @@ internal sealed class RegisterRuns(Leaderships node, GroupKeys keys)
             return null;
         }
 
-        if (after != before && KeyRunner.RefusalForSpace(context, call.Key, before, after) is { } full)
+        if (after != before && keys.State.Full.RefusalOf(context, call.Key, before, after) is { } full)
             return TaskEnd.Refusal(full);
         keys.Publish(context, call.Key, before, after, after.Bytes);
         return RegisterSnapshots.Begin(context, call.Key, result).TryGetValue(out StrongResult? done, out KvError? error)

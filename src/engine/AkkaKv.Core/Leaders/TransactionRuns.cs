@@ -255,7 +255,7 @@ internal sealed class TransactionRuns(GroupKeys keys, TransactionLimits limits)
                     return TransactionErrors.Conflict;
                 if (copy.Flush(context, keys.Runner) is { } refusal)
                     return refusal;
-                if (copy.Written is not null && KeyRunner.RefusalForSpace(context, copy.Key, copy.Start!, copy.Version!) is { } full)
+                if (copy.Written is not null && keys.State.Full.RefusalOf(context, copy.Key, copy.Start!, copy.Version!) is { } full)
                     return full;
                 bytes += copy.EntryBytes;
             }

@@ -30,11 +30,17 @@ internal sealed class WaitingReplies(Leaderships node, Group group, RaftMember m
     private QuorumHalf[] Datacenters => field ??= [.. group.Address.Voters.GroupBy(node.Ring.DatacenterOf)
         .Select(near => new QuorumHalf(group.RanksOf([.. near]), (near.Count() / 2) + 1))];
 
+    /// <summary>A response waits for more than a majority of the voters.</summary>
+    public bool AwaitsMore => _waiting.Exists(reply => reply.HasWritten && AsksForMore(reply.Open.Request));
+
     public void Add(in WaitingReply reply) => _waiting.Add(reply);
 
     /// <summary>Why a write should not begin: the members that its quorum needs are not reachable. Null when they are.</summary>
     public KvError? RefusalOf(LeaderRequest request, uint reachable) =>
         IsReachedBy(request, reachable) ? null : OrderErrors.NoMajority();
+
+    /// <summary>True when these members alone can store a write.</summary>
+    public bool Suffice(LeaderRequest request, uint ranks) => member.IsMajority(ranks) && IsReachedBy(request, ranks);
 
     public void Release(TimeSpan now)
     {

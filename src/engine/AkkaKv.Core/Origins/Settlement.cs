@@ -37,6 +37,9 @@ internal sealed class Settlement(LeaderCalls calls, ulong transaction, LogAddres
         Ended,
     }
 
+    /// <summary>The voters of a further group are all dead. So the transaction aborts, unless a living group has applied it.</summary>
+    public bool HasLostGroup { get; init; }
+
     /// <summary>Ends an inquiry, with true for a commit. False proves no abort.</summary>
     public Action<IActorContext, bool>? Inquired { get; init; }
 
@@ -66,8 +69,9 @@ internal sealed class Settlement(LeaderCalls calls, ulong transaction, LogAddres
             : call is { Outcome: CallOutcome.Done, Reply.Span: [<= (byte)PrepareState.Committed and var stored] } ? (PrepareState)stored
             : null;
         _missing -= state is null ? 0 : 1;
-        bool commits = state == PrepareState.Committed || (state == PrepareState.Prepared && _missing == 0);
-        if (commits || state == PrepareState.None)
+        bool arePrepared = state == PrepareState.Prepared && _missing == 0;
+        bool commits = state == PrepareState.Committed || (arePrepared && !HasLostGroup);
+        if (commits || arePrepared || state == PrepareState.None)
             Decide(context, commits);
         else if (!EndIfLast())
             return;

@@ -22,7 +22,9 @@ internal sealed class Settlements(LeaderCalls calls)
     public void OnAbandoned(IActorContext context, PrepareAbandoned prepare)
     {
         ulong number = prepare.Transaction.Number;
-        if (_abandoned.Add(number))
-            new Settlement(calls, number, prepare.Participants) { Ended = () => _abandoned.Remove(number) }.Inquire(context);
+        if (!_abandoned.Add(number))
+            return;
+        new Settlement(calls, number, prepare.Participants) { HasLostGroup = prepare.HasLostGroup, Ended = () => _abandoned.Remove(number) }
+            .Inquire(context);
     }
 }

@@ -37,7 +37,7 @@ internal sealed class RaftMember
 
     public ulong Incarnation => _state.Responder.Incarnation;
 
-    public bool ReachesMajority => Options.IsMajority(_state.Reachable);
+    public bool ReachesMajority => IsMajority(_state.Reachable);
 
     /// <summary>Only to be read.</summary>
     public RaftLog Log => _state.Log;
@@ -46,6 +46,8 @@ internal sealed class RaftMember
     public TimeSpan? Deadline => Leader is { } leader ? leader.Deadline : LeaderRank is null ? _elector.Deadline : _follower.Deadline;
 
     private RaftOptions Options => _state.Options;
+
+    public bool IsMajority(uint members) => Options.IsMajority(members);
 
     public void BeginPass(TimeSpan now) => _state.Now = now;
 
@@ -132,8 +134,9 @@ internal sealed class RaftMember
         _elector.Yield();
         _elector.Hurry();
 
-        // No leader will come, and any entry may have been acknowledged.
-        if (Options.VoterMask == 0)
+        // Any entry may have been acknowledged, and the living voters may all lack it, unless one of them leads.
+        bool hasLivingLeader = LeaderRank is { } leader && (Options.Dead & (1u << leader)) == 0;
+        if (!_state.IsVoter && Options.HasDeadMajority && !hasLivingLeader)
             Log.CommitUpTo(Log.Last.Index);
     }
 

@@ -37,6 +37,8 @@ internal sealed record RaftOptions(int Self, int Voters, int Learners = 0)
     /// <summary>The voters that are not dead.</summary>
     public uint VoterMask => (uint)((1UL << Voters) - 1) & ~Dead;
 
+    public bool HasDeadMajority => Voters - BitOperations.PopCount(VoterMask) > Voters / 2;
+
     public uint SelfMask => 1u << Self;
 
     /// <summary>A leader asks again this often, so that a follower hears it twice before it doubts.</summary>

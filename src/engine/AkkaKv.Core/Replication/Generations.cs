@@ -1,5 +1,6 @@
 using AkkaKv.Api;
 using AkkaKv.Core.Groups;
+using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Ring;
 using AkkaKv.Core.Topology;
 
@@ -45,6 +46,7 @@ internal static class Generations
         return new MemberPlan(isEnding, dead)
         {
             FurtherHolders = all.IsEmpty ? default : all with { Needed = Math.Min((all.Count / 2) + 1, all.CountOf(~dead)) },
+            Gone = configuration.Gone is [] ? null : configuration.Gone,
             IsFetching = configuration is { Phase: TopologyPhase.WriteBothReadOld, IsTakenBack: false },
         };
     }
@@ -61,6 +63,9 @@ internal readonly record struct MemberPlan(bool IsEnding, uint Dead)
 {
     /// <summary>A majority of the owners after the change. Plain reads may soon ask only these.</summary>
     public QuorumHalf FurtherHolders { get; init; }
+
+    /// <summary>All nodes that are declared dead, also the members of other logs; null for none.</summary>
+    public IReadOnlyList<NodeId>? Gone { get; init; }
 
     /// <summary>The node compares its new partitions with all old owners after it has entered the phase.</summary>
     public bool IsFetching { get; init; }

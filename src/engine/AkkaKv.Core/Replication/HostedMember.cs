@@ -13,6 +13,9 @@ internal sealed class HostedMember
     // An idle log stores its applied mark after this time, so that a restart applies little again.
     private static readonly TimeSpan MarkDelay = TimeSpan.FromSeconds(1);
 
+    // A learner gives up its tail after this time. The pages of a change may have been on dead voters only.
+    private static readonly TimeSpan TailPatience = TimeSpan.FromSeconds(30);
+
     private readonly MemberServices _node;
     private readonly RaftOptions _options;
 
@@ -27,6 +30,10 @@ internal sealed class HostedMember
 
     // The ranks that the failure detector trusts.
     private uint _reachable;
+
+    // The ranks whose last messages have reported a full store.
+    private uint _full;
+    private bool _hasGivenUpTail;
 
     // What the node's origins have last heard.
     private (ulong Term, int? Leader, bool IsRecovering) _announced;
@@ -60,8 +67,11 @@ internal sealed class HostedMember
     /// <summary>All voters are declared dead, so the log gets no seal.</summary>
     public bool IsVoid => (_options.VoterMask & ~_plan.Dead) == 0;
 
+    /// <summary>The replicas have all that the member's log can give them.</summary>
+    public bool IsDrained => (Raft.Log.Commit >= Raft.Log.Last.Index && !Raft.Log.HasUnapplied) || _hasGivenUpTail;
+
     /// <summary>The term above which the successors begin; 0 until the state has all that the log will ever commit.</summary>
-    public ulong EndTerm => Math.Max(Raft.Log.Applied.SealTerm, IsVoid && Raft.Log.TailBytes == 0 ? 1u : 0u);
+    public ulong EndTerm => Math.Max(Raft.Log.Applied.SealTerm, IsVoid && IsDrained ? 1u : 0u);
 
     /// <summary>When the member needs a pass without any input; null while it is idle.</summary>
     public TimeSpan? Deadline { get; private set; }
@@ -108,8 +118,14 @@ internal sealed class HostedMember
         if (message.Term >= OrderBallot.TermMax || !Raft.Accepts(from, message) || (message is TimeoutNow && IsUnfit(context.Now))
             || (message is AppendRequest append && !HasBodies(append)))
             return;
+
+        // A learner applies its tail when it learns that most voters are dead. Their successor must not replace that tail before.
+        if (IsLearner && (envelope.Dead & ~_plan.Dead) != 0)
+            return;
+        _full = envelope.IsFull ? _full | (1u << from) : _full & ~(1u << from);
         BeginInput(context);
         Raft.Receive(from, message);
+        _leading?.Requests.FullRanks = _full & _reachable;
         if (message is LeaderMessage && message.Term == Raft.Term)
             Records.Release(envelope.HeldByAll);
         FollowRole(context);
@@ -166,7 +182,10 @@ internal sealed class HostedMember
         Mark(context.Now);
 
         TimeSpan? stuckAt = _leading is not null && StuckAt > context.Now ? StuckAt : null;
+        TimeSpan? giveUpAt = IsLearner ? _applier.BusySince + TailPatience : null;
+        _hasGivenUpTail = context.Now >= giveUpAt;
         Deadline = Earlier(Earlier(Raft.Deadline, _markAt), Earlier(stuckAt, _leading?.Handover.Deadline));
+        Deadline = Earlier(Deadline, _hasGivenUpTail ? null : giveUpAt);
         return _hasNews |= Records.HasNews || (!tookProposals && Raft.Leader is { TakesProposals: true });
     }
 
@@ -227,28 +246,32 @@ internal sealed class HostedMember
         if (_leading is not var (leader, requests, handover))
             return;
         (requests.IsClosing, requests.FurtherHolders) = (_plan.IsEnding, _plan.FurtherHolders);
+        (requests.Gone, requests.FullRanks) = (_plan.Gone ?? [], _full & _reachable);
         requests.Propose(context);
         if (_plan.IsEnding && leader.TakesProposals && requests is { MaySeal: true, NeedsNewTerm: false })
             leader.Seal();
 
-        uint candidates = _reachable & leader.HoldersOf(Raft.Log.Commit, isSynced: false);
+        // A full leader refuses all new data, so it yields to voters that can commit without it.
+        (bool isUnfit, uint withSpace) = (IsUnfit(context.Now), _reachable & ~_full & ~_options.SelfMask);
+        uint candidates = leader.HoldersOf(Raft.Log.Commit, isSynced: false) & (isUnfit ? _reachable : withSpace);
+        isUnfit |= context.Store.IsFull && Raft.IsMajority(withSpace);
         if (requests.NeedsNewTerm)
             Raft.Resign();
-        else if (handover.Choose(context.Now, _node.Ring, IsUnfit(context.Now), candidates) is { } successor)
+        else if (handover.Choose(context.Now, _node.Ring, isUnfit, candidates) is { } successor)
             leader.TransferTo(successor);
     }
 
     private void RunEffects(IActorContext context, IReadOnlyList<RaftEffect> effects)
     {
         long heldByAll = Raft.Leader?.HeldByAll ?? 0;
+        uint spared = _leading?.Requests.Spared ?? 0;
         Records.Release(heldByAll);
         for (int at = 0; at < effects.Count; at++)
         {
             switch (effects[at])
             {
-                case SendMessage send:
-                    _node.Envelopes.Add(context, Group.Members[send.To], new(Group.Name, send.Message) { HeldByAll = heldByAll });
-                    break;
+                case SendMessage { Message: AppendRequest or SnapshotRequest } send when (spared & (1u << send.To)) != 0: break;
+                case SendMessage send: Send(context, send, heldByAll); break;
                 case StoreWrite write: Records.Write(write); break;
                 case MarkApplied applied: Records.OnApplied(applied.Entry); break;
                 case ReadEntries read: Records.Read(read); break;
@@ -257,6 +280,11 @@ internal sealed class HostedMember
             }
         }
     }
+
+    private void Send(IActorContext context, SendMessage send, long heldByAll) => _node.Envelopes.Add(
+        context,
+        Group.Members[send.To],
+        new(Group.Name, send.Message) { HeldByAll = heldByAll, Dead = _plan.Dead, IsFull = context.Store.IsFull });
 
     // A new owner needs no copy here, because its transfer compares with the leader once the log has begun. So the replies wait for
     // no transfer, although they need the new owners.

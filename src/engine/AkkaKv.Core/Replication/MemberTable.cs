@@ -20,6 +20,7 @@ internal sealed class MemberTable(OwnMembers own)
     // The configuration that the members follow, and its newest generation; the default before the first.
     private (long RingEpoch, long WorkEpoch) _adopted;
     private ulong _newest;
+    private bool _isAborted;
 
     /// <summary>The older generations come first.</summary>
     public List<HostedMember> All { get; } = [];
@@ -31,7 +32,8 @@ internal sealed class MemberTable(OwnMembers own)
 
     /// <summary>True when the node no longer needs any log from before this generation, also after a power cut.</summary>
     public bool HasBegun(long generation) => _newest == (ulong)generation
-        && All.TrueForAll(member => member.Group.Name.Epoch < _newest || member.Raft.Log.Synced >= EntryId.StartIndex || member.IsVoid);
+        && All.TrueForAll(member => member.Group.Name.Epoch < _newest || member.Raft.Log.Synced >= EntryId.StartIndex || member.IsVoid)
+        && !(_isAborted && All.Exists(static member => member is { IsLearner: true, IsDrained: false }));
 
     /// <param name="configuration">That of the ring in <paramref name="node"/>.</param>
     public void Adopt(IActorContext context, MemberServices node, ClusterConfiguration configuration)
@@ -42,15 +44,17 @@ internal sealed class MemberTable(OwnMembers own)
         GroupMap[] maps = Generations.Of(configuration, node.Ring);
         (_adopted, _newest) = ((configuration.RingEpoch, configuration.WorkEpoch), maps[^1].Generation);
         CloseBefore(context, maps[0].Generation);
-        if (Generations.IsAborted(configuration))
-            Close(context, static member => member.IsLearner);
+
+        // A learner's tail may have the last copy of a write. Once that is applied, the clearing brings it to the owners.
+        _isAborted = Generations.IsAborted(configuration);
+        Close(context, member => _isAborted && member is { IsLearner: true, IsDrained: true });
 
         foreach ((int at, GroupMap map) in maps.Index().Where(one => one.Item.Generation >= FirstOpen))
         {
             foreach (Group group in map.All)
             {
                 int rank = group.RankOf(context.Self.Node);
-                if (rank < 0 || (rank >= group.Voters && Generations.IsAborted(configuration)))
+                if (rank < 0 || (rank >= group.Voters && _isAborted && Find(group.Name) is null))
                     continue;
                 HostedMember member = Find(group.Name) ?? Open(context, node, group, at > 0 ? maps[at - 1] : null);
                 member.Adopt(Generations.PlanOf(configuration, map, group));

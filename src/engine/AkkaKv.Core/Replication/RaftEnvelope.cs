@@ -9,6 +9,12 @@ internal readonly record struct RaftEnvelope(LogName Log, RaftMessage Message)
 {
     /// <summary>From a leader: all members have synced its log up to this index, so none needs these entries again. Else 0.</summary>
     public long HeldByAll { get; init; }
+
+    /// <summary>The ranks that are declared dead in the sender's configuration.</summary>
+    public uint Dead { get; init; }
+
+    /// <summary>The sender's store refuses writes that need space.</summary>
+    public bool IsFull { get; init; }
 }
 
 /// <summary>The messages of one pass, from the <see cref="ActorRole.Groups"/> actor of one node to that of another.</summary>

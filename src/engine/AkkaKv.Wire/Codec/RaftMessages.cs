@@ -39,6 +39,8 @@ internal static class RaftMessages
             writer.Number(envelope.Message.Term);
             PackAfterTerm(ref writer, envelope.Message);
             writer.Number((ulong)envelope.HeldByAll);
+            writer.Number(envelope.Dead);
+            writer.Flag(envelope.IsFull);
         }
     }
 
@@ -48,7 +50,12 @@ internal static class RaftMessages
         foreach (ref RaftEnvelope envelope in envelopes.AsSpan())
         {
             (LogName log, ulong term) = (UnpackLog(ref reader), UnpackTerm(ref reader));
-            envelope = new(log, UnpackAfterTerm(ref reader, term)) { HeldByAll = UnpackIndex(ref reader) };
+            envelope = new(log, UnpackAfterTerm(ref reader, term))
+            {
+                HeldByAll = UnpackIndex(ref reader),
+                Dead = (uint)reader.Number(),
+                IsFull = reader.Flag(),
+            };
         }
 
         return new(reader.Sender, envelopes);

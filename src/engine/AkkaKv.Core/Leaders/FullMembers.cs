@@ -1,0 +1,51 @@
+using AkkaKv.Api;
+using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Raft;
+using AkkaKv.Core.Replica;
+
+namespace AkkaKv.Core.Leaders;
+
+/// <summary>Keeps new data away from the full stores of a group, so that their reserves remain for deletes. See ADR 45.</summary>
+/// <remarks>
+/// A follower cannot refuse a single write, because it needs all entries in their order. So the leader refuses a write whose quorum
+/// needs a full member, and lets a full member fall behind while no quorum needs it.
+/// </remarks>
+internal sealed class FullMembers(RaftLog log)
+{
+    private static readonly TimeSpan PollPeriod = TimeSpan.FromMilliseconds(250);
+
+    // The last entry that may add data while a member is full. Those of earlier terms all may.
+    private long _grownIndex = log.Last.Index - 1;
+    private TimeSpan _pollAt;
+
+    /// <summary>The other reachable members that have reported a full store.</summary>
+    public uint Ranks { get; set; }
+
+    /// <summary>Their names, if the quorum of the present request needs some of them; else null.</summary>
+    public string[]? Needed { get; set; }
+
+    /// <summary>Why a version must not enter the next entry; null when it may.</summary>
+    public KvError? RefusalOf(IActorContext context, StoreKey key, KeyVersion before, KeyVersion after)
+    {
+        if ((Ranks == 0 && !context.Store.IsFull) || !SpaceRules.NeedsSpace(key, before.Set, after.Set))
+            return null;
+        if (context.Store.IsFull)
+            return ReplicaErrors.InsufficientStorage([context.Self.Node.Name]).WithShortageOf(context);
+        if (Needed is not null)
+            return ReplicaErrors.InsufficientStorage(Needed);
+        _grownIndex = log.Last.Index + 1;
+        return null;
+    }
+
+    /// <summary>The full members that lack an entry with new data.</summary>
+    public uint LaggingOf(Leader leader) => Ranks == 0 ? 0 : Ranks & ~leader.HoldersOf(_grownIndex, isSynced: false);
+
+    /// <summary>Only a response shows that a member has space again, and a refused write causes none.</summary>
+    public void Poll(TimeSpan now, Leader leader)
+    {
+        if (Ranks == 0 || now < _pollAt)
+            return;
+        _pollAt = now + PollPeriod;
+        leader.BeginRound();
+    }
+}

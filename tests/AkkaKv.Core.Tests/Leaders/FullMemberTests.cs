@@ -1,0 +1,82 @@
+using AkkaKv.Api;
+using AkkaKv.Core.Gateway;
+using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Tests.Harness;
+using AkkaKv.Core.Tests.Ordering;
+using AkkaKv.Core.Tests.Origins;
+
+namespace AkkaKv.Core.Tests.Leaders;
+
+public sealed class FullMemberTests
+{
+    private readonly OriginWorld _cluster = new(nodes: 3);
+
+    private TestWorld World => _cluster.World;
+
+    private NodeId Leader => _cluster.LeaderOf("k");
+
+    private NodeId[] Followers => [.. World.Nodes.Except([Leader])];
+
+    [Fact]
+    public void Full_followers_make_the_leader_refuse_new_data_but_no_delete_and_no_renewal()
+    {
+        Lock(StepKind.Acquire).Succeeded.ShouldBeTrue();
+        Fill(Followers);
+
+        KvError refusal = World.Wait<GatewayOperationResponse>(World.Start(Leader, OrderWorld.CommandOf("append k more"))).Result.Error!;
+
+        (refusal.Code, refusal.Outcome).ShouldBe((KvErrorCode.InsufficientStorage, KvOutcome.NotAttempted));
+        refusal.Nodes.ShouldBe(Followers.Select(node => node.Name));
+        Lock(StepKind.Renew).Succeeded.ShouldBeTrue();
+        World.RunAll(Leader, "pexpire k 5000", "del k").ShouldBe(["1", "1"]);
+
+        World.Stores[Followers[0]].IsFull = false;
+        World.Advance(TimeSpan.FromMilliseconds(500));
+        World.RunAll(Leader, "set k again").ShouldBe(["OK"]);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void One_full_follower_gets_no_new_data_until_it_has_space_or_is_needed(bool isNeeded)
+    {
+        TestStore full = World.Stores[Followers[0]];
+        Fill(Followers[0]);
+
+        World.RunAll(Leader, "set new 1").ShouldBe(["OK"]);
+        World.Advance(TimeSpan.FromSeconds(2));
+        full.Object(StoreKey.Of("db0", "new"u8)).IsEmpty.ShouldBeTrue();
+
+        if (isNeeded)
+            _cluster.Kill(Followers[1]);
+        else
+            full.IsFull = false;
+        World.RunAll(Leader, "del k").ShouldBe(["1"]);
+        World.Advance(TimeSpan.FromSeconds(1));
+        full.Object(StoreKey.Of("db0", "new"u8)).IsEmpty.ShouldBeFalse();
+    }
+
+    [Fact]
+    public void A_full_leader_yields_to_voters_with_space()
+    {
+        World.Stores[Leader].IsFull = true;
+        World.RunAll(Leader, "get k");
+        World.Advance(TimeSpan.FromSeconds(1));
+
+        World.RunAll(Leader, "set k 1").ShouldBe(["OK"]);
+    }
+
+    // The leader learns it from the responses to one write.
+    private void Fill(params NodeId[] nodes)
+    {
+        Array.ForEach(nodes, node => World.Stores[node].IsFull = true);
+        World.RunAll(Leader, "set k 1").ShouldBe(["OK"]);
+    }
+
+    private StrongResult Lock(StepKind kind)
+    {
+        var step = new StrongStep(kind, "lock"u8.ToArray()) { Owner = "first", Lease = TimeSpan.FromSeconds(kind == StepKind.Acquire ? 10 : 0) };
+        ulong call = World.Ask(Leader, to => new GatewayStrongRequest(new StrongRequest("strong:b", [step]), to));
+        return World.Wait<Core.Registers.RegisterResponse>(call).Result.Value;
+    }
+}
