@@ -152,7 +152,11 @@ internal sealed class OrderedWorkload(SimWorld world, SimNetwork network, long d
                 world, node => node == owners[0] ? Recoveries.HasCaughtUp(node) : Recoveries.IsRefilled(node), secondsMax: 60);
         }
 
-        // So would a link that still waits for its next dial.
+        // Without anti-entropy such an owner never refills. A snapshot gives it each key, so a leader cannot tell which of them are whole.
+        if (world.Shape is { UsesLog: true, RepairsItself: false } && !owners.Skip(1).All(Recoveries.IsRefilled))
+            return;
+
+        // A link that still waits for its next dial would be a second fault too.
         world.RunUntil(() => network.IsWhole, world.Now + (10 * Second));
 
         // And a member that has just started on a directory that the voters could not admit: it listens before it takes a ring.

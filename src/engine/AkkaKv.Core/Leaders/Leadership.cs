@@ -86,6 +86,9 @@ internal sealed class Leadership
     /// <summary>The ballots of the term are nearly used up, or a write was lost. The host must have a new term begin.</summary>
     public bool NeedsNewTerm => _isBroken || _keys.State.IsRunningOut;
 
+    /// <summary>A request has failed because this node is refilling. Another voter may reach enough complete copies.</summary>
+    public bool LacksCopies { get; private set; }
+
     public bool NeedsTicks => _parked.Count > 0 || _keys.Holds.HasTransactions || !_keys.Blocked.IsEmpty || !Prepares.IsEmpty
         || AwaitsSync || FullRanks != 0 || (IsApplied && !IsLoaded);
 
@@ -283,6 +286,7 @@ internal sealed class Leadership
     private KvError? RefusalOf(IActorContext context, OpenRequest open, bool mayWrite)
     {
         bool isOfTransaction = open.Request.Task is TransactionTask;
+        LacksCopies |= open.LacksOwnCopy;
         if (open.HasFailed)
             return open.OpenReads is null ? TransactionErrors.Conflict : OrderErrors.NoMajority();
         if (context.Now >= open.Deadline && context.Now > open.ArrivedAt)

@@ -142,6 +142,7 @@ internal sealed class Leaderships(GatewayOptions gateway, ReplicaOptions replica
     {
         merged.Request.OpenReads--;
         merged.Request.HasFailed |= !merged.IsComplete;
+        merged.Request.LacksOwnCopy |= merged.LacksOwnCopy;
         OnNews();
     }
 

@@ -6,12 +6,13 @@ using AkkaKv.Core.Trees;
 namespace AkkaKv.Core.Leaders;
 
 /// <summary>A <see cref="MajorityRead"/> has ended.</summary>
-internal sealed record MajorityMerged(OpenRequest Request, bool IsComplete) : Message;
+/// <param name="LacksOwnCopy">It has failed because the leader's own replica is refilling, and another owner is silent.</param>
+internal sealed record MajorityMerged(OpenRequest Request, bool IsComplete, bool LacksOwnCopy) : Message;
 
 /// <summary>
 /// Merges the copies of one key on a majority of the voters into the leader's replica, which then has each plain write of such a majority.
 /// </summary>
-/// <remarks>A refilling owner proves nothing, unless all reachable ones have answered.</remarks>
+/// <remarks>A refilling owner proves nothing, unless all reachable ones have answered. That holds for the leader too.</remarks>
 /// <param name="others">The replicas of the other reachable voters.</param>
 /// <param name="needed">A majority, with the own replica.</param>
 internal sealed class MajorityRead(StoreKey key, Address own, Address[] others, int needed, OpenRequest request) : Actor
@@ -22,9 +23,17 @@ internal sealed class MajorityRead(StoreKey key, Address own, Address[] others, 
     private uint _merged;
     private uint _refilling;
 
+    // The own replica has answered, and is not refilling.
+    private bool _isOwnComplete;
+
+    private ulong OwnTicket => (ulong)others.Length;
+
+    private int CompleteOthers => BitOperations.PopCount(_merged & ~_refilling);
+
     public override void Start(IActorContext context)
     {
-        context.StartTimer(request.Deadline - context.Now is { Ticks: > 0 } left ? left : TimeSpan.Zero, new Expired());
+        context.StartTimer(TimeLeft(context), new Expired());
+        context.Send(own, new ReplicaReadRequest(key, OwnTicket, context.Self) { TakesVersion = true });
         for (int at = 0; at < others.Length; at++)
             context.Send(others[at], new ReplicaReadRequest(key, (ulong)at, context.Self) { TakesVersion = true });
         Decide(context);
@@ -35,12 +44,25 @@ internal sealed class MajorityRead(StoreKey key, Address own, Address[] others, 
         switch (message)
         {
             case ReplicaReadResponse read when read.Ticket < (ulong)others.Length: OnRead(context, (int)read.Ticket, read); break;
+            case ReplicaReadResponse read when read.Ticket == OwnTicket: OnOwnRead(context, read); break;
             case ReplicaMergeResponse merge when merge.Ticket < (ulong)others.Length:
                 End(context, (int)merge.Ticket, merge.Outcome == ReplicaOutcome.Done);
                 break;
             case Expired: Finish(context, isComplete: false); break;
+            case Stalled when 1 + CompleteOthers >= needed: Finish(context, isComplete: false, lacksOwnCopy: true); break;
             default: break; // Reply to a different request; ignore.
         }
+    }
+
+    private TimeSpan TimeLeft(IActorContext context) => request.Deadline > context.Now ? request.Deadline - context.Now : TimeSpan.Zero;
+
+    // An owner whose link is cut in one direction counts as reachable, but its copy never comes.
+    private void OnOwnRead(IActorContext context, ReplicaReadResponse read)
+    {
+        _isOwnComplete = read is { Outcome: ReplicaOutcome.Done, Completeness: not Completeness.Refilling };
+        if (read.Completeness == Completeness.Refilling)
+            context.StartTimer(TimeLeft(context) / 4, new Stalled());
+        Decide(context);
     }
 
     private void OnRead(IActorContext context, int at, ReplicaReadResponse read)
@@ -75,16 +97,18 @@ internal sealed class MajorityRead(StoreKey key, Address own, Address[] others, 
     private void Decide(IActorContext context)
     {
         bool hasAll = BitOperations.PopCount(_ended) == others.Length;
-        bool isComplete = 1 + BitOperations.PopCount(hasAll ? _merged : _merged & ~_refilling) >= needed;
+        bool isComplete = (hasAll ? 1 + BitOperations.PopCount(_merged) : (_isOwnComplete ? 1 : 0) + CompleteOthers) >= needed;
         if (isComplete || hasAll)
             Finish(context, isComplete);
     }
 
-    private void Finish(IActorContext context, bool isComplete)
+    private void Finish(IActorContext context, bool isComplete, bool lacksOwnCopy = false)
     {
-        context.Send(own with { Role = ActorRole.Groups, Number = 0 }, new MajorityMerged(request, isComplete));
+        context.Send(own with { Role = ActorRole.Groups, Number = 0 }, new MajorityMerged(request, isComplete, lacksOwnCopy));
         context.Stop();
     }
 
     private sealed record Expired : Message;
+
+    private sealed record Stalled : Message;
 }

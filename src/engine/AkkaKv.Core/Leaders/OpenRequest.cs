@@ -39,6 +39,9 @@ internal sealed class OpenRequest(LeaderRequest request, Address replyTo, TimeSp
     /// <summary>One of those reads has failed, or its transaction has ended. It is refused at once.</summary>
     public bool HasFailed { get; set; }
 
+    /// <inheritdoc cref="MajorityMerged.LacksOwnCopy"/>
+    public bool LacksOwnCopy { get; set; }
+
     /// <inheritdoc cref="Pages.ColdPages.TryRun"/>
     public int PageMisses { get; set; }
 }

@@ -252,7 +252,7 @@ internal sealed class HostedMember
             leader.Seal();
 
         // A full leader refuses all new data, so it yields to voters that can commit without it.
-        (bool isUnfit, uint withSpace) = (IsUnfit(context.Now), _reachable & ~_full & ~_options.SelfMask);
+        (bool isUnfit, uint withSpace) = (IsUnfit(context.Now) || requests.LacksCopies, _reachable & ~_full & ~_options.SelfMask);
         uint candidates = leader.HoldersOf(Raft.Log.Commit, isSynced: false) & (isUnfit ? _reachable : withSpace);
         isUnfit |= context.Store.IsFull && Raft.IsMajority(withSpace);
         if (requests.NeedsNewTerm)

@@ -1,0 +1,42 @@
+using AkkaKv.Api;
+using AkkaKv.Core.Gateway;
+using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Replica;
+using AkkaKv.Core.Tests.Harness;
+using AkkaKv.Core.Tests.Ordering;
+using AkkaKv.Core.Tests.Origins;
+using AkkaKv.Core.Versions;
+
+namespace AkkaKv.Core.Tests.Leaders;
+
+public sealed class MajorityReadTests
+{
+    private static readonly EntryKey Key = EntryKey.FromText("carts", "k");
+    private static readonly StoreKey Stored = StoreKey.Of(Key.Bucket, Key.Name.Span);
+
+    private readonly OriginWorld _cluster = new(nodes: 3);
+
+    private TestWorld World => _cluster.World;
+
+    [Fact]
+    public void A_refilling_leader_misses_no_plain_write_of_its_lost_disk_and_hands_over()
+    {
+        NodeId leader = _cluster.LeaderOf("k");
+        NodeId[] followers = [.. World.Nodes.Except([leader])];
+        var content = new ValueContent("41"u8.ToArray(), null, WrittenAtMillis: 1);
+        ulong put = World.Ask(ReplicaAt(followers[1]), to => new ReplicaPutRequest(Stored, VersionVector.Empty, content, true, 0, to));
+        World.Wait<ReplicaPutResponse>(put).Outcome.ShouldBe(ReplicaOutcome.Done);
+        World.Post(ReplicaAt(leader), new CompletenessChanged(Completeness.Refilling));
+        World.Loses = (from, to, _) => from.Node == followers[1] && to.Node == leader;
+
+        Increment(leader).ShouldBe($"{KvOutcome.NotAttempted}");
+
+        World.Advance(TimeSpan.FromSeconds(1));
+        Increment(followers[0]).ShouldBe("42");
+    }
+
+    private Address ReplicaAt(NodeId node) => new(node, ActorRole.Replica, (ulong)World.Ring.PartitionOf(Stored));
+
+    private string Increment(NodeId node) =>
+        World.Finish(World.Ask(node, to => new GatewayOperationRequest(Key, OrderWorld.CommandOf("incr k"), RequestOptions.Default, to)));
+}
