@@ -37,7 +37,7 @@ internal sealed class GroupClock(GroupKeys keys, Group group, Leaderships node)
     /// <summary>The present request runs on a version. If something in that has expired, its reply waits for a mark.</summary>
     public void Cover(IActorContext context, StoreKey key, KeyVersion version, long nowMillis)
     {
-        if (key.IsStrong || !HasExpiryIn(key, version, afterMillis: 0, nowMillis))
+        if (key.IsStrong || version.Open is not null || !HasExpiryIn(key, version, afterMillis: 0, nowMillis))
             return;
         int partition = node.Ring.PartitionOf(key);
         if (HasExpiryIn(key, version, _marks.GetValueOrDefault(partition).Millis, nowMillis))

@@ -30,7 +30,11 @@ internal sealed class KeyRunner(Leaderships node, IBallots ballots) : IWriteRule
     public CommandRun BeginRun(IActorContext context, StoreKey key, KeyVersion start, CommandOperation first, long nowMillis)
     {
         CommandRun run = TakeRun(context);
-        KeyWriter.Restart(run, this, key, first, first.Overwrites ? start.ToOverwrite : start.Set, nowMillis);
+        OpenChange? open = first.Overwrites ? null : start.Open;
+        SiblingSet set = open is not null ? SiblingSet.Empty : first.Overwrites ? start.ToOverwrite : start.Set;
+        KeyWriter.Restart(run, this, key, first, set, nowMillis);
+        if (open is not null)
+            run.Continue(open);
         (run.ReadBytesMax, run.Scripts) = (null, Gateway.Scripts.Runner);
         return run;
     }
@@ -43,10 +47,14 @@ internal sealed class KeyRunner(Leaderships node, IBallots ballots) : IWriteRule
         List<OperationResult>? results = null)
     {
         KvResult<OperationResult> written = OperationResult.Nothing;
-        if (run.IsChanged)
+        if (run.IsChanged && TryDefer(context, key, run, version, nowMillis) is { } deferred)
+        {
+            (written, version) = (deferred.Result, KeyVersion.Of(deferred, version.ReadAt));
+        }
+        else if (run.IsChanged)
         {
             bool isPlain = run.Value is { IsStructured: false, Addition: null };
-            _writer.Begin(this, ballots, isPlain ? version.ToOverwrite : version.Set, nowMillis);
+            _writer.Begin(this, ballots, run.Earlier?.Base ?? (isPlain ? version.ToOverwrite : version.Set), nowMillis);
             written = _writer.Write(context, key, run, withoutContext);
             version = VersionAfter(context, key, version);
         }
@@ -95,16 +103,32 @@ internal sealed class KeyRunner(Leaderships node, IBallots ballots) : IWriteRule
         return result;
     }
 
-    // Replicas get only committed versions, so these need no masks.
+    /// <summary>A new object as its entry has it. Replicas get only committed versions, so these need no masks.</summary>
+    public static SiblingSet Committed(PageStore pages, StoreKey key, SiblingSet written)
+    {
+        SiblingSet set = pages.Paged(key, Layers.Committed(written));
+        PageStore.Prepare(set);
+        return set;
+    }
+
+    // Only a key in the overlay is hot. The write of any other may meet cold pages, for which its request can wait.
+    private DeferredWrite? TryDefer(IActorContext context, StoreKey key, CommandRun run, KeyVersion version, long nowMillis)
+    {
+        if (run.Value is not { IsStructured: true } || run.DefaultExpiryMillis != 0 || (run.Earlier is null && (version.Index == 0
+            || version.IsMixed || version.Set is not { StoredPlain: [], StoredEntries.Summary.FirstExpiryMillis: 0 })))
+            return null;
+        return run.Suspend(run.Earlier?.Base ?? version.Set) is { } change && change.IsSmall(Replica.ShareBytesMax)
+            ? new DeferredWrite(context, key, change, ballots.NextBallot(context), nowMillis, Replica)
+            : null;
+    }
+
     private KeyVersion VersionAfter(IActorContext context, StoreKey key, KeyVersion before)
     {
         if (!_writer.IsChanged)
             return before;
         if (!_writer.Lone.IsEmpty)
             return KeyVersion.OfLone(_writer.Lone, before.ReadAt);
-        SiblingSet set = PageStore.Of(context).Paged(key, Layers.Committed(_writer.Set));
-        PageStore.Prepare(set);
-        return KeyVersion.Of(set, before.ReadAt);
+        return KeyVersion.Of(Committed(PageStore.Of(context), key, _writer.Set), before.ReadAt);
     }
 
     private CommandRun TakeRun(IActorContext context) =>

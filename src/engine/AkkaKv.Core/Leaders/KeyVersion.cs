@@ -1,5 +1,6 @@
 using AkkaKv.Commands.Values;
 using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Operations;
 using AkkaKv.Core.Trees;
 using AkkaKv.Core.Versions;
 
@@ -14,6 +15,7 @@ internal sealed class KeyVersion
     private SiblingSet? _set;
     private ulong? _hash;
     private RegisterVersion? _register;
+    private DeferredWrite? _deferred;
 
     private KeyVersion(SiblingSet? set, ReadOnlyMemory<byte> lone, ulong? hash, TimeSpan readAt) =>
         (_set, Lone, _hash, ReadAt) = (set, lone, hash, readAt);
@@ -21,8 +23,12 @@ internal sealed class KeyVersion
     /// <summary>The encoding of a set with only an ordered plain value; empty for any other.</summary>
     public ReadOnlyMemory<byte> Lone { get; }
 
-    public SiblingSet Set => _set ??= _register?.ToSet()
+    /// <exception cref="PageUnavailableException">The object of a deferred write cannot be made.</exception>
+    public SiblingSet Set => _set ??= _register?.ToSet() ?? _deferred?.MakeSet()
         ?? (SiblingSetCodec.TryDecode(Lone, out SiblingSet set) ? set : throw new InvariantException("a lone value decodes"));
+
+    /// <summary>The change of a deferred write until its <see cref="Set"/> is made; else null. Nothing in it expires.</summary>
+    public OpenChange? Open => _set is null ? _deferred?.Change : null;
 
     /// <summary>Only for a strong key.</summary>
     public RegisterVersion Register => _register ??= RegisterVersion.Of(Set);
@@ -42,9 +48,10 @@ internal sealed class KeyVersion
     public bool IsUnread { get; private init; }
 
     /// <summary>For an ordinary key: a plain write has taken part in it, so it may differ between the owners.</summary>
-    public bool IsMixed => Lone.IsEmpty && Set.Seen.Newest is not ([] or [{ Writer: OrderBallot.Writer }]);
+    public bool IsMixed => Lone.IsEmpty && Open is null && Set.Seen.Newest is not ([] or [{ Writer: OrderBallot.Writer }]);
 
-    public bool IsPaged => _register?.Content?.Tree.Entries.IsPaged ?? (Lone.IsEmpty && Set.IsPaged);
+    /// <summary>While it is <see cref="Open"/>, this tells it for its base.</summary>
+    public bool IsPaged => _register?.Content?.Tree.Entries.IsPaged ?? Open?.Base.IsPaged ?? (Lone.IsEmpty && Set.IsPaged);
 
     /// <summary>What an overwrite starts from. It needs nothing of a lone value.</summary>
     public SiblingSet ToOverwrite => Lone.IsEmpty ? Set : SiblingSet.Empty;
@@ -56,6 +63,8 @@ internal sealed class KeyVersion
         {
             if (_register?.Content is { } content)
                 return content.Bytes + (IsPaged ? 0 : content.Tree.Entries.Bytes);
+            if (Open is { } open)
+                return open.Base.IsPaged ? 0 : open.Value.Size;
             long bytes = !Lone.IsEmpty ? Lone.Length : Set.IsPaged ? 0 : Set.StoredEntries.Bytes;
             foreach (VersionedValue value in Lone.IsEmpty ? Set.StoredPlain : [])
                 bytes += value.Content.Payload.Length;
@@ -67,6 +76,8 @@ internal sealed class KeyVersion
 
     public static KeyVersion Of(RegisterVersion register, TimeSpan readAt) =>
         new(set: null, default, hash: null, readAt) { _register = register };
+
+    public static KeyVersion Of(DeferredWrite write, TimeSpan readAt) => new(set: null, default, hash: null, readAt) { _deferred = write };
 
     public static KeyVersion OfLone(ReadOnlyMemory<byte> lone, TimeSpan readAt) => new(set: null, lone, hash: null, readAt);
 
@@ -88,6 +99,6 @@ internal sealed class KeyVersion
         key,
         !Lone.IsEmpty ? Lone
             : before == this ? SiblingSetCodec.Encode(Set)
-            : ObjectHead.EncodeChange(before.IsPaged ? before.Set : SiblingSet.Empty, Set),
+            : ObjectHead.EncodeChange(before.Open is not null || before.IsPaged ? before.Set : SiblingSet.Empty, Set),
         before.IsPaged ? VersionHash.Absent : before.Hash);
 }

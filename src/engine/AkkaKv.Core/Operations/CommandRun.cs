@@ -3,6 +3,7 @@ using AkkaKv.Commands.Collections;
 using AkkaKv.Commands.Protocol;
 using AkkaKv.Commands.Values;
 using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Versions;
 
 namespace AkkaKv.Core.Operations;
 
@@ -23,6 +24,9 @@ internal sealed class CommandRun(IReadOnlyList<Sibling>? found, long nowMillis, 
     private KeyState? _state;
     private long _handledBytes;
     private ScriptedKey? _scripted;
+
+    // The commands that have changed the value, and a bound of what they add. Both include those of the earlier change.
+    private (int Commands, long AddedBytes) _changes;
 
     // The commands of scripts so far; null before the first script.
     private int? _scriptCalls;
@@ -60,7 +64,11 @@ internal sealed class CommandRun(IReadOnlyList<Sibling>? found, long nowMillis, 
 
     public long WorkBytes => _handledBytes + (_state?.Read?.Collection?.ReadBytes ?? 0);
 
-    public bool IsChanged => _state is { IsChanged: true };
+    /// <summary>The change that the commands continue; null when they have begun with a stored value.</summary>
+    public OpenChange? Earlier { get; private set; }
+
+    /// <summary>By its own commands.</summary>
+    public bool IsChanged => _state is { IsChanged: true } && (Earlier is null || !ReferenceEquals(Earlier.Value, _state.Value));
 
     /// <summary>The first error of a command that Redis would have run; null for none. It aborts a transaction.</summary>
     public KvError? Refusal { get; private set; }
@@ -72,7 +80,7 @@ internal sealed class CommandRun(IReadOnlyList<Sibling>? found, long nowMillis, 
     public bool TakesMore => (_found is not null || IsChanged) && WorkBytes < WorkBytesMax
         && (CommandsLeft >= (_scriptCalls is null ? 1 : ScriptedKey.CallsMax) || _state?.Value is not { IsStructured: true });
 
-    private int CommandsLeft => StructuredCommandsMax - Count - _scriptCalls.GetValueOrDefault();
+    private int CommandsLeft => StructuredCommandsMax - Count - _scriptCalls.GetValueOrDefault() - (Earlier?.Commands ?? 0);
 
     private Func<int, int> Draws => field ??= Draw;
 
@@ -80,9 +88,24 @@ internal sealed class CommandRun(IReadOnlyList<Sibling>? found, long nowMillis, 
     public void Restart(IReadOnlyList<Sibling>? values, long atMillis)
     {
         (_found, _nowMillis, _state, _handledBytes, Merges, Refusal) = (values, atMillis, null, 0, true, null);
-        _scriptCalls = null;
+        (_scriptCalls, Earlier, _changes) = (null, null, default);
         _replies.Clear();
     }
+
+    /// <summary>Follows <see cref="Restart"/>, in the place of reading a value.</summary>
+    public void Continue(OpenChange earlier)
+    {
+        (_found, Earlier, _changes) = (earlier.Found, earlier, (earlier.Commands, earlier.AddedBytes));
+        _state = Begin(earlier.Read);
+        _state.Undo(earlier.Value, wasChanged: true);
+    }
+
+    /// <summary>The changes so far, for a later run; null when no further command may join them.</summary>
+    /// <param name="read">The object from which the value was read.</param>
+    public OpenChange? Suspend(SiblingSet read) =>
+        _state is { Read: { IsStructured: true } before, Value: { } after } && _found is { Count: 1 } && _scriptCalls is null && TakesMore
+            ? new OpenChange(read, _found, before, after, _changes.Commands, _changes.AddedBytes)
+            : null;
 
     public void Run(CommandOperation operation)
     {
@@ -91,7 +114,7 @@ internal sealed class CommandRun(IReadOnlyList<Sibling>? found, long nowMillis, 
             KeyCommand command = operation.Command ?? throw RedisException.OtherRelease;
             if (command.Writes && operation.Parts.Length > Work.PartsMax)
                 throw RedisException.TooManyArguments(Work.PartsMax);
-            KeyState state = _state ??= Read();
+            KeyState state = _state ??= Begin(_found is null ? null : StoredValue.Of(_found));
             (StoredValue? before, bool wasChanged) = (state.Value, state.IsChanged);
             Merges &= !IsUnordered || Merging.Allows(operation.Request, before);
             _seeded = operation.Seed == 0 ? _seeded : (operation.Seed, null);
@@ -105,6 +128,8 @@ internal sealed class CommandRun(IReadOnlyList<Sibling>? found, long nowMillis, 
                 && operation.Request.Name is not ("persist" or "getex"))
                 state.Set(lasting with { ExpiresAt = DefaultExpiryMillis });
             _replies.Add((reply, state.IsChanged != wasChanged || !ReferenceEquals(before, state.Value)));
+            if (_replies[^1].HasChanged && state.Value is { IsStructured: true })
+                _changes = (_changes.Commands + 1, _changes.AddedBytes + OpenChange.AddedBytesOf(operation.Request));
             _handledBytes += reply.Bytes.Length + (state.Value is { Collection: null } plain && !ReadsFewBytes(operation, plain)
                 ? EditedString.WorkBytesOf(plain.Bytes)
                 : operation.Bytes);
@@ -180,9 +205,8 @@ internal sealed class CommandRun(IReadOnlyList<Sibling>? found, long nowMillis, 
         return reply;
     }
 
-    private KeyState Read()
+    private KeyState Begin(StoredValue? value)
     {
-        StoredValue? value = _found is null ? null : StoredValue.Of(_found);
         _reusedState.Restart(value, _nowMillis);
         _reusedState.HasRemains = value is null && _found is { Count: > 0 };
         (_reusedState.IsOrdered, _reusedState.Draw, _seeded) = (!IsUnordered && !MissesOwner, Draws, default);
