@@ -1,3 +1,6 @@
+using AkkaKv.Api;
+using AkkaKv.Api.Structures;
+using AkkaKv.Client;
 using AkkaKv.Cluster.Tests.Processes;
 using AkkaKv.Tests;
 
@@ -59,6 +62,24 @@ public sealed class ReplicatedLogTests(ITestOutputHelper output)
         first.Ask("rpush jobs one").ShouldBe(":1");
         second.Read().ShouldBe("$one");
         first.Ask("lrange taken 0 -1").ShouldBe("*1 $one");
+    });
+
+    // Eight keys are on both event loops.
+    [FactExcept(Systems.Windows, "It sets the variable with env.")]
+    public Task A_snapshot_of_a_strong_value_outlasts_its_deletion_on_any_event_loop() => ProcessCluster.RunAsync(output, Shape, async cluster =>
+    {
+        await cluster.Nodes[0].WaitFoundedAsync();
+        using AkkaKvClient client = cluster.Connect(cluster.Nodes);
+        string[] members = [.. Enumerable.Range(0, 2100).Select(static number => $"m{number:D4}")];
+        foreach (EntryKey key in Enumerable.Range(0, 8).Select(static number => EntryKey.FromText("strong:sets", $"set-{number}")))
+        {
+            (await client.UpdateAsync(key, new Update().Include("", members[1..]))).Error.ShouldBeNull();
+            (await client.UpdateAsync(key, new Update().Include("", members[..1]))).Error.ShouldBeNull();
+            ValueSnapshot snapshot = (await client.OpenAsync(key)).Value;
+            (await client.DeleteAsync(key, snapshot.Entry.Context)).Error.ShouldBeNull();
+
+            (await snapshot.ReadItemsAsync().Select(static item => item.Name).ToArrayAsync()).ShouldBe(members);
+        }
     });
 
     private static void CheckRound(NodeProcess first, NodeProcess second, int round)

@@ -2,6 +2,7 @@ using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Tests.Harness;
 using AkkaKv.Core.Tests.Ordering;
 using AkkaKv.Core.Tests.Origins;
+using AkkaKv.Core.Tests.Transactions;
 
 namespace AkkaKv.Core.Tests.Leaders;
 
@@ -42,6 +43,20 @@ public sealed class GroupClockTests
         _cluster.Kill(Leader);
 
         World.RunAll(Follower, read).ShouldBe(["0"]);
+    }
+
+    [Fact]
+    public void An_older_transaction_does_not_keep_a_value_that_a_read_has_seen_expire()
+    {
+        World.RunAll(Leader, "set k v px 100");
+        TestTransaction older = _cluster.Begin(Follower);
+        older.Run("get other");
+        World.Advance(TimeSpan.FromMilliseconds(110));
+        World.RunAll(Follower, "get k").ShouldBe([""]);
+
+        older.Execute("persist k").ShouldBe("PreconditionFailed");
+
+        World.RunAll(Follower, "get k").ShouldBe([""]);
     }
 
     [Fact]

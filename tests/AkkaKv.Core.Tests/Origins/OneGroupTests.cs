@@ -159,6 +159,24 @@ public sealed class OneGroupTests
     }
 
     [Fact]
+    public void A_third_node_serves_all_event_loops_of_a_node_at_once()
+    {
+        var cluster = new OriginWorld(nodes: 3, loops: 2);
+        (TestWorld world, NodeId leader, NodeId cut) = (cluster.World, cluster.LeaderOf("k"), cluster.OtherThanLeadersOf("k"));
+        world.Loses = (from, to, _) => (from.Node, to.Node) == (leader, cut) || (from.Node, to.Node) == (cut, leader);
+        world.Disconnect(leader, cut);
+        Array.ForEach([Increment(0), Increment(1)], call => world.FinishAll(call));
+
+        ulong[] calls = [Increment(0), Increment(1)];
+        world.Run();
+
+        calls.ShouldAllBe(call => world.Reply<GatewayRunResponse>(call) != null, "no reply needs a repetition");
+
+        ulong Increment(ulong loop) => world.Ask(new Address(cut, ActorRole.Gateway, loop), caller => new GatewayRunRequest(
+            "db0", [new RunCommand(StoreKey.Of("db0", "k"u8), OrderWorld.CommandOf("incr k"))], RequestOptions.Default, caller));
+    }
+
+    [Fact]
     public void A_third_node_passes_responses_around_a_link_that_is_cut_in_one_direction()
     {
         World.Loses = (from, to, message) => (from.Node, to.Node) == (Leader, Follower) && message is LeaderResponses;

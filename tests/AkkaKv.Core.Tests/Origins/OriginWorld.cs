@@ -17,9 +17,9 @@ internal sealed class OriginWorld
     private ulong _lastNumber;
 
     /// <param name="bucket">The settings of the bucket db0; null for the defaults.</param>
-    public OriginWorld(int nodes, BucketDefaults? bucket = null)
+    public OriginWorld(int nodes, BucketDefaults? bucket = null, int loops = 1)
     {
-        var gateway = new GatewayOptions { ContextSecret = "test"u8.ToArray(), Places = [], UsesLog = true };
+        var gateway = new GatewayOptions { ContextSecret = "test"u8.ToArray(), Places = [], UsesLog = true, Gateways = loops };
         gateway = bucket is null ? gateway : gateway with { Buckets = new Dictionary<string, BucketDefaults> { ["db0"] = bucket } };
         World = new TestWorld(nodes, gateway: gateway, votes: true, isFounded: true);
         World.Advance(TimeSpan.FromSeconds(1));

@@ -54,24 +54,30 @@ internal sealed class FurtherOwners(Leaderships node, Group group, RaftLog log)
     }
 
     // Anti-entropy does not cover the owner, so that gets a hint unless it confirms its copy.
+    // The key's replica may be on another event loop, whose inbox can drop a message. So each stage has a timer.
     private sealed class Copy(Leaderships node, StoreKey key, NodeId owner, int n) : Actor
     {
+        private const ulong HintTicket = 1;
+
         private static readonly TimeSpan BusyPause = TimeSpan.FromMilliseconds(100);
 
         // From the leader's own replica; empty until that has answered.
         private ReadOnlyMemory<byte> _object;
+        private TimerId _timer;
 
         public override void Start(IActorContext context) =>
-            context.Send(AddressOf(context.Self.Node, ActorRole.Replica), new ReplicaReadRequest(key, Ticket: 0, context.Self));
+            Ask(context, AddressOf(context.Self.Node, ActorRole.Replica), new ReplicaReadRequest(key, Ticket: 0, context.Self));
 
         public override void Receive(IActorContext context, Message message)
         {
             switch (message)
             {
-                case ReplicaReadResponse { Outcome: ReplicaOutcome.Busy }: context.StartTimer(BusyPause, new ReadDue()); break;
-                case ReadDue: Start(context); break;
+                case ReplicaReadResponse when !_object.IsEmpty: break; // That of a repeated read.
+                case ReplicaReadResponse { Outcome: ReplicaOutcome.Busy }: Wait(context, BusyPause); break;
                 case ReplicaReadResponse { Outcome: ReplicaOutcome.Done, Object.IsEmpty: false } read: Merge(context, read.Object); break;
                 case ReplicaReadResponse or ReplicaMergeResponse { Outcome: ReplicaOutcome.Done }: context.Stop(); break;
+                case ReplicaMergeResponse { Ticket: HintTicket }: context.Stop(); break;
+                case Overdue when _object.IsEmpty: Start(context); break;
                 case ReplicaMergeResponse or Overdue: LeaveHint(context); break;
                 default: break; // Reply to a different request; ignore.
             }
@@ -80,26 +86,31 @@ internal sealed class FurtherOwners(Leaderships node, Group group, RaftLog log)
         private void Merge(IActorContext context, ReadOnlyMemory<byte> applied)
         {
             _object = applied;
-            if (!node.Reachable.Contains(owner))
-            {
+            if (node.Reachable.Contains(owner))
+                Ask(context, AddressOf(owner, ActorRole.Replica), new ReplicaMergeRequest(key, applied, 0, context.Self, node.Ring.Epoch));
+            else
                 LeaveHint(context);
-                return;
-            }
-
-            context.StartTimer(node.Gateway.Timeout, new Overdue());
-            context.Send(AddressOf(owner, ActorRole.Replica), new ReplicaMergeRequest(key, applied, 0, context.Self, node.Ring.Epoch));
         }
 
         private void LeaveHint(IActorContext context)
         {
-            var hint = new HintStoreRequest(owner, key, _object, Ticket: 0, context.Self with { Role = ActorRole.Groups, Number = 0 });
-            context.Send(AddressOf(context.Self.Node, ActorRole.Hints), hint.Under(node.Ring, n));
-            context.Stop();
+            var hint = new HintStoreRequest(owner, key, _object, HintTicket, context.Self);
+            Ask(context, AddressOf(context.Self.Node, ActorRole.Hints), hint.Under(node.Ring, n));
+        }
+
+        private void Ask(IActorContext context, Address to, Message request)
+        {
+            context.Send(to, request);
+            Wait(context, node.Gateway.Timeout);
+        }
+
+        private void Wait(IActorContext context, TimeSpan time)
+        {
+            context.CancelTimer(_timer);
+            _timer = context.StartTimer(time, new Overdue());
         }
 
         private Address AddressOf(NodeId at, ActorRole role) => new(at, role, (ulong)node.Ring.PartitionOf(key));
-
-        private sealed record ReadDue : Message;
 
         private sealed record Overdue : Message;
     }

@@ -45,6 +45,12 @@ internal sealed class GroupClock(GroupKeys keys, Group group, Leaderships node)
         keys.State.SeenIndex = Math.Max(keys.State.SeenIndex, _marks.GetValueOrDefault(partition).Version?.Index ?? 0);
     }
 
+    /// <summary>True when a reply may show a part of a version as expired, which a transaction's earlier time has kept alive.</summary>
+    public bool HasPassed(StoreKey key, KeyVersion version, long nowMillis) =>
+        _latest > nowMillis && !key.IsStrong && version.Open is null
+        && _marks.GetValueOrDefault(node.Ring.PartitionOf(key)).Millis is var mark && mark > nowMillis
+        && HasExpiryIn(key, version, nowMillis, mark);
+
     /// <summary>Sets back the marks of wrong clocks. Otherwise the time would leap to each of them when it comes near.</summary>
     public void Correct(IActorContext context)
     {

@@ -93,7 +93,7 @@ internal sealed class GroupKeys
 
     /// <summary>True while a write that adds data should give the evictions time.</summary>
     public static bool IsSlowed(IActorContext context, OpenRequest request, StoreKey key) =>
-        context.Store.Eviction is { } eviction && eviction.Slows(key) && context.Now - request.ArrivedAt < SlowedMax;
+        context.Store.Slows(key) && context.Now - request.ArrivedAt < SlowedMax;
 
     /// <summary>Puts the version that a request leaves into the next entry, if it is new or only this owner may have it.</summary>
     public void Publish(IActorContext context, StoreKey key, KeyVersion before, KeyVersion after, long bytes)
@@ -114,6 +114,9 @@ internal sealed class GroupKeys
         State.WriteInParts(writes, PartWritesMax);
     }
 
+    public Address ReplicaOf(IActorContext context, StoreKey key) =>
+        new(context.Self.Node, ActorRole.Replica, (ulong)_node.Ring.PartitionOf(key));
+
     /// <inheritdoc cref="ParkedRequests.Wake"/>
     public void OnLockChanged(StoreKey key) => Parked.Wake(key);
 
@@ -123,9 +126,6 @@ internal sealed class GroupKeys
         var read = new MajorityRead(key, ReplicaOf(context, key), OtherReplicasOf(context, key), _group.Majority, request);
         context.Spawn(ActorRole.Request, read);
     }
-
-    private Address ReplicaOf(IActorContext context, StoreKey key) =>
-        new(context.Self.Node, ActorRole.Replica, (ulong)_node.Ring.PartitionOf(key));
 
     private Address[] OtherReplicasOf(IActorContext context, StoreKey key)
     {

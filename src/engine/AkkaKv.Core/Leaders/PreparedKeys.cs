@@ -26,11 +26,13 @@ internal sealed class PreparedKeys(LogTails tails)
         // A key that stays prepared is counted throughout, because other event loops read the count meanwhile.
         ulong[] before = [.. _bySlot.SelectMany(static one => one.Value.Hashes)];
         _bySlot.Clear();
-        for (int slot = 0; slot < PrepareRecord.SlotsMax; slot++)
+
+        // The first slot of a large prepare is applied last, so the slots may have one gap.
+        for (int slot = 0, empty = 0; slot < PrepareRecord.SlotsMax && empty < 2; slot++)
         {
             StoreKey key = PrepareRecord.KeyOf(slot, group.Partitions[0], partitions);
             if (store.Read(key, StoreSpace.Objects, out ReadOnlyMemory<byte> stored) == StoreOutcome.Done && stored.IsEmpty)
-                break;
+                empty++;
             OnApplied(new KeyWrite(key, stored, Includes: 0), applied);
         }
 

@@ -192,7 +192,8 @@ internal sealed class RegisterRuns(Leaderships node, GroupKeys keys)
         if (after != before && keys.State.Full.RefusalOf(context, call.Key, before, after) is { } full)
             return TaskEnd.Refusal(full);
         keys.Publish(context, call.Key, before, after, after.Bytes);
-        return RegisterSnapshots.Begin(context, call.Key, result).TryGetValue(out StrongResult? done, out KvError? error)
+        result = RegisterSnapshots.Begin(context, keys.ReplicaOf(context, call.Key), call.Key, result);
+        return result.TryGetValue(out StrongResult? done, out KvError? error)
             ? new TaskEnd(RegisterCodec.Encode(done))
             : TaskEnd.Refusal(error);
     }

@@ -253,6 +253,8 @@ internal sealed class TransactionRuns(GroupKeys keys, TransactionLimits limits)
                 // The bucket was emptied since the transaction has read the key.
                 if (!ReferenceEquals(keys.Current(copy.Key), copy.Key))
                     return TransactionErrors.Conflict;
+                if (copy.Start is { } start && keys.Clock.HasPassed(copy.Key, start, transaction.NowMillis))
+                    return TransactionErrors.Conflict;
                 if (copy.Flush(context, keys.Runner) is { } refusal)
                     return refusal;
                 if (copy.Written is not null && keys.State.Full.RefusalOf(context, copy.Key, copy.Start!, copy.Version!) is { } full)

@@ -7,7 +7,7 @@ namespace AkkaKv.Core.Origins;
 /// <remarks>It takes a request only for a leader that this node's member knows and reaches. So no request passes a second relay.</remarks>
 internal sealed class Relay(OriginView view, RequestSender sender)
 {
-    // The newest process of each node that has used this relay.
+    // The newest process of each origin that has used this relay.
     private readonly List<(ulong Id, Address Address)> _origins = [];
 
     // The coordinators of blocked clients, by transaction. Each lease, the older generation goes. A wait is renewed sooner.
@@ -57,7 +57,7 @@ internal sealed class Relay(OriginView view, RequestSender sender)
     {
         if (_origins.Contains((id, origin)))
             return;
-        _origins.RemoveAll(one => one.Address.Node == origin.Node || !view.Reachability.IsReachable(one.Address.Node));
+        _origins.RemoveAll(one => one.Address == origin || !view.Reachability.IsReachable(one.Address.Node));
         _origins.Add((id, origin));
     }
 

@@ -75,7 +75,7 @@ internal sealed class ChangeList
     public static Func<ChangeList> OpenerOf(PageSource source, ObjectHead head)
     {
         var input = new ByteReader(head.Rest);
-        EntryTree saved = ReadRoots(ref input, source);
+        EntryTree saved = source.Opened = ReadRoots(ref input, source);
         var changes = new ChangeList(source, saved) { _roots = head.Rest[..^input.Left].ToArray() };
         int count = input.Count(int.MaxValue);
         (long places, long bytes, ulong page) = ((long)input.VarInt(), (long)input.VarInt(), input.UInt64());

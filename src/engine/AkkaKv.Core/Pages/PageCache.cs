@@ -82,6 +82,9 @@ internal sealed class PageSource(StoreKey key, IRecordReader store, PageCache ca
 {
     public StoreKey Key => key;
 
+    /// <summary>The saved tree of the head that was opened with this source; null for none.</summary>
+    public EntryTree? Opened { get; set; }
+
     public PageShape Shape => shape;
 
     public EntryTree EmptyTree => new(EntryTree.Empty.Root, this, EntryTree.Empty);

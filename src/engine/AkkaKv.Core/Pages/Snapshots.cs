@@ -21,14 +21,17 @@ internal sealed class Snapshots
 
     private readonly SortedDictionary<ulong, Snapshot> _byId = [];
 
+    public static ulong DrawId(IActorContext context) => context.Random.NextUInt64() | 1;
+
+    /// <param name="id">0 draws one.</param>
     /// <returns>Its id; never 0.</returns>
-    public ulong Begin(IActorContext context, StoreKey key, SiblingSet set, long nowMillis = 0)
+    public ulong Begin(IActorContext context, StoreKey key, SiblingSet set, long nowMillis = 0, ulong id = 0)
     {
         while (_byId.Count > 0 && _byId.MinBy(static one => one.Value.UsedAt) is var oldest && (_byId.Count >= SnapshotsMax
             || HasEnded(oldest.Value, context)
             || _byId.Values.Sum(static one => one.Set.IsPaged ? 0 : one.Set.Entries.Bytes) > InlineBytesMax))
             _byId.Remove(oldest.Key);
-        ulong id = context.Random.NextUInt64() | 1;
+        id = id == 0 ? DrawId(context) : id;
         _byId[id] = new Snapshot(key, set, nowMillis, context.Now);
         return id;
     }

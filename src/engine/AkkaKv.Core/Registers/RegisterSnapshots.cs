@@ -15,11 +15,13 @@ internal static class RegisterSnapshots
         request.Steps is [{ Kind: StepKind.Get, Part.Snapshot: { } name }] ? PartSnapshots.NodeOf(name) : null;
 
     /// <summary>Keeps the entries of a result on which a majority has agreed, if it has asked for that.</summary>
-    public static KvResult<StrongResult> Begin(IActorContext context, StoreKey key, KvResult<StrongResult> result)
+    public static KvResult<StrongResult> Begin(IActorContext context, Address replica, StoreKey key, KvResult<StrongResult> result)
     {
         if (result.ValueOrDefault is not { Steps: [{ Part: { Entries: EntryTree entries } part } step] } read)
             return result;
-        string name = PartSnapshots.Begin(context, key, new SiblingSet(VersionVector.Empty, [], entries), nowMillis: 0);
+        string name = context.Store.Owns(key)
+            ? PartSnapshots.Begin(context, key, new SiblingSet(VersionVector.Empty, [], entries), nowMillis: 0)
+            : PartSnapshots.BeginAt(context, replica, key, entries);
         return read with { Steps = [step with { Part = part with { Entries = null, Snapshot = name } }] };
     }
 

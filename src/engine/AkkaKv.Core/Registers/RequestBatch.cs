@@ -127,7 +127,7 @@ internal sealed class RequestBatch(Proposer proposer, StoreKey key, RequestBound
 
     /// <summary>A majority has agreed to the latest run.</summary>
     public void Complete(IActorContext context) => Answer(context, pending =>
-        pending.Result is { } result ? RegisterSnapshots.Begin(context, pending.Call.Key, result) : pending.Result);
+        pending.Result is { } result ? RegisterSnapshots.Begin(context, context.Self, pending.Call.Key, result) : pending.Result);
 
     /// <summary>Refuses the requests that cannot have had an effect, so that another owner may run them.</summary>
     public void Refuse(IActorContext context, KvError error) => Fail(context, pending => pending.MayAppear ? null : error);

@@ -103,6 +103,7 @@ public sealed class ReplicaActor : Actor
             case IDraftNews: _writes.Pages.Drafts.Receive(context, message); break;
             case IPageNews or PageFetchRequest: _writes.Pages.Receive(context, message); break;
             case StoreRecordDamaged { Space: StoreSpace.Pages }: _writes.Pages.Receive(context, message); break;
+            case SnapshotBegun begun: PartSnapshots.OnBegun(context, begun); break;
             case ReplicaViewRequest view: OnView(context, view); break;
             case StoreRecordDamaged damaged: _writes.Verify(context, damaged.Key); break;
             case ReplicaHealResponse done: _writes.OnHealed(context, done); break;
