@@ -30,6 +30,7 @@ internal sealed class TestWorld : IVirtualWorld
     private readonly HashSet<(NodeId, NodeId)> _apart = [];
     private readonly Func<NodeId, NodeOptions> _options;
     private readonly RandomSource _sweepRandom = new(3);
+    private bool _isCollecting;
 
     public TestWorld(
         int nodes = 3,
@@ -190,8 +191,19 @@ internal sealed class TestWorld : IVirtualWorld
     {
         ulong call = _runtime.Numbers.Draw();
         Post(to, request(new Address(to.Node, ActorRole.Caller, call)));
-        Run();
+        if (!_isCollecting)
+            Run();
         return call;
+    }
+
+    /// <summary>Lets all requests that a function asks arrive before any is handled.</summary>
+    public T AtOnce<T>(Func<T> ask)
+    {
+        _isCollecting = true;
+        T calls = ask();
+        _isCollecting = false;
+        Run();
+        return calls;
     }
 
     public TReply? Reply<TReply>(ulong call)

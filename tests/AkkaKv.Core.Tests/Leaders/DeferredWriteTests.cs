@@ -28,7 +28,7 @@ public sealed class DeferredWriteTests
         {
             string[] lines = [.. Enumerable.Range(0, 150).Select(_ => Draw(random, ++id))];
 
-            ulong[] calls = Array.ConvertAll(lines, line => atOnce.World.StartAll(leader, line));
+            ulong[] calls = atOnce.World.AtOnce(() => Array.ConvertAll(lines, line => atOnce.World.StartAll(leader, line)));
 
             calls.Select(call => atOnce.World.FinishAll(call)[0]).ShouldBe(lines.Select(line => RunAlone(inTurn, line)), $"seed {seed}");
         }
@@ -47,7 +47,7 @@ public sealed class DeferredWriteTests
         OriginWorld cluster = Filled(size: 1);
         NodeId leader = cluster.LeaderOf("l");
 
-        ulong[] calls = [.. Enumerable.Range(0, 20).Select(at => cluster.World.StartAll(leader, $"rpush l {at}"))];
+        ulong[] calls = cluster.World.AtOnce(() => Enumerable.Range(0, 20).Select(at => cluster.World.StartAll(leader, $"rpush l {at}")).ToArray());
         cluster.World.FinishAll(calls[^1]).ShouldBe(["21"]);
         cluster.World.Advance(TimeSpan.FromSeconds(1));
 
@@ -62,13 +62,13 @@ public sealed class DeferredWriteTests
         OriginWorld cluster = Filled(size: 1);
         NodeId leader = cluster.LeaderOf("l");
 
-        TestTransaction[] all =
+        TestTransaction[] all = cluster.World.AtOnce<TestTransaction[]>(() =>
         [
             cluster.Begin(leader).Start(TransactionAction.Commit, "rpush l a"),
             cluster.Begin(leader).Start(TransactionAction.Commit, "rpush l b"),
             cluster.Begin(leader).Start(TransactionAction.Commit, "rpush l lost", "lpop l", "incr h"),
             cluster.Begin(leader).Start(TransactionAction.Commit, "rpush l c"),
-        ];
+        ]);
 
         all.Select(static one => one.Error is null).ShouldBe([true, true, false, true]);
         RunAlone(cluster, "lrange l 1 -1").ShouldBe(RunAlone(WithList("a b c"), "lrange l 0 -1"));

@@ -167,8 +167,7 @@ public sealed class OneGroupTests
         world.Disconnect(leader, cut);
         Array.ForEach([Increment(0), Increment(1)], call => world.FinishAll(call));
 
-        ulong[] calls = [Increment(0), Increment(1)];
-        world.Run();
+        ulong[] calls = world.AtOnce<ulong[]>(() => [Increment(0), Increment(1)]);
 
         calls.ShouldAllBe(call => world.Reply<GatewayRunResponse>(call) != null, "no reply needs a repetition");
 
