@@ -19,9 +19,10 @@ public sealed class CoreRoomTests
         ["Raft"] = [],
         ["Groups"] = ["Raft", "Ring"],
         ["Leaders"] =
-            ["Transactions", "Ordering", "Gateway", "Hints", "Holds", "Operations", "Registers", "Replica", "Pages", "Trees", "Versions", "Groups", "Raft", "Ring", "Hosting"],
-        ["Origins"] = ["Leaders", "Transactions", "Gateway", "Coordination", "Holds", "Operations", "Registers", "Versions", "Groups", "Raft", "Membership", "Ring"],
-        ["Replication"] = ["Leaders", "Purging", "Gateway", "AntiEntropy", "Replica", "Topology", "Versions", "Groups", "Raft", "Membership", "Ring"],
+            ["Upgrades", "Transactions", "Ordering", "Gateway", "Hints", "Holds", "Operations", "Registers", "Replica", "Pages", "Trees", "Versions", "Groups", "Raft", "Ring", "Hosting"],
+        ["Origins"] = ["Upgrades", "Leaders", "Transactions", "Gateway", "Coordination", "Holds", "Operations", "Registers", "Versions", "Groups", "Raft", "Membership", "Ring"],
+        ["Replication"] = ["Upgrades", "Leaders", "Purging", "Gateway", "AntiEntropy", "Replica", "Topology", "Versions", "Groups", "Raft", "Membership", "Ring"],
+        ["Upgrades"] = ["Recovery", "AntiEntropy", "Coordination", "Holds", "Operations", "Registers", "Replica", "Trees", "Structures", "Versions", "Topology", "Ring"],
         ["Ring"] = [],
         ["Membership"] = [],
         ["Topology"] = ["Agreement", "Ring", "Membership"],
@@ -36,7 +37,7 @@ public sealed class CoreRoomTests
         ["Transfer"] = ["Topology", "AntiEntropy", "Reaping", "Hints", "Replica", "Versions", "Membership", "Ring"],
         ["Holds"] = ["Pages", "Operations", "Versions"],
         ["Transactions"] = ["Runs", "Ordering", "Holds", "Gateway", "Coordination", "Registers", "Operations", "Versions", "Ring"],
-        ["Backups"] = ["Leaders", "Groups", "Raft", "Holds", "Coordination", "Operations", "Registers", "Replica", "Structures", "Versions", "Ring"],
+        ["Backups"] = ["Upgrades", "Leaders", "Groups", "Raft", "Holds", "Coordination", "Operations", "Registers", "Replica", "Structures", "Versions", "Ring"],
         ["Watching"] = ["Topology", "Membership", "Ring"],
         ["Histories"] = ["Watching", "Gateway", "Coordination", "Operations", "Registers", "Replica", "Versions", "Topology", "Membership", "Ring"],
         ["Ids"] = [],
@@ -51,7 +52,7 @@ public sealed class CoreRoomTests
         ["Ordering"] =
             ["Holds", "Pages", "Gateway", "Operations", "Coordination", "Hints", "Replica", "Registers", "Trees", "Structures", "Versions", "Membership", "Ring"],
         ["Gateway"] = ["Replica", "Holds", "Operations", "Registers", "Coordination", "Ring", "Membership", "Versions", "Hints", "AntiEntropy", "Reaping", "Topology"],
-        ["Node"] = ["Origins", "Leaders", "Replication", "Histories", "Directories", "Transactions", "Pages", "Buckets", "Eviction", "Expiry", "Registers", "Watching", "Runs", "Ordering", "Recovery", "Versions", "Agreement", "Ring", "Membership", "Topology", "Transfer", "Trees", "Replica", "Hints", "AntiEntropy", "Reaping", "Ids", "Coordination", "Gateway"],
+        ["Node"] = ["Upgrades", "Origins", "Leaders", "Replication", "Histories", "Directories", "Transactions", "Pages", "Buckets", "Eviction", "Expiry", "Registers", "Watching", "Runs", "Ordering", "Recovery", "Versions", "Agreement", "Ring", "Membership", "Topology", "Transfer", "Trees", "Replica", "Hints", "AntiEntropy", "Reaping", "Ids", "Coordination", "Gateway"],
     };
 
     private static readonly string[] BannedTypes =

@@ -63,6 +63,15 @@ internal static class NodeErrors
     public static KvError HasLeft() => new(
         KvErrorCode.NotReady, "The node is leaving the cluster, or has left it. Nothing was sent. Ask a member.", Retryable: true);
 
+    /// <param name="absent">The members that the node does not reach.</param>
+    internal static KvError Upgrading(IReadOnlyList<string> absent) => new(
+        KvErrorCode.NotReady,
+        "The members are upgrading the data of an earlier release. Nothing was sent. " + (absent.Count == 0
+            ? "Retry in a moment. A running change of the members ends first."
+            : $"This node does not reach {string.Join(", ", absent)}. Start every member with this release, or remove a lost one with "
+                + "'akkakv cluster leave NODE --dead'."),
+        Retryable: true);
+
     internal static KvError OutdatedDirectory() => new(
         KvErrorCode.NotReady, "The node's data directory is an old copy. Nothing was sent. Ask another member.", Retryable: true);
 

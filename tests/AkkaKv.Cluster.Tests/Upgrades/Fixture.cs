@@ -29,6 +29,7 @@ internal sealed record Fixture(string Name, int ManifestFormat, string Features)
         new("continuous-backup", 4, "structures followed"),
         new("level-5-history", 4, "structures ordered renewed prolonged history cache payments"),
         new("level-5-followed", 4, "structures history cache followed"),
+        new("level-5-locked", 4, "structures locked payments"),
     ];
 
     /// <summary>A cluster on its directories. A dead member does not start.</summary>

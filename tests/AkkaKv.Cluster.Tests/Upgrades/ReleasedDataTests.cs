@@ -10,7 +10,7 @@ using AkkaKv.Core.Ring;
 namespace AkkaKv.Cluster.Tests.Upgrades;
 
 /// <summary>Files that released programs have written open with all their data, and need no command.</summary>
-public sealed class ReleasedDataTests(ITestOutputHelper output)
+public class ReleasedDataTests(ITestOutputHelper output)
 {
     [Theory]
     [Trait(Tier.Name, Tier.Full)]
@@ -19,6 +19,9 @@ public sealed class ReleasedDataTests(ITestOutputHelper output)
     [InlineData("format-level-2")]
     [InlineData("format-level-3")]
     [InlineData("format-level-4")]
+    [InlineData("continuous-backup")]
+    [InlineData("level-5-followed")]
+    [InlineData("level-5-locked")]
     public Task A_cluster_continues_on_the_directories_of_a_release_in_between(string name) =>
         A_cluster_continues_on_the_directories_of_a_release(name);
 
@@ -32,7 +35,7 @@ public sealed class ReleasedDataTests(ITestOutputHelper output)
     public Task A_cluster_continues_on_the_directories_of_a_release(string name)
     {
         var fixture = Fixture.Of(name);
-        return ProcessCluster.RunAsync(output, fixture.Shape, async cluster =>
+        return RunAsync(fixture.Shape, async cluster =>
         {
             await ReleasedDirectories.CheckAndChangeAsync(cluster, fixture);
             await WaitForNewestLevelAsync(cluster);
@@ -47,7 +50,7 @@ public sealed class ReleasedDataTests(ITestOutputHelper output)
     public Task A_cluster_whose_level_cannot_rise_serves_ordered_commands(string name, int level)
     {
         var fixture = Fixture.Of(name);
-        return ProcessCluster.RunAsync(output, fixture.Shape, async cluster =>
+        return RunAsync(fixture.Shape, async cluster =>
         {
             await ReleasedDirectories.CheckAndChangeAsync(cluster, fixture);
             CheckOrderedCommands(cluster);
@@ -64,7 +67,7 @@ public sealed class ReleasedDataTests(ITestOutputHelper output)
     public Task A_cluster_that_ran_with_two_of_three_founders_keeps_its_data_and_is_founded_with_the_third()
     {
         var fixture = Fixture.Of("two-founders");
-        return ProcessCluster.RunAsync(output, fixture.Shape with { Start = StartTwoAsync }, async cluster =>
+        return RunAsync(fixture.Shape with { Start = StartTwoAsync }, async cluster =>
         {
             await ReleasedData.CheckPlainValuesAsync(cluster);
             await ReleasedData.CheckDocumentAsync(cluster);
@@ -80,7 +83,7 @@ public sealed class ReleasedDataTests(ITestOutputHelper output)
 
     [Fact]
     public Task A_cluster_that_ran_with_two_of_three_founders_keeps_its_data_when_it_is_founded_without_the_third() =>
-        ProcessCluster.RunAsync(output, Fixture.Of("two-founders").Shape with { Start = StartTwoAsync }, async cluster =>
+        RunAsync(Fixture.Of("two-founders").Shape with { Start = StartTwoAsync }, async cluster =>
     {
         string plan = await cluster.RunToolAsync(0, "cluster", "refound");
         await cluster.RunToolAsync(0, "cluster", "refound", "--confirm", Regex.Match(plan, "(?<=--confirm )[0-9a-f]{16}").Value);
@@ -94,7 +97,7 @@ public sealed class ReleasedDataTests(ITestOutputHelper output)
 
     [Fact]
     public Task Directories_from_before_strong_keys_vote_although_a_member_is_dead() =>
-        ProcessCluster.RunAsync(output, Fixture.Of("directory-1").Shape with { Start = StartTwoAsync }, async cluster =>
+        RunAsync(Fixture.Of("directory-1").Shape with { Start = StartTwoAsync }, async cluster =>
     {
         await Task.WhenAll(cluster.Nodes.Take(2).Select(node => node.WaitReadyAsync()));
         CheckCounters(cluster);
@@ -125,7 +128,7 @@ public sealed class ReleasedDataTests(ITestOutputHelper output)
         var fixture = Fixture.Of(name);
         ClusterShape shape = RedisCluster.Shape with { HasLongTimeout = true };
         shape = shape with { Nodes = 1, Settings = [.. shape.Settings, "--Cluster:N=1", "--Cluster:R=1", "--Cluster:W=1"] };
-        return ProcessCluster.RunAsync(output, shape, async cluster =>
+        return RunAsync(shape, async cluster =>
         {
             using AkkaKvClient client = await cluster.ConnectVotersAsync();
             using var files = new TempDirectory();
@@ -145,6 +148,10 @@ public sealed class ReleasedDataTests(ITestOutputHelper output)
             (await ReleasedData.ReadAsync(cluster, "plain/deleted")).Texts.ShouldBe(["gone"]);
         });
     }
+
+    private protected virtual ClusterShape Adjust(ClusterShape shape) => shape;
+
+    private Task RunAsync(ClusterShape shape, Func<ProcessCluster, Task> test) => ProcessCluster.RunAsync(output, Adjust(shape), test);
 
     // Founders are not ready before the founding.
     private static async Task StartTwoAsync(ProcessCluster cluster)

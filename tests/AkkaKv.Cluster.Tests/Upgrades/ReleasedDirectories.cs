@@ -27,6 +27,8 @@ internal static class ReleasedDirectories
             CheckUnsettledPayments(cluster);
         if (fixture.Has("large"))
             CheckUnsettledDraft(cluster);
+        if (fixture.Has("locked"))
+            await CheckHeldLockAsync(cluster, client);
         if (fixture.Has("history"))
             await ReleasedBuckets.CheckAndChangeAsync(cluster, client);
         await ReleasedData.CheckAndChangeAsync(cluster, fixture);
@@ -83,6 +85,21 @@ internal static class ReleasedDirectories
         }
 
         static long LargestId(JsonElement batch) => batch.GetProperty("ids").EnumerateArray().Max(id => long.Parse(id.GetString()!));
+    }
+
+    /// <summary>The release was killed while a client held this lock.</summary>
+    private static async Task CheckHeldLockAsync(ProcessCluster cluster, AkkaKvClient client)
+    {
+        long token = Recorded(cluster, "lock").GetProperty("steps")[0].GetProperty("version").GetInt64();
+        IStrongBucket locks = client.StrongBucket(StrongBuckets.Locks);
+        var acquire = new StrongStep(StepKind.Acquire, "job"u8.ToArray()) { Owner = "grace", Lease = TimeSpan.FromMinutes(1) };
+        StrongResult refused = (await locks.ExecuteAsync([acquire])).Value;
+        (refused.Succeeded, refused.Steps[0].Holder).ShouldBe((false, "ada"));
+
+        (await locks.ExecuteAsync([new(StepKind.Release, acquire.Key) { Owner = "ada" }])).Value.Succeeded.ShouldBeTrue();
+        StrongResult taken = (await locks.ExecuteAsync([acquire])).Value;
+        taken.Succeeded.ShouldBeTrue();
+        taken.Steps[0].Version.ShouldBeGreaterThan(token);
     }
 
     /// <summary>The release was killed right after it had acknowledged this copy of a large set.</summary>

@@ -186,6 +186,7 @@ public sealed record Mutant(string Name, string Promise, WorldSeams Seams)
         OfStructure("pushes a structured element before the earlier one has arrived", StructureChecker.Order, ChangesUpdates.IgnoresContexts),
         .. BucketMutants.All,
         .. CacheMutants.All,
+        .. UpgradeMutants.All,
         .. PurgeMutants.All,
         .. HistoryMutants.All,
         .. WatchMutants.All,

@@ -27,6 +27,7 @@ internal static class HistoryRules
 
         // A member that only moves to another address changes no owner, and still takes the cluster through all phases.
         bool movesRing = before.ClusterId == 0 || !IsSameRing(before, after) || before.Secret != after.Secret
+            || (before.Generation == 0 && (after.Generation > 0 || LateIn(after) > LateIn(before)))
             || (before.Phase != after.Phase && after.Phase != TopologyPhase.Settled);
         if (after.RingEpoch != (movesRing ? after.Epoch : before.RingEpoch))
             return "the ring's epoch changes exactly when the ring does";
@@ -47,6 +48,8 @@ internal static class HistoryRules
         (TopologyPhase.WriteBothReadOld, TopologyPhase.WriteNew) => before.IsTakenBack,
         _ => false,
     };
+
+    private static int LateIn(ClusterConfiguration configuration) => configuration.Members.Count(UpgradeRules.IsLate);
 
     private static (int N, int? Next) ReplicasAfter(ClusterConfiguration before, TopologyPhase phase) => (before.Phase, phase) switch
     {

@@ -12,7 +12,6 @@ internal sealed class FaultInjector(SimWorld world, SimNetwork network, Func<Sim
 {
     private readonly int[] _injected = new int[Enum.GetValues<FaultKind>().Length];
     private readonly List<SimNode>[] _liars = [.. world.Nodes.Select(static _ => new List<SimNode>())];
-    private bool _healed;
 
     /// <summary>How many faults of each kind took effect.</summary>
     public IReadOnlyList<int> Injected => _injected;
@@ -26,7 +25,7 @@ internal sealed class FaultInjector(SimWorld world, SimNetwork network, Func<Sim
     /// <summary>Ends all faults: restarts the nodes that are down, and those that cannot continue.</summary>
     public void Heal()
     {
-        _healed = true;
+        world.IsHealed = true;
         world.Trace.Note(world.Now, -1, "everything heals");
         network.Heal();
         foreach (SimNode node in world.Deployed)
@@ -57,7 +56,7 @@ internal sealed class FaultInjector(SimWorld world, SimNetwork network, Func<Sim
     private void Inject(PlannedFault fault)
     {
         fault = Aimed(fault);
-        if (_healed || !TryInject(fault))
+        if (world.IsHealed || !TryInject(fault))
             return;
         _injected[(int)fault.Kind]++;
         world.Trace.Note(
@@ -245,7 +244,7 @@ internal sealed class FaultInjector(SimWorld world, SimNetwork network, Func<Sim
             node.Backup = node.Disk.Copy();
             node.BackupAt = world.Now;
             node.BackupMembers = StoredConfiguration.Of(node.Life!.Store)?.Everyone ?? world.Founding.Members;
-            world.After(duration, () => _ = !_healed && Restore(node, duration));
+            world.After(duration, () => _ = !world.IsHealed && Restore(node, duration));
             return true;
         }
 
@@ -273,7 +272,7 @@ internal sealed class FaultInjector(SimWorld world, SimNetwork network, Func<Sim
 
     private void ResetWhenSafe(SimNode node, DiskSnapshot snapshot)
     {
-        if (_healed || world.Disks.Losses.Count >= world.Shape.LostDisksMax)
+        if (world.IsHealed || world.Disks.Losses.Count >= world.Shape.LostDisksMax)
             return;
         if (!snapshot.IsReplaceable || !MayForget(node))
         {
@@ -297,8 +296,10 @@ internal sealed class FaultInjector(SimWorld world, SimNetwork network, Func<Sim
 
     // Where members change, a majority must remember their promises; otherwise nothing can ever be decided again.
     // A further loss beside a reset disk could make the cluster keep that disk's data, for which fewer promises hold.
-    private bool MayForget(SimNode node) =>
-        !world.Deployed.Any(static other => other.IsReset) && (!world.Shape.Changes || world.Deployment.MayForget(node));
+    // An upgrade needs decisions too, and any member may become late in it, which takes its vote as the loss of a disk does.
+    private bool MayForget(SimNode node) => !world.Deployed.Any(static other => other.IsReset)
+        && (world.Shape is { Changes: false, Upgrades: false } || world.Deployment.MayForget(node))
+        && (world.Shape is not { Upgrades: true, UsesLog: true } || world.Line.Newest.Generation > 0);
 
     // An index holds nothing that the log does not, so it may be damaged at any time.
     private static bool RotIndex(SimNode node, ulong place)
@@ -354,7 +355,7 @@ internal sealed class FaultInjector(SimWorld world, SimNetwork network, Func<Sim
     private void Mend(SimNode node, SimDisk disk)
     {
         HealDisk(disk);
-        if (_healed || node.Life is not { } life || life.Store.Log.Status.Writable)
+        if (world.IsHealed || node.Life is not { } life || life.Store.Log.Status.Writable)
             return;
         world.Crash(node, losesPower: false);
         world.After(TimeSpan.TicksPerMillisecond * 50, () => world.Boot(node));

@@ -65,6 +65,8 @@ internal sealed record RunFlag(
             "An operator takes backups of one instant, and a client uploads large values."),
         new("--log", 0, run => run.Log, (run, on) => run with { Log = on },
             "Replicated logs order the ordinary keys. Nodes have one event loop and the newest formats."),
+        new("--full-stop", 0, run => run.FullStop, (run, on) => run with { FullStop = on },
+            "The nodes begin without logs, all die under load, and start with logs."),
     ];
 
     /// <summary>A released name that is still accepted. It also names the flag's random stream, so each seed keeps its draw.</summary>

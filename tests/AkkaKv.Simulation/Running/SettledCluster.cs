@@ -58,6 +58,8 @@ internal sealed class SettledCluster(SimWorld world)
             return "the cluster is not founded";
         if (newest.Phase != TopologyPhase.Settled)
             return $"the change is still in {newest.Phase}, epoch {newest.Epoch}";
+        if (world.Shape.UsesLog && newest.LacksLogs)
+            return "the logs have not begun";
         if (IsForgotten(newest))
             return null;
         foreach (RingMember member in newest.Members)

@@ -100,6 +100,9 @@ public sealed record SimulationOptions(ulong Seed, int Nodes = 5, int Operations
     /// <summary>Replicated logs order the ordinary keys. It overrides <see cref="Loops"/> and <see cref="Formats"/>.</summary>
     public bool Log { get; init; }
 
+    /// <summary>The nodes begin without logs, all die under load, and start with logs. <see cref="Log"/> overrides it.</summary>
+    public bool FullStop { get; init; }
+
     /// <summary>Leaves out the drills that write and restore a backup.</summary>
     public bool NoRestore { get; init; }
 

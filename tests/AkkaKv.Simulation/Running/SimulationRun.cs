@@ -45,6 +45,8 @@ public sealed class SimulationRun
         _world.Network = _network;
         _world.KeyFiles = options.Encryption ? new SimKeyFiles(_world) : null;
         _checkers = LiveCheckers.Watch(_world);
+        if (shape.Upgrades)
+            _world.Observers.Add(new UpgradeChecker(_world));
         _plan = WorkloadPlan.Draw(streams.Of("workload"), shape, options.Operations);
         _clients = new ClientPool(_world, _history);
         _sessions = new ClientSession[_plan.Sessions];
@@ -99,6 +101,7 @@ public sealed class SimulationRun
         return shape with
         {
             UsesLog = options.Log,
+            Upgrades = options is { FullStop: true, Log: false },
             Watches = options is { Ordered: true, NoWatches: false } or { History: true },
             LoopsMax = options.Loops ?? shape.LoopsMax,
             PendingBytesMax = options.Roomy ? 1 << 20 : shape.PendingBytesMax,
@@ -114,7 +117,8 @@ public sealed class SimulationRun
             WritesAlone = options is { Refuse: false, Datacenters: false } && streams.Of("alone").Chance(0.3),
             HasLargerN = options.Changes == Occurrence.Never && streams.Of("larger").Chance(0.5),
             Ids = IdShape.Draw(streams.Of("ids"), shape, options.Resets ? Occurrence.Always : options.Ids),
-            Strong = options.Strong || options.Stock || options.Transfers || options.Ordered || options.History || options.Log,
+            Strong = options.Strong || options.Stock || options.Transfers || options.Ordered || options.History || options.Log
+                || options.FullStop,
             Formats = options.Formats,
         };
     }
@@ -219,6 +223,8 @@ public sealed class SimulationRun
     {
         _backups.Start();
         _faults.Start(_schedule);
+        if (_world.Shape.Upgrades)
+            new FullStop(_world, _network).Start(_plan.FaultTicks / 2);
         if (_options.Memory)
             MemoryShortage.Start(_world, _plan.FaultTicks);
         if (_world.Shape.FirstFormats < _world.Shape.LastFormats)

@@ -57,6 +57,7 @@ internal static class NodeTuning
             TopologyOptions = Speaking(shape) with
             {
                 FormatsMax = node.FormatsMax,
+                UpgradePatience = TimeSpan.FromMilliseconds(500),
                 Secret = shape.Formats == FormatScenario.Upgrade ? new ClusterSecret(node.StoreId, (ulong)node.Index + 1) : null,
             },
             Ids = shape.Ids?.OptionsOf(world, node),

@@ -54,7 +54,7 @@ internal sealed class SimWorld
 
     public SeedStreams Streams { get; }
 
-    public WorldShape Shape { get; }
+    public WorldShape Shape { get; private set; }
 
     public WorldSeams Seams { get; }
 
@@ -87,6 +87,9 @@ internal sealed class SimWorld
 
     /// <summary>The checks wait until no request is under way. Clients that poll without an end begin no poll meanwhile.</summary>
     public bool AwaitsQuiet { get; set; }
+
+    /// <summary>The faults have ended.</summary>
+    public bool IsHealed { get; set; }
 
     /// <summary>Requests of operators and of id clients.</summary>
     public PendingCalls Calls { get; }
@@ -307,6 +310,9 @@ internal sealed class SimWorld
         Trace.Note(Now, node.Index, "is lost permanently");
         Disks.LoseData(node);
     }
+
+    /// <summary>Each process that starts from now on has replicated logs.</summary>
+    public void UseLog() => Shape = Shape with { UsesLog = true };
 
     public long HopDelay() => _hops.Next(400);
 

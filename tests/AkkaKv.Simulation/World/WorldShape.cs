@@ -169,6 +169,9 @@ internal sealed record WorldShape
     /// </summary>
     public bool UsesLog { get; init; }
 
+    /// <summary>The nodes get their logs by a full stop.</summary>
+    public bool Upgrades { get; init; }
+
     /// <summary>The nodes have an event log and a feed.</summary>
     public bool Watches { get; init; }
 

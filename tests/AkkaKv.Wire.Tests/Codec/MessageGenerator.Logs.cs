@@ -57,7 +57,7 @@ internal sealed partial class MessageGenerator
     private LeaderTask Task(TransactionId id)
     {
         LogStep[] steps = Some(() => new LogStep(Flip() ? Key() : Register, Flip() ? null : new CommandOperation([Bytes(9), Bytes(30)], Flip())));
-        LeaderTask task = Random.Next(13) switch
+        LeaderTask task = Random.Next(14) switch
         {
             0 => new PipelineTask([.. steps, new(Key(), new WriteOperation(Content(), Vector(), (WriteRequirement)Random.Next(2)))]) { ReadsMajority = Flip() },
             1 => new ExecuteTask(steps, Flip()),
@@ -75,6 +75,7 @@ internal sealed partial class MessageGenerator
             9 => new RenewTask(id.Number),
             10 => new BlockTask(id, steps, new TimeSpan(Epoch())),
             11 => OfRegister(Strong() with { Timeout = null }),
+            12 => new IntentTask(new(Key(), (Core.Upgrades.IntentAction)Random.Next(4), new(id.Number, Term()))),
             _ => new ProgramTask(Key(), Bytes(300), Epoch(), Flip()),
         };
         return task is StepsTask some ? some with { WithoutContext = Flip(), ReplyBytesMax = Flip() ? long.MaxValue : Epoch() } : task;

@@ -3,6 +3,7 @@ using AkkaKv.Core.Holds;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Registers;
 using AkkaKv.Core.Ring;
+using AkkaKv.Core.Upgrades;
 using AkkaKv.Core.Versions;
 
 namespace AkkaKv.Core.Backups;

@@ -29,7 +29,8 @@ internal sealed class SettledRead(RequestPlan plan, ReadPolicy policy, long bega
     public override void Start(IActorContext context)
     {
         TimeSpan timeLeft = deadline - context.Now;
-        context.Send(plan.Gateway with { Role = ActorRole.Transactions }, new SettleRequest(plan.Key, context.Self));
+        ActorRole settler = plan.Ring.Topology.Generation > 0 ? ActorRole.Origin : ActorRole.Transactions;
+        context.Send(plan.Gateway with { Role = settler }, new SettleRequest(plan.Key, context.Self));
         context.StartTimer(timeLeft > TimeSpan.Zero ? timeLeft : TimeSpan.Zero, new SettleResponse(TransactionErrors.Unsettled));
     }
 

@@ -20,7 +20,7 @@ internal sealed class RequestPlanner(GatewayOptions options)
 
     public ContextSeal Seal => Seals.Current;
 
-    public RingAdoption Adoption { get; } = new(options.RequestsMax);
+    public RingAdoption Adoption { get; } = new(options.RequestsMax) { NeedsLogs = options.UsesLog };
 
     public PeerClocks Clocks { get; } = new();
 
@@ -34,7 +34,7 @@ internal sealed class RequestPlanner(GatewayOptions options)
 
     public bool HasRoom => Adoption.UnderWay < Options.RequestsMax;
 
-    public RingSnapshot? RingIfOpen => NotReady() is null && HasRoom ? Ring : null;
+    public RingSnapshot? RingIfOpen => NotCoordinating() is null && HasRoom ? Ring : null;
 
     public void Adopt(IActorContext context, RingSnapshot ring)
     {
@@ -44,6 +44,9 @@ internal sealed class RequestPlanner(GatewayOptions options)
     }
 
     public KvError? NotReady() => Adoption.Ring is not null && Reachability is not null ? null : NodeErrors.NoRing();
+
+    /// <summary>Why this node takes no write from another one; null when it does.</summary>
+    public KvError? NotCoordinating() => Adoption.IsUpgrading ? NotServing() : NotReady();
 
     /// <summary>Why this node takes no request from its clients; null when it does.</summary>
     public KvError? NotServing() => NotReady() ?? Adoption.RefusalOf(Reachability!.Reachable);

@@ -40,12 +40,19 @@ internal sealed class RingAdoption(int waitersMax)
     /// <inheritdoc cref="DirectoryOutdated"/>
     public bool IsOutdated { get; set; }
 
+    /// <summary>The node orders writes only by replicated logs.</summary>
+    public bool NeedsLogs { get; init; }
+
+    /// <summary>The copies of an earlier release may differ, so a value that a client reads now could change by itself.</summary>
+    public bool IsUpgrading => NeedsLogs && Ring is { Topology.LacksLogs: true };
+
     /// <summary>Why this node takes no request; null when it does.</summary>
     /// <remarks>
     /// The members connect to a node once its join is staged, and it then forwards like a member that owns nothing. No change waits for
     /// its requests before its commit, but the replicas refuse those of an older ring.
     /// </remarks>
     public KvError? RefusalOf(IReadOnlySet<NodeId> reachable) => IsOutdated ? NodeErrors.OutdatedDirectory()
+        : IsUpgrading && !IsRemoved ? UpgradeRefusalOf(reachable)
         : IsMember && !IsRemoved ? null
         : WasMember ? NodeErrors.HasLeft()
         : ReachesMember(reachable) ? null : NodeErrors.NotMemberYet();
@@ -120,6 +127,9 @@ internal sealed class RingAdoption(int waitersMax)
         if (_waiters.Count > 0)
             CatchUp(context);
     }
+
+    private KvError UpgradeRefusalOf(IReadOnlySet<NodeId> reachable) => NodeErrors.Upgrading(
+        [.. Ring!.MembersInOrder.Where(member => !reachable.Contains(member.Node)).Select(static member => member.Node.Name)]);
 
     private bool ReachesMember(IReadOnlySet<NodeId> reachable) => Ring!.MembersInOrder.Any(member => reachable.Contains(member.Node));
 

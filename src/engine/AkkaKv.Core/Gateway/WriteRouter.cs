@@ -44,7 +44,7 @@ internal sealed class WriteRouter(RequestPlanner planner, QuorumBatch batch, Wri
 
     public void OnForwarded(IActorContext context, GatewayForwardedPutRequest put)
     {
-        if ((planner.NotReady() ?? planner.Shed(context)) is { } refusal)
+        if ((planner.NotCoordinating() ?? planner.Shed(context)) is { } refusal)
         {
             context.Send(put.ReplyTo, new PutResponse(refusal, put.Ticket));
             return;

@@ -27,7 +27,11 @@ public sealed record IntentAbandoned(StoreKey Key, DecisionId Decision) : Messag
 }
 
 /// <summary>A key has had an intent or a decision for long. Sent only within a node.</summary>
-public sealed record IntentDue(StoreKey Key) : Message;
+public sealed record IntentDue(StoreKey Key) : Message
+{
+    /// <summary>A request waits for the key.</summary>
+    internal bool IsAwaited { get; init; }
+}
 
 /// <summary>Woken clients have moved elements to these keys, whose turns come next. Sent only within a node.</summary>
 /// <param name="Responses">Those of the writers, which wait for these turns.</param>

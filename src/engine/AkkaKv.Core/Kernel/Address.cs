@@ -77,6 +77,9 @@ public enum ActorRole : byte
     /// <summary>Gives the committed writes of the logs to the replicas. Its number is the event loop.</summary>
     Apply = 46,
 
+    /// <summary>Prepares a directory of an earlier release for the replicated logs. Its number is always 0.</summary>
+    Upgrade = 47,
+
     /// <summary>Frees the expired values of a partition. Its number is the partition.</summary>
     Expiry = 20,
 

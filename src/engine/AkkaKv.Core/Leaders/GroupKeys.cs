@@ -1,5 +1,6 @@
 using AkkaKv.Api;
 using AkkaKv.Core.Groups;
+using AkkaKv.Core.Holds;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Raft;
 
@@ -59,8 +60,9 @@ internal sealed class GroupKeys
     /// <summary>The key in the present generation of its bucket.</summary>
     public StoreKey Current(StoreKey key) => _node.Ring.Buckets.Current(key);
 
-    public bool Has(StoreKey key) =>
-        !key.IsDecision && _group.Partitions.AsSpan().BinarySearch(_node.Ring.PartitionOf(key)) >= 0;
+    public bool Has(StoreKey key) => !key.IsDecision && HasPartitionOf(key);
+
+    public bool HasPartitionOf(StoreKey key) => _group.Partitions.AsSpan().BinarySearch(_node.Ring.PartitionOf(key)) >= 0;
 
     /// <summary>Begins or checks the reads of majorities that some steps need.</summary>
     /// <param name="isNeeded">For the key of a step.</param>
@@ -81,6 +83,17 @@ internal sealed class GroupKeys
 
     /// <summary>The newest version of a key for a request, or null while that must wait.</summary>
     public KeyVersion? Find(IActorContext context, OpenRequest? request, StoreKey key, bool overwrites)
+    {
+        KeyVersion? version = FindWithIntent(context, request, key, overwrites);
+        if (version is not { Index: 0 } || IntentRuns.IntentOf(key, version).IsEmpty)
+            return version;
+        request?.Obstacle = TransactionErrors.Unsettled;
+        context.Send(new Address(context.Self.Node, ActorRole.Origin, 0), new IntentDue(key) { IsAwaited = true });
+        return null;
+    }
+
+    /// <summary>The same, also while the key has the intent of an earlier release.</summary>
+    public KeyVersion? FindWithIntent(IActorContext context, OpenRequest? request, StoreKey key, bool overwrites)
     {
         KeyVersion? version = State.Find(context, key, overwrites, seesPlainWrites: request?.OpenReads is not null);
         if (version is null && Stored.IsDamaged(key))

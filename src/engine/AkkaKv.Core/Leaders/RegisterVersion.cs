@@ -12,7 +12,10 @@ internal sealed record RegisterVersion(RegisterContent? Content, ulong Ballot, u
     public static RegisterVersion Of(SiblingSet set)
     {
         var state = RegisterState.Of(set);
-        ulong ballot = Math.Max(state.Accepted, RegisterState.StartOf(state.Promised));
+
+        // A proposer of an earlier release may have used any ballot of its round.
+        ulong round = state is { LogBallot: 0, Promised: > 0 } ? state.Promised + 1 : state.Promised;
+        ulong ballot = Math.Max(state.Accepted, RegisterState.StartOf(round));
         return new(state.Decode(), ballot, state.LogBallot, state.Value.WrittenAtMillis);
     }
 

@@ -13,6 +13,7 @@ internal sealed class TaskRuns
     private readonly GroupKeys _keys;
     private readonly Outcomes _outcomes;
     private readonly Pipelines _pipelines;
+    private readonly IntentRuns _intents;
     private readonly TransactionRuns _transactions;
     private readonly Func<ulong, OpenRequest?> _programOf;
 
@@ -21,6 +22,7 @@ internal sealed class TaskRuns
     {
         (_keys, _outcomes, _programOf) = (keys, outcomes, programOf);
         (_pipelines, _transactions) = (new Pipelines(keys), new TransactionRuns(keys, node.Gateway.Transactions));
+        _intents = new IntentRuns(node, keys);
         Prepares = new Prepares(keys, _transactions, group, node.Ring.Partitions);
     }
 
@@ -36,6 +38,7 @@ internal sealed class TaskRuns
         HoldTask { Steps: [var only] } when HeldRanges.IsRange(only.Operation) => true,
         StepsTask steps => HasKeysOf(steps.Steps),
         BlockTask block => HasKeysOf(block.Steps),
+        IntentTask intent => _keys.HasPartitionOf(intent.Step.Key),
         RegisterTask register => register.Key.IsStrong && _keys.Has(register.Key),
         _ => true,
     };
@@ -45,6 +48,7 @@ internal sealed class TaskRuns
     {
         PipelineTask pipeline => _pipelines.Run(context, open, pipeline),
         RegisterTask register => _keys.Registers.Run(context, open, register),
+        IntentTask intent => _intents.Run(context, open, intent.Step),
         ExecuteTask execute => _transactions.Execute(context, open, execute),
         HoldTask hold => Hold(context, open, hold),
         CommitTask commit => Commit(context, open, commit),

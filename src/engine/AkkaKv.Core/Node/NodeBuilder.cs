@@ -25,6 +25,7 @@ using AkkaKv.Core.Topology;
 using AkkaKv.Core.Transactions;
 using AkkaKv.Core.Transfer;
 using AkkaKv.Core.Trees;
+using AkkaKv.Core.Upgrades;
 using AkkaKv.Core.Watching;
 
 namespace AkkaKv.Core.Node;
@@ -104,7 +105,7 @@ public static class NodeBuilder
         bool isOfSettings = options.Configuration is null;
         NodeId[] members = [.. new SortedSet<NodeId>(first.Everyone.Select(member => member.Node)) { options.Self }];
         options = options with { Topology = first.Ring, Gateway = options.CompleteGateway() };
-        options = options with { TopologyOptions = TopologyOf(options) };
+        options = options with { TopologyOptions = TopologyOf(options), Replica = ReplicaOptionsOf(options, first) };
         var plans = new List<ActorPlan>
         {
             new(ActorRole.RingManager, 0, () =>
@@ -190,6 +191,10 @@ public static class NodeBuilder
             .OrderBy(static one => one.Key, StringComparer.Ordinal).Select(static one => (one.Key, one.Value.N!.Value))],
     };
 
+    private static ReplicaOptions ReplicaOptionsOf(NodeOptions options, ClusterConfiguration first) => options.Gateway.UsesLog
+        ? options.Replica with { UsesLog = true, BeginsClosed = first.LacksLogs || UpgradeRules.IsLate(first, options.Self) }
+        : options.Replica;
+
     private static ActorPlan ReplicaOf(NodeOptions options, TreeShape trees, int partition, LoopPartitions loop) =>
         new(ActorRole.Replica, (ulong)partition, () =>
         {
@@ -220,6 +225,7 @@ public static class NodeBuilder
         [
             .. Enumerable.Range(0, options.Gateway.Gateways)
                 .Select(loop => new ActorPlan(ActorRole.Origin, (ulong)loop, () => new OriginActor(options.Gateway))),
+            new(ActorRole.Upgrade, 0, () => new UpgradeActor(first)),
             new(ActorRole.Groups, 0, () => new GroupActor(options.Gateway, options.Replica, first, options.StoreId, tails, own)),
         ];
     }

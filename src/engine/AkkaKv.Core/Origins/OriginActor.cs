@@ -1,4 +1,6 @@
+using AkkaKv.Core.Coordination;
 using AkkaKv.Core.Gateway;
+using AkkaKv.Core.Holds;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Leaders;
 using AkkaKv.Core.Membership;
@@ -20,6 +22,7 @@ internal sealed class OriginActor(GatewayOptions options) : Actor
     private LeaderCalls _calls = null!;
     private ClientTransactions _transactions = null!;
     private Relay _relay = null!;
+    private IntentCalls _intents = null!;
     private bool _isTicking;
 
     public override void Start(IActorContext context)
@@ -28,7 +31,7 @@ internal sealed class OriginActor(GatewayOptions options) : Actor
         _view = new OriginView(options, context.Shared.Find<RingAdoption>()!, context.Shared.Find<GatewaySeal>()!);
         _sender = new RequestSender(RequestSender.ProcessOf(context.Random.NextUInt64()));
         (_calls, _relay) = (new LeaderCalls(_view, _sender, context.Self.Node), new Relay(_view, _sender));
-        _transactions = new ClientTransactions(_calls);
+        (_transactions, _intents) = (new ClientTransactions(_calls), new IntentCalls(_calls));
         context.Send(new Address(context.Self.Node, ActorRole.Membership, 0), new SubscribeReachability(context.Self));
         context.Send(new Address(context.Self.Node, ActorRole.RingManager, 0), new RingSubscribe(context.Self));
     }
@@ -64,6 +67,8 @@ internal sealed class OriginActor(GatewayOptions options) : Actor
             case LeaderRequests requests: _relay.OnRequests(context, requests); break;
             case LeaderResponses responses: _relay.OnResponses(context, responses); break;
             case PrepareAbandoned prepare: _transactions.Settlements.OnAbandoned(context, prepare); break;
+            case IntentDue due: _intents.OnDue(context, due); break;
+            case SettleRequest read: _intents.OnRead(context, read); break;
             case LeaderChanged changed: _calls.OnLeaderChanged(context, changed); break;
             case RingChanged changed: _view.Adopt(changed.Ring); OnView(context); break;
             case ReachabilityChanged changed: _view.Reachability = changed.Snapshot; OnView(context); break;

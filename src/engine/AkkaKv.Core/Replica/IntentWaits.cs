@@ -16,7 +16,7 @@ internal sealed record IntentWaitDue(StoreKey Key) : Message;
 /// 3. The intent is applied, and the key is back.
 /// The wait has a limit, because an unordered write needs no primary.
 /// </remarks>
-internal sealed class IntentWaits(StagedRecords<SiblingSet, ReplicaChange> records)
+internal sealed class IntentWaits(StagedRecords<SiblingSet, ReplicaChange> records, RingFence fence)
 {
     private static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(2);
@@ -40,6 +40,10 @@ internal sealed class IntentWaits(StagedRecords<SiblingSet, ReplicaChange> recor
         bool usesValue = put.Request.LastWriteWins || ContentTypes.IsStructured(put.Request.Content.ContentType);
         if (!usesValue || present is null || present != awaited || context.Now - since >= Patience)
             return false;
+
+        // The intent of an earlier release has no coordinator.
+        if (fence.UsesLog && since == context.Now)
+            context.Send(new Address(context.Self.Node, ActorRole.Origin, 0), new IntentDue(put.Request.Key) { IsAwaited = true });
         _waiting.Add(put.Request.Key, [put]);
         context.StartTimer(Pause, new IntentWaitDue(put.Request.Key));
         return true;

@@ -24,7 +24,7 @@ public sealed class ReplicaActor : Actor
 
     private readonly RequestBound _bound;
     private readonly PartitionTree _tree;
-    private readonly RingFence _fence = new();
+    private readonly RingFence _fence;
     private readonly DotAllocator _dots = new();
     private readonly ReplicaClearing _clearing;
     private readonly ReplicaWrites _writes;
@@ -36,7 +36,12 @@ public sealed class ReplicaActor : Actor
     public ReplicaActor(ReplicaOptions options, TreeShape shape)
     {
         _bound = new RequestBound(options.UnderWayMax);
-        _tree = new PartitionTree(options.Tree, shape, (context, key, isInTree) => _writes!.Heal(context, key, isInTree));
+        _fence = new RingFence(options);
+        _tree = new PartitionTree(options.Tree, shape, (context, key, isInTree) => _writes!.Heal(context, key, isInTree))
+        {
+            // Clients wait for the trees during an upgrade.
+            KnownVersionOf = (context, key) => _fence.IsClosed ? _writes!.VersionAtRestOf(context, key) : null,
+        };
         _clearing = new ReplicaClearing(options.ClearingKeysMax);
         _proposer = new Proposer(options.UnderWayMax, options.ValueBytesMax, options.StructureBytesMax, shape.Partitions)
         {
@@ -80,6 +85,7 @@ public sealed class ReplicaActor : Actor
             case CompletenessChanged changed: _writes.Completeness = changed.Completeness; break;
             case ReplicaAgesRequest ages: _writes.Ages.Answer(context, ages, _proposer); break;
             case ReplicaForgetRequest forget: OnForget(context, forget); break;
+            case ReplicaRevertRequest revert: _writes.Revert(context, revert); break;
             case ReplicaExpireRequest expire: _writes.Space.Expire(context, expire); break;
             case ReplicaPurgeRequest purge: _writes.Purge(context, purge); break;
             case KeyEvicted evicted: _writes.Space.Unwatched.OnChanged(context, evicted.Key); break;
@@ -186,7 +192,9 @@ public sealed class ReplicaActor : Actor
 
     private void View(IActorContext context, ReplicaViewRequest view)
     {
-        if (view.Query.Part?.Snapshot is not null || (_fence.Takes(view.Epoch) && !_fence.Buckets.IsRetired(view.Key)))
+        if (_fence.Hides(context, view.Epoch, view.ReplyTo))
+            context.Send(view.ReplyTo, new ReplicaViewResponse(view.Ticket, ReplicaOutcome.Busy, default));
+        else if (view.Query.Part?.Snapshot is not null || (_fence.Takes(view.Epoch) && !_fence.Buckets.IsRetired(view.Key)))
             context.Spawn(ActorRole.Request, MakeView!(view, context.Self));
         else
             context.Send(view.ReplyTo, new ReplicaViewResponse(view.Ticket, ReplicaOutcome.OlderRing, default));
@@ -220,7 +228,7 @@ public sealed class ReplicaActor : Actor
 
     private void OnScan(IActorContext context, ReplicaScanRequest scan)
     {
-        if (!_writes.Logged.Postpones(context, scan, key: null))
+        if (_fence.IsClosed || !_writes.Logged.Postpones(context, scan, key: null))
             Scan(context, scan);
     }
 

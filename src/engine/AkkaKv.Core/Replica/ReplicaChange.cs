@@ -24,7 +24,8 @@ internal abstract record ReplicaChange
 
     /// <inheritdoc cref="OrderVoteRequest.UsesReserve"/>
     public bool UsesReserve =>
-        this is OrderVote { Request.UsesReserve: true } or Merge { Request.UsesReserve: true } or Fetched { Cause.UsesReserve: true };
+        this is OrderVote { Request.UsesReserve: true } or Merge { Request.UsesReserve: true } or Fetched { Cause.UsesReserve: true }
+            or Revert;
 
     /// <summary>A client's write.</summary>
     public sealed record Put(ReplicaPutRequest Request) : ReplicaChange
@@ -60,6 +61,9 @@ internal abstract record ReplicaChange
         /// <summary>The key is not to be cleared; see <see cref="ReplicaForgetResponse.Stays"/>.</summary>
         public bool Stays { get; set; }
     }
+
+    /// <summary>The removal of ordered writes that the logs may lack.</summary>
+    public sealed record Revert(ReplicaRevertRequest Request) : ReplicaChange;
 
     /// <summary>The replacement of expired values by markers.</summary>
     public sealed record Expire(ReplicaExpireRequest Request) : ReplicaChange

@@ -218,6 +218,11 @@ public sealed record ReplicaForgetRequest(StoreKey Key, ulong Version, Address R
         && Version == Trees.VersionHash.Of(set);
 }
 
+/// <summary>Removes the ordered writes of a key, and keeps its plain ones. Sent only within a late node.</summary>
+/// <remarks>Answered by <see cref="ReplicaMergeResponse"/>.</remarks>
+/// <param name="KeptVersion">A key with this <see cref="Trees.VersionHash"/> stays as it is.</param>
+internal sealed record ReplicaRevertRequest(StoreKey Key, ulong KeptVersion, ulong Ticket, Address ReplyTo) : Message;
+
 /// <param name="IsForgotten">
 /// False when the replica holds another version, a write of the key is under way, or the store refused.
 /// </param>

@@ -47,6 +47,12 @@ public sealed record ReplicaOptions(int SiblingsMax = 100, int UnderWayMax = 16_
     /// <summary>The settings of large structured values.</summary>
     public PageOptions Pages { get; init; } = new();
 
+    /// <inheritdoc cref="RingFence.UsesLog"/>
+    internal bool UsesLog { get; init; }
+
+    /// <summary>The first value of <see cref="RingFence.IsClosed"/>.</summary>
+    internal bool BeginsClosed { get; init; }
+
     /// <summary>The write has committed.</summary>
     internal bool IsReplay { get; init; }
 

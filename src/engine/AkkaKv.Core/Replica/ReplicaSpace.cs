@@ -129,9 +129,9 @@ internal sealed class ReplicaSpace(StagedRecords<SiblingSet, ReplicaChange> reco
     private static bool HasHiddenRemains(StoreKey key, SiblingSet held, long nowMillis) => RedisDatabases.Contains(key.Bucket)
         && (key.IsStrong ? held.Entries.Summary.HasExpiryBy(nowMillis) : StructuredValue.IsEmptiedAt(held, nowMillis));
 
-    private static RecordLife Sweep(IActorContext context, StoreKey key, RecordLife retry)
+    private RecordLife Sweep(IActorContext context, StoreKey key, RecordLife retry)
     {
-        context.Send(new Address(context.Self.Node, ActorRole.Transactions, 0), new IntentDue(key));
+        context.Send(new Address(context.Self.Node, fence.UsesLog ? ActorRole.Origin : ActorRole.Transactions, 0), new IntentDue(key));
         return retry;
     }
 }

@@ -38,7 +38,7 @@ internal sealed class ReplicaWrites : IRecordRules<SiblingSet, ReplicaChange>
         (_votes, _fence) = (votes, fence);
         _records = new StagedRecords<SiblingSet, ReplicaChange>(this, StoreSpace.Objects);
         Pages = new ReplicaPages(options.Pages, _records);
-        (Space, IntentWaits) = (new ReplicaSpace(_records, fence), new IntentWaits(_records));
+        (Space, IntentWaits) = (new ReplicaSpace(_records, fence), new IntentWaits(_records, fence));
         _purge = new ReplicaPurge(_records, Pages, fence);
         Uploads = new ReplicaUploads(options, bound, _records, Pages);
         _damaged = new DamagedRecords(options, dots)
@@ -77,6 +77,15 @@ internal sealed class ReplicaWrites : IRecordRules<SiblingSet, ReplicaChange>
 
     public void Forget(IActorContext context, ReplicaForgetRequest forget) =>
         _records.Change(context, forget.Key, new ReplicaChange.Forget(forget));
+
+    public void Revert(IActorContext context, ReplicaRevertRequest revert) =>
+        _records.Change(context, revert.Key, new ReplicaChange.Revert(revert));
+
+    /// <returns>Null unless the index knows the version, and the record is neither changing nor known as damaged.</returns>
+    public ulong? VersionAtRestOf(IActorContext context, StoreKey key) =>
+        !_records.IsChanging(key) && !_damaged.Contains(key) && context.Store.VersionOf(key) is > VersionHash.Damaged and var version
+            ? version
+            : null;
 
     public void Purge(IActorContext context, ReplicaPurgeRequest purge) =>
         _records.Change(context, purge.Key, new ReplicaChange.Purge(purge));
@@ -168,6 +177,7 @@ internal sealed class ReplicaWrites : IRecordRules<SiblingSet, ReplicaChange>
             case ReplicaChange.Put put: Puts.Apply(context, work, put); break;
             case ReplicaChange.Merge merge: Merges.Apply(context, work, merge); break;
             case ReplicaChange.Forget forget: Apply(context, work, forget); break;
+            case ReplicaChange.Revert revert: Apply(context, work, revert); break;
             case ReplicaChange.Vote vote: Apply(context, work, vote); break;
             case ReplicaChange.OrderVote vote: Order.Apply(context, work, vote); break;
             case ReplicaChange.Expire expire: Space.Apply(context, work, expire); break;
@@ -214,6 +224,7 @@ internal sealed class ReplicaWrites : IRecordRules<SiblingSet, ReplicaChange>
             case ReplicaChange.Put put: Puts.Finish(context, put, outcome); break;
             case ReplicaChange.Merge merge: Merges.Finish(context, merge, outcome); break;
             case ReplicaChange.Forget forget: Finish(context, forget, outcome == ReplicaOutcome.Done); break;
+            case ReplicaChange.Revert { Request: var ask }: context.Send(ask.ReplyTo, new ReplicaMergeResponse(ask.Ticket, outcome)); break;
             case ReplicaChange.Vote vote: _votes.Finish(context, vote, outcome); break;
             case ReplicaChange.OrderVote vote: Order.Finish(context, vote, outcome); break;
             case ReplicaChange.Expire expire: ReplicaSpace.Finish(context, expire, outcome == ReplicaOutcome.Done); break;
@@ -230,6 +241,20 @@ internal sealed class ReplicaWrites : IRecordRules<SiblingSet, ReplicaChange>
     {
         if (_votes.Apply(context, work, vote, Pages) is { } voted)
             _records.Write(context, work, voted, SiblingSetCodec.Encode(voted), vote);
+    }
+
+    // A plain write may have been acknowledged with this copy alone. The other owners have each acknowledged ordered one.
+    private void Apply(IActorContext context, StagedWork<SiblingSet, ReplicaChange> work, ReplicaChange.Revert change)
+    {
+        SiblingSet held = work.Staged!;
+        if (VersionHash.Of(held) == change.Request.KeptVersion || (held.Ballot == 0 && !work.Key.IsStrong))
+        {
+            _records.FinishWhenDurable(context, work, change);
+            return;
+        }
+
+        SiblingSet plain = work.Key.IsStrong ? SiblingSet.Empty : Layers.WithUnorderedOf(SiblingSet.Empty, held);
+        _records.Write(context, work, plain, plain.Seen.IsEmpty ? default : SiblingSetCodec.Encode(plain), change);
     }
 
     // The members agreed on a durable version, so a key with a write under way stays. A key that a client can still see stays

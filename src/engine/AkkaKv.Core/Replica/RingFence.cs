@@ -8,7 +8,7 @@ namespace AkkaKv.Core.Replica;
 /// Refuses requests that were planned by a ring older than this replica's. So once the replica has confirmed a ring, no request
 /// of an older ring counts it as an owner. A request of a newer ring is accepted: this replica learns of that ring soon.
 /// </summary>
-internal sealed class RingFence
+internal sealed class RingFence(ReplicaOptions options)
 {
     private long _epoch;
     private bool _hasRing;
@@ -16,9 +16,18 @@ internal sealed class RingFence
     /// <summary>A request for a retired key was planned by an older ring too, whatever its epoch is.</summary>
     public BucketCatalog Buckets { get; private set; } = BucketCatalog.Empty;
 
+    /// <summary>The node orders writes only by replicated logs.</summary>
+    public bool UsesLog => options.UsesLog;
+
+    /// <summary>
+    /// The directory is of an earlier release, and may have writes that the logs lack. So only nodes with the same ring may read it:
+    /// the logs may have begun in a newer one.
+    /// </summary>
+    public bool IsClosed { get; private set; } = options.BeginsClosed;
+
     public void Adopt(IActorContext context, RingSnapshot ring)
     {
-        _hasRing = true;
+        (_hasRing, IsClosed) = (true, UsesLog && ring.Topology.LacksLogs);
         _epoch = Math.Max(_epoch, ring.Epoch);
         Buckets = ring.Buckets;
         var confirmed = new RingConfirmed(ring.IsFounded ? Math.Max(_epoch, Buckets.Epoch) : ring.Revision, context.Self);
@@ -27,9 +36,11 @@ internal sealed class RingFence
 
     public bool Refuses(IActorContext context, ReplicaReadRequest read)
     {
-        if (Takes(read.Epoch) && !Buckets.IsRetired(read.Key))
+        bool isHidden = Hides(context, read.Epoch, read.ReplyTo);
+        if (!isHidden && Takes(read.Epoch) && !Buckets.IsRetired(read.Key))
             return false;
-        context.Send(read.ReplyTo, new ReplicaReadResponse(read.Ticket, OutcomeFor(read.Epoch, read.ReplyTo), default));
+        ReplicaOutcome outcome = isHidden ? ReplicaOutcome.Busy : OutcomeFor(read.Epoch, read.ReplyTo);
+        context.Send(read.ReplyTo, new ReplicaReadResponse(read.Ticket, outcome, default));
         return true;
     }
 
@@ -51,11 +62,16 @@ internal sealed class RingFence
 
     public bool Refuses(IActorContext context, ReplicaScanRequest scan)
     {
-        if (Takes(scan.Epoch) && !Buckets.IsRetired(scan.Bucket))
+        bool isHidden = Hides(context, scan.Epoch, scan.ReplyTo);
+        if (!isHidden && Takes(scan.Epoch) && !Buckets.IsRetired(scan.Bucket))
             return false;
-        context.Send(scan.ReplyTo, ReplicaScanResponse.Refused(scan.Ticket, Refusal));
+        context.Send(scan.ReplyTo, ReplicaScanResponse.Refused(scan.Ticket, isHidden ? ReplicaOutcome.Busy : Refusal));
         return true;
     }
+
+    /// <summary>True for a read that only <see cref="IsClosed"/> refuses.</summary>
+    public bool Hides(IActorContext context, long epoch, Address reader) =>
+        IsClosed && (epoch == 0 ? reader.Node != context.Self.Node : epoch > _epoch);
 
     // A client's request is planned again. For hints, comparisons and transfers a retired key is simply gone.
     private ReplicaOutcome OutcomeFor(long epoch, Address sender) =>

@@ -2,6 +2,7 @@ using AkkaKv.Core.Groups;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Leaders;
 using AkkaKv.Core.Raft;
+using AkkaKv.Core.Upgrades;
 using AkkaKv.Core.Versions;
 
 namespace AkkaKv.Core.Replication;
@@ -102,6 +103,10 @@ internal sealed class HostedMember
         Raft.OnDead(plan.Dead);
         Wake();
     }
+
+    /// <summary>The term of the start of a log without predecessors.</summary>
+    public ulong FirstTerm(IActorContext context) =>
+        Math.Max(1, EarlierTerms.HighestOf(context.Store, Group.Partitions, _node.Ring.Partitions) ?? _node.EstimateTerm());
 
     /// <param name="term">See <see cref="RaftMember.OnStart"/>.</param>
     /// <param name="followsLoss">A predecessor has no seal, so its terms are unknown.</param>

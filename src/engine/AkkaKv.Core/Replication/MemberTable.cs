@@ -40,7 +40,7 @@ internal sealed class MemberTable(OwnMembers own)
     {
         if (_adopted == (configuration.RingEpoch, configuration.WorkEpoch))
             return;
-        Invariant.Require(configuration.Generation > 0, "a cluster with logs was founded with them", configuration.Epoch);
+        Invariant.Require(configuration.Generation > 0, "the members have agreed on the logs", configuration.Epoch);
         GroupMap[] maps = Generations.Of(configuration, node.Ring);
         (_adopted, _newest) = ((configuration.RingEpoch, configuration.WorkEpoch), maps[^1].Generation);
         CloseBefore(context, maps[0].Generation);
@@ -77,7 +77,7 @@ internal sealed class MemberTable(OwnMembers own)
         bool hasStarted = false;
         foreach ((HostedMember member, HostedMember[] predecessors) in _unstarted)
         {
-            if (member.Raft.Log.HasStart || StartOf(member, predecessors) is not { } term)
+            if (member.Raft.Log.HasStart || StartOf(context, member, predecessors) is not { } term)
                 continue;
             member.OnStart(context, term, followsLoss: Array.Exists(predecessors, static before => before.IsVoid));
             hasStarted = true;
@@ -88,12 +88,12 @@ internal sealed class MemberTable(OwnMembers own)
     }
 
     /// <returns>The term of the start; null while the member waits for seals, or for a snapshot.</returns>
-    private static ulong? StartOf(HostedMember member, HostedMember[] predecessors)
+    private static ulong? StartOf(IActorContext context, HostedMember member, HostedMember[] predecessors)
     {
         if (predecessors.Length > 0 && Array.TrueForAll(predecessors, static before => before.EndTerm > 0))
             return predecessors.Max(static before => before.EndTerm);
         if (ClusterConfiguration.IsFirst((long)member.Group.Name.Epoch))
-            return member.Raft.IsRecovering ? 0u : 1u;
+            return member.Raft.IsRecovering ? 0 : member.FirstTerm(context);
 
         // A voter lacks the predecessors only if it was declared dead, or has lost its disk. So may all other voters.
         if (predecessors.Length == 0 || Array.Exists(predecessors, static before => before.IsClosed))

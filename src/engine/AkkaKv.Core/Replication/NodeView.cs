@@ -90,7 +90,7 @@ internal sealed class NodeView(MemberTable members, Leaderships leaderships, Clu
     public void Confirm(IActorContext context)
     {
         if (!_isUnconfirmed || _configuration.RingRevision != _ring!.Revision
-            || (_configuration.Phase != TopologyPhase.Settled && !members.HasBegun(_configuration.Generation)))
+            || (_configuration is { Phase: not TopologyPhase.Settled, LacksLogs: false } && !members.HasBegun(_configuration.Generation)))
             return;
         _isUnconfirmed = false;
         context.Send(context.Self with { Role = ActorRole.RingManager }, new RingConfirmed(_ring.Revision, context.Self));
@@ -124,7 +124,7 @@ internal sealed class NodeView(MemberTable members, Leaderships leaderships, Clu
     {
         Node ??= new MemberServices(new GroupStore(context.Self, MemberTable.KeptBytesMax, loss), leaderships, ring);
         (Node.Ring, Node.Store.Loss) = (ring, loss);
-        if (Node.Store.State != LoadState.Loaded)
+        if (Node.Store.State != LoadState.Loaded || _configuration.LacksLogs)
             return;
         members.CloseBefore(context, _history.FirstKept);
         Node.Store.RemoveBefore(_history.FirstKept);

@@ -97,6 +97,9 @@ public sealed record RingTopology(long Epoch, int Partitions, int ReplicaCount, 
     /// <summary>Names the replicated logs of this ring; 0 in a cluster without them.</summary>
     internal long Generation { get; init; }
 
+    /// <summary>The cluster was founded without logs, and has not got any since.</summary>
+    internal bool LacksLogs => IsFounded && Generation == 0;
+
     /// <summary>The second half has the owners before the change.</summary>
     internal bool IsSecondOlder { get; init; }
 

@@ -127,6 +127,9 @@ public sealed record ClusterConfiguration(long Epoch, ulong ClusterId, int Parti
     /// <summary>Names the replicated logs; 0 in a cluster without them. It rises at a commit, and again with the last phase.</summary>
     internal long Generation { get; init; }
 
+    /// <inheritdoc cref="RingTopology.LacksLogs"/>
+    internal bool LacksLogs => ClusterId != 0 && Generation == 0;
+
     internal long NextGeneration => Generation == 0 ? 0 : Generation + 1;
 
     /// <summary>For a new history. Its settled ring continues the present logs, unless a change has left these between two rings.</summary>

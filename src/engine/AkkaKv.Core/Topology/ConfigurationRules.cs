@@ -75,6 +75,8 @@ public static class ConfigurationRules
             return IsFounding(before, after) ? null : ConfigurationReasons.NotFounded();
         if (after.ClusterId != before.ClusterId)
             return ConfigurationReasons.ClusterIdChanged();
+        if (!IsSameRing(before, after) && UpgradeRules.IsStep(before, after))
+            return null;
         if (after.Secret != before.Secret)
             return SecretRules.WhyNot(before, after);
         if (!after.Buckets.Equals(before.Buckets))

@@ -34,6 +34,9 @@ internal sealed class EpochEntry(TopologyOptions options, ulong storeId, Configu
     /// <inheritdoc cref="FounderCaughtUp"/>
     public bool HasCaughtUp { get; set; } = !options.Recovers;
 
+    /// <inheritdoc cref="LateDirectoryReverted"/>
+    public bool IsReverted { get; set; }
+
     /// <summary>Whether the ring is held back because the configuration may be outdated.</summary>
     public bool IsHeldBack => _pushed is null || _pushed.Revision < Current.RingRevision;
 
@@ -47,6 +50,9 @@ internal sealed class EpochEntry(TopologyOptions options, ulong storeId, Configu
         _pushed = Current.KnowsOther(context.Self.Node, storeId) ? null : Current.Ring;
     }
 
+    /// <summary>False while the members must not accept this node's directory.</summary>
+    public bool OffersDirectory(IActorContext context) => IsReverted || !UpgradeRules.HasMissedStart(Current, context.Self.Node);
+
     public void Take(RingSnapshot ring) => _ring = ring;
 
     public void Take(RingAdoptedByAll adopted) => _ringAdopted = Math.Max(_ringAdopted, adopted.Epoch);
@@ -58,6 +64,8 @@ internal sealed class EpochEntry(TopologyOptions options, ulong storeId, Configu
             context.Send(follower, new ConfigurationResponse(Current));
         if (options.Logs is { } logs)
             context.Send(logs, new ConfigurationResponse(Current));
+        if (options.Logs is not null && (before.LacksLogs || Current.LacksLogs || UpgradeRules.IsLate(Current, context.Self.Node)))
+            context.Send(UpgradeOf(context), new ConfigurationResponse(Current));
         foreach (Address subscriber in Current.Floors == before.Floors ? [] : options.FloorSubscribers)
             context.Send(subscriber, new FloorsRaised(Current.Floors));
         bool isReplaced = Current.KnowsOther(context.Self.Node, storeId);
@@ -75,7 +83,8 @@ internal sealed class EpochEntry(TopologyOptions options, ulong storeId, Configu
     /// </remarks>
     public void PushRing(IActorContext context)
     {
-        if (_pushed?.Revision == Current.RingRevision || !store.IsDurable)
+        bool isLate = options.Logs is not null && UpgradeRules.IsLate(Current, context.Self.Node);
+        if (_pushed?.Revision == Current.RingRevision || !store.IsDurable || isLate)
             return;
         bool isOther = (_pushed?.Epoch ?? 0) < Current.OwnersEpoch && Current.KnowsOther(context.Self.Node, storeId);
         bool isEarly = context.Now - _startedAt < options.MemoryPatience;
@@ -108,7 +117,7 @@ internal sealed class EpochEntry(TopologyOptions options, ulong storeId, Configu
     public void AskForWork(IActorContext context)
     {
         if (HasEntered)
-            context.Send(TransferOf(context), new EpochWorkRequest(context.Self));
+            context.Send(WorkerOf(context), new EpochWorkRequest(context.Self));
     }
 
     private void NotifyTransfer(IActorContext context)
@@ -122,8 +131,11 @@ internal sealed class EpochEntry(TopologyOptions options, ulong storeId, Configu
         // First, so that no old log applies an entry to a partition that is being cleared.
         if (options.Logs is { } logs)
             context.Send(logs, _sentToTransfer);
-        context.Send(TransferOf(context), _sentToTransfer);
+        context.Send(WorkerOf(context), _sentToTransfer);
     }
 
-    private static Address TransferOf(IActorContext context) => new(context.Self.Node, ActorRole.Transfer, 0);
+    private static Address UpgradeOf(IActorContext context) => new(context.Self.Node, ActorRole.Upgrade, 0);
+
+    private Address WorkerOf(IActorContext context) =>
+        options.Logs is not null && UpgradeRules.IsComparing(Current) ? UpgradeOf(context) : new(context.Self.Node, ActorRole.Transfer, 0);
 }

@@ -37,7 +37,7 @@ internal sealed class EpochPolls(
     }
 
     public TopologyPollResponse OwnStatus(IActorContext context) =>
-        new(context.Self.Node, DurableEpoch, entry.Epoch, storeId, entry.Work)
+        new(context.Self.Node, DurableEpoch, entry.Epoch, entry.OffersDirectory(context) ? storeId : 0, entry.Work)
         {
             Workers = workers.Need(context),
             Formats = options.FormatsMax,

@@ -14,6 +14,9 @@ internal sealed class MemberStatuses
     private readonly SortedSet<NodeId> _mayHaveRestarted = [];
     private ReachabilitySnapshot? _reachable;
 
+    // When a member last became reachable.
+    private TimeSpan _lastArrival;
+
     /// <summary>See <see cref="TopologyOptions.ClockAheadMax"/>.</summary>
     public TimeSpan ClockAheadMax { get; init; } = new TopologyOptions().ClockAheadMax;
 
@@ -50,6 +53,10 @@ internal sealed class MemberStatuses
 
     /// <summary>When the node became unreachable; null when it is reachable.</summary>
     public TimeSpan? UnreachableSince(NodeId node) => _unreachableSince.TryGetValue(node, out TimeSpan since) ? since : null;
+
+    /// <summary>True when the node has been unreachable for so long, and no other member has come in that time.</summary>
+    public bool IsAbsent(NodeId node, TimeSpan patience, TimeSpan now) =>
+        now - UnreachableSince(node) >= patience && now - _lastArrival >= patience;
 
     public bool HasRespondedSince(NodeId node, TimeSpan when) =>
         _received.TryGetValue(node, out (TopologyPollResponse Status, TimeSpan At) received) && received.At >= when;
@@ -94,10 +101,10 @@ internal sealed class MemberStatuses
 
         foreach (NodeId node in present)
         {
-            if (IsReachable(node))
-                _unreachableSince.Remove(node);
-            else
+            if (!IsReachable(node))
                 _unreachableSince.TryAdd(node, now);
+            else if (_unreachableSince.Remove(node))
+                _lastArrival = now;
         }
 
         _mayHaveRestarted.IntersectWith(present);

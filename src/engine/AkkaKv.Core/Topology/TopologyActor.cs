@@ -58,6 +58,12 @@ public sealed class TopologyActor : Actor
 
     private IReadOnlyList<RingMember> Everyone => _neighbours.Everyone;
 
+    private bool IsUpgrading => _options.Logs is not null && UpgradeRules.IsComparing(Current);
+
+    // The members for which the work of the epoch waits.
+    private IReadOnlyList<RingMember> Awaited =>
+        IsUpgrading ? [.. Everyone.Where(static member => !UpgradeRules.IsLate(member))] : Everyone;
+
     /// <summary>The first configuration of a cluster, from the members in the settings.</summary>
     public static ClusterConfiguration FirstOf(RingTopology settings) =>
         new(1, 0, settings.Partitions, settings.ReplicaCount, [.. settings.Members.OrderBy(member => member.Node)])
@@ -89,6 +95,7 @@ public sealed class TopologyActor : Actor
             case FactWriteResponse done: OnWritten(context, done); break;
             case EpochWorkResponse response: OnWork(context, response.Work); break;
             case FounderCaughtUp: OnCaughtUp(context); break;
+            case LateDirectoryReverted: _entry.IsReverted = true; Evaluate(context); break;
             case TopologyCatchUp catchUp: _polls.SendDigest(context, EpochPolls.At(catchUp.From)); break;
             case TopologyDigest digest: _polls.OnDigest(context, digest); break;
             case TopologyNews news: OnNews(context, news.Configuration); break;
@@ -235,17 +242,23 @@ public sealed class TopologyActor : Actor
         if (StagedChanges.Has(Everyone, context.Self.Node))
             _statuses.Take(_polls.OwnStatus(context), context.Now);
         if (!_entry.HaveAllEntered && _entry.HasEntered
-            && DriverRules.HaveAllEntered(Current, Everyone, _statuses, _options.UnconfirmedEpochsMax))
+            && DriverRules.HaveAllEntered(Current, Awaited, _statuses, _options.UnconfirmedEpochsMax))
         {
             _entry.SetAllEntered(context);
             if (IsDriver(context))
                 _polls.PollEveryone(context);
         }
 
-        if (IsDriver(context) && !IsBusy
-            && DriverRules.NextOf(Current, Everyone, _statuses, _options.TermsAt(context.Now), context.Random, _options.Secret) is { } next)
+        if (IsDriver(context) && !IsBusy && NextOf(context) is { } next)
             _proposing.Begin(context, Current, WithLogs(next), null);
     }
+
+    private ClusterConfiguration? NextOf(IActorContext context) =>
+        DriverRules.NextOf(Current, Everyone, _statuses, _options.TermsAt(context.Now), context.Random, _options.Secret)
+        ?? (IsUpgrading ? UpgradeRules.NextOf(Current, _statuses, node => IsAbsent(context, node)) : null);
+
+    private bool IsAbsent(IActorContext context, NodeId node) =>
+        node != context.Self.Node && _statuses.IsAbsent(node, _options.UpgradePatience, context.Now);
 
     private void OnOwnVote(IActorContext context, FactReadResponse vote)
     {

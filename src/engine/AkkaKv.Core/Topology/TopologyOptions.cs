@@ -28,6 +28,12 @@ public sealed record TopologyOptions
     /// <summary>The host of the replicated logs gets each stored configuration, and <see cref="EpochEntered"/>.</summary>
     internal Address? Logs { get; init; }
 
+    /// <summary>
+    /// How long an upgrade waits for further members after the last one has come. Default 10 s: an operator starts them one by one, and
+    /// a late one must check each of its keys.
+    /// </summary>
+    internal TimeSpan UpgradePatience { get; init; } = TimeSpan.FromSeconds(10);
+
     /// <summary>Time limit of one proposal. Default 2 s: several round trips and synced writes.</summary>
     public TimeSpan ProposalTimeout { get; init; } = TimeSpan.FromSeconds(2);
 

@@ -38,6 +38,9 @@ internal sealed class PartitionTree(TreeOptions options, TreeShape shape, Action
     private int _listings;
     private TimeSpan _builtAt;
 
+    /// <summary>Spares a rebuild the read of a key without a write under way. It then does not find that record damaged.</summary>
+    public Func<IActorContext, StoreKey, ulong?>? KnownVersionOf { get; init; }
+
     private bool IsKnown => _tree is not null && _rebuild is null;
 
     /// <summary>True for a reply of the store to a request of the tree.</summary>
@@ -135,7 +138,7 @@ internal sealed class PartitionTree(TreeOptions options, TreeShape shape, Action
                 0,
                 key => shape.PartitionOf(key.Hash) == partition && !_counted.Contains(Remembered(key)),
                 Count,
-                (at, _) => EndRebuild(at)),
+                (at, _) => EndRebuild(at)) { KnownVersionOf = KnownVersionOf },
             options,
             _tickets);
         _rebuild.Go(context);

@@ -17,7 +17,11 @@ internal sealed record TreeScanPlan(
     Action<IActorContext, StoreKey, ulong> Met,
     Action<IActorContext, TreeScan> Ended,
     long KeysEnough = long.MaxValue,
-    long PartsMax = long.MaxValue);
+    long PartsMax = long.MaxValue)
+{
+    /// <summary>Returns the version of a key that need not be read, and else null.</summary>
+    public Func<IActorContext, StoreKey, ulong?>? KnownVersionOf { get; init; }
+}
 
 /// <summary>
 /// Scans a range of the store: lists a part of the keys, then reads their objects a slice at a time, with a pause after each
@@ -57,7 +61,11 @@ internal sealed class TreeScan(TreeScanPlan plan, TreeOptions options, TreeTicke
         NextCursor = done.NextCursor;
         foreach (StoreKey key in done.Keys)
         {
-            if (plan.Wants(key))
+            if (!plan.Wants(key))
+                continue;
+            if (plan.KnownVersionOf?.Invoke(context, key) is { } version)
+                plan.Met(context, key, version);
+            else
                 _waiting.Enqueue(key);
         }
 

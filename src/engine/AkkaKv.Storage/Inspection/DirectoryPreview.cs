@@ -13,8 +13,9 @@ public sealed record DirectoryPreview(bool IsFenced, ReadOnlyMemory<byte> Fact)
 {
     private const int PieceBytes = 1 << 20;
 
+    /// <param name="needsLogs">Only a directory with replicated logs counts as fenced.</param>
     /// <returns>Null for a directory that cannot be read. Its opening names the cause.</returns>
-    public static DirectoryPreview? Of(string directory, string fact)
+    public static DirectoryPreview? Of(string directory, string fact, bool needsLogs)
     {
         if (!File.Exists(Path.Combine(directory, Manifest.FileName)))
             return new(IsFenced: false, default);
@@ -23,7 +24,7 @@ public sealed record DirectoryPreview(bool IsFenced, ReadOnlyMemory<byte> Fact)
             var disk = new ReadOnlyDisk(directory);
             using IDisposable held = disk.Lock();
             var manifest = Manifest.Load(disk);
-            bool isFenced = manifest.FormatVersion >= Manifest.FencedVersion;
+            bool isFenced = manifest.FormatVersion >= (needsLogs ? Manifest.EntriesVersion : Manifest.FencedVersion);
             return new(isFenced, isFenced ? default : Newest(disk, manifest.StoreId, Encoding.ASCII.GetBytes(fact)));
         }
         catch (Exception unreadable) when (unreadable is StoreOpenException or IOException)

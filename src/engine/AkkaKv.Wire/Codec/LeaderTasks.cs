@@ -5,6 +5,7 @@ using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Leaders;
 using AkkaKv.Core.Operations;
 using AkkaKv.Core.Raft;
+using AkkaKv.Core.Upgrades;
 using Google.Protobuf;
 
 namespace AkkaKv.Wire.Codec;
@@ -36,6 +37,7 @@ internal static class LeaderTasks
         Block,
         Program,
         Register,
+        Intent,
     }
 
     /// <summary>The client's bytes in the task.</summary>
@@ -87,12 +89,19 @@ internal static class LeaderTasks
                 writer.Count((int)Kind.Register);
                 RegisterMessages.Pack(ref writer, register);
                 break;
+            case IntentTask { Step: var step }:
+                writer.Count((int)Kind.Intent);
+                writer.Block(step.Key.Span);
+                writer.Count((int)step.Action);
+                writer.Fixed(step.Decision.Record);
+                writer.Number(step.Decision.Sequence);
+                break;
             default:
                 throw new InvariantException($"A task for a leader must have a codec; {task.GetType().Name} has none.");
         }
     }
 
-    public static LeaderTask Unpack(ref PackedReader reader) => (Kind)reader.Count(0, (int)Kind.Register, "a task is known") switch
+    public static LeaderTask Unpack(ref PackedReader reader) => (Kind)reader.Count(0, (int)Kind.Intent, "a task is known") switch
     {
         Kind.Locate => new LocateTask(reader.Flag()),
         Kind.Inquire => new InquireTask(reader.Fixed()),
@@ -103,6 +112,10 @@ internal static class LeaderTasks
         Kind.Block => new BlockTask(UnpackTransaction(ref reader), UnpackSteps(ref reader, takesWrites: false), reader.Duration()),
         Kind.Program => new ProgramTask(UnpackKey(ref reader), reader.Bytes(), UnpackInstant(ref reader), reader.Flag()),
         Kind.Register => RegisterMessages.UnpackTask(ref reader),
+        Kind.Intent => new IntentTask(new(
+            reader.Key(),
+            (IntentAction)reader.Count(0, (int)IntentAction.Remove, "an action is known"),
+            new(reader.Fixed(), reader.Number()))),
         var withSteps => Unpack(ref reader, withSteps),
     };
 

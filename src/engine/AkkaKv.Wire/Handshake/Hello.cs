@@ -52,6 +52,11 @@ public sealed record Hello(
         $"{member} runs an earlier release below format level 5, and this release cannot run beside it. Stop all members, and then "
         + "start each with this release. Or first reach level 5 with the previous release, without Cluster:FormatLevelMax.";
 
+    /// <summary>The refusal of a starting node with <see cref="UsesLog"/>.</summary>
+    public static string BesideMemberWithoutLog(string member) =>
+        $"{member} runs an earlier release, or runs without {LogVariable}=1, and this node cannot run beside it. This node's data is "
+        + $"unchanged. Stop all members, and then start each with this release and {LogVariable}=1.";
+
     /// <summary>The refusal of a node whose directory is from before its cluster was founded again.</summary>
     public static string FoundedWithout(string node) =>
         $"The cluster was founded again without {node}. Stop that node, and let it join with an empty directory. If it is a survivor, "
@@ -103,7 +108,7 @@ public sealed record Hello(
         if (other.UsesLog != UsesLog)
         {
             return $"{(UsesLog ? Node : other.Node)} runs with {LogVariable}=1, and {(UsesLog ? other.Node : Node)} without it. "
-                + "The value is fixed for a cluster's life: correct the environment of the newer node.";
+                + "Start all members with it. A cluster that has had it cannot go back.";
         }
 
         return null;

@@ -16,6 +16,7 @@ namespace AkkaKv.Node.Hosting;
 /// 1. A node that meets an earlier release at its start stops. A directory that was not fenced stays as it was.
 /// 2. Otherwise its store fences the directory before it writes, and the releases that cannot read level 5 refuse that.
 /// 3. An earlier release that starts later is refused at each handshake.
+/// A node with replicated logs treats each member without them in that way, at any level, until its cluster has logs.
 /// </remarks>
 internal static class ReleaseCheck
 {
@@ -25,7 +26,8 @@ internal static class ReleaseCheck
     public static async Task<bool> TryCheckClosedAsync(KvNodePlan plan)
     {
         if (plan.Node.DataDirectory is not { } directory
-            || await Task.Run(() => DirectoryPreview.Of(directory, NodeStore.ConfigurationFact)) is not { IsFenced: false } preview)
+            || await Task.Run(() => DirectoryPreview.Of(directory, NodeStore.ConfigurationFact, plan.Runtime.UsesLog))
+                is not { IsFenced: false } preview)
             return false;
         _ = ConfigurationCodec.TryDecode(preview.Fact, out ClusterConfiguration? stored);
         await CheckAsync(plan, stored);
@@ -36,11 +38,22 @@ internal static class ReleaseCheck
     /// <exception cref="NodeRefusedException">A member runs an earlier release below the shared level.</exception>
     public static async Task CheckAsync(KvNodePlan plan, ClusterConfiguration? known)
     {
-        if (known?.Formats.Active >= FormatLevels.Previous)
+        bool usesLog = plan.Runtime.UsesLog;
+        if (usesLog ? known?.Generation > 0 : known?.Formats.Active >= FormatLevels.Previous)
             return;
+        if (usesLog && known is { LacksLogs: true } && plan.Node.Actors.TopologyOptions.FormatsMax < FormatLevels.Newest)
+        {
+            throw new NodeRefusedException(
+                NodeRefusal.Configuration,
+                "Cluster:FormatLevelMax asks for a way back to an earlier release, but no earlier release opens a directory with "
+                + "replicated logs. The directory is unchanged. Make a backup with the earlier release, and remove the setting.");
+        }
+
         RuntimeOptions runtime = plan.RuntimeIn(known);
         Hello?[] answers = await Task.WhenAll(
             runtime.Peers.Where(static peer => peer.Port != 0).Select(peer => PeerProbe.AskAsync(peer, runtime, plan.Node.Security?.Tls)));
+        if (usesLog && answers.OfType<Hello>().FirstOrDefault(hello => !hello.UsesLog && hello.Cluster == runtime.Cluster) is { } other)
+            throw new NodeRefusedException(NodeRefusal.Cluster, Hello.BesideMemberWithoutLog(other.Node));
         IEnumerable<Hello> earlier = answers.OfType<Hello>().Where(hello => hello.IsOfEarlierRelease && hello.Cluster == runtime.Cluster);
         if (earlier.FirstOrDefault(hello => known is { ClusterId: not 0 } || hello.IsBelowPreviousLevel) is { } member)
             throw new NodeRefusedException(NodeRefusal.Cluster, Hello.BesideEarlierRelease(member.Node));

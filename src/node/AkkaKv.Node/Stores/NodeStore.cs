@@ -48,14 +48,14 @@ internal sealed class NodeStore(INodeStore store, ClusterConfiguration? configur
         INodeStore store = Open(plan, partitions);
         try
         {
-            if (!plan.Actors.Gateway.UsesLog && store.Status.LogRecords > 0)
+            ClusterConfiguration? configuration = ConfigurationIn(store);
+            if (!plan.Actors.Gateway.UsesLog && (store.Status.LogRecords > 0 || configuration?.Generation > 0))
             {
                 throw new StoreOpenException(
                     $"{store.Identity.Directory} has replicated logs, and their writes would be lost without them. "
                     + $"Start the node with {Hello.LogVariable}=1, or with an empty directory.");
             }
 
-            ClusterConfiguration? configuration = ConfigurationIn(store);
             if (configuration is null || configuration.Partitions == partitions)
                 return new NodeStore(store, configuration, partitions);
 

@@ -10,9 +10,9 @@ using AkkaKv.Core.Ring;
 using AkkaKv.Core.Structures;
 using AkkaKv.Core.Versions;
 
-namespace AkkaKv.Core.Backups;
+namespace AkkaKv.Core.Upgrades;
 
-/// <summary>Applies a committed intent to the copy of its key, as the key's primary would. The result is only read, never stored.</summary>
+/// <summary>Applies a committed intent to the copy of its key, as the key's primary would have.</summary>
 internal sealed class IntentReplay(StoreKey key, Intent intent, BucketCatalog buckets)
 {
     // The commands have passed the limits of their cluster, which a backup does not know.
@@ -24,6 +24,9 @@ internal sealed class IntentReplay(StoreKey key, Intent intent, BucketCatalog bu
 
     /// <summary>The object that the intent has in the place of commands; else null.</summary>
     public SiblingSet? Draft { get; init; }
+
+    /// <summary>Gives each write of an ordinary key its ballot; null for a result that is only read.</summary>
+    public Func<Dot>? NextBallot { get; init; }
 
     private long DefaultExpiryMillis => buckets.DefaultExpiryOf(key, intent.NowMillis);
 
@@ -67,7 +70,7 @@ internal sealed class IntentReplay(StoreKey key, Intent intent, BucketCatalog bu
         long expiresAt = put?.ExpiresAt?.ToUnixTimeMilliseconds() ?? 0;
         var content = new ValueContent(put?.Value ?? default, put?.ContentType, now, expiresAt, IsTombstone: put is null);
         var write = new ReplicaPutRequest(key, set.Seen, content, LastWriteWins: false, Ticket: 0, default) { Changes = changes };
-        var ballot = new Dot(OrderBallot.Writer, OrderBallot.LatestOf(set.Seen) + 1);
+        Dot ballot = NextBallot?.Invoke() ?? new Dot(OrderBallot.Writer, OrderBallot.LatestOf(set.Seen) + 1);
         WriteEffect effect = PutRules.EffectOf(set, set.WithoutHidden(now), write, ballot, now, Unlimited);
         return effect.Refusal is null ? effect.Set : throw new FormatException(key.ToString());
     }
