@@ -1,6 +1,7 @@
 using AkkaKv.Core.AntiEntropy;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Leaders;
+using AkkaKv.Core.Replica;
 using AkkaKv.Core.Upgrades;
 using AkkaKv.Simulation.Checkers;
 using AkkaKv.Simulation.Faults;
@@ -16,6 +17,14 @@ internal static class UpgradeMutants
     [
         Of("begins the logs without a comparison", UpgradeChecker.OneStart, ActorRole.AntiEntropy, static (_, message) =>
             message is CompareStartRequest { ReplyTo.Role: ActorRole.Upgrade } start ? start with { Pairs = [] } : message),
+        Of("keeps the writes of a late member", UpgradeChecker.NoLateWrite, ActorRole.Replica, static (context, message) =>
+        {
+            if (message is not ReplicaRevertRequest revert)
+                return message;
+            context.Send(revert.ReplyTo, new ReplicaMergeResponse(revert.Ticket, ReplicaOutcome.Done));
+            return null;
+        }),
+        OfOutcome("aborts a staged transaction that has all its intents", IntentAction.Commit, IntentAction.Abort),
         OfOutcome("commits a staged transaction that lacks an intent", IntentAction.Abort, IntentAction.Commit),
     ];
 

@@ -6,23 +6,41 @@ using AkkaKv.Storage.Log;
 namespace AkkaKv.Simulation.Operators;
 
 /// <summary>The upgrade to replicated logs: all nodes die under load, and start with logs. The operator checks nothing before.</summary>
-internal sealed class FullStop(SimWorld world, SimNetwork network)
+internal sealed class FullStop(SimWorld world, SimNetwork network) : IWorldObserver
 {
     private readonly RandomSource _random = world.Streams.Of("full-stop");
 
+    // The earliest time of the stop; null once it has begun.
+    private long? _dueAt;
+    private long _delayMax;
+
+    /// <summary>A stop at a random time would rarely meet the milliseconds of a commit, so it waits some time for one.</summary>
     /// <param name="ticks">The nodes stop before this time has passed.</param>
     public void Start(long ticks)
     {
-        long cutAt = (long)(ticks * _random.NextDouble());
-        world.After(cutAt, () =>
-        {
-            // This member misses writes, and has some that no other gets.
-            SimNode behind = _random.Of<SimNode>([.. world.Deployed]);
-            long cut = Math.Min(ticks - cutAt, _random.Of(0, _random.Micros(1, 20_000), _random.Micros(1, 500_000)));
-            foreach (SimLink link in network.Links.Where(link => (link.From == behind.Index) != (link.To == behind.Index)))
-                network.Block(link, cut);
-            world.After(cut, () => Stop(behind));
-        });
+        (_dueAt, _delayMax) = (world.Now + (long)(ticks * _random.NextDouble() / 2), ticks / 4);
+        world.Observers.Add(this);
+        world.After(ticks * 3 / 4, () => Begin(_random.Of<SimNode>([.. world.Deployed])));
+    }
+
+    public void WriteStaged(SimNode node, NodeStore store, StoreWriteRequest write)
+    {
+        if (world.Now >= _dueAt && write.Key.IsDecision && _random.Chance(0.2))
+            world.After(1, () => Begin(node));
+    }
+
+    // The member behind misses writes, and has some that no other gets.
+    private void Begin(SimNode behind)
+    {
+        if (_dueAt is null)
+            return;
+        _dueAt = null;
+        long commit = 4 * (world.Shape.Latency + world.Shape.SyncDelay);
+        long delay = (long)(Math.Min(_delayMax, _random.Of(commit, commit, TimeSpan.TicksPerSecond / 2)) * _random.NextDouble());
+        bool isCut = _random.Chance(0.7);
+        foreach (SimLink link in network.Links.Where(link => isCut && (link.From == behind.Index) != (link.To == behind.Index)))
+            network.Block(link, delay + 1);
+        world.After(delay, () => Stop(behind));
     }
 
     private void Stop(SimNode behind)
