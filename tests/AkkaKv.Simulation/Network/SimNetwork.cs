@@ -1,6 +1,7 @@
 using System.Buffers;
 using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Leaders;
 using AkkaKv.Core.Membership;
 using AkkaKv.Core.Ordering;
 using AkkaKv.Core.Registers;
@@ -70,7 +71,7 @@ internal sealed class SimNetwork : INodeNetwork
         // delivery, and only these messages rely on it.
         if (_random.Chance(link.Duplicates)
             && message is not (GatewayForwardedPutRequest or RegisterRequest or OrderRequest or BatchRequest
-                or StepsRequest or ProgramRequest))
+                or StepsRequest or ProgramRequest or LeaderRequests or LeaderResponses))
             Carry(link, frame);
     }
 

@@ -71,6 +71,7 @@ internal sealed class LeaderCall(LeaderTask task, Action<IActorContext, LeaderCa
     public int Bytes { get; } = BytesOf(task);
 
     /// <summary>The sendings that no member has turned back. While there is none, it has not run and will not.</summary>
+    /// <remarks>The count relies on the hosts, which deliver each request and each response at most once.</remarks>
     public int OpenSendings { get; set; }
 
     /// <summary>Null while <see cref="OpenSendings"/> is 0, and for a call that does not write.</summary>
