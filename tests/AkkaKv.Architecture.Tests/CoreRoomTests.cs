@@ -19,7 +19,7 @@ public sealed class CoreRoomTests
         ["Raft"] = [],
         ["Groups"] = ["Raft", "Ring"],
         ["Leaders"] =
-            ["Upgrades", "Transactions", "Ordering", "Gateway", "Hints", "Holds", "Operations", "Registers", "Replica", "Pages", "Trees", "Versions", "Groups", "Raft", "Ring", "Hosting"],
+            ["Upgrades", "Transactions", "Ordering", "Gateway", "Coordination", "Hints", "Holds", "Operations", "Registers", "Replica", "Pages", "Trees", "Structures", "Versions", "Groups", "Raft", "Ring", "Hosting"],
         ["Origins"] = ["Upgrades", "Leaders", "Transactions", "Gateway", "Coordination", "Holds", "Operations", "Registers", "Versions", "Groups", "Raft", "Membership", "Ring"],
         ["Replication"] = ["Upgrades", "Leaders", "Purging", "Gateway", "AntiEntropy", "Replica", "Topology", "Versions", "Groups", "Raft", "Membership", "Ring"],
         ["Upgrades"] = ["Recovery", "AntiEntropy", "Coordination", "Holds", "Operations", "Registers", "Replica", "Trees", "Structures", "Versions", "Topology", "Ring"],

@@ -61,6 +61,8 @@ internal sealed class Leaderships(GatewayOptions gateway, ReplicaOptions replica
     public void OnFloors(FloorsRaised raised) =>
         (LossFloors, HasLostCopies) = (LossFloors.Merge(raised.Floors), HasLostCopies || raised.IsOfLoss);
 
+    public void OnLeasesStored(LeasesStored stored, TimeSpan now) => StoredLeases.Observe(stored.Key, stored.Register, now);
+
     /// <summary>The member has become the leader.</summary>
     public Leadership Begin(IActorContext context, Group group, RaftMember member)
     {

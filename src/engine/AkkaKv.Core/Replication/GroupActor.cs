@@ -54,7 +54,7 @@ internal sealed class GroupActor(
             case RaftEnvelopes envelopes: OnEnvelopes(context, envelopes); break;
             case PassDue: _haveLeadersNews = true; break;
             case DeadlineReached: _timer = null; break;
-            case LeasesStored stored: _leaderships.StoredLeases.Observe(stored.Key, stored.Register, context.Now); return;
+            case LeasesStored stored: _leaderships.OnLeasesStored(stored, context.Now); return;
             case var _ when _leaderships.Waits.TryReceive(context, message): return;
             case var _ when _leaderships.TryReceive(context, message): _haveLeadersNews = true; break;
             case StoreWriteResponse or StoreSyncEnded or StoreReadResponse or StoreScanResponse or StoreRecordDamaged:
