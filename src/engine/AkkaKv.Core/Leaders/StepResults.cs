@@ -20,6 +20,7 @@ internal sealed record StepResults(OperationResult[] Results, (StoreKey Key, Ope
     private const int HasReplaced = 8;
     private const int IsStructured = 16;
     private const int HasVersion = 32;
+    private const int WakesClients = 64;
 
     public static ReadOnlyMemory<byte> Encode(
         ReadOnlySpan<OperationResult> results, ReadOnlySpan<(StoreKey Key, OperationResult Write)> written)
@@ -75,7 +76,7 @@ internal sealed record StepResults(OperationResult[] Results, (StoreKey Key, Ope
 
         output.Byte((byte)(HasReply | (result.Change is null ? 0 : HasChange) | (result.Seen.IsEmpty ? 0 : HasSeen)
             | (result.SiblingsReplaced == 0 ? 0 : HasReplaced) | (result.IsStructured ? IsStructured : 0)
-            | (result.Version == 0 ? 0 : HasVersion)));
+            | (result.Version == 0 ? 0 : HasVersion) | (result.WakesClients ? WakesClients : 0)));
         output.Block(result.Reply.Span);
         if (result.Change is { } kind)
         {
@@ -111,6 +112,7 @@ internal sealed record StepResults(OperationResult[] Results, (StoreKey Key, Ope
             Seen = seen,
             SiblingsReplaced = (flags & HasReplaced) == 0 ? 0 : input.Count(int.MaxValue),
             IsStructured = (flags & IsStructured) != 0,
+            WakesClients = (flags & WakesClients) != 0,
             Version = (flags & HasVersion) == 0 ? 0 : (long)input.VarInt(),
         };
     }

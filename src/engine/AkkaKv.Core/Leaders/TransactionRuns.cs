@@ -221,7 +221,8 @@ internal sealed class TransactionRuns(GroupKeys keys, TransactionLimits limits)
                 return RequestErrors.ObjectTooLarge(replyBytes, task.ReplyBytesMax);
             if (transaction.ChangeBytes > _writtenBytesMax || transaction.FilledBytes > limits.Bytes)
                 return TransactionErrors.TooManyWrites(transaction.FilledBytes > limits.Bytes ? limits.Bytes : _writtenBytesMax);
-            _results.Add(result);
+            bool wakes = task is HoldTask && result.Change is not null && keys.Blocked.Has(copy.Key);
+            _results.Add(wakes ? result with { WakesClients = true } : result);
         }
 
         return null;

@@ -137,6 +137,9 @@ public sealed record OperationResult(ReadOnlyMemory<byte> Reply)
 
     public bool IsStructured { get; init; }
 
+    /// <summary>A hold has changed a key for which clients are blocked.</summary>
+    internal bool WakesClients { get; init; }
+
     /// <summary>For a write of strong keys in a transaction: their version. Else 0.</summary>
     public long Version { get; init; }
 }

@@ -100,6 +100,7 @@ internal sealed class ClientTransaction(ClientTransactions all, TransactionId id
         if (error is null)
         {
             _failure = RefusalOfDeferred();
+            _workspace?.WakingPart = _parts.WakingPart;
             call.Ran(_parts.RepliesFrom(0));
             return;
         }
@@ -178,6 +179,7 @@ internal sealed class ClientTransaction(ClientTransactions all, TransactionId id
         {
             DefersWrites = attempt.MayShare || DefersAlone,
         };
+        _workspace.WakingPart = _parts.WakingPart;
         ReadOnlyMemory<byte>[] replies = _request!.Action == TransactionAction.Begin ? [] : _parts.RepliesFrom(_deferred);
         Respond(context, Stage.Idle, new TransactionResponse(Error: null) { Replies = replies, Workspace = _workspace });
     }
@@ -197,12 +199,15 @@ internal sealed class ClientTransaction(ClientTransactions all, TransactionId id
             Result = request.Result,
             HasEffects = request.HasEffects,
         };
-        if (_parts.All is [{ HasHolds: false } only] && ofProgram is null && (!needsReplies || _deferred == 0))
+
+        // Only the reply to a hold shows whether blocked clients come between the deferred writes of two parts.
+        bool isShared = _workspace is { IsShared: true } && _parts.Results.Length > 0;
+        if (_parts.All is [{ HasHolds: false } only] && ofProgram is null && !isShared && (!needsReplies || _deferred == 0))
         {
             _stage = Stage.Committing;
             commit.Execute(context, only, abortsAtError: !needsReplies);
         }
-        else if (_parts.All.Count <= 1 && !needsReplies)
+        else if (_parts.All.Count <= 1 && !needsReplies && !isShared)
         {
             _stage = Stage.Committing;
             commit.Begin(context);
@@ -285,7 +290,7 @@ internal sealed class ClientTransaction(ClientTransactions all, TransactionId id
     /// <param name="error">That of a round of holds; null when each step has its result.</param>
     private bool EndsByError(IActorContext context, KvError? error)
     {
-        if (error is not null)
+        if ((error ??= _parts.WakingPart < _workspace?.Part ? TransactionErrors.MustRunAlone : null) is not null)
             End(context, error);
         else if (RefusalOfDeferred() is { } refusal)
             ConfirmAndEnd(context, refusal);

@@ -36,6 +36,9 @@ internal sealed class GroupParts(LeaderCalls calls, TransactionId id, Transactio
 
     public KeyChanges Changes { get; } = new();
 
+    /// <inheritdoc cref="Workspace.WakingPart"/>
+    public int? WakingPart { get; private set; }
+
     /// <summary>The time of each round.</summary>
     public TimeSpan Timeout { get; set; } = attempt.Options.Timeout ?? calls.View.Options.Timeout;
 
@@ -146,6 +149,7 @@ internal sealed class GroupParts(LeaderCalls calls, TransactionId id, Transactio
             if (results[at].Change is not { } kind || step.Command is null)
                 continue;
             part.IsWritten = true;
+            WakingPart = results[at].WakesClients ? Math.Min(step.Part, WakingPart ?? step.Part) : WakingPart;
             Changes.Note(step, kind, results[at].Version);
         }
 

@@ -50,13 +50,16 @@ public sealed class Workspace
     private long WrittenBytesMax { get; }
 
     /// <summary>A key with blocked clients has changed. They come before any other transaction.</summary>
-    private bool WakesClients => _withBlockedClients.Exists(static key => key.WrittenIn is not null);
+    private bool WakesClients => WakingPart is not null || _withBlockedClients.Exists(static key => key.WrittenIn is not null);
 
     /// <summary>Its members run again without deferred writes after a refusal, so that each gets its error in its place.</summary>
     internal bool DefersWrites { get; init; }
 
     /// <summary>The place of the running transaction in the group.</summary>
     internal int Part { get; private set; }
+
+    /// <summary>The first part that has changed a key with blocked clients at the leader of a log; null for none.</summary>
+    internal int? WakingPart { get; set; }
 
     internal int KeyCount => _keys.Count;
 
@@ -85,7 +88,8 @@ public sealed class Workspace
     /// <summary>Why it cannot commit. A deferred write shows its blocked clients only when its key is taken.</summary>
     internal KvError? Refusal => Failure is not null ? Failure
         : _writtenBytes > WrittenBytesMax ? TransactionErrors.TooManyWrites(WrittenBytesMax)
-        : _withBlockedClients.Count > 0 && _withBlockedClients.Exists(key => key.WrittenIn < Part) ? TransactionErrors.MustRunAlone
+        : WakingPart < Part || (_withBlockedClients.Count > 0 && _withBlockedClients.Exists(key => key.WrittenIn < Part))
+            ? TransactionErrors.MustRunAlone
         : null;
 
     /// <summary>Runs commands on the copies of their keys. A refusal is thrown, and must abort the transaction.</summary>
