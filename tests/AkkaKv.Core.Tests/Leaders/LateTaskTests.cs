@@ -39,6 +39,18 @@ public sealed class LateTaskTests
     }
 
     [Fact]
+    public void A_repetition_does_not_overtake_a_large_reply_with_an_unknown_outcome()
+    {
+        World.RunAll(Leader.Node, $"rpush k {new string('x', 100_000)} y").ShouldBe(["2"]);
+        LeaderRequest first = RequestOf(new PipelineTask([StepOf("lpop k")]));
+        LeaderRequest again = first with { First = new FirstSending(_term, Commit: 1) };
+        Ask(first)!.Value.Reply.Length.ShouldBeGreaterThan(100_000);
+
+        Ask(again).ShouldBeNull();
+        World.RunAll(Leader.Node, "llen k").ShouldBe(["1"]);
+    }
+
+    [Fact]
     public void A_wait_that_has_crossed_its_release_revives_no_holds()
     {
         var younger = new TransactionId(Leader with { Role = ActorRole.Caller }, Number: 77, BeganTicks: long.MaxValue);

@@ -308,7 +308,7 @@ internal sealed class Leadership
     {
         (LeaderTask task, NewestState state) = (open.Request.Task, _keys.State);
         if (runsOnce && state.HasWritten)
-            _outcomes.Log(Outcomes.Of(open.Request.Id, end));
+            _outcomes.Log(_outcomes.Of(open.Request.Id, end));
         else if (runsOnce)
             _outcomes.Remember(open.Request.Id, end, state.SeenIndex);
 

@@ -8,11 +8,12 @@ namespace AkkaKv.Core.Leaders;
 /// <summary>Remembers how the requests of one term have ended, so that none of them runs twice.</summary>
 internal sealed class Outcomes(Leader leader, NewestState state, ulong term)
 {
-    // A larger reply is not stored. Its origin learns of an unknown outcome if it has to ask again.
+    // A larger reply is not stored. Its origin learns of an unknown outcome if it has to ask a later leader.
     private const int StoredReplyBytesMax = 64 << 10;
 
     // The stored reply of such a request. That of a refusal is empty, and no task has either.
-    private static readonly byte[] LostReply = [byte.MaxValue];
+    // Each term has its own array, by which it knows the replies that it has sent itself.
+    private readonly ReadOnlyMemory<byte> _largeReply = new[] { byte.MaxValue };
 
     // Those of the next entry.
     private readonly List<RequestOutcome> _open = [];
@@ -30,8 +31,8 @@ internal sealed class Outcomes(Leader leader, NewestState state, ulong term)
 
     public static TaskEnd EndOf(ProgramState program, ReadOnlyMemory<byte> result) => new((byte[])[(byte)program, .. result.Span]);
 
-    public static RequestOutcome Of(LogRequestId request, in TaskEnd end) =>
-        new(request, end.IsRefused ? default : end.Reply.Length > StoredReplyBytesMax ? LostReply : end.Reply);
+    public RequestOutcome Of(LogRequestId request, in TaskEnd end) =>
+        new(request, end.IsRefused ? default : end.Reply.Length > StoredReplyBytesMax ? _largeReply : end.Reply);
 
     /// <summary>Puts an outcome into the next entry, so that every later leader can repeat its reply.</summary>
     public void Log(RequestOutcome outcome)
@@ -50,7 +51,9 @@ internal sealed class Outcomes(Leader leader, NewestState state, ulong term)
     public (RequestVerdict Verdict, TaskEnd End, long Index) Find(LeaderRequest request)
     {
         (RequestVerdict verdict, long index, ReadOnlyMemory<byte> reply) = leader.Requests.Find(request.Id, request.First);
-        if (verdict != RequestVerdict.Repeated || reply.Span.SequenceEqual(LostReply))
+        if (reply.Equals(_largeReply))
+            return (RequestVerdict.Answered, default, 0);
+        if (verdict != RequestVerdict.Repeated || reply.Span.SequenceEqual(_largeReply.Span))
             return (verdict == RequestVerdict.Repeated ? RequestVerdict.Unknown : verdict, default, 0);
         KvError refusal = request.Task is TransactionTask ? TransactionErrors.Conflict : OrderErrors.NotBegun();
         return (verdict, reply.IsEmpty ? TaskEnd.Refusal(refusal) : new TaskEnd(reply), index);

@@ -129,7 +129,7 @@ internal sealed class TaskRuns
             return _transactions.ReplyOf(finished: null);
         }
 
-        RequestOutcome? outcome = program is null ? null : Outcomes.Of(program.Request.Id, Outcomes.EndOf(ProgramState.Done, task.Result));
+        RequestOutcome? outcome = program is null ? null : _outcomes.Of(program.Request.Id, Outcomes.EndOf(ProgramState.Done, task.Result));
         if (task.Participants.Length > 0)
             return Prepares.Prepare(context, transaction, task.Participants, outcome);
         TaskEnd end = _transactions.Commit(context, transaction);

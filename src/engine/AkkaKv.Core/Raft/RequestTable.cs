@@ -22,6 +22,9 @@ internal enum RequestVerdict : byte
     /// <summary>The request has run. Its reply leaves when its index is committed.</summary>
     Repeated,
 
+    /// <summary>It has run in this term, with a reply too large to store. A response to its repetition could overtake that reply.</summary>
+    Answered,
+
     /// <summary>Its origin no longer waits. It must not run, because it could overtake a later request.</summary>
     Abandoned,
 
