@@ -133,6 +133,19 @@ public sealed class LeaderTests
     }
 
     [Fact]
+    public void A_key_counts_once_against_the_limit_of_a_transaction()
+    {
+        var cluster = new OriginWorld(nodes: 3, limits: TransactionLimits.Largest with { Keys = 1 });
+        TestTransaction open = cluster.Begin(cluster.LeaderOf("k"));
+
+        open.Run("incr k").ShouldBe("1");
+        open.Run("incr k").ShouldBe("2");
+        open.Commit();
+
+        cluster.World.RunAll(cluster.LeaderOf("k"), "get k").ShouldBe(["2"]);
+    }
+
+    [Fact]
     public void Of_two_transactions_that_wait_for_each_other_one_commits()
     {
         (TestTransaction older, TestTransaction younger) = (_cluster.Begin(Followers[0]), _cluster.Begin(Followers[1]));

@@ -1,4 +1,5 @@
 using System.Text;
+using AkkaKv.Api;
 using AkkaKv.Core.Coordination;
 using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Groups;
@@ -17,10 +18,11 @@ internal sealed class OriginWorld
     private ulong _lastNumber;
 
     /// <param name="bucket">The settings of the bucket db0; null for the defaults.</param>
-    public OriginWorld(int nodes, BucketDefaults? bucket = null, int loops = 1)
+    public OriginWorld(int nodes, BucketDefaults? bucket = null, int loops = 1, TransactionLimits? limits = null)
     {
         var gateway = new GatewayOptions { ContextSecret = "test"u8.ToArray(), Places = [], UsesLog = true, Gateways = loops };
         gateway = bucket is null ? gateway : gateway with { Buckets = new Dictionary<string, BucketDefaults> { ["db0"] = bucket } };
+        gateway = gateway with { Transactions = limits ?? gateway.Transactions };
         World = new TestWorld(nodes, gateway: gateway, votes: true, isFounded: true);
         World.Advance(TimeSpan.FromSeconds(1));
         _groups = new GroupMap(World.Ring);

@@ -203,8 +203,8 @@ internal sealed class TransactionRuns(GroupKeys keys, TransactionLimits limits)
 
         (transaction.WithoutContext, transaction.SeenIndex) = (task.WithoutContext, Math.Max(transaction.SeenIndex, keys.State.SeenIndex));
         _results.Clear();
-        if (transaction.Copies.Count + task.Steps.Length > limits.Keys
-            && transaction.Copies.Count + _found.DistinctBy(static one => one.Key).Count() > limits.Keys)
+        int room = limits.Keys - transaction.Copies.Count;
+        if (task.Steps.Length > room && _found.DistinctBy(static one => one.Key).Count(one => keys.Holds.Find(one.Key) is null) > room)
             return limits.TooManyKeys();
         if (keys.Holds.Count > 2 * limits.Keys)
             return TransactionErrors.TooManyHolds(context.Self.Node.Name, 2 * limits.Keys);
