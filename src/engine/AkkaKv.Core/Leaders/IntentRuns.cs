@@ -86,9 +86,8 @@ internal sealed class IntentRuns(Leaderships node, GroupKeys keys)
         if (!ObjectHead.TryDecode(intent.Draft, out ObjectHead head))
             throw new FormatException(key.ToString());
         SiblingSet? draft = head.IsPaged ? PageStore.Of(context).ReadDraft(key, head) : head.Set;
-        var replica = new Address(context.Self.Node, ActorRole.Replica, (ulong)node.Ring.PartitionOf(key));
         if (draft is null)
-            context.Send(replica, new DraftWanted(key, head.Digest));
+            context.Send(keys.ReplicaOf(context, key), new DraftWanted(key, head.Digest));
         return draft;
     }
 
@@ -97,9 +96,7 @@ internal sealed class IntentRuns(Leaderships node, GroupKeys keys)
         SiblingSet set = WithoutIntent(context, before.Set);
         if (committed is not null)
             set = new IntentReplay(key, committed, node.Ring.Buckets) { Draft = draft, NextBallot = NextBallot }.On(set);
-        set = PageStore.Of(context).Paged(key, Layers.Committed(set));
-        PageStore.Prepare(set);
-        return KeyVersion.Of(set, before.ReadAt);
+        return KeyVersion.Of(KeyRunner.Committed(PageStore.Of(context), key, set), before.ReadAt);
 
         Dot NextBallot() => keys.State.NextBallot(context);
     }
