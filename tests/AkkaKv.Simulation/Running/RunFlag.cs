@@ -64,7 +64,7 @@ internal sealed record RunFlag(
         new("--backups", 0.3, run => run.Backups, (run, on) => run with { Backups = on },
             "An operator takes backups of one instant, and a client uploads large values."),
         new("--log", 0, run => run.Log, (run, on) => run with { Log = on },
-            "Replicated logs order the ordinary keys. Nodes have one event loop and the newest formats."),
+            "Replicated logs order the ordinary keys. Nodes have the newest formats."),
         new("--full-stop", 0, run => run.FullStop, (run, on) => run with { FullStop = on },
             "The nodes begin without logs, all die under load, and start with logs."),
     ];
